@@ -98,6 +98,28 @@ TEST_F(SeenAndProven, AFailingRowNamesItsWorstRunOrAllRunsOfARate) {
               ::testing::HasSubstr("Reproduce   hearsay run it.toml --repeat 4 --seed 1\n"));
 }
 
+TEST_F(SeenAndProven, LessTrafficIsNoGainUnderLossierFaults) {
+  const auto row = [](const std::string& loss, std::uint64_t dropped, std::int64_t packets) {
+    const auto sending = [=](const scenario::Scenario& each) {
+      metrics::Outcome outcome = healthy(each);
+      outcome.messages.dropped = dropped;
+      outcome.programs.value().measure("packets").add(packets);
+      return outcome;
+    };
+    return beside_healthy(sending, 20, "fault.loss.probability=" + loss).rows[1];
+  };
+  const auto status_of = [&](const report::VariantResult& second) {
+    report::ComparisonResult comparison;
+    comparison.rows = {row("20%", 10, 600), second};
+    set_against(comparison, 0);
+    return comparison.rows[1].relative.value().is;
+  };
+  using enum report::RelativeResult::Status;
+  EXPECT_EQ(status_of(row("100%", 50, 300)), alike);
+  EXPECT_EQ(status_of(row("20%", 11, 300)), better);
+  EXPECT_EQ(status_of(row("10%", 5, 300)), better);
+}
+
 TEST_F(SeenAndProven, ADifferenceOfRatesIsAtMostOne) {
   EXPECT_EQ(regression::interval_of_difference(-0.9, 0.3).low, -1);
   EXPECT_EQ(regression::interval_of_difference(0.9, 0.3).high, 1);
