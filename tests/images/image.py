@@ -49,7 +49,9 @@ def layers_for(quirks: list[str]) -> list[Entries]:
     added: Entries = {f"bin/{Path(file).name}": Path(file).read_bytes() for file in values_of("adds", quirks)}
     for file in values_of("adds", quirks):
         linked = subprocess.run(["ldd", file], check=False, capture_output=True, text=True).stdout
-        added |= {path[1:]: Path(path).read_bytes() for path in re.findall(r"(/\S+) \(0x", linked)}
+        # The image has no ld.so.cache. So each library goes to /lib, and only the loader keeps its path.
+        for name, path in re.findall(r"(?:(\S+) => )?(/\S+) \(0x", linked):
+            added[f"lib/{name}" if name else path[1:]] = Path(path).read_bytes()
     if "bare" in quirks:
         return [added]
     busybox = shutil.which("busybox") or sys.exit("install Debian's busybox-static")
