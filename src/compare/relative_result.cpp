@@ -47,15 +47,15 @@ bool depends_on_writes(const regression::Change& change) {
                                 : change.kind != regression::Kind::messages;
 }
 
-/// Nodes that no longer hear each other send less. Under equal faults, the shares differ only by chance.
-bool has_lossier_faults(const report::Result& one, const report::Result& other) {
+/// Nodes that no longer hear each other send less. Other faults may have done that, unless they drop less.
+bool may_be_silenced(const report::Result& one, const report::Result& other) {
   const auto dropped_share = [](const metrics::MessageCounts& messages) {
     return static_cast<double>(messages.dropped) / std::max(static_cast<double>(messages.sent), 1.0);
   };
   const auto faults_of = [](const scenario::Scenario& each) {
     return scenario::keys_with({scenario::KeyRole::fault}, regression::rules_of(each));
   };
-  return dropped_share(one.outcome.messages) > dropped_share(other.outcome.messages) &&
+  return dropped_share(one.outcome.messages) >= dropped_share(other.outcome.messages) &&
          faults_of(one.scenario) != faults_of(other.scenario);
 }
 
@@ -70,7 +70,7 @@ report::RelativeResult relative_result_of(const report::VariantResult& row,
   std::vector<regression::Change> reversed;
   if (costs_only_traffic) reversed = changes_between(row, reference, error);
   if (unchecked_share(row) > unchecked_share(reference)) std::erase_if(reversed, depends_on_writes);
-  if (has_lossier_faults(row.result, reference.result))
+  if (may_be_silenced(row.result, reference.result))
     std::erase_if(reversed, [](const regression::Change& each) { return each.is_any_traffic(); });
   const std::string better = regression::first_better_in(std::move(reversed));
   if (!worse.empty()) relative.is = report::RelativeResult::Status::worse;

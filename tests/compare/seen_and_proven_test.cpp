@@ -116,6 +116,7 @@ TEST_F(SeenAndProven, LessTrafficIsNoGainUnderLossierFaults) {
   };
   using enum report::RelativeResult::Status;
   EXPECT_EQ(status_of(row("100%", 50, 300)), alike);
+  EXPECT_EQ(status_of(row("21%", 10, 300)), alike);
   EXPECT_EQ(status_of(row("20%", 11, 300)), better);
   EXPECT_EQ(status_of(row("10%", 5, 300)), better);
 }
