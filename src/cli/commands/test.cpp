@@ -23,6 +23,7 @@
 #include "cli/input/arguments.hpp"
 #include "cli/input/shell_command.hpp"
 #include "cli/output/kept_run.hpp"
+#include "cli/output/secrets.hpp"
 #include "cli/print.hpp"
 #include "harness/maelstrom/probe.hpp"
 #include "host/folder.hpp"
@@ -169,6 +170,7 @@ class Tests {
   /// Returns false if interrupted.
   bool run_seed() {
     scenario::Scenario scenario = loaded();
+    note_secrets(scenario);
     const host::Folder logs;
     if (options_.log_stderr) scenario.programs.logs = logs.path();
     say_wrapped(fmt::format("{}: {} on {} node{} for {}s, seed {}", test_.command, test_.workload,

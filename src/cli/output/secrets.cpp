@@ -2,13 +2,13 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <mutex>
 #include <ranges>
 #include <set>
 
 #include "cli/print.hpp"
 #include "scenario/given_secrets.hpp"
-#include "scenario/pattern.hpp"
 #include "scenario/secrets.hpp"
 
 namespace hearsay::cli {
@@ -18,7 +18,8 @@ struct NotedSecrets {
   std::mutex mutex;
   std::set<std::string> all;
   scenario::SecretMask mask;
-  scenario::SecretMask unmistakable;
+  scenario::SecretMask for_terminal;
+  std::vector<std::string> command_line;
 };
 
 NotedSecrets& secrets_of_command() {
@@ -35,8 +36,13 @@ void note_secrets(const scenario::Scenario& scenario) {
   noted.all.insert_range(scenario::secrets_of(scenario));
   if (noted.all.size() == before) return;
   noted.mask = scenario::SecretMask({noted.all.begin(), noted.all.end()});
-  noted.unmistakable =
-      scenario::SecretMask({std::from_range, noted.all | std::views::filter(scenario::is_unmistakable)});
+  const auto is_for_terminal = [&](const std::string& secret) {
+    const scenario::SecretMask own({secret});
+    return scenario::is_unmistakable(secret) &&
+           std::ranges::all_of(noted.command_line, [&](const auto& word) { return own.text(word) == word; });
+  };
+  noted.for_terminal =
+      scenario::SecretMask({std::from_range, noted.all | std::views::filter(is_for_terminal)});
 }
 
 void print_given_secrets() {
@@ -54,19 +60,14 @@ scenario::SecretMask noted_secrets() {
   return secrets_of_command().mask;
 }
 
+void note_command_line(const std::vector<std::string>& words) {
+  const std::scoped_lock lock(secrets_of_command().mutex);
+  secrets_of_command().command_line = words;
+}
+
 std::string masked_for_terminal(std::string_view text) {
   const std::scoped_lock lock(secrets_of_command().mutex);
-  const scenario::SecretMask& mask = secrets_of_command().unmistakable;
-  if (mask.is_empty()) return std::string(text);
-  static const scenario::Pattern option(R"(--set (?:'[^'\n]*'|\\'|[^\s'])+)");
-  std::string concealed;
-  const char* done = text.data();
-  for (const std::string_view each : option.all_in(text))
-    if (mask.text(each) != each) {
-      concealed.append(done, each.data()).append(scenario::concealed_options(each));
-      done = each.data() + each.size();
-    }
-  return mask.prose(concealed.append(done, text.data() + text.size()));
+  return secrets_of_command().for_terminal.prose(text);
 }
 
 }  // namespace hearsay::cli

@@ -3,6 +3,7 @@
 
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "scenario/scenario.hpp"
 #include "scenario/secret_mask.hpp"
@@ -17,8 +18,12 @@ void print_given_secrets();
 
 scenario::SecretMask noted_secrets();
 
-/// The terminal of a CI job is its log, so it masks secrets, too. A command gets a reference, with which it
-/// still gives the same run. A secret such as "pass" stays, since Hearsay's own words must not change.
+/// Call this before `note_secrets`. The secrets in these words stay on the terminal, so that each printed
+/// command works as it stands.
+void note_command_line(const std::vector<std::string>& words);
+
+/// The terminal of a CI job is its log, so it masks secrets, too. One such as "pass" stays, since Hearsay's
+/// own words must not change.
 std::string masked_for_terminal(std::string_view text);
 
 }  // namespace hearsay::cli

@@ -116,21 +116,33 @@ TEST_F(GivenSecret, IsMaskedInACommand_ButThePathOfTheScenarioIsNot) {
   EXPECT_THAT(file("r.xml"), AllOf(HasSubstr("run gossip-service.toml"), Not(HasSubstr("Kq8"))));
 }
 
-TEST_F(GivenSecret, IsNotOnTheTerminal_WhoseCommandStillRepeatsTheFailure) {
-  const Ended ended = here({"run", "lone.toml", "--repeat=1", kSet, "--set=nodes.forbid=has.*made"});
-  ASSERT_EQ(ended.exit_code, 1);
-  const std::string saved = "nodes.env.API_TOKEN=<secret:API_TOKEN>";
-  EXPECT_THAT(ended.out + ended.err,
-              AllOf(HasSubstr(" ***\""), HasSubstr("--set '" + saved + "'"), Not(HasSubstr("Kq8"))));
-  const std::vector<std::string> again = {"run", "lone.toml", "--repeat=1", "--set=" + saved,
-                                          "--set=nodes.forbid=has.*made"};
-  EXPECT_EQ(here(again, {"API_TOKEN=made-up-Kq81"}).exit_code, 1);
-  EXPECT_EQ(here(again).exit_code, 64);
+TEST_F(GivenSecret, FromAVariableIsNotOnTheTerminal_UnlessItIsAWordOfHearsay) {
+  const auto printed_with = [this](const std::string& secret) {
+    const Ended ended = here(
+        {"run", "lone.toml", "--repeat=1", "--set=nodes.pass_env=['API_TOKEN']", "--set=nodes.forbid=has n"},
+        {"API_TOKEN=" + secret});
+    return ended.out + ended.err;
+  };
+  EXPECT_THAT(printed_with("made-up-Kq81"), AllOf(HasSubstr(" ***\""), Not(HasSubstr("Kq8"))));
+  EXPECT_THAT(printed_with("fail"), HasSubstr("verdict: fail"));
 }
 
-TEST_F(GivenSecret, ThatIsAWordOfHearsayLeavesTheTerminalAlone) {
-  EXPECT_THAT(here({"run", "lone.toml", "--repeat=1", "--set=nodes.env.PASSWORD=pass"}).out,
-              HasSubstr("verdict: pass"));
+TEST_F(GivenSecret, OrAnyValueLikeOneStaysInAPrintedCommand) {
+  const Ended ended = here({"run", "lone.toml", "--repeat=1", "--set=nodes.env.AUTH=anonymous",
+                            "--set=nodes.env.CLUSTER=staging-cluster", "--set=nodes.forbid=has"},
+                           {"API_TOKEN=staging-cluster-Kq81"});
+  EXPECT_THAT(ended.out, HasSubstr("--set nodes.env.AUTH=anonymous --set nodes.env.CLUSTER=staging-cluster"));
+}
+
+TEST_F(GivenSecret, IsNotInTheFolderThatTestSaves) {
+  folder_.write("m.sh", "#!/bin/sh\necho \"has $2\" >&2\nexec python3 -S " HEARSAY_SOURCE_DIR
+                        "/examples/flawed.py selfish\n");
+  std::filesystem::permissions(folder_.path("m.sh"), std::filesystem::perms::owner_all);
+  ASSERT_EQ(here({"test", "-w", "broadcast", "--bin", "./m.sh", "--node-count=2", "--time-limit=1", "--",
+                  "--token", "made-up-Kq81"})
+                .exit_code,
+            1);
+  EXPECT_THAT(file("hearsay-failure/n0.log"), ::testing::EndsWith(" has ***\n"));
 }
 
 TEST_F(GivenSecret, IsInNoSavedFile_ButTheCheckerGetsIt) {
