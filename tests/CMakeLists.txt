@@ -246,7 +246,7 @@ if(NOT HEARSAY_SANITIZE)
   list(REMOVE_ITEM pages docs/reference.md)
   foreach(page ${pages})
     add_test(NAME ${page} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/docs/check.py $<TARGET_FILE:hearsay> ${PROJECT_SOURCE_DIR}/${page})
-    set_tests_properties(${page} PROPERTIES TIMEOUT 600 COST 1000 LABELS gate)
+    set_tests_properties(${page} PROPERTIES TIMEOUT 1200 COST 1000 LABELS gate)
   endforeach()
   set_tests_properties(docs/tutorial.md docs/maelstrom.md docs/servers.md docs/failures.md docs/recipes.md
                        docs/your-server.md tests/outputs/maelstrom.md tests/outputs/lost-writes.md

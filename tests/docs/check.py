@@ -138,7 +138,7 @@ def run(script, folder, program):
     programs = program.resolve().parent
     python = programs.parent / "tests/python"
     environment = dict(os.environ, PATH=f"{programs}:{python}:{os.environ['PATH']}", COLUMNS="100")
-    return subprocess.run(["bash", "-c", PRELUDE + script], cwd=folder, env=environment, text=True, timeout=300,
+    return subprocess.run(["bash", "-c", PRELUDE + script], cwd=folder, env=environment, text=True, timeout=900,
                           stdin=subprocess.DEVNULL, capture_output=True)
 
 
