@@ -278,7 +278,7 @@ void add_init(CLI::App& app, int&) {
   for (CLI::Option* option : options->program.add_to(command)) option->needs(node);
   command.callback([options] {
     init(*options);
-    if (options->name != "-") print_given_secrets();
+    if (options->name != "-") print_notice(new_notes_on_given_secrets());
   });
 }
 

@@ -177,7 +177,7 @@ metrics::SearchEffort keep_run(const std::string& folder, const std::string& tom
   files["result.json"] = report::to_json({result});
   files["page.html"] = page_of(result, recorded);
   fill_own_folder(folder, std::move(files));
-  print_given_secrets();
+  print_notice(new_notes_on_given_secrets());
   if (!run_log.is_whole)
     print_notice(
         fmt::format("{} has only the first {} MiB of messages, of logs, of packets and of the history\n",

@@ -7,7 +7,6 @@
 #include <ranges>
 #include <set>
 
-#include "cli/print.hpp"
 #include "scenario/given_secrets.hpp"
 #include "scenario/secrets.hpp"
 
@@ -45,14 +44,16 @@ void note_secrets(const scenario::Scenario& scenario) {
       scenario::SecretMask({std::from_range, noted.all | std::views::filter(is_for_terminal)});
 }
 
-void print_given_secrets() {
-  static std::set<std::string> notes;
+std::string new_notes_on_given_secrets() {
+  static std::set<std::string> told;
+  std::string notes;
   for (const auto& [name, value] : scenario::given_secrets())
-    if (notes.insert(name).second)
-      print_notice(fmt::format(
+    if (told.insert(name).second)
+      notes += fmt::format(
           "the secret {0} is not saved; give the same --set again, or set the environment variable "
           "{0} for a scenario that has <secret:{0}>. If it is no secret, write it into the scenario\n",
-          name));
+          name);
+  return notes;
 }
 
 scenario::SecretMask noted_secrets() {

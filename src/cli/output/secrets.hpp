@@ -13,8 +13,8 @@ namespace hearsay::cli {
 /// Several threads may call this.
 void note_secrets(const scenario::Scenario& scenario);
 
-/// Says how to supply the secrets that a written file leaves out.
-void print_given_secrets();
+/// Returns how to supply the secrets that a written file leaves out. It names each secret only once.
+std::string new_notes_on_given_secrets();
 
 scenario::SecretMask noted_secrets();
 

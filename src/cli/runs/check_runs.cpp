@@ -119,7 +119,7 @@ int run_update(const std::vector<CheckJob>& all, const CheckOptions& options) {
     options.outputs.say_line(
         fmt::format("Wrote {} to {}{}.", format_count(all.size(), "scenario"), options.baseline,
                     count > all.size() ? "; it keeps " + format_count(count - all.size(), "other") : ""));
-    print_given_secrets();
+    print_notice(new_notes_on_given_secrets());
   } else {
     complain(fmt::format("{} was not {}{}\n", options.baseline, exists ? "changed" : "written",
                          is_cut_short && !runner::was_signalled() ? ": the time of --for ran out" : ""));
