@@ -7,7 +7,6 @@
 #include "regression/decide.hpp"
 #include "regression/scenario_keys.hpp"
 #include "report/run/result_tables.hpp"
-#include "scenario/key_role.hpp"
 #include "verdict/doubt.hpp"
 
 namespace hearsay::compare {
@@ -47,18 +46,6 @@ bool depends_on_writes(const regression::Change& change) {
                                 : change.kind != regression::Kind::messages;
 }
 
-/// Nodes that no longer hear each other send less. Other faults may have done that, unless they drop less.
-bool may_be_silenced(const report::Result& one, const report::Result& other) {
-  const auto dropped_share = [](const metrics::MessageCounts& messages) {
-    return static_cast<double>(messages.dropped) / std::max(static_cast<double>(messages.sent), 1.0);
-  };
-  const auto faults_of = [](const scenario::Scenario& each) {
-    return scenario::keys_with({scenario::KeyRole::fault}, regression::rules_of(each));
-  };
-  return dropped_share(one.outcome.messages) >= dropped_share(other.outcome.messages) &&
-         faults_of(one.scenario) != faults_of(other.scenario);
-}
-
 report::RelativeResult relative_result_of(const report::VariantResult& row,
                                           const report::VariantResult& reference, double error) {
   report::RelativeResult relative = {changes_between(reference, row, error)};
@@ -70,7 +57,8 @@ report::RelativeResult relative_result_of(const report::VariantResult& row,
   std::vector<regression::Change> reversed;
   if (costs_only_traffic) reversed = changes_between(row, reference, error);
   if (unchecked_share(row) > unchecked_share(reference)) std::erase_if(reversed, depends_on_writes);
-  if (may_be_silenced(row.result, reference.result))
+  // Nodes that no longer hear each other send less, and another fault or network may have done that.
+  if (!regression::have_same_faults_and_network(row.result.scenario, reference.result.scenario))
     std::erase_if(reversed, [](const regression::Change& each) { return each.is_any_traffic(); });
   const std::string better = regression::first_better_in(std::move(reversed));
   if (!worse.empty()) relative.is = report::RelativeResult::Status::worse;

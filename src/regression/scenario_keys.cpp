@@ -11,6 +11,7 @@
 
 #include "base/units.hpp"
 #include "faults/kinds.hpp"
+#include "faults/wording.hpp"
 #include "regression/samples.hpp"
 #include "scenario/key_role.hpp"
 #include "scenario/keys.hpp"
@@ -44,6 +45,10 @@ using scenario::KeyRole;
 
 bool agree_in(std::initializer_list<KeyRole> roles, const Keys& one, const Keys& other) {
   return scenario::keys_with(roles, one) == scenario::keys_with(roles, other);
+}
+
+Keys written_keys(const scenario::Scenario& scenario) {
+  return scenario.written ? scenario::keys_of(*scenario.written) : Keys();
 }
 
 }  // namespace
@@ -85,12 +90,19 @@ bool has_same_load(const Keys& before, const Keys& now) {
   return asks_the_same(before, now) && agree_in({KeyRole::network, KeyRole::load}, before, now);
 }
 
-bool have_same_conditions(const scenario::Scenario& one, const scenario::Scenario& other) {
-  const auto keys = [](const scenario::Scenario& each) {
-    return each.written ? scenario::keys_of(*each.written) : Keys();
+bool have_same_faults_and_network(const scenario::Scenario& one, const scenario::Scenario& other) {
+  const auto faults_of = [](const scenario::Scenario& each) {
+    std::multiset<std::string> all;
+    for (const scenario::Fault& fault : each.faults) all.insert(faults::description_of(fault, each, false));
+    return all;
   };
+  return faults_of(one) == faults_of(other) &&
+         agree_in({KeyRole::network}, written_keys(one), written_keys(other));
+}
+
+bool have_same_conditions(const scenario::Scenario& one, const scenario::Scenario& other) {
   return scale_of(one) == scale_of(other) && rules_of(one) == rules_of(other) &&
-         agree_in({KeyRole::network, KeyRole::load, KeyRole::fault}, keys(one), keys(other));
+         agree_in({KeyRole::network, KeyRole::load, KeyRole::fault}, written_keys(one), written_keys(other));
 }
 
 bool has_expectation(const Keys& keys, const std::string& text) {

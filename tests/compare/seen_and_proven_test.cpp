@@ -98,27 +98,28 @@ TEST_F(SeenAndProven, AFailingRowNamesItsWorstRunOrAllRunsOfARate) {
               ::testing::HasSubstr("Reproduce   hearsay run it.toml --repeat 4 --seed 1\n"));
 }
 
-TEST_F(SeenAndProven, LessTrafficIsNoGainUnderLossierFaults) {
-  const auto row = [](const std::string& loss, std::uint64_t dropped, std::int64_t packets) {
+TEST_F(SeenAndProven, LessTrafficIsAGainOnlyUnderTheSameFaultsAndNetwork) {
+  const auto row = [](const std::string& setting, std::int64_t packets) {
     const auto sending = [=](const scenario::Scenario& each) {
       metrics::Outcome outcome = healthy(each);
-      outcome.messages.dropped = dropped;
       outcome.programs.value().measure("packets").add(packets);
       return outcome;
     };
-    return beside_healthy(sending, 20, "fault.loss.probability=" + loss).rows[1];
+    return beside_healthy(sending, 20, setting).rows[1];
   };
-  const auto status_of = [&](const report::VariantResult& second) {
+  const auto status_of = [&](const std::string& first, const std::string& second) {
     report::ComparisonResult comparison;
-    comparison.rows = {row("20%", 10, 600), second};
+    comparison.rows = {row(first, 600), row(second, 300)};
     set_against(comparison, 0);
     return comparison.rows[1].relative.value().is;
   };
+  const std::string loss = "fault=[{ name = 'a', kind = 'drop', probability = '20%' }]";
   using enum report::RelativeResult::Status;
-  EXPECT_EQ(status_of(row("100%", 50, 300)), alike);
-  EXPECT_EQ(status_of(row("21%", 10, 300)), alike);
-  EXPECT_EQ(status_of(row("20%", 11, 300)), better);
-  EXPECT_EQ(status_of(row("10%", 5, 300)), better);
+  EXPECT_EQ(status_of(loss, "fault=[{ name = 'a', kind = 'drop', probability = '100%' }]"), alike);
+  EXPECT_EQ(status_of(loss, "fault=[{ name = 'a', kind = 'delay', delay = '30s' }]"), alike);
+  EXPECT_EQ(status_of("network.latency=1ms", "network.latency=30s"), alike);
+  EXPECT_EQ(status_of(loss, loss), better);
+  EXPECT_EQ(status_of(loss, "fault=[{ name = 'b', kind = 'drop', probability = 0.2 }]"), better);
 }
 
 TEST_F(SeenAndProven, ADifferenceOfRatesIsAtMostOne) {
