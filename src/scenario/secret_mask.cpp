@@ -142,7 +142,8 @@ std::size_t rest_of_secret(std::string_view text, std::string_view secret) {
   return 0;
 }
 
-/// Whether these bytes are only a part of the path of a scenario, or of an existing file.
+/// Whether these bytes are only a part of the path of an existing file, or an ordinary word in that of a
+/// scenario. A URL with a token may look like the path of a scenario.
 bool lies_in_path(std::string_view text, std::size_t begin, std::size_t end) {
   static const Pattern of_scenario(R"(^[\w./#-]+\.(?:toml|ya?ml|json#\w+)$)");
   const auto is_of_path = [&](std::size_t at) {
@@ -156,7 +157,9 @@ bool lies_in_path(std::string_view text, std::size_t begin, std::size_t end) {
   while (last > end && text[last - 1] == '.') --last;
   const std::string_view path = text.substr(first, last - first);
   std::error_code error;
-  return path.size() > end - begin && (of_scenario.is_in(path) || std::filesystem::exists(path, error));
+  return path.size() > end - begin &&
+         ((of_scenario.is_in(path) && !is_unmistakable(text.substr(begin, end - begin))) ||
+          std::filesystem::exists(path.substr(0, path.find('#', end - first)), error));
 }
 
 }  // namespace
@@ -233,10 +236,22 @@ std::string SecretMask::text(std::string_view text) const {
   return replaced(text, spans_in(text, false), kStars);
 }
 
-std::string SecretMask::prose(std::string_view text, std::string_view stars) const {
+std::vector<SecretMask::Span> SecretMask::spans_in_prose(std::string_view text) const {
   std::vector<Span> spans = spans_in(text, false);
   std::erase_if(spans, [&](const Span& span) { return lies_in_path(text, span.begin, span.end); });
-  return replaced(text, spans, stars);
+  return spans;
+}
+
+std::string SecretMask::prose(std::string_view text, std::string_view stars) const {
+  return replaced(text, spans_in_prose(text), stars);
+}
+
+std::string SecretMask::prose_except(std::string_view text, std::string_view known) const {
+  std::vector<Span> spans = spans_in_prose(text);
+  std::erase_if(spans, [&](const Span& span) {
+    return known.contains(text.substr(span.begin, span.end - span.begin));
+  });
+  return replaced(text, spans, kStars);
 }
 
 std::string SecretMask::name(std::string_view name) const {
@@ -252,8 +267,8 @@ std::string SecretMask::bytes(std::string_view bytes) const {
 
 bool is_unmistakable(std::string_view secret) {
   constexpr int kMinLetters = 9;
-  return std::ranges::count_if(secret, [](unsigned char letter) { return std::isalnum(letter) != 0; }) >=
-         kMinLetters;
+  const auto begins_a_letter = [](unsigned char byte) { return std::isalnum(byte) != 0 || byte >= 0xC0; };
+  return std::ranges::count_if(secret, begins_a_letter) >= kMinLetters;
 }
 
 }  // namespace hearsay::scenario

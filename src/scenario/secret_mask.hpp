@@ -23,8 +23,12 @@ class SecretMask {
 
   std::string text(std::string_view text) const;
 
-  /// For reports. The paths of scenarios and of existing files stay whole, so that commands work.
+  /// For reports. The paths of existing files stay whole, so that commands work. So do those of other
+  /// scenarios, unless the secret is unmistakable.
   std::string prose(std::string_view text, std::string_view stars = kStars) const;
+
+  /// Masks like `prose`, but leaves each piece of a secret that `known` has, too.
+  std::string prose_except(std::string_view text, std::string_view known) const;
 
   /// For what programs compare. A secret stays if it may be an ordinary word: see `is_unmistakable`.
   std::string name(std::string_view name) const;
@@ -40,12 +44,14 @@ class SecretMask {
   };
 
   std::vector<Span> spans_in(std::string_view text, bool is_name) const;
+  std::vector<Span> spans_in_prose(std::string_view text) const;
   static std::string replaced(std::string_view text, const std::vector<Span>& spans, std::string_view stars);
 
   std::shared_ptr<const Index> index_;
 };
 
-/// Whether a secret has so many letters and digits that no name or message has it by chance.
+/// Whether a secret has so many letters and digits that no name or message has it by chance. Each
+/// character outside ASCII counts as a letter.
 bool is_unmistakable(std::string_view secret);
 
 }  // namespace hearsay::scenario

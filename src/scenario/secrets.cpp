@@ -104,6 +104,10 @@ class SecretFinder {
   void add_file(const std::string& text) {
     add(text);
     add_text(text);
+    add_lines(text);
+  }
+
+  void add_lines(const std::string& text) {
     std::istringstream lines(text);
     for (std::string line; std::getline(lines, line);) add(line, 2 * kMinSecret);
   }
@@ -164,6 +168,7 @@ std::vector<std::string> secrets_of(const Scenario& scenario) {
       secrets_in(value).empty() ? finder.add_file(value) : finder.add_text(value);
   for (char** variable = environ; *variable != nullptr; ++variable)
     finder.add_variable(*variable, kMinOfInherited);
+  for (const std::string& secret : finder.all()) finder.add_lines(secret);  // Logs are masked line by line.
   return finder.all();
 }
 

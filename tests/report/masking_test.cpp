@@ -31,6 +31,15 @@ TEST(MaskedFile, LacksThePiecesOfALongSecret_AndSecretsThatOverlap) {
             "is ***.");
 }
 
+TEST(MaskedFile, LacksATokenInAUrlThatEndsLikeAScenario) {
+  EXPECT_EQ(masked_by("Zk3mQ9xTb7", "md", "get https://host/Zk3mQ9xTb7/peers.yaml"),
+            "get https://host/\\*\\*\\*/peers.yaml");
+}
+
+TEST(MaskedFile, LacksANameInAnyScript_IfItHasNineLetters) {
+  EXPECT_EQ(scenario::SecretMask({"Секретный", "Пароль"}).name("Секретный Пароль"), "*** Пароль");
+}
+
 TEST(MaskedFile, KeepsItsNumbers) {
   EXPECT_EQ(masked_by("4711", "json", R"({"t_us":4711,"text":"pin 4711, at 0.4711, id 147112"})"),
             R"({"t_us":4711,"text":"pin ***, at 0.4711, id 147112"})");

@@ -170,7 +170,6 @@ class Tests {
   /// Returns false if interrupted.
   bool run_seed() {
     scenario::Scenario scenario = loaded();
-    note_secrets(scenario);
     const host::Folder logs;
     if (options_.log_stderr) scenario.programs.logs = logs.path();
     say_wrapped(fmt::format("{}: {} on {} node{} for {}s, seed {}", test_.command, test_.workload,
@@ -265,7 +264,7 @@ class Tests {
 int test_program(const TestOptions& options) {
   const search::MaelstromTest test = test_of(options);
   const std::string toml = search::scenario_of(test);
-  runner::load_text(toml, "test", {});
+  note_secrets(runner::load_text(toml, "test", {}));
   if (options.print_scenario) {
     print(VerbatimText{toml});
     return kPass;

@@ -2,11 +2,11 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <mutex>
 #include <ranges>
 #include <set>
 
+#include "base/text.hpp"
 #include "scenario/given_secrets.hpp"
 #include "scenario/secrets.hpp"
 
@@ -18,7 +18,7 @@ struct NotedSecrets {
   std::set<std::string> all;
   scenario::SecretMask mask;
   scenario::SecretMask for_terminal;
-  std::vector<std::string> command_line;
+  std::string command_lines;
 };
 
 NotedSecrets& secrets_of_command() {
@@ -35,13 +35,8 @@ void note_secrets(const scenario::Scenario& scenario) {
   noted.all.insert_range(scenario::secrets_of(scenario));
   if (noted.all.size() == before) return;
   noted.mask = scenario::SecretMask({noted.all.begin(), noted.all.end()});
-  const auto is_for_terminal = [&](const std::string& secret) {
-    const scenario::SecretMask own({secret});
-    return scenario::is_unmistakable(secret) &&
-           std::ranges::all_of(noted.command_line, [&](const auto& word) { return own.text(word) == word; });
-  };
   noted.for_terminal =
-      scenario::SecretMask({std::from_range, noted.all | std::views::filter(is_for_terminal)});
+      scenario::SecretMask({std::from_range, noted.all | std::views::filter(scenario::is_unmistakable)});
 }
 
 std::string new_notes_on_given_secrets() {
@@ -63,12 +58,13 @@ scenario::SecretMask noted_secrets() {
 
 void note_command_line(const std::vector<std::string>& words) {
   const std::scoped_lock lock(secrets_of_command().mutex);
-  secrets_of_command().command_line = words;
+  for (const std::string& word : words)
+    secrets_of_command().command_lines += word + '\0' + shell_word(word) + '\0';
 }
 
 std::string masked_for_terminal(std::string_view text) {
   const std::scoped_lock lock(secrets_of_command().mutex);
-  return secrets_of_command().for_terminal.prose(text);
+  return secrets_of_command().for_terminal.prose_except(text, secrets_of_command().command_lines);
 }
 
 }  // namespace hearsay::cli

@@ -18,8 +18,7 @@ std::string new_notes_on_given_secrets();
 
 scenario::SecretMask noted_secrets();
 
-/// Call this before `note_secrets`. The secrets in these words stay on the terminal, so that each printed
-/// command works as it stands.
+/// What these words have of a secret stays on the terminal, so that each printed command works as it stands.
 void note_command_line(const std::vector<std::string>& words);
 
 /// The terminal of a CI job is its log, so it masks secrets, too. One such as "pass" stays, since Hearsay's

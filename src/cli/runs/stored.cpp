@@ -133,6 +133,7 @@ int show_store(const std::string& path, const ComparisonOptions& options) {
                                                with_row({}, store.plan().rows.at(0))),
                        store.plan().file, store.plan().rows);
   for (const Variant& variant : variants) note_secrets(variant.scenario);
+  note_command_line({command_from_here(store.plan())});
   const std::size_t reference = reference_of(variants, options.reference);
   options.outputs.say_line(headline(store.plan(), variants));
   for (const std::string& line : other_origins(store, own_release())) options.outputs.say_line(line);

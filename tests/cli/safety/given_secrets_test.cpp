@@ -134,6 +134,33 @@ TEST_F(GivenSecret, OrAnyValueLikeOneStaysInAPrintedCommand) {
   EXPECT_THAT(ended.out, HasSubstr("--set nodes.env.AUTH=anonymous --set nodes.env.CLUSTER=staging-cluster"));
 }
 
+TEST_F(GivenSecret, OrAnyValueLikeOneStaysInTheCommandOfAStoredSweep) {
+  here({"sweep", "lone.toml", "--vary=nodes.env.AUTH=anonymous,certificate", "--repeat=1", "--store=s.db",
+        "--set=nodes.forbid=has"});
+  EXPECT_THAT(here({"report", "s.db"}).out, HasSubstr("--set nodes.env.AUTH=anonymous --repeat"));
+}
+
+TEST_F(GivenSecret, IsNotOnTheTerminal_IfTheCommandLineHasOnlyAPartOfIt) {
+  const Ended ended = here({"run", "lone.toml", "--repeat=1", "--set=nodes.pass_env=['API_TOKEN']",
+                            "--set=nodes.env.CLUSTER=staging-cluster", "--set=nodes.forbid=has n"},
+                           {"API_TOKEN=staging-cluster-Kq81"});
+  EXPECT_THAT(ended.out, AllOf(HasSubstr(" ***\""), Not(HasSubstr("Kq8"))));
+}
+
+TEST_F(GivenSecret, OfSeveralLinesIsMaskedLineByLine) {
+  here({"run", "lone.toml", "--repeat=1", "--set=nodes.pass_env=['API_TOKEN']", "--set=nodes.logs=logs"},
+       {"API_TOKEN=BEGIN MADE-UP KEY\nmiddle-Kq81\nEND MADE-UP KEY"});
+  EXPECT_THAT(file("logs/n0.log"), AllOf(HasSubstr("has n0 ***"), Not(HasSubstr("Kq8"))));
+}
+
+TEST_F(GivenSecret, IsNotInTheErrorOfAProgramThatTestCannotStart) {
+  folder_.write("m.sh", "echo \"refused $API_TOKEN\" >&2; exit 1\n");
+  const Ended ended =
+      here({"test", "-w", "broadcast", "--bin", "sh", "--", "-c", "API_TOKEN=$API_TOKEN exec sh m.sh"},
+           {"API_TOKEN=made-up-Kq81"});
+  EXPECT_THAT(ended.err, AllOf(HasSubstr("refused ***"), Not(HasSubstr("Kq8"))));
+}
+
 TEST_F(GivenSecret, IsNotInTheFolderThatTestSaves) {
   folder_.write("m.sh", "#!/bin/sh\necho \"has $2\" >&2\nexec python3 -S " HEARSAY_SOURCE_DIR
                         "/examples/flawed.py selfish\n");
