@@ -29,7 +29,7 @@ bool asks_the_same(const Keys& before, const Keys& now);
 /// Whether the clients, the network and the length of the runs are the same, too.
 bool has_same_load(const Keys& before, const Keys& now);
 
-/// The names of the faults and the spelling of their values do not count.
+/// It compares faults by their meaning, without their names. It compares the network as it is written.
 bool have_same_faults_and_network(const scenario::Scenario& one, const scenario::Scenario& other);
 
 /// Whether two scenarios differ only in their programs, and have the same expectations.

@@ -142,8 +142,8 @@ std::size_t rest_of_secret(std::string_view text, std::string_view secret) {
   return 0;
 }
 
-/// Whether these bytes are only a part of the path of an existing file, or an ordinary word in that of a
-/// scenario. A URL with a token may look like the path of a scenario.
+/// Whether these bytes are a part of a path that must stay whole. A URL with a token may look like the path
+/// of a scenario, so an unmistakable secret stays only if the file exists.
 bool lies_in_path(std::string_view text, std::size_t begin, std::size_t end) {
   static const Pattern of_scenario(R"(^[\w./#-]+\.(?:toml|ya?ml|json#\w+)$)");
   const auto is_of_path = [&](std::size_t at) {

@@ -23,11 +23,11 @@ class SecretMask {
 
   std::string text(std::string_view text) const;
 
-  /// For reports. The paths of existing files stay whole, so that commands work. So do those of other
-  /// scenarios, unless the secret is unmistakable.
+  /// For reports. The path of an existing file stays whole, so that commands work. The path of a missing
+  /// scenario stays whole, too, unless it contains an unmistakable secret.
   std::string prose(std::string_view text, std::string_view stars = kStars) const;
 
-  /// Masks like `prose`, but leaves each piece of a secret that `known` has, too.
+  /// Masks like `prose`, but leaves each secret or piece of one that `known` contains.
   std::string prose_except(std::string_view text, std::string_view known) const;
 
   /// For what programs compare. A secret stays if it may be an ordinary word: see `is_unmistakable`.

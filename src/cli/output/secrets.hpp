@@ -18,7 +18,7 @@ std::string new_notes_on_given_secrets();
 
 scenario::SecretMask noted_secrets();
 
-/// What these words have of a secret stays on the terminal, so that each printed command works as it stands.
+/// The terminal does not mask text that these words contain. So each printed command works as it stands.
 void note_command_line(const std::vector<std::string>& words);
 
 /// The terminal of a CI job is its log, so it masks secrets, too. One such as "pass" stays, since Hearsay's
