@@ -12,7 +12,7 @@
 
 #include "base/unicode.hpp"
 #include "cli/exit_code.hpp"
-#include "cli/output/secrets.hpp"
+#include "cli/secrets.hpp"
 #include "report/table.hpp"
 
 namespace hearsay::cli {

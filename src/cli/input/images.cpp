@@ -7,8 +7,8 @@
 #include <set>
 
 #include "cli/heartbeat.hpp"
-#include "cli/output/secrets.hpp"
 #include "cli/print.hpp"
+#include "cli/secrets.hpp"
 #include "discovery/completion.hpp"
 #include "discovery/image_choice.hpp"
 #include "report/table.hpp"

@@ -12,7 +12,7 @@
 #include "cli/input/known_servers.hpp"
 #include "cli/input/shell_command.hpp"
 #include "cli/output/environment.hpp"
-#include "cli/output/secrets.hpp"
+#include "cli/secrets.hpp"
 #include "cli/shards/search_parts.hpp"
 #include "scenario/groups.hpp"
 #include "scenario/load.hpp"

@@ -14,7 +14,7 @@
 #include "cli/input/known_servers.hpp"
 #include "cli/input/shell_command.hpp"
 #include "cli/input/started_program.hpp"
-#include "cli/output/secrets.hpp"
+#include "cli/secrets.hpp"
 #include "host/node_folder.hpp"
 #include "host/used_files.hpp"
 #include "runner/load.hpp"

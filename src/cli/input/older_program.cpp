@@ -7,7 +7,7 @@
 #include "base/unicode.hpp"
 #include "cli/input/shell_command.hpp"
 #include "cli/input/started_program.hpp"
-#include "cli/output/secrets.hpp"
+#include "cli/secrets.hpp"
 #include "scenario/groups.hpp"
 #include "scenario/placeholders.hpp"
 

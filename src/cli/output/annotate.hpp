@@ -2,8 +2,8 @@
 
 // Annotations for GitHub Actions. All are empty unless GITHUB_ACTIONS says that this program runs there.
 
-#include "cli/output/secrets.hpp"
 #include "cli/print.hpp"
+#include "cli/secrets.hpp"
 #include "report/test_suite.hpp"
 
 namespace hearsay::cli {

@@ -18,7 +18,7 @@
 #include "base/unicode.hpp"
 #include "cli/exit_code.hpp"
 #include "cli/output/precious.hpp"
-#include "cli/output/secrets.hpp"
+#include "cli/secrets.hpp"
 #include "host/used_files.hpp"
 #include "report/masking.hpp"
 #include "report/table.hpp"

@@ -14,7 +14,7 @@
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "cli/input/arguments.hpp"
-#include "cli/output/secrets.hpp"
+#include "cli/secrets.hpp"
 #include "runner/at_once.hpp"
 #include "scenario/given_secrets.hpp"
 #include "scenario/old_formats.hpp"

@@ -1,4 +1,4 @@
-#include "cli/output/secrets.hpp"
+#include "cli/secrets.hpp"
 
 #include <fmt/format.h>
 
