@@ -34,6 +34,10 @@ class Client : public history::Observer {
   virtual void invoke(const history::Operation& operation) = 0;
   virtual std::uint64_t work() { return 0; }
 
+  /// Reads the answers to writes that a node has already sent. Call it before the history records that the
+  /// node goes down, since that cancels all its requests.
+  virtual void read_sent_answers(NodeId /*node*/) {}
+
   /// What an operator does. `ask_to_leave` returns false if the program has no way but SIGTERM.
   virtual bool ask_to_leave(NodeId /*node*/) { return false; }
   virtual void act(NodeId /*node*/, const std::string& /*action*/, std::optional<NodeId> /*target*/) {}

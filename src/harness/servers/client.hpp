@@ -51,6 +51,7 @@ class ServerClient final : public workload::Client {
   void prepare() override { startup_.act(); }
   void invoke(const history::Operation& operation) override { versions_.value().write(operation); }
   std::uint64_t work() override;
+  void read_sent_answers(NodeId node) override { requests_.read_sent_answers(node); }
   bool ask_to_leave(NodeId node) override { return operator_.ask_to_leave(node); }
   void act(NodeId node, const std::string& action, std::optional<NodeId> target) override;
   void ask_for(const std::string& role) override { roles_.ask(role); }

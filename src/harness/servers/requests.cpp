@@ -64,23 +64,7 @@ Tick Requests::next() const {
 
 std::uint64_t Requests::work() {
   for (auto request = requests_.begin(); request != requests_.end();) {
-    try {
-      if (request->began == kNever)
-        begin(*request);
-      else if (request->is_input())
-        work_on_input(*request);
-      else if (!request->command)
-        work_on_socket(*request);
-      else if (cluster_.next(request->node, *request->command) <= cluster_.now())
-        work_on_command(*request, false);
-    } catch (const host::NotVirtual& why) {
-      throw host::NotVirtual(fmt::format("the command of {} cannot have virtual time, since {}",
-                                         quote(request->key), why.what()));
-    }
-    if (!request->is_over && request->last_line != nullptr && request->login == nullptr &&
-        (request->has_last_line ||
-         (!request->partial.empty() && request->last_line->is_in(request->partial))))
-      end(*request, "");
+    advance(*request);
     if (request->is_over) timed_out_.erase(request->node);
     if (!request->is_over && request->gives_up() <= cluster_.now()) {
       give_up(*request);
@@ -89,25 +73,66 @@ std::uint64_t Requests::work() {
       if (!request->failure.empty() && !request->says_no && !was_read) timed_out_.insert(request->node);
     }
     if (request->is_over) {
-      if (request->is_journaled) add_to_run_log(*request);
-      request->command.reset();
-      request->socket.reset();
-      if (on_filtered_ && !request->request->jq.empty())
-        on_filtered_(request->key, request->node, request->filter_error);
-      using Status = Answer::Status;
-      if (request->inquirer)
-        request->inquirer({request->failure.empty() ? Status::yes
-                           : request->says_no       ? Status::no
-                                                    : Status::missing,
-                           request->text, request->failure, request->http ? request->http->status() : 0});
-      else
-        request->done(request->failure);
+      complete(*request);
       request = requests_.erase(request);
     } else {
       ++request;
     }
   }
   return std::exchange(steps_, 0);
+}
+
+void Requests::read_sent_answers(NodeId node) {
+  for (auto request = requests_.begin(); request != requests_.end();) {
+    const bool is_write = request->key == "write" || request->key == "delete";
+    // The exit of a program closes its connections, too. So only the content of an answer counts afterwards.
+    const bool is_conclusive = cluster_.runs(node) || request->must_fit != nullptr || request->http;
+    if (request->node == node && request->began != kNever && !request->is_over && is_write && is_conclusive)
+      advance(*request);
+    if (request->is_over && request->failure.empty()) {
+      complete(*request);
+      request = requests_.erase(request);
+    } else {
+      ++request;
+    }
+  }
+}
+
+/// Sends and receives what is possible now. That may set `is_over`.
+void Requests::advance(Request& request) {
+  try {
+    if (request.began == kNever)
+      begin(request);
+    else if (request.is_input())
+      work_on_input(request);
+    else if (!request.command)
+      work_on_socket(request);
+    else if (cluster_.next(request.node, *request.command) <= cluster_.now())
+      work_on_command(request, false);
+  } catch (const host::NotVirtual& why) {
+    throw host::NotVirtual(
+        fmt::format("the command of {} cannot have virtual time, since {}", quote(request.key), why.what()));
+  }
+  if (!request.is_over && request.last_line != nullptr && request.login == nullptr &&
+      (request.has_last_line || (!request.partial.empty() && request.last_line->is_in(request.partial))))
+    end(request, "");
+}
+
+/// Reports the result of a request that is over to its caller.
+void Requests::complete(Request& request) {
+  if (request.is_journaled) add_to_run_log(request);
+  request.command.reset();
+  request.socket.reset();
+  if (on_filtered_ && !request.request->jq.empty())
+    on_filtered_(request.key, request.node, request.filter_error);
+  using Status = Answer::Status;
+  if (request.inquirer)
+    request.inquirer({request.failure.empty() ? Status::yes
+                      : request.says_no       ? Status::no
+                                              : Status::missing,
+                      request.text, request.failure, request.http ? request.http->status() : 0});
+  else
+    request.done(request.failure);
 }
 
 void Requests::begin(Request& request) {

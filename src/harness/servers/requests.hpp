@@ -86,6 +86,10 @@ class Requests {
   /// Whether a request with this key has got the status 401 or 403.
   bool was_denied(std::string_view key) const { return denied_.contains(key); }
 
+  /// Completes the writes that a node has acknowledged, but whose answers no client has read yet. A write
+  /// that has not succeeded stays open, since the end of the node may be the cause. Call `cancel` next.
+  void read_sent_answers(NodeId node);
+
   /// Ends the requests to a node. Do not call this from `Done` or `Line`.
   void cancel(NodeId node);
 
@@ -146,6 +150,8 @@ class Requests {
     Tick gives_up() const { return timeout == kNever ? kNever : began + timeout; }
   };
 
+  void advance(Request& request);
+  void complete(Request& request);
   void begin(Request& request);
   void connect(Request& request);
   void work_on_command(Request& request, bool has_run);
