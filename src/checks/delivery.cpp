@@ -43,15 +43,12 @@ class Delivery final : public Check {
     const std::vector<NodeId> witnesses = context_.history.witnesses();
     std::map<NodeId, std::vector<VersionIndex>> older;  // by the newcomer
     DeliveryGaps gaps(context_);
-    std::map<NodeId, std::size_t> unshown;  // how many versions each node has not shown
     bool has_judged = false;
     for (VersionIndex index = 0; index < observed_.versions(); ++index) {
       if (!observed_.is_acknowledged(index)) continue;
       const history::LackingNodes lack = required_writes.of(index, witnesses);
       const std::vector<NodeId>& lacking = lack.sure.empty() && !is_sum ? lack.to_refill : lack.sure;
       gaps.add(index, !lacking.empty());
-      if (lacking.empty() && must_be_shown(index, lack))
-        for (const NodeId node : lack.unshown) ++unshown[node];
       has_judged |=
           (!lacking.empty() && lack.is_counted) || (!lack.unsure && shows_delivery(index, lack, witnesses));
       has_judged |= !lack.is_counted && required_writes.bound_among(index, witnesses).size() > 1;
@@ -66,13 +63,17 @@ class Delivery final : public Check {
     gaps.report(found);
     for (const auto& [node, indices] : older) add_behind(node, indices, found);
     if (!context_.history.ambiguity().empty()) return note_ambiguity(found);
-    if (!unshown.empty()) return note_unshown(unshown.begin()->first, unshown.begin()->second, found);
-    if (has_judged) return;
+    if (note_unshown(found) || has_judged) return;
     const char* const why = observed_.acknowledged() == 0 ? (scenario::makes_messages(context_.scenario)
                                                                  ? "the program made no message"
                                                                  : "no node acknowledged a write")
                                                           : "no node is required to keep any write";
     for (const std::string_view metric : {kGone, kMissing}) found.cannot_judge(metric, why);
+  }
+
+  /// Often only the new writes show that a node has rejoined, and therefore needs the older ones.
+  void finish(metrics::ProgramResult& found) const override {
+    if (history_.phase().phase > history::Phase::end && history_.ambiguity().empty()) note_unshown(found);
   }
 
  private:
@@ -113,7 +114,19 @@ class Delivery final : public Check {
            excuses_for(finding, excuses).empty();
   }
 
-  void note_unshown(NodeId node, std::size_t versions, metrics::ProgramResult& found) const {
+  /// Makes the run inconclusive if a node needs writes that its log or subscription has not shown. Returns
+  /// whether there is such a node.
+  bool note_unshown(metrics::ProgramResult& found) const {
+    const std::vector<NodeId> witnesses = history_.witnesses();
+    std::map<NodeId, std::size_t> unshown;  // the number of such writes, by node
+    for (VersionIndex index = 0; index < observed_.versions(); ++index) {
+      if (!observed_.is_acknowledged(index)) continue;
+      const history::LackingNodes lack = history_.required_writes().of(index, witnesses);
+      if (lack.sure.empty() && lack.to_refill.empty() && must_be_shown(index, lack))
+        for (const NodeId node : lack.unshown) ++unshown[node];
+    }
+    if (unshown.empty()) return false;
+    const auto [node, versions] = *unshown.begin();
     const Tick started = context_.history.lifecycles().of(node).started;
     note_unseen(
         found,
@@ -125,6 +138,7 @@ class Delivery final : public Check {
             started > 0 ? ". If it keeps its data in memory, set durable = false in [nodes]" : ""));
     for (const std::string_view metric : {kGone, kMissing})
       found.cannot_judge(metric, "a node has not shown its older writes");
+    return true;
   }
 
   void note_ambiguity(metrics::ProgramResult& found) const {

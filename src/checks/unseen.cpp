@@ -2,7 +2,8 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
+#include <cstdint>
+#include <set>
 
 #include "base/formatting.hpp"
 #include "checks/finding_kinds.hpp"
@@ -31,18 +32,27 @@ bool may_lose_unsynced_writes(const scenario::Scenario& scenario) {
           status_of_count(1, *metric_named(kUnsynced), scenario) != FindingStatus::fails);
 }
 
-void note_blackout(const scenario::Scenario& scenario, metrics::ProgramResult& found) {
-  const auto lost = std::ranges::count_if(found.findings, [&](const metrics::Finding& each) {
-    return each.metric == kUnsynced && each.excused &&
-           (each.excused->metric == kGone || each.excused->metric == kUndone) &&
-           status_of_count(1, *metric_named(each.excused->metric), scenario) == FindingStatus::fails;
-  });
-  if (lost > 0 && scenario.programs.durable && expectation_on(kUnsynced, scenario) == nullptr)
-    note_unseen(
-        found,
-        fmt::format(
-            R"(a loss of power has taken {} from all nodes, and the description does not say whether that may happen. If it must not, add {{ that = "unsynced == 0" }} to "expect". If it may, add {{ that = "unsynced == 0", severity = "warn" }})",
-            format_count(static_cast<std::uint64_t>(lost), "acknowledged write")));
+void note_power_failure_damage(const scenario::Scenario& scenario, metrics::ProgramResult& found) {
+  if (expectation_on(kUnsynced, scenario) != nullptr) return;
+  std::uint64_t lost_writes = 0;
+  std::set<NodeId> broken_nodes;
+  for (const metrics::Finding& each : found.findings_of(kUnsynced)) {
+    const MetricSpec* const metric = each.excused ? metric_named(each.excused->metric) : nullptr;
+    if (metric == nullptr || status_of_count(1, *metric, scenario) != FindingStatus::fails) continue;
+    if (metric->name == kGone || metric->name == kUndone)
+      lost_writes += scenario.programs.durable ? 1U : 0U;
+    else if (!metric->is_loss && metric->name != kDiverged)
+      broken_nodes.insert(each.node);
+  }
+  if (lost_writes == 0 && broken_nodes.empty()) return;
+  note_unseen(
+      found,
+      fmt::format(
+          R"({}, and the description does not say whether that may happen. If it must not, add {{ that = "unsynced == 0" }} to "expect". If it may, add {{ that = "unsynced == 0", severity = "warn" }})",
+          broken_nodes.empty() ? fmt::format("a loss of power has taken {} from all nodes",
+                                             format_count(lost_writes, "acknowledged write"))
+                               : fmt::format("{} did not recover from a loss of power",
+                                             format_count(broken_nodes.size(), "node"))));
 }
 
 }  // namespace hearsay::checks

@@ -21,8 +21,8 @@ void note_unseen(metrics::ProgramResult& found, const scenario::Scenario& scenar
 /// Whether the description says that a loss of power may take acknowledged writes.
 bool may_lose_unsynced_writes(const scenario::Scenario& scenario);
 
-/// Call this after the excuses. If a loss of power has taken a write from all nodes, only the description can
-/// say whether that may happen.
-void note_blackout(const scenario::Scenario& scenario, metrics::ProgramResult& found);
+/// Makes the run inconclusive if a power failure has permanently destroyed a node or an acknowledged write,
+/// and the description does not say whether that is acceptable. Call it after `apply_excuses`.
+void note_power_failure_damage(const scenario::Scenario& scenario, metrics::ProgramResult& found);
 
 }  // namespace hearsay::checks

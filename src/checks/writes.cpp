@@ -15,7 +15,7 @@
 #include "checks/check.hpp"
 #include "checks/finding_kinds.hpp"
 #include "checks/kinds.hpp"
-#include "checks/unseen.hpp"
+#include "checks/request_results.hpp"
 
 namespace hearsay::checks {
 namespace {
@@ -52,10 +52,13 @@ class Writes final : public Check {
     found.unanswered = context_.scenario.publish.versions - taken;
     const std::uint64_t all =
         context_.scenario.publish.versions - failed_deletes_.size();  // the key may have been absent
-    if ((had_to_delete_ || failed_deletes_.size() > 3) && !has_deleted_ && taken > 0)
-      note_unseen(found,
-                  fmt::format("\"delete\" in [nodes] failed {}, and never succeeded: {}",
-                              format_count(failed_deletes_.size(), "time"), failed_deletes_.back().error));
+    if (has_deleted_)
+      note_request_succeeded(found, "delete");
+    else if ((had_to_delete_ || failed_deletes_.size() > 3) && taken > 0)
+      note_request_failed(
+          found, "delete",
+          fmt::format("\"delete\" in [nodes] failed {}, and never succeeded: {}",
+                      format_count(failed_deletes_.size(), "time"), failed_deletes_.back().error));
     found.measure(kRefused) = {all, static_cast<std::int64_t>(all - taken), taken == 0 ? 1 : 0,
                                taken < all ? 1 : 0};
     if (taken == all) return;

@@ -72,7 +72,7 @@ std::string why_no_write_met(const metrics::ProgramResult& found, const scenario
           "no write was under way while fault {} acted, so it has tested nothing. {}", quote(fault.name),
           scenario::makes_messages(scenario)
               ? R"(Give it a longer "for" than the program pauses between two messages, and let "versions" in [publish] count messages until then)"
-              : R"(Raise "versions" in [publish], so that clients write until then)");
+              : R"(Raise "versions" in [publish], so that clients write until then. If the fault need meet no write, give it optional = true)");
   }
   return "";
 }
@@ -82,7 +82,7 @@ Kind writes_under_faults() {
           .applies =
               [](const scenario::Scenario& scenario) {
                 return scenario.programs.server && scenario.publish.versions > 0 &&
-                       (scenario.publish.has_default_versions || scenario::makes_messages(scenario));
+                       (!scenario.publish.has_planned_versions || scenario::makes_messages(scenario));
               },
           .make = make<WritesUnderFaults>};
 }

@@ -1,7 +1,7 @@
 #pragma once
 
-// A partition or a drop tests delivery only if a write is under way while it acts. Hearsay checks that unless
-// the user has planned the writes.
+// A partition or a drop tests delivery only if a write is under way while it acts. Hearsay checks that,
+// unless it has planned the writes itself.
 
 #include <string>
 

@@ -67,6 +67,8 @@ ProgramRun::ProgramRun(const scenario::Scenario& scenario, engine::Observer& obs
       cuts_(scenario, network_.faults()) {
   if (scenario.programs.keeps_run_log || scenario.programs.checks.has("check"))
     history_.tell(lines_.emplace(scenario));
+  if (scenario.programs.checks.has("forbid") && !scenario.programs.has_silent_log)
+    history_.tell(log_visibility_);
   history_.tell(usage_);
   history_.tell(generator_);
   history_.tell(last_writes_);
@@ -346,6 +348,13 @@ void ProgramRun::take_stacks(NodeId node) {
 
 void ProgramRun::count_writes(metrics::Outcome& outcome) {
   apply_findings(found_.findings, is_unseen_, outcome.versions);
+  // A write has not reached all nodes if a node may have lost it since.
+  if (found_.unjudged.contains(checks::kMissing))
+    std::erase_if(
+        outcome.versions, [&, witnesses = history_.witnesses()](const metrics::VersionRecord& each) {
+          const auto index = static_cast<VersionIndex>(each.version - 1);
+          return each.committed != kNever && !history_.required_writes().of(index, witnesses).unshown.empty();
+        });
   checks::GapCount uncounted(checks::kCommits, checks::GapCount::Kind::unchecked);
   if (is_whole_)
     uncounted.add([] { return ""; }, history_.observed_versions().acknowledged() - outcome.versions.size());
@@ -364,9 +373,10 @@ void ProgramRun::finish(metrics::Outcome& outcome, const std::string& why_broken
                         const checks::RunWithout& run_without) {
   cluster_.flush_logs(*this);
   for (NodeId node = 0; why_broken_off.empty() && node < cluster_.nodes(); ++node) note_cut_log(node);
+  if (const auto why = log_visibility_.why_unseen()) found_.cannot_judge(checks::kForbidden, *why);
   checks_.finish(why_broken_off);
   checks::apply_excuses(scenario_, history_.excuses().all(), run_without, found_);
-  checks::note_blackout(scenario_, found_);
+  checks::note_power_failure_damage(scenario_, found_);
   count_writes(outcome);
   if (!checks::mistakes_in(found_).empty()) {
     const auto links = scenario_.programs.server ? stale_links_in(cluster_) : std::vector<StaleLink>();

@@ -19,6 +19,7 @@
 #include "gossip/engine/observer.hpp"
 #include "harness/control.hpp"
 #include "harness/cues.hpp"
+#include "harness/log_visibility.hpp"
 #include "harness/timeline.hpp"
 #include "harness/transport.hpp"
 #include "harness/usage_meter.hpp"
@@ -175,6 +176,7 @@ class ProgramRun final : private Cluster::Listener, private history::Observer {
   workload::LastWrites last_writes_;
   Timeline timeline_;
   UsageMeter usage_;
+  LogVisibility log_visibility_{scenario_.programs, cluster_};
   std::optional<history::JsonLines> lines_;  // if a checker or the run log needs them
   Control control_;
   std::unique_ptr<Transport> transport_;

@@ -155,8 +155,8 @@ struct ProgramResult {
   /// if it did.
   std::map<std::string, std::string> bounds = {};
 
-  /// The requests of the operator in the first run, by key: whether they ever succeeded. One that failed only
-  /// during faults is missing. Stores do not keep them.
+  /// Whether each request of the operator ever succeeded in the first run, by key. One that failed only
+  /// during faults is missing. It also has `delete` if that succeeded. Stores do not keep them.
   std::map<std::string, bool> requests = {};
 
   /// The findings of a metric; with "", the plain warnings.

@@ -74,6 +74,10 @@ struct MetricSpec {
   /// No key of a description asks for it. So its default expectation counts only if the run can judge it.
   bool is_optional = false;
 
+  /// Only a key of the description asks for it. So some run must evaluate it, as if the user had written its
+  /// expectation.
+  bool is_requested = false;
+
   /// Many bugs show in its findings alike. So their signatures also say whether they need a fault.
   bool is_symptom = false;
 

@@ -78,6 +78,7 @@ void upgrade_own_keys(Table& tree) {
 /// No known server had the key `durable`.
 void upgrade_defaults(Table& tree) {
   constexpr std::int64_t kWrites = 10;
+  tree.set("format", kFormatOfScenarios);
   spell_out_faults(tree, "wipe", "any");
   std::vector<Table*> with_sides = tree.entries_of("fault");
   if (!tree["network"].table().members.empty())

@@ -90,6 +90,7 @@ struct ProgramConfig {
   Parameters checks = {};             ///< the keys that checks declare
   bool durable = true;                ///< what a node acknowledged must survive a kill or a stop
   bool is_durable_by_default = true;  ///< The description lacks the key `durable`.
+  bool has_silent_log = false;        ///< A node may log nothing, and `forbid` then holds.
   bool owned = false;  ///< a version belongs to the node that acknowledged it, and ends when that drops it
   Transport transport = Transport::lines;
   std::optional<std::int64_t> date = {};  ///< what clocks show at the start, in seconds since 1970

@@ -139,6 +139,7 @@ ProgramConfig read_programs(Fields fields, Fields& top, const Registry& known, C
   if (fields.read(keys.coverage, programs.coverage)) programs.stop_within = 10 * kSecond;
   fields.read(keys.stop_within, programs.stop_within);
   fields.read(keys.owned, programs.owned);
+  fields.read(keys.silent_log, programs.has_silent_log);
   // A group accepts only those keys of [nodes] that are known by now.
   read_node_groups(fields, nodes->node.table(), members, programs, problems);
   if (!programs.shared.empty() && has_containers(programs))

@@ -212,6 +212,7 @@ class ScenarioReader {
     else
       fields.read(keys.versions, publish.versions);
     publish.has_default_versions = fields.find("versions") == nullptr && !known_.endless;
+    publish.has_planned_versions = !publish.has_default_versions && top_.find("format") != nullptr;
     fields.read(keys.interval, publish.interval, context_);
     if (fields.read(keys.extra, publish.extra) && !scenario_.programs.command.empty())
       problems_.push_back(

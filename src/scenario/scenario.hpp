@@ -78,6 +78,9 @@ struct PublishConfig {
   bool retry = true;  ///< the initiator sends a version again if nobody answers
   bool has_default_versions = false;
 
+  /// Hearsay has chosen `versions` for this file, as for a shrunk failure, whose faults need meet no write.
+  bool has_planned_versions = false;
+
   // Where versions carry entries, nodes write them, and the initiator has nothing to do.
   std::uint32_t entries = 0;  ///< how many keys each version writes; 0: it carries nothing
   std::uint32_t keys = 10;    ///< how many keys there are
@@ -260,6 +263,12 @@ struct Expectation {
   /// as failures, since only that gives them their signatures.
   bool is_weakened = false;
 };
+
+/// Whether the user has asked for the expectation, so that a command cannot pass unless a run evaluates it.
+inline bool is_requested(const Expectation& expectation) {
+  return expectation.source == Expectation::Source::written ||
+         (expectation.condition.spec != nullptr && expectation.condition.spec->is_requested);
+}
 
 /// The expectation with this text. Throws as `parse_condition` does.
 Expectation expectation_that(std::string that, const Location& where = {},

@@ -11,6 +11,7 @@
 #include "base/text.hpp"
 #include "checks/bounds.hpp"
 #include "checks/kinds.hpp"
+#include "checks/request_results.hpp"
 #include "faults/fault_generator.hpp"
 #include "faults/kinds.hpp"
 #include "scenario/groups.hpp"
@@ -96,26 +97,31 @@ void note_promise(const std::string& what, bool is_tested, const std::string& ne
     recorder.want(promise, {what, needs, kPlaceOfChecks});
 }
 
-/// Some run must judge each expectation that the user wrote, unless it only warns.
-void note_expectations(const TestResult& result, const ProgramUnderTest& program, Recorder& recorder) {
+/// Some run must evaluate each expectation that the user has asked for, unless it only warns. A few chosen
+/// tests may not have the fault that a written one is about.
+void note_expectations(const TestResult& result, const TryPlan& plan, Recorder& recorder) {
   for (const auto& [own, judged] :
        std::views::zip(result.scenario.expectations, result.judgement.expectations))
-    if (std::ranges::any_of(program.file.expectations, [&](const scenario::Expectation& each) {
-          return each.source == scenario::Expectation::Source::written &&
-                 each.severity == scenario::Severity::fail && each.that == own.that;
+    if (std::ranges::any_of(plan.program.file.expectations, [&](const scenario::Expectation& each) {
+          return scenario::is_requested(each) && each.severity == scenario::Severity::fail &&
+                 each.that == own.that &&
+                 (plan.has(kSearch) || each.source != scenario::Expectation::Source::written);
         }))
       note_promise(own.that, !judged.is_unseen || judged.verdict != verdict::Verdict::inconclusive,
                    R"(a run that can check it, or severity = "warn"; here )" + judged.obstacle, recorder);
 }
 
-/// An action or a leave that has failed must succeed in some run. A join and a setup also run while the
-/// cluster forms, which the result does not list.
+/// A request that has failed must succeed in some run. A join and a setup also run while the cluster forms,
+/// which the result does not list. So their failures count only if a step has needed them.
 void note_requests(const TestResult& result, Recorder& recorder) {
+  const auto note = [&recorder](const std::string& key, bool has_succeeded) {
+    note_promise(quote(key), has_succeeded,
+                 fmt::format("a run in which it succeeds. Fix {} in [nodes], or remove it", quote(key)),
+                 recorder);
+  };
   for (const auto& [key, has_succeeded] : result.found().requests)
-    if (key != "join" && key != "setup")
-      note_promise(quote(key), has_succeeded,
-                   fmt::format("a run in which it succeeds. Mend {} in [nodes], or remove it", quote(key)),
-                   recorder);
+    if (has_succeeded || (key != "join" && key != "setup")) note(key, has_succeeded);
+  for (const auto& [key, why] : checks::broken_requests(result.found())) note(key, false);
 }
 
 /// Faults that drop messages stand for each other, unless the planned one has sides.
@@ -211,8 +217,7 @@ void note_coverage(const Test& test, const TestResult& result, const TryPlan& pl
   counts.runs = 1;
   counts.fallen = result.found().too_many_nodes_crashed ? 1 : 0;
   note_checks(result, plan.program, recorder);
-  // A few chosen tests may lack the fault that an expectation is about.
-  if (plan.has(kSearch)) note_expectations(result, plan.program, recorder);
+  note_expectations(result, plan, recorder);
   note_requests(result, recorder);
   for (const auto& [message, has_held] : result.found().sometimes) {
     recorder.want({Category::assertion, message}, {.place = kPlaceOfChecks});

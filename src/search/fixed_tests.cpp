@@ -16,6 +16,7 @@
 #include "checks/bounds.hpp"
 #include "checks/finding_kinds.hpp"
 #include "checks/judging/signature.hpp"
+#include "checks/request_results.hpp"
 #include "checks/writes_under_faults.hpp"
 #include "faults/kinds.hpp"
 #include "search/coverage.hpp"
@@ -346,7 +347,9 @@ record::TestRecord FixedTests::judge(Confirmation run) {
     tester_.note_bugs(run);
   }
   if (!entry.is_pair) tester_.warn(run);  // Two nodes may still call the others of a fixed list.
-  if (test.end == TestEnd::undecided) test.stands_for = faults_to_survive(entry);
+  // Other runs can make up for a run that was cut short, but not for one that may have shown a bug.
+  if (test.end == TestEnd::undecided && last.found().description_error.empty())
+    test.stands_for = faults_to_survive(entry);
   return test;
 }
 
@@ -377,6 +380,8 @@ record::TestRecord FixedTests::judge_held(const Confirmation& run) {
   if (const std::string why = checks::why_no_write_met(result.found(), result.scenario);
       has_hit && !why.empty())
     return {test.only_warns() ? TestEnd::untested : TestEnd::undecided, "not tested: " + why};
+  if (const auto broken = checks::broken_requests(result.found()); !broken.empty())
+    return {TestEnd::untested, "not tested: " + broken.begin()->second};
   if (const std::string why = why_no_bound(test, result); !why.empty())
     return {TestEnd::untested, "not tested: " + why};
   if (!test.test.steps.empty() && !has_hit && !result.loses_versions()) {

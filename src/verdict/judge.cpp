@@ -10,6 +10,7 @@
 #include "checks/finding_kinds.hpp"
 #include "checks/gaps.hpp"
 #include "checks/judging/judge.hpp"
+#include "checks/request_results.hpp"
 #include "verdict/caveats.hpp"
 #include "verdict/demand.hpp"
 #include "verdict/during.hpp"
@@ -121,12 +122,18 @@ bool has_checked_uncounted_writes(const Outcome& outcome) {
 std::vector<std::string> unjudged_in(const Scenario& scenario, const ScenarioResult& judgement) {
   std::vector<std::string> all;
   for (const auto& [written, judged] : std::views::zip(scenario.expectations, judgement.expectations))
-    if (written.source == Expectation::Source::written && judged.severity == scenario::Severity::fail &&
+    if (scenario::is_requested(written) && judged.severity == scenario::Severity::fail &&
         judged.verdict == Verdict::inconclusive && judged.is_unseen)
       all.push_back(
           fmt::format(R"(no run has checked {}: {}. Let a run check it, or give it severity = "warn")",
                       quote(judged.that), judged.obstacle.empty() ? judged.why : judged.obstacle));
   return all;
+}
+
+bool has_lost_a_node(const Scenario& scenario, const Outcome& outcome) {
+  return std::ranges::any_of(checks::judge(scenario, outcome).failures(), [](const metrics::Finding& each) {
+    return each.takes_out && each.metric == checks::kCrashes;
+  });
 }
 
 Verdict worst(const ScenarioResult& judgement) {
@@ -169,6 +176,9 @@ ScenarioResult judge(const Scenario& scenario, const Outcome& outcome, std::size
     judgement.reasons.push_back("not everything was checked: " + why_no_version(outcome));
   if (!fits_description)
     judgement.reasons.push_back("not everything was checked: " + outcome.programs->description_error);
+  if (outcome.programs)
+    for (const auto& [key, why] : checks::broken_requests(*outcome.programs))
+      judgement.reasons.push_back("not everything was checked: " + why);
   if (std::string why = why_nothing_is_checked(scenario); !why.empty())
     judgement.reasons.push_back(std::move(why));
   const bool do_others_warn = std::ranges::any_of(scenario.expectations, &Expectation::others_warn);
@@ -181,9 +191,9 @@ ScenarioResult judge(const Scenario& scenario, const Outcome& outcome, std::size
   // A scenario that was never shrunk has faults that its bug does not need.
   if (!do_others_warn)
     add_faults_without_hit(scenario, outcome, judgement);
-  else if (worst(judgement) == Verdict::pass && checks::judge(scenario, outcome).fell_at)
+  else if (worst(judgement) == Verdict::pass && has_lost_a_node(scenario, outcome))
     judgement.reasons.emplace_back(
-        "another crash or hang has ended the run, so it may hide the bug of this test");
+        "another crash or hang has ended a node, so it may hide the bug of this test");
   judgement.bugs = faults_off_their_chance(outcome);
   // A reason, such as an interruption, already says why nothing was seen.
   if (judgement.reasons.empty()) judgement.unjudged = unjudged_in(scenario, judgement);

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "checks/request_results.hpp"
 #include "runner/load.hpp"
 #include "search/confirm.hpp"
 #include "search/list.hpp"
@@ -51,6 +52,33 @@ TEST_F(TrueConclusions, ASignatureWithoutAFrameNamesOnlyASymptom) {
     });
     EXPECT_EQ(searched.failures.at(0).names_a_symptom, !has_frame);
   }
+}
+
+TEST_F(TrueConclusions, ARequestIsBrokenOnlyIfItSucceedsInNoRun) {
+  plan_.only = {"calm", std::string(kSearch)};
+  plan_.rounds = 2;
+  for (const bool works_without_faults : {true, false}) {
+    const Searched searched = tried([works_without_faults](const Scenario& scenario) {
+      Outcome outcome = outcome_with(scenario);
+      if (scenario.name == kSearch)
+        checks::note_request_failed(outcome.programs.value(), "delete", "404");
+      else if (works_without_faults)
+        checks::note_request_succeeded(outcome.programs.value(), "delete");
+      return outcome;
+    });
+    EXPECT_EQ(record::summarize(searched.record).verdict,
+              works_without_faults ? verdict::Verdict::pass : verdict::Verdict::inconclusive);
+  }
+}
+
+TEST_F(TrueConclusions, OtherRunsDoNotMakeUpForATestThatMayHaveShownABug) {
+  const Searched searched = tried([](const Scenario& scenario) {
+    Outcome outcome = outcome_with(scenario);
+    if (scenario.name == "partition")
+      outcome.programs.value().description_error = "a node may have lost writes";
+    return outcome;
+  });
+  EXPECT_THAT(searched.summary.undecided, ::testing::ElementsAre("partition"));
 }
 
 TEST_F(TrueConclusions, AKnownLossIsNotOneThatTheProgramAllows) {

@@ -8,7 +8,7 @@
 #include "base/formatting.hpp"
 #include "base/text.hpp"
 #include "checks/finding_kinds.hpp"
-#include "checks/unseen.hpp"
+#include "checks/request_results.hpp"
 #include "faults/heal.hpp"
 
 namespace hearsay::harness {
@@ -59,7 +59,7 @@ void Operator::need(std::string_view key, NodeId node, std::string_view failure)
     needed_.try_emplace(
         key,
         fmt::format("{} in [nodes] failed on node {} at {}, and never succeeded: {}. So fault {} has not "
-                    "tested it. Mend that request, or give the fault optional = true",
+                    "tested it. Fix that request, or give the fault optional = true",
                     quoted_output(key), node, format_time(cluster_.run_time()), failure,
                     quote(scenario_.faults.at(step - 1U).name)));
 }
@@ -162,9 +162,13 @@ void Operator::act(NodeId node, const std::string& action, std::optional<NodeId>
 }
 
 void Operator::conclude(metrics::ProgramResult& found) const {
-  for (const auto& [key, failure] : failures_) found.requests.emplace(key, !failure);
+  for (const auto& [key, failure] : failures_)
+    if (failure)
+      found.requests.emplace(key, false);
+    else
+      checks::note_request_succeeded(found, key);
   for (const auto& [key, why] : needed_)
-    if (!failures_.contains(key) || failures_.at(key)) checks::note_unseen(found, why);
+    if (!failures_.contains(key) || failures_.at(key)) checks::note_request_failed(found, key, why);
   const auto failed = std::ranges::find_if(
       failures_, [this](const auto& each) { return each.second && !needed_.contains(each.first); });
   if (failed != failures_.end()) found.add(checks::kWarning, failed->second.value());

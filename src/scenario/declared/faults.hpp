@@ -59,7 +59,8 @@ struct FaultKeys : KeysOfTable {
   TypedKey<std::int64_t> limit = add("limit", whole_number(1, kNoBound, 5),
                                      {"the fault hits at most this many messages or nodes", "no limit"});
   TypedKey<bool> optional =
-      add("optional", yes_or_no(), {"true: the run may pass although the fault hits nothing", "false"});
+      add("optional", yes_or_no(),
+          {"true: the run may pass although the fault hits nothing, or meets no write", "false"});
   DeclaredKey ramp = add(
       "ramp", "a table such as { from = \"0%\", to = \"30%\", over = \"10s\" }",
       {.meaning = "a fraction or a duration of the fault changes steadily; \"of\" names it, if several can",

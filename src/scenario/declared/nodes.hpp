@@ -367,6 +367,11 @@ struct NodesKeys : KeysWithRoles {
   TypedKey<std::string> coverage =
       add("coverage", KeyRole::neutral, plain_text("coverage"),
           {"the folder that collects the coverage counters of all runs; nodes then end gracefully", "none"});
+  TypedKey<bool> silent_log =
+      add("silent_log", KeyRole::expectation, yes_or_no(),
+          {"true: the nodes may log nothing. Otherwise \"forbid\" is not checked in a run in which Hearsay "
+           "sees no log, since that may go to a file or wait in a buffer",
+           "false"});
   TypedKey<bool> owned =
       add("owned", KeyRole::question, yes_or_no(),
           {"a write belongs to the node that acknowledged it: eventually, all nodes must "
