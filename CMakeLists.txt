@@ -10,7 +10,7 @@ include(cmake/modules.cmake)
 # The modules: the name, the group that it is compiled with, the modules that it uses, and the libraries that it
 # owns. tests/house checks that all includes follow these arrows.
 set(json nlohmann_json::nlohmann_json)
-module(base       IN core      FOLDER src/base               USES fmt::fmt PkgConfig::XXHASH OWNS ${UTF8PROC})
+module(base       IN core      FOLDER src/base               USES fmt::fmt PkgConfig::XXHASH OWNS ${UTF8PROC} ${RE2})
 module(scenario   IN parsers   FOLDER src/scenario           USES base OWNS tomlplusplus::tomlplusplus ${RE2} ${JQ} ${FYAML} Threads::Threads)
 module(protocol   IN core      FOLDER src/gossip/protocol    USES base scenario)
 module(wire       IN io        FOLDER src/gossip/wire        USES base protocol OWNS ${json})

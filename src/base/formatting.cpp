@@ -5,7 +5,14 @@
 
 #include <span>
 
+#include "base/secret_mask.hpp"
+
 namespace hearsay {
+
+std::string quoted_output(std::string_view text, std::size_t max) {
+  const std::string masked = secret_mask().text(text);
+  return '"' + printable(masked.substr(0, max)) + '"' + (masked.size() > max ? " and so on" : "");
+}
 
 std::string nodes_in_words(const std::vector<NodeId>& nodes) {
   constexpr std::size_t kMaxNamed = 5;

@@ -16,10 +16,8 @@
 
 namespace hearsay {
 
-/// What a program wrote, in quotes, and shortened to fit into a sentence.
-inline std::string quoted_output(std::string_view text, std::size_t max = 200) {
-  return '"' + printable(text.substr(0, max)) + '"' + (text.size() > max ? " and so on" : "");
-}
+/// What a program wrote, in quotes, with its secrets masked, and shortened to fit into a sentence.
+std::string quoted_output(std::string_view text, std::size_t max = 200);
 
 inline std::string capitalized(std::string text) {
   if (!text.empty() && text[0] >= 'a' && text[0] <= 'z') text[0] = static_cast<char>(text[0] - 'a' + 'A');

@@ -10,13 +10,12 @@
 #include <utility>
 
 #include "base/formatting.hpp"
+#include "base/secret_mask.hpp"
 #include "base/text.hpp"
 #include "checks/judging/judge.hpp"
 #include "checks/judging/signature.hpp"
 #include "checks/traces/printed.hpp"
 #include "scenario/pattern.hpp"
-#include "scenario/secret_mask.hpp"
-#include "scenario/secrets.hpp"
 
 namespace hearsay::checks {
 namespace {
@@ -211,9 +210,8 @@ class Contrast {
 };
 
 /// A line is cut only once it is masked, so that no part of a secret stays.
-void hide_secrets(const scenario::Scenario& scenario, std::span<Finding> findings) {
-  if (std::ranges::all_of(findings, [](const Finding& each) { return each.log.empty(); })) return;
-  const scenario::SecretMask mask(scenario::secrets_of(scenario));
+void hide_secrets(std::span<Finding> findings) {
+  const SecretMask mask = secret_mask();
   for (Finding& finding : findings)
     for (std::string& line : finding.log)
       line = mask.text(line).substr(0, finding.heading_of_log.empty() ? std::string::npos : kMaxBytes);
@@ -297,13 +295,13 @@ void add_quotes(const scenario::Scenario& scenario, const Logged& logged,
   Contrast contrast(logged, controls, std::move(failing));
   for (Finding& finding : findings)
     if (!has_log && metrics.erase(finding.metric) > 0) contrast.quote(finding);
-  hide_secrets(scenario, findings);
+  hide_secrets(findings);
 }
 
-void add_quote(const scenario::Scenario& scenario, const Logged& logged, Finding& failure) {
+void add_quote(const Logged& logged, Finding& failure) {
   Contrast(logged, {}, Contrast::nodes_of(failure, logged.nodes) | std::ranges::to<std::set>())
       .quote(failure);
-  hide_secrets(scenario, {&failure, 1});
+  hide_secrets({&failure, 1});
 }
 
 std::vector<std::string> gist_of(std::vector<std::string> lines, bool is_quote) {

@@ -86,7 +86,7 @@ void add_quotes(const scenario::Scenario& scenario, const Logged& logged,
                 std::span<const LoggedControl* const> controls, std::vector<metrics::Finding>& findings);
 
 /// Gives a failure of all nodes its quote, if there is one.
-void add_quote(const scenario::Scenario& scenario, const Logged& logged, metrics::Finding& failure);
+void add_quote(const Logged& logged, metrics::Finding& failure);
 
 /// Cuts a long log down to the beginning and the end of its trace. A quote begins with its trace.
 std::vector<std::string> gist_of(std::vector<std::string> lines, bool is_quote);

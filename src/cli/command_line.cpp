@@ -25,7 +25,6 @@
 #include "cli/input/unknown_word.hpp"
 #include "cli/output/annotate.hpp"
 #include "cli/print.hpp"
-#include "cli/secrets.hpp"
 #include "faults/kinds.hpp"
 #include "gossip/protocol/protocols.hpp"
 #include "runner/memory.hpp"
@@ -172,7 +171,6 @@ int run_command_line(int argc, char** argv, const char* version, const char* com
   make_tables();
   runner::set_memory_alarm({.end = end_at_memory_limit, .warn = warn_of_memory});
   if (argc > 0) set_program_name(argv[0]);
-  note_command_line({argv, argv + argc});
   int exit_code = kPass;
   try {
     heartbeat().start();

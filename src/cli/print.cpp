@@ -10,9 +10,9 @@
 #include <cstdlib>
 #include <system_error>
 
+#include "base/secret_mask.hpp"
 #include "base/unicode.hpp"
 #include "cli/exit_code.hpp"
-#include "cli/secrets.hpp"
 #include "report/table.hpp"
 
 namespace hearsay::cli {
@@ -61,7 +61,7 @@ std::string_view variable_text(const char* name) {
 }  // namespace
 
 std::string harmless(std::string_view plain, bool colour) {
-  const std::string masked = masked_for_terminal(plain);
+  const std::string masked = masked_report(plain);
   std::string out;
   for (std::string_view text = masked; !text.empty();) {
     const std::size_t code = colour ? own_colour(text) : 0;

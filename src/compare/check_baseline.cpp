@@ -6,6 +6,7 @@
 #include <set>
 
 #include "base/errors.hpp"
+#include "base/secret_mask.hpp"
 #include "base/text.hpp"
 #include "base/units.hpp"
 #include "compare/check_sides.hpp"
@@ -43,17 +44,16 @@ bool is_only_renamed(const std::string& key, const Keys& before, const Keys& now
 }
 
 /// A baseline may spell out a secret that no scenario of today has.
-std::string format_without_secrets(const std::string& key, const Keys& before, const Scenario& today) {
+std::string format_without_secrets(const std::string& key, const Keys& before) {
   const std::string& value = before.at(key);
   if (value.contains("<secret:")) return shortened(value);
-  std::string text = scenario::without_secrets(value, scenario::secrets_in_variable(key, value));
+  std::set<std::string> secrets(std::from_range, scenario::secrets_in_variable(key, value));
   const std::string placeholder = '{' + key.substr(key.rfind('.') + 1) + '}';  // as in "--password {word}"
   for (const auto& [other, use] : before)
     if (const std::size_t at = use.find(placeholder); at != std::string::npos)
-      text = scenario::without_secrets(
-          text,
+      secrets.insert_range(
           scenario::secrets_in_variable(other, std::string(use).replace(at, placeholder.size(), value)));
-  return shortened(scenario::without_secrets(text, scenario::secrets_of(today)));
+  return shortened(masked_report(SecretMask(secrets).text(value)));
 }
 
 void tell_changes(const BaselineEntry& before, const std::string& program, CheckJob& work) {
@@ -72,10 +72,8 @@ void tell_changes(const BaselineEntry& before, const std::string& program, Check
     if (says_the_same(value_in(before.keys), value_in(work.keys))) continue;
     if (scenario::has_containers(work.scenario.programs) && is_only_renamed(key, before.keys, work.keys))
       continue;
-    const std::string was =
-        before.keys.contains(key) ? format_without_secrets(key, before.keys, work.scenario) : "not set";
-    const std::string now =
-        shortened(scenario::without_secrets(value_in(work.keys), scenario::secrets_of(work.scenario)));
+    const std::string was = before.keys.contains(key) ? format_without_secrets(key, before.keys) : "not set";
+    const std::string now = shortened(masked_report(value_in(work.keys)));
     work.notes.push_back(was == now ? fmt::format("{} has changed, and still begins with {}", key, now)
                                     : fmt::format("{} was {}, and is now {}", key, was, now));
   }

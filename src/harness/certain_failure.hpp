@@ -9,7 +9,6 @@
 #include "checks/judging/verify.hpp"
 #include "checks/kinds.hpp"
 #include "gossip/engine/observer.hpp"
-#include "scenario/secrets.hpp"
 
 namespace hearsay::harness {
 
@@ -21,8 +20,7 @@ inline bool may_need_a_disk(const checks::MetricSpec& metric) {
 /// Tells the observer that the run has failed. No fault gets the blame yet.
 inline void announce(const metrics::Finding& failure, const scenario::Scenario& scenario,
                      engine::Observer& observer) {
-  const std::string text =
-      scenario::without_secrets(checks::without_blame(failure), scenario::secrets_of(scenario));
+  const std::string text = checks::without_blame(failure);
   observer.failed(fmt::format("seed {} has failed: {}", scenario.seed, text.substr(0, text.find('\n'))));
 }
 

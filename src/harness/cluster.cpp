@@ -85,8 +85,7 @@ Cluster::Cluster(scenario::ProgramConfig programs, NodeId nodes, Options options
                                                   : nullptr,
                     .log = std::make_unique<Log>(
                         Log::Files{options_.has_network ? "" : fmt::format("{}/{}.log", folder_.path(), name),
-                                   keeps_logs ? log : ""},
-                        options_.mask),
+                                   keeps_logs ? log : ""}),
                     .folder = fmt::format("{}/{}", folder_.path(), name),
                     .command = programs_.command,
                     .clock_step = date() - kUsualDate});

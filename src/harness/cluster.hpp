@@ -54,7 +54,6 @@ class Cluster {
     bool may_lose_power = false;
     bool may_hang = false;  ///< a program that never pauses has a bug; else it needs real time
     std::vector<std::string> environment = {};
-    scenario::SecretMask mask = {};  ///< for the files in `logs`
   };
 
   /// What placeholders stand for in one request.

@@ -6,10 +6,12 @@
 
 #include <algorithm>
 #include <cstdio>
+#include <ranges>
 #include <utility>
 #include <variant>
 
 #include "base/formatting.hpp"
+#include "base/secret_mask.hpp"
 #include "workload/generator.hpp"
 
 namespace hearsay::harness {
@@ -21,6 +23,45 @@ bool user_goes_on() {
   pollfd input = {STDIN_FILENO, POLLIN, 0};
   char letter = 0;
   return poll(&input, 1, kMilliseconds) > 0 && (read(STDIN_FILENO, &letter, 1) <= 0 || letter == '\n');
+}
+
+/// Masks the fields of the history that come from nodes.
+std::string masked_history(std::string_view history, const SecretMask& mask) {
+  std::string masked;
+  for (const auto each : std::views::split(history, '\n')) {
+    const std::string_view line(each);
+    const bool is_log = line.contains(R"("type":"log")");
+    const auto is_data = [is_log](std::string_view key) {
+      return key == "error" || key == "matches" || (is_log && key == "text");
+    };
+    if (!line.empty()) masked += mask.json(line, SecretMask::Scope::data, is_data) + '\n';
+  }
+  return masked;
+}
+
+/// Reports, pages and saved files take the data of nodes from the run log. No check reads it.
+void mask_run_log(metrics::RunLog& log) {
+  const SecretMask mask = secret_mask();
+  if (mask.is_empty()) return;
+  const auto mask_text = [&mask](std::string& text) { text = mask.text(text); };
+  for (metrics::RunLog::Message& message : log.messages) {
+    mask_text(message.type);
+    message.body = log.has_packets ? mask.bytes(message.body)
+                                   : mask.json(message.body, SecretMask::Scope::data,
+                                               [](std::string_view) { return true; });
+  }
+  for (metrics::RunLog::Line& line : log.lines) mask_text(line.text);
+  for (metrics::RunLog::Request& request : log.requests) {
+    mask_text(request.operation);
+    mask_text(request.answer);
+  }
+  for (metrics::RunLog::Start& start : log.starts) {
+    mask_text(start.command);
+    std::ranges::for_each(std::views::values(start.files), mask_text);
+  }
+  for (auto& [node, lines] : log.stacks) std::ranges::for_each(lines, mask_text);
+  std::ranges::for_each(std::views::values(log.files), mask_text);
+  log.history = masked_history(log.history, mask);
 }
 
 }  // namespace
@@ -158,6 +199,7 @@ std::shared_ptr<const metrics::RunLog> Inspector::finish(const history::JsonLine
     run_log_->history = history->text();
     run_log_->is_whole &= history->is_whole();
   }
+  if (is_on()) mask_run_log(*run_log_);
   return std::move(run_log_);
 }
 

@@ -17,7 +17,7 @@
 
 namespace hearsay::harness {
 
-Log::Log(Files files, scenario::SecretMask mask) : source_(std::move(files.source)), mask_(std::move(mask)) {
+Log::Log(Files files) : source_(std::move(files.source)) {
   if (files.kept.empty()) return;
   file_.open(files.kept, std::ios::binary | std::ios::trunc);
   if (!file_)
@@ -121,7 +121,8 @@ std::string Log::tail() const {
 }
 
 std::string quoted_line(std::string_view line, std::size_t max) {
-  return "\n  | " + printable(line.substr(0, max), "\t") + (line.size() > max ? "…" : "");
+  const std::string masked = secret_mask().text(line);
+  return "\n  | " + printable(masked.substr(0, max), "\t") + (masked.size() > max ? "…" : "");
 }
 
 }  // namespace hearsay::harness

@@ -10,9 +10,9 @@
 #include <utility>
 #include <vector>
 
+#include "base/secret_mask.hpp"
 #include "base/time.hpp"
 #include "host/descriptor.hpp"
-#include "scenario/secret_mask.hpp"
 
 namespace hearsay::harness {
 
@@ -27,7 +27,7 @@ class Log {
   };
 
   /// Throws CannotRun if `kept` cannot be written. Only that file is masked.
-  explicit Log(Files files, scenario::SecretMask mask = {});
+  explicit Log(Files files);
   ~Log();
   Log(const Log&) = delete;
   Log& operator=(const Log&) = delete;
@@ -66,7 +66,7 @@ class Log {
   host::Descriptor reader_;
   std::string partial_;  // the last line of the source, without its end
   std::ofstream file_;
-  scenario::SecretMask mask_;
+  SecretMask mask_ = secret_mask();
   std::size_t bytes_ = 0;
   Tick began_ = kNever;
   std::vector<std::pair<Tick, std::string>> early_;

@@ -49,7 +49,7 @@ class OneStart : private Phases {
   /// The program's own error is a likelier cause than the description, so it comes first.
   std::string with_complaint(const std::string& why, const checks::Logged& logged) const {
     metrics::Finding failure;
-    checks::add_quote(scenario_, logged, failure);
+    checks::add_quote(logged, failure);
     if (failure.log.empty()) return why;
     std::string text = lower_case(failure.heading_of_log) + ':';
     for (const std::string& line : checks::gist_of(failure.log, true)) text += quoted_line(line);

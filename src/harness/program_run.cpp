@@ -19,7 +19,6 @@
 #include "harness/stale_links.hpp"
 #include "harness/time_modes.hpp"
 #include "metrics/loss.hpp"
-#include "scenario/secrets.hpp"
 
 namespace hearsay::harness {
 namespace {
@@ -35,7 +34,6 @@ Cluster::Options options_of(const scenario::Scenario& scenario, engine::Observer
         way.how == faults::Takedown::Mode::power_off && !way.wipe && fault.has(faults::kRestart);
   }
   if (is_virtual) options.randomness = RandomKey(scenario.seed, "programs");
-  if (!scenario.programs.logs.empty()) options.mask = scenario::SecretMask(scenario::secrets_of(scenario));
   transport_of(scenario).equip(scenario, options);
   return options;
 }

@@ -6,6 +6,8 @@
 #include <tuple>
 
 #include "base/check.hpp"
+#include "base/secret_mask.hpp"
+#include "checks/judging/signature.hpp"
 #include "regression/alarms.hpp"
 #include "regression/amounts.hpp"
 #include "regression/differences.hpp"
@@ -18,6 +20,26 @@ namespace {
 
 /// Nobody notices a shorter recovery, so ratios of shorter ones say nothing.
 constexpr double kShortestWait = 100 * kMillisecond;
+
+/// A stored signature may spell out a value that is now masked. It then takes the name of the new one.
+Samples with_masked_signatures(Samples stored, const metrics::Outcome& now) {
+  if (!now.programs) return stored;
+  const auto rename = [](auto& by_signature, const std::string& signature) {
+    if (!by_signature || by_signature->contains(signature)) return;
+    const auto old = std::ranges::find(*by_signature, checks::masked_signature(signature),
+                                       [](const auto& each) { return checks::masked_signature(each.first); });
+    if (old == by_signature->end()) return;
+    auto entry = by_signature->extract(old);
+    entry.key() = signature;
+    by_signature->insert(std::move(entry));
+  };
+  for (const metrics::Finding& finding : now.programs->findings)
+    if (const std::string signature = checks::signature_of(finding); signature.contains(SecretMask::kStars)) {
+      rename(stored.signatures, signature);
+      rename(stored.findings, signature);
+    }
+  return stored;
+}
 
 /// A metric, and all that the tests have found about it.
 struct Weighed {
@@ -234,7 +256,8 @@ Change change_of(const Weighed& weighed, Range range, const ComparisonTerms& ter
 
 }  // namespace
 
-std::vector<Change> compare(const Samples& before, const NewRuns& now, const ComparisonTerms& terms) {
+std::vector<Change> compare(const Samples& stored, const NewRuns& now, const ComparisonTerms& terms) {
+  const Samples before = with_masked_signatures(stored, now.outcome);
   const NodeKind nodes = !now.outcome.programs                 ? NodeKind::built_in
                          : scenario::never_rests(now.scenario) ? NodeKind::servers
                                                                : NodeKind::programs;

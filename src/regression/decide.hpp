@@ -33,7 +33,7 @@ struct ComparisonTerms {
 };
 
 /// Returns one change for each metric of either side.
-std::vector<Change> compare(const Samples& before, const NewRuns& now, const ComparisonTerms& terms);
+std::vector<Change> compare(const Samples& stored, const NewRuns& now, const ComparisonTerms& terms);
 
 /// Applies only the statistics, to exact samples of servers. The study of their error rates uses this.
 std::vector<Change> compare_samples(const Samples& before, const Samples& now, double error,

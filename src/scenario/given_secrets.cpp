@@ -1,12 +1,17 @@
 #include "scenario/given_secrets.hpp"
 
 #include <fmt/format.h>
+#include <unistd.h>
+#include <xxhash.h>
 
 #include <algorithm>
 #include <cctype>
 #include <cstdlib>
+#include <cstring>
 #include <mutex>
+#include <ranges>
 
+#include "base/secret_mask.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "scenario/pattern.hpp"
@@ -42,20 +47,27 @@ struct Spot {
   bool reaches_program;
 };
 
-constexpr std::int64_t kMinNumber = 100'000;  // A smaller one is rather a size or a count.
+constexpr std::size_t kNoWord = 12;  // A text of this length is not in a setting by chance.
+
+/// Returns the smallest number that can be a secret. Under most keys, a small one is a size or a count.
+std::int64_t min_secret_number(const std::string& key) {
+  static const Pattern of_password("(?i)(?:passw(?:or)?d|passphrase|pwd)$");
+  return of_password.is_in(key) ? 0 : 100'000;
+}
 
 /// Whether a setting has kept the spelling of a fraction or a small number, such as 1.10.
-bool is_typed_number(const Node& node, const std::string& text) {
+bool is_typed_number(const Node& node, const std::string& key, const std::string& text) {
   if (!is_setting(node.where) || !respelled_by_toml("nodes.env.", text)) return false;
   const Node number = parse_value(text, {}).value();
   const auto whole = number.as<std::int64_t>();
-  return !whole || *whole < kMinNumber;
+  return !whole || *whole < min_secret_number(key);
 }
 
 void collect_spots(Node& node, const std::string& key, bool reaches, std::vector<Spot>& all) {
-  if (const auto text = node.as<Text>(); text != nullptr && !is_typed_number(node, text->text))
+  if (const auto text = node.as<Text>(); text != nullptr && !is_typed_number(node, key, text->text))
     all.push_back({key, text->text, &node, reaches});
-  if (const auto number = node.as<std::int64_t>(); number != nullptr && reaches && *number >= kMinNumber)
+  if (const auto number = node.as<std::int64_t>();
+      number != nullptr && reaches && *number >= min_secret_number(key))
     all.push_back({key, fmt::to_string(*number), &node, reaches});
   if (auto* const array = std::get_if<Array>(&node.value)) {
     std::string option;  // The word after it is its value.
@@ -78,43 +90,10 @@ std::vector<Spot> spots_in(Table& tree) {
   return all;
 }
 
-/// Whether a word turns something on or off, whatever its key is.
-bool is_switch(std::string_view word) {
-  static const Pattern switches(
-      "(?i)^(?:optional|required?|mandatory|prefer(?:red)?|allow(?:ed)?|deny|denied|forbid(?:den)?|strict|"
-      "permissive|always|never|auto(?:matic)?|manual|enable|disable|enforced?|ignored?|skip)$");
-  return switches.is_in(word);
-}
-
-/// Returns the values that name a mode, as in AUTH=ldap, or that address data, as in partition_key=region.
-std::vector<std::string_view> plain_values_in(std::string_view text) {
-  static const Pattern of_mode(
-      R"((?i)(?:auth|authorization|encrypt)["']?[ \t=:]+["']?)"
-      "(want|need|request|default|anonymous|noauth|open|trust|(?:in)?secure|simple|plain(?:text)?|static|"
-      "local|"
-      "internal|external|file|password|token|opportunistic|verify(?:-ca|-full)?|mutual|mtls|sasl(?:_[a-z]+)?|"
-      "ldap|oauth2?|oidc|saml|kerberos|gssapi|digest|hmac|(?:client-)?cert(?:ificate)?|scram(?:-sha-[0-9]+)?|"
-      "aes-?[0-9]{3})"
-      R"((?:$|[\s"',;&]))");
-  static const Pattern of_data(
-      "(?i)(?:^|[^a-z])(?:partition(?:ing)?|shard(?:ing)?|rout(?:e|ing)|sort|range|hash|row|column|primary|"
-      "foreign|unique|index|lookup|cache|lock|leader|group(?:ing)?|dedup[a-z]*|idempotency|ordering|record|"
-      "message|map|tag|label|topology|affinity|topic|counter)[-_.]?key"
-      R"(["']?[ \t=:]+["']?([a-z_.:/,-]{1,32}[0-9]{0,3})(?:$|[\s"';&]))");
-  std::vector<std::string_view> all = of_mode.all_in(text);
-  std::ranges::copy(of_data.all_in(text), std::back_inserter(all));
-  return all;
-}
-
-/// A reference hides a value from all that compares settings. So fewer values get one than get a mask.
 std::vector<std::string> secrets_at(const Spot& spot) {
   if (!spot.reaches_program) return {};
-  const std::string assignment = spot.key + '=' + spot.text;
-  const std::vector<std::string_view> plain = plain_values_in(assignment);
   std::vector<std::string> all = secrets_in_variable(spot.key, with_masked_references(spot.text));
-  std::erase_if(all, [&](const std::string& each) {
-    return !spot.text.contains(each) || is_switch(each) || std::ranges::contains(plain, each);
-  });
+  std::erase_if(all, [&](const std::string& each) { return !spot.text.contains(each); });
   return all;
 }
 
@@ -148,7 +127,6 @@ void name_secret(const Spot& spot, const std::string& secret, const Table& tree,
 /// Returns whether the value had one of these secrets. A short one may also be an ordinary word, so it counts
 /// only as a whole value, as a whole word with a digit, or where it looks like a secret.
 bool conceal_spot(const Spot& spot, const Table& tree, NamedSecrets named) {
-  constexpr std::size_t kNoWord = 12;
   std::erase_if(named, [&](const auto& each) {
     const std::string& secret = each.second;
     const bool is_whole = secret == spot.text || (secret.find_first_of("0123456789") != std::string::npos &&
@@ -161,6 +139,22 @@ bool conceal_spot(const Spot& spot, const Table& tree, NamedSecrets named) {
   if (!spot.node->is<Text>()) spot.node->value = Text{"", spot.node->where};
   std::get<Text>(spot.node->value).text = with_references(spot.text, named);
   return true;
+}
+
+/// Returns the masked variables that a shell may have expanded into a setting, as in --set "KEY=$TOKEN".
+NamedSecrets long_secrets_of_environment(const Table& tree) {
+  const Node& listed = tree["nodes"]["pass_env"];
+  NamedSecrets all;
+  for (char** variable = environ; *variable != nullptr; ++variable) {
+    const std::string name(*variable, std::strcspn(*variable, "="));
+    const char* const value = std::getenv(name.c_str());
+    if (value == nullptr || std::strlen(value) < kNoWord) continue;
+    const bool is_passed = listed.text() == name || std::ranges::contains(listed.array(), name, &Node::text);
+    if (is_passed ? is_passed_secret(name, value)
+                  : std::ranges::contains(secrets_in_variable(name, value), value))
+      all[name] = value;
+  }
+  return all;
 }
 
 /// Adds the secrets of the setting to `named`.
@@ -184,39 +178,60 @@ std::string conceal_setting(const std::string& setting, NamedSecrets& named) {
   return has_secret ? key + '=' + (is_bare ? value->text() : toml_value(*value)) : setting;
 }
 
+/// Names each reference after a checksum of its secret, so that rows with different secrets stay different.
+/// The checksum has only 16 bits, too few to confirm a guess.
+std::string with_checksums(const std::string& setting, const NamedSecrets& secrets) {
+  const std::size_t equals = setting.find('=');
+  if (equals == std::string::npos ||
+      !std::ranges::contains(kSectionsWithSecrets, trimmed(setting.substr(0, setting.find('.')))))
+    return setting;
+  std::string value = setting.substr(equals + 1);
+  NamedSecrets renamed;
+  for (const auto& [name, secret] : secrets)
+    if (value.contains(secret))
+      renamed[fmt::format("SECRET_{:04X}", XXH32(secret.data(), secret.size(), 0) & 0xFFFF)] = secret;
+  return setting.substr(0, equals + 1) + with_references(value, renamed);
+}
+
 std::string conceal_options(std::string_view command, NamedSecrets& named) {
   std::string text;
   std::size_t done = 0;
   const std::vector<PrintedWord> words = printed_words(command);
   for (std::size_t i = 1; i < words.size(); ++i) {
-    if (words[i - 1].text != "--set") continue;
+    const std::string& option = words[i - 1].text;
+    if (option != "--set" && option != "--vary" && option != "--reference") continue;
     text.append(command, done, words[i].begin - done)
-        .append(shell_word(conceal_setting(words[i].text, named)));
+        .append(shell_word(option == "--set" ? conceal_setting(words[i].text, named)
+                                             : with_checksums(words[i].text, named)));
     done = words[i].end;
   }
   return text.append(command, done);
 }
-
-}  // namespace
 
 NamedSecrets given_secrets() {
   const std::scoped_lock lock(secrets_of_process().mutex);
   return secrets_of_process().all;
 }
 
+}  // namespace
+
 void take_given_secrets(Table& tree) {
   const std::vector<Spot> all = spots_in(tree);
+  const NamedSecrets of_environment = long_secrets_of_environment(tree);
   const std::scoped_lock lock(secrets_of_process().mutex);
   NamedSecrets& named = secrets_of_process().all;
   for (const std::string& name : unlisted_references(tree))
     unlisted_secret(name);  // These keep their values.
   for (const Spot& spot : all) {
     if (!is_setting(spot.node->where)) continue;
+    for (const auto& [name, value] : of_environment)
+      if (spot.text.contains(value)) named.try_emplace(name, value);
     if (is_used_as_secret(spot, all)) name_secret(spot, spot.text, tree, named);
     for (const std::string& secret : secrets_at(spot)) name_secret(spot, secret, tree, named);
   }
   for (const Spot& spot : all)
     if (is_setting(spot.node->where)) conceal_spot(spot, tree, named);
+  register_secrets(std::views::values(named) | std::ranges::to<std::vector>());  // An error may quote them.
 }
 
 std::optional<std::string> unlisted_secret(const std::string& name) {
@@ -238,6 +253,17 @@ std::string concealed_setting(const std::string& setting) {
   return conceal_setting(setting, named);
 }
 
+std::string concealed_variation(const std::string& setting) {
+  NamedSecrets named = given_secrets();
+  conceal_setting(setting, named);
+  return with_checksums(setting, named);
+}
+
+Settings concealed_row(Settings row) {
+  for (auto& [key, value] : row) value = concealed_variation(key + '=' + value).substr(key.size() + 1);
+  return row;
+}
+
 std::string concealed_options(std::string_view command) {
   NamedSecrets named = given_secrets();
   return conceal_options(command, named);
@@ -253,6 +279,18 @@ std::string concealed_scenario(const std::string& toml, std::string_view options
   return has_secret ? to_readable_toml(tree) : toml;
 } catch (const InputError&) {
   return toml;  // The command that runs it reports the damage.
+}
+
+std::string new_notes_on_given_secrets() {
+  static std::set<std::string> reported;
+  std::string notes;
+  for (const auto& [name, value] : given_secrets())
+    if (reported.insert(name).second)
+      notes += fmt::format(
+          "the secret {0} is not saved; give the same --set again, or set the environment variable "
+          "{0} for a scenario that has <secret:{0}>. If it is no secret, write it into the scenario\n",
+          name);
+  return notes;
 }
 
 std::set<std::string> references_in(std::string_view text) {

@@ -12,6 +12,7 @@
 #include <span>
 #include <utility>
 
+#include "base/secret_mask.hpp"
 #include "base/text.hpp"
 #include "scenario/compose/service.hpp"
 #include "scenario/compose/variables.hpp"

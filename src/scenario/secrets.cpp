@@ -6,88 +6,116 @@
 
 #include <algorithm>
 #include <cctype>
+#include <cstdlib>
 #include <filesystem>
-#include <functional>
 #include <set>
 #include <sstream>
 
+#include "base/inherited_variables.hpp"
 #include "base/read_file.hpp"
+#include "base/secret_mask.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "scenario/decode.hpp"
 #include "scenario/pattern.hpp"
 #include "scenario/placeholders.hpp"
-#include "scenario/secret_mask.hpp"
 #include "scenario/secret_references.hpp"
 
 namespace hearsay::scenario {
 namespace {
 
-bool suggests_a_secret(std::string_view name) {
+/// Whether a name ends in a word for a credential, as API_TOKEN does.
+bool names_a_credential(std::string_view name) {
   static const Pattern ends(
       R"((?i)(?:authorization|auth|token|secrets?|pass|passw(?:or)?d|passphrase|_pwd|cookie|credentials?|encrypt|)"
       R"((?:[-_.]|api|auth|access|secret|private|shared)key|(?-i:[a-z]Key))(?:[-_.]?(?:id|value|base|\d+))?$)");
   return ends.is_in(name);
 }
 
-/// This is weaker, so only a long value counts.
-bool hints_at_a_secret(std::string_view name) {
-  static const Pattern hints("(?i)passw(?:or)?d|secret|token|api_?key|webhook");
-  static const Pattern of_setting(
-      "(?i)(?:file|path|dir|name|type|mode|method|header|ttl|timeout|enabled|store|provider)$");
-  return hints.is_in(name) && !of_setting.is_in(name);
+/// Whether a value is a switch, a path, an option or the name of a variable, whatever its own name is.
+bool is_plain_setting(std::string_view value) {
+  static const Pattern plain(
+      "(?i:^(?:true|false|none|null|enabled?|disabled?|bearer|basic|pass|fail|failure|error|name|message|"
+      "optional|"
+      "required?|mandatory|prefer(?:red)?|allow(?:ed)?|deny|denied|forbid(?:den)?|strict|permissive|always|"
+      "never|"
+      "auto(?:matic)?|manual|enforced?|ignored?|skip)$)"
+      R"(|^\.{0,2}/[a-z\d_./{}-]*$|^[a-z][a-z\d_/-]*/[a-z\d_{}-]+\.[a-z]{2,4}$|^\{(?:dir|here)\})"
+      R"(|^--?[a-z-]+(?:=|$)|^\$(?:[A-Z_]+$|[{(]))");
+  return plain.is_in(value);
+}
+
+/// Whether NAME=VALUE selects a mode, as AUTH=ldap does, or addresses data, as partition_key=region does.
+bool is_mode_or_data_key(std::string_view name, std::string_view value) {
+  static const Pattern setting(
+      "(?i)(?:auth|authorization|encrypt)=(?:want|need|request|default|anonymous|noauth|open|trust|(?:in)?"
+      "secure|"
+      "simple|plain(?:text)?|static|local|internal|external|file|password|token|opportunistic|verify(?:-ca|-"
+      "full)?|"
+      "mutual|mtls|sasl(?:_[a-z]+)?|ldap|oauth2?|oidc|saml|kerberos|gssapi|digest|hmac|(?:client-)?cert(?:"
+      "ificate)?|"
+      "scram(?:-sha-[0-9]+)?|aes-?[0-9]{3})$"
+      "|(?:^|[^a-z])(?:partition(?:ing)?|shard(?:ing)?|rout(?:e|ing)|sort|range|hash|row|column|primary|"
+      "foreign|"
+      "unique|index|lookup|cache|lock|leader|group(?:ing)?|dedup[a-z]*|idempotency|ordering|record|message|"
+      "map|tag|"
+      "label|topology|affinity|topic|counter)[-_.]?key=[a-z_.:/,-]{1,32}[0-9]{0,3}$");
+  return setting.is_in(fmt::format("{}={}", name, value));
 }
 
 class SecretFinder {
  public:
-  /// Short texts, paths, switches and names of variables are no secrets. Of a text with placeholders, the
-  /// parts between them count.
-  void add(std::string_view value, std::size_t min = kMinSecret) {
-    static const Pattern harmless(
-        R"((?i:^(?:true|false|none|null|enabled|disabled|bearer|basic|pass|fail|failure|error|name|message)$)|^\.{0,2}/[a-z\d_./{}-]*$|^[a-z][a-z\d_/-]*/[a-z\d_{}-]+\.[a-z]{2,4}$|^--?[a-z-]+(?:=|$)|^\$(?:[A-Z_]+$|[{(]))");
+  void add_verbatim(std::string_view value) {
+    if (trimmed(value).size() >= kMinSecret) all_.emplace(trimmed(value));
+  }
+
+  /// Of a text with placeholders, the parts between them count.
+  void add(std::string_view value) {
+    constexpr std::size_t kMinPart = 2 * kMinSecret;  // A shorter one is rather a prefix, such as "node-".
     static const Pattern placeholder(R"(\{\w+(?:[:(+].*)?\})");
     value = trimmed(value);
-    if (harmless.is_in(value) || value.starts_with("{dir}") || value.starts_with("{here}")) return;
+    if (is_plain_setting(value)) return;
     std::istringstream parts(placeholder.replaced(value, std::string_view("\0", 1)));
     for (std::string part; std::getline(parts, part, '\0');)
-      if (part.size() >= (part == value ? min : 2 * min))
-        all_.insert(part);
-      else if (!part.empty() && value.size() >= 2 * min)  // The braces may belong to a password.
-        all_.emplace(value);
+      if (part == value || part.size() >= kMinPart)
+        add_verbatim(part);
+      else if (!part.empty() && value.size() >= kMinPart)  // The braces may belong to a password.
+        add_verbatim(value);
   }
 
   /// A value such as "Bearer 123" may also show without its first word.
-  void add_named(std::string_view name, std::string_view value, std::size_t min = kMinSecret) {
-    if (hints_at_a_secret(name) && !suggests_a_secret(name)) add(value, 2 * kMinSecret);
-    if (!suggests_a_secret(name)) return add_text(value);
+  void add_named(std::string_view name, std::string_view value) {
     static const Pattern after_scheme(R"((?i)^(?:bearer|basic|token|apikey) +(\S+)$)");
     const std::string_view own = after_scheme.first_in(value);
-    add(own.empty() ? value : own, min);
+    if (may_name_a_secret(name) && !is_mode_or_data_key(name, value)) add(own.empty() ? value : own);
     add_text(value);
   }
 
-  void add_variable(std::string_view variable, std::size_t min = kMinSecret) {
+  void add_variable(std::string_view variable) {
     const std::size_t sign = std::min(variable.find('='), variable.size());
-    add_named(variable.substr(0, sign), variable.substr(std::min(sign + 1, variable.size())), min);
+    add_named(variable.substr(0, sign), variable.substr(std::min(sign + 1, variable.size())));
   }
 
   /// Looks for NAME=VALUE and "NAME": "VALUE". NAME VALUE counts for an option, at the beginning of a line,
   /// and for the settings of Redis, which scripts often write with echo.
   void add_text(std::string_view text) {
-    static const Pattern name(R"([\w.-]+)");
+    static const Pattern name(
+        R"((?i)[\w.-]*(?:auth|token|secret|pass|pwd|cookie|credential|encrypt|key)[\w.-]*)");
     static const Pattern value(
         R"re(^["']?(?:[ \t]*[=:][ \t]*|[ \t]+)["']?(?i:(?:bearer|basic) +)?(?:"([^"\n]+)"|'([^'\n]+)'|([^\s"',;]+)))re");
     static const Pattern is_assigned(R"(^["']?[ \t]*[=:])");
     static const Pattern in_url(R"(://[^\s/:@]*:([^\s/@]+)@|://([^\s/:@]{12,})@)");
     static const Pattern after_user(R"((?:^|\s)(?:-u|--[\w-]*user)[= ]["']?([^\s:"'/]+):([^\s"']+))");
     for (const std::string_view word : name.all_in(text)) {
-      if (!suggests_a_secret(word)) continue;
+      if (!names_a_credential(word)) continue;
       const std::string_view before(text.begin(), word.begin());
       const std::string_view after(word.end(), text.end());
       const bool is_in_query = before.ends_with('?') || before.ends_with('&');
-      if (word.starts_with('-') || is_assigned.is_in(after) || lower_case(word) == "requirepass" ||
-          lower_case(word) == "masterauth" || trimmed(before.substr(before.rfind('\n') + 1)).empty())
-        add(value.first_in(is_in_query ? after.substr(0, after.find('&')) : after));
+      const std::string_view found = value.first_in(is_in_query ? after.substr(0, after.find('&')) : after);
+      if (!is_mode_or_data_key(word, found) &&
+          (word.starts_with('-') || is_assigned.is_in(after) || lower_case(word) == "requirepass" ||
+           lower_case(word) == "masterauth" || trimmed(before.substr(before.rfind('\n') + 1)).empty()))
+        add(found);
     }
     for (const std::string_view password : in_url.all_in(text)) add(password);
     for (const std::vector<std::string_view>& parts : after_user.groups_in(text))
@@ -100,16 +128,10 @@ class SecretFinder {
     if (request.effect) add_request(*request.effect, values);
   }
 
-  /// A node may log one line of a file, or one of its settings.
-  void add_file(const std::string& text) {
-    add(text);
+  /// A node may log a declared secret whole, or only a password within it.
+  void add_declared(const std::string& text) {
+    add_verbatim(text);
     add_text(text);
-    add_lines(text);
-  }
-
-  void add_lines(const std::string& text) {
-    std::istringstream lines(text);
-    for (std::string line; std::getline(lines, line);) add(line, 2 * kMinSecret);
   }
 
   void add_container(const Container& container) {
@@ -118,7 +140,7 @@ class SecretFinder {
       if (*words) add_text(fmt::format("{}", fmt::join(**words, " ")));
     for (const Mount& mount : container.mounts)
       if (mount.is_secret || mount.path.starts_with("/run/secrets/"))
-        add_file(mount.text.value_or(text_of_secret_file(mount.from)));
+        add_declared(mount.text.value_or(text_of_secret_file(mount.from)));
       else if (mount.text)
         add_text(*mount.text);
   }
@@ -138,11 +160,7 @@ class SecretFinder {
       for (const auto& [name, ask] : *requests) add_request(ask, values);
   }
 
-  std::vector<std::string> all() const {
-    std::vector<std::string> sorted(all_.begin(), all_.end());
-    std::ranges::stable_sort(sorted, std::greater(), &std::string::size);
-    return sorted;
-  }
+  std::vector<std::string> all() const { return {all_.begin(), all_.end()}; }
 
  private:
   std::set<std::string> all_;
@@ -151,7 +169,6 @@ class SecretFinder {
 }  // namespace
 
 std::vector<std::string> secrets_of(const Scenario& scenario) {
-  constexpr std::size_t kMinOfInherited = 8;
   const ProgramConfig& programs = scenario.programs;
   if (programs.command.empty()) return {};
   SecretFinder finder;
@@ -164,13 +181,16 @@ std::vector<std::string> secrets_of(const Scenario& scenario) {
     if (const std::string* const command = fault.traits().command)
       finder.add_text(filled(*command, {programs.values}));
   if (scenario.written)
-    for (const std::string& value : referenced_secrets(*scenario.written))
-      secrets_in(value).empty() ? finder.add_file(value) : finder.add_text(value);
-  for (char** variable = environ; *variable != nullptr; ++variable)
-    finder.add_variable(*variable, kMinOfInherited);
-  for (const std::string& secret : finder.all()) finder.add_lines(secret);  // Logs are masked line by line.
+    for (const std::string& value : referenced_secrets(*scenario.written)) finder.add_declared(value);
+  for (const std::string& name : programs.passed_variables)
+    if (const char* const value = std::getenv(name.c_str());
+        value != nullptr && is_passed_secret(name, value))
+      finder.add_verbatim(value);
+  for (char** variable = environ; *variable != nullptr; ++variable) finder.add_variable(*variable);
   return finder.all();
 }
+
+void register_secrets_of(const Scenario& scenario) { register_secrets(secrets_of(scenario)); }
 
 std::vector<std::string> secrets_in(std::string_view command) {
   SecretFinder finder;
@@ -180,11 +200,26 @@ std::vector<std::string> secrets_in(std::string_view command) {
 
 std::vector<std::string> secrets_in_variable(std::string_view name, std::string_view value) {
   SecretFinder finder;
-  finder.add_named(name, value);
+  // A name that only mentions a credential may be that of a setting, as in TOKEN_BUCKET=fast.
+  const bool may_be_setting = !names_a_credential(name) && trimmed(value).size() < 2 * kMinSecret;
+  finder.add_named(may_be_setting ? "" : name, value);
   return finder.all();
 }
 
-bool may_name_a_secret(std::string_view name) { return suggests_a_secret(name) || hints_at_a_secret(name); }
+bool may_name_a_secret(std::string_view name) {
+  static const Pattern mentions("(?i)passw(?:or)?d|secret|token|api_?key|webhook");
+  static const Pattern of_setting(
+      "(?i)(?:file|path|dir|name|type|mode|method|header|ttl|timeout|enabled|store|provider|askpass)$");
+  return (names_a_credential(name) || mentions.is_in(name)) && !of_setting.is_in(name);
+}
+
+bool is_passed_secret(const std::string& name, const std::string& value) {
+  static const Pattern plain(R"((?i)^(?:true|false|null|none|[\d.]{1,5}(?:[a-z%]|[mu]s|[kmg]i?b)?)$)");
+  std::error_code error;
+  const bool is_path = value.contains('/') && std::filesystem::exists(value, error);
+  return !is_path && !std::ranges::contains(inherited_variables("", {}), name + '=' + value) &&
+         (may_name_a_secret(name) || !plain.is_in(value));
+}
 
 std::string text_of_secret_file(const std::string& path) {
   constexpr std::uintmax_t kMaxBytesOfSecret = 1 << 20;
@@ -215,10 +250,6 @@ std::vector<PrintedWord> printed_words(std::string_view command) {
     all.push_back({fmt::to_string(fmt::join(piece.all_in(each), "")), begin, begin + each.size()});
   }
   return all;
-}
-
-std::string without_secrets(std::string text, const std::vector<std::string>& secrets) {
-  return secrets.empty() ? std::move(text) : SecretMask(secrets).text(text);
 }
 
 }  // namespace hearsay::scenario

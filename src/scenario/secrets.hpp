@@ -1,6 +1,6 @@
 #pragma once
 
-// The texts of a description that look like secrets. Saved files are for strangers, so they mask them.
+// Decides which values are secrets. base/secret_mask.hpp masks them.
 
 #include <string>
 #include <string_view>
@@ -10,22 +10,26 @@
 
 namespace hearsay::scenario {
 
-/// A shorter text is never taken for a secret.
-inline constexpr std::size_t kMinSecret = 4;
-
-/// Returns the values of headers, variables, values, options and settings whose names suggest a secret, and
-/// the passwords in URLs and after --user. It also looks at the variables that nodes inherit. Longer ones
-/// come first.
+/// Returns the values of `pass_env`, the declared secrets, the passwords in URLs and after --user, and the
+/// values of variables, headers, options and settings whose names suggest a secret.
 std::vector<std::string> secrets_of(const Scenario& scenario);
 
-/// Returns those that a command has.
+/// Makes all later output of this process mask those secrets.
+void register_secrets_of(const Scenario& scenario);
+
+/// Returns the secrets that a command spells out.
 std::vector<std::string> secrets_in(std::string_view command);
 
-/// Returns those that a variable has, by its name or in its value.
+/// Returns the credentials in a variable: the secrets whose change does not count as a changed setting. Other
+/// masked values, such as a mode in `pass_env`, may change what a program does.
 std::vector<std::string> secrets_in_variable(std::string_view name, std::string_view value);
 
 /// Whether the name alone can make the value of a variable a secret.
 bool may_name_a_secret(std::string_view name);
+
+/// Whether a variable of `pass_env` is a secret. All are, except those that every node inherits, paths of
+/// files, and switches and small numbers whose name suggests no secret.
+bool is_passed_secret(const std::string& name, const std::string& value);
 
 /// Returns the text of a regular file of at most 1 MiB, or else an empty text.
 std::string text_of_secret_file(const std::string& path);
@@ -41,8 +45,5 @@ struct PrintedWord {
   std::size_t end;
 };
 std::vector<PrintedWord> printed_words(std::string_view command);
-
-/// Returns the text with "***" in the place of each secret. For many texts, keep a SecretMask.
-std::string without_secrets(std::string text, const std::vector<std::string>& secrets);
 
 }  // namespace hearsay::scenario

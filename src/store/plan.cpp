@@ -1,5 +1,6 @@
 #include "store/plan.hpp"
 
+#include "base/secret_mask.hpp"
 #include "store/checksum.hpp"
 
 #include <fmt/format.h>
@@ -132,9 +133,9 @@ std::optional<std::string> difference(const SweepPlan& stored, const SweepPlan& 
     const std::vector<std::string> old_lines = lines_of(stored.scenario);
     const std::vector<std::string> new_lines = lines_of(asked.scenario);
     const auto [was, is] = std::ranges::mismatch(old_lines, new_lines);
+    const SecretMask stored_secrets({std::from_range, scenario::secrets_in(stored.scenario)});
     return fmt::format("its scenario has {} where this one has {}",
-                       scenario::without_secrets(shown(was == old_lines.end() ? "" : *was),
-                                                 scenario::secrets_in(stored.scenario)),
+                       stored_secrets.text(shown(was == old_lines.end() ? "" : *was)),
                        shown(is == new_lines.end() ? "" : *is));
   }
   if (const std::string file = stored.build && asked.build ? differing_file(*stored.build, *asked.build) : "";

@@ -12,6 +12,7 @@
 #include "base/check.hpp"
 #include "base/errors.hpp"
 #include "base/read_file.hpp"
+#include "scenario/given_secrets.hpp"
 #include "store/schema.hpp"
 
 namespace hearsay::store {
@@ -117,7 +118,9 @@ void Store::create(const SweepPlan& plan) {
 void Store::resume(SweepPlan plan, const BuildCheck& check) {
   refuse_other_method(plan);
   Transaction transaction(database_);
-  const StoredPlan stored = read_plan(database_, schema_);
+  StoredPlan stored = read_plan(database_, schema_);
+  const bool has_same_rows = stored.plan.rows == plan.rows;
+  for (Settings& row : stored.plan.rows) row = scenario::concealed_row(row);  // It may spell out a secret.
   if (plan.build && !stored.plan.build && stored.plan.program != plan.program)
     throw InputError(fmt::format(
         "{}: another release of Hearsay measured it, and did not record the files of the program; "
@@ -134,7 +137,7 @@ void Store::resume(SweepPlan plan, const BuildCheck& check) {
   plan.scenario = stored.plan.scenario;
   plan.build = stored.plan.build;
   write_names(database_, plan);
-  if (stored.plan.rows != plan.rows) write_rows(database_, plan, stored);
+  if (!has_same_rows) write_rows(database_, plan, stored);
   transaction.commit();
 }
 

@@ -7,13 +7,13 @@
 #include <map>
 
 #include "base/formatting.hpp"
+#include "base/secret_mask.hpp"
 #include "checks/finding_kinds.hpp"
 #include "checks/kinds.hpp"
 #include "faults/played.hpp"
 #include "report/markdown.hpp"
 #include "scenario/groups.hpp"
 #include "scenario/pattern.hpp"
-#include "scenario/secrets.hpp"
 #include "scenario/written.hpp"
 #include "triage/report_excerpts.hpp"
 
@@ -38,8 +38,7 @@ class BugReport {
         run_log_(*result.outcome.programs.value().run_log),
         end_(finding_.exit ? finding_.at : result.outcome.duration),
         steps_(faults::instructions_for(run_log_, scenario_, end_)),
-        evidence_{mask_,
-                  scenario_,
+        evidence_{scenario_,
                   run_log_,
                   finding_,
                   examined.passing,
@@ -49,14 +48,14 @@ class BugReport {
   std::string text(const std::string& hearsay) const {
     std::string text = fmt::format(
         "# {}\n\n- Program: {}\n- Signature: {}\n- Found by: {}, with seed {}\n",
-        report::markdown_text(title_of(mask_.text(failure_.text()))), report::markdown_text(result_.program),
+        report::markdown_text(title_of(failure_.text())), report::markdown_text(result_.program),
         report::markdown_text(failure_.signature()), report::markdown_text(hearsay), scenario_.seed);
     text += fmt::format("\n## Expected\n\n{}.\n\n## Seen\n\n{}.\n",
                         report::markdown_text(capitalized(!finding_.kind.should.empty() ? finding_.kind.should
                                                           : failure_.expectation.that.empty()
                                                               ? "no warning"
                                                               : "that " + failure_.expectation.that)),
-                        report::markdown_text(capitalized(mask_.text(failure_.text()))));
+                        report::markdown_text(capitalized(failure_.text())));
     for (const verdict::Failure& other : verdict::bugs_of(scenario_, result_.outcome))
       if (other.signature() != failure_.signature())
         text += fmt::format("\nThe same run also shows {}: {}.\n", report::markdown_text(other.signature()),
@@ -78,9 +77,9 @@ class BugReport {
   }
 
  private:
-  bool spells_out_a_secret(const scenario::Table& written) const {
-    const std::string toml = mask_.is_empty() ? "" : scenario::to_toml(written);
-    return mask_.text(toml) != toml;
+  static bool spells_out_a_secret(const scenario::Table& written) {
+    const std::string toml = scenario::to_toml(written);
+    return masked_report(toml) != toml;
   }
 
   std::string other_races() const {
@@ -186,7 +185,6 @@ class BugReport {
   const RunLog& run_log_;
   Tick end_;
   std::vector<faults::Instruction> steps_;
-  scenario::SecretMask mask_{scenario::secrets_of(scenario_)};
   ReportExcerpts evidence_;
 };
 

@@ -7,7 +7,6 @@
 #include "base/units.hpp"
 #include "checks/kinds.hpp"
 #include "runner/progress.hpp"
-#include "scenario/secrets.hpp"
 #include "scenario/toml.hpp"
 #include "scenario/written.hpp"
 #include "testgen/nearby.hpp"
@@ -44,8 +43,7 @@ void guard(const GuardedBug& bug, const scenario::Scenario& failure, testgen::Te
   for (scenario::Expectation& each : test.expectations)
     if (each.that == bug.signature) each.severity = scenario::Severity::fail;
   if (!bug.signature.empty() && !scenario::is_regression_test(failure))
-    test.expectations.push_back(scenario::expectation_of_absence(
-        scenario::without_secrets(bug.signature, scenario::secrets_of(failure))));
+    test.expectations.push_back(scenario::expectation_of_absence(bug.signature));
   // A written expectation does not pass if its check has not run.
   if (const checks::MetricSpec* const own =
           bug.shown ? checks::metric_named(bug.shown->finding.metric) : nullptr;

@@ -7,6 +7,7 @@
 #include <map>
 
 #include "base/formatting.hpp"
+#include "base/secret_mask.hpp"
 #include "base/text.hpp"
 #include "checks/finding_kinds.hpp"
 #include "checks/kinds.hpp"
@@ -23,10 +24,9 @@ namespace {
 
 using metrics::RunLog;
 
-std::string timed_line(const scenario::SecretMask& mask, Tick at, std::string_view text) {
+std::string timed_line(Tick at, std::string_view text) {
   constexpr std::size_t kMaxBytes = 300;
-  return fmt::format("{:9.3f}  {}\n", static_cast<double>(at) / kSecond,
-                     mask.text(text).substr(0, kMaxBytes));
+  return fmt::format("{:9.3f}  {}\n", static_cast<double>(at) / kSecond, text.substr(0, kMaxBytes));
 }
 
 /// The nodes that the finding is about. Those that are wrong come first.
@@ -57,9 +57,8 @@ std::vector<std::pair<std::string, const scenario::RequestSpec*>> questions_abou
 
 /// A node's last answer from `since` until `until`, below a heading that begins with `when`. For a log, these
 /// are the last lines that fit.
-std::string answer_of(const scenario::SecretMask& mask, const RunLog& run_log, NodeId node,
-                      const std::string& key, const scenario::RequestSpec& request, Tick since, Tick until,
-                      std::string_view when) {
+std::string answer_of(const RunLog& run_log, NodeId node, const std::string& key,
+                      const scenario::RequestSpec& request, Tick since, Tick until, std::string_view when) {
   constexpr std::size_t kMaxLines = 12;
   if (request.form == scenario::RequestSpec::Form::log) {
     const scenario::Pattern match(request.list.empty() ? request.match : request.list);
@@ -74,7 +73,7 @@ std::string answer_of(const scenario::SecretMask& mask, const RunLog& run_log, N
     std::vector<std::string> lines;
     for (const RunLog::Line& line : run_log.lines)
       if (line.node == node && line.at >= since && line.at <= until && is_seen(line.text))
-        lines.push_back(timed_line(mask, line.at, history::readable_line(line.text)));
+        lines.push_back(timed_line(line.at, history::readable_line(line.text)));
     if (lines.size() > kMaxLines) lines.erase(lines.begin(), lines.end() - kMaxLines);
     return fmt::format(
         "# node {}, {}\n{}", node, when,
@@ -94,8 +93,7 @@ std::string answer_of(const scenario::SecretMask& mask, const RunLog& run_log, N
 }
 
 /// What the clients of a Maelstrom program last read from a node.
-std::string last_read_of(const scenario::SecretMask& mask, const RunLog& run_log, NodeId node, Tick until,
-                         std::string_view when) {
+std::string last_read_of(const RunLog& run_log, NodeId node, Tick until, std::string_view when) {
   const auto last =
       std::find_if(run_log.messages.rbegin(), run_log.messages.rend(), [&](const RunLog::Message& each) {
         return each.from == scenario::name_of_node(node) && each.to.starts_with('c') &&
@@ -103,16 +101,16 @@ std::string last_read_of(const scenario::SecretMask& mask, const RunLog& run_log
       });
   return last == run_log.messages.rend()
              ? ""
-             : fmt::format("# node {}, {}\n{}", node, when, timed_line(mask, last->sent, last->body));
+             : fmt::format("# node {}, {}\n{}", node, when, timed_line(last->sent, last->body));
 }
 
 /// Keeps the first and the last lines of a long list.
-std::string excerpt_of(const scenario::SecretMask& mask, const std::vector<LogEvent>& all, bool has_signs) {
+std::string excerpt_of(const std::vector<LogEvent>& all, bool has_signs) {
   constexpr std::size_t kMaxAtEachEnd = 20;
   std::string text;
   for (std::size_t i = 0; i < all.size(); ++i)
     if (i < kMaxAtEachEnd || i + kMaxAtEachEnd >= all.size())
-      text += (has_signs ? std::string(1, all[i].sign) : "") + timed_line(mask, all[i].at, all[i].text);
+      text += (has_signs ? std::string(1, all[i].sign) : "") + timed_line(all[i].at, all[i].text);
     else if (i == kMaxAtEachEnd)
       text += fmt::format("({} more)\n", all.size() - 2 * kMaxAtEachEnd);
   return text;
@@ -130,8 +128,8 @@ std::string ReportExcerpts::answers() const {
   std::string text;
   if (!scenario.programs.server) {
     for (const NodeId node : finding.exit ? std::vector<NodeId>() : nodes)
-      text += (has_steps ? last_read_of(mask, run_log, node, first_step, "before the first step") : "") +
-              last_read_of(mask, run_log, node, shows, "at the end");
+      text += (has_steps ? last_read_of(run_log, node, first_step, "before the first step") : "") +
+              last_read_of(run_log, node, shows, "at the end");
     return text.empty()
                ? ""
                : "\n## Answers\n\nClients send `read`. These are the answers.\n" + quoted_block(text);
@@ -142,14 +140,14 @@ std::string ReportExcerpts::answers() const {
     std::string answers;
     for (const NodeId node : nodes) {
       if (has_steps)
-        answers += answer_of(mask, run_log, node, key, *ask, kEver, first_step - 1, "before the first step");
-      answers +=
-          answer_of(mask, run_log, node, key, *ask, has_steps ? first_step : kEver, shows, "at the end");
+        answers += answer_of(run_log, node, key, *ask, kEver, first_step - 1, "before the first step");
+      answers += answer_of(run_log, node, key, *ask, has_steps ? first_step : kEver, shows, "at the end");
       if (passing && ask->every > 0 && text.empty())
-        answers += answer_of(mask, *passing->run_log, node, key, *ask, kEver, kNever,
-                             "at the end of the run that passes");
+        answers +=
+            answer_of(*passing->run_log, node, key, *ask, kEver, kNever, "at the end of the run that passes");
     }
-    std::string request = scenario::filled(ask->text + ' ' + ask->body, {scenario.programs.values});
+    std::string request =
+        secret_mask().text(scenario::filled(ask->text + ' ' + ask->body, {scenario.programs.values}));
     std::erase(request, '\r');
     const std::string how = ask->text.empty() ? "watches for lines that match" : "makes this request";
     text += fmt::format(
@@ -169,7 +167,7 @@ std::string ReportExcerpts::operations() const {
     if (each.operation.empty() || each.at > shows) continue;
     std::string text = fmt::format("node {}, {}\n{}\n", each.node, each.key, trimmed(each.operation));
     if (!trimmed(each.answer).empty())
-      text += fmt::format("→ {}\n", mask.text(trimmed(each.answer)).substr(0, kMaxBytes));
+      text += fmt::format("→ {}\n", trimmed(each.answer).substr(0, kMaxBytes));
     if (!each.failure.empty()) text += fmt::format("→ it failed: {}\n", each.failure);
     std::erase(text, '\r');
     times[text].push_back(each.at);
@@ -211,7 +209,7 @@ std::string ReportExcerpts::lines() const {
     for (auto node = nodes.begin(); node != nodes.end() && left > 0; ++node) {
       const std::vector<LogEvent> all = lines_of_node(*node, blocks.empty());
       if (all.empty()) continue;
-      blocks += fmt::format("\nNode {}:\n{}", *node, quoted_block(excerpt_of(mask, all, has_signs)));
+      blocks += fmt::format("\nNode {}:\n{}", *node, quoted_block(excerpt_of(all, has_signs)));
       --left;
     }
     return blocks;
@@ -236,7 +234,7 @@ std::string ReportExcerpts::lines() const {
   std::string last;
   for (std::size_t count = 0; const RunLog::Line& line : run_log.lines)
     if (finding.exit && line.node == finding.node && line.at == shows && ++count <= kMaxLast)
-      last += timed_line(mask, line.at, history::readable_line(line.text));
+      last += timed_line(line.at, history::readable_line(line.text));
   if (!last.empty())
     text.insert(0, fmt::format("\nNode {} wrote this as it ended:\n{}", finding.node, quoted_block(last)));
   return text.empty() ? "" : "\n## Relevant log lines\n" + text + "\n`n0.log` and so on have all lines.\n";

@@ -7,7 +7,6 @@
 
 #include "metrics/finding.hpp"
 #include "scenario/scenario.hpp"
-#include "scenario/secret_mask.hpp"
 #include "triage/passing_run.hpp"
 
 namespace hearsay::triage {
@@ -17,7 +16,6 @@ std::string quoted_block(const std::string& text);
 
 /// All references must outlive it.
 struct ReportExcerpts {
-  const scenario::SecretMask& mask;  ///< for what is cut, since a part of a secret may not be recognized
   const scenario::Scenario& scenario;
   const metrics::RunLog& run_log;
   const metrics::Finding& finding;

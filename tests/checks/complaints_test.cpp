@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/secret_mask.hpp"
 #include "checks/kinds.hpp"
 #include "tests/checks/written.hpp"
 
@@ -44,10 +45,8 @@ LoggedControl failing(const LogEntries& entries) {
 }
 
 metrics::Finding quoted(const LogEntries& entries, const LoggedControl& control = {}) {
-  scenario::Scenario scenario = written_scenario();
-  scenario.programs.environment = {"API_TOKEN=made-up-kq81"};
   std::vector findings = {lack_of_node_1()};
-  add_quotes(scenario, logged_of(entries), std::vector{&control}, findings);
+  add_quotes(written_scenario(), logged_of(entries), std::vector{&control}, findings);
   return findings.front();
 }
 
@@ -87,6 +86,7 @@ TEST(Quotes, AreOfTheNodeThatGetsNoNewWrites) {
 }
 
 TEST(Quotes, HaveNoSecret) {
+  register_secrets({"made-up-kq81"});
   EXPECT_THAT(quoted({{1, "invalid token made-up-kq81"}}).log, ElementsAre("invalid token ***"));
 }
 

@@ -20,7 +20,7 @@ const std::vector<Library> kLibraries = {
     {"evhttp", {"http_nodes", "bench"}},
     {"curl/", {"http_nodes", "bench"}},
     {"utf8proc", {"base"}},
-    {"re2/", {"scenario"}},
+    {"re2/", {"base", "scenario"}},
     {"http_parser", {"harness"}},
     {"toml++/", {"scenario"}},
     {"boost/", {"verdict"}},

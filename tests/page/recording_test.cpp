@@ -12,6 +12,7 @@
 #include <set>
 #include <string>
 
+#include "base/secret_mask.hpp"
 #include "faults/kinds.hpp"
 #include "gossip/protocol/protocols.hpp"
 #include "metrics/run_log.hpp"
@@ -329,11 +330,12 @@ TEST(Traffic, HasEachMessageWithAnyBytes) {
                                                  [12, 2, 1, 0, 1, 2, 0, 0, 0, "", [3]]])"));
 }
 
-TEST(Traffic, MasksASecretThatABodyWrapsOverTwoLines) {
+TEST(Traffic, MasksASecretBeforeThePageIsPacked) {
   Shown shown("cluster.nodes = 2\n");
-  shown.scenario.programs.command = "API_TOKEN=Zk3mQ9xTb7LwP2vRc8Nd serve";
+  shown.scenario.programs.command = "serve";
+  register_secrets({"Zk3mQ9xTb7LwP2vRc8Nd"});
   shown.outcome.programs.emplace().run_log = std::make_shared<metrics::RunLog>(
-      metrics::RunLog{.messages = {{.from = "n0", .to = "n1", .body = "is Zk3mQ9xT\n  b7LwP2vRc8Nd."}}});
+      metrics::RunLog{.messages = {{.from = "n0", .to = "n1", .body = "is Zk3mQ9xTb7LwP2vRc8Nd."}}});
   engine::Observer nobody;
   const report::Result result = {shown.scenario, shown.outcome, {}};
   const Json recording =

@@ -6,6 +6,7 @@
 #include <map>
 #include <string>
 
+#include "base/secret_mask.hpp"
 #include "report/check/check.hpp"
 #include "report/compare/limit.hpp"
 #include "report/masking.hpp"
@@ -70,11 +71,11 @@ class PlantedNote : public ::testing::TestWithParam<Level> {
     EXPECT_THAT(conclusion.notes, ::testing::Contains(::testing::Field(&Note::level, GetParam())));
     if constexpr (requires { test_suites(subject); }) table.push_back(kAnnotations<Subject>);
     if constexpr (requires { to_text(subject, WriteContext()); }) table.push_back({"terminal", "", to_text});
-    const scenario::SecretMask mask({kSecret, "root"});
+    register_secrets({kSecret});
     for (const FormatOf<Subject>& format : table) {
-      const std::string text = masked_file(format.name == "index" ? "html" : format.name,
-                                           format.write(subject, {conclusion}), mask);
-      EXPECT_THAT(text, ::testing::AllOf(Not(HasSubstr("4711")), Not(HasSubstr(":***")))) << format.name;
+      const std::string text =
+          masked_file(format.name == "index" ? "html" : format.name, format.write(subject, {conclusion}));
+      EXPECT_THAT(text, Not(HasSubstr("4711"))) << format.name;
       const bool is_chart =
           format.name == "svg" || (format.name == "html" && !std::is_same_v<Subject, SearchResult>);
       // The chart of a comparison only marks a row that fails.

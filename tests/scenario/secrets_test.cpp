@@ -3,6 +3,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <cstdlib>
+
 namespace hearsay::scenario {
 namespace {
 
@@ -23,19 +25,24 @@ TEST(Secrets, MayShowInANameAlone) {
   for (const char* name : {"FANOUT", "TOKEN_FILE"}) EXPECT_FALSE(may_name_a_secret(name)) << name;
 }
 
-TEST(Secrets, LoseTheLargerPieceWhereverAPacketEnds) {
-  for (const std::string secret : {"Zq8kLm3", "Zq8kLm3vXw", "Zq8kLm3vXw7"})
-    for (std::size_t cut = 1; cut < secret.size(); ++cut) {
-      const bool is_first = 2 * cut >= secret.size();
-      EXPECT_EQ(without_secrets(is_first ? "=" + secret.substr(0, cut) : secret.substr(cut) + "=", {secret}),
-                is_first ? "=***" : "***=");
-    }
+TEST(Secrets, AreNoSwitchesOrModes) {
+  EXPECT_THAT(secrets_in("serve --auth=optional --client-auth ldap --partition-key=region"),
+              ::testing::IsEmpty());
 }
 
-TEST(Secrets, AreMaskedAlsoIfWrappedOrCutButNotInsideOfAWord) {
-  EXPECT_EQ(without_secrets("a 0123456789\n  abcdefgh, b 0123456789abcd…, kill pthread_kill",
-                            {"0123456789abcdefgh", "kill"}),
-            "a ***, b ***…, *** pthread_kill");
+TEST(Secrets, AreAllPassedVariablesExceptPlainValues) {
+  for (const char* value : {"Zq81xkT0aa77bQ", "sesame", "48213977", "/no/such/file"})
+    EXPECT_TRUE(is_passed_secret("CLUSTER_PSK", value)) << value;
+  for (const char* value : {"8080", "true", "500ms", "/proc"})
+    EXPECT_FALSE(is_passed_secret("LIMIT", value)) << value;
+  EXPECT_TRUE(is_passed_secret("DB_PASSWORD", "8080"));
+  EXPECT_FALSE(is_passed_secret("PATH", std::getenv("PATH")));
+}
+
+TEST(Secrets, OfAVariableAreOnlyItsCredentials) {
+  EXPECT_THAT(secrets_in_variable("CLUSTER_PSK", "Zq81xkT0aa77bQ"), ::testing::IsEmpty());
+  EXPECT_THAT(secrets_in_variable("TOKEN_BUCKET", "fast"), ::testing::IsEmpty());
+  EXPECT_THAT(secrets_in_variable("API_TOKEN", "fast"), ::testing::ElementsAre("fast"));
 }
 
 }  // namespace

@@ -4,14 +4,19 @@
 #include <xxhash.h>
 
 #include <algorithm>
+#include <cctype>
+#include <mutex>
+#include <ranges>
+#include <set>
+#include <utility>
 
+#include "base/secret_mask.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "checks/finding_kinds.hpp"
+#include "checks/judging/same_failure.hpp"
 #include "checks/kinds.hpp"
 #include "scenario/pattern.hpp"
-#include "scenario/secret_mask.hpp"
-#include "scenario/secrets.hpp"
 
 namespace hearsay::checks {
 namespace {
@@ -86,6 +91,32 @@ std::string on_one_line(std::string_view text) {
   return printable(blanks.replaced(text, " "));
 }
 
+/// Returns the mask for the registered secrets, and for what `masked` leaves of each: "made-up-#-token".
+SecretMask mask_of_signatures() {
+  const auto begins_letter = [](unsigned char byte) { return std::isalnum(byte) != 0 || byte >= 0xC0; };
+  static std::mutex mutex;
+  static std::set<std::string> secrets;
+  static SecretMask mask;
+  const std::scoped_lock lock(mutex);
+  if (std::set<std::string> forms = registered_secrets(); forms != secrets) {
+    secrets = forms;
+    for (const std::string& secret : secrets)
+      for (const auto line : std::views::split(secret, '\n'))
+        if (std::string rest = masked(std::string_view(line));
+            std::cmp_greater_equal(std::ranges::count_if(rest, begins_letter), kMinSecret))
+          forms.insert(std::move(rest));
+    mask = SecretMask(forms);
+  }
+  return mask;
+}
+
+/// Whether the mark quotes a node or a checker. All other marks are Hearsay's own words.
+bool has_quoted_mark(const metrics::Finding& finding) {
+  if (finding.mark.empty() || (finding.exit && finding.mark == finding.exit->words)) return false;
+  return !names_only_a_symptom(finding) || finding.exit || finding.metric == kBroken ||
+         finding.metric == kDisagreements || finding.metric == kObjections;
+}
+
 }  // namespace
 
 std::string stem_of(const metrics::Finding& finding) {
@@ -146,17 +177,22 @@ std::string_view phrase_of(std::string_view line) {
   return longest.size() < kMin ? "" : longest.substr(0, kMax);
 }
 
+std::string masked_signature(std::string_view signature) {
+  return mask_of_signatures().text(signature, SecretMask::Scope::name);
+}
+
 void hide_secrets_in_signatures(const scenario::Scenario& scenario, std::vector<metrics::Finding>& findings) {
-  if (std::ranges::all_of(findings, [](const metrics::Finding& each) { return each.mark.empty(); })) return;
-  std::vector<std::string> spellings;
-  for (const std::string& secret : scenario::secrets_of(scenario))
-    for (const std::string& each : {secret, masked(secret)})
-      if (scenario::is_unmistakable(each)) spellings.push_back(each);
-  const scenario::SecretMask mask(std::move(spellings));
+  std::vector<std::string> named(std::from_range, std::views::keys(scenario.search.known));
+  for (const scenario::Expectation& each : scenario.expectations)
+    if (each.condition.metric == scenario::MetricId::signature) named.push_back(each.condition.field);
   for (metrics::Finding& finding : findings) {
-    if (scenario.search.known.contains(signature_of(finding))) continue;
-    finding.mark = mask.name(finding.mark);
-    if (finding.frame) finding.frame = mask.name(*finding.frame);
+    metrics::Finding hidden = finding;
+    if (has_quoted_mark(finding)) hidden.mark = masked_signature(finding.mark);
+    if (finding.frame) hidden.frame = masked_signature(*finding.frame);
+    const auto needs_secret = [&](const std::string& signature) {
+      return has_signature(finding, signature) && !has_signature(hidden, signature);
+    };
+    if (std::ranges::none_of(named, needs_secret)) finding = std::move(hidden);
   }
 }
 

@@ -41,8 +41,11 @@ std::string unmasked(std::string_view text);
 /// than four letters.
 std::string_view phrase_of(std::string_view line);
 
-/// Puts "***" in the place of each secret that is left in a signature, unless [[known]] has that signature as
-/// it is. So a signature can be published, and stays the same when the secret changes.
+/// Masks the secrets in a signature. Signatures that were stored with a secret are compared in this form.
+std::string masked_signature(std::string_view signature);
+
+/// Masks the secrets in the signatures of findings, so that a signature can be published, and stays the same
+/// when the secret changes. A signature that the scenario names with its secret is left as it is.
 void hide_secrets_in_signatures(const scenario::Scenario& scenario, std::vector<metrics::Finding>& findings);
 
 }  // namespace hearsay::checks

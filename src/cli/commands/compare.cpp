@@ -29,6 +29,7 @@
 #include "runner/local.hpp"
 #include "runner/repeat.hpp"
 #include "runner/worlds.hpp"
+#include "scenario/given_secrets.hpp"
 #include "scenario/groups.hpp"
 #include "sim/theory/commit_chance.hpp"
 
@@ -50,7 +51,8 @@ bool by_scenario(const std::vector<Variant>& variants) {
 std::string in_force(const std::vector<Variant>& variants, const CompareOptions& options) {
   std::string line =
       fmt::format("{} rows{}", variants.size(), in_common(variants, options.repeat.value_or(1)));
-  for (const std::string& setting : options.overrides.set) line += ", " + setting;
+  for (const std::string& setting : options.overrides.set)
+    line += ", " + scenario::concealed_setting(setting);
   return options.against.empty() ? line : line + ", against the old build " + options.against;
 }
 
@@ -58,7 +60,7 @@ std::string command_of(const CompareOptions& options) {
   std::string command = program_name() + " compare";
   for (const std::string& path : options.paths) command += " " + shell_file(path);
   if (!options.against.empty()) command += " --against " + shell_word(options.against);
-  return command + options.rows.judging() + options.measuring();
+  return command + scenario::concealed_options(options.rows.judging() + options.measuring());
 }
 
 /// Whether runs are added until the rows are decided. Simulations are cheap, and use their whole budget at

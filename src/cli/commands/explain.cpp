@@ -25,6 +25,7 @@
 #include "report/table.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/local.hpp"
+#include "scenario/given_secrets.hpp"
 #include "triage/explain.hpp"
 #include "triage/remedies.hpp"
 #include "workload/kinds.hpp"
@@ -141,7 +142,8 @@ std::string where_any_fails(const triage::OtherSeeds& looked, bool has_versions,
   return fmt::format("{}: {} explain {}{}\n",
                      has_versions ? fmt::format("no {} is lost; seed {} loses some", noun, *looked.loses)
                                   : fmt::format("nothing goes wrong, but with seed {}", *looked.loses),
-                     program_name(), shell_file(options.path), with_seed.options());
+                     program_name(), shell_file(options.path),
+                     scenario::concealed_options(with_seed.options()));
 }
 
 /// Says how a live run differs from the simulation. All other explanations are about the simulation.

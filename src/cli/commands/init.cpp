@@ -20,7 +20,6 @@
 #include "cli/input/shell_command.hpp"
 #include "cli/output/scenario_file.hpp"
 #include "cli/print.hpp"
-#include "cli/secrets.hpp"
 #include "cli/try/described.hpp"
 #include "cli/try/probe_program.hpp"
 #include "cli/try/test_files.hpp"
@@ -29,6 +28,7 @@
 #include "gossip/protocol/protocols.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/local.hpp"
+#include "scenario/given_secrets.hpp"
 #include "scenario/load.hpp"
 #include "search/list.hpp"
 #include "search/standard.hpp"
@@ -278,7 +278,7 @@ void add_init(CLI::App& app, int&) {
   for (CLI::Option* option : options->program.add_to(command)) option->needs(node);
   command.callback([options] {
     init(*options);
-    if (options->name != "-") print_notice(new_notes_on_given_secrets());
+    if (options->name != "-") print_notice(scenario::new_notes_on_given_secrets());
   });
 }
 

@@ -11,6 +11,7 @@
 #include "base/errors.hpp"
 #include "base/file_status.hpp"
 #include "base/formatting.hpp"
+#include "base/secret_mask.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/input/arguments.hpp"
 #include "cli/input/load.hpp"
@@ -20,7 +21,6 @@
 #include "report/table.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/local.hpp"
-#include "scenario/secrets.hpp"
 #include "scenario/written.hpp"
 #include "triage/regression.hpp"
 
@@ -84,11 +84,9 @@ class Keeper {
                                original_ ? &*original_ : nullptr);
     if (!bug_.shown) return keep_without_proof();
     const std::string& signature = bug_.signature;
-    const std::vector<std::string> secrets = scenario::secrets_of(failure_);
-    const std::string name = scenario::without_secrets(signature, secrets);
-    const std::string about =
-        as_comment("A regression test for this bug: " + name) +
-        as_comment(capitalized(scenario::without_secrets(bug_.shown->text(), secrets)) + '.');
+    const std::string name = masked_report(signature);
+    const std::string about = as_comment("A regression test for this bug: " + name) +
+                              as_comment(capitalized(masked_report(bug_.shown->text())) + '.');
     path_ = path_of_test(options_.to, name);
     write(about, triage::kMinRunsOfTest);
     const std::optional<triage::ReproductionRate> strength =

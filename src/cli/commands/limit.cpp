@@ -23,6 +23,7 @@
 #include "runner/interrupt.hpp"
 #include "runner/local.hpp"
 #include "runner/worlds.hpp"
+#include "scenario/given_secrets.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -60,7 +61,7 @@ std::string what_would_help(const report::LimitResult& limit, const LimitOptions
   Overrides there = options.overrides;
   there.set.push_back(limit.key + "=" + best.value);
   return fmt::format("what would help: {} explain {}{}\n", program_name(), shell_file(options.path),
-                     there.options());
+                     scenario::concealed_options(there.options()));
 }
 
 /// Says which other searches a user should make before relying on this one.

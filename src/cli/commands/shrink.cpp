@@ -14,7 +14,6 @@
 #include "cli/input/variants.hpp"
 #include "cli/output/kept_run.hpp"
 #include "cli/print.hpp"
-#include "cli/secrets.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/local.hpp"
 #include "triage/shrink.hpp"
@@ -54,7 +53,7 @@ int shrink(const ShrinkOptions& options) {
   }
   std::string text = fmt::format("# The smallest failure like {}, found in {} runs:\n#\n",
                                  printable(options.path), found->runs);
-  for (const std::string& line : found->timeline) text += "# " + noted_secrets().text(line) + '\n';
+  for (const std::string& line : found->timeline) text += "# " + line + '\n';
   print(text + '\n');
   print(VerbatimText{found->toml});
   return runner::interrupted() ? kInterrupted : kPass;

@@ -14,7 +14,7 @@
 
 #include "base/check.hpp"
 #include "base/errors.hpp"
-#include "checks/judging/judge.hpp"
+#include "base/secret_mask.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/input/arguments.hpp"
 #include "cli/input/known_servers.hpp"
@@ -26,7 +26,6 @@
 #include "cli/print.hpp"
 #include "cli/runs/rows.hpp"
 #include "cli/runs/stored.hpp"
-#include "cli/secrets.hpp"
 #include "cli/shards/shards.hpp"
 #include "cli/shards/sweep_parts.hpp"
 #include "compare/compared_runs.hpp"
@@ -120,20 +119,16 @@ class SweepWatch final : public runner::RowWatch {
 };
 
 /// The checksum of a row covers its texts, so they are masked before the store gets them. All but three are
-/// among its details. An entry of [[known]] may spell out a secret, so each finding notes its entry first.
-store::StoredRow masked_row(const scenario::Scenario& scenario, store::StoredRow row) {
-  if (!row.outcome.programs) return row;
-  const scenario::SecretMask mask = noted_secrets();
+/// among its details.
+store::StoredRow masked_row(store::StoredRow row) {
+  if (!row.outcome.programs || secret_mask().is_empty()) return row;
   metrics::ProgramResult& programs = *row.outcome.programs;
   for (metrics::Finding& finding : programs.findings) {
-    if (std::string entry = checks::entry_for(finding, scenario.search, scenario.faults); !entry.empty())
-      finding.accepted_by = {std::move(entry)};
-    finding.text = mask.text(finding.text);
-    finding.kind.should = mask.text(finding.kind.should);
+    finding.text = masked_report(finding.text);
+    finding.kind.should = masked_report(finding.kind.should);
   }
-  programs.repeats = mask.text(programs.repeats);
-  if (mask.is_empty()) return row;
-  const bool is_read = store::read_details(report::masked_file("json", store::write_details(row), mask), row);
+  programs.repeats = masked_report(programs.repeats);
+  const bool is_read = store::read_details(report::masked_file("json", store::write_details(row)), row);
   HEARSAY_CHECK(is_read, "a mask leaves the details of a row readable");
   return row;
 }
@@ -158,10 +153,10 @@ void measure_missing(const SweepOptions& options, const std::vector<Variant>& va
   runner::Listener& listener = progress_line(options.quiet);
   SweepWatch watch(listener, own, missing.size(), runs);
   const auto keep_outcome = [&](std::size_t i, metrics::Outcome outcome) {
-    keep(missing[i], masked_row(*scenarios[i], {std::move(outcome),
-                                                theory::commit_chance(*scenarios[i]),
-                                                {own_release()},
-                                                scenarios[i]->caveats}));
+    keep(missing[i], masked_row({std::move(outcome),
+                                 theory::commit_chance(*scenarios[i]),
+                                 {own_release()},
+                                 scenarios[i]->caveats}));
   };
   runner::LocalRunner(options.jobs, listener, host::refuse_changed_build)
       .run_grid(scenarios, runs, keep_outcome, watch);
@@ -234,7 +229,8 @@ std::vector<Variant> read_rows(const SweepOptions& options) {
 std::string sweep_in_force(const store::SweepPlan& plan, const std::vector<Variant>& variants,
                            const SweepOptions& options) {
   std::string line = headline(plan, variants);
-  for (const std::string& setting : options.overrides.set) line += ", " + setting;
+  for (const std::string& setting : options.overrides.set)
+    line += ", " + scenario::concealed_setting(setting);
   return line;
 }
 

@@ -24,13 +24,13 @@
 #include "cli/input/shell_command.hpp"
 #include "cli/output/kept_run.hpp"
 #include "cli/print.hpp"
-#include "cli/secrets.hpp"
 #include "harness/maelstrom/probe.hpp"
 #include "host/folder.hpp"
 #include "report/table.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/load.hpp"
 #include "runner/local.hpp"
+#include "scenario/secrets.hpp"
 #include "search/maelstrom.hpp"
 #include "triage/shrink.hpp"
 #include "workload/kinds.hpp"
@@ -264,7 +264,7 @@ class Tests {
 int test_program(const TestOptions& options) {
   const search::MaelstromTest test = test_of(options);
   const std::string toml = search::scenario_of(test);
-  note_secrets(runner::load_text(toml, "test", {}));
+  scenario::register_secrets_of(runner::load_text(toml, "test", {}));
   if (options.print_scenario) {
     print(VerbatimText{toml});
     return kPass;

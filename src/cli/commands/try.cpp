@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "base/errors.hpp"
+#include "base/secret_mask.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/exit_code.hpp"
 #include "cli/input/arguments.hpp"
@@ -26,6 +27,7 @@
 #include "host/used_files.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/local.hpp"
+#include "scenario/given_secrets.hpp"
 #include "scenario/mount_date.hpp"
 #include "scenario/secret_references.hpp"
 #include "scenario/written.hpp"
@@ -77,7 +79,7 @@ int try_on_slurm(const TryOptions& options, const std::vector<std::string>& inpu
                  record::SearchRecord search) {
   int exit_code = kPass;
   try {
-    search_on_slurm(search, options.command, inputs, options.shards);
+    search_on_slurm(search, options_of(options), options.command, inputs, options.shards);
   } catch (const CannotRun& error) {
     if (search.parts.empty()) throw;
     complain(fmt::format("cannot run here: {}\n", error.what()));
@@ -141,7 +143,9 @@ int try_program(const TryOptions& options) {
   const std::uint32_t count = shards.shard      ? shards.shard->count
                               : shards.on_slurm ? shards.tasks.value_or(kUsualTasksOfSearch)
                                                 : 1;
-  record::SearchRecord search = {{command, options_of(options), options.seed, maker_of(description), count}};
+  record::SearchRecord search = {{masked_report(command),
+                                  masked_report(scenario::concealed_options(options_of(options))),
+                                  options.seed, maker_of(description), count}};
   if ((!shards.shard && !shards.on_slurm) || !options.warning.empty())
     return try_here(plan, options, std::move(search));
 

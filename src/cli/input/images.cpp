@@ -8,18 +8,18 @@
 
 #include "cli/heartbeat.hpp"
 #include "cli/print.hpp"
-#include "cli/secrets.hpp"
 #include "discovery/completion.hpp"
 #include "discovery/image_choice.hpp"
 #include "report/table.hpp"
 #include "runner/local.hpp"
+#include "scenario/secrets.hpp"
 #include "scenario/written.hpp"
 
 namespace hearsay::cli {
 
 std::vector<std::string> complete_images(scenario::Table& tree, const scenario::Scenario& read) {
   be_guarded();
-  note_secrets(read);
+  scenario::register_secrets_of(read);
   static std::recursive_mutex mutex;  // Several threads read the rows of a grid.
   const std::scoped_lock lock(mutex);
   static std::map<std::string, discovery::CompletedDescription> completed;

@@ -12,10 +12,10 @@
 #include "cli/input/known_servers.hpp"
 #include "cli/input/shell_command.hpp"
 #include "cli/output/environment.hpp"
-#include "cli/secrets.hpp"
 #include "cli/shards/search_parts.hpp"
 #include "scenario/groups.hpp"
 #include "scenario/load.hpp"
+#include "scenario/secrets.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -62,7 +62,7 @@ std::vector<scenario::Scenario> load(const std::vector<std::string>& paths,
                              : scenario::read(file, known_with_servers(), settings));
     runner::validate(scenarios.back());
     if (!scenarios.back().missing_secrets.empty()) throw InputError(scenarios.back().missing_secrets);
-    note_secrets(scenarios.back());
+    scenario::register_secrets_of(scenarios.back());
     warn_of_other_environment(file, scenarios.back());
     if (scenario::has_containers(scenarios.back().programs)) return;
     for (std::string* command : scenario::commands_in(scenarios.back()))

@@ -14,7 +14,6 @@
 #include "cli/input/known_servers.hpp"
 #include "cli/input/shell_command.hpp"
 #include "cli/input/started_program.hpp"
-#include "cli/secrets.hpp"
 #include "host/node_folder.hpp"
 #include "host/used_files.hpp"
 #include "runner/load.hpp"
@@ -22,6 +21,7 @@
 #include "scenario/key_role.hpp"
 #include "scenario/load.hpp"
 #include "scenario/reader.hpp"
+#include "scenario/secrets.hpp"
 #include "scenario/written.hpp"
 
 namespace hearsay::cli {
@@ -117,7 +117,7 @@ OlderScenario in_older_checkout(const scenario::Scenario& newer, const std::stri
       older.scenario.name = newer.name;
       runner::validate(older.scenario);
       if (!older.scenario.missing_secrets.empty()) throw InputError(older.scenario.missing_secrets);
-      note_secrets(older.scenario);
+      scenario::register_secrets_of(older.scenario);
     }
     scenario::ProgramConfig& programs = older.scenario.programs;
     programs.checkout = checkout;

@@ -3,13 +3,14 @@
 #include <fmt/format.h>
 
 #include "base/errors.hpp"
+#include "base/secret_mask.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "cli/input/shell_command.hpp"
 #include "cli/input/started_program.hpp"
-#include "cli/secrets.hpp"
 #include "scenario/groups.hpp"
 #include "scenario/placeholders.hpp"
+#include "scenario/secrets.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -58,7 +59,7 @@ bool runs_the_same(const scenario::Scenario& older, const scenario::Scenario& ne
 }
 
 std::string lines_on_commands(const scenario::Scenario& older, const scenario::Scenario& newer) {
-  const auto line = [](const std::string& text) { return printable(noted_secrets().text(text)) + '\n'; };
+  const auto line = [](const std::string& text) { return printable(secret_mask().text(text)) + '\n'; };
   const std::string& checkout = older.programs.checkout;
   return line("old: " + older.programs.command +
               (checkout.empty() ? "" : "   (in " + std::filesystem::proximate(checkout).string() + ')')) +
@@ -66,6 +67,7 @@ std::string lines_on_commands(const scenario::Scenario& older, const scenario::S
 }
 
 scenario::Scenario with_older_program(scenario::Scenario scenario, const std::string& against) {
+  register_secrets(scenario::secrets_in(against));
   if (scenario::has_containers(scenario.programs) && !scenario.programs.groups.empty())
     throw InputError(fmt::format(
         "--against cannot replace the images of {}; give `check --against` a folder with the older checkout",

@@ -12,6 +12,7 @@
 #include "report/layout.hpp"
 #include "runner/at_once.hpp"
 #include "runner/load.hpp"
+#include "scenario/given_secrets.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -24,8 +25,10 @@ using ReadRow = std::function<Scenario(const Settings& row)>;
 std::vector<Variant> read_rows(const ReadRow& read, const std::vector<Settings>& rows) {
   constexpr std::size_t kWorthAThread = 32;
   std::vector<Variant> variants(rows.size());
-  runner::for_each_at_once(rows.size(), kWorthAThread,
-                           [&](std::size_t i) { variants[i] = {rows[i], read(rows[i])}; });
+  runner::for_each_at_once(rows.size(), kWorthAThread, [&](std::size_t i) {
+    variants[i].scenario = read(rows[i]);
+    variants[i].settings = scenario::concealed_row(rows[i]);
+  });
   return variants;
 }
 
@@ -131,7 +134,8 @@ std::string command_to_run(const Scenario& scenario, Overrides alone, const std:
   alone.world = scenario.programs.command.empty() ? std::optional(scenario.world) : std::nullopt;
   alone.seed.reset();
   alone.set.append_range(added);
-  return program_name() + " run " + shell_file(scenario.file) + alone.options(true);
+  return program_name() + " run " + shell_file(scenario.file) +
+         scenario::concealed_options(alone.options(true));
 }
 
 }  // namespace hearsay::cli

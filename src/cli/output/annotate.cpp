@@ -18,9 +18,9 @@ VerbatimText annotations_of_failure() {
   try {
     throw;
   } catch (const InputError& error) {
-    return {report::annotations(error)};
+    return {masked_report(report::annotations(error))};
   } catch (...) {
-    return {report::annotation(noted_secrets().prose(failure().why))};
+    return {report::annotation(masked_report(failure().why))};
   }
 }
 

@@ -12,8 +12,10 @@
 
 #include "base/errors.hpp"
 #include "base/read_file.hpp"
+#include "base/secret_mask.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
+#include "checks/judging/signature.hpp"
 #include "cli/exit_code.hpp"
 #include "cli/input/arguments.hpp"
 #include "cli/output/annotate.hpp"
@@ -21,7 +23,6 @@
 #include "cli/output/own_folder.hpp"
 #include "cli/output/program_version.hpp"
 #include "cli/print.hpp"
-#include "cli/secrets.hpp"
 #include "harness/images/image.hpp"
 #include "host/folder.hpp"
 #include "metrics/run_log.hpp"
@@ -33,6 +34,7 @@
 #include "runner/load.hpp"
 #include "runner/local.hpp"
 #include "runner/worlds.hpp"
+#include "scenario/given_secrets.hpp"
 #include "verdict/failure.hpp"
 #include "verdict/verdict.hpp"
 
@@ -54,7 +56,7 @@ std::map<std::string, std::string> files_of_scenario(const std::string& toml, co
 
 std::string scenario_with_timeline(const record::Reproducer& failure) {
   std::string timeline;
-  std::istringstream lines(noted_secrets().text(fmt::format("{}", fmt::join(failure.timeline, "\n"))));
+  std::istringstream lines(masked_report(fmt::format("{}", fmt::join(failure.timeline, "\n"))));
   for (std::string line; std::getline(lines, line);) timeline += "# " + printable(line) + '\n';
   return timeline + (timeline.empty() ? "" : "\n") + failure.scenario;
 }
@@ -100,7 +102,7 @@ void mind_interruption(report::SearchResult& result) {
 std::string saved_signature_of(const std::filesystem::path& scenario) {
   std::string signature;
   std::getline(std::ifstream(signature_file_of(scenario)), signature);
-  return std::string(trimmed(signature));
+  return checks::masked_signature(trimmed(signature));
 }
 
 std::string file_stem_of(const std::string& signature) {
@@ -177,7 +179,7 @@ metrics::SearchEffort keep_run(const std::string& folder, const std::string& tom
   files["result.json"] = report::to_json({result});
   files["page.html"] = page_of(result, recorded);
   fill_own_folder(folder, std::move(files));
-  print_notice(new_notes_on_given_secrets());
+  print_notice(scenario::new_notes_on_given_secrets());
   if (!run_log.is_whole)
     print_notice(
         fmt::format("{} has only the first {} MiB of messages, of logs, of packets and of the history\n",
@@ -253,7 +255,7 @@ void TrialOutputs::keep_warnings(std::map<record::CoverageItem, record::Reproduc
   std::map<std::string, record::Reproducer*> saved;
   for (auto& [item, example] : examples) {
     if (item.of != record::CoverageItem::Category::warning || example.scenario.empty()) continue;
-    const std::string signature = noted_secrets().text(item.name);
+    const std::string signature = masked_report(item.name);
     std::string name = file_stem_of(signature) + ".toml";
     for (int number = 2; !saved.emplace(name, &example).second; ++number)
       name = fmt::format("{}-{}.toml", file_stem_of(signature), number);

@@ -18,7 +18,6 @@
 #include "base/unicode.hpp"
 #include "cli/exit_code.hpp"
 #include "cli/output/precious.hpp"
-#include "cli/secrets.hpp"
 #include "host/used_files.hpp"
 #include "report/masking.hpp"
 #include "report/table.hpp"
@@ -208,7 +207,7 @@ int Outputs::write(const std::function<std::string(std::size_t)>& text) const {
   int exit_code = kPass;
   for (std::size_t i = 0; i < files_.size(); ++i) {
     if (files_[i].empty()) continue;
-    const std::string written = report::masked_file(formats_[i], text(i), noted_secrets());
+    const std::string written = report::masked_file(formats_[i], text(i));
     if (written.empty()) continue;  // nothing was measured, so an earlier file is worth more
     has_written_ = true;
     std::vector names = {files_[i]};
@@ -233,7 +232,7 @@ int Outputs::reporting_errors(const std::vector<std::string>& inputs,
   if (has_written_ || failed.exit_code == kBadUsage || failed.exit_code == kInterrupted) throw;
   check(inputs);
   report::MissingResult missing = {.why = failed.why};
-  missing.scenario.file = missing.scenario.name = inputs.empty() ? "" : noted_secrets().prose(inputs.front());
+  missing.scenario.file = missing.scenario.name = inputs.empty() ? "" : inputs.front();
   const report::Results results = {{}, {missing}};
   const report::Conclusion conclusion = report::conclude(results);
   write([&](std::size_t format) {

@@ -19,7 +19,6 @@
 #include "base/read_file.hpp"
 #include "base/replace_file.hpp"
 #include "cli/print.hpp"
-#include "cli/secrets.hpp"
 #include "host/descriptor.hpp"
 #include "host/guard.hpp"
 #include "report/masking.hpp"
@@ -192,7 +191,7 @@ std::string folder_for_run_of(const std::string& file, const std::string& path) 
 void fill_own_folder(const std::string& path, std::map<std::string, std::string> files,
                      Subfolders subfolders) {
   for (auto& [name, text] : files)
-    text = report::masked_file(name.substr(name.rfind('.') + 1), std::move(text), noted_secrets());
+    text = report::masked_file(name.substr(name.rfind('.') + 1), std::move(text));
   std::error_code error;
   std::filesystem::create_directories(path, error);
   if (error) throw CannotRun(fmt::format("cannot make the folder {}: {}", path, error.message()));
@@ -232,7 +231,7 @@ void add_to_own_file(const std::string& path, const std::string& name, const std
   const std::string hash = hash_of_text(whole);
   const std::size_t place = list.find(fmt::format("{} {}\n", hash, name));
   if (place == std::string::npos || whole.contains(text)) return;
-  whole += report::masked_file(name.substr(name.rfind('.') + 1), text, noted_secrets());
+  whole += report::masked_file(name.substr(name.rfind('.') + 1), text);
   list.replace(place, hash.size(), hash_of_text(whole));
   for (const auto& [file, bytes] : {std::pair(folder / name, &whole), {folder / kListOfFiles, &list}})
     if (const std::string why = replace_file(file, *bytes); !why.empty())

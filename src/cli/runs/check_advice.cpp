@@ -89,7 +89,7 @@ std::string command_of(const CheckOptions& options, std::uint64_t runs) {
   if (options.is_recursive) command += " --recursive";
   if (!options.baseline.empty()) command += " --baseline " + shell_file(options.baseline);
   if (!options.against.empty()) command += " --against " + shell_word(options.against);
-  command += options.overrides.options();
+  command += scenario::concealed_options(options.overrides.options());
   if (runs == 0) runs = options.repeat.value_or(0);
   return command + (runs > 0 ? fmt::format(" --repeat {}", runs) : "");
 }

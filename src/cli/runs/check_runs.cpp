@@ -14,10 +14,10 @@
 #include "cli/input/variants.hpp"
 #include "cli/output/annotate.hpp"
 #include "cli/runs/older_runner.hpp"
-#include "cli/secrets.hpp"
 #include "host/used_files.hpp"
 #include "report/notes_text.hpp"
 #include "runner/interrupt.hpp"
+#include "scenario/given_secrets.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -119,7 +119,7 @@ int run_update(const std::vector<CheckJob>& all, const CheckOptions& options) {
     options.outputs.say_line(
         fmt::format("Wrote {} to {}{}.", format_count(all.size(), "scenario"), options.baseline,
                     count > all.size() ? "; it keeps " + format_count(count - all.size(), "other") : ""));
-    print_notice(new_notes_on_given_secrets());
+    print_notice(scenario::new_notes_on_given_secrets());
   } else {
     complain(fmt::format("{} was not {}{}\n", options.baseline, exists ? "changed" : "written",
                          is_cut_short && !runner::was_signalled() ? ": the time of --for ran out" : ""));

@@ -12,12 +12,12 @@
 #include "base/digest.hpp"
 #include "base/errors.hpp"
 #include "base/replace_file.hpp"
+#include "base/secret_mask.hpp"
 #include "checks/kinds.hpp"
 #include "cli/input/arguments.hpp"
 #include "cli/input/older_checkout.hpp"
 #include "cli/output/environment.hpp"
 #include "cli/print.hpp"
-#include "cli/secrets.hpp"
 #include "host/cache_folder.hpp"
 #include "host/used_files.hpp"
 #include "scenario/groups.hpp"
@@ -48,12 +48,11 @@ std::string key_of_runs(scenario::Scenario scenario) {
 /// Hearsay does not see the files of a checker, and those that nodes share may differ from run to run.
 bool may_keep_run(const scenario::Scenario& scenario, const metrics::Outcome& outcome) {
   if (outcome.lag || scenario.programs.checks.has("check") || !scenario.programs.shared.empty()) return false;
-  const scenario::SecretMask mask = noted_secrets();
-  if (mask.is_empty()) return true;
+  if (secret_mask().is_empty()) return true;
   std::string texts = store::write_details({outcome}) + outcome.programs.value().repeats;
   for (const metrics::Finding& finding : outcome.programs->findings)
     texts += '\n' + finding.text + '\n' + finding.kind.should;
-  return mask.text(texts) == texts;
+  return !masked_report(texts).contains(SecretMask::kStars);
 }
 
 /// Hearsay does not see what a node only asks `access` for. So each folder of the checkout that leads to a

@@ -13,6 +13,7 @@
 #include "cli/output/program_version.hpp"
 #include "compare/relative_result.hpp"
 #include "report/notes_text.hpp"
+#include "scenario/given_secrets.hpp"
 #include "scenario/groups.hpp"
 #include "scenario/written.hpp"
 #include "verdict/verdict.hpp"
@@ -27,8 +28,9 @@ std::vector<std::string> names_of(const Variant& variant) {
 
 bool has_names(const Variant& variant, const std::vector<std::string>& asked) {
   const std::vector<std::string> own = names_of(variant);
-  return std::ranges::all_of(asked,
-                             [&](const std::string& name) { return std::ranges::contains(own, name); });
+  return std::ranges::all_of(asked, [&](const std::string& name) {
+    return std::ranges::contains(own, scenario::concealed_variation(name));
+  });
 }
 
 }  // namespace

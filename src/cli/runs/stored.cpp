@@ -14,10 +14,10 @@
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "cli/input/arguments.hpp"
-#include "cli/secrets.hpp"
 #include "runner/at_once.hpp"
 #include "scenario/given_secrets.hpp"
 #include "scenario/old_formats.hpp"
+#include "scenario/secrets.hpp"
 
 namespace hearsay::cli {
 
@@ -67,8 +67,7 @@ std::string command_of_stored(const store::SweepPlan& plan, const Variant& varia
   overrides.add_simulated_to(*reader.allow_extras());
   reader.parse(words | std::views::reverse | std::views::transform(&ShellWord::text) |
                std::ranges::to<std::vector>());
-  const std::string run = command_of_row(variant, overrides);
-  return sweep.substr(0, words.front().begin) + scenario::concealed_options(run);
+  return sweep.substr(0, words.front().begin) + command_of_row(variant, overrides);
 } catch (const CLI::ParseError&) {
   return "";
 }
@@ -132,8 +131,7 @@ int show_store(const std::string& path, const ComparisonOptions& options) {
       variants_of_text(scenario::upgraded_text(store.plan().scenario, store.plan().file,
                                                with_row({}, store.plan().rows.at(0))),
                        store.plan().file, store.plan().rows);
-  for (const Variant& variant : variants) note_secrets(variant.scenario);
-  note_command_line({command_from_here(store.plan())});
+  for (const Variant& variant : variants) scenario::register_secrets_of(variant.scenario);
   const std::size_t reference = reference_of(variants, options.reference);
   options.outputs.say_line(headline(store.plan(), variants));
   for (const std::string& line : other_origins(store, own_release())) options.outputs.say_line(line);

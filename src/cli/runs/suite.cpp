@@ -28,6 +28,7 @@
 #include "runner/runner.hpp"
 #include "runner/tracing.hpp"
 #include "runner/worlds.hpp"
+#include "scenario/given_secrets.hpp"
 #include "verdict/verdict.hpp"
 
 namespace hearsay::cli {
@@ -37,7 +38,8 @@ std::string command_to_repeat(const scenario::Scenario& scenario, const RunOptio
   Overrides alone = options.overrides;
   if (scenario.programs.command.empty()) alone.world = scenario.world;
   alone.seed = scenario.seed;
-  std::string command = program_name() + " run " + shell_file(scenario.file) + alone.options();
+  std::string command =
+      program_name() + " run " + shell_file(scenario.file) + scenario::concealed_options(alone.options());
   if (options.repeat) command += fmt::format(" --repeat {}", *options.repeat);
   if (options.until_sure) command += " --repeat auto";
   if (options.check_determinism) command += " --check-determinism";
@@ -242,7 +244,8 @@ std::string options_in_force(const scenario::Scenario& scenario, const RunOption
   if (options.check_determinism) line += ", checked for determinism";
   if (options.timeout) line += ", timeout " + format_duration(*options.timeout);
   if (options.overrides.loss) line += ", loss " + *options.overrides.loss;
-  for (const std::string& setting : options.overrides.set) line += fmt::format(", {}", setting);
+  for (const std::string& setting : options.overrides.set)
+    line += ", " + scenario::concealed_setting(setting);
   return line;
 }
 

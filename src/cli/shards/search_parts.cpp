@@ -18,7 +18,6 @@
 #include "cli/output/kept_run.hpp"
 #include "cli/output/precious.hpp"
 #include "cli/print.hpp"
-#include "cli/secrets.hpp"
 #include "report/masking.hpp"
 #include "report/search/result.hpp"
 #include "runner/slurm.hpp"
@@ -77,7 +76,7 @@ void write_json(const std::string& path, const std::string& json) {
   const std::string why =
       json.size() > kMaxBytesOfSearch
           ? fmt::format("it would have more than {} MiB; name another file", kMaxBytesOfSearch >> 20)
-          : replace_file(path, report::masked_file("json", json, noted_secrets()));
+          : replace_file(path, report::masked_file("json", json));
   if (!why.empty()) throw CannotRun(fmt::format("{}: cannot be written: {}", path, why));
 }
 
@@ -193,15 +192,16 @@ std::string text_of_search(const record::SearchRecord& search, const report::Tex
   return text;
 }
 
-void search_on_slurm(record::SearchRecord& search, const std::vector<std::string>& words,
-                     const std::vector<std::string>& inputs, const ShardOptions& options) {
+void search_on_slurm(record::SearchRecord& search, const std::string& try_options,
+                     const std::vector<std::string>& words, const std::vector<std::string>& inputs,
+                     const ShardOptions& options) {
   std::string program;
   for (const std::string& word : words) program += (program.empty() ? "" : " ") + shell_word(word);
   SearchTasks tasks(search);
   const record::SearchIdentity identity = search.identity;
   runner::run_on_slurm({.name = options.job_name({identity.program, identity.options, identity.maker}),
                         .maker = identity.maker,
-                        .command = "try" + identity.options,
+                        .command = "try" + try_options,
                         .last_words = program,
                         .options = options.sbatch,
                         .inputs = inputs},

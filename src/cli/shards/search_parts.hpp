@@ -49,9 +49,11 @@ record::SearchRecord with_names_in(const std::string& path, record::SearchRecord
 /// Returns the lines of a search, and each new failure with its timeline and the command that repeats it.
 std::string text_of_search(const record::SearchRecord& search, const report::TextStyle& style);
 
-/// Lets Slurm do the shards that `search` lacks. `words` are the program and its arguments. `inputs`
-/// are the files that must not change meanwhile. Throws as runner::run_on_slurm does.
-void search_on_slurm(record::SearchRecord& search, const std::vector<std::string>& words,
-                     const std::vector<std::string>& inputs, const ShardOptions& options);
+/// Lets Slurm do the shards that `search` lacks. `try_options` spell out their secrets. `words` are the
+/// program and its arguments. `inputs` are the files that must not change meanwhile. Throws as
+/// runner::run_on_slurm does.
+void search_on_slurm(record::SearchRecord& search, const std::string& try_options,
+                     const std::vector<std::string>& words, const std::vector<std::string>& inputs,
+                     const ShardOptions& options);
 
 }  // namespace hearsay::cli

@@ -9,19 +9,20 @@
 #include <utility>
 
 #include "base/formatting.hpp"
+#include "base/secret_mask.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "cli/heartbeat.hpp"
 #include "cli/input/arguments.hpp"
 #include "cli/input/shell_command.hpp"
 #include "cli/print.hpp"
-#include "cli/secrets.hpp"
 #include "cli/try/described.hpp"
 #include "cli/try/old_description.hpp"
 #include "harness/maelstrom/probe.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/load.hpp"
 #include "scenario/placeholders.hpp"
+#include "scenario/secrets.hpp"
 #include "scenario/written.hpp"
 #include "workload/kinds.hpp"
 
@@ -176,14 +177,15 @@ std::optional<ProbeResult> probe_program(const std::string& command, const Progr
   const std::optional<search::ProgramUnderTest> described = described_program(command, options.set);
   scenario::Scenario started = described ? described->file : scenario::Scenario();
   started.programs.command = described ? described->command : command;
-  note_secrets(started);
+  scenario::register_secrets_of(started);
+  register_secrets(scenario::secrets_in(options.from));
   std::optional<ProbeResult> probed =
       described ? ProbeResult{*described, {}, described->file.files} : probe_unknown(command, options);
   if (!probed) return {};
   search::ProgramUnderTest& program = probed->program;
   if (!described && !options.set.empty()) {
     program = with_settings(program, options.set);
-    note_secrets(program.file);
+    scenario::register_secrets_of(program.file);
   }
   if (program.server() && !options.workload.empty())
     throw InputError("--workload is for programs that speak Maelstrom's protocol, not for a server");

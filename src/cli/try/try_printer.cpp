@@ -152,12 +152,13 @@ std::uint64_t TryPrinter::rounds_until(const search::Test& test) const {
 std::string TryPrinter::command_to_repeat(const search::Test& test) const {
   if (!test.is_fixed()) return command_of_search(rounds_until(test));
   const search::Test written = search::test_named(test.name, program_, test.test.seed);
-  std::string with = shell_word(test.name) + options_.program.options();
+  std::string with = shell_word(test.name) + scenario::concealed_options(options_.program.options());
   if (program_.crash && test.name != "crash") with += " --crash";
   if (test.test.seed != 1) with += fmt::format(" --seed {}", test.test.seed);
   std::string settings;
   for (const std::string& setting : options_.program.set)  // The written scenario lacks their secrets.
-    if (scenario::concealed_setting(setting) != setting) settings += " --set " + shell_word(setting);
+    if (const std::string concealed = scenario::concealed_setting(setting); concealed != setting)
+      settings += " --set " + shell_word(concealed);
   const auto set = [&](const std::string& key, std::optional<Duration> time, std::optional<Duration> usual) {
     if (time && time != usual) settings += " --set " + shell_word(key + '=' + format_duration(*time));
   };
@@ -186,8 +187,9 @@ std::string TryPrinter::command_of_search(std::optional<std::uint64_t> rounds,
   TryOptions options = options_;
   options.runs = rounds;
   options.time.reset();
-  std::string text = fmt::format("{} try{}{}", program_name(), options_of(options),
-                                 warning.empty() ? "" : " --warning " + shell_word(warning));
+  std::string text =
+      fmt::format("{} try{}{}", program_name(), scenario::concealed_options(options_of(options)),
+                  warning.empty() ? "" : " --warning " + shell_word(warning));
   if (const std::optional<Shard>& shard = options.shards.shard)
     text += fmt::format(" --shard {}/{}", shard->number, shard->count);
   if (options.shards.shard && warning.empty())  // the usual file has the part of other options

@@ -3,26 +3,15 @@
 #include <algorithm>
 
 #include "base/errors.hpp"
-#include "scenario/secrets.hpp"
 
 namespace hearsay::drafting {
-namespace {
-
-scenario::SecretMask mask_of_logs(const scenario::ProgramConfig& programs) {
-  scenario::Scenario scenario;
-  scenario.programs = programs;
-  return scenario::SecretMask(scenario::secrets_of(scenario));
-}
-
-}  // namespace
 
 ServerTrial::ServerTrial(const scenario::ProgramConfig& programs, const std::function<bool()>& is_interrupted)
     : cluster_(programs, kNodes,
                {.randomness = RandomKey(1, "probe"),
                 .is_abandoned = is_interrupted,
                 .has_network = true,
-                .environment = {"no_proxy=*", "PYTHONUNBUFFERED=1"},
-                .mask = mask_of_logs(programs)}),
+                .environment = {"no_proxy=*", "PYTHONUNBUFFERED=1"}}),
       inspector_({}, {}),
       requests_(cluster_, inspector_) {}
 

@@ -5,11 +5,11 @@
 #include <algorithm>
 
 #include "base/errors.hpp"
+#include "base/secret_mask.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "base/units.hpp"
 #include "harness/servers/client.hpp"
-#include "scenario/secrets.hpp"
 
 namespace hearsay::harness {
 
@@ -31,8 +31,7 @@ std::string ServerClient::outside() const {
 std::string ServerClient::command_of(NodeId node) const {
   constexpr std::size_t kMaxShown = 1'000;
   if (cluster_.server(node).container) return "";
-  const std::string command =
-      scenario::without_secrets(cluster_.start_of(node).command, scenario::secrets_of(scenario_));
+  const std::string command = secret_mask().text(cluster_.start_of(node).command);
   return fmt::format("\nThe command of node {} was: {}", node,
                      printable(command.substr(0, kMaxShown)) + (command.size() > kMaxShown ? "…" : ""));
 }

@@ -36,17 +36,15 @@ void Operator::tell(std::string_view key, const scenario::RequestSpec& request, 
         if (failure.empty()) {
           failures_[key].reset();
         } else {
-          cluster_.log(node).remark(cluster_.now(),
-                                    fmt::format("({} failed: {})", quoted_output(key), failure));
+          cluster_.log(node).remark(cluster_.now(), fmt::format("({} failed: {})", quote(key), failure));
           if (!had_fault && !history_.disturbances().has_open_window())
             failures_.try_emplace(
-                key,
-                metrics::Finding{
-                    .text = fmt::format("{} in [nodes] failed on node {} at {}, and never succeeded: {}",
-                                        quoted_output(key), node, format_time(cluster_.run_time()), failure),
-                    .kind = checks::kCommandFails,
-                    .node = node,
-                    .at = cluster_.run_time()});
+                key, metrics::Finding{
+                         .text = fmt::format("{} in [nodes] failed on node {} at {}, and never succeeded: {}",
+                                             quote(key), node, format_time(cluster_.run_time()), failure),
+                         .kind = checks::kCommandFails,
+                         .node = node,
+                         .at = cluster_.run_time()});
           if (!was_hindered && !is_hindered()) need(key, node, failure);
         }
         done(failure);
@@ -60,7 +58,7 @@ void Operator::need(std::string_view key, NodeId node, std::string_view failure)
         key,
         fmt::format("{} in [nodes] failed on node {} at {}, and never succeeded: {}. So fault {} has not "
                     "tested it. Fix that request, or give the fault optional = true",
-                    quoted_output(key), node, format_time(cluster_.run_time()), failure,
+                    quote(key), node, format_time(cluster_.run_time()), failure,
                     quote(scenario_.faults.at(step - 1U).name)));
 }
 

@@ -5,6 +5,8 @@
 #include <initializer_list>
 #include <utility>
 
+#include "base/secret_mask.hpp"
+
 namespace hearsay::harness {
 namespace {
 
@@ -63,7 +65,7 @@ std::string pcap_header() {
 }
 
 std::string pcap_record(const host::net::Packet& packet, Tick at) {
-  std::string bytes = transport_header(packet) + packet.bytes;
+  std::string bytes = transport_header(packet) + secret_mask().bytes(packet.bytes);
   bytes.insert(0, ip_header(packet, bytes.size()));
   const auto date = static_cast<std::uint64_t>(at);
   return in_network_order({{date / kSecond, 4}, {date % kSecond, 4}, {bytes.size(), 4}, {bytes.size(), 4}}) +

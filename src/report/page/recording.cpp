@@ -4,12 +4,11 @@
 
 #include "faults/played.hpp"
 #include "metrics/commit_latencies.hpp"
+#include "report/masking.hpp"
 #include "report/notes_text.hpp"
 #include "report/page/objects.hpp"
 #include "report/page/traffic.hpp"
 #include "report/result_object.hpp"
-#include "scenario/secret_mask.hpp"
-#include "scenario/secrets.hpp"
 
 namespace hearsay::page {
 namespace {
@@ -110,18 +109,6 @@ void add_steps(Json& recording, const report::Result& judged, const Outcome& run
       {"program", judged.program}, {"commands", commands}, {"steps", steps}, {"repeat", judged.command}};
 }
 
-/// The page has its recording packed, so the mask of its file cannot reach it.
-void mask_secrets(Json& value, const scenario::SecretMask& mask) {
-  if (auto* const text = value.get_ptr<std::string*>()) *text = mask.text(*text);
-  if (value.is_structured())
-    for (const auto& [key, inner] : value.items()) {
-      if (key == "repeat" && inner.is_string())
-        inner = mask.prose(inner.get<std::string>());
-      else if (key != "kind")
-        mask_secrets(inner, mask);
-    }
-}
-
 }  // namespace
 
 std::string recording_of(const report::Result& judged, const Outcome& run, const Recorder& recorder,
@@ -155,14 +142,7 @@ std::string recording_of(const report::Result& judged, const Outcome& run, const
   recording["versions"] = version_objects(run, recorder, scale);
   // This is large, so it comes last: an object copies its values when it grows.
   recording["traffic"] = traffic_of(scenario, run, recorder);
-  std::vector<std::string> secrets;
-  for (const std::string& secret : scenario::secrets_of(scenario)) {
-    secrets.push_back(secret);
-    if (std::string in_bodies = as_characters(secret); in_bodies != secret)
-      secrets.push_back(std::move(in_bodies));
-  }
-  if (!secrets.empty()) mask_secrets(recording, scenario::SecretMask(std::move(secrets)));
-  return text_of(recording);
+  return report::masked_file("json", text_of(recording));  // Once it is packed, no mask can reach it.
 }
 
 }  // namespace hearsay::page

@@ -21,7 +21,7 @@ nlohmann::ordered_json traffic_of(const scenario::Scenario& scenario, const metr
 
 /// Returns one character for each byte, since JSON cannot hold other bytes than UTF-8. The bytes below 0x20
 /// become U+0100 to U+011F: JSON would escape each of them, which is slow and takes six bytes. A line
-/// feed stays, so that a secret that is wrapped over two lines can be masked.
+/// feed stays.
 std::string as_characters(std::string_view bytes);
 
 }  // namespace hearsay::page

@@ -9,6 +9,7 @@
 
 #include "base/formatting.hpp"
 #include "base/rounded.hpp"
+#include "base/secret_mask.hpp"
 #include "base/unicode.hpp"
 #include "base/units.hpp"
 #include "faults/aim.hpp"
@@ -16,7 +17,6 @@
 #include "metrics/loss.hpp"
 #include "report/metric_cells.hpp"
 #include "report/run/result_tables.hpp"
-#include "scenario/secrets.hpp"
 #include "scenario/stretch.hpp"
 
 namespace hearsay::report {
@@ -161,9 +161,7 @@ std::string description_of(const FaultHits& fault, const Result& result) {
   if (rule == result.scenario.faults.end()) return "";
   const std::string text = result.outcome.runs == 1 ? description_of_run(*rule, fault, result)
                                                     : description_of_runs(*rule, result);
-  return rule->traits().command != nullptr || rule->when
-             ? scenario::without_secrets(text, scenario::secrets_of(result.scenario))
-             : text;
+  return masked_report(text);  // A table may wrap it.
 }
 
 Table faults_with_hits(const Result& result, std::size_t max) {

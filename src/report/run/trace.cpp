@@ -13,7 +13,6 @@
 #include "base/check.hpp"
 #include "base/errors.hpp"
 #include "report/masking.hpp"
-#include "scenario/secrets.hpp"
 
 namespace hearsay::report {
 namespace {
@@ -70,7 +69,6 @@ TraceWriter::TraceWriter(std::FILE* file, std::string name, const scenario::Scen
     : file_(file),
       name_(std::move(name)),
       opening_(run ? fmt::format("{{\"run\":{},", *run) : "{"),
-      mask_(scenario::secrets_of(scenario)),
       enough_(kEnough) {
   for (const scenario::Fault& fault : scenario.faults) faults_.push_back(nlohmann::json(fault.name).dump());
 }
@@ -185,7 +183,7 @@ void TraceWriter::append_marks(MessageMarks marks) {
 }
 
 void TraceWriter::put_out() {
-  const std::string lines = masked_file("jsonl", fmt::to_string(text_), mask_);
+  const std::string lines = masked_file("jsonl", fmt::to_string(text_));
   if (!failed() && std::fwrite(lines.data(), 1, lines.size(), file_) != lines.size()) error_ = errno;
   text_.clear();
 }

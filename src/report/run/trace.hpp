@@ -12,7 +12,6 @@
 
 #include "metrics/event.hpp"
 #include "scenario/scenario.hpp"
-#include "scenario/secret_mask.hpp"
 
 namespace hearsay::report {
 
@@ -66,7 +65,6 @@ class TraceWriter final : public metrics::EventSink {
   std::string name_;
   std::string opening_;              // the beginning of each line
   std::vector<std::string> faults_;  // their names as JSON
-  scenario::SecretMask mask_;
   std::vector<metrics::Event> events_;
   std::size_t enough_;  // how many buffered events make writing worth it
   Tick reached_ = 0;

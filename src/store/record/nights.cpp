@@ -196,6 +196,15 @@ std::vector<Trend> trends_in(std::span<const Counted> nights) {
   std::map<std::string, Seen> by_signature;
   for (std::size_t i = 0; i < nights.size(); ++i)
     for (const auto& [item, occurrences] : nights[i].total.bugs) {
+      // An earlier night may spell out a secret that is masked in this one.
+      const auto unmasked = std::ranges::find_if(by_signature, [&](const auto& each) {
+        return scenario::is_masked_form(item.name, each.first) &&
+               occurrences_of(each.first, nights[i].total).runs == 0;
+      });
+      if (unmasked != by_signature.end() && !by_signature.contains(item.name)) {
+        by_signature.emplace(item.name, unmasked->second);
+        by_signature.erase(unmasked);
+      }
       const auto [each, is_first] = by_signature.try_emplace(item.name, Seen{.trend = {}, .first = i});
       auto& [trend, first, last] = each->second;
       if (is_first)

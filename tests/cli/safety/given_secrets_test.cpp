@@ -116,15 +116,90 @@ TEST_F(GivenSecret, IsMaskedInACommand_ButThePathOfTheScenarioIsNot) {
   EXPECT_THAT(file("r.xml"), AllOf(HasSubstr("run gossip-service.toml"), Not(HasSubstr("Kq8"))));
 }
 
-TEST_F(GivenSecret, FromAVariableIsNotOnTheTerminal_UnlessItIsAWordOfHearsay) {
-  const auto printed_with = [this](const std::string& secret) {
+TEST_F(GivenSecret, FromAVariableIsNotOnTheTerminal_WhateverItsLength) {
+  for (const std::string secret : {"made-up-Kq81", "Kq81", "fail"}) {
     const Ended ended = here(
         {"run", "lone.toml", "--repeat=1", "--set=nodes.pass_env=['API_TOKEN']", "--set=nodes.forbid=has n"},
         {"API_TOKEN=" + secret});
-    return ended.out + ended.err;
+    EXPECT_THAT(ended.out + ended.err,
+                AllOf(HasSubstr(" ***\""), Not(HasSubstr("Kq8")), HasSubstr("verdict: fail")));
+  }
+}
+
+TEST_F(GivenSecret, OfPassEnvIsMaskedWhateverItsName_AlsoInBase64) {
+  folder_.write("lone.sh", "echo \"has $PSK $PORT $(printf me:$PSK | base64)\"\n" + file("lone.sh"));
+  here({"run", "lone.toml", "--repeat=1", "--set=nodes.pass_env=['PSK', 'PORT']", "--keep=out"},
+       {"PSK=Kq81xy", "PORT=8080"});
+  EXPECT_THAT(file("out/n0.log"), HasSubstr("has *** 8080 bWU6***\n"));
+}
+
+TEST_F(GivenSecret, ThatIsAWordOfHearsayIsMaskedOnlyInData) {
+  const Ended ended = here({"run", "lone.toml", "--repeat=1", "--set=nodes.env.API_TOKEN=logged",
+                            "--set=nodes.forbid=has n0 logged", "--keep=out", "--junit=r.xml"});
+  EXPECT_EQ(ended.exit_code, 1);
+  for (const std::string& text : {ended.out, file("r.xml"), file("out/result.json")})
+    EXPECT_THAT(text, AllOf(HasSubstr("has n0 ***"), HasSubstr("node 0 logged a")));
+}
+
+TEST_F(GivenSecret, IsAReferenceInAPrintedCommand) {
+  const Ended ended = here(
+      {"run", "lone.toml", "--repeat=1", kSet, "--set=nodes.env.DB_PASSWORD=4711", "--set=nodes.pass_env=PSK",
+       "--set=nodes.env.COPY=made-up-Kq82", "--set=nodes.forbid=has", "--keep=out"},
+      {"PSK=made-up-Kq82"});
+  for (const std::string& text : {ended.out, file("out/scenario.toml")})
+    EXPECT_THAT(text,
+                AllOf(has_only_references(), HasSubstr("<secret:DB_PASSWORD>"), HasSubstr("<secret:PSK>")));
+}
+
+TEST_F(GivenSecret, OfVaryIsNotInTheStore_WhichStillTellsRowsApart) {
+  const auto sweep = [&](const std::string& values) {
+    return here({"sweep", "lone.toml", "--vary=nodes.env.API_TOKEN=" + values, "--repeat=1", "--store=s.db",
+                 "--reference=nodes.env.API_TOKEN=made-up-Kq82", "--csv=s.csv"});
   };
-  EXPECT_THAT(printed_with("made-up-Kq81"), AllOf(HasSubstr(" ***\""), Not(HasSubstr("Kq8"))));
-  EXPECT_THAT(printed_with("fail"), HasSubstr("verdict: fail"));
+  const Ended first = sweep("made-up-Kq81,made-up-Kq82");
+  EXPECT_EQ(first.exit_code, 0) << first.err;
+  for (const std::string& text : {first.out, file("s.db"), file("s.csv"), here({"report", "s.db"}).out})
+    EXPECT_FALSE(text.contains("Kq8"));
+  EXPECT_THAT(sweep("made-up-Kq81,made-up-Kq82").out, HasSubstr("2 of 2 rows were measured before"));
+  EXPECT_EQ(sweep("made-up-Kq83,made-up-Kq82").exit_code, 64);
+}
+
+TEST_F(GivenSecret, OfPassEnvStillCountsAsAChangedSetting) {
+  const auto sweep = [&](const std::string& mode) {
+    return here({"sweep", "lone.toml", "--loss=0", "--repeat=1", "--set=nodes.pass_env=MODE"},
+                {"MODE=" + mode})
+        .exit_code;
+  };
+  EXPECT_EQ(sweep("eager"), 0);
+  EXPECT_EQ(sweep("lazy"), 64);
+}
+
+TEST_F(GivenSecret, ContinuesANightThatSpellsItOut) {
+  const auto night = [&](const std::string& seed) {
+    here({"try", kSet, "--set=nodes.forbid=has n0", "--only=calm", "--shard=1/1", "--seed=" + seed,
+          "--store=part" + seed + ".json", "lone.toml"});
+    return here({"merge", "part" + seed + ".json", "--nights=nights.json"}).out;
+  };
+  night("1");
+  ASSERT_THAT(file("nights.json"), HasSubstr("has # ***"));
+  folder_.write("nights.json", scenario::Pattern(R"(\*{3})").replaced(file("nights.json"), "made-up-#"));
+  EXPECT_THAT(night("2"), AllOf(HasSubstr("seen again"), Not(HasSubstr("made-up"))));
+}
+
+TEST_F(GivenSecret, MatchesAStoredSignatureThatSpellsItOut) {
+  folder_.write("lone.sh", "echo \"refused $PSK\"\n" + file("lone.sh"));
+  folder_.write("it.toml", "extends = 'lone.toml'\nnodes.pass_env = 'PSK'\nnodes.forbid = 'refused'\n");
+  folder_.write("known.toml",
+                "extends = 'it.toml'\n"
+                "known = [{ why = 'later', signature = 'forbidden-line: refused zuquok' }]\n");
+  EXPECT_EQ(here({"try", "--only=calm", "known.toml"}, {"PSK=zuquok"}).exit_code, 0);
+  EXPECT_EQ(here({"try", "--only=calm", "known.toml"}, {"PSK=other"}).exit_code, 1);
+
+  here({"check", "it.toml", "--repeat=2", "--update"}, {"PSK=zuquok"});
+  ASSERT_THAT(file("baseline.json"), HasSubstr("refused ***"));
+  folder_.write("baseline.json", scenario::Pattern(R"(\*{3})").replaced(file("baseline.json"), "zuquok"));
+  EXPECT_THAT(here({"check", "it.toml", "--repeat=2", "--json=-"}, {"PSK=zuquok"}).out,
+              AllOf(HasSubstr("refused ***"), Not(HasSubstr("new_bug"))));
 }
 
 TEST_F(GivenSecret, OrAnyValueLikeOneStaysInAPrintedCommand) {
@@ -186,7 +261,7 @@ bash -c 'printf "\0\377$API_TOKEN" >/dev/udp/n0/7001; printf "$API_TOKEN" >/dev/
   for (const char* const name : {"out/n1.log", "logs/n1.log", "out/n1.files", "out/history.jsonl"})
     EXPECT_THAT(file(name), HasSubstr("***")) << name;
   EXPECT_THAT(file("out/messages.jsonl"),
-              AllOf(HasSubstr(R"("text":"***")"), HasSubstr(R"("hex":"00ff2a2a)")));
+              AllOf(HasSubstr(R"("text":"************")"), HasSubstr(R"("hex":"00ff2a2a)")));
   EXPECT_TRUE(file("out/traffic.pcap").contains("\377************"));
 }
 

@@ -52,7 +52,8 @@ TEST_F(NodeVariables, ACommandGetsThoseThatItNames) {
 
 TEST_F(NodeVariables, PassEnvReachesAllPrograms) {
   ASSERT_EQ(run(":", "pass_env = 'COLOUR'").exit_code, 0);
-  for (const char* name : {"kept/n0.log", "asked", "checked"})
+  EXPECT_THAT(file("kept/n0.log"), AllOf(HasSubstr("COLOUR=***"), Not(HasSubstr("JOB_TOKEN"))));
+  for (const char* name : {"asked", "checked"})
     EXPECT_THAT(file(name), AllOf(HasSubstr("COLOUR=green"), Not(HasSubstr("JOB_TOKEN")))) << name;
 }
 
