@@ -31,6 +31,8 @@ Thread& Supervisor::add_thread(pid_t id) {
     const Process& parent = birth_ ? *birth_->parent : *processes.front();
     found = processes.insert(found, std::make_unique<Process>(leader, randomness, parent));
   }
+  for (const auto& thread : machine_.threads)
+    if (birth_ && thread->id == birth_->parent_thread) thread->vfork_child = id;
   birth_.reset();
   machine_.threads.push_back(std::make_unique<Thread>(Thread{.id = id, .process = found->get()}));
   return *machine_.threads.back();
@@ -125,10 +127,11 @@ void Supervisor::reap_orphans() {
               ended.end());
 }
 
-/// After vfork, the parent's thread sleeps until the child calls exec or ends.
+/// After vfork, the parent's thread sleeps until that child calls exec or ends. Its other children do not
+/// wake it.
 void Supervisor::wake_vforked(const Process& child) {
   for (const auto& thread : machine_.threads)
-    if (thread->state == Thread::State::vforked && thread->process->id() == child.parent()) {
+    if (thread->state == Thread::State::vforked && thread->vfork_child == child.id()) {
       thread->state = Thread::State::running;
       overlapped_ = true;
     }

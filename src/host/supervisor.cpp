@@ -288,7 +288,8 @@ void Supervisor::resume(Thread& thread, const SyscallResult& answer) {
   thread.process->resume_at(machine_.now);
   if (!send(thread, answer)) return;
   if (answer.kind == SyscallResult::Kind::fork) {
-    birth_ = {thread.process, (answer.result & CLONE_THREAD) == 0};
+    birth_ = {thread.process, thread.id, (answer.result & CLONE_THREAD) == 0};
+    thread.vfork_child = 0;
     if ((answer.result & CLONE_VFORK) != 0) thread.state = Thread::State::vforked;
   } else if (answer.kind == SyscallResult::Kind::exit) {
     await_exit(thread);

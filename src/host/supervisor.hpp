@@ -80,6 +80,7 @@ class Supervisor {
   /// A thread that was started, and has made no trapped call yet.
   struct Birth {
     Process* parent;
+    pid_t parent_thread;
     bool is_process;
   };
 

@@ -86,6 +86,8 @@ struct Thread {
   bool is_sysmon = false;                 ///< it is Go's monitor thread
   bool asks_for_sender = false;           ///< see syscalls/identity.cpp
   PendingOutput printing = {};
+  pid_t vfork_child =
+      0;  ///< The child that it waits for in the state `vforked`; 0 until that child is known.
 };
 
 }  // namespace hearsay::host
