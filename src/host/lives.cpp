@@ -1,6 +1,5 @@
 // Threads and processes of a node come and go, and get signals.
 
-#include <sched.h>
 #include <sys/ioctl.h>
 #include <sys/wait.h>
 
@@ -61,12 +60,12 @@ void Supervisor::await_exit(Thread& thread) {
     if (thread.id == process.id()) return status_of(thread.id).has_ended();
     return tgkill(process.id(), thread.id, 0) != 0;
   };
-  while (!has_ended()) sched_yield();
+  await(thread, has_ended);
+  const bool is_last = std::ranges::count(machine_.threads, &process, &Thread::process) == 1;
+  if (is_last) await(thread, [&] { return process.wait_for_end(1); });
   forget(thread);
   wake_changed_futexes(machine_);
-  if (std::ranges::contains(machine_.threads, &process, &Thread::process)) return;
-  process.wait_for_end();
-  forget_ended();
+  if (is_last) forget_ended();
 }
 
 void Supervisor::forget(const Thread& thread) {
@@ -140,12 +139,14 @@ void Supervisor::wake_vforked(const Process& child) {
 /// A signal wakes a thread whose call is trapped. Waits until the thread sleeps again, or has left the call.
 /// An answer in between could get lost.
 ProcessStatus Supervisor::await_sleep(const Thread& thread) const {
-  for (;; sched_yield()) {
-    ProcessStatus status = status_of(thread.id);
+  ProcessStatus status;
+  await(thread, [&] {
+    status = status_of(thread.id);
     if (ask_listener(machine_.listener.number(), SECCOMP_IOCTL_NOTIF_ID_VALID, &thread.call.id) != 0)
-      return {};
-    if (status.state != 'R') return status;
-  }
+      status = {};
+    return status.state != 'R';
+  });
+  return status;
 }
 
 /// The kernel chooses which thread of a process gets a signal. That thread then sleeps in the state 'D' until

@@ -53,6 +53,7 @@ void Supervisor::run(Tick now) {
   ++events_;
   first_call_ = machine_.calls;
   silence_ = {};
+  log_burst_ = {};
   Process* const late = has_news() ? nullptr : overslept(machine_);
   const std::size_t written = standard.untaken().size();
   const auto reads_input = [](const auto& thread) {
@@ -175,10 +176,11 @@ bool Supervisor::answers_quietly(Thread& thread, const seccomp_notif& call) {
 /// While several threads run, the order of their calls is chance. So no handler sees a call until all others
 /// have stopped.
 void Supervisor::hear(const seccomp_notif& call) {
-  silence_.in_a_row = 0;
+  silence_.in_a_row = silence_.idle = 0;
   count_call(call.data.nr);
   const auto id = static_cast<pid_t>(call.pid);
   const auto known = std::ranges::find(machine_.threads, id, &Thread::id);
+  check_log_burst(call.data);
   if (known != machine_.threads.end() && answers_quietly(**known, call)) return;
   count_work();
   Thread& thread = known == machine_.threads.end() ? add_thread(id) : **known;
@@ -294,7 +296,11 @@ void Supervisor::resume(Thread& thread, const SyscallResult& answer) {
   } else if (answer.kind == SyscallResult::Kind::exit) {
     await_exit(thread);
   } else if (answer.kind == SyscallResult::Kind::exit_all) {
-    while (!thread.process->wait_for_end(kPatience)) machine_.standard.drain();
+    await(thread, [&] {
+      if (thread.process->wait_for_end(1)) return true;
+      machine_.standard.drain();
+      return false;
+    });
     forget_ended();
   }
 }

@@ -87,8 +87,16 @@ class Supervisor {
   /// What happened while no call came. Each count is of waits of kPatience.
   struct Silence {
     int in_a_row = 0;
-    int asleep = 0;      ///< in this `run`, with a thread asleep in a call that is not trapped
-    Nanos computed = 0;  ///< the node's processor time when the row began
+    int asleep = 0;           ///< in this `run`, with a thread asleep in a call that is not trapped
+    Nanos computed = 0;       ///< the node's processor time when the row began
+    int idle = 0;             ///< The latest waits in a row during which the node used no processor time.
+    Nanos last_computed = 0;  ///< The node's processor time after the previous wait.
+  };
+
+  /// Consecutive writes to standard output or error, with no other trapped call between them.
+  struct LogBurst {
+    std::uint64_t writes = 0;
+    std::optional<Nanos> computed = {};  ///< The node's processor time when the burst was first sampled.
   };
 
   /// What the node has done in this `run`, and in earlier ones if it crawls: see `end_instant`.
@@ -134,7 +142,10 @@ class Supervisor {
   // ---- A node breaks the law, or never rests (watchdog.cpp).
   void bear_silence();
   bool lets_time_pass();
+  void await(const Thread& thread, const std::function<bool()>& is_done) const;
+  Nanos max_idle_time() const;
   void mind_loops();
+  void check_log_burst(const seccomp_data& call);
   void mind_busy_loop(const Thread& thread, const TrappedCall& row);
   void mind_work();
   void end_instant();
@@ -165,6 +176,7 @@ class Supervisor {
   std::uint64_t quiet_calls_ = 0;             // in a row
   Silence silence_;
   Instant instant_;
+  LogBurst log_burst_;
   std::vector<seccomp_notif> early_calls_;  // that came while we waited for a debugger
   std::vector<pollfd> watched_;
   std::vector<Thread*> candidates_;

@@ -1,13 +1,16 @@
 // What the supervisor does if a node does not come to rest.
 
 #include <fmt/format.h>
+#include <sched.h>
 #include <sys/ioctl.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
 #include <cstdlib>
+#include <functional>
 #include <iterator>
+#include <string>
 #include <string_view>
 #include <tuple>
 #include <utility>
@@ -24,11 +27,10 @@ namespace hearsay::host {
 namespace {
 
 /// Each limit is a number of silences. After it we assume: the sleeping thread waits for one that has no turn
-/// yet; it waits in a call that we do not trap; a started thread has ended unseen; no call will ever come.
+/// yet; it waits in a call that we do not trap; a started thread has ended unseen.
 constexpr int kForAnother = 3;
 constexpr int kForUnknown = 200;
 constexpr int kForNobody = 100;
-constexpr int kForNothing = 6000;
 
 /// After this much computing we assume that the thread waits for another one in a loop.
 constexpr Nanos kSpins = kNanosInSecond / 2;
@@ -58,6 +60,7 @@ std::string where_asleep(const Thread& thread) {
     return fmt::format(
         R"(a signal such as SIGSTOP has stopped its thread "{}". To stop a node, use the fault "pause")",
         status.name);
+  if (status.state == 't') return fmt::format(R"(a debugger has stopped its thread "{}")", status.name);
   const long number =
       std::strtol(read_small_file(fmt::format("/proc/{}/syscall", thread.id)).c_str(), nullptr, 10);
   const auto known = std::ranges::find(kNames, number, &std::pair<int, std::string_view>::first);
@@ -65,7 +68,31 @@ std::string where_asleep(const Thread& thread) {
                      known == std::end(kNames) ? std::to_string(number) : std::string(known->second));
 }
 
+[[noreturn]] void throw_no_progress(Nanos idle, const Thread* thread) {
+  throw NotVirtual(fmt::format("it has made no progress for {} s{}", idle / kNanosInSecond,
+                               thread == nullptr ? "" : ": " + where_asleep(*thread)));
+}
+
 }  // namespace
+
+/// The real time for which a node may neither compute nor make a trapped call. A slow disk needs some.
+Nanos Supervisor::max_idle_time() const { return std::max(3 * machine_.hangs_after, 5 * kNanosInSecond); }
+
+/// Waits until the kernel has finished something for `thread`, which normally takes microseconds. It counts
+/// its pauses instead of reading a clock, so that time during which Hearsay is suspended does not count.
+void Supervisor::await(const Thread& thread, const std::function<bool()>& is_done) const {
+  constexpr Nanos kYields = 1'000;
+  for (Nanos tries = 0; !is_done(); ++tries) {
+    if (tries < kYields) {
+      sched_yield();
+      continue;
+    }
+    mind_caller();
+    if (!machine_.has_debugger && (tries - kYields) * kNanosInMillisecond > max_idle_time())
+      throw_no_progress(max_idle_time(), &thread);
+    usleep(1'000);
+  }
+}
 
 void Supervisor::mind_caller() const {
   if (is_abandoned_ && is_abandoned_()) throw Abandoned();
@@ -111,6 +138,22 @@ void Supervisor::mind_loops() {
   if (calls % kManyCalls != 0) return;
   if (calls == kManyCalls) instant_.computed_in_calls = computed();
   if (computed() - instant_.computed_in_calls > machine_.hangs_after) throw NeverPauses();
+}
+
+/// Logging is not waiting, so a node that only computes and logs hangs after `hangs_after`. Reading the
+/// processor time is a system call, so it is only sampled.
+void Supervisor::check_log_burst(const seccomp_data& call) {
+  constexpr std::uint64_t kWritesPerSample = 4;
+  const auto descriptor = static_cast<int>(call.args[0]);
+  if ((call.nr != SYS_write && call.nr != SYS_writev) ||
+      (descriptor != STDOUT_FILENO && descriptor != STDERR_FILENO)) {
+    log_burst_ = {};
+    return;
+  }
+  if (++log_burst_.writes % kWritesPerSample != 0) return;
+  const Nanos now = computed();
+  if (!log_burst_.computed) log_burst_.computed = now;
+  if (now - *log_burst_.computed > machine_.hangs_after) throw NeverPauses();
 }
 
 /// Each wait of a polling thread is a little longer than the last, so these add up to about a second.
@@ -179,12 +222,15 @@ void Supervisor::bear_silence() {
   const std::uint64_t written = machine_.standard.written();
   machine_.standard.drain();
   mind_work();
-  if (machine_.standard.written() >= written + kFullPipe) return machine_.standard.widen();
   const auto is_traced = [](const auto& thread) { return status_of(thread->id).is_traced; };
   if (machine_.has_debugger && (serve_debugger(0) || std::ranges::any_of(machine_.threads, is_traced)))
     return;
   if (++silence_.in_a_row == 1) silence_.computed = computed();
   const Nanos computing = computed() - silence_.computed;
+  if (machine_.standard.written() >= written + kFullPipe && computing <= machine_.hangs_after)
+    return machine_.standard.widen();
+  const Nanos total = silence_.computed + computing;
+  silence_.idle = std::exchange(silence_.last_computed, total) == total ? silence_.idle + 1 : 0;
   const Thread* asleep = nullptr;
   const Thread* awake = nullptr;
   for (const auto& thread : machine_.threads) {
@@ -208,7 +254,8 @@ void Supervisor::bear_silence() {
   }
   if (asleep == nullptr && awake == nullptr && silence_.in_a_row > kForNobody) birth_.reset();
   if (computing > machine_.hangs_after) throw NeverPauses();
-  if (awake == nullptr && silence_.in_a_row > kForNothing) throw NotVirtual("it neither waits nor computes");
+  if (silence_.idle * kNanosInMillisecond * kPatience > max_idle_time())
+    throw_no_progress(max_idle_time(), awake != nullptr ? awake : asleep);
 }
 
 }  // namespace hearsay::host
