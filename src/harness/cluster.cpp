@@ -232,9 +232,7 @@ host::NodeSetup Cluster::setup_of(NodeId node, std::string_view line, const Deta
     setup.command.environment.emplace_back("PYTHONDONTWRITEBYTECODE=1");  // No later node would find it.
   }
   if (is_client)
-    setup.process_of_server = [&machine](pid_t shown) {
-      return machine.program ? machine.program->process_to_signal(shown) : 0;
-    };
+    setup.find_server = [&machine] { return machine.program ? machine.program->machine() : nullptr; };
   std::ranges::move(inherited_by(node, setup.command.line), std::back_inserter(setup.command.environment));
   if (!programs_.coverage.empty())
     std::ranges::copy(variables_for_coverage(folder_.path(), node, machine.started),

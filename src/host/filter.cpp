@@ -36,6 +36,9 @@ constexpr sock_filter kSkip = BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ERRNO);
 constexpr sock_filter kKill = BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_KILL_PROCESS);
 constexpr sock_filter kTrap = BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_USER_NOTIF);
 
+constexpr std::array<int, 6> kSignalCalls = {
+    SYS_kill, SYS_tkill, SYS_tgkill, SYS_rt_sigqueueinfo, SYS_rt_tgsigqueueinfo, SYS_pidfd_send_signal};
+
 sock_filter load_word(std::size_t offset) {
   return BPF_STMT(BPF_LD | BPF_W | BPF_ABS, static_cast<std::uint32_t>(offset));
 }
@@ -93,17 +96,15 @@ Instructions search_calls(std::span<const TrappedCall> calls) {
 
 /// Each trap slows a program down, and a signal may interrupt the call before we have it. So there are few. A
 /// new process shows by its first call.
-void keep_calls_of_real_time(std::vector<TrappedCall>& calls, bool traps_reading) {
-  constexpr std::array<int, 7> kOthers = {SYS_fstat, SYS_newfstatat, SYS_statx,          SYS_ioctl,
-                                          SYS_wait4, SYS_waitid,     SYS_set_robust_list};
+void keep_calls_of_real_time(std::vector<TrappedCall>& calls, SeccompFilter::Traps traps) {
   std::erase_if(calls, [&](const TrappedCall& call) {
-    return !std::ranges::contains(kFileCalls, call.number, &FileCall::number) &&
-           !std::ranges::contains(kOthers, call.number);
+    return !may_be_trapped_in_real_time(call.number) ||
+           (!traps.signals && std::ranges::contains(kSignalCalls, call.number));
   });
   for (TrappedCall& call : calls) {
     if (call.number == SYS_newfstatat || call.number == SYS_statx)
       call.when = {.argument = call.number == SYS_statx ? 2U : 3U, .bits = AT_EMPTY_PATH};
-    if (!traps_reading && (call.number == SYS_open || call.number == SYS_openat))
+    if (!traps.reading && (call.number == SYS_open || call.number == SYS_openat))
       call.when = {.argument = call.number == SYS_open ? 1U : 2U, .bits = O_ACCMODE | O_CREAT};
   }
 }
@@ -114,7 +115,7 @@ Instructions make_filter(SeccompFilter::Traps traps) {
       traps.network ? kKill : kAllow;  // such a program would reach the real network
   std::vector<TrappedCall> calls = trapped_calls(traps.network);
   std::erase_if(calls, [&](const TrappedCall& call) { return call.is_of_containers && !traps.users; });
-  if (traps.real_time) keep_calls_of_real_time(calls, traps.reading);
+  if (traps.real_time) keep_calls_of_real_time(calls, traps);
   for (TrappedCall& call : calls)
     if (call.is_write && !traps.network && !traps.output)
       call.when = {0, {STDOUT_FILENO, STDERR_FILENO}, true};
@@ -168,6 +169,13 @@ struct Parcel {
 };
 
 }  // namespace
+
+bool may_be_trapped_in_real_time(int number) {
+  constexpr std::array<int, 7> kOthers = {SYS_fstat, SYS_newfstatat, SYS_statx,          SYS_ioctl,
+                                          SYS_wait4, SYS_waitid,     SYS_set_robust_list};
+  return std::ranges::contains(kFileCalls, number, &FileCall::number) ||
+         std::ranges::contains(kSignalCalls, number) || std::ranges::contains(kOthers, number);
+}
 
 SeccompFilter::SeccompFilter(Traps traps) : code_(filter_code(traps)), is_in_real_time_(traps.real_time) {
   std::array<int, 2> pair = {};

@@ -16,6 +16,9 @@ namespace hearsay::host {
 /// could answer them: this process sleeps until the program has started.
 inline constexpr std::uint32_t kLaunchMark = 0x48656172;
 
+/// Whether a filter with `Traps::real_time` may trap the system call with this number.
+bool may_be_trapped_in_real_time(int number);
+
 class SeccompFilter {
  public:
   /// What it traps, besides the calls that can wait.
@@ -25,6 +28,7 @@ class SeccompFilter {
     bool users = false;      ///< The program runs in an image.
     bool real_time = false;  ///< It traps only what real_time_calls.hpp needs, and few calls that can wait.
     bool reading = false;    ///< In real time, it also traps the opening of a file to read it.
+    bool signals = false;    ///< In real time, it also traps the sending of signals.
     auto operator<=>(const Traps&) const = default;
   };
 

@@ -22,7 +22,9 @@
 #include "base/unicode.hpp"
 #include "host/folder.hpp"
 #include "host/image_root.hpp"
+#include "host/launch.hpp"
 #include "host/own_files.hpp"
+#include "host/process_table.hpp"
 
 namespace hearsay::host {
 namespace {
@@ -98,17 +100,6 @@ bool build_root(Builder& builder) {
   builder.objects = open_own("/proc/self/ns/ipc");
   if (builder.objects >= 0) builder.mounts = open_own("/proc/self/ns/mnt");
   return builder.mounts >= 0;
-}
-
-/// Starts a process that shares our memory and our files. `stack` must outlive it.
-pid_t start_beside(int (*work)(void*), void* argument, std::vector<char>& stack, int flags) {
-  sigset_t all;
-  sigset_t before;
-  sigfillset(&all);
-  pthread_sigmask(SIG_SETMASK, &all, &before);  // our handlers must not run in the new process
-  const pid_t process = clone(work, stack.data() + stack.size(), flags | CLONE_VM | CLONE_FILES, argument);
-  pthread_sigmask(SIG_SETMASK, &before, nullptr);
-  return process;
 }
 
 /// Hearsay has threads, so only a new process can enter a user namespace.
@@ -219,7 +210,10 @@ Isolation::Isolation(const NodeFolder& folder, std::uint32_t generation)
   }
   objects_ = Descriptor(builder.objects);
   mounts_ = Descriptor(builder.mounts);
-  if (mounts_) return;
+  if (mounts_) {
+    process_table_ = ProcessTable::create(users_, mounts_);
+    return;
+  }
   const char* const why = std::strerror(builder.error);
   if (builder.failed != nullptr && builder.error != EPERM)
     throw CannotRun(fmt::format("{} cannot be mounted for a node: {}", builder.failed_path(), why));
@@ -239,7 +233,10 @@ Isolation::Isolation(const NodeFolder& folder, std::vector<Mount> of_image) : st
   if (users_) run_builder(builder);
   objects_ = Descriptor(builder.objects);
   mounts_ = Descriptor(builder.mounts);
-  if (mounts_) return;
+  if (mounts_) {
+    process_table_ = ProcessTable::create(users_, mounts_);
+    return;
+  }
   const char* const why = std::strerror(builder.error);
   if (builder.failed == nullptr)
     throw CannotRun(fmt::format("an image needs a user namespace, which this machine refuses ({}). {}", why,
@@ -291,7 +288,7 @@ bool Isolation::enter() const {
     return prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0 &&
            syscall(SYS_landlock_restrict_self, rules_.number(), 0) == 0;
   if ((users_ && setns(users_.number(), CLONE_NEWUSER) != 0) || setns(mounts_.number(), CLONE_NEWNS) != 0 ||
-      setns(objects_.number(), CLONE_NEWIPC) != 0)
+      setns(objects_.number(), CLONE_NEWIPC) != 0 || (process_table_ && !process_table_->enter()))
     return false;
   return chdir(start_.c_str()) == 0 || chdir(above_start_.c_str()) == 0;
 }

@@ -1,10 +1,11 @@
 #pragma once
 
 // Keeps the programs of one machine from the real files, and from those of other machines. They run in
-// namespaces for mounts and for System V objects, where the real machine allows that.
+// namespaces for mounts, processes and System V objects, where the real machine allows that.
 
 #include <cstdint>
 #include <filesystem>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -14,6 +15,8 @@
 #include "host/node_folder.hpp"
 
 namespace hearsay::host {
+
+class ProcessTable;
 
 inline constexpr std::string_view kToAllowNamespaces =
     "In Docker, add --security-opt seccomp=unconfined --security-opt apparmor=unconfined --tmpfs /tmp:exec. "
@@ -41,7 +44,11 @@ class Isolation {
 
   /// Call this in a new process, before exec. It allocates nothing. Returns false if it fails. The process
   /// stays in the folder of the same name. If a private path hides that, it goes to the private path.
+  /// Only its children are in the process table.
   bool enter() const;
+
+  /// Null if the machine refuses a PID namespace, or a /proc for it.
+  const std::shared_ptr<ProcessTable>& process_table() const { return process_table_; }
 
  private:
   Descriptor users_;  // if only a user namespace gave the right to mount
@@ -50,6 +57,7 @@ class Isolation {
   Descriptor rules_;   // of Landlock
   std::string start_;  // the folder in which Hearsay was started
   std::string above_start_;
+  std::shared_ptr<ProcessTable> process_table_;
 };
 
 }  // namespace hearsay::host

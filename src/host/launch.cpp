@@ -4,12 +4,14 @@
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <linux/capability.h>
+#include <sched.h>
 #include <signal.h>
 #include <spawn.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/syscall.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -19,6 +21,7 @@
 #include <mutex>
 #include <ranges>
 #include <string_view>
+#include <utility>
 
 #include "base/errors.hpp"
 #include "host/command.hpp"
@@ -58,6 +61,12 @@ struct Plan {
   SeccompFilter* filter;
   const Isolation* isolation;
   std::uint64_t capabilities;
+  std::vector<char> stack = {};  // For the sibling, if the program needs one.
+
+  // The new process sets these.
+  bool is_isolated = true;
+  pid_t sibling = 0;  // The result of clone.
+  int error = 0;
 };
 
 /// A program keeps only the capabilities that concern files, users and its own processes. So even root cannot
@@ -94,7 +103,6 @@ void give_up_machine(std::uint64_t kept) {
 [[gnu::noinline]] void become(const Plan& plan) {
   constexpr std::string_view kNoFolder = "cannot enter the folder that \"dir\" names\n";
   setpgid(0, 0);
-  const bool is_isolated = plan.isolation == nullptr || plan.isolation->enter();
   give_up_machine(plan.capabilities);
   syscall(SYS_prctl, PR_SET_PDEATHSIG, SIGKILL, 0, 0, 0);
   setrlimit(RLIMIT_NOFILE, &plan.open_files);
@@ -106,7 +114,7 @@ void give_up_machine(std::uint64_t kept) {
   for (int number = 1; number < NSIG; ++number) syscall(SYS_rt_sigaction, number, &by_default, nullptr, 8);
   syscall(SYS_rt_sigprocmask, SIG_SETMASK, &by_default, nullptr, 8);
   for (int file = 0; file < 3; ++file) dup2(plan.files[static_cast<std::size_t>(file)], file);
-  const bool is_there = is_isolated && (*plan.folder == 0 || chdir(plan.folder) == 0);
+  const bool is_there = plan.is_isolated && (*plan.folder == 0 || chdir(plan.folder) == 0);
   if (!is_there) syscall(SYS_write, STDERR_FILENO, kNoFolder.data(), kNoFolder.size());
   if ((plan.filter == nullptr || plan.filter->install()) && is_there)
     for (const Plan::Program& program : plan.programs)
@@ -115,12 +123,27 @@ void give_up_machine(std::uint64_t kept) {
   syscall(SYS_exit_group, 127, 0, 0, 0, 0, kLaunchMark);
 }
 
+/// A process cannot move into a PID namespace; only its new children start there. So with a process table,
+/// the program runs in a sibling of the new process, which is a child of Hearsay, too.
+[[gnu::noinline]] void isolate_and_become(Plan& plan) {
+  plan.is_isolated = plan.isolation == nullptr || plan.isolation->enter();
+  if (!plan.is_isolated || plan.stack.empty()) return become(plan);
+  const auto in_sibling = [](void* own) {
+    become(*static_cast<const Plan*>(own));
+    return 0;
+  };
+  plan.sibling =
+      clone(in_sibling, plan.stack.data() + plan.stack.size(), CLONE_VM | CLONE_VFORK | CLONE_PARENT, &plan);
+  plan.error = errno;
+  syscall(SYS_exit, 0);
+}
+
 /// fork would copy the page tables of this process, which takes longer than a small node needs to start.
-[[gnu::noinline]] pid_t spawn(const Plan& plan) {
+[[gnu::noinline]] pid_t spawn(Plan& plan) {
   const pid_t process =
       vfork();  // NOLINT(clang-analyzer-security.insecureAPI.vfork,bugprone-unsafe-functions)
-  if (process == 0) become(plan);  // NOLINT(clang-analyzer-unix.Vfork)
-  return process;                  // NOLINT(clang-analyzer-unix.Vfork)
+  if (process == 0) isolate_and_become(plan);  // NOLINT(clang-analyzer-unix.Vfork)
+  return process;                              // NOLINT(clang-analyzer-unix.Vfork)
 }
 
 /// Whether the process has other limits than this one gives to new processes.
@@ -154,15 +177,28 @@ pid_t start(const std::vector<Launch>& launches, const std::array<int, 3>& files
   for (const Launch& launch : launches)
     plan.programs.push_back(
         {launch.path.c_str(), pointers_to(launch.arguments), pointers_to(launch.environment)});
+  constexpr std::size_t kStackOfSibling = 64 << 10;
+  if (isolation != nullptr && isolation->process_table()) plan.stack.resize(kStackOfSibling);
   sigset_t all;
   sigset_t before;
   sigfillset(&all);
   const std::scoped_lock lock(new_process());
   pthread_sigmask(SIG_SETMASK, &all, &before);  // our handlers must not run in the new process
-  const pid_t process = spawn(plan);
-  const int error = errno;
+  pid_t process = spawn(plan);
+  const int error = plan.sibling != 0 ? plan.error : errno;
+  if (plan.sibling != 0) waitpid(std::exchange(process, plan.sibling), nullptr, 0);
   pthread_sigmask(SIG_SETMASK, &before, nullptr);
   if (process < 0) throw CannotRun(fmt::format("cannot start another process: {}", std::strerror(error)));
+  return process;
+}
+
+pid_t start_beside(int (*work)(void*), void* argument, std::vector<char>& stack, int flags) {
+  sigset_t all;
+  sigset_t before;
+  sigfillset(&all);
+  pthread_sigmask(SIG_SETMASK, &all, &before);  // our handlers must not run in the new process
+  const pid_t process = clone(work, stack.data() + stack.size(), flags | CLONE_VM | CLONE_FILES, argument);
+  pthread_sigmask(SIG_SETMASK, &before, nullptr);
   return process;
 }
 

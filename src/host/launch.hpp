@@ -31,6 +31,10 @@ struct Launch {
 pid_t start(const std::vector<Launch>& launches, const std::array<int, 3>& files, SeccompFilter* filter,
             const Isolation* isolation = nullptr);
 
+/// Runs `work` in a new process that shares our memory and our descriptors. `flags` are further flags of
+/// clone. `stack` must outlive the process.
+pid_t start_beside(int (*work)(void*), void* argument, std::vector<char>& stack, int flags);
+
 /// A file in memory for what a tool prints.
 class ToolOutput {
  public:

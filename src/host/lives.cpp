@@ -10,6 +10,7 @@
 #include "host/disk.hpp"
 #include "host/errors.hpp"
 #include "host/next_call.hpp"
+#include "host/process_table.hpp"
 #include "host/python_runtime.hpp"
 #include "host/supervisor.hpp"
 #include "host/syscalls/files.hpp"
@@ -33,7 +34,8 @@ Thread& Supervisor::add_thread(pid_t id) {
   for (const auto& thread : machine_.threads)
     if (birth_ && thread->id == birth_->parent_thread) thread->vfork_child = id;
   birth_.reset();
-  machine_.threads.push_back(std::make_unique<Thread>(Thread{.id = id, .process = found->get()}));
+  machine_.threads.push_back(std::make_unique<Thread>(
+      Thread{.id = id, .process = found->get(), .local_id = local_id_of(machine_, id)}));
   return *machine_.threads.back();
 }
 
@@ -43,7 +45,7 @@ void Supervisor::begin_program(Thread& thread) {
   if (!process.begin(machine_.date_of_boot)) return;
   if (machine_.on_program) machine_.on_program(process.id());
   if (machine_.disk != nullptr) note_program(machine_.disk->folder(), process.id());
-  give_lasting_id(machine_, process);
+  give_alias(machine_, process);
   std::erase_if(machine_.timers,
                 [&](const Timer& timer) { return timer.process == &process && timer.id != 0; });
   for (std::size_t i = machine_.threads.size(); i-- > 0;)
@@ -120,7 +122,9 @@ void Supervisor::forget_ended() {
 /// parent may keep thousands of zombies.
 void Supervisor::reap_orphans() {
   constexpr std::ptrdiff_t kLatest = 64;
-  const auto is_gone = [this](pid_t process) { return process != first_process_ && reap_if_orphan(process); };
+  const auto is_gone = [this](pid_t process) {
+    return process != first_process_ && reap_if_orphan(process, machine_.process_table);
+  };
   std::vector<pid_t>& ended = machine_.ended;
   ended.erase(std::remove_if(ended.end() - std::min(kLatest, std::ssize(ended)), ended.end(), is_gone),
               ended.end());

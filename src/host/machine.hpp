@@ -31,6 +31,7 @@
 namespace hearsay::host {
 
 class Disk;
+class ProcessTable;
 namespace net {
 class Stack;
 }
@@ -99,7 +100,8 @@ struct Machine {
   bool has_had_signals = false;
 
   std::shared_ptr<const Container> container = {};
-  std::function<pid_t(pid_t)> process_of_server = {};  ///< see NodeSetup
+  ProcessTable* process_table = nullptr;       ///< Null if the node shares Hearsay's PID namespace.
+  std::function<Machine*()> find_server = {};  ///< See NodeSetup.
 
   /// If set, this hears of each process that begins a program, before that program can change anything.
   std::function<void(pid_t)> on_program = {};
@@ -146,6 +148,9 @@ struct Machine {
   Process* receives = nullptr;
 
   std::vector<std::weak_ptr<File>> owned = {};  ///< virtual sockets that have an owner
+
+  /// For the command of a request: the running server of its node. Otherwise null.
+  Machine* server() const { return find_server ? find_server() : nullptr; }
 
   Nanos date() const { return now + date_of_boot; }
 

@@ -14,6 +14,7 @@
 #include <iterator>
 #include <map>
 #include <mutex>
+#include <random>
 #include <tuple>
 #include <utility>
 
@@ -26,6 +27,7 @@
 #include "host/net/stack.hpp"
 #include "host/own_files.hpp"
 #include "host/proc.hpp"
+#include "host/process_table.hpp"
 #include "host/real_time_calls.hpp"
 #include "host/supervisor.hpp"
 #include "host/tracer.hpp"
@@ -77,7 +79,8 @@ std::pair<pid_t, std::unique_ptr<RealTimeCalls>> start_in_real_time(const std::v
   if (disk == nullptr) return {start(launches, files, nullptr, nullptr), nullptr};
   pid_t process = 0;
   try {
-    SeccompFilter filter({.real_time = true, .reading = watches_build()});
+    const bool has_table = disk->isolation() != nullptr && disk->isolation()->process_table();
+    SeccompFilter filter({.real_time = true, .reading = watches_build(), .signals = !has_table});
     process = start(launches, files, &filter, disk->isolation());
     return {process, std::make_unique<RealTimeCalls>(filter.listener(), process, *disk, standard)};
   } catch (const NotVirtual&) {
@@ -155,12 +158,19 @@ void Node::launch(Tick now) {
         std::filesystem::absolute(std::filesystem::path(launches[0].folder) / launches[0].path, error));
   const std::array standard = {their_input.number(), their_output.number(),
                                (has_network ? their_output : log).number()};
+  const Isolation* const isolation = setup_.disk != nullptr ? setup_.disk->isolation() : nullptr;
+  process_table_ = isolation != nullptr ? isolation->process_table() : nullptr;
+  // The ids of a server's machine keep growing. Other programs get the same id with and without a shortcut.
+  if (process_table_ && (!has_network || !process_table_->is_seeded()))
+    process_table_->seed(
+        setup_.randomness
+            ? setup_.randomness->with("process ids").with(setup_.incarnation).block(0, 0, 0, 0)[0]
+            : std::random_device()());
   if (!filter) {
     std::tie(process_, real_calls_) = start_in_real_time(launches, standard, setup_.disk, standard_);
     return;
   }
-  process_ =
-      host::start(launches, standard, &*filter, setup_.disk != nullptr ? setup_.disk->isolation() : nullptr);
+  process_ = host::start(launches, standard, &*filter, isolation);
   if (is_traced_) tracer_ = std::make_unique<Tracer>(std::vector{process_}, process_);
   Files files;
   files.set(STDIN_FILENO, std::make_shared<File>(File{File::Kind::input, std::move(their_input)}));
@@ -178,7 +188,8 @@ void Node::launch(Tick now) {
   supervisor_->machine().keeps_counters = setup_.keeps_counters;
   supervisor_->machine().needs_each_line = setup_.needs_each_line;
   supervisor_->machine().container = setup_.command.container;
-  supervisor_->machine().process_of_server = setup_.process_of_server;
+  supervisor_->machine().find_server = setup_.find_server;
+  supervisor_->machine().process_table = process_table_.get();
   if (setup_.command.container) supervisor_->machine().processes.front()->ids = setup_.command.container->ids;
   supervisor_->machine().traces.begins = setup_.begins_trace;
   if (!has_network && !shortcuts().knows(setup_.command))
@@ -232,14 +243,7 @@ void Node::terminate() {
   if (supervisor_) supervisor_->machine().signalled();
 }
 
-pid_t Node::process_to_signal(pid_t shown) {
-  if (!supervisor_) return 0;
-  Machine& machine = supervisor_->machine();
-  machine.signalled();
-  for (const auto& process : machine.processes)
-    if (process->shown_id == shown || process->id() == shown) return process->id();
-  return 0;
-}
+Machine* Node::machine() const { return supervisor_ ? &supervisor_->machine() : nullptr; }
 
 void Node::step_clock(Duration step) {
   setup_.clock_step += step;
@@ -296,6 +300,7 @@ void Node::kill() {
   supervisor_.reset();
   if (const pid_t process = std::exchange(process_, 0); is_ours) waitpid(process, nullptr, 0);
   real_calls_.reset();
+  process_table_.reset();
   standard_ = {};
 }
 

@@ -26,6 +26,8 @@
 namespace hearsay::host {
 
 class Disk;
+struct Machine;
+class ProcessTable;
 class RealTimeCalls;
 class Supervisor;
 class Tracer;
@@ -83,8 +85,8 @@ struct NodeSetup {
   /// On a network: whether a line may begin a trace. With this, the host notes what each process writes.
   bool (*begins_trace)(std::string_view line) = nullptr;
 
-  /// A request may signal the processes of its server. This gives the kernel's id for one, or 0.
-  std::function<pid_t(pid_t)> process_of_server = {};
+  /// For the command of a request: returns `Node::machine` of the server, whose processes it may signal.
+  std::function<Machine*()> find_server = {};
 
   /// In virtual time, the node adds its trapped calls to this count. A call before the program first rests
   /// counts four times, since a program that starts computes more between its calls.
@@ -151,9 +153,8 @@ class Node {
   /// ended only when all its processes have. In a container, only the first process gets its stop signal.
   void terminate();
 
-  /// Returns the kernel's id of the process that is shown with this id, or 0. The node then looks for
-  /// signals.
-  pid_t process_to_signal(pid_t shown);
+  /// In virtual time: the state of its processes. Null if it is not running.
+  Machine* machine() const;
 
   /// In virtual time: moves its wall clock. Other clocks and timers go on.
   void step_clock(Duration step);
@@ -214,6 +215,7 @@ class Node {
   NodeSetup setup_;
   StreamEnd standard_;
   pid_t process_ = 0;
+  std::shared_ptr<ProcessTable> process_table_;  // Must exist until `process_` is reaped.
   std::optional<Launch> begun_;  // how that process began its latest program, while a shortcut is sought
   bool is_terminated_ = false;
   std::unique_ptr<Supervisor> supervisor_;

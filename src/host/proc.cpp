@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <csignal>
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
@@ -50,13 +51,22 @@ ProcessStatus status_of(pid_t thread) {
   const auto number = [&](std::string_view key, int base) {
     return std::strtoull(value_in(text, key).c_str(), nullptr, base);
   };
+  const auto innermost = [&](std::string_view key) {
+    const std::string ids = value_in(text, key);
+    return static_cast<pid_t>(std::strtol(ids.c_str() + (ids.rfind('\t') + 1), nullptr, 10));
+  };
+  const auto tracer = static_cast<pid_t>(number("TracerPid:", 10));
+  const pid_t local_id = innermost("NSpid:");  // A kernel without PID namespaces has no such line.
   return {.state = value_in(text, "State:")[0],
           .name = value_in(text, "Name:"),
           .pending = number("SigPnd:", 16) | number("ShdPnd:", 16),
           .blocked = number("SigBlk:", 16),
           .handled = number("SigCgt:", 16) | number("SigIgn:", 16),
           .process = static_cast<pid_t>(number("Tgid:", 10)),
-          .is_traced = number("TracerPid:", 10) != 0};
+          .parent = static_cast<pid_t>(number("PPid:", 10)),
+          .local_id = local_id != 0 ? local_id : thread,
+          .local_group = innermost("NSpgid:"),
+          .is_traced = tracer != 0 && tgkill(getpid(), tracer, 0) != 0};
 }
 
 int wait_status_of(pid_t process) { return static_cast<int>(sum_in_stat(process, 52, 52)); }

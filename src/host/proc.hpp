@@ -29,7 +29,10 @@ struct ProcessStatus {
   std::uint64_t blocked = 0;
   std::uint64_t handled = 0;  ///< signals that its process catches or ignores
   pid_t process = 0;
-  bool is_traced = false;  ///< by a debugger
+  pid_t parent = 0;
+  pid_t local_id = 0;      ///< The thread's id in its own PID namespace.
+  pid_t local_group = 0;   ///< The id of its process group there.
+  bool is_traced = false;  ///< By a debugger, and not by Hearsay.
 
   bool has_ended() const { return state == 'X' || state == 'Z'; }
 };

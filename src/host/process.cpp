@@ -6,7 +6,6 @@
 #include <poll.h>
 #include <sys/syscall.h>
 #include <sys/uio.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -43,7 +42,11 @@ std::map<std::uint64_t, std::uint64_t> auxiliary_vector(pid_t process) {
 }  // namespace
 
 Process::Process(pid_t id, const RandomKey& randomness)
-    : shown_id(id), id_(id), handle_(syscall(SYS_pidfd_open, id, 0)), randomness_(randomness) {
+    : local_id(status_of(id).local_id),
+      shown_id(local_id),
+      id_(id),
+      handle_(syscall(SYS_pidfd_open, id, 0)),
+      randomness_(randomness) {
   if (!handle_) check_open_files();
 }
 
@@ -173,11 +176,6 @@ Nanos Process::computed() const {
   timespec time = {};
   if (clock_getcpuclockid(id_, &clock) == 0) clock_gettime(clock, &time);
   return nanos(time);
-}
-
-bool reap_if_orphan(pid_t process) {
-  waitpid(process, nullptr, WNOHANG);
-  return kill(process, 0) != 0 && errno == ESRCH;
 }
 
 }  // namespace hearsay::host

@@ -91,8 +91,10 @@ class Process {
   Nanos computed() const;
 
   Files files;
-  pid_t shown_id;  ///< what getpid returns. See syscalls/identity.cpp
-  UserIds ids;     ///< Only a process in a container is told these.
+  pid_t local_id;  ///< Its id in its own PID namespace. `id()` is that in Hearsay's.
+  pid_t shown_id;  ///< What getpid returns: `local_id`, or an alias. See syscalls/identity.hpp.
+  bool has_run_program = false;
+  UserIds ids;  ///< Only a process in a container is told these.
   bool keeps_place_for_epoll = false;
   bool has_asked_about_output = false;  ///< Its program has. See syscalls/terminal.cpp
   bool is_go = false;                   ///< it runs a program in Go. See go_runtime.hpp
@@ -122,8 +124,5 @@ class Process {
   bool may_be_later_ = false;  // the process has run since then
   bool may_be_new_ = true;
 };
-
-/// Waits for a process that has ended, if it has become our child. Returns whether its id is free again.
-bool reap_if_orphan(pid_t process);
 
 }  // namespace hearsay::host

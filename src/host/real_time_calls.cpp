@@ -14,6 +14,7 @@
 #include "host/errors.hpp"
 #include "host/next_call.hpp"
 #include "host/proc.hpp"
+#include "host/process_table.hpp"
 #include "host/syscalls/table.hpp"
 #include "host/syscalls/threads.hpp"
 #include "host/used_files.hpp"
@@ -23,12 +24,14 @@ namespace hearsay::host {
 RealTimeCalls::RealTimeCalls(Descriptor listener, pid_t first, const Disk& disk, StreamEnd& standard)
     : first_(first),
       disk_(disk, times_),
-      machine_{.standard = standard,
-               .listener = std::move(listener),
-               .randomness = RandomKey(0, "unused"),
-               .disk = &disk_,
-               .folder = disk.folder().path(),
-               .is_virtual = false},
+      machine_{
+          .standard = standard,
+          .listener = std::move(listener),
+          .randomness = RandomKey(0, "unused"),
+          .disk = &disk_,
+          .folder = disk.folder().path(),
+          .is_virtual = false,
+          .process_table = disk.isolation() != nullptr ? disk.isolation()->process_table().get() : nullptr},
       stop_(eventfd(0, EFD_CLOEXEC)) {
   if (!stop_) throw NotVirtual("too many files are open");
   thread_ = std::thread([this] { follow(); });
@@ -146,7 +149,8 @@ void RealTimeCalls::note_ends() {
       crashes_.push_back(std::move(exit));
     return true;
   });
-  std::erase_if(machine_.ended, reap_if_orphan);
+  std::erase_if(machine_.ended,
+                [this](pid_t process) { return reap_if_orphan(process, machine_.process_table); });
 }
 
 }  // namespace hearsay::host

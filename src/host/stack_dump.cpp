@@ -58,7 +58,7 @@ Stacks traced_stacks(const Supervisor& supervisor, pid_t process) {
       stacks.lines.emplace_back();
     }
     for (std::size_t i = 0; i < stopped.size(); ++i)
-      if (const auto holder = std::ranges::find(stopped, holder_of_mutex(*stopped[i]), &Thread::id);
+      if (const auto holder = std::ranges::find(stopped, holder_of_mutex(*stopped[i]), &Thread::local_id);
           holder != stopped.end())
         stacks.threads[i].waits_for = static_cast<std::size_t>(holder - stopped.begin());
   }).join();

@@ -5,7 +5,6 @@
 #include <fmt/format.h>
 #include <linux/sched.h>
 #include <sys/ioctl.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include <sys/syscall.h>
@@ -18,6 +17,7 @@
 #include "host/go_runtime.hpp"
 #include "host/net/stack.hpp"
 #include "host/next_call.hpp"
+#include "host/process_table.hpp"
 #include "host/syscalls/disk.hpp"
 #include "host/syscalls/files.hpp"
 #include "host/syscalls/network/network.hpp"
@@ -34,17 +34,17 @@ Supervisor::Supervisor(Machine machine, pid_t process, Files files, std::functio
   machine_.processes.push_back(std::make_unique<Process>(process, machine_.randomness.with(0)));
   output_ = files.known(STDOUT_FILENO);
   machine_.processes[0]->files = std::move(files);
-  machine_.threads.push_back(
-      std::make_unique<Thread>(Thread{.id = process, .process = machine_.processes[0].get()}));
+  machine_.threads.push_back(std::make_unique<Thread>(Thread{
+      .id = process, .process = machine_.processes[0].get(), .local_id = machine_.processes[0]->local_id}));
 }
 
-/// Orphans among the node's processes are children of this process.
 Supervisor::~Supervisor() {
   stop_waiting_for_calls();
   for (const auto& process : machine_.processes) process->kill();
   for (const auto& process : machine_.processes) process->wait_for_end();
   for (const auto& process : machine_.processes) machine_.ended.push_back(process->id());
-  for (const pid_t process : machine_.ended) waitpid(process, nullptr, WNOHANG);
+  for (const pid_t process : machine_.ended)
+    if (process != first_process_) reap_if_orphan(process, machine_.process_table);
 }
 
 void Supervisor::run(Tick now) {

@@ -86,8 +86,8 @@ struct Thread {
   bool is_sysmon = false;                 ///< it is Go's monitor thread
   bool asks_for_sender = false;           ///< see syscalls/identity.cpp
   PendingOutput printing = {};
-  pid_t vfork_child =
-      0;  ///< The child that it waits for in the state `vforked`; 0 until that child is known.
+  pid_t local_id = 0;     ///< Its id in its own PID namespace.
+  pid_t vfork_child = 0;  ///< The child that it waits for in the state `vforked`, once that is known.
 };
 
 }  // namespace hearsay::host

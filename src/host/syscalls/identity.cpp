@@ -8,22 +8,21 @@
 #include <cstdlib>
 #include <utility>
 
+#include "host/proc.hpp"
 #include "host/syscalls/table.hpp"
 
 namespace hearsay::host {
 namespace {
 
-constexpr pid_t kFirstLastingId = 5'000'000;  // Linux has at most 2^22 ids
-constexpr std::uint32_t kIds = 1'000'000'000;
-
-/// Hearsay is the parent of each node. With the id 1, a node would take itself for an orphan.
-constexpr pid_t kIdOfHearsay = kFirstLastingId + kIds;
+constexpr pid_t kFirstAlias = 5'000'000;  // Linux has at most 2^22 ids
+constexpr std::uint32_t kAliases = kAliasOfHearsay - kFirstAlias;
+constexpr pid_t kNoProcess = kAliasOfHearsay + 1;
 
 /// The C library cancels threads with signals of its own. Their handlers ignore a signal unless its sender is
-/// what getpid returns.
+/// what getpid returns. A sender outside of the PID namespace has the id 0.
 SyscallResult on_getpid(Syscall& call) {
-  return SyscallResult::give(std::exchange(call.thread.asks_for_sender, false) ? getpid()
-                                                                               : call.process.shown_id);
+  if (!std::exchange(call.thread.asks_for_sender, false)) return SyscallResult::give(call.process.shown_id);
+  return SyscallResult::give(call.machine.process_table != nullptr ? 0 : getpid());
 }
 
 SyscallResult on_getppid(Syscall& call) {
@@ -31,33 +30,36 @@ SyscallResult on_getppid(Syscall& call) {
   const auto parent = std::ranges::find(all, call.process.parent(), &Process::id);
   if (parent != all.end()) return SyscallResult::give((*parent)->shown_id);
   if (call.machine.container) return SyscallResult::give(call.process.shown_id == 1 ? 0 : 1);
-  return call.machine.holds_signals ? SyscallResult::give(kIdOfHearsay) : SyscallResult::go_on();
+  const bool is_adopted = call.machine.process_table != nullptr && call.process.parent() != 0;
+  return is_adopted ? SyscallResult::go_on() : SyscallResult::give(kAliasOfHearsay);
 }
 
 /// For calls that have only numbers as arguments, and a process id as the first one.
 SyscallResult on_call_about_process(Syscall& call) {
+  if (!is_alias(call.machine, call.integer(0))) return SyscallResult::go_on();
   const pid_t process = real_id(call.machine, call.integer(0));
-  if (process == call.integer(0)) return SyscallResult::go_on();
+  if (call.number() == SYS_getpgid && call.machine.process_table != nullptr)
+    return SyscallResult::give(status_of(process).local_group);
   return answer_of(syscall(call.number(), process));
 }
 
 /// A node leads its process group from the start.
 SyscallResult on_setpgid(Syscall& call) {
-  const auto is_lasting = [&](int which) {
-    return real_id(call.machine, call.integer(which)) != call.integer(which);
-  };
-  return is_lasting(0) || is_lasting(1) ? SyscallResult::give(0) : SyscallResult::go_on();
+  return is_alias(call.machine, call.integer(0)) || is_alias(call.machine, call.integer(1))
+             ? SyscallResult::give(0)
+             : SyscallResult::go_on();
 }
 
 SyscallResult on_priority(Syscall& call) {
-  const pid_t process = real_id(call.machine, call.integer(1));
-  if (process == call.integer(1) || call.integer(0) != PRIO_PROCESS) return SyscallResult::go_on();
-  return answer_of(syscall(call.number(), PRIO_PROCESS, process, call.integer(2)));
+  if (call.integer(0) != PRIO_PROCESS || !is_alias(call.machine, call.integer(1)))
+    return SyscallResult::go_on();
+  return answer_of(
+      syscall(call.number(), PRIO_PROCESS, real_id(call.machine, call.integer(1)), call.integer(2)));
 }
 
 SyscallResult on_prlimit(Syscall& call) {
+  if (!is_alias(call.machine, call.integer(0))) return SyscallResult::go_on();
   const pid_t process = real_id(call.machine, call.integer(0));
-  if (process == call.integer(0)) return SyscallResult::go_on();
   const auto wanted = call.get<rlimit>(2);
   rlimit old = {};
   const SyscallResult answer = answer_of(
@@ -68,20 +70,55 @@ SyscallResult on_prlimit(Syscall& call) {
 
 }  // namespace
 
-/// Without `holds_signals`, a signal that we send for a thread could end the very call that sends it.
-void give_lasting_id(const Machine& machine, Process& process) {
-  if (machine.container && !machine.container->has_init && !machine.is_client && process.parent() == 0)
+/// Without `holds_signals`, a signal that we send for a thread could end the very call that sends it. The
+/// number is drawn with a process table, too, so that the program's later random numbers do not depend on the
+/// machine.
+void give_alias(const Machine& machine, Process& process) {
+  if (std::exchange(process.has_run_program, true)) return;
+  if (machine.container && !machine.container->has_init && !machine.is_client && process.parent() == 0) {
     process.shown_id = 1;
-  else if (machine.holds_signals && process.shown_id == process.id())
-    process.shown_id = kFirstLastingId + static_cast<pid_t>(process.draw()[0] % kIds);
+  } else if (machine.holds_signals) {
+    const pid_t alias = kFirstAlias + static_cast<pid_t>(process.draw()[0] % kAliases);
+    if (machine.process_table == nullptr) process.shown_id = alias;
+  }
 }
 
-bool is_lasting_id(pid_t id) { return id >= kFirstLastingId; }
+std::vector<Process*> processes_of_node(const Machine& machine) {
+  const Machine* const server = machine.server();
+  std::vector<Process*> all = server != nullptr ? processes_of_node(*server) : std::vector<Process*>();
+  for (const auto& process : machine.processes) all.push_back(process.get());
+  return all;
+}
+
+bool is_alias(const Machine& machine, pid_t id) {
+  return id == kAliasOfHearsay || std::ranges::any_of(processes_of_node(machine), [id](const Process* each) {
+           return each->shown_id != each->local_id && (each->shown_id == id || -each->shown_id == id);
+         });
+}
 
 pid_t real_id(const Machine& machine, pid_t id) {
-  for (const auto& process : machine.processes)
-    if (process->shown_id == id || process->shown_id == -id) return id < 0 ? -process->id() : process->id();
-  return id == kIdOfHearsay && !machine.container ? getpid() : id;
+  const auto is_named = [id](pid_t other) { return other == id || -other == id; };
+  const pid_t sign = id < 0 ? -1 : 1;
+  if (id == 0) return 0;
+  if (id == kAliasOfHearsay && !machine.container) return getpid();
+  for (const Process* const process : processes_of_node(machine))
+    if (is_named(process->shown_id) || is_named(process->local_id)) return sign * process->id();
+  if (machine.process_table == nullptr) return id;
+  for (const pid_t zombie : machine.ended)
+    if (is_named(status_of(zombie).local_id)) return sign * zombie;
+  return sign * kNoProcess;
+}
+
+pid_t real_thread_id(const Machine& machine, pid_t id) {
+  if (machine.process_table == nullptr) return id;
+  const auto found = std::ranges::find(machine.threads, id, &Thread::local_id);
+  return found != machine.threads.end() ? (*found)->id : kNoProcess;
+}
+
+pid_t local_id_of(const Machine& machine, pid_t real) {
+  if (machine.process_table == nullptr) return real;
+  const auto found = std::ranges::find(machine.processes, real, &Process::id);
+  return found != machine.processes.end() ? (*found)->local_id : status_of(real).local_id;
 }
 
 std::string real_path(const Machine& machine, const std::string& path) {
@@ -89,9 +126,7 @@ std::string real_path(const Machine& machine, const std::string& path) {
   if (!path.starts_with(kProc)) return path;
   char* rest = nullptr;
   const auto id = static_cast<pid_t>(std::strtol(path.c_str() + kProc.size(), &rest, 10));
-  return id < kFirstLastingId && !(id == 1 && machine.container)
-             ? path
-             : fmt::format("/proc/{}{}", real_id(machine, id), rest);
+  return id > 0 && is_alias(machine, id) ? fmt::format("/proc/{}{}", real_id(machine, id), rest) : path;
 }
 
 void note_sender(Machine& machine, pid_t thread, int signal) {

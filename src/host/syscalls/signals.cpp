@@ -6,8 +6,13 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <climits>
 #include <csignal>
+#include <filesystem>
+#include <vector>
 
+#include "base/units.hpp"
+#include "host/proc.hpp"
 #include "host/syscalls/files.hpp"
 #include "host/syscalls/identity.hpp"
 #include "host/syscalls/table.hpp"
@@ -15,37 +20,81 @@
 namespace hearsay::host {
 namespace {
 
-bool is_outside_of_container(const Syscall& call, pid_t process) {
-  const Machine& machine = call.machine;
-  if (!machine.container || process == 0 || call.number() == SYS_pidfd_send_signal) return false;
-  if (call.number() == SYS_tkill)
-    return !std::ranges::contains(machine.threads, call.integer(0), &Thread::id);
-  return std::ranges::none_of(machine.processes, [process](const auto& each) {
-    return each->id() == process || -each->id() == process;
-  });
+/// Whether the thread or process with this real id belongs to the node. In real time, a child is unknown
+/// until its first trapped call, so its ancestors count, too.
+bool belongs_to_node(const std::vector<Process*>& processes, pid_t id) {
+  for (; id > 1; id = status_of(id).parent)
+    if (std::ranges::contains(processes, id, &Process::id) ||
+        std::ranges::contains(processes, status_of(id).process, &Process::id))
+      return true;
+  return false;
 }
 
-/// If the call names a process by an id that the kernel does not know, we send the signal.
-SyscallResult on_kill(Syscall& call) {
-  call.machine.signalled();
-  const pid_t process = real_id(call.machine, call.integer(0));
-  if (is_outside_of_container(call, process) || is_lasting_id(process)) {
-    const auto& of_server = call.machine.process_of_server;
-    const pid_t other = of_server && call.number() == SYS_kill ? of_server(call.integer(0)) : 0;
-    return other > 0 ? answer_of(kill(other, call.integer(1))) : SyscallResult::give(-ESRCH);
-  }
-  if (process == call.integer(0) || call.number() == SYS_tkill || call.number() == SYS_pidfd_send_signal)
-    return SyscallResult::go_on();
+/// Without a process table, the kernel would deliver a signal to any process of the user. `target` is a real
+/// id as `kill` takes it, but not -1.
+bool may_signal(const Syscall& call, pid_t target) {
+  const std::vector<Process*> processes = processes_of_node(call.machine);
+  if (target > 0) return belongs_to_node(processes, target);
+  if (target == 0) target = -getpgid(call.process.id());
+  const auto is_member = [target](const Process* each) { return -getpgid(each->id()) == target; };
+  return target != -getpgrp() && target != INT_MIN &&
+         (std::ranges::any_of(processes, is_member) || belongs_to_node(processes, -target));
+}
+
+/// Emulates `kill(-1, ...)` without a process table.
+SyscallResult signal_whole_node(const Syscall& call) {
+  int result = -ESRCH;
+  for (const Process* const process : processes_of_node(call.machine))
+    if (process != &call.process && kill(process->id(), call.integer(1)) == 0) result = 0;
+  return SyscallResult::give(result);
+}
+
+/// The descriptor is a pidfd, or a directory /proc/ID. Returns 0 for anything else, and -1 for a reaped
+/// process.
+pid_t process_of_descriptor(const Syscall& call) {
+  if (const long process = file_info(call.process.id(), call.integer(0), "Pid:", 10))
+    return static_cast<pid_t>(process);
+  std::error_code error;
+  const auto path = std::filesystem::read_symlink(path_of_file(call.process.id(), call.integer(0)), error);
+  return parse_number<pid_t>(path.filename().native()).value_or(0);
+}
+
+/// Sends a signal to a process that the call names by its alias.
+SyscallResult signal_on_behalf(Syscall& call, pid_t process) {
   if (call.number() == SYS_kill) return answer_of(kill(process, call.integer(1)));
-  if (call.number() == SYS_tgkill) {
-    note_sender(call.machine, call.integer(1), call.integer(2));
-    return answer_of(tgkill(process, call.integer(1), call.integer(2)));
+  if (call.number() == SYS_rt_sigqueueinfo) {
+    auto info = call.get<siginfo_t>(2);
+    return answer_of(syscall(SYS_rt_sigqueueinfo, process, call.integer(1), &info));
   }
-  const bool is_to_thread = call.number() == SYS_rt_tgsigqueueinfo;
-  auto info = call.get<siginfo_t>(is_to_thread ? 3 : 2);
-  return answer_of(is_to_thread
-                       ? syscall(SYS_rt_tgsigqueueinfo, process, call.integer(1), call.integer(2), &info)
-                       : syscall(SYS_rt_sigqueueinfo, process, call.integer(1), &info));
+  const pid_t thread = real_thread_id(call.machine, call.integer(1));
+  if (call.number() == SYS_tgkill) {
+    note_sender(call.machine, thread, call.integer(2));
+    return answer_of(tgkill(process, thread, call.integer(2)));
+  }
+  auto info = call.get<siginfo_t>(3);
+  return answer_of(syscall(SYS_rt_tgsigqueueinfo, process, thread, call.integer(2), &info));
+}
+
+/// No signal leaves the node: other processes seem not to exist. Hearsay, the node's parent, exists but
+/// ignores signals, as init does.
+SyscallResult on_kill(Syscall& call) {
+  Machine& machine = call.machine;
+  machine.signalled();
+  if (Machine* const server = machine.server()) server->signalled();
+  const bool is_confined = machine.process_table != nullptr;
+  if (call.number() == SYS_pidfd_send_signal) {
+    const pid_t process = process_of_descriptor(call);
+    return process <= 0 || (process != getpid() && (is_confined || may_signal(call, process)))
+               ? SyscallResult::go_on()
+               : SyscallResult::give(-ESRCH);
+  }
+  const pid_t named = call.integer(0);
+  if (named == kAliasOfHearsay) return SyscallResult::give(0);
+  if (named == -1)
+    return is_confined || call.number() != SYS_kill ? SyscallResult::go_on() : signal_whole_node(call);
+  if (call.number() != SYS_tkill && is_alias(machine, named))
+    return signal_on_behalf(call, real_id(machine, named));
+  return is_confined || may_signal(call, named) ? SyscallResult::go_on() : SyscallResult::give(-ESRCH);
 }
 
 SyscallResult on_pause(Syscall& call) { return call.wait_for({}, kForever); }

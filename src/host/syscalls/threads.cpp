@@ -18,6 +18,7 @@
 #include "host/net/stack.hpp"
 #include "host/proc.hpp"
 #include "host/python_runtime.hpp"
+#include "host/syscalls/identity.hpp"
 #include "host/syscalls/paths.hpp"
 #include "host/syscalls/table.hpp"
 #include "host/used_files.hpp"
@@ -60,12 +61,13 @@ SyscallResult on_ptrace(Syscall& call) {
   return SyscallResult::give(-EPERM);
 }
 
-/// The child that the call waits for; below -1: those of a group; else any.
+/// The local id of the child that the call waits for; below -1: those of a group; else any.
 pid_t awaited_child(const Syscall& call) {
   constexpr int kByDescriptor = 3;  // P_PIDFD
   if (call.number() == SYS_wait4) return call.integer(0);
   if (call.integer(0) == kByDescriptor)
-    return static_cast<pid_t>(file_info(call.process.id(), call.integer(1), "Pid:", 10));
+    return local_id_of(call.machine,
+                       static_cast<pid_t>(file_info(call.process.id(), call.integer(1), "Pid:", 10)));
   return call.integer(0) == P_PID ? call.integer(1) : 0;
 }
 
@@ -89,8 +91,9 @@ int options_of_wait(const Syscall& call) { return call.integer(call.number() == 
 
 std::optional<SyscallResult> go_on_if_child_ended(Syscall& call) {
   std::vector<pid_t> children = children_of(call.process.id());
-  std::erase_if(children, [meant = awaited_child(call)](pid_t child) {
-    return meant > 0 ? child != meant : meant < -1 && -getpgid(child) != meant;
+  std::erase_if(children, [&, meant = awaited_child(call)](pid_t child) {
+    return meant > 0 ? local_id_of(call.machine, child) != meant
+                     : meant < -1 && -status_of(child).local_group != meant;
   });
   const auto has_ended = [&](pid_t child) { return std::ranges::contains(call.machine.ended, child); };
   if (!children.empty() && std::ranges::none_of(children, has_ended)) return {};

@@ -16,6 +16,7 @@
 #include <utility>
 
 #include "host/proc.hpp"
+#include "host/syscalls/identity.hpp"
 #include "host/syscalls/table.hpp"
 
 namespace hearsay::host {
@@ -143,12 +144,13 @@ SyscallResult on_timer_create(Syscall& call) {
       (sends && (event.signal <= 0 || event.signal >= NSIG)))
     return SyscallResult::give(-EINVAL);
   if (call.argument(2) == 0) return SyscallResult::give(-EFAULT);
-  call.machine.timers.push_back({.process = &call.process,
-                                 .id = id,
-                                 .shows_date = shows_date(call.integer(0)),
-                                 .signal = sends ? event.signal : 0,
-                                 .thread = event.notify == SIGEV_THREAD_ID ? event.thread : 0,
-                                 .value = event.value});
+  call.machine.timers.push_back(
+      {.process = &call.process,
+       .id = id,
+       .shows_date = shows_date(call.integer(0)),
+       .signal = sends ? event.signal : 0,
+       .thread = event.notify == SIGEV_THREAD_ID ? real_thread_id(call.machine, event.thread) : 0,
+       .value = event.value});
   call.put(2, id);
   return SyscallResult::give(0);
 }

@@ -2,8 +2,10 @@
 
 #include <fcntl.h>
 #include <sys/syscall.h>
+#include <unistd.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <csignal>
 #include <cstdint>
 #include <cstdlib>
@@ -23,6 +25,10 @@ SyscallResult on_fcntl(Syscall& call) {
   const std::shared_ptr<File> file = call.process.files.known(call.integer(0));
   if (!file || !file->ours || file->is_reopened) return SyscallResult::go_on();
   const pid_t owner = real_id(call.machine, call.integer(2));
+  const bool is_of_node = std::ranges::any_of(processes_of_node(call.machine), [owner](const Process* each) {
+    return each->id() == owner || -getpgid(each->id()) == owner;
+  });
+  if (owner != 0 && !is_of_node) return SyscallResult::give(-ESRCH);
   if (!file->socket) return answer_of(fcntl(file->ours.number(), F_SETOWN, owner));
   if (std::exchange(file->owner, owner) == 0) call.machine.owned.push_back(file);
   file->signalled = file->socket->edges().in;
