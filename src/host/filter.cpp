@@ -94,8 +94,7 @@ Instructions search_calls(std::span<const TrappedCall> calls) {
   return code;
 }
 
-/// Each trap slows a program down, and a signal may interrupt the call before we have it. So there are few. A
-/// new process shows by its first call.
+/// Each trap slows a program down, so there are few. A new process shows by its first call.
 void keep_calls_of_real_time(std::vector<TrappedCall>& calls, SeccompFilter::Traps traps) {
   std::erase_if(calls, [&](const TrappedCall& call) {
     return !may_be_trapped_in_real_time(call.number) ||

@@ -72,6 +72,14 @@ std::array<Descriptor, 2> open_pipe() {
   return {Descriptor(ends[0]), Descriptor(ends[1])};
 }
 
+/// Whether a child has ended. It stays a zombie. The stop of a traced child does not count.
+bool has_child_ended(pid_t child, int options) {
+  siginfo_t event = {};
+  if (waitid(P_PID, static_cast<id_t>(child), &event, WEXITED | WNOWAIT | options) != 0)
+    return errno != EINTR;
+  return event.si_pid != 0 && event.si_code != CLD_TRAPPED && event.si_code != CLD_STOPPED;
+}
+
 /// Starts a program in real time. Where the machine allows it, some of its calls are trapped.
 std::pair<pid_t, std::unique_ptr<RealTimeCalls>> start_in_real_time(const std::vector<Launch>& launches,
                                                                     const std::array<int, 3>& files,
@@ -298,7 +306,10 @@ void Node::kill() {
   signal(SIGKILL);
   const bool is_ours = process_ > 0 && ::kill(process_, SIGKILL) == 0;
   supervisor_.reset();
-  if (const pid_t process = std::exchange(process_, 0); is_ours) waitpid(process, nullptr, 0);
+  if (const pid_t process = std::exchange(process_, 0); is_ours) {
+    while (!has_child_ended(process, 0)) continue;
+    waitpid(process, nullptr, 0);
+  }
   real_calls_.reset();
   process_table_.reset();
   standard_ = {};
@@ -368,7 +379,7 @@ bool Node::server_has_ended() const {
 /// ended.
 ProcessExit Node::reap() {
   int status = 0;
-  for (int waits = 0; waits < 100 && waitpid(process_, &status, WNOHANG) == 0; ++waits) {
+  for (int waits = 0; !has_child_ended(process_, WNOHANG); ++waits) {
     if (waits == 99) {
       kill();
       return {ProcessExit::Cause::breach, "closed its standard output"};
@@ -376,6 +387,7 @@ ProcessExit Node::reap() {
     usleep(1000);
   }
   signal(SIGKILL);  // kills the processes that it started
+  waitpid(process_, &status, 0);
   process_ = 0;
   kill();
   return ProcessExit::of_wait(status);

@@ -11,6 +11,7 @@
 #include <memory>
 #include <utility>
 
+#include "host/call_restarts.hpp"
 #include "host/errors.hpp"
 #include "host/next_call.hpp"
 #include "host/proc.hpp"
@@ -34,6 +35,7 @@ RealTimeCalls::RealTimeCalls(Descriptor listener, pid_t first, const Disk& disk,
           .process_table = disk.isolation() != nullptr ? disk.isolation()->process_table().get() : nullptr},
       stop_(eventfd(0, EFD_CLOEXEC)) {
   if (!stop_) throw NotVirtual("too many files are open");
+  restart_interrupted_calls(first);
   thread_ = std::thread([this] { follow(); });
 }
 
@@ -125,7 +127,8 @@ std::optional<SyscallResult> RealTimeCalls::attempt_wait(Syscall& call) {
     if (std::ranges::contains(machine_.ended, child)) continue;
     if (process_with(child).has_ended()) return {};  // until its end is noted
     const ProcessStatus status = status_of(child);
-    needs_kernel |= status.is_traced || (status.state == 'T' && (options & WUNTRACED) != 0);
+    needs_kernel |=
+        status.is_traced || ((status.state == 'T' || status.state == 't') && (options & WUNTRACED) != 0);
   }
   if (needs_kernel) return SyscallResult::go_on();
   if (const std::optional<SyscallResult> result = go_on_if_child_ended(call)) return result;
