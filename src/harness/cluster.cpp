@@ -216,7 +216,6 @@ host::NodeSetup Cluster::setup_of(NodeId node, std::string_view line, const Deta
       .traps_files = options_.traps_files || options_.may_lose_power,
       .disk = machine.disk.get(),
       .keeps_counters = !programs_.coverage.empty() && !machine.container,
-      .needs_each_line = options_.has_network && !is_client && programs_.checks.has("forbid"),
       .boot = machine.boot,
       .clock_step = machine.clock_step,
       .hangs_after = programs_.bound_of_hang(node),

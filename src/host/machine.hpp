@@ -92,7 +92,6 @@ struct Machine {
   Boot boot = {};
   bool traps_files = false;
   bool keeps_counters = false;
-  bool needs_each_line = false;
 
   bool is_virtual = true;  ///< In real time, only some handlers see it. See real_time_calls.hpp.
 
@@ -148,6 +147,8 @@ struct Machine {
   Process* receives = nullptr;
 
   std::vector<std::weak_ptr<File>> owned = {};  ///< virtual sockets that have an owner
+
+  bool is_server() const { return network != nullptr && !is_client; }
 
   /// For the command of a request: the running server of its node. Otherwise null.
   Machine* server() const { return find_server ? find_server() : nullptr; }

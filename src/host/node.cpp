@@ -194,7 +194,6 @@ void Node::launch(Tick now) {
   supervisor_->machine().boot = setup_.boot;
   supervisor_->machine().traps_files = setup_.traps_files;
   supervisor_->machine().keeps_counters = setup_.keeps_counters;
-  supervisor_->machine().needs_each_line = setup_.needs_each_line;
   supervisor_->machine().container = setup_.command.container;
   supervisor_->machine().find_server = setup_.find_server;
   supervisor_->machine().process_table = process_table_.get();

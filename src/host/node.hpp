@@ -70,9 +70,6 @@ struct NodeSetup {
   Disk* disk = nullptr;
   bool keeps_counters = false;  ///< In virtual time, gcov adds to its real files.
 
-  /// On a network: a check must see each line of standard output. See syscalls/terminal.hpp.
-  bool needs_each_line = false;
-
   Boot boot = {};
   Duration clock_step = 0;  ///< by how much its wall clock is ahead
 

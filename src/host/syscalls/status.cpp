@@ -107,7 +107,7 @@ SyscallResult on_status(Syscall& call) {
   const int flags = Flags >= 0 ? call.integer(Flags) : call.number() == SYS_lstat ? AT_SYMLINK_NOFOLLOW : 0;
   const bool is_of_descriptor = Path < 0 || ((flags & AT_EMPTY_PATH) != 0 && call.integer(0) != AT_FDCWD);
   if (is_of_descriptor && !call.machine.has_opened_own_file && !call.machine.has_opened_assertions &&
-      !call.machine.needs_each_line)
+      !call.machine.is_server())
     return SyscallResult::go_on();
   const NamedPath named = named_path(call, Folder, Path, (flags & AT_SYMLINK_NOFOLLOW) == 0);
   if (Path >= 0 && named.text.empty() && (flags & AT_EMPTY_PATH) == 0) return SyscallResult::go_on();

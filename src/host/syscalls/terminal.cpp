@@ -54,7 +54,7 @@ bool is_of_assertions(const Syscall& call, int descriptor) {
 /// A wrapper may read a pipe.
 bool is_needed_output(const Syscall& call, int descriptor, bool may_be_pipe = true) {
   const std::shared_ptr<File> file = call.process.files.known(descriptor);
-  return call.machine.needs_each_line && descriptor == STDOUT_FILENO && file &&
+  return call.machine.is_server() && descriptor == STDOUT_FILENO && file &&
          (file->kind == File::Kind::output || (may_be_pipe && file->kind == File::Kind::pollable));
 }
 

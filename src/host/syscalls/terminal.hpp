@@ -1,8 +1,8 @@
 #pragma once
 
 // Most libraries keep output in a buffer unless it goes to a terminal, and a kill or the end of the run takes
-// that buffer. So the output that a check must see seems to be a terminal, as far as it takes to get each
-// line.
+// that buffer. So the log of a server, and the file of assertions, seem to be terminals, as far as it takes
+// to get each line.
 
 #include <sys/ioctl.h>
 #include <sys/stat.h>
