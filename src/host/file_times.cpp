@@ -2,6 +2,8 @@
 
 #include <fcntl.h>
 
+#include <algorithm>
+
 namespace hearsay::host {
 namespace {
 
@@ -18,6 +20,13 @@ Nanos real_second() {
 
 FileTimes::FileTimes(Nanos date) : date_(date), real_date_(real_second()) {}
 
+FileTimes::Times FileTimes::before_run(const struct statx& file) const {
+  const auto shown = [this, latest = date_ - kNanosInSecond](const statx_timestamp& time) {
+    return nanos_of(time) >= real_date_ ? latest : std::min(nanos_of(time), latest);
+  };
+  return {shown(file.stx_atime), shown(file.stx_mtime), shown(file.stx_ctime), shown(file.stx_btime)};
+}
+
 bool FileTimes::is_recent(const struct statx& file) const { return nanos_of(file.stx_ctime) >= real_date_; }
 
 FileTimes::Times* FileTimes::of(const std::filesystem::path& place, bool follows_link) {
@@ -25,11 +34,7 @@ FileTimes::Times* FileTimes::of(const std::filesystem::path& place, bool follows
   if (statx(AT_FDCWD, place.c_str(), follows_link ? 0 : AT_SYMLINK_NOFOLLOW, STATX_BASIC_STATS | STATX_BTIME,
             &is) != 0)
     return nullptr;
-  const auto shown = [this](const statx_timestamp& time) {
-    return nanos_of(time) >= real_date_ ? date_ : nanos_of(time);
-  };
-  const Times first = {shown(is.stx_atime), shown(is.stx_mtime), shown(is.stx_ctime), shown(is.stx_btime)};
-  return &all_.try_emplace(identity_in(is), first).first->second;
+  return &all_.try_emplace(identity_in(is), before_run(is)).first->second;
 }
 
 const FileTimes::Times* FileTimes::find(const FileIdentity& file) const {

@@ -24,10 +24,14 @@ class FileTimes {
     Nanos born = 0;
   };
 
-  /// What Hearsay puts on a disk from now on shows this date.
+  /// `date` is what the clocks of the nodes show at the start of the run.
   explicit FileTimes(Nanos date);
 
-  /// Whether a file may have changed since then.
+  /// Returns the times of a file that no node has changed. The clocks of the nodes usually show an earlier
+  /// date than the real one, so a later time appears as one second before the run.
+  Times before_run(const struct statx& file) const;
+
+  /// Whether a file may have changed since the start of the run.
   bool is_recent(const struct statx& file) const;
 
   /// Returns the times of the file at a place, to read or to change. Returns null if there is no such file.

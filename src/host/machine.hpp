@@ -131,7 +131,6 @@ struct Machine {
   std::function<bool(bool changes_file)> stops_before = {};
   bool has_stopped = false;
 
-  bool has_opened_own_file = false;  ///< or may have. Until then, each descriptor has its real times
   bool has_opened_assertions = false;
   bool creates_files = false;  ///< since the node was last asked
   bool has_written = false;    ///< a call that still waits has written a part, so a reader may go on

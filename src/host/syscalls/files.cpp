@@ -130,8 +130,6 @@ SyscallResult open_counters(Syscall& call, const std::filesystem::path& path, in
 SyscallResult open_on_disk(Syscall& call, const NamedPath& path, int flags) {
   Machine& machine = call.machine;
   if (machine.disk == nullptr) return SyscallResult::go_on();
-  machine.has_opened_own_file = machine.has_opened_own_file || (flags & (O_ACCMODE | O_CREAT)) != O_RDONLY ||
-                                may_be_own(machine, absolute_path(call, path));
   if (watches_build()) note_opening(machine.disk->folder(), absolute_path(call, path), flags);
   if ((flags & O_PATH) != 0 || (flags & O_TMPFILE) == O_TMPFILE) return SyscallResult::go_on();
   if (machine.keeps_counters && path.text.ends_with(".gcda"))

@@ -157,13 +157,6 @@ std::optional<fs::path> seen_path(const Syscall& call, const NamedPath& named) {
   return seen && top != "/" ? top / seen->relative_path() : seen;
 }
 
-bool may_be_own(const Machine& machine, const fs::path& path) {
-  if (machine.container || path.native().contains("/..")) return true;
-  const Area area = machine.disk->folder().area_of(path);
-  return area == Area::layer ? machine.disk->is_touched(area)
-                             : area != Area::real && !is_within(path, "/proc");
-}
-
 fs::path place_of(const Machine& machine, pid_t process, const fs::path& seen) {
   const NodeFolder& folder = machine.disk->folder();
   return folder.place_on_disk(seen).value_or(

@@ -39,10 +39,6 @@ std::optional<std::filesystem::path> seen_path(const Syscall& call, const NamedP
 /// The path from the root, with its links. It is empty if the descriptor has no path.
 std::filesystem::path absolute_path(const Syscall& call, const NamedPath& path);
 
-/// Whether an absolute path may lead to a file that has the node's times. Most paths at the start of a
-/// program do not, and that saves time.
-bool may_be_own(const Machine& machine, const std::filesystem::path& path);
-
 /// Where Hearsay finds the file that has this canonical path, or this descriptor of a process. That is its
 /// place on the node's disk if it has one.
 std::filesystem::path place_of(const Machine& machine, pid_t process, const std::filesystem::path& seen);

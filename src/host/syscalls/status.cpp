@@ -1,4 +1,4 @@
-// Calls that read the status of a file. One that a node has changed shows the times of FileTimes.
+// Calls that read the status of a file. They show the times of FileTimes.
 
 #include <fcntl.h>
 #include <fmt/format.h>
@@ -14,6 +14,7 @@
 #include "base/file_status.hpp"
 #include "host/disk.hpp"
 #include "host/net/stack.hpp"
+#include "host/syscalls/identity.hpp"
 #include "host/syscalls/network/network.hpp"
 #include "host/syscalls/paths.hpp"
 #include "host/syscalls/table.hpp"
@@ -30,17 +31,19 @@ Descriptor open_as_process(const Syscall& call, const NamedPath& named) {
       call.machine.disk->folder().area_of(path) == Area::layer)
     net::Remarks::add(call.machine.network->remarks.looked_for, path.lexically_normal().native(),
                       net::Remarks::kMaxPaths);
-  if (path.empty() || !may_be_own(call.machine, path)) return {};
+  if (const std::string real = real_path(call.machine, path); real != path.native())
+    return Descriptor(open(real.c_str(), O_PATH | O_CLOEXEC | (named.follows_link ? 0 : O_NOFOLLOW)));
+  if (path.empty() || is_within(path, "/proc")) return {};
   const Descriptor root(open(fmt::format("/proc/{}/root", call.process.id()).c_str(), O_PATH | O_CLOEXEC));
   const open_how how = {O_PATH | O_CLOEXEC | (named.follows_link ? 0U : O_NOFOLLOW), 0, RESOLVE_IN_ROOT};
   return Descriptor(syscall(SYS_openat2, root.number(), path.c_str(), &how, sizeof how));
 }
 
-/// Returns the place on the disk of the file that a link in /proc leads to, if it has one.
-std::optional<std::filesystem::path> place_behind(const Disk& disk, const std::string& link) {
-  std::error_code error;
-  const std::filesystem::path seen = std::filesystem::read_symlink(link, error);
-  return seen.is_absolute() ? disk.folder().place_on_disk(seen) : std::nullopt;
+/// Python uses cached bytecode only if its source has exactly the recorded time. With another time, each node
+/// would compile all of its libraries at each start.
+bool has_cached_bytecode(const Syscall& call, const std::filesystem::path& seen) {
+  return seen.extension() == ".py" &&
+         is_taken(root_of(call.process.id()) + (seen.parent_path() / "__pycache__").native());
 }
 
 /// An overlay shows a device of its own. But all names of a file must show one inode, in whichever area.
@@ -64,19 +67,23 @@ std::optional<struct statx> own_status(const Syscall& call, const NamedPath& nam
   if (!named.text.empty() && !file) return {};
   const std::string link = file ? file.path() : path_of_file(call.process.id(), named.folder);
   struct statx is = {};
-  if (statx(AT_FDCWD, link.c_str(), 0, mask | STATX_BASIC_STATS | STATX_BTIME, &is) != 0 ||
-      !call.machine.disk->times().is_recent(is))
-    return {};
+  if (statx(AT_FDCWD, link.c_str(), 0, mask | STATX_BASIC_STATS | STATX_BTIME, &is) != 0) return {};
   Disk& disk = *call.machine.disk;
-  const std::optional<std::filesystem::path> place = place_behind(disk, link);
-  const FileTimes::Times* times = place ? disk.times().of(*place, false) : nullptr;
-  if (times == nullptr) times = disk.times().find(identity_in(is));  // by what the process sees of it
-  if (times == nullptr) return {};
-  if (place) show_inode_of_place(*place, is);
-  for (const auto& [shown, date] : {std::pair(&is.stx_atime, times->accessed),
-                                    {&is.stx_mtime, times->modified},
-                                    {&is.stx_ctime, times->changed},
-                                    {&is.stx_btime, times->born}}) {
+  std::error_code error;
+  const std::filesystem::path seen = std::filesystem::read_symlink(link, error);
+  const bool is_recent = disk.times().is_recent(is);
+  const auto place = is_recent && seen.is_absolute() ? disk.folder().place_on_disk(seen) : std::nullopt;
+  const FileTimes::Times* own = place ? disk.times().of(*place, false) : nullptr;
+  if (own == nullptr && is_recent)
+    own = disk.times().find(identity_in(is));  // by what the process sees of it
+  if (own == nullptr && (!seen.is_absolute() || S_ISCHR(is.stx_mode) || has_cached_bytecode(call, seen)))
+    return {};
+  if (own != nullptr && place) show_inode_of_place(*place, is);
+  const FileTimes::Times times = own != nullptr ? *own : disk.times().before_run(is);
+  for (const auto& [shown, date] : {std::pair(&is.stx_atime, times.accessed),
+                                    {&is.stx_mtime, times.modified},
+                                    {&is.stx_ctime, times.changed},
+                                    {&is.stx_btime, times.born}}) {
     shown->tv_sec = timespec_of(date).tv_sec;
     shown->tv_nsec = static_cast<std::uint32_t>(timespec_of(date).tv_nsec);
   }
@@ -105,10 +112,6 @@ struct stat in_old_form(const struct statx& is) {
 template <int Folder, int Path, int Flags, int Result>
 SyscallResult on_status(Syscall& call) {
   const int flags = Flags >= 0 ? call.integer(Flags) : call.number() == SYS_lstat ? AT_SYMLINK_NOFOLLOW : 0;
-  const bool is_of_descriptor = Path < 0 || ((flags & AT_EMPTY_PATH) != 0 && call.integer(0) != AT_FDCWD);
-  if (is_of_descriptor && !call.machine.has_opened_own_file && !call.machine.has_opened_assertions &&
-      !call.machine.is_server())
-    return SyscallResult::go_on();
   const NamedPath named = named_path(call, Folder, Path, (flags & AT_SYMLINK_NOFOLLOW) == 0);
   if (Path >= 0 && named.text.empty() && (flags & AT_EMPTY_PATH) == 0) return SyscallResult::go_on();
   if (!named.text.empty() && call.machine.disk != nullptr && notes_all_files())
