@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 #include <netinet/in.h>
 #include <poll.h>
+#include <sys/ioctl.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/un.h>
@@ -89,8 +90,20 @@ std::set<std::string>& own_sockets(Machine& machine) {
   return machine.network != nullptr ? machine.network->own_sockets() : machine.own_sockets;
 }
 
-/// A name that is taken cannot be bound, so it stays that of another program. Replaces the port by 0, so that
-/// parallel runs each get a free port and do not conflict.
+/// Binds an IP socket to any free port, so that parallel runs do not conflict. The caller's address is const,
+/// so Hearsay binds its own descriptor of the socket with a copy.
+SyscallResult bind_free_port(const Syscall& call) {
+  static_assert(offsetof(sockaddr_in, sin_port) == offsetof(sockaddr_in6, sin6_port));
+  const std::shared_ptr<File> file = call.file(call.integer(0));
+  sockaddr_in6 address = {};
+  const auto size = std::min<socklen_t>(static_cast<socklen_t>(call.argument(2)), sizeof address);
+  if (!file || file->kind != File::Kind::socket || !call.process.read(call.argument(1), &address, size))
+    return SyscallResult::go_on();
+  address.sin6_port = 0;
+  return answer_of(bind(file->ours.number(), reinterpret_cast<sockaddr*>(&address), size));
+}
+
+/// A name that is taken cannot be bound, so it stays that of another program.
 SyscallResult on_bind(Syscall& call) {
   const std::string local = local_address(call, call.argument(1), call.argument(2));
   if (local.starts_with('\0')) {
@@ -100,10 +113,7 @@ SyscallResult on_bind(Syscall& call) {
     if (const auto refusal = before_change(call, {AT_FDCWD, local, false}, Change::creates)) return *refusal;
   }
   const auto family = call.get<sa_family_t>(1);
-  static_assert(offsetof(sockaddr_in, sin_port) == offsetof(sockaddr_in6, sin6_port));
-  if (family == AF_INET || family == AF_INET6)
-    call.process.put(call.argument(1) + offsetof(sockaddr_in, sin_port), in_port_t{0});
-  return SyscallResult::go_on();
+  return family == AF_INET || family == AF_INET6 ? bind_free_port(call) : SyscallResult::go_on();
 }
 
 bool is_elsewhere(const Syscall& call, std::uint64_t address) {
@@ -130,27 +140,49 @@ SyscallResult reach(const Syscall& call, std::uint64_t address, std::uint64_t si
   return SyscallResult::give(-ECONNREFUSED);
 }
 
-/// Whether the listener that a connect names has a full queue. We try to connect a socket that is connected
-/// already. That changes nothing, and Linux fails with EAGAIN for a full queue before it fails with EISCONN.
-bool finds_full_queue(const Syscall& call, const File& file) {
-  std::string name = local_address(call, call.argument(1), call.argument(2));
-  int type = 0;
-  socklen_t size = sizeof type;
-  getsockopt(file.ours.number(), SOL_SOCKET, SO_TYPE, &type, &size);
-  if (name.empty() || (type != SOCK_STREAM && type != SOCK_SEQPACKET)) return false;
+int socket_option(const File& file, int option) {
+  int value = 0;
+  socklen_t size = sizeof value;
+  getsockopt(file.ours.number(), SOL_SOCKET, option, &value, &size);
+  return value;
+}
+
+/// Connects a socket of ours to a path or an abstract name of the process. Returns 0 or an errno.
+int connect_probe(const Syscall& call, const Descriptor& probe, std::string name) {
   Descriptor place;  // our path to it may be too long for a sockaddr
   if (!name.starts_with('\0')) {
     place = Descriptor(open(call.reachable(name).c_str(), O_PATH | O_CLOEXEC));
-    if (!place) return false;
-    name = fmt::format("/proc/self/fd/{}", place.number());
+    if (!place) return ENOENT;
+    name = place.path();
   }
+  sockaddr_un address = {AF_UNIX, {}};
+  const auto size = static_cast<socklen_t>(offsetof(sockaddr_un, sun_path) +
+                                           name.copy(address.sun_path, sizeof address.sun_path));
+  return connect(probe.number(), reinterpret_cast<sockaddr*>(&address), size) == 0 ? 0 : errno;
+}
+
+/// Whether the listener that a connect names has a full queue. We try to connect a socket that is connected
+/// already. That changes nothing, and Linux fails with EAGAIN for a full queue before it fails with EISCONN.
+bool finds_full_queue(const Syscall& call, const File& file) {
+  const std::string name = local_address(call, call.argument(1), call.argument(2));
+  const int type = socket_option(file, SO_TYPE);
+  if (name.empty() || (type != SOCK_STREAM && type != SOCK_SEQPACKET)) return false;
   std::array<int, 2> pair = {};
   if (socketpair(AF_UNIX, type | SOCK_NONBLOCK | SOCK_CLOEXEC, 0, pair.data()) != 0) return false;
   const std::array ends = {Descriptor(pair[0]), Descriptor(pair[1])};
-  sockaddr_un address = {AF_UNIX, {}};
-  size = static_cast<socklen_t>(offsetof(sockaddr_un, sun_path) +
-                                name.copy(address.sun_path, sizeof address.sun_path));
-  return connect(ends[0].number(), reinterpret_cast<sockaddr*>(&address), size) != 0 && errno == EAGAIN;
+  return connect_probe(call, ends[0], name) == EAGAIN;
+}
+
+/// Whether a datagram to `name` would block: the sender's buffer is full, or the receiver's queue. A probe
+/// that is connected to the receiver is writable only while that queue has room.
+bool would_block_datagram(const Syscall& call, const File& file, const std::string& name) {
+  if (name.empty() || socket_option(file, SO_TYPE) != SOCK_DGRAM) return false;
+  if (int queued = 0;
+      ioctl(file.ours.number(), TIOCOUTQ, &queued) == 0 && queued >= socket_option(file, SO_SNDBUF))
+    return true;
+  const Descriptor probe(socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0));
+  pollfd room = {probe.number(), POLLOUT, 0};
+  return connect_probe(call, probe, name) == 0 && poll(&room, 1, 0) == 0;
 }
 
 /// The process connects by itself, so that the listener sees its credentials.
@@ -167,13 +199,31 @@ SyscallResult on_connect(Syscall& call) {
               : connect_if_space(call).value_or(SyscallResult::go_on());
 }
 
+/// The address to which a call sends its first message, and its size. The address is 0 if there is none.
+Buffer destination_of_send(const Syscall& call) {
+  if (call.number() == SYS_sendto) return {call.argument(4), call.argument(5)};
+  const auto header = call.get<msghdr>(1);
+  return {reinterpret_cast<std::uint64_t>(header.msg_name), header.msg_namelen};
+}
+
+/// The process sends by itself, so that the receiver sees its credentials.
+std::optional<SyscallResult> send_if_space(Syscall& call) {
+  const auto [name, size] = destination_of_send(call);
+  const SyscallResult answer = reach(call, name, size, "it sends network packets");
+  const std::shared_ptr<File> file = call.process.files.known(call.integer(0));
+  if (answer.kind != SyscallResult::Kind::go_on || !file || file->kind != File::Kind::socket ||
+      (flags_of_transfer(call) & MSG_DONTWAIT) != 0 || is_non_blocking(call, *file))
+    return answer;
+  const bool is_full = name == 0 ? events_of(call, *file, POLLOUT) == 0
+                                 : would_block_datagram(call, *file, local_address(call, name, size));
+  return is_full ? std::nullopt : std::optional(answer);
+}
+
 SyscallResult on_send(Syscall& call) {
-  constexpr const char* kWhat = "it sends network packets";
-  const bool has_header = call.number() != SYS_sendto;
-  const auto header = has_header ? call.get<msghdr>(1) : msghdr{};
-  const std::uint64_t name = has_header ? reinterpret_cast<std::uint64_t>(header.msg_name) : call.argument(4);
-  if (name == 0 && call.number() != SYS_sendmmsg) return wait_to_write(call);
-  return reach(call, name, has_header ? header.msg_namelen : call.argument(5), kWhat);
+  if (destination_of_send(call).address == 0 && call.number() != SYS_sendmmsg) return wait_to_write(call);
+  const std::shared_ptr<File> file = call.process.files.known(call.integer(0));
+  return file ? wait_for_queue(call, *file, send_if_space)
+              : send_if_space(call).value_or(SyscallResult::go_on());
 }
 
 std::optional<SyscallResult> accept_connection(Syscall& call) {
@@ -223,16 +273,11 @@ void note_bound_socket(Machine& machine) {
 }
 
 SyscallFamily socket_calls() {
-  return {{HEARSAY_CALL(socket), on_socket},
-          {HEARSAY_CALL(socketpair), on_socketpair},
-          {HEARSAY_CALL(bind), on_bind},
-          {HEARSAY_CALL(connect), on_connect},
-          {HEARSAY_CALL(sendto), on_send, {5, {0}, true}},
-          {HEARSAY_CALL(sendmsg), on_send, {5, {kLaunchMark}, true}},
-          {HEARSAY_CALL(sendmmsg), on_send},
-          {HEARSAY_CALL(accept), on_receive},
-          {HEARSAY_CALL(accept4), on_receive},
-          {HEARSAY_CALL(recvfrom), on_receive},
+  return {{HEARSAY_CALL(socket), on_socket},   {HEARSAY_CALL(socketpair), on_socketpair},
+          {HEARSAY_CALL(bind), on_bind},       {HEARSAY_CALL(connect), on_connect},
+          {HEARSAY_CALL(sendto), on_send},     {HEARSAY_CALL(sendmsg), on_send, {5, {kLaunchMark}, true}},
+          {HEARSAY_CALL(sendmmsg), on_send},   {HEARSAY_CALL(accept), on_receive},
+          {HEARSAY_CALL(accept4), on_receive}, {HEARSAY_CALL(recvfrom), on_receive},
           {HEARSAY_CALL(recvmsg), on_receive}};
 }
 
