@@ -170,8 +170,9 @@ struct Parcel {
 }  // namespace
 
 bool may_be_trapped_in_real_time(int number) {
-  constexpr std::array<int, 7> kOthers = {SYS_fstat, SYS_newfstatat, SYS_statx,          SYS_ioctl,
-                                          SYS_wait4, SYS_waitid,     SYS_set_robust_list};
+  constexpr std::array<int, 10> kOthers = {SYS_setuid,     SYS_setreuid,       SYS_setresuid, SYS_fstat,
+                                           SYS_newfstatat, SYS_statx,          SYS_ioctl,     SYS_wait4,
+                                           SYS_waitid,     SYS_set_robust_list};
   return std::ranges::contains(kFileCalls, number, &FileCall::number) ||
          std::ranges::contains(kSignalCalls, number) || std::ranges::contains(kOthers, number);
 }

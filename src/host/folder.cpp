@@ -26,7 +26,7 @@ bool try_to_lock(const std::string& path, Descriptor& lock) {
   Descriptor folder(open(path.c_str(), O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
   struct stat about = {};
   if (!folder) return errno == ENOENT;
-  if (fstat(folder.number(), &about) != 0 || about.st_uid != geteuid() || (about.st_mode & 077) != 0)
+  if (fstat(folder.number(), &about) != 0 || about.st_uid != geteuid() || (about.st_mode & 066) != 0)
     return false;
   if (flock(folder.number(), LOCK_EX | LOCK_NB) != 0) return errno == EWOULDBLOCK;
   struct stat named = {};
@@ -56,6 +56,7 @@ Folder::Folder(std::string_view identity, const std::function<bool()>& is_abando
     path_ = make_folder();
     return;
   }
+  fchmod(lock_.number(), S_IRWXU);  // An earlier run may have admitted other users.
   trust_ = entrust_folder(path_);
   std::error_code error;
   for (const auto& left : std::filesystem::directory_iterator(path_, error)) remove_tree(left);

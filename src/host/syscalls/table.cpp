@@ -42,11 +42,10 @@ const std::vector<TrappedCall>& trapped_calls(bool has_network) {
       {}, {ROW(time_calls), ROW(timer_calls), ROW(futex_calls), ROW(file_calls), ROW(disk_calls),
            ROW(path_calls), ROW(new_name_calls), ROW(status_calls), ROW(lock_calls), ROW(stream_calls),
            ROW(poll_calls), ROW(socket_calls), ROW(thread_calls), ROW(signal_calls), ROW(identity_calls),
-           ROW(random_calls), ROW(terminal_calls)});
+           ROW(random_calls), ROW(terminal_calls), ROW(user_calls)});
   static const std::vector<TrappedCall> with_network =
       with_families(plain, {ROW(network_socket_calls), ROW(network_option_calls), ROW(network_byte_calls),
-                            ROW(network_watch_calls), ROW(network_machine_calls), ROW(network_owner_calls),
-                            ROW(user_calls)});
+                            ROW(network_watch_calls), ROW(network_machine_calls), ROW(network_owner_calls)});
   return has_network ? with_network : plain;
 }
 

@@ -1,18 +1,74 @@
-// The calls about users, for programs in a container. Entry points ask again who they are after a change, so
-// each process keeps its ids. Files have one owner, and no permission is checked.
+// The calls about users. In a container they are emulated: entry points ask again who they are after a
+// change, so each process keeps its ids. Files have one owner, and no permission is checked. Outside of a
+// container, a change of the user is real.
+
+#include <fmt/format.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
 #include <cstdint>
+#include <filesystem>
 
+#include "base/errors.hpp"
+#include "base/file_status.hpp"
+#include "base/unicode.hpp"
+#include "host/disk.hpp"
+#include "host/guard.hpp"
+#include "host/mover.hpp"
+#include "host/own_files.hpp"
+#include "host/syscalls/paths.hpp"
 #include "host/syscalls/table.hpp"
 
 namespace hearsay::host {
 namespace {
 
+/// Adds permissions to a directory of Hearsay, without following a link that a node may have left.
+void add_permissions(const std::filesystem::path& directory, mode_t bits) {
+  if (const Descriptor handle = open_folder(directory))
+    chmod(handle.path().c_str(), (status_of_file(handle.path()).st_mode & ALLPERMS) | bits);
+}
+
+/// The directory of the run is private to root. Once a node drops root, other users may pass through it, and
+/// may write to the node's $TMPDIR as to /tmp. A directory of the user above it changes only in the node's
+/// layer.
+void admit_other_user(const Syscall& call, uid_t user) {
+  constexpr mode_t kSearch = S_IXGRP | S_IXOTH;
+  Disk& disk = *call.machine.disk;
+  const NodeFolder& folder = disk.folder();
+  add_permissions(folder.of_run(), kSearch);
+  for (const std::filesystem::path& each :
+       {std::filesystem::path(temporary_folder_of(folder.path())),
+        std::filesystem::path(assertions_of(folder.path())).parent_path(), counters_in(folder.of_run())})
+    add_permissions(each, S_ISVTX | ACCESSPERMS);
+  for (std::filesystem::path above = folder.of_run().parent_path(); above != "/";
+       above = above.parent_path()) {
+    const std::string view = root_of(call.process.id()) + above.native();
+    const struct stat is = status_of_file(view);
+    if ((is.st_mode & S_IXOTH) != 0 || is.st_uid == user) continue;
+    if (const Area area = folder.area_of(above); area != Area::real && area != Area::shared) {
+      Mover(disk, root_of(call.process.id())).copy_into_layer(above);
+      chmod(view.c_str(), (is.st_mode & ALLPERMS) | kSearch);
+    } else if (!is_within(temporary_folder(), above)) {
+      add_permissions(above, kSearch);
+    } else {
+      throw CannotRun(printable(fmt::format(
+          "{} becomes user {}, who cannot reach {{dir}}, since {} is closed to other users. Set TMPDIR to a "
+          "directory such as /tmp",
+          disk.owner(), user, above.string())));
+    }
+  }
+}
+
 /// `Effective` is the argument that has the effective id. -1 leaves it as it is.
 template <std::uint32_t UserIds::* Which, int Effective>
 SyscallResult on_set_id(Syscall& call) {
-  if (call.integer(Effective) != -1)
-    call.process.ids.*Which = static_cast<std::uint32_t>(call.integer(Effective));
+  const int id = call.integer(Effective);
+  if (!call.machine.container) {
+    if (id != -1 && id != 0 && geteuid() == 0 && call.machine.disk != nullptr)
+      admit_other_user(call, static_cast<uid_t>(id));
+    return SyscallResult::go_on();
+  }
+  if (id != -1) call.process.ids.*Which = static_cast<std::uint32_t>(id);
   return SyscallResult::give(0);
 }
 
@@ -44,7 +100,9 @@ SyscallFamily user_calls() {
                        {HEARSAY_CALL(getresgid), on_get_ids<&UserIds::group>},
                        {HEARSAY_CALL(setgroups), nullptr},
                        {HEARSAY_CALL(getgroups), nullptr}};
-  for (TrappedCall& row : all) row.is_of_containers = true;
+  for (TrappedCall& row : all)
+    row.is_of_containers =
+        row.number != SYS_setuid && row.number != SYS_setreuid && row.number != SYS_setresuid;
   return all;
 }
 
