@@ -42,6 +42,7 @@ struct File {
   bool is_cancelled = false;  ///< of a timer
   std::optional<FileTimes::Times*> times = {};  ///< null: it is no regular file; nothing: not yet known
 
+  bool predates_copy = false;                    ///< It was open when the layer copied its file.
   std::shared_ptr<const Descriptor> moved = {};  ///< leads to its place, once a Mover has moved it
 
   // ---- A virtual socket, and the options that the program set, by level and name.

@@ -22,6 +22,7 @@
 
 #include "base/file_status.hpp"
 #include "host/disk.hpp"
+#include "host/syscalls/disk_limits.hpp"
 #include "host/syscalls/files.hpp"
 #include "host/syscalls/paths.hpp"
 
@@ -121,7 +122,13 @@ Write write_in(const Syscall& call, int descriptor) {
 
 /// fallocate may also zero some bytes, or move all that follow.
 SyscallResult on_resize(Syscall& call) {
-  PageCache* const cache = stamp_written(call, call.integer(0)) ? cache_of(call) : nullptr;
+  if (!stamp_written(call, call.integer(0))) return SyscallResult::go_on();
+  if (call.number() == SYS_fallocate && (call.integer(1) & ~FALLOC_FL_KEEP_SIZE) == 0) {
+    const auto allocated = static_cast<std::uint64_t>(
+        status_of_file(path_of_file(call.process.id(), call.integer(0))).st_blocks * S_BLKSIZE);
+    check_space_to_write(call, call.integer(0), call.argument(3) - std::min(call.argument(3), allocated));
+  }
+  PageCache* const cache = cache_of(call);
   if (cache == nullptr) return SyscallResult::go_on();
   const std::filesystem::path place = place_at(call, call.integer(0));
   const bool truncates = call.number() == SYS_ftruncate;
@@ -140,6 +147,7 @@ SyscallResult on_resize(Syscall& call) {
 SyscallResult on_mmap(Syscall& call) {
   const int descriptor = call.integer(4);
   if ((call.integer(3) & MAP_ANONYMOUS) != 0) return SyscallResult::go_on();
+  check_mapping_is_supported(call, descriptor);
   if ((call.integer(2) & PROT_WRITE) != 0) stamp_written(call, descriptor);
   if (PageCache* const cache = cache_of(call);
       cache != nullptr && (flags_of(call, descriptor) & O_ACCMODE) == O_RDWR)
@@ -225,7 +233,11 @@ void note_last_change(Machine& machine) {
 void mind_write(const Syscall& call) {
   const int descriptor = written_descriptor(call);
   if (descriptor < 0 || !stamp_written(call, descriptor)) return;
-  if (PageCache* const cache = cache_of(call)) tell_cache(call, *cache, write_in(call, descriptor));
+  const Write write = write_in(call, descriptor);
+  const bool copies =  // Such a call names only an upper bound of its size.
+      call.number() == SYS_sendfile || call.number() == SYS_copy_file_range || call.number() == SYS_splice;
+  check_space_to_write(call, descriptor, copies ? 1 : std::min<std::uint64_t>(write.size, INT32_MAX));
+  if (PageCache* const cache = cache_of(call)) tell_cache(call, *cache, write);
 }
 
 bool is_stop_before(const Syscall& call, const TrappedCall& row) {

@@ -18,6 +18,7 @@
 #include "host/disk.hpp"
 #include "host/mover.hpp"
 #include "host/own_files.hpp"
+#include "host/syscalls/disk_limits.hpp"
 #include "host/syscalls/table.hpp"
 #include "host/used_files.hpp"
 
@@ -131,6 +132,14 @@ fs::path path_of_descriptor(const Machine& machine, const Process& process, int 
                              : target_of(path_of_file(process.id(), descriptor));
 }
 
+std::vector<int> descriptors_for(const Process& process, const fs::path& seen) {
+  std::vector<int> found;
+  std::error_code error;
+  for (const fs::path& link : fs::directory_iterator(fmt::format("/proc/{}/fd", process.id()), error))
+    if (target_of(link) == seen) found.push_back(std::stoi(link.filename()));
+  return found;
+}
+
 fs::path absolute_path(const Syscall& call, const NamedPath& path) {
   if (path.text.starts_with('/')) return path.text;
   if (path.text.empty() && path.folder == AT_FDCWD) return {};
@@ -187,6 +196,7 @@ std::optional<SyscallResult> before_change(Syscall& call, const NamedPath& path,
            ? change == Change::creates || (is_written && !is_regular_file(status))
            : change == Change::writes || change == Change::removes || change == Change::attributes))
     return {};
+  check_change_is_supported(call, *seen, change);
   disk->touch(area);
   if (area == Area::shared && !disk->folder().is_for_hearsay(*seen)) disk->uses.changed_shared.insert(*seen);
   if (area == Area::shared && change != Change::attributes && !is_directory(status) && watches_build() &&

@@ -8,6 +8,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "host/fence.hpp"
 #include "host/syscalls/call.hpp"
@@ -32,6 +33,9 @@ std::string root_of(pid_t process);
 
 /// The path that the file of a descriptor has now, as /proc shows it on Linux.
 std::filesystem::path path_of_descriptor(const Machine& machine, const Process& process, int descriptor);
+
+/// The descriptors of a process that refer to the file with this canonical path.
+std::vector<int> descriptors_for(const Process& process, const std::filesystem::path& seen);
 
 /// The canonical path, as the machine sees it: a process may have another root.
 std::optional<std::filesystem::path> seen_path(const Syscall& call, const NamedPath& named);
