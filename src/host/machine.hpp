@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <filesystem>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <set>
@@ -57,6 +58,12 @@ struct PendingSync {
   std::filesystem::path place;
   off_t from;
   off_t to;
+};
+
+/// See syscalls/rewrites.hpp.
+struct Truncation {
+  Nanos at;
+  off_t old_size;
 };
 
 struct ChangedPath {
@@ -140,6 +147,8 @@ struct Machine {
   std::vector<PendingSync> syncs = {};
   std::vector<ChangedPath> changed_paths = {};
   std::string bound = {};  ///< the path of a new socket
+
+  std::map<std::filesystem::path, Truncation> truncations = {};  ///< Recent ones, by canonical path.
 
   /// Files on their way through a Unix socket, and a process that may just have got some of them.
   std::vector<std::shared_ptr<File>> passed = {};

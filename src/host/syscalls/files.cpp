@@ -25,6 +25,7 @@
 #include "host/syscalls/identity.hpp"
 #include "host/syscalls/network/network.hpp"
 #include "host/syscalls/paths.hpp"
+#include "host/syscalls/rewrites.hpp"
 #include "host/syscalls/table.hpp"
 #include "host/used_files.hpp"
 
@@ -179,7 +180,10 @@ SyscallResult on_open(Syscall& call) {
   if (path.starts_with(kCountersOfJava)) return SyscallResult::give(-EACCES);
   const std::string real = real_path(call.machine, path);
   if (real != path) return give_file(call, File::Kind::plain, open_in_proc(real, flags), flags);
-  return open_on_disk(call, {opening.folder, path, (flags & (O_NOFOLLOW | O_EXCL)) == 0}, flags);
+  const NamedPath named = {opening.folder, path, (flags & (O_NOFOLLOW | O_EXCL)) == 0};
+  if ((flags & O_ACCMODE) == O_RDONLY && is_being_rewritten(call, named))
+    return SyscallResult::wait({.until = call.after(kNanosInMillisecond), .on_timeout = on_open});
+  return open_on_disk(call, named, flags);
 }
 
 // ---- Files that we make for the process. O_CLOEXEC has the same value in the flags of all these calls.

@@ -19,6 +19,7 @@
 #include "host/mover.hpp"
 #include "host/own_files.hpp"
 #include "host/syscalls/disk_limits.hpp"
+#include "host/syscalls/rewrites.hpp"
 #include "host/syscalls/table.hpp"
 #include "host/used_files.hpp"
 
@@ -197,6 +198,7 @@ std::optional<SyscallResult> before_change(Syscall& call, const NamedPath& path,
            : change == Change::writes || change == Change::removes || change == Change::attributes))
     return {};
   check_change_is_supported(call, *seen, change);
+  if (new_length == 0) note_truncation(call, *seen);
   disk->touch(area);
   if (area == Area::shared && !disk->folder().is_for_hearsay(*seen)) disk->uses.changed_shared.insert(*seen);
   if (area == Area::shared && change != Change::attributes && !is_directory(status) && watches_build() &&
