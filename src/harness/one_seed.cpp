@@ -29,6 +29,7 @@
 #include "harness/questions.hpp"
 #include "harness/time_modes.hpp"
 #include "harness/transport.hpp"
+#include "host/filter.hpp"
 #include "metrics/loss.hpp"
 
 namespace hearsay::harness {
@@ -58,16 +59,26 @@ std::string told(const Transcript& run, Transcript::const_iterator written) {
                      format_duration(written->at));
 }
 
-/// Says whether a second run of the same seed was the same. The text is a part of a sentence.
-std::string how_it_repeats(HeldRun& first, HeldRun& second) {
+/// Says how a second run of the same seed differed. Empty if it was the same.
+std::string difference_of_repeat(HeldRun& first, HeldRun& second) {
   if (second.outcome.trace_digest != first.outcome.trace_digest)
-    return "does not repeat exactly: a second run sent other packets, or at other times";
+    return "a second run sent other packets, or at other times";
   const auto [one, other] = std::ranges::mismatch(first.transcript, second.transcript);
   if (one != first.transcript.end() || other != second.transcript.end())
-    return fmt::format("does not repeat exactly: first {}, then, in a second run, {}",
-                       told(first.transcript, one), told(second.transcript, other));
-  return standing_of(second) ? "repeats exactly under this seed"
-                             : "does not repeat exactly: a second run did not fail";
+    return fmt::format("first {}, then, in a second run, {}", told(first.transcript, one),
+                       told(second.transcript, other));
+  return standing_of(second) ? "" : "a second run did not fail";
+}
+
+/// Says whether a second run of the same seed was the same. The text is a part of a sentence.
+std::string how_it_repeats(HeldRun& first, HeldRun& second) {
+  const std::string difference = difference_of_repeat(first, second);
+  if (difference.empty()) return "repeats exactly under this seed";
+  return fmt::format("does not repeat exactly: {}{}", difference,
+                     host::can_disable_address_randomization()
+                         ? ""
+                         : " (this machine forbids turning off address randomization; in Docker, add "
+                           "--security-opt seccomp=unconfined)");
 }
 
 /// Whether the seed repeats a failure is not worth a long wait, or more work than a budget allows.

@@ -56,10 +56,14 @@ int check_change(const NodeFolder& folder, const fs::path& seen, Change change, 
                               "\"shared\" in [nodes], and "
                               "let the nodes use that",
                               who, seen.lexically_relative(folder.path()).string())));
-  const std::string why = area == Area::real
-                              ? ""
-                              : fmt::format(". Its layer cannot copy {}, which another user or group owns",
-                                            short_name_of(*obstacle));
+  std::string why;
+  if (area == Area::layer)
+    why =
+        fmt::format(". Its layer cannot copy {}, which another user or group owns", short_name_of(*obstacle));
+  else if (const auto mount = mount_that_prevents_layer(seen);
+           mount && privacy_of_machine() >= Privacy::layers)
+    why = fmt::format(". Its layer cannot cover that path, since a file system is mounted on {}",
+                      short_name_of(*mount));
   refuse_real_thing(who, fmt::format("tried to change {}{}", short_name_of(seen), why), seen.parent_path());
 }
 

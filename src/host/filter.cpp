@@ -177,6 +177,13 @@ bool may_be_trapped_in_real_time(int number) {
          std::ranges::contains(kSignalCalls, number) || std::ranges::contains(kOthers, number);
 }
 
+/// The personality belongs to the calling thread.
+bool can_disable_address_randomization() {
+  const int before = personality(ADDR_NO_RANDOMIZE);
+  if (before != -1) personality(static_cast<unsigned long>(before));
+  return before != -1 || trimmed(read_small_file("/proc/sys/kernel/randomize_va_space")) == "0";
+}
+
 SeccompFilter::SeccompFilter(Traps traps) : code_(filter_code(traps)), is_in_real_time_(traps.real_time) {
   std::array<int, 2> pair = {};
   if (socketpair(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0, pair.data()) != 0)
@@ -221,6 +228,11 @@ Descriptor SeccompFilter::listener() const {
   const bool has_come = error_ == 0 && recvmsg(ours_.number(), &parcel.message, MSG_CMSG_CLOEXEC) > 0;
   const cmsghdr* header = has_come ? CMSG_FIRSTHDR(&parcel.message) : nullptr;
   if (header == nullptr) refuse_emulator(!was_tried_);
+  if (error_ == EBUSY)
+    throw NotVirtual(
+        "another program already intercepts the system calls here, and Linux allows only one seccomp "
+        "listener. "
+        "WSL 2 installs one with mirrored networking: set networkingMode=nat in .wslconfig");
   if (header == nullptr)
     throw NotVirtual(fmt::format("this machine does not allow system calls to be intercepted ({})",
                                  std::strerror(error_ != 0 ? error_ : EMFILE)));

@@ -19,6 +19,9 @@ inline constexpr std::uint32_t kLaunchMark = 0x48656172;
 /// Whether a filter with `Traps::real_time` may trap the system call with this number.
 bool may_be_trapped_in_real_time(int number);
 
+/// Whether this machine lets Hearsay turn off address randomization. Docker's default profile does not.
+bool can_disable_address_randomization();
+
 class SeccompFilter {
  public:
   /// What it traps, besides the calls that can wait.

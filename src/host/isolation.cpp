@@ -90,7 +90,11 @@ bool build_root(Builder& builder) {
     return false;
   for (const Mount& step : builder.plan) {
     builder.failed = &step;
-    if (!make_mount(step)) return false;
+    if (make_mount(step)) continue;
+    const int error = errno;
+    const bool has_vanished = step.may_vanish && (error == ENOENT || access(step.path.c_str(), F_OK) != 0);
+    errno = error;
+    if (!has_vanished) return false;
   }
   builder.failed = nullptr;
   if (chdir(builder.root.c_str()) != 0 || mount(".", "/", nullptr, MS_MOVE, nullptr) != 0) return false;

@@ -210,6 +210,17 @@ Areas areas_for(Privacy privacy, const std::vector<fs::path>& working_folders,
   return areas;
 }
 
+std::optional<fs::path> mount_that_prevents_layer(const fs::path& seen) {
+  for (fs::path above = seen; above != "/"; above = above.parent_path()) {
+    const std::vector<fs::path> mounts = mounts_below(above);
+    if (mounts.empty() || access(above.c_str(), W_OK) != 0) continue;
+    const auto around =
+        std::ranges::find_if(mounts, [&](const fs::path& each) { return is_within(seen, each); });
+    return around != mounts.end() ? *around : mounts.front();
+  }
+  return {};
+}
+
 /// The table has each path as its server wrote it.
 void show_real_sockets(Areas& areas) {
   std::ifstream table("/proc/net/unix");
@@ -237,7 +248,7 @@ Mount overlay_for(const NodeFolder& folder, const fs::path& path, const std::vec
   return {path,
           fmt::format("userxattr,volatile,lowerdir={},upperdir={},workdir={}", folders,
                       escaped_for_overlay(upper), escaped_for_overlay(work)),
-          Mount::Kind::overlay};
+          Mount::Kind::overlay, false, path != "/"};
 }
 
 /// The folder of the run is one mount, so that a node can rename a temporary file into its own folder.

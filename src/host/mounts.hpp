@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <filesystem>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -40,6 +41,10 @@ enum class Privacy : std::uint8_t {
 /// /var/tmp, and with wide layers nearly all. All paths are canonical.
 Areas areas_for(Privacy privacy, const std::vector<std::filesystem::path>& working_folders,
                 const std::vector<std::filesystem::path>& shared);
+
+/// Returns the mount that keeps a layer from covering this canonical path. An overlay does not show the
+/// mounts below its directory, and only root may hide them.
+std::optional<std::filesystem::path> mount_that_prevents_layer(const std::filesystem::path& seen);
 
 /// A socket does not work through an overlay. So this takes those out of the layer on which a process
 /// listens.
