@@ -1,5 +1,6 @@
 #include "host/mounts.hpp"
 
+#include <fcntl.h>
 #include <fmt/format.h>
 #include <mntent.h>
 #include <sys/stat.h>
@@ -7,6 +8,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cerrno>
 #include <climits>
 #include <cstdlib>
 #include <fstream>
@@ -29,6 +31,13 @@ namespace fs = std::filesystem;
 
 // ---- The areas.
 
+/// The mount table also lists mounts that a later one covers.
+bool is_hidden_mount(const char* point) {
+  struct statx is = {};
+  if (statx(AT_FDCWD, point, AT_NO_AUTOMOUNT | AT_STATX_DONT_SYNC, 0, &is) != 0) return errno == ENOENT;
+  return (is.stx_attributes_mask & ~is.stx_attributes & STATX_ATTR_MOUNT_ROOT) != 0;
+}
+
 const std::set<fs::path>& real_mount_points() {
   static const std::set<fs::path> all = [] {
     std::set<fs::path> points;
@@ -36,7 +45,7 @@ const std::set<fs::path>& real_mount_points() {
     if (table == nullptr) return points;
     std::array<char, std::size_t{2} * PATH_MAX> line = {};
     for (mntent entry = {}; getmntent_r(table, &entry, line.data(), line.size()) != nullptr;)
-      points.emplace(entry.mnt_dir);
+      if (!is_hidden_mount(entry.mnt_dir)) points.emplace(entry.mnt_dir);
     endmntent(table);
     return points;
   }();
