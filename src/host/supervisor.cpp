@@ -67,7 +67,7 @@ void Supervisor::run(Tick now) {
   rest();
   if (standard.is_full())
     throw NotVirtual(fmt::format("it writes more than {} MiB without a pause", StreamEnd::kMaxUntaken >> 20));
-  end_instant();
+  end_instant(standard.untaken().size() - written);
   // Work that waited for sysmon shows that the program has fewer processors than it sees.
   for (const auto& process : machine_.processes)
     process->needs_sysmon |= process.get() == late && standard.untaken().size() > written;
@@ -180,7 +180,6 @@ void Supervisor::hear(const seccomp_notif& call) {
   count_call(call.data.nr);
   const auto id = static_cast<pid_t>(call.pid);
   const auto known = std::ranges::find(machine_.threads, id, &Thread::id);
-  check_log_burst(call.data);
   if (known != machine_.threads.end() && answers_quietly(**known, call)) return;
   count_work();
   Thread& thread = known == machine_.threads.end() ? add_thread(id) : **known;
@@ -192,6 +191,7 @@ void Supervisor::hear(const seccomp_notif& call) {
   thread.earlier_clock_reads = std::exchange(thread.clock_reads, 0);
   if (spinner_ == &thread) spinner_ = nullptr;
   mind_loops();
+  check_log_burst(call.data);
   await_debugger();
   if (thread.process->may_be_new()) begin_program(thread);
   // A process that this one has just killed must end first.

@@ -148,7 +148,7 @@ class Supervisor {
   void check_log_burst(const seccomp_data& call);
   void mind_busy_loop(const Thread& thread, const TrappedCall& row);
   void mind_work();
-  void end_instant();
+  void end_instant(std::uint64_t bytes_of_output);
   void mind_memory() const;
   void mind_caller() const;
   Nanos computed() const;

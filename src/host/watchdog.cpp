@@ -167,12 +167,15 @@ void Supervisor::mind_busy_loop(const Thread& thread, const TrappedCall& row) {
 
 /// Call this when the node rests. A thread has to wait a moment once it has read the clock often. A runtime
 /// such as Node.js reads it now and then, so a loop there lets time crawl, and its run would take days. If
-/// much work came before such a wait, the instant therefore goes on after it.
-void Supervisor::end_instant() {
+/// much work came before such a wait, the instant therefore goes on after it. Some lines of output count as
+/// much work, since a log reads the clock for each of them.
+void Supervisor::end_instant(std::uint64_t bytes_of_output) {
+  constexpr std::uint64_t kMuchOutput = 512;
   Nanos polls_until = 0;
   for (const auto& thread : machine_.threads)
     if (thread->state == Thread::State::waiting && thread->polls > 0)
       polls_until = std::max(polls_until, thread->wait.until);
+  if (polls_until > 0 && bytes_of_output >= kMuchOutput) instant_.crawls_until = polls_until;
   if (polls_until > 0 && instant_.computed) {
     const Nanos before = instant_.computed_at_rest.value_or(*instant_.computed);
     const Nanos now = instant_.computed_at_rest.emplace(computed());
