@@ -3,7 +3,11 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <csignal>
+#include <filesystem>
+
 #include "tests/cli/two_servers.hpp"
+#include "tests/support/wait_until.hpp"
 
 namespace hearsay::cli {
 namespace {
@@ -65,11 +69,15 @@ TEST_F(FoundFailures, ShrinkKeepsTheSavedSignature) {
 }
 
 TEST_F(FoundFailures, AnInterruptedShrinkPrintsItsBestRun) {
-  const Ended ended =
-      command("shrink", pair("if back == now: open('ran', 'a'); print('BUG')\n"
-                             "    if not due and posix.access('ran', 0) and not posix.access('once', 0): "
-                             "open('once', 'a'); posix.kill(posix.getppid(), 15)",
-                             std::string(kShared) + kCut));
+  const std::string it = pair(
+      "if back == now: open('ran', 'a'); print('BUG')\n"
+      "    if not due and posix.access('ran', 0) and not posix.access('again', 0): "
+      "posix.mkdir('again'); all(iter(lambda: 1, 0))",
+      std::string(kShared) + kCut);
+  Process shrink({"shrink", folder_.write("it.toml", it)}, {.folder = folder_.path("")});
+  ASSERT_TRUE(testing::wait_until([&] { return std::filesystem::exists(folder_.path("again")); }));
+  shrink.signal(SIGTERM);
+  const Ended ended = shrink.wait();
   EXPECT_EQ(ended.exit_code, 130);
   EXPECT_THAT(ended.out, AllOf(HasSubstr("Shrinking was interrupted"), HasSubstr("kind = \"partition\"")));
 }

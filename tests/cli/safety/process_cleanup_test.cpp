@@ -88,9 +88,12 @@ TEST_F(Guard, OnlyNodesKeepALowSoftLimitOnFiles) {
 
 TEST_F(Guard, WritesNoCoreFileOfItsOwn) {
   if (text_of("/proc/sys/kernel/core_pattern") != "core\n") GTEST_SKIP() << "core files go elsewhere";
-  const Ended ended = hearsay(run_of("ulimit -c 0; prlimit --core=0 --pid $PPID; kill -QUIT $PPID"),
-                              launched_by(R"(ulimit -Sc hard; exec env --default-signal "$@")"));
-  EXPECT_EQ(ended.exit_code, -SIGQUIT);
+  Process process(
+      run_of(std::string("ulimit -c 0; prlimit --core=0 --pid $PPID; ") + kEndless),
+      launched_by(R"(ulimit -Sc hard; mkfifo pipe; setsid cat pipe & exec env --default-signal "$@")"));
+  process.wait_for("running");
+  process.signal(SIGQUIT);
+  EXPECT_EQ(process.wait().exit_code, -SIGQUIT);
   EXPECT_FALSE(std::filesystem::exists(folder_.path("core")));
 }
 
@@ -100,7 +103,8 @@ TEST_F(Guard, AnOrphanOfANodeLeavesNoZombie) {
   EXPECT_THAT(log(), HasSubstr("gone"));
 }
 
-// Linux reuses an id only after it has given out all others. The node uses them up with threads.
+// Linux reuses an id only after it has given out all others. The node uses them up with threads. It
+// shares all files, so it has no process table of its own, and `pid_max` applies.
 using SlowGuard = Guard;
 TEST_F(SlowGuard, ANodeWaitsForAChildWithAReusedId) {
   if (std::stoi(text_of("/proc/sys/kernel/pid_max")) > 32'768) GTEST_SKIP() << "there are too many ids";
@@ -121,7 +125,9 @@ while True:
         thread.join()
 print("reused")
 )");
-  EXPECT_EQ(hearsay(run_of("python3 -S node.py"), launched_by(R"(exec "$@")")).exit_code, 0);
+  EXPECT_EQ(
+      hearsay(run_of("python3 -S node.py", {"--set=nodes.shared=/"}), launched_by(R"(exec "$@")")).exit_code,
+      0);
   EXPECT_THAT(log(), HasSubstr("reused"));
 }
 

@@ -447,6 +447,17 @@ void processes() {
   handle(SIGCHLD, SA_RESTART);
   const char* const script = "sleep 0.02; (sleep 0.02; echo piped) | cat; exit 3";
   WAITS(std::system(script) >> 8);  // NOLINT(bugprone-command-processor)
+
+  // An older child calls exec and ends while its parent waits in vfork for a younger one.
+  const auto run_true_after = [](useconds_t delay) {
+    usleep(delay);
+    execl("/bin/true", "true", nullptr);
+    _exit(1);
+  };
+  if (fork() == 0) run_true_after(1'000);
+  // NOLINTNEXTLINE(clang-analyzer-security.insecureAPI.vfork,clang-analyzer-unix.Vfork,bugprone-unsafe-functions)
+  if (vfork() == 0) run_true_after(5'000);
+  SHOW(wait(nullptr) > 0 && wait(nullptr) > 0);
 }
 
 /// A thread waits in a loop for one that sleeps. Only a server can do that in virtual time.

@@ -2,7 +2,9 @@
 //
 //   confined docker COMMAND...   without root, and with the refusals of Docker's default profile
 //   confined 5.15 COMMAND...     as on Linux 5.15, where a signal ends a trapped call
+//   confined wsl COMMAND...      with a seccomp listener, as on WSL 2 with mirrored networking
 
+#include <fcntl.h>
 #include <linux/filter.h>
 #include <linux/seccomp.h>
 #include <sys/personality.h>
@@ -44,6 +46,7 @@ void drop_capabilities() {
 
 int main(int count, char** words) {
   if (count < 3) return 64;
+  const bool has_listener = std::string_view(words[1]) == "wsl";
   if (std::string_view(words[1]) == "docker") {
     for (const std::uint32_t call :
          {SYS_pidfd_getfd, SYS_kcmp, SYS_process_vm_readv, SYS_process_vm_writev, SYS_unshare, SYS_setns,
@@ -52,14 +55,16 @@ int main(int count, char** words) {
     refuse(SYS_clone3, ENOSYS);
     refuse(SYS_personality, EPERM, 0, ADDR_NO_RANDOMIZE);
     drop_capabilities();
-  } else {
+  } else if (!has_listener) {
     refuse(SYS_seccomp, EINVAL, 1, 1U << 5);  // SECCOMP_FILTER_FLAG_WAIT_KILLABLE_RECV
   }
   rules.push_back(BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW));
   const sock_fprog filter = {static_cast<unsigned short>(rules.size()), rules.data()};
-  if (prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0 &&
-      syscall(SYS_seccomp, SECCOMP_SET_MODE_FILTER, 0, &filter) == 0)
-    execvp(words[2], words + 2);
+  prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
+  const long listener = syscall(SYS_seccomp, SECCOMP_SET_MODE_FILTER,
+                                has_listener ? SECCOMP_FILTER_FLAG_NEW_LISTENER : 0, &filter);
+  if (has_listener) fcntl(static_cast<int>(listener), F_SETFD, 0);  // The command keeps it open.
+  if (listener >= 0) execvp(words[2], words + 2);
   std::perror(words[2]);
   return 127;
 }
