@@ -21,8 +21,14 @@ Nanos real_second() {
 FileTimes::FileTimes(Nanos date) : date_(date), real_date_(real_second()) {}
 
 FileTimes::Times FileTimes::before_run(const struct statx& file) const {
-  const auto shown = [this, latest = date_ - kNanosInSecond](const statx_timestamp& time) {
-    return nanos_of(time) >= real_date_ ? latest : std::min(nanos_of(time), latest);
+  constexpr Nanos kWindow = 3'600 * kNanosInSecond;
+  constexpr Nanos kCompression = 1'000'000;  // A century then fits into the window.
+  const auto shown = [this](const statx_timestamp& time) {
+    const Nanos real = nanos_of(time);
+    const Nanos latest = date_ - kNanosInSecond;
+    const Nanos begin = date_ - kWindow;
+    if (real >= real_date_) return latest;
+    return real <= begin ? real : std::min(begin + (real - begin) / kCompression, latest);
   };
   return {shown(file.stx_atime), shown(file.stx_mtime), shown(file.stx_ctime), shown(file.stx_btime)};
 }

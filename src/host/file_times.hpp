@@ -28,7 +28,7 @@ class FileTimes {
   explicit FileTimes(Nanos date);
 
   /// Returns the times of a file that no node has changed. The clocks of the nodes usually show an earlier
-  /// date than the real one, so a later time appears as one second before the run.
+  /// date than the real one, so later times are compressed into the hour before the run, in their order.
   Times before_run(const struct statx& file) const;
 
   /// Whether a file may have changed since the start of the run.

@@ -63,7 +63,7 @@ struct PendingSync {
 /// See syscalls/rewrites.hpp.
 struct Truncation {
   Nanos at;
-  off_t old_size;
+  off_t final_size;  ///< The rewrite has ended once the file has this size.
 };
 
 struct ChangedPath {

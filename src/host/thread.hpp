@@ -84,7 +84,8 @@ struct Thread {
   bool is_late = false;                   ///< it stalls until `wait.until`. No handler has seen its call
   bool is_set_aside = false;              ///< see debugger.cpp
   bool is_sysmon = false;                 ///< it is Go's monitor thread
-  bool asks_for_sender = false;           ///< see syscalls/identity.cpp
+  std::optional<Nanos> awaits_rewrite_since = {};  ///< see syscalls/rewrites.hpp
+  bool asks_for_sender = false;                    ///< see syscalls/identity.cpp
   PendingOutput printing = {};
   pid_t local_id = 0;     ///< Its id in its own PID namespace.
   pid_t vfork_child = 0;  ///< The child that it waits for in the state `vforked`, once that is known.

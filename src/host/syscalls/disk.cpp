@@ -125,7 +125,7 @@ Write write_in(const Syscall& call, int descriptor) {
 SyscallResult on_resize(Syscall& call) {
   if (!stamp_written(call, call.integer(0))) return SyscallResult::go_on();
   if (call.number() == SYS_ftruncate && call.argument(1) == 0)
-    note_truncation(call, absolute_path(call, {call.integer(0)}));
+    note_rewrite_in_place(call, absolute_path(call, {call.integer(0)}));
   if (call.number() == SYS_fallocate && (call.integer(1) & ~FALLOC_FL_KEEP_SIZE) == 0) {
     const auto allocated = static_cast<std::uint64_t>(
         status_of_file(path_of_file(call.process.id(), call.integer(0))).st_blocks * S_BLKSIZE);

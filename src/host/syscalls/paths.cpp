@@ -198,7 +198,7 @@ std::optional<SyscallResult> before_change(Syscall& call, const NamedPath& path,
            : change == Change::writes || change == Change::removes || change == Change::attributes))
     return {};
   check_change_is_supported(call, *seen, change);
-  if (new_length == 0) note_truncation(call, *seen);
+  if (new_length == 0) note_rewrite(call, *seen);
   disk->touch(area);
   if (area == Area::shared && !disk->folder().is_for_hearsay(*seen)) disk->uses.changed_shared.insert(*seen);
   if (area == Area::shared && change != Change::attributes && !is_directory(status) && watches_build() &&

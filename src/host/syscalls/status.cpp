@@ -39,11 +39,12 @@ Descriptor open_as_process(const Syscall& call, const NamedPath& named) {
   return Descriptor(syscall(SYS_openat2, root.number(), path.c_str(), &how, sizeof how));
 }
 
-/// Python uses cached bytecode only if its source has exactly the recorded time. With another time, each node
-/// would compile all of its libraries at each start.
-bool has_cached_bytecode(const Syscall& call, const std::filesystem::path& seen) {
-  return seen.extension() == ".py" &&
-         is_taken(root_of(call.process.id()) + (seen.parent_path() / "__pycache__").native());
+/// Python's cached bytecode and Java's class data archives are valid only if their source has exactly the
+/// recorded time.
+bool is_source_of_cache(const Syscall& call, const std::filesystem::path& seen) {
+  return seen.extension() == ".jar" ||
+         (seen.extension() == ".py" &&
+          is_taken(root_of(call.process.id()) + (seen.parent_path() / "__pycache__").native()));
 }
 
 /// An overlay shows a device of its own. But all names of a file must show one inode, in whichever area.
@@ -76,7 +77,7 @@ std::optional<struct statx> own_status(const Syscall& call, const NamedPath& nam
   const FileTimes::Times* own = place ? disk.times().of(*place, false) : nullptr;
   if (own == nullptr && is_recent)
     own = disk.times().find(identity_in(is));  // by what the process sees of it
-  if (own == nullptr && (!seen.is_absolute() || S_ISCHR(is.stx_mode) || has_cached_bytecode(call, seen)))
+  if (own == nullptr && (!seen.is_absolute() || S_ISCHR(is.stx_mode) || is_source_of_cache(call, seen)))
     return {};
   if (own != nullptr && place) show_inode_of_place(*place, is);
   const FileTimes::Times times = own != nullptr ? *own : disk.times().before_run(is);

@@ -154,16 +154,18 @@ TEST_F(RealMachine, ALogOfTheCLibraryIsLineBuffered) {
 }
 
 TEST_F(RealMachine, NoFileOfTheUserIsFromTheFuture) {
-  for (const char* const launcher : {"", kInDocker}) {
-    run("echo script $(stat -c %Y script) $(stat -c %Y - <script)", "date = 2020-01-01", launcher);
-    EXPECT_THAT(log(), HasSubstr("script 1577836799 1577836799"));
+  for (const char* const launcher : {"exec \"$@\"", kInDocker}) {
+    run("echo times $(stat -c %Y older newer lib.jar) $(stat -c %Y - <newer)", "date = 2020-01-01",
+        std::string("touch -d @1587836800 older; touch -d @1597836800 newer lib.jar; ") + launcher);
+    EXPECT_THAT(log(), HasSubstr("times 1577833210 1577833220 1597836800 1577833220"));
   }
 }
 
 TEST_F(RealMachine, ARequestDoesNotReadAHalfWrittenFile) {
   const Ended ended =
       run("cd $NODE_DIR; echo whole >status; echo up\n"
-          "while :; do (sleep 0.4; echo whole) >status; sleep 0.1; done",
+          "while :; do (echo longer than before; sleep 0.2; echo whole) >status; sleep 0.1\n"
+          "rm status; (sleep 0.2; echo whole) >status; sleep 0.1; done",
           "invariants.whole = { run = 'grep -q whole {dir}/status || touch marks/half', every = '130ms' }\n"
           "shared = 'marks'",
           "mkdir marks; exec \"$@\"");
