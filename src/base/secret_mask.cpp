@@ -123,11 +123,12 @@ bool is_own_word(std::string_view word) {
   return false;
 }
 
-/// Whether a match in a report may be Hearsay's own text: a word, a figure, or part of the path of a file.
+/// Whether a match in a report may be Hearsay's own text: words and figures, or the path of a file or a part
+/// of it.
 bool is_own_text(std::string_view text, std::size_t begin, std::size_t end) {
   static const RE2 figure(R"(\d{1,5}(?:\.\d+)?[a-z%]{0,2})");
+  static const RE2 plain(R"([\w.:/=-]+)");
   static const RE2 number(R"([\d.]+)");
-  static const RE2 words(R"([A-Za-z _.:-]+)");
   static const RE2 assignment(  // Only a user writes "--password word", "TOKEN=word" or "://me:word".
       R"((?i)(?:(?:(?:^|\s)-[\w-]*(?:pass\w*|token|secret|auth|key) |(?:pass\w*|token|secret|auth|key)=)["']?|://\w*:)$)",
       RE2::Latin1);
@@ -136,7 +137,12 @@ bool is_own_text(std::string_view text, std::size_t begin, std::size_t end) {
   if ((match.size() <= kShortSecret || RE2::FullMatch(match, number)) && !is_whole_word(text, begin, end))
     return true;
   if (RE2::PartialMatch(text.substr(begin - before, before), assignment)) return false;
-  if (RE2::FullMatch(match, figure) || (RE2::FullMatch(match, words) && is_own_word(match))) return true;
+  if (std::ranges::all_of(std::views::split(match, ' '), [](const auto part) {
+        const std::string_view word(part);
+        return word.empty() || RE2::FullMatch(word, figure) ||
+               (RE2::FullMatch(word, plain) && is_own_word(word));
+      }))
+    return true;
   const auto is_in_path = [&](std::size_t at) {
     return end - begin < PATH_MAX && at < text.size() &&
            (std::isalnum(byte_at(text, at)) != 0 || std::string_view("./_-").contains(text[at]));
@@ -144,7 +150,7 @@ bool is_own_text(std::string_view text, std::size_t begin, std::size_t end) {
   while (is_in_path(begin - 1)) --begin;
   while (is_in_path(end) && (text[end] != '.' || is_in_path(end + 1))) ++end;
   std::error_code error;
-  return end - begin > match.size() && std::filesystem::exists(text.substr(begin, end - begin), error);
+  return std::filesystem::exists(text.substr(begin, end - begin), error);
 }
 
 struct SecretSpan {

@@ -90,6 +90,8 @@ TEST(SecretMask, LeavesOwnWordsAndFiguresInAReport) {
   EXPECT_EQ(masked_by("root", "a root: serve --password root TOKEN=root db://me:root@n0", Scope::report),
             "a root: serve --password *** TOKEN=*** db://me:***@n0");
   EXPECT_EQ(masked_by("1000", "1000 runs", Scope::report), "1000 runs");
+  EXPECT_EQ(masked_by("node 1", "cut off node 1", Scope::report), "cut off node 1");
+  EXPECT_EQ(masked_by("UTF-8", "encoding='UTF-8'", Scope::report), "encoding='UTF-8'");
   EXPECT_EQ(masked_by("4711471", "14711471 4711471", Scope::report), "14711471 ***");
   const std::string word = fmt::format("{0}{1}{0}", "zu", "quok");  // A literal would be in this executable.
   EXPECT_EQ(masked_by(word, "is " + word, Scope::report), "is ***");
