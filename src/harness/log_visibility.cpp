@@ -1,8 +1,12 @@
 #include "harness/log_visibility.hpp"
 
+#include <fcntl.h>
 #include <fmt/format.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
+#include <algorithm>
+#include <utility>
 #include <variant>
 
 #include "scenario/groups.hpp"
@@ -10,17 +14,26 @@
 namespace hearsay::harness {
 namespace {
 
-/// Whether the standard output or error of the server's process is not the pipe that Hearsay reads.
-bool is_output_redirected(host::Node& program) {
+/// Returns a handle for each of the server's standard output and error that is not the pipe that Hearsay
+/// reads.
+std::vector<host::Descriptor> redirected_outputs(host::Node& program) {
   struct stat ours = {};
   fstat(program.standard().output(), &ours);
-  for (const int descriptor : {1, 2}) {
+  std::vector<host::Descriptor> redirected;
+  for (const int number : {STDOUT_FILENO, STDERR_FILENO}) {
+    host::Descriptor output(
+        open(fmt::format("/proc/{}/fd/{}", program.main_process(), number).c_str(), O_PATH | O_CLOEXEC));
     struct stat theirs = {};
-    if (stat(fmt::format("/proc/{}/fd/{}", program.main_process(), descriptor).c_str(), &theirs) == 0 &&
+    if (output && fstat(output.number(), &theirs) == 0 &&
         (theirs.st_dev != ours.st_dev || theirs.st_ino != ours.st_ino))
-      return true;
+      redirected.push_back(std::move(output));
   }
-  return false;
+  return redirected;
+}
+
+bool is_file_with_data(const host::Descriptor& output) {
+  struct stat status = {};
+  return fstat(output.number(), &status) == 0 && S_ISREG(status.st_mode) && status.st_size > 0;
 }
 
 }  // namespace
@@ -34,22 +47,36 @@ void LogVisibility::observe(const history::HistoryEvent& record) {
   }
   const auto* change = std::get_if<history::NodeChange>(&record);
   if (change == nullptr) return;
-  if (change->goes_down()) ready_.erase(change->node);
+  GroupLog& log = log_of(change->node);
+  if (change->goes_down()) {
+    ready_.erase(change->node);
+    // An open handle would keep the node's disk mounted.
+    log.has_written_a_file |=
+        std::ranges::any_of(std::exchange(log.redirected[change->node], {}), is_file_with_data);
+  }
   if (change->what != history::NodeChange::Type::ready) return;
   ready_.insert(change->node);
-  GroupLog& log = log_of(change->node);
   log.nodes.insert(change->node);
-  log.is_redirected |= programs_.server && is_output_redirected(cluster_.program(change->node));
+  if (programs_.server) log.redirected[change->node] = redirected_outputs(cluster_.program(change->node));
+  log.is_redirected |= !log.redirected[change->node].empty();
 }
 
 std::optional<std::string> LogVisibility::why_unseen() const {
-  for (const auto& [group, log] : logs_)
-    if (!log.nodes.empty() && !(log.is_redirected ? log.has_line_while_ready : log.has_line))
+  for (const auto& [group, log] : logs_) {
+    bool is_in_file = log.has_written_a_file;
+    for (const auto& [node, outputs] : log.redirected)
+      is_in_file |= std::ranges::any_of(outputs, is_file_with_data);
+    if (!log.nodes.empty() && (is_in_file || !(log.is_redirected ? log.has_line_while_ready : log.has_line)))
       return fmt::format(
-          "Hearsay saw no log of {}{}. Let the program write each line to its standard {} at once. If it "
-          "has nothing to log, set silent_log = true in [nodes]",
-          cluster_.in_words(log.nodes), log.is_redirected ? ", whose output is redirected" : "",
+          "Hearsay did not see the log of {}{}. Let the program write each line to its standard {}, without "
+          "a "
+          "redirection or a buffer. If it has nothing to log, set silent_log = true in [nodes]",
+          cluster_.in_words(log.nodes),
+          is_in_file          ? ", whose output goes to a file"
+          : log.is_redirected ? ", whose output is redirected"
+                              : "",
           programs_.server ? "output or error" : "error");
+  }
   return {};
 }
 

@@ -7,16 +7,19 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "harness/cluster.hpp"
 #include "history/history_event.hpp"
+#include "host/descriptor.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::harness {
 
 /// The nodes of a group have one command, so the log of one node shows that all their logs are visible. A
 /// line counts if the server writes to Hearsay directly. If its output is redirected, only a line after the
-/// node is ready counts, because an earlier one may come from its start script.
+/// node is ready counts, because an earlier one may come from its start script. Output that goes to a file is
+/// never seen.
 class LogVisibility final : public history::Observer {
  public:
   /// Both arguments must outlive this object.
@@ -34,6 +37,8 @@ class LogVisibility final : public history::Observer {
     bool has_line = false;
     bool has_line_while_ready = false;
     bool is_redirected = false;
+    bool has_written_a_file = false;                             // in an incarnation that has ended
+    std::map<NodeId, std::vector<host::Descriptor>> redirected;  // the outputs of the nodes that are ready
   };
 
   const scenario::ProgramConfig& programs_;

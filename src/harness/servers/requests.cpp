@@ -85,8 +85,9 @@ std::uint64_t Requests::work() {
 void Requests::read_sent_answers(NodeId node) {
   for (auto request = requests_.begin(); request != requests_.end();) {
     const bool is_write = request->key == "write" || request->key == "delete";
-    // The exit of a program closes its connections, too. So only the content of an answer counts afterwards.
-    const bool is_conclusive = cluster_.runs(node) || request->must_fit != nullptr || request->http;
+    // A `send` without `match` is acknowledged by the end of its connection, which an exit causes, too.
+    const bool is_conclusive =
+        cluster_.runs(node) || request->must_fit != nullptr || request->http || request->command;
     if (request->node == node && request->began != kNever && !request->is_over && is_write && is_conclusive)
       advance(*request);
     if (request->is_over && request->failure.empty()) {

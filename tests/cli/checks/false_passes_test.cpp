@@ -82,6 +82,9 @@ using SlowFalsePasses = FalsePasses;
 TEST_F(FalsePasses, AnAnswerThatWasSentBeforeAnExitAcknowledgesTheWrite) {
   expect_end(run("dies answers"), 1, "2 acknowledged");
   expect_end(run("dies"), 1, "1 acknowledged");
+  const std::string by_command =
+      R"(nodes.write = { run = "bash -c 'exec 3<>/dev/tcp/{address}/7000; echo put {version} >&3; read -u 3'" })";
+  expect_end(run("dies answers", by_command), 1, "2 acknowledged");
 }
 
 TEST_F(FalsePasses, AnExitThatClosesTheConnectionAcknowledgesNothing) {
@@ -130,8 +133,9 @@ TEST_F(FalsePasses, TheFaultsOfASavedScenarioNeedMeetNoWrite) {
 
 TEST_F(FalsePasses, ALogThatWasNotSeenIsNotChecked) {
   expect_end(run("logs", forbidding("", " >{dir}/log 2>&1")), 2, "set silent_log = true in [nodes]");
-  expect_end(run("logs", forbidding("echo starting; exec ", " >{dir}/log")), 2, "whose output is redirected");
-  expect_end(run("", forbidding("", "")), 2, "Hearsay saw no log of nodes 0, 1.");
+  expect_end(run("logs", forbidding("echo starting; exec ", " | tac")), 2, "whose output is redirected");
+  expect_end(run("logs", forbidding("exec 2>{dir}/log; echo BUG >&2; exec ", "")), 2, "goes to a file");
+  expect_end(run("", forbidding("", "")), 2, "Hearsay did not see the log of nodes 0, 1.");
 }
 
 TEST_F(FalsePasses, ALogThatWasSeenOrIsDeclaredSilentIsChecked) {
