@@ -51,7 +51,7 @@ class Actions final : public Check {
     if (action->is == Status::not_judged)
       bounds_.miss(bound, fmt::format("{}, but {}", notes, action->why));
     else if (action->overlaps &&
-             (action->is != Status::in_time || !context_.scenario.programs.limits.judges_overlaps))
+             (action->is != Status::in_time || !context_.scenario.plan.limits.judges_overlaps))
       bounds_.miss(bound, notes + ", but another action overlapped it");
     else
       bounds_.judge(bound);

@@ -132,7 +132,7 @@ OpenProblems Checks::open() const {
 }
 
 bool Checks::needs_full_ending() const {
-  const scenario::RunLimits& limits = scenario_.programs.limits;
+  const scenario::RunLimits& limits = scenario_.plan.limits;
   if (limits.ending == scenario::RunEnding::full ||
       (scenario_.programs.checks.has("check") && settles() == kNever))
     return true;

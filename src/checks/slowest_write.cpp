@@ -79,7 +79,7 @@ Kind slowest_write() {
   return {.name = "slowest write",
           .applies =
               [](const scenario::Scenario& scenario) {
-                return scenario.programs.is_checked && scenario.publish.versions > 0;
+                return scenario.plan.is_checked && scenario.publish.versions > 0;
               },
           .make = make<SlowestWrite>};
 }

@@ -88,7 +88,7 @@ std::string prefix_of_part(TrafficTime time, std::string_view counted) {
 
 Kind traffic_parts() {
   return {.name = "traffic parts",
-          .applies = [](const scenario::Scenario& scenario) { return scenario.programs.is_checked; },
+          .applies = [](const scenario::Scenario& scenario) { return scenario.plan.is_checked; },
           .make = make<TrafficParts>};
 }
 

@@ -287,13 +287,13 @@ std::uint32_t CheckedRuns::next_look(const report::CheckResult& check, std::size
 
 scenario::Scenario scenario_to_check(const CheckJob& work, const LastingFindings& lasting) {
   scenario::Scenario scenario = work.scenario;
-  scenario.programs.has_baseline = work.before || work.older;
+  scenario.plan.has_baseline = work.before || work.older;
   if (!work.before || !regression::has_same_load(work.before->keys, work.keys)) return scenario;
   const regression::Samples& before = work.before->samples;
-  scenario.programs.traffic_limit = regression::traffic_limit(before, work.scenario);
+  scenario.plan.traffic_limit = regression::traffic_limit(before, work.scenario);
   LastingFindings news = lasting;
   std::erase_if(news, [&](const std::string& stem) { return may_have_stem(before, stem); });
-  if (!news.empty()) scenario.programs.short_wait = {std::move(news), regression::short_wait(before)};
+  if (!news.empty()) scenario.plan.short_wait = {std::move(news), regression::short_wait(before)};
   return scenario;
 }
 

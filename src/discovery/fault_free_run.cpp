@@ -18,7 +18,7 @@ namespace {
 /// end.
 metrics::Outcome outcome_of_one_run(runner::Runner& runner, scenario::Scenario scenario) {
   constexpr std::uint64_t kPacketsOfNode = 10'000;
-  scenario.programs.traffic_limit = {kPacketsOfNode * scenario.cluster.nodes, 10 * kSecond};
+  scenario.plan.traffic_limit = {kPacketsOfNode * scenario.cluster.nodes, 10 * kSecond};
   metrics::Outcome outcome = runner::run_once(runner, scenario);
   if (const metrics::Finding* const storm = checks::storm_in(outcome))
     runner.listener().notice("a traffic storm in a preparatory run without faults: " + storm->text);

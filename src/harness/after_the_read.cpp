@@ -125,7 +125,7 @@ Duration AfterTheRead::patience_with(const metrics::FindingKind& kind) {
 }
 
 std::optional<Duration> AfterTheRead::time_to_count(const metrics::FindingKind& kind) {
-  if (const auto& brief = scenario_.programs.short_wait; brief && brief->stems.contains(kind.name))
+  if (const auto& brief = scenario_.plan.short_wait; brief && brief->stems.contains(kind.name))
     return brief->length;
   return limits_.time_to_count(kind.name);
 }

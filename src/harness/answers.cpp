@@ -25,11 +25,11 @@ using scenario::Yardstick;
 /// All that a yardstick with a fixed seed depends on.
 std::string identity_of(Scenario fault_free) {
   std::string text =
-      fmt::format("{} {} {} {} {} {} {} {} {}\n", fault_free.programs.limits.name,
-                  fault_free.programs.workload, static_cast<int>(fault_free.cluster.commit),
-                  fault_free.run.length, fault_free.cluster.nodes, fault_free.publish.versions,
-                  fault_free.publish.interval, fault_free.publish.keys, workload::clients_of(fault_free));
-  text += fmt::format("{} {}\n", fault_free.programs.unused_numbers, workload::idle_time(fault_free));
+      fmt::format("{} {} {} {} {} {} {} {} {}\n", fault_free.plan.limits.name, fault_free.programs.workload,
+                  static_cast<int>(fault_free.cluster.commit), fault_free.run.length,
+                  fault_free.cluster.nodes, fault_free.publish.versions, fault_free.publish.interval,
+                  fault_free.publish.keys, workload::clients_of(fault_free));
+  text += fmt::format("{} {}\n", fault_free.plan.unused_numbers, workload::idle_time(fault_free));
   for (const std::string* command : scenario::commands_in(fault_free)) text += *command + '\n';
   if (!fault_free.written) return text;
   // Neither "durable" nor "time" changes a run without faults.
@@ -61,7 +61,7 @@ OneRun Answers::attempt(const Scenario& question) const try {
 }
 
 OneRun Answers::to(const Scenario& question) {
-  const Yardstick yardstick = question.programs.limits.yardstick;
+  const Yardstick yardstick = question.plan.limits.yardstick;
   if (yardstick != Yardstick::none && yardstick != Yardstick::writes) return shared(question);
   OneRun made = attempt(question);
   effort_ += made.found().effort;
@@ -79,7 +79,7 @@ OneRun Answers::shared(const Scenario& yardstick) {
   lock.unlock();
   const std::scoped_lock measuring(own);
   if (!made.measured.has_any()) made = attempt(yardstick);
-  effort_.add(yardstick.programs.limits.name, made.found().effort.total(),
+  effort_.add(yardstick.plan.limits.name, made.found().effort.total(),
               std::hash<std::string>()(identity) | 1);
   return {.refusal = made.refusal, .measured = made.measured};
 }
@@ -88,7 +88,7 @@ const checks::ControlResult& Answers::control(const Scenario& asking, const Chan
                                               const Scenario& question) {
   const auto [answer, is_new] = controls_.try_emplace(changes);
   checks::ControlResult& result = answer->second.result;
-  if (!is_new || asking.programs.limits.asks == scenario::Asks::least) return result;
+  if (!is_new || asking.plan.limits.asks == scenario::Asks::least) return result;
   OneRun made = to(question);
   metrics::ProgramResult& found = made.found();
   result = {.has_run = made.refusal.empty() && !found.cut_short && !made.outcome.interrupted,

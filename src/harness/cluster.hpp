@@ -32,6 +32,7 @@
 #include "metrics/run_log.hpp"
 #include "scenario/groups.hpp"
 #include "scenario/placeholders.hpp"
+#include "scenario/run_plan.hpp"
 
 namespace hearsay::harness {
 
@@ -54,6 +55,7 @@ class Cluster {
     bool may_lose_power = false;
     bool may_hang = false;  ///< a program that never pauses has a bug; else it needs real time
     std::vector<std::string> environment = {};
+    scenario::RunPlan plan = {};
   };
 
   /// What placeholders stand for in one request.

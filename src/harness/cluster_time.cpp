@@ -101,7 +101,7 @@ void Cluster::let_work(NodeId node, host::Node& program) const {
 /// may sleep before the program ends, and a loop may let time crawl.
 std::string Cluster::let_work(NodeId node) try {
   constexpr Duration kEarly = 2 * kSecond;
-  for (const scenario::ProgramConfig::Traced& traced : programs_.traced)
+  for (const scenario::TracedExit& traced : options_.plan.traced)
     if (traced.node == node && (traced.at == 0 || (began_ > 0 && run_time() + kEarly >= traced.at)))
       program(node).trace();
 

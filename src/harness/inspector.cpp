@@ -68,8 +68,8 @@ void mask_run_log(metrics::RunLog& log) {
 
 Inspector::Inspector(const scenario::Scenario& scenario, std::function<std::vector<host::Node*>()> programs)
     : programs_(std::move(programs)),
-      stop_(scenario.programs.stop),
-      run_log_(scenario.programs.keeps_run_log || stop_ ? std::make_shared<metrics::RunLog>() : nullptr) {
+      stop_(scenario.plan.stop),
+      run_log_(scenario.plan.keeps_run_log || stop_ ? std::make_shared<metrics::RunLog>() : nullptr) {
   if (is_on()) run_log_->schedule.is_aimed = workload::aims_at_writes(scenario);
 }
 

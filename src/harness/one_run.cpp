@@ -127,9 +127,8 @@ class OneStart : private Phases {
     run_under_faults();
     if (goes_on()) wait();
 
-    history::FaultFreeReference fault_free = {.has_writes = scenario_.programs.meters_usage,
-                                              .spread = 0,
-                                              .loses_writes = world_.settles() == kNever};
+    history::FaultFreeReference fault_free = {
+        .has_writes = scenario_.plan.meters_usage, .spread = 0, .loses_writes = world_.settles() == kNever};
     const history::ObservedVersions& observed = world_.history().observed_versions();
     bool has_spread = false;
     for (VersionIndex index = 0; index < observed.versions(); ++index)

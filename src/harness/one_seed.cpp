@@ -106,7 +106,7 @@ class OneSeed {
   /// A further run may stand in for a Maelstrom program's first one. So only a replay stops for a debugger.
   OneSeed(const Scenario& scenario, engine::Observer& observer, bool is_virtual)
       : scenario_(scenario),
-        stop_(scenario.programs.server ? std::nullopt : std::exchange(scenario_.programs.stop, {})),
+        stop_(scenario.programs.server ? std::nullopt : std::exchange(scenario_.plan.stop, {})),
         observer_(observer),
         is_virtual_(is_virtual) {}
 
@@ -156,7 +156,7 @@ class OneSeed {
     HeldRun run(std::move(scenario), observer_, sink_, is_virtual_);
     effort_ += run.found().effort;
     for (std::size_t i = 0; i < rows.size(); ++i)
-      if (run.scenario.programs.limits.asks >= rows[i].level &&
+      if (run.scenario.plan.limits.asks >= rows[i].level &&
           (!rows[i].explains ||
            (is_virtual_ && !run.outcome.interrupted && checks::storm_in(run.outcome) == nullptr)))
         (this->*rows[i].decide)(run, rows.first(i));
@@ -271,12 +271,12 @@ class OneSeed {
 
   /// The first failure of a scenario is repeated. So is a run without the logs that the user wants.
   void repeat(HeldRun& run, Rows /*earlier*/) {
-    const bool is_first = scenario_.programs.limits.asks == Asks::all && standing_of(run) &&
+    const bool is_first = scenario_.plan.limits.asks == Asks::all && standing_of(run) &&
                           is_cheap_to_repeat(run) && time_modes().is_first_failure(scenario_);
     Scenario question = questions::replay(run.scenario);
     if (run.scenario.programs.logs.empty()) question.programs.logs = scenario_.programs.logs;
     if (!is_first && question.programs.logs.empty()) return;
-    question.programs.keeps_run_log = false;
+    question.plan.keeps_run_log = false;
     HeldRun second(std::move(question), observer_, nullptr, true);
     effort_ += second.found().effort;
     if (is_first && !second.outcome.interrupted) run.found().repeats = how_it_repeats(run, second);
@@ -285,7 +285,7 @@ class OneSeed {
   void stop_for_debugger(HeldRun& run, Rows /*earlier*/) {
     if (!stop_) return;
     Scenario question = questions::replay(run.scenario);
-    question.programs.stop = stop_;
+    question.plan.stop = stop_;
     decided(std::move(question));
   }
 
@@ -293,9 +293,9 @@ class OneSeed {
   /// Crashes inside a wrapper may then turn out to be the same. Only the first of those stays.
   void add_stacks(HeldRun& run, Rows /*earlier*/) {
     const auto needs_stack = [&run](const Finding& each) {
-      return each.lacks_frame() || (each.exit && run.scenario.programs.keeps_run_log);
+      return each.lacks_frame() || (each.exit && run.scenario.plan.keeps_run_log);
     };
-    std::vector<scenario::ProgramConfig::Traced> ends;
+    std::vector<scenario::TracedExit> ends;
     bool has_hang = false;
     for (const Finding& finding : run.found().findings | std::views::filter(needs_stack)) {
       ends.push_back({finding.node, finding.at});

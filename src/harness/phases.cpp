@@ -155,7 +155,7 @@ void Phases::follow_own_messages() {
 
 /// Waits until the next round begins in the schedule that this run follows.
 void Phases::keep_to_schedule(std::size_t round) {
-  const std::optional<Schedule>& schedule = scenario_.programs.follows;
+  const std::optional<Schedule>& schedule = scenario_.plan.follows;
   if (schedule && round < schedule->rounds.size() && now() < schedule->rounds[round])
     step_until(schedule->rounds[round]);
 }
@@ -250,7 +250,7 @@ void Phases::watch_until_right(Duration quiet) {
 
 /// Whether the run may stop waiting, since earlier runs have waited in vain for all that is still wrong.
 bool Phases::shortens_wait(Duration waited) {
-  const std::optional<scenario::ShortWait>& brief = scenario_.programs.short_wait;
+  const std::optional<scenario::ShortWait>& brief = scenario_.plan.short_wait;
   if (!brief || waited < brief->length || !goes_on()) return false;
   std::vector<checks::JudgedFinding> open = world_.checks().judge_now().all;
   std::erase_if(open, [](const checks::JudgedFinding& each) { return !each.spec->may_mend; });

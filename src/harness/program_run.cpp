@@ -25,7 +25,8 @@ namespace {
 
 Cluster::Options options_of(const scenario::Scenario& scenario, engine::Observer& observer, bool is_virtual) {
   Cluster::Options options = {.is_abandoned = [&observer] { return observer.interrupted(); },
-                              .may_hang = time_modes().is_virtual(scenario.programs)};
+                              .may_hang = time_modes().is_virtual(scenario.programs),
+                              .plan = scenario.plan};
   for (const scenario::Fault& fault : scenario.faults) {
     const faults::Takedown way = faults::takedown_in(fault).value_or(faults::Takedown{});
     options.traps_all_writes |= way.is_busy;
@@ -63,7 +64,7 @@ ProgramRun::ProgramRun(const scenario::Scenario& scenario, engine::Observer& obs
                                               commit_counter_, events_, inspector_, control_, transcript,
                                               [this] { return is_right(); }})),
       cuts_(scenario, network_.faults()) {
-  if (scenario.programs.keeps_run_log || scenario.programs.checks.has("check"))
+  if (scenario.plan.keeps_run_log || scenario.programs.checks.has("check"))
     history_.tell(lines_.emplace(scenario));
   if (scenario.programs.checks.has("forbid") && !scenario.programs.has_silent_log)
     history_.tell(log_visibility_);
@@ -333,7 +334,7 @@ void ProgramRun::note_silent_nodes() {
 void ProgramRun::take_stacks(NodeId node) {
   constexpr std::size_t kMaxInReport = 3;
   auto suspect = suspects_.extract(node);
-  if (!suspect || !cluster_.runs(node) || scenario_.programs.stop) return;
+  if (!suspect || !cluster_.runs(node) || scenario_.plan.stop) return;
   const std::optional<Muteness> mute = transport_->muteness(node);
   if (!mute) return;
   suspect.mapped().stacks = cluster_.dump_stacks(node);

@@ -16,7 +16,7 @@ using scenario::RunLimits;
 using scenario::Yardstick;
 
 Scenario named(Scenario scenario, std::string_view name) {
-  scenario.programs.limits.name = name;
+  scenario.plan.limits.name = name;
   return scenario;
 }
 
@@ -24,12 +24,12 @@ Scenario named(Scenario scenario, std::string_view name) {
 Scenario unseen(Scenario scenario, RunLimits limits) {
   limits.asks = Asks::least;
   limits.writes_after_loss = false;
-  scenario.programs.limits = std::move(limits);
+  scenario.plan.limits = std::move(limits);
   scenario.programs.logs.clear();
-  scenario.programs.keeps_run_log = false;
-  scenario.programs.stop.reset();
-  scenario.programs.traffic_limit.reset();
-  scenario.programs.is_checked = false;
+  scenario.plan.keeps_run_log = false;
+  scenario.plan.stop.reset();
+  scenario.plan.traffic_limit.reset();
+  scenario.plan.is_checked = false;
   scenario.clients.traffic_limit.reset();
   return scenario;
 }
@@ -39,7 +39,7 @@ Scenario calm(const Scenario& asking, std::string_view name, Yardstick yardstick
   made.faults.clear();
   made.expectations.clear();
   made.run = {.age = asking.run.age};
-  made.programs.follows.reset();
+  made.plan.follows.reset();
   made.programs.checks.parameters.erase("check");
   return made;
 }
@@ -61,7 +61,7 @@ Scenario in_minimizer(Scenario scenario, RunLimits limits, std::string_view name
   limits.asks = asks;
   limits.writes_after_loss = false;
   limits.judges_overlaps = true;
-  scenario.programs.limits = std::move(limits);
+  scenario.plan.limits = std::move(limits);
   return named(std::move(scenario), name);
 }
 
@@ -80,7 +80,7 @@ Scenario calm_traffic(const Scenario& asking, NodeId nodes, bool has_writes, Dur
   if (std::exchange(made.run.age, {})) age += workload::idle_time(asking);
   if (has_writes) made.run.length = next_minute(age);
   made.seed = 1;
-  made.programs.meters_usage = has_writes;
+  made.plan.meters_usage = has_writes;
   made.clients = {.count = asking.clients.count, .reads = 0};
   made.clients.budget = budget;
   made.programs.durable = true;
@@ -111,7 +111,7 @@ Scenario calm_numbers(const Scenario& asking, Tick until) {
   constexpr std::uint64_t kWrites = 3;
   Scenario made = calm(asking, "calm_numbers", Yardstick::own_numbers);
   made.seed = 1;
-  made.programs.unused_numbers = asking.publish.versions + 1;
+  made.plan.unused_numbers = asking.publish.versions + 1;
   made.publish.versions = kWrites;
   made.run.age.reset();
   made.run.length =
@@ -138,7 +138,7 @@ Scenario calm_reads(const Scenario& asking) {
 
 Scenario without_excuse(const Scenario& asking, const std::set<FaultId>& gone,
                         const std::set<FaultId>& harmless) {
-  const RunLimits& own = asking.programs.limits;
+  const RunLimits& own = asking.plan.limits;
   Scenario made = unseen(asking, {.name = "without_excuse",
                                   .is_patient = own.is_patient,
                                   .longest_wait = own.longest_wait,
@@ -168,7 +168,7 @@ Scenario longer_quiet(Scenario asking) {
 /// The timed run has judged what faults without an end do in the long run.
 Scenario untimed(Scenario asking) {
   asking.clients.timed = false;
-  asking.programs.limits.open_until = scenario::last_deadline(asking) - asking.publish.deadline + kSecond;
+  asking.plan.limits.open_until = scenario::last_deadline(asking) - asking.publish.deadline + kSecond;
   return named(std::move(asking), "untimed");
 }
 
@@ -180,40 +180,40 @@ Scenario in_memory(Scenario asking) {
 Scenario later_date(Scenario asking, std::int64_t date) {
   asking.programs.date = date;
   asking.programs.logs.clear();
-  asking.programs.stop.reset();
+  asking.plan.stop.reset();
   return named(std::move(asking), "later_date");
 }
 
 Scenario replay(Scenario asking) {
   asking.programs.logs.clear();
-  asking.programs.stop.reset();
+  asking.plan.stop.reset();
   return named(std::move(asking), "replay");
 }
 
-Scenario stacks(Scenario asking, std::vector<scenario::ProgramConfig::Traced> ends, bool has_hang) {
-  RunLimits limits = asking.programs.limits;
+Scenario stacks(Scenario asking, std::vector<scenario::TracedExit> ends, bool has_hang) {
+  RunLimits limits = asking.plan.limits;
   limits.name = "stacks";
   limits.has_short_hangs |= has_hang;
   limits.confirms_hang_of.reset();
-  asking.programs.traced = std::move(ends);
+  asking.plan.traced = std::move(ends);
   return unseen(std::move(asking), std::move(limits));
 }
 
 Scenario full_ending(Scenario asking) {
-  take_back_early_ends(asking.programs.limits);
+  take_back_early_ends(asking.plan.limits);
   return named(std::move(asking), "full_ending");
 }
 
 Scenario confirm_hang(Scenario asking, NodeId node) {
-  asking.programs.limits.confirms_hang_of = node;
+  asking.plan.limits.confirms_hang_of = node;
   return named(std::move(asking), "confirm_hang");
 }
 
 Scenario milder_faults(Scenario asking) { return named(std::move(asking), "milder_faults"); }
 
 Scenario longer_wait(Scenario asking) {
-  take_back_early_ends(asking.programs.limits);
-  asking.programs.limits.is_patient = false;
+  take_back_early_ends(asking.plan.limits);
+  asking.plan.limits.is_patient = false;
   return named(std::move(asking), "longer_wait");
 }
 

@@ -67,7 +67,7 @@ Scenario later_date(Scenario asking, std::int64_t date);
 Scenario replay(Scenario asking);
 
 /// Where was the program when it crashed or hung? The run ends after the last of these.
-Scenario stacks(Scenario asking, std::vector<scenario::ProgramConfig::Traced> ends, bool has_hang);
+Scenario stacks(Scenario asking, std::vector<scenario::TracedExit> ends, bool has_hang);
 
 // ---- A search confirms each new failure (search/confirm.cpp).
 

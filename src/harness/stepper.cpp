@@ -65,7 +65,7 @@ void Stepper::announce_failure(const checks::JudgedFindings& judged_findings, bo
 std::optional<scenario::TrafficLimit> Stepper::traffic_limit() const {
   if (const std::optional<std::uint64_t>& max = scenario_.clients.traffic_limit)
     return scenario::TrafficLimit{*max, kNever, max};
-  return scenario_.programs.traffic_limit;
+  return scenario_.plan.traffic_limit;
 }
 
 std::uint64_t Stepper::sent_since_start() {
@@ -76,7 +76,7 @@ std::uint64_t Stepper::sent_since_start() {
 void Stepper::idle_until(Tick end) {
   sent_before_idle_ = sent_since_start();
   step_until(end);
-  if (scenario_.programs.is_checked)
+  if (scenario_.plan.is_checked)
     world_.found()
         .measure(checks::kIdlePackets)
         .add(static_cast<std::int64_t>(sent_since_start() - sent_before_idle_));
@@ -104,13 +104,12 @@ void Stepper::end_at(const scenario::TrafficLimit& limit) {
 }
 
 bool Stepper::has_what_it_wants(const checks::JudgedFindings& judged_findings) const {
-  if (!scenario_.programs.traced.empty())
+  if (!scenario_.plan.traced.empty())
     return std::ranges::count_if(judged_findings.all,
                                  [](const checks::JudgedFinding& each) {
                                    return each.finding.exit.has_value();
-                                 }) >= std::ssize(scenario_.programs.traced) &&
-           std::ranges::all_of(scenario_.programs.traced,
-                               [this](const auto& each) { return each.at <= now(); });
+                                 }) >= std::ssize(scenario_.plan.traced) &&
+           std::ranges::all_of(scenario_.plan.traced, [this](const auto& each) { return each.at <= now(); });
   return checks::has_what_it_wants(limits_, judged_findings);
 }
 

@@ -66,7 +66,7 @@ class Stepper {
             std::vector<metrics::Symptom> symptoms);
 
   const scenario::Scenario& scenario_;
-  const scenario::RunLimits& limits_ = scenario_.programs.limits;
+  const scenario::RunLimits& limits_ = scenario_.plan.limits;
   engine::Observer& observer_;
   ProgramRun world_;
   Tick last_ = scenario::last_deadline(scenario_);  // the load ends then at the latest

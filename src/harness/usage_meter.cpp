@@ -11,8 +11,8 @@ UsageMeter::UsageMeter(const scenario::Scenario& scenario, const Cluster& cluste
     : cluster_(cluster),
       history_(history),
       period_(std::max(kSecond, scenario::last_deadline(scenario) / 1'000)),
-      due_(scenario::repeats_faults_on_servers(scenario) || scenario.programs.meters_usage ||
-                   (scenario.programs.server && scenario.programs.keeps_run_log)
+      due_(scenario::repeats_faults_on_servers(scenario) || scenario.plan.meters_usage ||
+                   (scenario.programs.server && scenario.plan.keeps_run_log)
                ? 0
                : kNever),
       sent_(cluster.nodes(), metrics::ResourceUsage{0, 0}) {}

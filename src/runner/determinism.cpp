@@ -102,7 +102,7 @@ std::string difference_between(const Messages& first, const Messages& second) {
 /// difference is no bug of Hearsay's.
 metrics::Outcome checked_programs(const Run& run, const Run& again, scenario::Scenario scenario,
                                   engine::Observer& observer) {
-  scenario.programs.keeps_run_log = true;
+  scenario.plan.keeps_run_log = true;
   metrics::Outcome outcome = run(scenario, observer);
   if (outcome.lag)
     throw CannotRun("--check-determinism needs virtual time, and this program runs in real time");

@@ -2,7 +2,6 @@
 
 // The tables [nodes] and [clients] of a scenario: the programs that nodes run, and what their clients do.
 
-#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -12,11 +11,9 @@
 #include <vector>
 
 #include "base/ids.hpp"
-#include "base/schedule.hpp"
 #include "base/subnet.hpp"
 #include "base/time.hpp"
 #include "scenario/parameters.hpp"
-#include "scenario/run_limits.hpp"
 #include "scenario/selector.hpp"
 #include "scenario/server.hpp"
 
@@ -37,12 +34,6 @@ struct Group {
   std::optional<Server> server = {};
 };
 
-/// Where a run of programs stops for a debugger.
-struct DebugStop {
-  Tick at = 0;
-  std::uint64_t message = 0;  ///< if not 0: when the message with this number ends, instead
-};
-
 /// How the messages of programs travel.
 enum class Transport : std::uint8_t {
   lines,    ///< as JSON on standard input and output: Maelstrom's protocol
@@ -52,24 +43,6 @@ enum class Transport : std::uint8_t {
 /// The workloads of a server, which no scenario names. A `write` with {key} makes it a map.
 inline constexpr std::string_view kWorkloadOfServers = "versions";
 inline constexpr std::string_view kWorkloadOfMaps = "map";
-
-/// A run ends when its nodes have sent more. A longer run may send more, in proportion.
-struct TrafficLimit {
-  std::uint64_t messages = 0;
-  Duration within = kSecond;
-  std::optional<std::uint64_t> while_idle = {};  ///< The limit for the wait before time 0.
-
-  bool is_exceeded(std::uint64_t sent, Tick now) const {
-    return sent > messages && static_cast<double>(sent) / static_cast<double>(messages) >
-                                  static_cast<double>(now) / static_cast<double>(within);
-  }
-};
-
-/// An earlier run has waited in vain for these findings to mend. A run that has only those ends sooner.
-struct ShortWait {
-  std::set<std::string> stems;  ///< They are the stems of signatures.
-  Duration length = 0;
-};
 
 /// [nodes]: the program that every node runs. No command: nodes run the protocol of [gossip].
 struct ProgramConfig {
@@ -112,40 +85,12 @@ struct ProgramConfig {
   std::optional<Subnet> subnet = {};
   std::map<std::string, Selector> names = {};  ///< each stands for fixed nodes; in small letters
 
-  std::optional<TrafficLimit> traffic_limit = {};
-
-  // Only `check` sets these.
-  std::string checkout = {};  ///< This absolute path stands in for the folder in which Hearsay was started.
-  std::optional<ShortWait> short_wait = {};
-  bool has_baseline = false;  ///< The description has worked before, so it is not blamed.
-  bool is_checked = false;    ///< The run also measures what explains a regression.
-
-  /// A control run leaves out the numbers up to this one. So a node that shows one has made it itself.
-  std::uint64_t unused_numbers = 0;
-
-  // Commands set these for one run. No file does, and they change no verdict.
-  std::optional<DebugStop> stop = {};
-  bool keeps_run_log = false;
-  bool meters_usage = false;
-  std::optional<Schedule> follows = {};  ///< No write and no round begins sooner than in this schedule.
-  RunLimits limits = {};
-
-  /// The run takes the stacks of these crashes or hangs, and ends after the last one.
-  struct Traced {
-    NodeId node;
-    Tick at;
-  };
-  std::vector<Traced> traced = {};
+  /// Only `check` sets this absolute path. It replaces the directory in which Hearsay was started.
+  std::string checkout = {};
 
   /// Returns the path with which Hearsay finds a folder that the description names.
   std::string in_checkout(const std::string& path) const {
     return checkout.empty() || path.starts_with('/') ? path : checkout + '/' + path;
-  }
-
-  Duration bound_of_hang(NodeId node) const {
-    return limits.has_short_hangs && limits.confirms_hang_of != node
-               ? std::min(hangs_after, std::max(hangs_after / 20, kSecond))
-               : hangs_after;
   }
 };
 

@@ -22,6 +22,7 @@
 #include "scenario/fault_traits.hpp"
 #include "scenario/parameters.hpp"
 #include "scenario/programs.hpp"
+#include "scenario/run_plan.hpp"
 #include "scenario/selector.hpp"
 #include "scenario/server.hpp"
 #include "scenario/tree.hpp"
@@ -309,6 +310,7 @@ struct Scenario {
   std::vector<InputProblem> missing_secrets =
       {};  ///< Results can be read without them, but no node can start.
   SearchConfig search = {};
+  RunPlan plan = {};  ///< Set by commands, never by a file.
 };
 
 /// Sets the seed, and draws the times of faults that vary with it.

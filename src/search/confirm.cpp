@@ -102,7 +102,7 @@ scenario::RunLimits Confirmer::limits_for(const Test& test, std::optional<RunEnd
 
 scenario::Scenario Confirmer::scenario_for(const Test& test, std::optional<RunEnding> early) const {
   scenario::Scenario scenario = scenario_of(test, program_);
-  scenario.programs.limits = limits_for(test, early);
+  scenario.plan.limits = limits_for(test, early);
   return scenario;
 }
 

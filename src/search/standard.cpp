@@ -164,7 +164,7 @@ class SuiteFitter {
     fault_free.test.versions = std::min<std::uint64_t>(fault_free.test.versions, 1);
     fault_free.test.length = kTimeToSeeTimers;
     scenario::Scenario idle = scenario_of(fault_free, program_);
-    idle.programs.keeps_run_log = true;
+    idle.plan.keeps_run_log = true;
     const metrics::Outcome run = run_measuring("watching the timers", idle);
     if (run.programs && run.programs->run_log)
       suite_.oldest = period_of_timers(run.programs->run_log->messages);

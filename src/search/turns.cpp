@@ -108,7 +108,7 @@ class Turns final : private runner::RunWatcher {
     std::size_t taken = 0;
     const auto is_outdated = [&](std::size_t i) {
       return i < turns_.size() &&
-             scenarios[i].programs.limits != tester_.confirmer.limits_for(turns_[i].test, turns_[i].ending());
+             scenarios[i].plan.limits != tester_.confirmer.limits_for(turns_[i].test, turns_[i].ending());
     };
     const auto take = [&](std::size_t i, runner::Runs run) {
       const runner::Stopwatch stopwatch;

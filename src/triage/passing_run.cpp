@@ -96,8 +96,8 @@ class MilderRuns {
     if (!scenario || runner_.interrupted()) return {};
     const Schedule& schedule = outcome_.programs.value().run_log->schedule;
     scenario = harness::questions::nearest_pass(*std::move(scenario), failure_.is_hang());
-    scenario->programs.keeps_run_log = true;
-    scenario->programs.follows = schedule;
+    scenario->plan.keeps_run_log = true;
+    scenario->plan.follows = schedule;
     runner::RunWatcher watch;
     const runner::Runs runs = runner_.run({*scenario}, watch);
     const metrics::Outcome* const outcome = runner::outcome_unless_refused(runs);

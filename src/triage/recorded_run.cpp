@@ -32,7 +32,7 @@ runner::Run recording(runner::Run run, std::uint64_t seed, RecordedRun& recorded
     if (scenario.seed != seed) return run(scenario, observer);
     recorded.recorder = std::make_unique<page::Recorder>(observer, scenario);
     scenario::Scenario with_run_log = scenario;
-    with_run_log.programs.keeps_run_log = true;
+    with_run_log.plan.keeps_run_log = true;
     recorded.outcome = run(with_run_log, *recorded.recorder);
     return *recorded.outcome;
   };

@@ -31,7 +31,7 @@ std::vector<Generator::FaultSpan> spans_to_meet(const scenario::Scenario& scenar
 }  // namespace
 
 bool aims_at_writes(const scenario::Scenario& scenario) {
-  if (scenario.programs.follows) return scenario.programs.follows->is_aimed;
+  if (scenario.plan.follows) return scenario.plan.follows->is_aimed;
   return std::ranges::any_of(scenario.faults, [](const scenario::Fault& fault) {
     return fault.window.at != 0 || fault.window.length != kNever || fault.window.every != 0 ||
            fault.effect == scenario::Effect::stops;
@@ -95,7 +95,7 @@ bool Generator::reads_next() const { return !reads_.empty() && reads_.back() < p
 
 /// Returns the next operation as the schedule has it, if the run follows one and that is a write.
 const Schedule::Write* Generator::scheduled() const {
-  const std::optional<Schedule>& schedule = scenario_.programs.follows;
+  const std::optional<Schedule>& schedule = scenario_.plan.follows;
   return schedule && written_ < schedule->writes.size() && !reads_next() ? &schedule->writes[written_]
                                                                          : nullptr;
 }

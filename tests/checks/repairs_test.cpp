@@ -164,7 +164,7 @@ TEST_F(Repairs, ANodeThatKeptItsFilesNeedNotLogThemAgain) {
 
 TEST_F(Repairs, TheStoryOfNodesReachedIsAWriteThatANodeNeverShowed) {
   scenario::Scenario scenario = with_members();
-  scenario.programs.is_checked = true;
+  scenario.plan.is_checked = true;
   Written run(scenario);
   const VersionIndex version = run.write(kSecond, 0);
   for (NodeId node = 0; node < 2; ++node) run.add(history::Sample{2 * kSecond, node, {version}, false});

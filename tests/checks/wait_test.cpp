@@ -96,7 +96,7 @@ scenario::Scenario of_best_effort(RunLimits limits) {
   scenario::Scenario scenario = written_server();
   scenario.expectations.push_back(scenario::expectation_that("missing == 0", {}, {}, metric_specs()));
   scenario.expectations[0].severity = scenario::Severity::warn;
-  scenario.programs.limits = std::move(limits);
+  scenario.plan.limits = std::move(limits);
   return scenario;
 }
 
@@ -126,7 +126,7 @@ TEST(ASearch, TestsAnExcuseOnceForEachSignature) {
   std::set<std::string> upheld;
   for (const int second_runs : {1, 0}) {
     scenario::Scenario scenario = written_server();
-    scenario.programs.limits.upheld = upheld;
+    scenario.plan.limits.upheld = upheld;
     scenario.faults.emplace_back().name = "damage";
     Written run(scenario);
     run.add(history::Message{

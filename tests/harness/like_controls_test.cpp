@@ -51,7 +51,7 @@ TEST_F(LikeControls, ARunOfTheSameSeedIdlesAsLongAsTheFirst) {
 TEST_F(LikeControls, ClientsWaitAsLongInARunThatAsksWhatTheySee) {
   for (const scenario::Scenario& calm :
        {questions::calm_reads(first_), questions::calm_writers(first_), questions::calm_files(first_, true)})
-    EXPECT_GE(workload::idle_time(calm), 10 * kMinute) << calm.programs.limits.name;
+    EXPECT_GE(workload::idle_time(calm), 10 * kMinute) << calm.plan.limits.name;
 }
 
 TEST_F(LikeControls, TheAgeOfAYardstickIncludesTheIdleTime) {

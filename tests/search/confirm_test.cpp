@@ -45,7 +45,7 @@ struct RepairingServer {
                                    .scope = {{metrics::Symptom::lack}}};
     checks::OpenProblems open;
     if (excuses.empty()) open.failures = checks::judge(scenario, std::vector{lack}).all;
-    checks::RecoveryWait wait(scenario.programs.limits, scenario.clients.quiet.value(), kMinute);
+    checks::RecoveryWait wait(scenario.plan.limits, scenario.clients.quiet.value(), kMinute);
     Duration waited = 0;
     while (waited < wait.quiet()) {
       waited = std::min(waited + 5 * kSecond, wait.quiet());

@@ -29,7 +29,7 @@ class AfterAFailure : public Searching {
   static bool has(const Scenario& scenario, const char* kind) {
     return std::ranges::contains(scenario.faults, kind, &scenario::Fault::kind);
   }
-  static bool is_candidate(const Scenario& scenario) { return !scenario.programs.limits.wanted.empty(); }
+  static bool is_candidate(const Scenario& scenario) { return !scenario.plan.limits.wanted.empty(); }
 
   static void crash(Outcome& outcome, const char* mark, const char* kind = "crash") {
     add_finding(outcome, "crashes",
@@ -90,7 +90,7 @@ TEST_F(AfterAFailure, ShrinkingLeavesTheTestsTheirShare) {
     return outcome;
   });
   const auto second = std::ranges::find_if(started_, [&](const Scenario& each) {
-    return each.programs.limits.wanted == searched.failures.at(1).bug.name;
+    return each.plan.limits.wanted == searched.failures.at(1).bug.name;
   });
   EXPECT_GT(second, std::ranges::find(started_, "flapping", &Scenario::name));
   for (const std::size_t i : {0U, 1U}) {
@@ -152,7 +152,7 @@ TEST_F(AfterAFailure, AHangIsConfirmedOnOneNode) {
   EXPECT_THAT(failures_in(searched), ::testing::ElementsAre("hang: loop"));
   const auto waits_for = [this](NodeId node) {
     return std::ranges::count_if(started_, [node](const Scenario& each) {
-      return each.programs.bound_of_hang(node) == each.programs.hangs_after;
+      return each.plan.bound_of_hang(node, each.programs.hangs_after) == each.programs.hangs_after;
     });
   };
   EXPECT_EQ(waits_for(0), 0);
@@ -162,13 +162,13 @@ TEST_F(AfterAFailure, AHangIsConfirmedOnOneNode) {
 TEST_F(AfterAFailure, ALongComputationIsNoHang) {
   const Searched searched = tried([](const Scenario& scenario) {
     Outcome outcome = outcome_with(scenario);
-    if (has(scenario, "partition") && scenario.programs.bound_of_hang(1) < 5 * kSecond)
+    if (has(scenario, "partition") && scenario.plan.bound_of_hang(1, scenario.programs.hangs_after) < 5 * kSecond)
       crash(outcome, "work", "hang");
     return outcome;
   });
   EXPECT_THAT(failures_in(searched), ::testing::IsEmpty());
   EXPECT_EQ(searched.rounds(), 12U);
-  EXPECT_FALSE(started_.back().programs.limits.has_short_hangs);
+  EXPECT_FALSE(started_.back().plan.limits.has_short_hangs);
 }
 
 TEST_F(AfterAFailure, OnlyTheSmallestRunNamesTheCauseOfAGeneratedOne) {
@@ -176,7 +176,7 @@ TEST_F(AfterAFailure, OnlyTheSmallestRunNamesTheCauseOfAGeneratedOne) {
     Outcome outcome = outcome_with(scenario, scenario.name == kSearch && !scenario.faults.empty() ? 1 : 0);
     for (metrics::Finding& finding : outcome.programs->findings) {
       finding.text = "a fault took it";
-      finding.has_untested_blame = scenario.programs.limits.asks < scenario::Asks::causes;
+      finding.has_untested_blame = scenario.plan.limits.asks < scenario::Asks::causes;
     }
     return outcome;
   });
@@ -291,7 +291,7 @@ TEST_F(OneBug, AfterAShortRoundOnlyACrashNeedsNoConfirmation) {
   plan_.rounds = 1;
   const Searched searched = tried([&](const Scenario& scenario) {
     Outcome outcome = outcome_with(scenario);
-    if (scenario.programs.limits.name != "generated") return outcome;
+    if (scenario.plan.limits.name != "generated") return outcome;
     outcome.programs->waits.has_short_round = true;
     add_split(outcome, 0, 1, "left");
     add_finding(outcome, "crashes", {.text = "it crashed", .kind = {"crash"}, .node = 2});

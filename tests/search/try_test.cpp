@@ -397,14 +397,13 @@ TEST_F(Try, ConfirmsAFailureOfAShortEndingWithAFullOne) {
   plan_ = {.program = a_server(), .rounds = 10};
   const Searched trial = tried([](const Scenario& scenario) {
     Outcome outcome = outcome_with(scenario);
-    outcome.programs->waits.is_short = scenario.programs.limits.ending != scenario::RunEnding::full;
+    outcome.programs->waits.is_short = scenario.plan.limits.ending != scenario::RunEnding::full;
     if (outcome.programs->waits.is_short)
       add_finding(outcome, "crashes", {.text = "too soon", .kind = {"crash", ""}});
     return outcome;
   });
-  EXPECT_TRUE(std::ranges::any_of(started_, [](const Scenario& each) {
-    return each.programs.limits.ending != scenario::RunEnding::full;
-  }));
+  EXPECT_TRUE(std::ranges::any_of(
+      started_, [](const Scenario& each) { return each.plan.limits.ending != scenario::RunEnding::full; }));
   EXPECT_THAT(trial.failures, IsEmpty());
 }
 

@@ -183,7 +183,7 @@ void apply_excuses(const scenario::Scenario& scenario, std::span<const Excuse> e
       return reaches(each, finding) && !(is_written && each.cause == Excuse::Cause::death);
     });
     if (excuses_for(finding, valid).empty() || !is_mistake(finding)) continue;
-    const scenario::RunLimits& limits = scenario.programs.limits;
+    const scenario::RunLimits& limits = scenario.plan.limits;
     const bool would_fail = failing.contains(finding.metric);
     const bool is_tested = limits.wanted.empty() ? !limits.upheld.contains(question_on(finding, valid))
                                                  : has_signature(finding, limits.wanted);

@@ -107,7 +107,7 @@ void verify_causes(const scenario::Scenario& scenario, const RunWithoutFaults& r
                    metrics::ProgramResult& found) {
   std::set<FaultId> all;
   for (std::size_t i = 0; i < scenario.faults.size(); ++i) all.insert(static_cast<FaultId>(i + 1));
-  const scenario::RunLimits& limits = scenario.programs.limits;
+  const scenario::RunLimits& limits = scenario.plan.limits;
   std::set<std::string> verified;
   for (const JudgedFinding& judged_finding : judge(scenario, found.findings).all) {
     const Finding& finding = judged_finding.finding;

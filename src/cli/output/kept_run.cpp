@@ -139,7 +139,7 @@ std::map<std::string, std::string> logs_of_error(const runner::Run& run, scenari
   } quiet;
   const host::Folder folder;
   scenario.programs.logs = folder.path();
-  scenario.programs.stop.reset();
+  scenario.plan.stop.reset();
   std::map<std::string, std::string> logs;
   try {
     run(scenario, quiet);

@@ -56,7 +56,7 @@ bool may_be_luck(const report::Result& result) {
 
 runner::Run stopping(runner::Run run, const scenario::DebugStop& stop) {
   return [run = std::move(run), stop](scenario::Scenario scenario, engine::Observer& observer) {
-    scenario.programs.stop = stop;
+    scenario.plan.stop = stop;
     return run(scenario, observer);
   };
 }
@@ -191,7 +191,7 @@ class Suite {
                        .runs = options_.repeat_of(scenario).value_or(1),
                        .with_events = options_.outputs.has_trace() || options_.check_determinism,
                        .wrap = [&](const runner::Run& world) { return with_extras(world, scenario); }};
-    job.scenario.programs.limits.trusts_workload = !is_exact;
+    job.scenario.plan.limits.trusts_workload = !is_exact;
     added_.allow(index_of(scenario), job, plan_);
     spreading_.clear();
     runner::Runs merged = runner_.run(job, watch);

@@ -53,7 +53,7 @@ void add_older_command(const CheckOptions& options, CheckJob& work) {
 }  // namespace
 
 std::vector<std::string> prepare_for_check(scenario::Scenario& scenario) {
-  scenario.programs.is_checked = true;
+  scenario.plan.is_checked = true;
   std::vector<std::string> settings = compare::watch_traffic(scenario);
   compare::vary_ages(scenario, settings);
   return settings;

@@ -34,7 +34,7 @@ class Packets final : public Transport {
         observed_(parts.history.observed_versions()),
         lifecycles_(parts.history.lifecycles()),
         has_no_faults_(parts.scenario.faults.empty()),
-        has_baseline_(parts.scenario.programs.has_baseline),
+        has_baseline_(parts.scenario.plan.has_baseline),
         has_clients_(!scenario::makes_messages(parts.scenario)),
         has_containers_(scenario::has_containers(parts.scenario.programs)),
         shares_files_(!parts.scenario.programs.shared.empty()),
@@ -287,7 +287,7 @@ std::string identity_of_run(const scenario::Scenario& scenario) {
   if (const scenario::Member* faults = scenario.written ? scenario.written->find("fault") : nullptr;
       faults != nullptr && !scenario.faults.empty())
     text += scenario::toml_lines({{*faults}});
-  if (programs.limits.asks == scenario::Asks::least && programs.traced.empty())
+  if (scenario.plan.limits.asks == scenario::Asks::least && scenario.plan.traced.empty())
     text += " again";  // the first run may still have its folder
   return text;
 }

@@ -76,7 +76,7 @@ class Versions {
 
   const scenario::Scenario& scenario_;
   const Cluster& cluster_;
-  Version unused_ = static_cast<Version>(scenario_.programs.unused_numbers);
+  Version unused_ = static_cast<Version>(scenario_.plan.unused_numbers);
   bool may_lose_ = scenario::is_map(scenario_) || scenario::asks_recovery(scenario_);
   Requests& requests_;
   history::History& history_;

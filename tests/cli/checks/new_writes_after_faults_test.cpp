@@ -54,7 +54,7 @@ TEST_F(WritesAfterFaults, AShortEndingOfASearchStillSeesARefusal) {
                             fault("cut", "partition", "between = [0, '*']\nat = '1s'\nfor = '5s'"),
                         "it.toml", {"clients.quiet=90s"});
   runner::LocalRunner local(1);
-  refusing.programs.limits = {.ending = scenario::RunEnding::brief, .ends_at_failure = true};
+  refusing.plan.limits = {.ending = scenario::RunEnding::brief, .ends_at_failure = true};
   const metrics::Outcome outcome = runner::run_once(local, refusing);
   EXPECT_TRUE(outcome.programs.value().waits.is_short);
   EXPECT_GT(outcome.programs.value().count_of("read_only"), 0U);

@@ -13,7 +13,7 @@ TEST(APreparatoryRun, HasATrafficLimitThatEndsAStorm) {
              "cluster.nodes = 3\n[nodes]\ncommand = 'it'\nport = 1\nwrite.run = 'put {version}'\nread.log = "
              "'got (.+)'",
              {});
-  const scenario::TrafficLimit limit = scripted.started.at(0).programs.traffic_limit.value();
+  const scenario::TrafficLimit limit = scripted.started.at(0).plan.traffic_limit.value();
   EXPECT_TRUE(limit.is_exceeded(30'001, kSecond));
   EXPECT_FALSE(limit.is_exceeded(30'001, kMinute));
 }
