@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "checks/judging/judge.hpp"
 #include "harness/one_run.hpp"
 
 namespace hearsay::harness {
@@ -17,6 +18,9 @@ class HeldRun final : public OneRun, private engine::Observer, private metrics::
       : scenario(std::move(to_run)), observer_(&observer), sink_(sink) {
     static_cast<OneRun&>(*this) = run_once(scenario, *this, is_virtual);
   }
+
+  /// Returns the status of each finding of the finished run.
+  checks::JudgedFindings evaluate() const { return checks::judge(scenario, outcome); }
 
   /// Tells the observer what happened.
   void release() const {

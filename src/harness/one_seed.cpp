@@ -45,7 +45,7 @@ bool is_whole(HeldRun& run) { return !run.outcome.interrupted && !run.found().cu
 /// The gravest standing of its mistakes; nothing if it has none.
 std::optional<FindingStatus> standing_of(HeldRun& run) {
   if (checks::mistakes_in(run.found()).empty()) return {};
-  return checks::judge(run.scenario, run.outcome).gravest();
+  return run.evaluate().gravest();
 }
 
 bool passes(HeldRun& run) {
@@ -94,17 +94,17 @@ Finding* loss_by_restart(HeldRun& run) {
   if (!run.scenario.programs.is_durable_by_default || !is_whole(run) ||
       run.forgetting == checks::Forgetting::none)
     return nullptr;
-  for (const checks::JudgedFinding& each : checks::judge(run.scenario, run.outcome).all)
+  for (const checks::JudgedFinding& each : run.evaluate().all)
     if (each.status == FindingStatus::fails && may_need_a_disk(*each.spec))
       for (Finding& finding : run.found().findings)
         if (finding.metric == each.spec->name) return &finding;
   return nullptr;
 }
 
-class OneSeed {
+class SeedRunner {
  public:
   /// A further run may stand in for a Maelstrom program's first one. So only a replay stops for a debugger.
-  OneSeed(const Scenario& scenario, engine::Observer& observer, bool is_virtual)
+  SeedRunner(const Scenario& scenario, engine::Observer& observer, bool is_virtual)
       : scenario_(scenario),
         stop_(scenario.programs.server ? std::nullopt : std::exchange(scenario_.plan.stop, {})),
         observer_(observer),
@@ -114,17 +114,17 @@ class OneSeed {
     // clang-format off
     static constexpr auto kRows = std::to_array<Row>({
         // asked from     explains  asks the question, and lets its answer decide
-        {Asks::least,      false,   &OneSeed::wait_longer},
-        {Asks::least,      false,   &OneSeed::run_untimed},
-        {Asks::signatures, false,   &OneSeed::check_date},
-        {Asks::signatures, false,   &OneSeed::check_durability},
-        {Asks::least,      false,   &OneSeed::check_description},
-        {Asks::all,        false,   &OneSeed::announce_failure},
-        {Asks::signatures, true,    &OneSeed::repeat},
-        {Asks::signatures, true,    &OneSeed::stop_for_debugger},
-        {Asks::signatures, true,    &OneSeed::add_stacks},
-        {Asks::signatures, true,    &OneSeed::verify_causes},
-        {Asks::causes,     true,    &OneSeed::contrast_logs},
+        {Asks::least,      false,   &SeedRunner::wait_longer},
+        {Asks::least,      false,   &SeedRunner::run_untimed},
+        {Asks::signatures, false,   &SeedRunner::check_date},
+        {Asks::signatures, false,   &SeedRunner::check_durability},
+        {Asks::least,      false,   &SeedRunner::check_description},
+        {Asks::all,        false,   &SeedRunner::announce_failure},
+        {Asks::signatures, true,    &SeedRunner::repeat},
+        {Asks::signatures, true,    &SeedRunner::stop_for_debugger},
+        {Asks::signatures, true,    &SeedRunner::add_stacks},
+        {Asks::signatures, true,    &SeedRunner::verify_causes},
+        {Asks::causes,     true,    &SeedRunner::contrast_logs},
     });
     // clang-format on
     if (stop_ && !is_virtual_)
@@ -149,7 +149,7 @@ class OneSeed {
   struct Row {
     Asks level;
     bool explains;  // The question needs a run that can be repeated, and that is worth it.
-    void (OneSeed::*decide)(HeldRun& run, Rows earlier);
+    void (SeedRunner::*decide)(HeldRun& run, Rows earlier);
   };
 
   HeldRun decided(Scenario scenario, Rows rows = {}) {
@@ -243,10 +243,10 @@ class OneSeed {
         loss->text += ". If the nodes keep their data only in memory, set durable = false in [nodes]";
       return;
     }
-    const std::string text = checks::judge(run.scenario, run.outcome).failures().front().text;
+    const std::string text = run.evaluate().failures().front().text;
     run = decided(questions::in_memory(scenario_), earlier);
     run.found().seems_in_memory = stores == false;
-    if (!checks::judge(run.scenario, run.outcome).has_new_failure())
+    if (!run.evaluate().has_new_failure())
       run.found().description_error = fmt::format(
           "{}. Nothing shows that the nodes store their writes, so they may keep them in memory. If they do, "
           "set durable = false in [nodes], and this run passes. With durable = true, it fails",
@@ -264,7 +264,7 @@ class OneSeed {
 
   /// The rows after this one change no verdict.
   void announce_failure(HeldRun& run, Rows /*earlier*/) {
-    if (const std::vector<Finding> failures = checks::judge(run.scenario, run.outcome).failures();
+    if (const std::vector<Finding> failures = run.evaluate().failures();
         is_whole(run) && standing_of(run) == FindingStatus::fails && !failures.empty())
       announce(failures.front(), run.scenario, observer_);
   }
@@ -328,7 +328,7 @@ class OneSeed {
 
   /// A quote needs the logs of the run without faults. For most symptoms, that run is made by now.
   void contrast_logs(HeldRun& run, Rows /*earlier*/) {
-    const std::vector<Finding> failures = checks::judge(run.scenario, run.outcome).failures();
+    const std::vector<Finding> failures = run.evaluate().failures();
     const auto needs_quote = [](const Finding& each) {
       return each.log.empty() && checks::names_only_a_symptom(each);
     };
@@ -352,7 +352,7 @@ class OneSeed {
 }  // namespace
 
 metrics::Outcome run_seed(const Scenario& scenario, engine::Observer& observer, bool is_virtual) {
-  return OneSeed(scenario, observer, is_virtual).run();
+  return SeedRunner(scenario, observer, is_virtual).run();
 }
 
 }  // namespace hearsay::harness

@@ -1,7 +1,7 @@
 #pragma once
 
 // The world of one run of programs. It joins the cluster, the transport, the workload, the faults and the
-// history, and moves them through time. phases.cpp decides how long.
+// history, and moves them through time. execution.cpp decides how long.
 
 #include <map>
 #include <memory>
@@ -15,6 +15,7 @@
 #include "checks/complaints.hpp"
 #include "checks/judging/deadlock.hpp"
 #include "checks/judging/excusing.hpp"
+#include "checks/judging/judge.hpp"
 #include "faults/cuts.hpp"
 #include "gossip/engine/observer.hpp"
 #include "harness/control.hpp"
@@ -109,6 +110,15 @@ class ProgramRun final : private Cluster::Listener, private history::Observer {
   const workload::Generator& generator() const { return generator_; }
   const metrics::CommitCounter& commit_counter() const { return commit_counter_; }
   metrics::ProgramResult& found() { return found_; }
+
+  /// Adds a finding at the current time to the metric `crashes`.
+  void add_crash(const std::string& text, const metrics::FindingKind& kind, NodeId node,
+                 std::vector<metrics::Symptom> symptoms);
+
+  // ---- The result: see evaluation.cpp.
+
+  /// Returns the status of each finding, with the tolerances that may apply to it.
+  checks::JudgedFindings evaluate_so_far() const;
 
   /// Takes the metrics and the findings of the run. Unless it `is_whole`, nobody judges what nodes lack. The
   /// windows of faults have been closed since `fault_free_since`.

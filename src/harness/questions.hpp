@@ -17,8 +17,11 @@ namespace hearsay::harness::questions {
 
 using scenario::Scenario;
 
+/// Whether a run is itself a follow-up run. It then starts only those that it cannot do without.
+inline bool is_answer(const Scenario& scenario) { return scenario.plan.limits.asks == scenario::Asks::least; }
+
 // ---- Yardsticks have no faults. A run asks for most of them while its cluster is still up, since the answer
-// ---- decides how long it watches (after_the_read.cpp).
+// ---- decides how long it watches (execution.cpp).
 
 /// Is the traffic a storm, or does a node grow? The cluster has this size and the same links. It has either
 /// no writes, or the same ones and at least the age that ours has at this time of its run.

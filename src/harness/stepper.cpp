@@ -9,6 +9,7 @@
 #include "checks/wait.hpp"
 #include "gossip/engine/finish.hpp"
 #include "harness/certain_failure.hpp"
+#include "harness/questions.hpp"
 
 namespace hearsay::harness {
 namespace {
@@ -21,25 +22,68 @@ engine::Progress::Stage stage_of(history::Phase phase) {
   return phase == Phase::wait ? Stage::recovery : Stage::last_checks;
 }
 
+std::optional<scenario::TrafficLimit> traffic_limit_of(const scenario::Scenario& scenario) {
+  if (const std::optional<std::uint64_t>& max = scenario.clients.traffic_limit)
+    return scenario::TrafficLimit{*max, kNever, max};
+  return scenario.plan.traffic_limit;
+}
+
 }  // namespace
 
-/// Call this after each step.
-void Stepper::watch() {
+Stepper::Stepper(const scenario::Scenario& scenario, engine::Observer& observer, ProgramRun& world,
+                 Answers& answers)
+    : scenario_(scenario),
+      observer_(observer),
+      world_(world),
+      answers_(answers),
+      flood_meter_(world.history(), world.commit_counter().messages()),
+      traffic_limit_(traffic_limit_of(scenario)) {
+  // A flood is traffic far above that of a fault-free run, so such a run cannot have one itself.
+  if (scenario.programs.server && !scenario.faults.empty() && !questions::is_answer(scenario))
+    world.history().tell(flood_meter_);
+}
+
+void Stepper::after_step() {
   world_.found().cut_short = has_spent_budget();
-  if (limit_) end_at(*limit_);
+  if (traffic_limit_) check_traffic_limit(*traffic_limit_);
   if (std::optional<metrics::Finding> flood = world_.transport().flood()) {
-    note(flood->text + " at " + format_time(now()), flood->kind, flood->node, {metrics::Symptom::crash});
+    world_.add_crash(flood->text + " at " + format_time(now()), flood->kind, flood->node,
+                     {metrics::Symptom::crash});
     has_failed_ = true;
   }
   if (const std::size_t count = world_.found().findings.size();
       std::exchange(findings_seen_, count) != count) {
-    const checks::JudgedFindings judged_findings =
-        checks::judge(scenario_, world_.found().findings, world_.history().excuses().all());
-    has_failed_ |= has_what_it_wants(judged_findings);
-    announce_failure(judged_findings, false);
+    const checks::JudgedFindings findings = world_.evaluate_so_far();
+    has_failed_ |= has_what_it_wants(findings);
+    announce_failure(findings, false);
   }
-  stepped();
-  interrupted_ = observer_.interrupted();
+  if (!has_failed_) check_flood();
+  is_interrupted_ = observer_.interrupted();
+  report_progress();
+}
+
+bool Stepper::has_spent_budget() const {
+  return scenario_.clients.budget && world_.found().work > *scenario_.clients.budget + extra_budget_;
+}
+
+/// Fails the run if its traffic is far above that of a fault-free run. That run gets the same budget, and if
+/// it spends it too, the traffic is no flood.
+void Stepper::check_flood() {
+  if (!(has_spent_budget() ? flood_meter_.is_high(now()) : flood_meter_.has_become_plain(now()))) return;
+  const std::optional<history::FaultFreeReference> fault_free =
+      answers_
+          .to(questions::calm_traffic(scenario_, scenario_.cluster.nodes, true, now(),
+                                      scenario_.clients.budget))
+          .measured.traffic;
+  std::optional<metrics::Finding> flood =
+      fault_free ? flood_meter_.flood_beside(*fault_free, now()) : std::nullopt;
+  if (!flood) return flood_meter_.accept(now());
+  world_.found().add(checks::kCrashes, *std::move(flood));
+  world_.found().cut_short = false;  // A larger budget would not change the verdict.
+  has_failed_ = true;
+}
+
+void Stepper::report_progress() {
   const auto real = std::chrono::steady_clock::now();
   if (real < next_progress_) return;
   next_progress_ = real + std::chrono::milliseconds(100);
@@ -50,22 +94,16 @@ void Stepper::watch() {
 }
 
 /// A further run may still show that the description is wrong, or that a Maelstrom program is only slow.
-void Stepper::announce_failure(const checks::JudgedFindings& judged_findings, bool has_waited) {
-  const auto failure = std::ranges::find_if(judged_findings.all, [&](const checks::JudgedFinding& each) {
+void Stepper::announce_failure(const checks::JudgedFindings& findings, bool has_waited) {
+  const auto failure = std::ranges::find_if(findings.all, [&](const checks::JudgedFinding& each) {
     if (each.status != checks::FindingStatus::fails) return false;
     const bool may_be_in_memory = may_need_a_disk(*each.spec) && scenario_.programs.is_durable_by_default &&
                                   world_.history().has_any_gone_down();
     return !each.spec->may_mend || (has_waited && scenario_.programs.server && !may_be_in_memory);
   });
-  if (limits_.asks == scenario::Asks::all && failure != judged_findings.all.end() &&
+  if (scenario_.plan.limits.asks == scenario::Asks::all && failure != findings.all.end() &&
       world_.history().has_begun() && !world_.transport().later_date())
     announce(failure->finding, scenario_, observer_);
-}
-
-std::optional<scenario::TrafficLimit> Stepper::traffic_limit() const {
-  if (const std::optional<std::uint64_t>& max = scenario_.clients.traffic_limit)
-    return scenario::TrafficLimit{*max, kNever, max};
-  return scenario_.plan.traffic_limit;
 }
 
 std::uint64_t Stepper::sent_since_start() {
@@ -83,7 +121,7 @@ void Stepper::idle_until(Tick end) {
 }
 
 /// The start and the phases after the end have a load of their own, so the limit does not fit them.
-void Stepper::end_at(const scenario::TrafficLimit& limit) {
+void Stepper::check_traffic_limit(const scenario::TrafficLimit& limit) {
   const history::PhaseChange& phase = world_.history().phase();
   const bool is_idle = phase.phase == history::Phase::idle;
   const std::uint64_t sent =
@@ -103,26 +141,14 @@ void Stepper::end_at(const scenario::TrafficLimit& limit) {
        .at = is_idle ? 0 : now()});
 }
 
-bool Stepper::has_what_it_wants(const checks::JudgedFindings& judged_findings) const {
+bool Stepper::has_what_it_wants(const checks::JudgedFindings& findings) const {
   if (!scenario_.plan.traced.empty())
-    return std::ranges::count_if(judged_findings.all,
+    return std::ranges::count_if(findings.all,
                                  [](const checks::JudgedFinding& each) {
                                    return each.finding.exit.has_value();
                                  }) >= std::ssize(scenario_.plan.traced) &&
            std::ranges::all_of(scenario_.plan.traced, [this](const auto& each) { return each.at <= now(); });
-  return checks::has_what_it_wants(limits_, judged_findings);
-}
-
-void Stepper::note(const std::string& text, const metrics::FindingKind& kind, NodeId node,
-                   std::vector<metrics::Symptom> symptoms) {
-  world_.history().add(
-      metrics::Finding{.text = text,
-                       .kind = kind,
-                       .node = node,
-                       .at = now(),
-                       .metric = std::string(checks::kCrashes),
-                       .scope = {std::move(symptoms)},
-                       .takes_out = node == kInitiator ? std::nullopt : std::optional(node)});
+  return checks::has_what_it_wants(scenario_.plan.limits, findings);
 }
 
 }  // namespace hearsay::harness

@@ -1,42 +1,50 @@
 #pragma once
 
-// Moves the world of a run through time, step by step. It stops when the run is interrupted, has spent its
-// budget, or has shown all that it was made for. phases.cpp says until when.
+// Advances the world of a run through time. After each step it checks whether the run must stop: because it
+// was interrupted, has spent its budget, floods the network, or has shown the failure that it was started
+// for.
 
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
-#include <string>
-#include <vector>
+#include <optional>
 
+#include "checks/judging/flood.hpp"
+#include "harness/answers.hpp"
 #include "harness/program_run.hpp"
 #include "harness/timeout.hpp"
 
 namespace hearsay::harness {
 
 class Stepper {
- protected:
-  /// See ProgramRun.
-  Stepper(const scenario::Scenario& scenario, engine::Observer& observer, Transcript* transcript)
-      : scenario_(scenario), observer_(observer), world_(scenario, observer, transcript) {}
-
-  virtual ~Stepper() = default;
-
-  /// Hears of each step.
-  virtual void stepped() = 0;
+ public:
+  /// All arguments must outlive this object.
+  Stepper(const scenario::Scenario& scenario, engine::Observer& observer, ProgramRun& world,
+          Answers& answers);
 
   Tick now() const { return world_.now(); }
-  bool goes_on() { return !interrupted_ && !has_failed_ && !world_.found().cut_short; }
 
-  bool has_spent_budget() {
-    return scenario_.clients.budget && world_.found().work > *scenario_.clients.budget + extra_budget_;
-  }
+  /// False once the run must stop. All functions that step then return immediately.
+  bool is_running() const { return !is_interrupted_ && !has_failed_ && !world_.found().cut_short; }
+  bool is_interrupted() const { return is_interrupted_; }
 
-  /// Goes on until `end`, or until the time that `may_end` returns.
+  void interrupt() { is_interrupted_ = true; }
+
+  /// Stops the run, because a failure leaves nothing to test.
+  void stop_at_failure() { has_failed_ = true; }
+
+  /// Allows more work than `clients.budget`, for a wait beyond the recovery period.
+  void extend_budget(std::uint64_t work) { extra_budget_ += work; }
+
+  /// The estimated end of the run, if the cluster recovers immediately. It is used only to report progress.
+  Tick expected_end() const { return expected_end_; }
+  void set_expected_end(Tick end) { expected_end_ = end; }
+
+  /// Steps until `end`, or until the time that `may_end` returns. `may_end` is called before each step.
   void step_until(Tick end, auto may_end) {
-    for (Tick until = 0; goes_on() && (until = std::min(end, may_end())) > now();) {
+    for (Tick until = 0; is_running() && (until = std::min(end, may_end())) > now();) {
       world_.step(until);
-      watch();
+      after_step();
     }
   }
 
@@ -44,7 +52,8 @@ class Stepper {
     step_until(end, [] { return kNever; });
   }
 
-  /// The same for what programs must answer. In real time, they get longer than `max` while they compute.
+  /// Like `step_until`, for a response of the programs. In real time, the timeout `max` is extended while
+  /// they compute.
   void await(Duration max, auto may_end) {
     Timeout timeout(max, now());
     const auto work = [this] { return world_.cluster().is_virtual() ? 0 : world_.cluster().work(); };
@@ -52,39 +61,37 @@ class Stepper {
                [&] { return timeout.is_over(now(), work) ? 0 : std::min(timeout.next(), may_end()); });
   }
 
-  /// Announces a failure that no later answer can take back. Time may mend some, unless the run `has_waited`.
-  void announce_failure(const checks::JudgedFindings& judged_findings, bool has_waited);
-
-  /// Lets the cluster idle before time 0.
+  /// Steps while the formed cluster idles before time 0.
   void idle_until(Tick end);
 
-  /// Whether a run that may end early has shown what it was made for.
-  bool has_what_it_wants(const checks::JudgedFindings& judged_findings) const;
+  /// Reports a failure to the observer if no follow-up run can retract it. A liveness failure counts only if
+  /// the run `has_waited` for recovery.
+  void announce_failure(const checks::JudgedFindings& findings, bool has_waited);
 
-  /// Adds a finding that counts as a crash.
-  void note(const std::string& text, const metrics::FindingKind& kind, NodeId node,
-            std::vector<metrics::Symptom> symptoms);
-
-  const scenario::Scenario& scenario_;
-  const scenario::RunLimits& limits_ = scenario_.plan.limits;
-  engine::Observer& observer_;
-  ProgramRun world_;
-  Tick last_ = scenario::last_deadline(scenario_);  // the load ends then at the latest
-  Tick expected_end_ = 0;           // The run ends about then, if the cluster recovers at once.
-  std::uint64_t extra_budget_ = 0;  // for waits beyond the quiet time
-  bool interrupted_ = false;
-  bool has_failed_ = false;  // so that the run cannot go on
+  /// Whether a run that may end early has shown what it was started for.
+  bool has_what_it_wants(const checks::JudgedFindings& findings) const;
 
  private:
-  void watch();
-  std::optional<scenario::TrafficLimit> traffic_limit() const;
+  void after_step();
+  bool has_spent_budget() const;
   std::uint64_t sent_since_start();
-  void end_at(const scenario::TrafficLimit& limit);
+  void check_traffic_limit(const scenario::TrafficLimit& limit);
+  void check_flood();
+  void report_progress();
 
-  std::optional<scenario::TrafficLimit> limit_ = traffic_limit();
+  const scenario::Scenario& scenario_;
+  engine::Observer& observer_;
+  ProgramRun& world_;
+  Answers& answers_;
+  checks::FloodMeter flood_meter_;
+  std::optional<scenario::TrafficLimit> traffic_limit_;
+  bool is_interrupted_ = false;
+  bool has_failed_ = false;
+  std::uint64_t extra_budget_ = 0;
   std::uint64_t sent_before_idle_ = 0;
-  std::chrono::steady_clock::time_point next_progress_;
   std::size_t findings_seen_ = 0;
+  Tick expected_end_ = 0;
+  std::chrono::steady_clock::time_point next_progress_;
 };
 
 }  // namespace hearsay::harness

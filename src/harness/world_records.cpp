@@ -36,6 +36,17 @@ void ProgramRun::asserted_unseen(NodeId node, const std::string& limit) {
                       fmt::format("some assertions of node {} were not read, since {}", node, limit));
 }
 
+void ProgramRun::add_crash(const std::string& text, const metrics::FindingKind& kind, NodeId node,
+                           std::vector<metrics::Symptom> symptoms) {
+  history_.add(metrics::Finding{.text = text,
+                                .kind = kind,
+                                .node = node,
+                                .at = now(),
+                                .metric = std::string(checks::kCrashes),
+                                .scope = {std::move(symptoms)},
+                                .takes_out = node == kInitiator ? std::nullopt : std::optional(node)});
+}
+
 void ProgramRun::looped(NodeId node, const host::BusyLoop& loop) {
   if (std::exchange(has_busy_loop_, true)) return;
   history_.add(metrics::Finding{
@@ -61,7 +72,7 @@ void ProgramRun::ended(NodeId node, const ProcessExit& exit) {
   for (NodeId other = node + 1; other < cluster_.end_of_machine(node); ++other)
     history_.add(NodeChange{now(), other, what, kNoFault, history_.is_up(other)});
   has_lost_a_node_ = true;
-  fell_at_ = checks::judge(scenario_, found_.findings, history_.excuses().all()).fell_at;
+  fell_at_ = evaluate_so_far().fell_at;
 }
 
 /// A wrapper may start the program again and again. So all these crashes of a node count as one, and after

@@ -7,7 +7,7 @@
 // Slow is not wrong, so a failure that time may mend counts only after a wait.
 //
 // 1. The quiet time. After its faults, and between two rounds, a run waits until the cluster has been right
-//    for a stretch of time, but at most for its quiet time (harness/phases.cpp). If the cluster was right,
+//    for a stretch of time, but at most for its quiet time (harness/recovery.cpp). If the cluster was right,
 //    and is wrong at the last look, it gets one more quiet time.
 // 2. Patience. In a search, a new failure that outlasts the quiet time gets five minutes. It gets more
 //    while the cluster makes progress, while that is cheap, or if the program was slow before
@@ -18,7 +18,7 @@
 //    enough (checks/wait.hpp). That changes no event before the end. Nothing new is reported from such a
 //    run: one without these limits confirms it first.
 // 4. After the last read, a check that is in doubt may watch the cluster for five more minutes, and new
-//    writes get their own wait (harness/after_the_read.cpp).
+//    writes get their own wait (harness/new_writes_phase.cpp).
 
 #include <cstdint>
 #include <map>

@@ -1,0 +1,149 @@
+// How the findings of a run become its result. This happens in three steps:
+//
+//  1. While the run lasts, the checks add safety violations as they happen. `evaluate_so_far` says whether
+//  one
+//     of them fails the run.
+//  2. After the final read, `conclude` lets the checks add liveness violations, and takes the metrics.
+//  3. After the new writes, `finish` makes the findings final: it applies the tolerances, names deadlocks,
+//  and
+//     counts the findings of each metric.
+//
+// Follow-up runs may then add stacks and causes (one_seed.cpp). `verdict::judge` compares the counts with the
+// expectations, and that is the verdict.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <optional>
+#include <utility>
+
+#include "checks/finding_kinds.hpp"
+#include "checks/gaps.hpp"
+#include "checks/judging/judge.hpp"
+#include "checks/unseen.hpp"
+#include "harness/checker.hpp"
+#include "harness/learnings.hpp"
+#include "harness/program_run.hpp"
+#include "harness/stale_links.hpp"
+
+namespace hearsay::harness {
+
+using history::Phase;
+using history::PhaseChange;
+
+checks::JudgedFindings ProgramRun::evaluate_so_far() const {
+  return checks::judge(scenario_, found_.findings, history_.excuses().all());
+}
+
+void ProgramRun::ask_checker(bool& interrupted) try {
+  if (const auto objection = harness::ask_checker(scenario_.programs, lines_.value(),
+                                                  [this] { return observer_.interrupted(); }))
+    history_.add(*objection);
+} catch (const host::Abandoned&) {
+  interrupted = true;
+}
+
+metrics::Outcome ProgramRun::conclude(bool interrupted, bool is_whole, Tick fault_free_since) {
+  const Tick end = history_.has_begun() ? now() : 0;
+  count_exposed_traffic();
+  has_waited_ = history_.phase().phase >= Phase::read;
+  cluster_.flush_logs(*this);
+  history_.add(PhaseChange{
+      .at = end, .phase = Phase::end, .fault_free_since = std::max(fault_free_since, last_acted_)});
+  if (is_whole && scenario_.programs.checks.has("check")) ask_checker(interrupted);
+  found_.too_many_nodes_crashed = too_many_nodes_crashed();
+  found_.has_changed_files = !cluster_.changed_files().empty();
+  if (is_whole) checks_.conclude();
+  found_.unjudged_steps =
+      static_cast<std::size_t>(std::ranges::count_if(ahead_, [&](const scenario::Fault& each) {
+        return each.effect != scenario::Effect::settles &&
+               (fell_at_ ? each.window.at > *fell_at_ : control_.is_settling());
+      }));
+  VersionHistory spread = timeline_.spread(found_.findings);
+  metrics::Outcome outcome = outcome_of(scenario_, spread, {network_, commit_counter_, observer_, events_},
+                                        end, interrupted, found_);
+  is_unseen_ = std::move(spread.is_unseen);
+  is_whole_ = is_whole;
+  outcome.world =
+      std::string(transport_of(scenario_).world) + (cluster_.is_virtual() ? " in virtual time" : "");
+  found_.precision = outcome.programs.value().precision;
+  transport_->complete(outcome);
+  return outcome;
+}
+
+void ProgramRun::note_silent_nodes() {
+  for (NodeId node = 0; node < cluster_.nodes(); ++node)
+    if (const std::optional<Muteness> mute = transport_->muteness(node);
+        mute && cluster_.runs(node) && history_.duties(node).is_member)
+      suspects_.try_emplace(node, checks::SilentNode{node, history_.lifecycles().of(node).started,
+                                                     std::max<Tick>(mute->since, 0), mute->ignores_input});
+}
+
+/// Does nothing unless the node is a suspect, and is still silent. Taking its stacks ends its program.
+void ProgramRun::take_stacks(NodeId node) {
+  constexpr std::size_t kMaxInReport = 3;
+  auto suspect = suspects_.extract(node);
+  if (!suspect || !cluster_.runs(node) || scenario_.plan.stop) return;
+  const std::optional<Muteness> mute = transport_->muteness(node);
+  if (!mute) return;
+  suspect.mapped().stacks = cluster_.dump_stacks(node);
+  const bool is_stuck = mute->has_timed_out || !checks::blocked_in(suspect.mapped()).empty();
+  if (inspector_.is_on() && is_stuck && stacks_in_report_++ < kMaxInReport)
+    inspector_.add_stacks(node, suspect.mapped().stacks.lines);
+  silent_.push_back(std::move(suspect.mapped()));
+  cluster_.kill(node, false);
+}
+
+void ProgramRun::count_writes(metrics::Outcome& outcome) {
+  apply_findings(found_.findings, is_unseen_, outcome.versions);
+  // A write has not reached all nodes if a node may have lost it since.
+  if (found_.unjudged.contains(checks::kMissing))
+    std::erase_if(
+        outcome.versions, [&, witnesses = history_.witnesses()](const metrics::VersionRecord& each) {
+          const auto index = static_cast<VersionIndex>(each.version - 1);
+          return each.committed != kNever && !history_.required_writes().of(index, witnesses).unshown.empty();
+        });
+  checks::GapCount uncounted(checks::kCommits, checks::GapCount::Kind::unchecked);
+  if (is_whole_)
+    uncounted.add([] { return ""; }, history_.observed_versions().acknowledged() - outcome.versions.size());
+  uncounted.report(found_);
+}
+
+void ProgramRun::note_cut_log(NodeId node) {
+  if (scenario_.programs.checks.has("forbid") && cluster_.ends_within_a_line(node))
+    checks::note_unseen(found_, scenario_, checks::kForbidden,
+                        fmt::format("the log of node {} ends in the middle of a line, so a forbidden one may "
+                                    "wait in a buffer. Let the server flush each line",
+                                    node));
+}
+
+void ProgramRun::finish(metrics::Outcome& outcome, const std::string& why_broken_off,
+                        const checks::RunWithout& run_without) {
+  cluster_.flush_logs(*this);
+  for (NodeId node = 0; why_broken_off.empty() && node < cluster_.nodes(); ++node) note_cut_log(node);
+  if (const auto why = log_visibility_.why_unseen()) found_.cannot_judge(checks::kForbidden, *why);
+  checks_.finish(why_broken_off);
+  checks::apply_excuses(scenario_, history_.excuses().all(), run_without, found_);
+  checks::note_power_failure_damage(scenario_, found_);
+  count_writes(outcome);
+  if (!checks::mistakes_in(found_).empty()) {
+    const auto links = scenario_.programs.server ? stale_links_in(cluster_) : std::vector<StaleLink>();
+    if (why_broken_off.empty() || has_waited_) note_silent_nodes();
+    for (NodeId node = 0; node < cluster_.nodes(); ++node) take_stacks(node);
+    checks::name_deadlocks(scenario_, silent_, found_);
+    name_stale_links(links, found_.findings);
+  }
+  checks_.count();
+  transport_->conclude(found_);
+  if (checks::mistakes_in(found_).empty() && history_.observed_versions().versions() > 0)
+    checks::note_unseen(found_, cluster_.why_faults_took_too_little());
+  for (NodeId node = 0; inspector_.is_on() && node < cluster_.nodes(); node = cluster_.end_of_machine(node))
+    if (const host::Disk* const disk = cluster_.disk(node)) inspector_.add_files(node, disk->list());
+  found_.run_log = inspector_.finish(lines_ ? &*lines_ : nullptr);
+  if (!checks::mistakes_in(found_).empty()) cluster_.check_space();
+  if (why_broken_off.empty()) transport_->stop_programs(found_);
+  cluster_.collect_coverage();
+  cluster_.check_logs();
+}
+
+}  // namespace hearsay::harness

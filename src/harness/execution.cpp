@@ -1,0 +1,166 @@
+#include "harness/execution.hpp"
+
+#include <algorithm>
+#include <functional>
+#include <optional>
+#include <utility>
+
+#include "base/errors.hpp"
+#include "checks/finding_kinds.hpp"
+#include "checks/judging/judge.hpp"
+#include "checks/kinds.hpp"
+#include "harness/questions.hpp"
+#include "host/errors.hpp"
+
+namespace hearsay::harness {
+
+Execution::Execution(const scenario::Scenario& scenario, engine::Observer& observer, Transcript* transcript)
+    : scenario_(scenario),
+      observer_(observer),
+      world_(scenario, observer, transcript),
+      answers_(unobserved_runs(observer, transcript != nullptr)) {}
+
+OneRun Execution::run() {
+  try {
+    start(workload::idle_time(scenario_));
+    if (stepper_.is_running()) load_.run();
+    if (stepper_.is_running()) world_.heal();
+    if (stepper_.is_running()) recovery_.wait(load_.fault_free_since());
+    if (stepper_.is_running()) recovery_.read();
+    if (stepper_.is_running()) recovery_.wait_for_late_failure();
+    if (stepper_.is_running()) recovery_.await_earlier_writes();
+    if (stepper_.is_running()) world_.client().end_last_read();
+    if (stepper_.is_running()) recovery_.complete_stretch();
+    if (stepper_.is_running()) look_for_own_numbers();
+  } catch (const host::Abandoned&) {
+    stepper_.interrupt();
+  }
+
+  // The checks conclude, and the metrics are taken.
+  const bool is_whole = stepper_.is_running();
+  std::string why_blind = is_whole ? world_.client().why_blind() : "";
+  if (!why_blind.empty())
+    why_blind = world_.transport().explained(why_blind);  // This inspects running nodes.
+  metrics::Outcome outcome =
+      world_.conclude(stepper_.is_interrupted(), is_whole, std::min(load_.fault_free_since(), now()));
+  if (is_whole && why_blind.empty()) stepper_.announce_failure(world_.evaluate_so_far(), true);
+
+  // A cluster that still works must come to rest, and must accept new writes.
+  if (!world_.has_lost_a_node() && !world_.found().busy && why_blind.empty()) try {
+      if (stepper_.is_running()) recovery_.keep_watching();
+      if (stepper_.is_running()) rest();
+      if (stepper_.is_running()) new_writes_.run();
+    } catch (const host::Abandoned&) {
+      stepper_.interrupt();
+    }
+  add_last_reference();
+
+  // The findings become final. See evaluation.cpp.
+  if (explains_blind_clients()) why_blind.clear();
+  world_.finish(outcome, why_broken_off(),
+                std::bind_front(&Answers::without_excuses, &answers_, std::cref(scenario_)));
+  outcome.interrupted |= stepper_.is_interrupted() || observer_.interrupted();
+  return {std::move(outcome), std::move(why_blind), world_.client().do_writes_fail(),
+          checks::forgetting_in(scenario_, world_.history())};
+}
+
+void Execution::start(Duration idle) try {
+  workload::Client& client = world_.client();
+  world_.start_all();
+  stepper_.await(
+      scenario_.programs.start_within + (world_.cluster().is_virtual() ? ProgramRun::kStartsWithin : 0),
+      [&] { return client.forms(); });
+  if (scenario_.programs.server && stepper_.is_running() && client.forms() != kNever &&
+      client.forms() > now())
+    stepper_.step_until(client.forms());
+  if (!stepper_.is_running()) return;
+  if (client.forms() > now()) throw CannotRun(client.why_not_formed());
+  world_.history().add(history::PhaseChange{now(), history::Phase::idle});
+  if (world_.cluster().is_virtual() || scenario_.run.age) stepper_.idle_until(now() + idle);
+  if (stepper_.is_running()) world_.begin();
+} catch (const CannotRun&) {
+  if (std::ranges::none_of(world_.evaluate_so_far().all, [](const checks::JudgedFinding& each) {
+        return each.status == checks::FindingStatus::fails ||
+               (each.status <= checks::FindingStatus::follows && each.spec->name == checks::kCrashes);
+      }))
+    throw;
+  stepper_.stop_at_failure();
+}
+
+/// The ids of rows repeat the numbers of writes. A slow counter makes writes seem to arrive late. A program
+/// that counts fast passes the last write during the run, and so needs no second one.
+void Execution::look_for_own_numbers() {
+  const history::ObservedVersions& observed = world_.history().observed_versions();
+  if (!scenario_.programs.server || scenario::makes_messages(scenario_) || scenario::is_map(scenario_) ||
+      questions::is_answer(scenario_) || !world_.history().ambiguity().empty())
+    return;
+  const Duration age = world_.cluster().began();
+  const bool may_count = scenario::reads_any_number(scenario_) && !scenario_.faults.empty();
+  Tick latest = 0;
+  for (VersionIndex index = 0; may_count && index < observed.versions(); ++index)
+    for (NodeId node = 0; node < observed.nodes(); ++node)
+      if (const Tick seen = observed.trail(index, node).seen;
+          seen != kNever && seen > observed.write(index).asked + kSecond &&
+          (age + seen) / (index + 1) >= (age + now()) / (observed.versions() + 2))
+        latest = std::max(latest, seen);
+  if (latest == 0 && !observed.has_repeats()) return;
+  if (const auto ambiguity = answers_.to(questions::calm_numbers(scenario_, latest)).measured.own_numbers;
+      ambiguity && !ambiguity->text.empty())
+    world_.history().add(*ambiguity);
+}
+
+/// Most doubts end when a cluster without writes is as busy, or after a short watch. Only the others are
+/// worth a run with the same writes, and of the same age.
+void Execution::rest() {
+  constexpr Duration kMax = 5 * kMinute;
+  if (scenario_.plan.limits.ending != scenario::RunEnding::full || recovery_.has_ended_early() ||
+      scenario_.faults.empty() || world_.evaluate_so_far().has_new_failure())
+    return;
+  for (const bool has_writes : {false, true}) {
+    const std::optional<history::FaultFreeReference> fault_free =
+        stepper_.is_running() && world_.checks().are_in_doubt() ? traffic_without_faults(has_writes)
+                                                                : std::nullopt;
+    if (!fault_free) return;
+    world_.history().add(*fault_free);
+    world_.history().add(history::PhaseChange{now(), history::Phase::rest});
+    stepper_.step_until(now() + (has_writes ? kMax : 2 * history::FaultFreeReference::kWindow),
+                        [this] { return world_.checks().are_in_doubt() ? now() + kSecond : 0; });
+  }
+}
+
+void Execution::add_last_reference() {
+  if (stepper_.is_interrupted() || questions::is_answer(scenario_) || !world_.checks().need_reference())
+    return;
+  if (const auto fault_free = traffic_without_faults(false)) world_.history().add(*fault_free);
+}
+
+/// Returns nothing if a fault-free cluster does not run, or after an interruption. The survivors of a failure
+/// may take over the traffic of the dead nodes, so that cluster has all nodes that ever joined.
+std::optional<history::FaultFreeReference> Execution::traffic_without_faults(bool has_writes) {
+  NodeId joined = 0;
+  for (NodeId node = 0; node < scenario_.cluster.nodes; ++node)
+    joined += world_.history().lifecycles().of(node).has_joined ? 1U : 0U;
+  return answers_.to(questions::calm_traffic(scenario_, std::max<NodeId>(joined, 1), has_writes, now()))
+      .measured.traffic;
+}
+
+/// If clients saw nothing, the description is usually wrong. But a crash, another safety violation, or
+/// containers that do not serve explain that, too.
+bool Execution::explains_blind_clients() {
+  const metrics::ProgramResult& found = world_.found();
+  const auto is_safety_violation = [](const checks::JudgedFinding& each) {
+    return each.status == checks::FindingStatus::fails && !each.spec->may_mend;
+  };
+  return found.count_of(checks::kCrashes) > 0 ||
+         std::ranges::any_of(world_.evaluate_so_far().all, is_safety_violation) ||
+         (scenario::has_containers(scenario_.programs) && world_.client().do_writes_fail() &&
+          found.count_of(checks::kBroken) > 0);
+}
+
+std::string Execution::why_broken_off() {
+  return stepper_.is_running()      ? ""
+         : world_.found().cut_short ? checks::why_cut_short(world_.found())
+                                    : "the run ended early";
+}
+
+}  // namespace hearsay::harness

@@ -1,0 +1,53 @@
+#pragma once
+
+// The life of one cluster, from its start to its result. `Execution::run` lists the phases.
+
+#include "harness/load_phase.hpp"
+#include "harness/new_writes_phase.hpp"
+#include "harness/one_run.hpp"
+#include "harness/recovery.hpp"
+#include "harness/stepper.hpp"
+
+namespace hearsay::harness {
+
+class Execution {
+ public:
+  /// See ProgramRun for the arguments.
+  Execution(const scenario::Scenario& scenario, engine::Observer& observer, Transcript* transcript);
+
+  /// Runs all phases. Throws CannotRun if the cluster does not form.
+  OneRun run();
+
+  // ---- A reference run has other phases, which it builds from these. See reference_run.hpp.
+
+  /// Starts all nodes, waits until the cluster has formed, and lets it idle for `idle`. If it does not form,
+  /// the description is probably wrong, so this throws CannotRun, unless a node has crashed or failed.
+  void start(Duration idle);
+
+  ProgramRun& world() { return world_; }
+  Stepper& stepper() { return stepper_; }
+  LoadPhase& load() { return load_; }
+  Recovery& recovery() { return recovery_; }
+  NewWritesPhase& new_writes() { return new_writes_; }
+  const Answers& answers() const { return answers_; }
+
+ private:
+  Tick now() const { return world_.now(); }
+  void look_for_own_numbers();
+  void rest();
+  void add_last_reference();
+  std::optional<history::FaultFreeReference> traffic_without_faults(bool has_writes);
+  bool explains_blind_clients();
+  std::string why_broken_off();
+
+  const scenario::Scenario& scenario_;
+  engine::Observer& observer_;
+  ProgramRun world_;
+  Answers answers_;
+  Stepper stepper_{scenario_, observer_, world_, answers_};
+  Recovery recovery_{scenario_, world_, stepper_};
+  LoadPhase load_{scenario_, world_, stepper_, recovery_};
+  NewWritesPhase new_writes_{scenario_, world_, stepper_, recovery_, answers_};
+};
+
+}  // namespace hearsay::harness

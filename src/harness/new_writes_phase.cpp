@@ -1,0 +1,163 @@
+#include "harness/new_writes_phase.hpp"
+
+#include <algorithm>
+
+#include "base/errors.hpp"
+#include "checks/finding_kinds.hpp"
+#include "checks/judging/judge.hpp"
+#include "checks/judging/shortfall.hpp"
+#include "checks/new_writes.hpp"
+#include "faults/heal.hpp"
+#include "harness/questions.hpp"
+
+namespace hearsay::harness {
+
+void NewWritesPhase::run() {
+  if (!needs_last_writes()) return;
+  write_once();
+  if (stepper_.is_running()) await_writers();
+  // `check` ignores a failure that its baseline has, so a lost version must not hide a mute cluster.
+  const bool has_only_losses =
+      scenario_.plan.limits.writes_after_loss &&
+      std::ranges::all_of(checks::mistakes_in(world_.found()), [](const metrics::Finding& each) {
+        return checks::metric_named(each.metric)->is_loss || each.metric == checks::kDiverged;
+      });
+  if (scenario_.programs.server && (!world_.evaluate_so_far().has_new_failure() || has_only_losses ||
+                                    scenario_.plan.limits.wanted == checks::kNeverDelivers.name))
+    repeat_workload();
+}
+
+/// A short ending has the last writes, too, unless the run wants another failure. Without faults, only an
+/// expectation asks for them.
+bool NewWritesPhase::needs_last_writes() {
+  if (!scenario::has_last_writes(scenario_)) return false;
+  if (scenario_.faults.empty())
+    return scenario_.programs.server && expectation_on(checks::kUndelivered, scenario_) != nullptr;
+  if (!recovery_.has_ended_early()) return true;
+  return world_.found().waits.is_short &&
+         (scenario_.plan.limits.wanted.empty() || scenario_.plan.limits.wanted == checks::kReadOnly.name ||
+          scenario_.plan.limits.wanted == checks::kNeverDelivers.name);
+}
+
+void NewWritesPhase::write_once() {
+  world_.history().add(history::PhaseChange{now(), history::Phase::after});
+  stepper_.step_until(kNever, [this] { return world_.last_writes().tries() > 0 ? 0 : kNever; });
+}
+
+/// Some programs take writes only at a leader. So if a node refuses, a run without faults shows how many
+/// must take them.
+void NewWritesPhase::await_writers() {
+  const workload::LastWrites& writes = world_.last_writes();
+  if (writes.takers() >= writes.nodes() || scenario_.faults.empty()) return;
+  const OneRun calm = answers_.to(questions::calm_writers(scenario_));
+  if (!calm.refusal.empty()) throw CannotRun(calm.refusal);
+  const NodeId writers = calm.measured.writers.value_or(0);
+  world_.history().add(history::PhaseChange{.at = now(), .phase = history::Phase::after, .writers = writers});
+  stepper_.step_until(now() + patience_with(checks::kReadOnly),
+                      [&] { return writes.takers() >= std::min(writers, writes.nodes()) ? 0 : kNever; });
+}
+
+/// A short ending reports no warnings, so it measures no shares. Before a node is blamed, it gets a second,
+/// longer wait with Arrivals::kSample more writes. A search skips that once it has confirmed such a failure.
+void NewWritesPhase::repeat_workload() {
+  constexpr std::uint64_t kMinWrites = 2;
+  constexpr std::uint64_t kMaxWrites = 10;
+  const bool needs_all =
+      !scenario_.faults.empty() && (!recovery_.has_ended_early() || checks::promises_delivery(scenario_));
+  const std::uint64_t of_workload =
+      scenario_.publish.versions / std::max<NodeId>(world_.last_writes().takers(), 1);
+  const bool is_sampled = needs_all && has_sampled_delivery();
+  // The wait would repeat each write that is still on its way.
+  if (is_sampled) stepper_.step_until(now() + kSecond, [] { return kNever; });
+  const auto writes = static_cast<std::uint32_t>(
+      needs_all && !is_sampled ? std::clamp(of_workload, kMinWrites, kMaxWrites) : 1);
+  const auto shortfall = [this] {
+    return checks::shortfall_of(scenario_, world_.history().arrivals(), fault_free_writes_);
+  };
+  const Duration wait = patience_with(checks::kNeverDelivers);
+  await_arrivals(wait, writes, needs_all);
+  if (const checks::Shortfall first = shortfall();
+      stepper_.is_running() && (!first.wrong.empty() || (first.lower && !recovery_.has_ended_early())))
+    measure_fault_free_writes(wait);
+  // A server that is slow without faults, too, must not pass for a lossy one. No yardstick then tells the two
+  // apart, so the wait ends with five silent minutes.
+  const bool seems_lossy = fault_free_writes_ && fault_free_writes_->loses_any &&
+                           checks::promises_delivery(scenario_) &&
+                           !world_.history().arrivals().misses().empty();
+  if ((seems_lossy || !shortfall().wrong.empty()) && !time_to_count(checks::kNeverDelivers))
+    await_arrivals(std::max(2 * wait, world_.cluster().is_virtual() ? (seems_lossy ? 10 : 5) * kMinute : 0),
+                   writes, needs_all);
+  if (stepper_.is_running() && !scenario_.faults.empty()) compare_delay(wait);
+}
+
+void NewWritesPhase::await_arrivals(Duration wait, std::uint32_t min_writes, bool needs_all) {
+  if (!stepper_.is_running()) return;
+  history::History& history = world_.history();
+  stepper_.extend_budget((history.arrivals().wait() ? 8 : 2) * scenario_.clients.budget.value_or(0));
+  // In a map, a retry would overwrite the value that has broken the promise. But nodes that share a key
+  // overwrite each other, until they take turns.
+  const bool share_keys = !scenario_.programs.owned && scenario_.publish.keys < scenario_.cluster.nodes;
+  const bool retries = !scenario::is_map(scenario_) || share_keys || scenario_.faults.empty() ||
+                       !checks::promises_delivery(scenario_);
+  history.add(history::ArrivalWait{now(), checks::nodes_to_await({scenario_, history, world_.found()}), wait,
+                                   min_writes, needs_all, retries});
+  Tick until = now() + wait;
+  stepper_.step_until(kNever, [&] {
+    until = std::max(until, history.arrivals().last_arrival() + wait / 2);
+    if (!world_.last_writes().needs_more()) return history.arrivals().misses().empty() ? 0 : until;
+    until = std::max(until, now() + wait / 2);
+    return kNever;
+  });
+}
+
+/// Returns how long the last writes may show this kind of finding. A search waits less for one that it has
+/// seen.
+Duration NewWritesPhase::patience_with(const metrics::FindingKind& kind) {
+  const Duration full =
+      std::max(transport_of(scenario_).pace(scenario_).quiet, 2 * scenario_.publish.deadline);
+  return std::min(full, time_to_count(kind).value_or(full));
+}
+
+std::optional<Duration> NewWritesPhase::time_to_count(const metrics::FindingKind& kind) {
+  if (const auto& brief = scenario_.plan.short_wait; brief && brief->stems.contains(kind.name))
+    return brief->length;
+  return scenario_.plan.limits.time_to_count(kind.name);
+}
+
+/// Steady faults are part of the network. If no check has found anything under them, the workload has sampled
+/// the delivery already, and one more write of each node is enough. A scenario that asks for the check gets
+/// the whole sample.
+bool NewWritesPhase::has_sampled_delivery() {
+  const auto is_steady = [this](const scenario::Fault& each) { return faults::is_steady(each, scenario_); };
+  const scenario::Expectation* const asked = expectation_on(checks::kUndelivered, scenario_);
+  return scenario_.plan.limits.trusts_workload && world_.found().findings.empty() &&
+         !scenario_.clients.watch &&
+         (asked == nullptr || asked->source != scenario::Expectation::Source::written) &&
+         std::ranges::all_of(scenario_.faults, is_steady);
+}
+
+/// Measures how long writes take without faults, if the last writes were slow. The first measurement is
+/// cheap, since all runs share it.
+void NewWritesPhase::compare_delay(Duration wait) {
+  const history::Arrivals::Delay& delay = world_.history().arrivals().longest_delay();
+  if (!delay.is_long_beside(0)) return;
+  const std::optional<history::FaultFreeReference> fault_free =
+      answers_.to(questions::calm_traffic(scenario_, nodes_up(), true, now())).measured.traffic;
+  if (!fault_free) return;
+  world_.history().add(*fault_free);
+  if (!fault_free->loses_writes && delay.is_long_beside(fault_free->spread)) measure_fault_free_writes(wait);
+}
+
+void NewWritesPhase::measure_fault_free_writes(Duration wait) {
+  if (fault_free_writes_ || scenario_.faults.empty()) return;
+  fault_free_writes_ = answers_.to(questions::calm_writes(scenario_, wait)).measured.writes;
+  if (fault_free_writes_) world_.history().add(*fault_free_writes_);
+}
+
+NodeId NewWritesPhase::nodes_up() {
+  NodeId up = 0;
+  for (NodeId node = 0; node < scenario_.cluster.nodes; ++node) up += world_.history().is_up(node) ? 1U : 0U;
+  return std::max<NodeId>(up, 1);
+}
+
+}  // namespace hearsay::harness

@@ -1,0 +1,52 @@
+#pragma once
+
+// The last phase of a run: after the faults, clients write to each node again, and the writes must arrive. If
+// a node refuses a write, or if writes are lost or slow, a fault-free run shows what is normal for the
+// program.
+
+#include <cstdint>
+#include <optional>
+
+#include "harness/recovery.hpp"
+
+namespace hearsay::harness {
+
+class NewWritesPhase {
+ public:
+  /// All arguments must outlive this object.
+  NewWritesPhase(const scenario::Scenario& scenario, ProgramRun& world, Stepper& stepper,
+                 const Recovery& recovery, Answers& answers)
+      : scenario_(scenario), world_(world), stepper_(stepper), recovery_(recovery), answers_(answers) {}
+
+  void run();
+
+  // A fault-free run uses only these two parts of `run`.
+
+  /// Sends one write to each node.
+  void write_once();
+
+  /// Sends at least `min_writes` to each node, and waits for them to arrive. A node may batch its writes or
+  /// work off a queue, so the wait continues until half of `wait` has passed without a write or an arrival.
+  void await_arrivals(Duration wait, std::uint32_t min_writes, bool needs_all);
+
+ private:
+  Tick now() const { return world_.now(); }
+  NodeId nodes_up();
+  bool needs_last_writes();
+  bool has_sampled_delivery();
+  Duration patience_with(const metrics::FindingKind& kind);
+  std::optional<Duration> time_to_count(const metrics::FindingKind& kind);
+  void await_writers();
+  void repeat_workload();
+  void compare_delay(Duration wait);
+  void measure_fault_free_writes(Duration wait);
+
+  const scenario::Scenario& scenario_;
+  ProgramRun& world_;
+  Stepper& stepper_;
+  const Recovery& recovery_;
+  Answers& answers_;
+  std::optional<history::FaultFreeWrites> fault_free_writes_;
+};
+
+}  // namespace hearsay::harness

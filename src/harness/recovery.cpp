@@ -1,0 +1,194 @@
+#include "harness/recovery.hpp"
+
+#include <bit>
+#include <optional>
+#include <vector>
+
+#include "checks/finding_kinds.hpp"
+#include "checks/judging/judge.hpp"
+#include "checks/judging/signature.hpp"
+
+namespace hearsay::harness {
+
+bool Recovery::wait_for_next_round() {
+  if (settle()) return true;
+  pace_.quiet = 0;
+  if (scenario_.plan.limits.ends_at_failure) end_early();
+  return false;
+}
+
+void Recovery::note_round_start() {
+  round_began_ = now();
+  work_before_round_ = world_.found().work;
+}
+
+bool Recovery::settle() {
+  const Tick began = now();
+  const Duration stretch = scenario_.clients.recheck.value_or(checks::RecoveryWait::kShortStretch);
+  checks::RecoveryWait wait(scenario_.plan.limits, pace_.quiet, began - round_began_);
+  if (!pace_.is_watched) stepper_.step_until(began + wait.quiet());
+  world_.client().ask_all();
+  std::uint64_t looks = 0;
+  do {
+    recheck(looks++);
+    stepper_.step_until(now() + between_looks_);
+    world_.note_wait_of_round();
+    look(wait, began);
+    if (world_.too_many_nodes_crashed() || wait.repeats_wanted()) return false;
+    if (wait.repeats() && scenario_.plan.limits.wanted.empty() && !world_.is_busy()) {
+      world_.found().waits.has_short_round = true;
+      break;
+    }
+  } while (stepper_.is_running() && now() < began + wait.quiet() && !wait.is_right_for(stretch));
+  if (!stepper_.is_running()) return false;
+  wait.report(world_.found().waits);
+  if (wait.is_right_for(0)) return true;
+  world_.give_up_round();
+  return !stepper_.has_what_it_wants(world_.checks().judge_now());
+}
+
+void Recovery::look(checks::RecoveryWait& wait, Tick began) {
+  const std::uint64_t granted = wait.extra_budget();
+  wait.look(now() - began, world_.checks().open(), world_.is_busy(),
+            world_.found().work - work_before_round_);
+  stepper_.extend_budget(wait.extra_budget() - granted);
+}
+
+/// With "recheck", asks the nodes again after 1, 2 and 4 looks, unless all is well.
+void Recovery::recheck(std::uint64_t looks) {
+  constexpr std::uint64_t kMaxLooks = 4;
+  if (scenario_.clients.recheck && looks <= kMaxLooks && std::has_single_bit(looks) &&
+      world_.settles() == kNever)
+    world_.client().ask_again();
+}
+
+/// Leaves out the last stretch, and all phases after the last read.
+void Recovery::end_early() {
+  has_ended_early_ = true;
+  pace_.stays_right = 0;
+}
+
+void Recovery::wait(Tick fault_free_since) {
+  fault_free_since_ = fault_free_since;
+  history::History& history = world_.history();
+  if (pace_.is_watched) {
+    watched_until_ = now() + scenario_.clients.watch.value_or(0);
+    wait_began_ = now();
+    history.add(history::PhaseChange{now(), history::Phase::wait});
+    world_.begin_stretch();
+    watch_until_right(pace_.quiet);
+  } else {
+    while (stepper_.is_running() && world_.transport().last_arrival() == kNever)
+      stepper_.step_until(now() + kSecond);
+    stepper_.step_until(world_.transport().last_arrival());
+    history.add(history::PhaseChange{now(), history::Phase::wait, now() + pace_.quiet});
+    stepper_.step_until(history.phase().until);
+  }
+  stepper_.step_until(kNever, [this] { return world_.has_departures() ? kNever : 0; });
+  stepper_.await(scenario_.programs.start_within, [&] { return history.is_any_starting() ? kNever : 0; });
+  for (NodeId node = 0; stepper_.is_running() && node < history.nodes(); ++node)
+    if (history.is_starting(node))
+      world_.add_crash(
+          world_.client().why_not_back(node), checks::kNoRestart, node,
+          {metrics::Symptom::silence, metrics::Symptom::failed_start, metrics::Symptom::not_ready});
+}
+
+/// `quiet` counts from the end of the faults.
+void Recovery::watch_until_right(Duration quiet) {
+  constexpr std::uint64_t kLooksToShorten = 5;
+  const Tick began = wait_began_;
+  const auto may_end = [&] {
+    if (scenario_.faults.empty() && world_.client().is_blind()) return Tick{0};
+    const Tick settles = world_.settles();
+    return settles == kNever ? kNever : std::max(settles, world_.right_since() + pace_.stays_right);
+  };
+  checks::RecoveryWait wait(scenario_.plan.limits, quiet, began - round_began_);
+  metrics::RecoveryWaits& waits = world_.found().waits;
+  const auto is_over = [&] {
+    return !stepper_.is_running() || now() >= std::min(began + wait.quiet(), may_end());
+  };
+  for (std::uint64_t looks = 1; !is_over(); ++looks) {
+    stepper_.step_until(std::min(began + wait.quiet(), now() + between_looks_), may_end);
+    recheck(looks);
+    if (looks % kLooksToShorten == 0 && !is_over() && shortens_wait(now() - began)) {
+      has_time_left_ = false;
+      return;
+    }
+    if (!stepper_.is_running() || !(wait.is_due(now() - began) || is_over())) continue;
+    look(wait, began);
+    const bool has_settled = wait.is_right_for(checks::RecoveryWait::kShortStretch);
+    waits.has_settled |= has_settled;
+    waits.is_short = has_settled && !world_.checks().needs_full_ending();
+    if (waits.is_short || wait.repeats()) end_early();
+    if (has_ended_early_ || (wait.quiet() > quiet && wait.is_right_for(pace_.stays_right))) break;
+  }
+  wait.report(waits);
+  has_time_left_ = now() < began + wait.quiet() && !wait.repeats();
+}
+
+/// Whether the run may stop waiting, since earlier runs have waited in vain for all that is still wrong.
+bool Recovery::shortens_wait(Duration waited) {
+  const std::optional<scenario::ShortWait>& brief = scenario_.plan.short_wait;
+  if (!brief || waited < brief->length || !stepper_.is_running()) return false;
+  std::vector<checks::JudgedFinding> open = world_.checks().judge_now().all;
+  std::erase_if(open, [](const checks::JudgedFinding& each) { return !each.spec->may_mend; });
+  if (open.empty() || !std::ranges::all_of(open, [&](const checks::JudgedFinding& each) {
+        return brief->stems.contains(checks::stem_of(each.finding));
+      }))
+    return false;
+  world_.found().measure(checks::kShortenedWait) = {};
+  world_.found()
+      .measure(checks::kShortenedWait)
+      .add(now() - std::max(std::min(fault_free_since_, wait_began_), world_.last_acted()));
+  return true;
+}
+
+void Recovery::read() {
+  constexpr int kLastReads = 3;
+  constexpr Duration kBusy = kSecond;  // a node that needs longer to answer has too many messages to read
+  workload::Client& client = world_.client();
+  world_.history().add(history::PhaseChange{now(), history::Phase::read});
+  for (int tries = 0;
+       tries < kLastReads && stepper_.is_running() && (tries == 0 || !client.has_last_answers()); ++tries) {
+    const Tick asked = now();
+    client.ask_last();
+    stepper_.await(workload::kClientWaits, [&] { return client.has_last_answers() ? 0 : kNever; });
+    world_.found().busy |= !world_.cluster().is_virtual() && now() - asked > kBusy;
+  }
+}
+
+void Recovery::wait_for_late_failure() {
+  const Duration stretch = transport_of(scenario_).pace(scenario_).stays_right;
+  const checks::Checks& checks = world_.checks();
+  if (stretch == 0 || pace_.quiet == 0 || world_.client().is_blind() ||
+      !(has_time_left_ || checks.has_fresh_complaint(now(), stretch)) || checks.open().failures.empty())
+    return;
+  has_ended_early_ = false;
+  pace_.stays_right = stretch;
+  watch_until_right(now() - wait_began_ + pace_.quiet);
+  if (stepper_.is_running()) read();
+}
+
+void Recovery::await_earlier_writes() {
+  if (!pace_.is_watched || has_ended_early_ || !has_time_left_) return;
+  const bool was_right = world_.settles() != kNever;
+  world_.history().add(history::EarlierWritesAwaited{});
+  if (!was_right || world_.settles() != kNever) return;
+  watch_until_right(pace_.quiet);
+  if (stepper_.is_running()) read();
+}
+
+void Recovery::complete_stretch() {
+  if (pace_.stays_right == 0) return;
+  const checks::Checks& checks = world_.checks();
+  stepper_.step_until(now() + pace_.stays_right, [&, relapses = checks.relapses()] {
+    return checks.relapses() > relapses ? 0 : checks.content_since() + pace_.stays_right;
+  });
+}
+
+void Recovery::keep_watching() {
+  if (!has_ended_early_) watched_until_ = std::max(watched_until_, world_.checks().watch_until());
+  if (now() < watched_until_) stepper_.step_until(watched_until_);
+}
+
+}  // namespace hearsay::harness
