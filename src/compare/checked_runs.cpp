@@ -14,7 +14,7 @@
 #include "regression/alarms.hpp"
 #include "regression/amounts.hpp"
 #include "regression/unpaired_test.hpp"
-#include "runner/runs_at_once.hpp"
+#include "runner/ordered_pool.hpp"
 
 namespace hearsay::compare {
 namespace {

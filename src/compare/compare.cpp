@@ -7,7 +7,7 @@
 
 #include "compare/relative_result.hpp"
 #include "regression/unpaired_test.hpp"
-#include "runner/runs_at_once.hpp"
+#include "runner/ordered_pool.hpp"
 #include "scenario/key_role.hpp"
 #include "verdict/verdict.hpp"
 

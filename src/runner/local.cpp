@@ -1,13 +1,11 @@
 #include "runner/local.hpp"
 
-#include <algorithm>
-#include <atomic>
 #include <exception>
-#include <mutex>
+#include <utility>
 
 #include "runner/interrupt.hpp"
 #include "runner/listening.hpp"
-#include "runner/runs_at_once.hpp"
+#include "runner/ordered_pool.hpp"
 #include "runner/worlds.hpp"
 
 namespace hearsay::runner {
@@ -55,107 +53,49 @@ metrics::Outcome run_in_its_world(const scenario::Scenario& scenario, engine::Ob
   return noting_run_values(world_named(scenario.world).run)(scenario, observer);
 }
 
-/// The runs of `run_each`.
-class Batch {
+/// One series: a different scenario for each run.
+class Batch final : public OrderedPool {
  public:
-  Batch(const std::vector<scenario::Scenario>& scenarios, Run run, const RunsCallback& take,
-        RunWatcher& watch)
-      : scenarios_(scenarios),
+  /// `refused` says why a scenario cannot start, or has null.
+  Batch(const std::vector<scenario::Scenario>& scenarios, std::vector<std::exception_ptr> refused,
+        std::uint32_t threads, Run run, const RunsCallback& take, RunWatcher& watch)
+      : OrderedPool({.length = static_cast<std::uint32_t>(scenarios.size()),
+                     .threads = threads,
+                     .is_lookahead_bounded = false}),
+        scenarios_(scenarios),
+        refused_(std::move(refused)),
         run_(std::move(run)),
         take_(take),
-        watch_(watch),
-        refused_(scenarios.size()),
-        is_started_(scenarios.size()) {}
-
-  void run(std::uint32_t threads, Listener& listener) {
-    for (std::size_t i = 0; i < scenarios_.size(); ++i) {
-      try {
-        threads = jobs_for(scenarios_[i], threads, {.listener = &listener});
-      } catch (...) {
-        refused_[i] = std::current_exception();
-      }
-    }
-    on_threads(std::min<std::size_t>(threads, scenarios_.size()), [this, threads] { work(threads); });
-    if (thrown_) std::rethrow_exception(thrown_);
-  }
+        watch_(watch) {}
 
  private:
-  bool is_over() const { return !is_needed_ || watch_.interrupted(); }
+  bool is_interrupted() override { return watch_.interrupted(); }
+  bool is_speculative(const Task& task) override { return watch_.may_skip(task.index); }
 
-  /// Takes the next run. If that is far ahead of the results, it may be in vain, so one that is surely needed
-  /// comes first. Returns the number of runs if none is left.
-  std::uint32_t start_next(std::uint32_t threads) {
-    const std::lock_guard lock(mutex_);
-    while (next_ < scenarios_.size() && is_started_[next_]) ++next_;
-    std::uint32_t index = next_;
-    if (next_ > ended_.taken() + threads)
-      while (index < scenarios_.size() && (is_started_[index] || watch_.may_skip(index))) ++index;
-    if (index == scenarios_.size()) index = next_;
-    if (index < scenarios_.size()) is_started_[index] = true;
-    return index;
-  }
-
-  void work(std::uint32_t threads) {
-    try {
-      while (!is_over()) {
-        const std::uint32_t index = start_next(threads);
-        if (index >= scenarios_.size()) return;
-        ended(index, attempt(index));
-      }
-    } catch (...) {
-      const std::lock_guard lock(mutex_);
-      thrown_ = std::current_exception();
-      is_needed_ = false;
-    }
-  }
-
-  Runs attempt(std::uint32_t index) {
-    if (refused_[index]) return {std::nullopt, refused_[index]};
-
-    if (watch_.skips(index)) return {};
-    ParallelRunObserver share([&] { return is_over() || watch_.skips(index); },
-                              [&](const engine::Progress& progress) {
-                                const std::lock_guard lock(mutex_);
-                                if (index == ended_.taken() && !is_taking_) watch_.progress(progress);
-                              });
+  Runs run(const Task& task) override {
+    if (refused_[task.index]) return {std::nullopt, refused_[task.index]};
+    if (watch_.skips(task.index)) return {};
+    ParallelRunObserver observer(
+        [&] { return length() == 0 || is_stopped() || watch_.interrupted() || watch_.skips(task.index); },
+        [&](const engine::Progress& progress) { if_oldest(task, [&] { watch_.progress(progress); }); });
     try {
       const Stopwatch stopwatch;
-      return {run_(scenarios_[index], share), nullptr, stopwatch.passed()};
+      return {run_(scenarios_[task.index], observer), nullptr, stopwatch.passed()};
     } catch (...) {
       return {std::nullopt, std::current_exception()};
     }
   }
 
-  /// Passes on the results that are next in order, unless another thread is doing that. The other threads run
-  /// on meanwhile.
-  void ended(std::uint32_t index, Runs run) {
-    std::unique_lock lock(mutex_);
-    ended_.add(index, std::move(run));
-    if (std::exchange(is_taking_, true)) return;
-    while (is_needed_) {
-      std::optional<Runs> next = ended_.take();
-      if (!next) break;
-      const std::uint32_t taken = ended_.taken();
-      lock.unlock();
-      if (!take_(taken - 1, *std::move(next))) is_needed_ = false;
-      watch_.done(taken);
-      lock.lock();
-    }
-    is_taking_ = false;
+  void consume(const Task& task, Runs result) override {
+    if (!take_(task.index, std::move(result))) truncate(0);
+    watch_.done(task.index + 1);
   }
 
   const std::vector<scenario::Scenario>& scenarios_;
+  std::vector<std::exception_ptr> refused_;
   Run run_;
   const RunsCallback& take_;
   RunWatcher& watch_;
-  std::vector<std::exception_ptr> refused_;  // why a scenario cannot start
-  std::atomic<bool> is_needed_ = true;
-  std::mutex mutex_;  // of all that follows
-  std::vector<bool> is_started_;
-  std::uint32_t next_ = 0;  // all runs before it have started
-  InOrder<Runs> ended_;
-  bool is_taking_ = false;
-  std::exception_ptr thrown_;  // by `take_`, or if memory runs out
 };
 
 }  // namespace
@@ -207,7 +147,19 @@ Runs LocalRunner::run(const Job& job, RunWatcher& watch) {
 void LocalRunner::run_each(const std::vector<scenario::Scenario>& scenarios, const RunsCallback& take,
                            RunWatcher& watch) {
   SignalWatch with_signals(watch);
-  Batch(scenarios, guarded(run_in_its_world), take, with_signals).run(threads_, listener_);
+  std::uint32_t threads = threads_;
+  std::vector<std::exception_ptr> refused(scenarios.size());
+  for (std::size_t i = 0; i < scenarios.size(); ++i) {
+    try {
+      threads = jobs_for(scenarios[i], threads, {.listener = &listener_});
+    } catch (...) {
+      refused[i] = std::current_exception();
+    }
+  }
+  if (const std::exception_ptr thrown =
+          Batch(scenarios, std::move(refused), threads, guarded(run_in_its_world), take, with_signals)
+              .run_all())
+    std::rethrow_exception(thrown);
 }
 
 void LocalRunner::run_grid(const std::vector<const scenario::Scenario*>& rows, std::uint32_t runs,
