@@ -49,10 +49,6 @@ class OverloadWatch final : public ForwardingObserver<> {
   std::function<void()> on_overload_;
 };
 
-metrics::Outcome run_in_its_world(const scenario::Scenario& scenario, engine::Observer& observer) {
-  return noting_run_values(world_named(scenario.world).run)(scenario, observer);
-}
-
 /// One series: a different scenario for each run.
 class Batch final : public OrderedPool {
  public:
@@ -100,34 +96,26 @@ class Batch final : public OrderedPool {
 
 }  // namespace
 
-/// Adds the advice for an overloaded machine, once for all runs. Live runs never overlap.
-Run LocalRunner::advising(Run run) {
+/// Returns `run` with the guard around it. The guard may also explain why a run has failed. A live run that
+/// overloads the machine gets advice, once for all runs; such runs never overlap.
+Run LocalRunner::guarded(Run run) {
   return [this, run = std::move(run)](const scenario::Scenario& scenario, engine::Observer& observer) {
-    if (scenario.world != "live") return run(scenario, observer);
-    OverloadWatch watch(observer, [&] {
+    OverloadWatch advising(observer, [&] {
       if (!std::exchange(has_advised_, true))
         listener_.notice(scenario.file +
                          ": the machine cannot keep up with these live nodes, so the run takes several "
                          "times as long. It goes on, but --world sim is much faster.");
     });
-    return run(scenario, watch);
+    guard_();
+    try {
+      metrics::Outcome outcome = run(scenario, scenario.world == "live" ? advising : observer);
+      guard_();
+      return outcome;
+    } catch (const CannotRun&) {
+      guard_();
+      throw;
+    }
   };
-}
-
-/// What the guard finds may also be why the run has failed.
-Run LocalRunner::guarded(Run run) {
-  return
-      [this, run = advising(std::move(run))](const scenario::Scenario& scenario, engine::Observer& observer) {
-        guard_();
-        try {
-          metrics::Outcome outcome = run(scenario, observer);
-          guard_();
-          return outcome;
-        } catch (const CannotRun&) {
-          guard_();
-          throw;
-        }
-      };
 }
 
 Runs LocalRunner::run(const Job& job, RunWatcher& watch) {
@@ -138,10 +126,9 @@ Runs LocalRunner::run(const Job& job, RunWatcher& watch) {
   } catch (...) {
     return {std::nullopt, std::current_exception()};
   }
-  const Run world = noting_run_values(world_named(job.scenario.world).run);
   SignalWatch with_signals(watch);
-  return run_all(job.scenario, job.enough ? job.max_runs : job.runs, threads,
-                 guarded(job.wrap ? job.wrap(world) : world), with_signals, job.enough, job.step);
+  return run_all(job.scenario, job.enough ? job.max_runs : job.runs, threads, guarded(job.run), with_signals,
+                 job.enough, job.step);
 }
 
 void LocalRunner::run_each(const std::vector<scenario::Scenario>& scenarios, const RunsCallback& take,

@@ -32,7 +32,6 @@ class LocalRunner final : public Runner {
   Listener& listener() override { return listener_; }
 
  private:
-  Run advising(Run run);
   Run guarded(Run run);
 
   std::uint32_t threads_;

@@ -4,6 +4,7 @@
 
 #include "base/errors.hpp"
 #include "runner/interrupt.hpp"
+#include "runner/worlds.hpp"
 #include "verdict/verdict.hpp"
 
 namespace hearsay::runner {
@@ -20,12 +21,10 @@ const metrics::Outcome* outcome_unless_refused(const Runs& run, std::string* ref
   return run.outcome && !run.outcome->interrupted ? &*run.outcome : nullptr;
 }
 
-Run noting_run_values(Run run) {
-  return [run = std::move(run)](const scenario::Scenario& one, engine::Observer& observer) {
-    metrics::Outcome outcome = run(one, observer);
-    outcome.run_values = verdict::run_values_of(one, outcome);
-    return outcome;
-  };
+metrics::Outcome run_in_its_world(const scenario::Scenario& scenario, engine::Observer& observer) {
+  metrics::Outcome outcome = world_named(scenario.world).run(scenario, observer);
+  outcome.run_values = verdict::run_values_of(scenario, outcome);
+  return outcome;
 }
 
 std::optional<metrics::Outcome> run_merged(Runner& runner, const scenario::Scenario& scenario,

@@ -18,6 +18,9 @@
 
 namespace hearsay::runner {
 
+/// Runs a scenario once in the world that it names, and adds the run's values for the expectations.
+metrics::Outcome run_in_its_world(const scenario::Scenario& scenario, engine::Observer& observer);
+
 /// The runs of one scenario: with its seed, seed + 1, ….
 struct Job {
   scenario::Scenario scenario;
@@ -27,8 +30,8 @@ struct Job {
   std::uint32_t step = 0;      ///< with `enough`: see run_all
   bool with_events = false;    ///< an observer will ask for events, which needs more memory
 
-  /// Adds something to each run, such as a trace. It gets the function that runs the scenario in its world.
-  std::function<Run(const Run& world)> wrap = {};
+  /// Makes one run. A command replaces it to add something, such as a trace.
+  Run run = run_in_its_world;
 };
 
 /// Tells a sink all that happens in a run, unless the sink is null.
@@ -81,9 +84,6 @@ class Runner {
 /// The outcome of a whole run. Null if the run was interrupted, or threw CannotRun. Throws all other
 /// exceptions of the run. `refusal` gets the text of a CannotRun, unless it is null.
 const metrics::Outcome* outcome_unless_refused(const Runs& run, std::string* refusal = nullptr);
-
-/// Wraps `run` to note the run values of each run for the expectations.
-Run noting_run_values(Run run);
 
 /// Runs a scenario `runs` times, and merges the runs. Throws what a run threw. Returns nothing if
 /// interrupted.

@@ -1,25 +1,21 @@
 #pragma once
 
-// Runs whose events are written down.
-
-#include <cstdint>
-#include <cstdio>
-#include <optional>
-#include <string>
-
-#include "runner/repeat.hpp"
+#include "report/run/trace.hpp"
+#include "runner/listening.hpp"
 
 namespace hearsay::runner {
 
-/// Where a trace goes.
-struct TraceFile {
-  std::FILE* file;
-  std::string name;  ///< the file's name in errors
-};
+/// An observer that passes the events of one run to a trace. If that cannot be written, it interrupts the
+/// run.
+class Tracing final : public EventObserver {
+ public:
+  Tracing(engine::Observer& observer, report::TraceWriter& writer)
+      : EventObserver(observer, writer), writer_(writer) {}
 
-/// Wraps `run` to append its events to `trace`. Runs must not go in parallel. `first_seed` is the seed of run
-/// 0, if there are several runs. If a run throws, the events before that are written too. If the trace cannot
-/// be written, the run ends early and throws CannotRun.
-Run traced(Run run, TraceFile trace, std::optional<std::uint64_t> first_seed);
+  bool interrupted() override { return writer_.failed() || EventObserver::interrupted(); }
+
+ private:
+  report::TraceWriter& writer_;
+};
 
 }  // namespace hearsay::runner

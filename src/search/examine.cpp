@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <functional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -174,7 +175,7 @@ void examine(runner::Runner& runner, const ProgramUnderTest& program, Counterexa
                         .notes = &failure.notes,
                         .advanced = [&listener](double share) { listener.shrinks(share); },
                         .failed = failure.outcome.get(),
-                        .wrap = [&listener](const runner::Run& world) { return listener.playing(world); }});
+                        .run_smallest = std::bind_front(&TryListener::run_smallest, &listener)});
   if (runner.interrupted() && !failure.smallest) return;
   if (failure.smallest) {
     std::vector<std::string> lines = thresholds_in_words(*failure.smallest, test.test);

@@ -81,8 +81,10 @@ class TryListener : public runner::Listener {
   /// over.
   virtual void recorded(bool /*has_news*/) {}
 
-  /// May add something to the run that plays the smallest scenario of a failure. `examined` comes next.
-  virtual runner::Run playing(const runner::Run& world) { return world; }
+  /// Runs the smallest scenario of a failure. An override may record that run. `examined` comes next.
+  virtual metrics::Outcome run_smallest(const scenario::Scenario& scenario, engine::Observer& observer) {
+    return runner::run_in_its_world(scenario, observer);
+  }
 
   /// Shrinking has ended. After an interruption, the smallest run so far is played while the result lives.
   virtual std::shared_ptr<void> undisturbed() { return nullptr; }

@@ -10,57 +10,40 @@
 #include "verdict/verdict.hpp"
 
 namespace hearsay::triage {
-namespace {
 
-/// What a single run shows, the most telling first. One run seldom decides a rate, but its losses count
-/// against it.
-enum class Showing { failure, undecided_loss, doubt, pass };
+metrics::Outcome run_and_record(scenario::Scenario scenario, engine::Observer& observer,
+                                RecordedRun& recorded) {
+  recorded.recorder = std::make_unique<page::Recorder>(observer, scenario);
+  scenario.plan.keeps_run_log = true;
+  return recorded.outcome.emplace(runner::run_in_its_world(scenario, *recorded.recorder));
+}
 
-Showing showing_of(const scenario::Scenario& scenario, const metrics::Outcome& run) {
+WorstRecording::Severity WorstRecording::severity_of(const scenario::Scenario& scenario,
+                                                     const metrics::Outcome& run) {
   const verdict::Verdict verdict =
       run.interrupted ? verdict::Verdict::pass : verdict::judge(scenario, run).verdict;
   if (verdict != verdict::Verdict::inconclusive)
-    return verdict == verdict::Verdict::fail ? Showing::failure : Showing::pass;
-  return lost_in(run).empty() ? Showing::doubt : Showing::undecided_loss;
+    return verdict == verdict::Verdict::fail ? Severity::failure : Severity::pass;
+  return lost_in(run).empty() ? Severity::inconclusive : Severity::undecided_loss;
 }
 
-}  // namespace
-
-runner::Run recording(runner::Run run, std::uint64_t seed, RecordedRun& recorded) {
-  return [run = std::move(run), seed, &recorded](const scenario::Scenario& scenario,
-                                                 engine::Observer& observer) {
-    if (scenario.seed != seed) return run(scenario, observer);
-    recorded.recorder = std::make_unique<page::Recorder>(observer, scenario);
-    scenario::Scenario with_run_log = scenario;
-    with_run_log.plan.keeps_run_log = true;
-    recorded.outcome = run(with_run_log, *recorded.recorder);
-    return *recorded.outcome;
-  };
+bool WorstRecording::wants(std::uint64_t seed) {
+  const std::scoped_lock lock(mutex_);
+  return !rank_ || Rank(Severity::failure, seed) <= rank_;
 }
 
-runner::Run recording_worst(runner::Run run, RecordedRun& recorded) {
-  using Rank = std::pair<Showing, std::uint64_t>;
-  struct Worst {
-    std::mutex mutex;
-    std::optional<Rank> rank;
-  };
-  return [run = std::move(run), &recorded, worst = std::make_shared<Worst>()](
-             const scenario::Scenario& scenario, engine::Observer& observer) {
-    std::unique_lock lock(worst->mutex);
-    const bool has_failure = worst->rank && worst->rank < Rank(Showing::failure, scenario.seed);
-    lock.unlock();
-    if (has_failure) return run(scenario, observer);
-    RecordedRun own;
-    metrics::Outcome outcome = recording(run, scenario.seed, own)(scenario, observer);
-    const Rank rank = {showing_of(scenario, outcome), scenario.seed};
-    lock.lock();
-    if (!worst->rank || rank < worst->rank) {
-      worst->rank = rank;
-      recorded = std::move(own);
-    }
-    if (outcome.programs) outcome.programs->run_log.reset();
-    return outcome;
-  };
+void WorstRecording::offer(const scenario::Scenario& scenario, RecordedRun recorded) {
+  const Rank rank = {severity_of(scenario, recorded.outcome.value()), scenario.seed};
+  const std::scoped_lock lock(mutex_);
+  if (rank_ && rank_ <= rank) return;
+  rank_ = rank;
+  recorded_ = std::move(recorded);
+}
+
+RecordedRun WorstRecording::take() {
+  const std::scoped_lock lock(mutex_);
+  rank_.reset();
+  return std::exchange(recorded_, {});
 }
 
 std::uint64_t worst_seed(const report::Result& result) {
@@ -82,8 +65,10 @@ std::uint64_t worst_seed(const report::Result& result) {
 RecordedRun record_run(runner::Runner& runner, const scenario::Scenario& scenario) {
   RecordedRun recorded;
   runner::RunWatcher watcher;
-  const auto wrap = [&](const runner::Run& world) { return recording(world, scenario.seed, recorded); };
-  const runner::Runs run = runner.run({.scenario = scenario, .wrap = wrap}, watcher);
+  const auto record = [&recorded](const scenario::Scenario& each, engine::Observer& observer) {
+    return run_and_record(each, observer, recorded);
+  };
+  const runner::Runs run = runner.run({.scenario = scenario, .run = record}, watcher);
   if (run.thrown) std::rethrow_exception(run.thrown);
   return recorded;
 }

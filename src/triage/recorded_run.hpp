@@ -2,8 +2,11 @@
 
 // Records a run for its page and its report.
 
+#include <cstdint>
 #include <memory>
+#include <mutex>
 #include <optional>
+#include <utility>
 
 #include "metrics/outcome.hpp"
 #include "report/page/recorder.hpp"
@@ -19,12 +22,34 @@ struct RecordedRun {
   std::optional<metrics::Outcome> outcome = {};
 };
 
-/// Wraps `run` to record the run of this seed in `recorded`, which must outlive the runs.
-runner::Run recording(runner::Run run, std::uint64_t seed, RecordedRun& recorded);
+/// Runs a scenario once in its world, and records the run in `recorded`.
+metrics::Outcome run_and_record(scenario::Scenario scenario, engine::Observer& observer,
+                                RecordedRun& recorded);
 
-/// The same for the first run with the worst verdict; of undecided runs, it prefers one that lost a version.
-/// A run in real time cannot be repeated, so this records each run until one fails.
-runner::Run recording_worst(runner::Run run, RecordedRun& recorded);
+/// Keeps the recording of the first run with the worst verdict. Among inconclusive runs, it prefers one that
+/// lost a version. A run in real time cannot be repeated, so each run must be recorded until one fails. Runs
+/// may call it from their threads.
+class WorstRecording {
+ public:
+  /// Whether the run with this seed could replace the recording.
+  bool wants(std::uint64_t seed);
+
+  void offer(const scenario::Scenario& scenario, RecordedRun recorded);
+
+  /// Returns the recording, and starts anew.
+  RecordedRun take();
+
+ private:
+  /// What a run shows, the worst first. One run seldom decides a rate, but its losses count against it.
+  enum class Severity : std::uint8_t { failure, undecided_loss, inconclusive, pass };
+  using Rank = std::pair<Severity, std::uint64_t>;  // with the seed
+
+  static Severity severity_of(const scenario::Scenario& scenario, const metrics::Outcome& run);
+
+  std::mutex mutex_;
+  std::optional<Rank> rank_;
+  RecordedRun recorded_;
+};
 
 /// Returns the seed of such a run from the merged runs of a simulation, which is far quicker without a
 /// recorder. For a result that passes, it is the first seed.

@@ -304,7 +304,7 @@ std::optional<ShrinkResult> shrink(runner::Runner& runner, const scenario::Scena
   FailureTimeline timeline;
   runner::WithSink watch(&timeline);
   const runner::Runs played =
-      runner.run({.scenario = smallest, .with_events = true, .wrap = plan.wrap}, watch);
+      runner.run({.scenario = smallest, .with_events = true, .run = plan.run_smallest}, watch);
   if (runner.interrupted()) return {};
   undisturbed.reset();
   if (played.thrown) std::rethrow_exception(played.thrown);

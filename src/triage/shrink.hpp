@@ -99,8 +99,8 @@ struct ShrinkPlan {
   /// Of the scenario, if it has run. It must outlive the call.
   const metrics::Outcome* failed = nullptr;
 
-  /// Adds something to the one run that plays the result. See runner::Job.
-  std::function<runner::Run(const runner::Run& world)> wrap = {};
+  /// Makes the one run of the smallest scenario. See runner::Job.
+  runner::Run run_smallest = runner::run_in_its_world;
 };
 
 /// The scenario of a test case, with the file and the command of the one that it comes from. Nothing if it is

@@ -133,7 +133,7 @@ void add_keep(CLI::App& command, std::string& folder, const std::string& meaning
       });
 }
 
-std::map<std::string, std::string> logs_of_error(const runner::Run& run, scenario::Scenario scenario) {
+std::map<std::string, std::string> logs_of_error(scenario::Scenario scenario) {
   struct Quiet final : engine::Observer {
     bool interrupted() override { return runner::interrupted(); }
   } quiet;
@@ -142,7 +142,7 @@ std::map<std::string, std::string> logs_of_error(const runner::Run& run, scenari
   scenario.plan.stop.reset();
   std::map<std::string, std::string> logs;
   try {
-    run(scenario, quiet);
+    runner::world_named(scenario.world).run(scenario, quiet);
   } catch (const CannotRun&) {
     for (const std::filesystem::directory_entry& file : std::filesystem::directory_iterator(folder.path()))
       logs[file.path().filename()] = read_file(file.path(), metrics::RunLog::kMaxBytes);
@@ -242,7 +242,7 @@ metrics::SearchEffort TrialOutputs::keep_run_of(record::Reproducer& failure, tri
 
 void TrialOutputs::keep_error(const scenario::Scenario& scenario, const std::string& why) const {
   if (folder_ == kUsualFolder) return;
-  std::map<std::string, std::string> files = logs_of_error(runner::world_named(scenario.world).run, scenario);
+  std::map<std::string, std::string> files = logs_of_error(scenario);
   files["error.txt"] = why + '\n';
   fill_own_folder(folder_, std::move(files));
 }

@@ -22,7 +22,7 @@ inline constexpr const char* kEndingOfOriginal = ".orig";
 inline constexpr const char* kUsualFolder = "hearsay-failure";
 
 /// Returns the logs of a run that throws CannotRun, by the names of their files.
-std::map<std::string, std::string> logs_of_error(const runner::Run& run, scenario::Scenario scenario);
+std::map<std::string, std::string> logs_of_error(scenario::Scenario scenario);
 
 /// Returns the signature that a saved scenario is about. It is empty for any other scenario.
 std::string saved_signature_of(const std::filesystem::path& scenario);

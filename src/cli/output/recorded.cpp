@@ -10,6 +10,7 @@
 #include "report/page/recording.hpp"
 #include "runner/load.hpp"
 #include "runner/local.hpp"
+#include "verdict/verdict.hpp"
 
 namespace hearsay::cli {
 
@@ -20,7 +21,9 @@ metrics::Outcome run_on_a_page(const scenario::Scenario& scenario, engine::Obser
   const std::uint16_t port = cluster.open_to_control(
       {.token = control::make_token(), .known = runner::known(), .recorder = &recorder, .watch_only = true});
   print_notice(fmt::format("Watch it on http://127.0.0.1:{}/\n", port));
-  return cluster.run();
+  metrics::Outcome outcome = cluster.run();
+  outcome.run_values = verdict::run_values_of(scenario, outcome);
+  return outcome;
 }
 
 std::string page_of(const report::Result& result, const triage::RecordedRun& recorded) {

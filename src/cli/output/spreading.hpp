@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "metrics/outcome.hpp"
-#include "runner/repeat.hpp"
+#include "runner/listening.hpp"
 
 namespace hearsay::cli {
 
@@ -19,8 +19,18 @@ using SpreadTimes = std::array<Tick, 8>;
 /// By version. Has only the first thousand versions.
 using SpreadByVersion = std::map<Version, SpreadTimes>;
 
-/// Wraps `run` to note in `spreading` how versions spread under this seed. `spreading` must outlive the runs.
-runner::Run noting_spread(runner::Run run, std::uint64_t seed, SpreadByVersion& spreading);
+/// Records in `spreading` how the versions of one run spread, and forwards all calls to another observer.
+class SpreadObserver final : public runner::ForwardingObserver<> {
+ public:
+  SpreadObserver(engine::Observer& observer, NodeId nodes, SpreadByVersion& spreading)
+      : ForwardingObserver(observer), nodes_(nodes), spreading_(spreading) {}
+
+  void learned(Version version, Tick at, NodeId holders, bool commits) override;
+
+ private:
+  NodeId nodes_;
+  SpreadByVersion& spreading_;
+};
 
 /// For the version of median latency: how long it took until one eighth, two eighths, … of the nodes held it.
 /// Empty if no version committed, or if fewer than half of the nodes held it.

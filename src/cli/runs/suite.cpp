@@ -4,6 +4,9 @@
 
 #include <algorithm>
 #include <exception>
+#include <functional>
+#include <memory>
+#include <optional>
 #include <utility>
 
 #include "base/units.hpp"
@@ -52,13 +55,6 @@ bool may_be_luck(const report::Result& result) {
   return result.judgement.verdict == verdict::Verdict::pass && result.outcome.runs == 1 &&
          runner::world_named(result.scenario.world).deterministic &&
          verdict::count_rates(result.scenario) < result.scenario.expectations.size();
-}
-
-runner::Run stopping(runner::Run run, const scenario::DebugStop& stop) {
-  return [run = std::move(run), stop](scenario::Scenario scenario, engine::Observer& observer) {
-    scenario.plan.stop = stop;
-    return run(scenario, observer);
-  };
 }
 
 class Suite {
@@ -160,28 +156,51 @@ class Suite {
     if (merged.thrown) std::rethrow_exception(merged.thrown);
   }
 
-  /// Adds to each run what the options ask for: a page, a curve, a trace, a second run.
-  runner::Run with_extras(const runner::Run& world, const scenario::Scenario& scenario) {
-    const std::uint32_t asked = options_.repeat_of(scenario).value_or(1);
-    runner::Run run = world;
-    if (options_.page)  // Runs that are added to decide a rate get no page.
-      run = [world, on_page = runner::noting_run_values(run_on_a_page), seed = scenario.seed, asked](
-                const scenario::Scenario& each, engine::Observer& observer) {
-        return (each.seed - seed < asked ? on_page : world)(each, observer);
-      };
-    if (options_.outputs.style().is_terminal) run = noting_spread(run, scenario.seed, spreading_);
-    if (options_.stop) run = stopping(run, *options_.stop);
-    run = evidence_.recording(std::move(run), scenario);
-    if (options_.outputs.has_trace()) {
-      trace_ = options_.outputs.open_trace();
-      const auto first_seed = asked > 1 || options_.until_sure ? std::optional(scenario.seed) : std::nullopt;
-      // Without --repeat, the trace leaves out the runs that are added to decide a rate.
-      run = [run, traced = runner::traced(run, {trace_.get(), options_.outputs.trace_name()}, first_seed),
-             first_seed, seed = scenario.seed](const scenario::Scenario& each, engine::Observer& observer) {
-        return (first_seed || each.seed == seed ? traced : run)(each, observer);
-      };
+  /// Runs one seed of the `base` scenario, with the observers that the options ask for. Runs that were added
+  /// to decide a rate get no page, and no trace unless --repeat was given.
+  metrics::Outcome run_seed(const scenario::Scenario& base, scenario::Scenario scenario,
+                            engine::Observer& watcher) {
+    const auto number = static_cast<std::uint32_t>(scenario.seed - base.seed);
+    const std::uint32_t asked = options_.repeat_of(base).value_or(1);
+    const bool traces_all = asked > 1 || options_.until_sure;
+    engine::Observer* observer = &watcher;  // Each observer below forwards to the previous one.
+
+    std::optional<report::TraceWriter> trace;
+    std::optional<runner::Tracing> tracing;
+    if (trace_ && (traces_all || number == 0)) {
+      trace.emplace(trace_.get(), options_.outputs.trace_name(), scenario,
+                    traces_all ? std::optional(number) : std::nullopt);
+      observer = &tracing.emplace(*observer, *trace);
     }
-    return options_.check_determinism ? runner::checked(run, world) : run;
+    std::unique_ptr<page::Recorder> recorder;
+    if (evidence_.wants_recording(scenario, number == 0)) {
+      recorder = std::make_unique<page::Recorder>(*observer, scenario);
+      observer = recorder.get();
+      scenario.plan.keeps_run_log = true;
+    }
+    std::optional<SpreadObserver> spread;
+    if (options_.outputs.style().is_terminal && number == 0)
+      observer = &spread.emplace(*observer, scenario.cluster.nodes, spreading_);
+    scenario.plan.stop = options_.stop;
+
+    metrics::Outcome outcome;
+    try {
+      outcome =
+          (options_.page && number < asked ? run_on_a_page : runner::run_in_its_world)(scenario, *observer);
+    } catch (const CannotRun&) {
+      if (trace) trace->flush();
+      evidence_.collect_logs_of_error(scenario);
+      throw;
+    } catch (...) {
+      if (trace) trace->flush();
+      throw;
+    }
+    if (recorder) {
+      evidence_.add_recording(scenario, {std::move(recorder), outcome});
+      if (outcome.programs && !options_.check_determinism) outcome.programs->run_log.reset();
+    }
+    if (trace) trace->finish();
+    return outcome;
   }
 
   /// The runs of one scenario, merged.
@@ -190,10 +209,13 @@ class Suite {
     runner::Job job = {.scenario = scenario,
                        .runs = options_.repeat_of(scenario).value_or(1),
                        .with_events = options_.outputs.has_trace() || options_.check_determinism,
-                       .wrap = [&](const runner::Run& world) { return with_extras(world, scenario); }};
+                       .run = std::bind_front(&Suite::run_seed, this, std::cref(scenario))};
+    if (options_.check_determinism) job.run = runner::checked(job.run, runner::run_in_its_world);
     job.scenario.plan.limits.trusts_workload = !is_exact;
     added_.allow(index_of(scenario), job, plan_);
     spreading_.clear();
+    evidence_.begin();
+    if (options_.outputs.has_trace()) trace_ = options_.outputs.open_trace();
     runner::Runs merged = runner_.run(job, watch);
     if (merged.outcome) added_.settle(scenario, *merged.outcome);
     trace_.reset();

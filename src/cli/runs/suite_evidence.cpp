@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <mutex>
 
 #include "cli/output/kept_run.hpp"
 #include "cli/output/own_folder.hpp"
@@ -68,26 +67,25 @@ SuiteEvidence::SuiteEvidence(const std::vector<scenario::Scenario>& scenarios, c
     fill_own_folder(options.keep, {}, Subfolders::replace);
 }
 
-runner::Run SuiteEvidence::recording(runner::Run run, const scenario::Scenario& scenario) {
-  recorded_ = {};
+void SuiteEvidence::begin() {
+  recording_.take();
+  has_error_ = false;
   logs_of_error_.clear();
-  if (runs_programs(scenario) && !options_.keep.empty()) run = keeping_logs_of_error(std::move(run));
-  if (!options_.wants_page() && (!runs_programs(scenario) || options_.keep.empty())) return run;
-  return is_simulated(scenario) ? triage::recording(std::move(run), scenario.seed, recorded_)
-                                : triage::recording_worst(std::move(run), recorded_);
 }
 
-/// A run that throws has no result. So it comes again, and writes its logs to files.
-runner::Run SuiteEvidence::keeping_logs_of_error(runner::Run run) {
-  return [this, run = std::move(run), once = std::make_shared<std::once_flag>()](
-             const scenario::Scenario& scenario, engine::Observer& observer) {
-    try {
-      return run(scenario, observer);
-    } catch (const CannotRun&) {
-      std::call_once(*once, [&] { logs_of_error_ = logs_of_error(run, scenario); });
-      throw;
-    }
-  };
+/// A simulation is far quicker without a recorder, so `add` repeats its worst run later.
+bool SuiteEvidence::wants_recording(const scenario::Scenario& run, bool is_first) {
+  if (!options_.wants_page() && (!runs_programs(run) || options_.keep.empty())) return false;
+  return is_simulated(run) ? is_first : recording_.wants(run.seed);
+}
+
+void SuiteEvidence::add_recording(const scenario::Scenario& run, triage::RecordedRun recorded) {
+  recording_.offer(run, std::move(recorded));
+}
+
+void SuiteEvidence::collect_logs_of_error(const scenario::Scenario& run) {
+  if (runs_programs(run) && !options_.keep.empty() && !has_error_.exchange(true))
+    logs_of_error_ = logs_of_error(run);
 }
 
 std::string SuiteEvidence::unique_name(const scenario::Scenario& scenario) {
@@ -107,7 +105,7 @@ std::string SuiteEvidence::folder_of_pages() const {
 }
 
 void SuiteEvidence::add(std::size_t index, const report::Result& result) {
-  triage::RecordedRun recorded = std::exchange(recorded_, {});
+  triage::RecordedRun recorded = recording_.take();
   if (!recorded.outcome) return;
   if (is_simulated(result.scenario)) record_worst_run(result, recorded);
   const std::string name = unique_name(result.scenario);

@@ -2,6 +2,7 @@
 // suite.
 #pragma once
 
+#include <atomic>
 #include <map>
 #include <set>
 #include <string>
@@ -17,8 +18,17 @@ class SuiteEvidence {
   /// Both must outlive this object. For a suite, it removes what an earlier command has kept.
   SuiteEvidence(const std::vector<scenario::Scenario>& scenarios, const RunOptions& options);
 
-  /// Wraps the runs of the next scenario.
-  runner::Run recording(runner::Run run, const scenario::Scenario& scenario);
+  /// Call this before the runs of a scenario.
+  void begin();
+
+  // The runs of the scenario call the next three from their threads.
+
+  /// Whether to record a run. `is_first` says that it has the scenario's first seed.
+  bool wants_recording(const scenario::Scenario& run, bool is_first);
+  void add_recording(const scenario::Scenario& run, triage::RecordedRun recorded);
+
+  /// A run that throws CannotRun has no result. So the first such run is repeated, to get its logs.
+  void collect_logs_of_error(const scenario::Scenario& run);
 
   /// Takes the recorded run of the result with this index. Throws CannotRun.
   void add(std::size_t index, const report::Result& result);
@@ -32,14 +42,14 @@ class SuiteEvidence {
   const std::string& next_steps() const { return next_steps_; }
 
  private:
-  runner::Run keeping_logs_of_error(runner::Run run);
   std::string unique_name(const scenario::Scenario& scenario);
   std::string folder_of_pages() const;
 
   const RunOptions& options_;
   bool is_suite_;
   bool has_programs_;
-  triage::RecordedRun recorded_;
+  triage::WorstRecording recording_;
+  std::atomic<bool> has_error_ = false;
   std::map<std::string, std::string> logs_of_error_;  // by the names of their files
   std::set<std::string> names_;
   std::map<std::string, std::string> pages_;  // by the names of their files

@@ -218,11 +218,9 @@ std::shared_ptr<void> TryPrinter::undisturbed() {
 }
 
 /// Records the run for the folder.
-runner::Run TryPrinter::playing(const runner::Run& world) {
-  if (!options_.keeps_failure) return world;
-  return [this, world](const scenario::Scenario& scenario, engine::Observer& observer) {
-    return triage::recording(world, scenario.seed, played_)(scenario, observer);
-  };
+metrics::Outcome TryPrinter::run_smallest(const scenario::Scenario& scenario, engine::Observer& observer) {
+  return options_.keeps_failure ? triage::run_and_record(scenario, observer, played_)
+                                : runner::run_in_its_world(scenario, observer);
 }
 
 void TryPrinter::examined(const search::Counterexample& failure, record::Reproducer& reproducer) {

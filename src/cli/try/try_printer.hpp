@@ -44,7 +44,7 @@ class TryPrinter final : public search::TryListener {
   void recorded(bool has_news) override;
   void progress(const std::string& line) override;
   void takes_long(const std::string& sentence) override;
-  runner::Run playing(const runner::Run& world) override;
+  metrics::Outcome run_smallest(const scenario::Scenario& scenario, engine::Observer& observer) override;
   void renamed(record::Reproducer& reproducer) override;
   void joined(record::Reproducer& symptom, const record::Reproducer& failure) override;
 
