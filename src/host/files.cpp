@@ -8,6 +8,7 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <ranges>
 
 #include "host/errors.hpp"
 #include "host/proc.hpp"
@@ -22,9 +23,12 @@ std::shared_ptr<File> look_up_file(pid_t process, int number) {
   if (stat(path.c_str(), &is) != 0) return nullptr;
   auto file = std::make_shared<File>();
   if (S_ISCHR(is.st_mode) && (is.st_rdev == makedev(1, 8) || is.st_rdev == makedev(1, 9)))
-    file->kind = File::Kind::random;
+    file->kind = RandomDevice{};
   if (!S_ISFIFO(is.st_mode) && !S_ISSOCK(is.st_mode) && (is.st_mode & S_IFMT) != 0) return file;
-  file->kind = S_ISSOCK(is.st_mode) ? File::Kind::socket : File::Kind::pollable;
+  if (S_ISSOCK(is.st_mode))
+    file->kind = KernelSocket{};
+  else
+    file->kind = PollableFile{};
   file->ours = duplicate_of(process, number);
   if (!file->ours && S_ISFIFO(is.st_mode)) {
     const auto access = static_cast<int>(file_info(process, number, "flags:", 8) & O_ACCMODE);
@@ -52,7 +56,7 @@ std::shared_ptr<File> Files::find(pid_t process, int number) {
 }
 
 void Files::set(int number, std::shared_ptr<File> file) {
-  if (file && file->kind == File::Kind::signals) signalfds_.insert(number);
+  if (file && file->is<SignalFile>()) signalfds_.insert(number);
   if (file)
     files_[number] = std::move(file);
   else
@@ -70,15 +74,16 @@ void Files::after_exec(pid_t process) {
 }
 
 std::size_t Files::sockets() const {
-  return static_cast<std::size_t>(std::ranges::count_if(files_, [](const auto& each) {
-    return each.second->kind == File::Kind::socket || each.second->kind == File::Kind::network;
-  }));
+  const auto is_socket = [](const std::shared_ptr<File>& file) {
+    return file->is<KernelSocket, VirtualSocket>();
+  };
+  return static_cast<std::size_t>(std::ranges::count_if(files_ | std::views::values, is_socket));
 }
 
 std::uint64_t Files::signals() const {
   std::uint64_t all = 0;
   for (const int number : signalfds_)
-    if (const std::shared_ptr<File> file = known(number)) all |= file->signals;
+    if (const auto* file = file_as<SignalFile>(known(number))) all |= file->signals;
   return all;
 }
 

@@ -13,7 +13,9 @@
 #include <set>
 #include <string>
 #include <utility>
+#include <variant>
 
+#include "base/check.hpp"
 #include "host/descriptor.hpp"
 #include "host/file_times.hpp"
 
@@ -23,56 +25,104 @@ namespace net {
 class Socket;
 }
 
-/// An open file. Descriptors that were duplicated or inherited share it. Ours closes with the last of them.
-struct File {
-  enum class Kind {
-    plain,     ///< always ready, like a file on disk
-    random,    ///< /dev/random or /dev/urandom
-    input,     ///< the node's standard input
-    output,    ///< the node's standard output
-    pollable,  ///< `ours` shows whether it is ready
-    socket,    ///< pollable, and it may have a timeout
-    timer,     ///< a timerfd. It is really an eventfd, to which a virtual timer adds
-    signals,   ///< a signalfd: ready if the process has one of `signals` pending
-    network,   ///< a virtual socket
-  } kind = Kind::plain;
-  Descriptor ours = {};
-  std::uint64_t signals = 0;
-  bool is_reopened = false;   ///< `ours` does not share the flags of the process's descriptor
-  bool is_cancelled = false;  ///< of a timer
-  std::optional<FileTimes::Times*> times = {};  ///< null: it is no regular file; nothing: not yet known
+struct File;
 
-  bool predates_copy = false;                    ///< It was open when the layer copied its file.
-  std::shared_ptr<const Descriptor> moved = {};  ///< leads to its place, once a Mover has moved it
+/// A file that is always ready, such as one on disk.
+struct PlainFile {
+  /// The file's virtual timestamps. Unset until the first write, and null if it is not a regular file.
+  std::optional<FileTimes::Times*> times = {};
+};
 
-  // ---- A virtual socket, and the options that the program set, by level and name.
-  using Options = std::map<std::pair<int, int>, std::string>;
-  std::shared_ptr<net::Socket> socket = {};
-  Options options = {};
+/// /dev/random or /dev/urandom.
+struct RandomDevice {};
 
-  pid_t owner = 0;              ///< that gets SIGIO, with O_ASYNC
-  std::uint64_t signalled = 0;  ///< the edges of the socket at the last such signal
+struct StandardInput {};
+struct StandardOutput {};
 
-  /// Of a netlink socket on a virtual network: the other end of the Unix socket that stands for it.
-  Descriptor kernel = {};
+/// A pipe, an eventfd or a similar kernel object. Polling `File::ours` shows whether it is ready.
+struct PollableFile {};
 
-  // ---- An epoll file, and the virtual sockets in it, by descriptor.
+/// An epoll instance. The kernel watches real files, and the host watches virtual sockets.
+struct EpollFile {
+  /// The registration of a virtual socket, or of a nested epoll instance.
   struct Watch {
     std::weak_ptr<File> file;
     std::uint32_t events;
     std::uint64_t data;
     bool is_new = true;
-    bool is_spent = false;      ///< by EPOLLONESHOT
-    std::uint64_t seen_in = 0;  ///< the edges of the socket when it was last reported
+    bool is_spent = false;      ///< Whether EPOLLONESHOT has disabled the watch.
+    std::uint64_t seen_in = 0;  ///< The socket's edge counters when it was last reported.
     std::uint64_t seen_out = 0;
   };
-  bool is_epoll = false;
-  std::map<int, Watch> watches = {};
+
+  std::map<int, Watch> watches = {};  ///< By descriptor.
   /// The descriptors in `watches` that may have events. A socket adds its descriptor whenever it changes.
+  /// Null until the first watch is added.
   std::shared_ptr<std::set<int>> ready = {};
-  bool has_kernel_watches = false;  ///< The kernel's epoll file has had a file to watch.
-  int last_reported = -1;
+  bool has_kernel_watches = false;  ///< Whether a file was ever registered with the kernel's instance.
+  int last_reported = -1;           ///< The descriptor after which the next `epoll_wait` starts its scan.
 };
+
+/// A socket of the real kernel, such as a Unix socket. It is pollable, and may have a timeout.
+struct KernelSocket {
+  /// Open only for an emulated netlink socket: the end of the socket pair on which the host sends replies.
+  Descriptor kernel = {};
+};
+
+/// A timerfd. It is implemented as an eventfd, which a virtual timer increments.
+struct TimerFile {
+  bool is_cancelled = false;  ///< Whether a clock step has cancelled it (TFD_TIMER_CANCEL_ON_SET).
+};
+
+/// A signalfd. It is ready if one of `signals` is pending for the process that polls it.
+struct SignalFile {
+  std::uint64_t signals = 0;
+};
+
+/// A TCP or UDP socket on the virtual network. `File::ours` is a placeholder that only holds the flags.
+struct VirtualSocket {
+  using Options = std::map<std::pair<int, int>, std::string>;
+
+  std::shared_ptr<net::Socket> socket;  ///< Never null.
+  Options options = {};                 ///< The options that the program has set, by level and name.
+  pid_t owner = 0;                      ///< The receiver of SIGIO, if O_ASYNC is set.
+  std::uint64_t signalled = 0;          ///< The socket's input edge counter at the last check for SIGIO.
+};
+
+/// An open file description. Duplicated and inherited descriptors share it, and `ours` closes with the last
+/// of them.
+struct File {
+  using Kind = std::variant<PlainFile, RandomDevice, StandardInput, StandardOutput, PollableFile, EpollFile,
+                            KernelSocket, TimerFile, SignalFile, VirtualSocket>;
+
+  Kind kind = PlainFile{};
+  Descriptor ours = {};      ///< The host's descriptor. Not open for a file on disk that the process opened.
+  bool is_reopened = false;  ///< Whether `ours` was opened separately, and so has its own flags.
+
+  // These two apply to any file that has a path, including a named pipe.
+  bool predates_copy = false;  ///< Whether it was open when the overlay copied it to the upper layer.
+  /// Descriptor of the file's new location after an emulated rename.
+  std::shared_ptr<const Descriptor> moved = {};
+
+  /// Whether the file is of one of these kinds.
+  template <typename... Kinds>
+  bool is() const {
+    return (std::holds_alternative<Kinds>(kind) || ...);
+  }
+
+  /// Returns the state of a file that the caller knows to be of kind `T`.
+  template <typename T, typename Self>
+  auto& as(this Self& self) {
+    HEARSAY_CHECK(std::holds_alternative<T>(self.kind), "a file is used as another kind of file");
+    return std::get<T>(self.kind);
+  }
+};
+
+/// Returns the state of `file` if it is of kind `T`. Returns null for another kind, or if `file` is null.
+template <typename T>
+T* file_as(const std::shared_ptr<File>& file) {
+  return file ? std::get_if<T>(&file->kind) : nullptr;
+}
 
 class Files {
  public:

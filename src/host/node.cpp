@@ -181,8 +181,8 @@ void Node::launch(Tick now) {
   process_ = host::start(launches, standard, &*filter, isolation);
   if (is_traced_) tracer_ = std::make_unique<Tracer>(std::vector{process_}, process_);
   Files files;
-  files.set(STDIN_FILENO, std::make_shared<File>(File{File::Kind::input, std::move(their_input)}));
-  files.set(STDOUT_FILENO, std::make_shared<File>(File{File::Kind::output, std::move(their_output)}));
+  files.set(STDIN_FILENO, std::make_shared<File>(File{StandardInput{}, std::move(their_input)}));
+  files.set(STDOUT_FILENO, std::make_shared<File>(File{StandardOutput{}, std::move(their_output)}));
   if (has_network) files.set(STDERR_FILENO, files.known(STDOUT_FILENO));
   supervisor_ = std::make_unique<Supervisor>(
       Machine{standard_, filter->listener(), setup_.randomness->with(setup_.incarnation++),

@@ -46,14 +46,15 @@ bool stamp_written(const Syscall& call, int descriptor) {
   std::shared_ptr<File> file = call.process.files.known(descriptor);
   if (!file && S_ISREG(status_of_file(path_of_file(call.process.id(), descriptor)).st_mode))
     file = call.file(descriptor);
-  if (!file || file->kind != File::Kind::plain) return false;
-  if (!file->times) {
+  auto* const plain = file_as<PlainFile>(file);
+  if (plain == nullptr) return false;
+  if (!plain->times) {
     const std::filesystem::path place = place_at(call, descriptor);
-    file->times =
+    plain->times =
         S_ISREG(status_of_file(place).st_mode) ? call.machine.disk->times().of(place, true) : nullptr;
   }
-  if (*file->times != nullptr) (*file->times)->modified = (*file->times)->changed = call.machine.date();
-  return *file->times != nullptr;
+  if (*plain->times != nullptr) (*plain->times)->modified = (*plain->times)->changed = call.machine.date();
+  return *plain->times != nullptr;
 }
 
 struct Write {
@@ -248,8 +249,7 @@ bool is_stop_before(const Syscall& call, const TrappedCall& row) {
   if (const std::optional<OpenRequest> opening = opening_of(call))
     return (opening->flags & (O_CREAT | O_TRUNC)) != 0 && call.machine.stops_before(true);
   const std::shared_ptr<File> file = row.is_write ? call.file(call.integer(0)) : nullptr;
-  return file && (file->kind == File::Kind::plain || file->kind == File::Kind::network) &&
-         call.machine.stops_before(file->kind == File::Kind::plain);
+  return file && file->is<PlainFile, VirtualSocket>() && call.machine.stops_before(file->is<PlainFile>());
 }
 
 SyscallFamily disk_calls() {

@@ -37,7 +37,7 @@ namespace {
 SyscallResult open_text(Syscall& call, const std::string& text, int flags) {
   Descriptor file(memfd_create("text", MFD_CLOEXEC));
   if (file && pwrite(file.number(), text.data(), text.size(), 0) < 0) return SyscallResult::give(-errno);
-  return give_file(call, File::Kind::plain, std::move(file), flags);
+  return give_file(call, PlainFile{}, std::move(file), flags);
 }
 
 /// The real text, without the flags that recommend the processor's own clock. That clock is real, and cannot
@@ -112,9 +112,9 @@ bool opens_file_of_log(const Syscall& call, const std::string& path) {
 /// Gives the process its standard error once more. If that is the file of the log, it must keep its lines.
 SyscallResult open_standard_error(Syscall& call, int flags) {
   const std::shared_ptr<File> known = call.file(STDERR_FILENO);
-  return known && known->kind != File::Kind::plain && !known->is_reopened
+  return known && !known->is<PlainFile>() && !known->is_reopened
              ? SyscallResult::give(call.add_file(known, flags))
-             : give_file(call, File::Kind::plain,
+             : give_file(call, PlainFile{},
                          open_in_proc(path_of_file(call.process.id(), STDERR_FILENO),
                                       (flags & ~O_TRUNC) | O_APPEND),
                          flags);
@@ -124,8 +124,7 @@ SyscallResult open_standard_error(Syscall& call, int flags) {
 SyscallResult open_counters(Syscall& call, const std::filesystem::path& path, int flags) {
   if (std::error_code told_by_open; (flags & O_CREAT) != 0)
     std::filesystem::create_directories(path.parent_path(), told_by_open);
-  return give_file(call, File::Kind::plain, Descriptor(open(path.c_str(), flags | O_CLOEXEC, DEFFILEMODE)),
-                   flags);
+  return give_file(call, PlainFile{}, Descriptor(open(path.c_str(), flags | O_CLOEXEC, DEFFILEMODE)), flags);
 }
 
 SyscallResult open_on_disk(Syscall& call, const NamedPath& path, int flags) {
@@ -179,7 +178,7 @@ SyscallResult on_open(Syscall& call) {
   }
   if (path.starts_with(kCountersOfJava)) return SyscallResult::give(-EACCES);
   const std::string real = real_path(call.machine, path);
-  if (real != path) return give_file(call, File::Kind::plain, open_in_proc(real, flags), flags);
+  if (real != path) return give_file(call, PlainFile{}, open_in_proc(real, flags), flags);
   const NamedPath named = {opening.folder, path, (flags & (O_NOFOLLOW | O_EXCL)) == 0};
   if ((flags & O_ACCMODE) == O_RDONLY && is_being_rewritten(call, named))
     return SyscallResult::wait({.until = call.after(kNanosInMillisecond), .on_timeout = on_open});
@@ -192,14 +191,12 @@ SyscallResult on_pipe(Syscall& call) {
   const int flags = call.number() == SYS_pipe2 ? call.integer(1) : 0;
   std::array<int, 2> ends = {};
   if (pipe2(ends.data(), flags | O_CLOEXEC) != 0) return SyscallResult::give(-errno);
-  return give_pair(call, File::Kind::pollable, ends, flags, 0);
+  return give_pair<PollableFile>(call, ends, flags, 0);
 }
 
 SyscallResult on_epoll_create(Syscall& call) {
   const int flags = call.number() == SYS_epoll_create1 ? call.integer(0) : 0;
-  File epoll = {
-      .kind = File::Kind::pollable, .ours = Descriptor(epoll_create1(flags | O_CLOEXEC)), .is_epoll = true};
-  const auto file = std::make_shared<File>(std::move(epoll));
+  const auto file = std::make_shared<File>(File{EpollFile{}, Descriptor(epoll_create1(flags | O_CLOEXEC))});
   if (std::exchange(call.process.keeps_place_for_epoll, false) && call.add_file(file, flags, kEpollOfGo) >= 0)
     return SyscallResult::give(kEpollOfGo);
   return SyscallResult::give(call.add_file(file, flags));
@@ -208,17 +205,17 @@ SyscallResult on_epoll_create(Syscall& call) {
 SyscallResult on_eventfd(Syscall& call) {
   const int flags = call.number() == SYS_eventfd2 ? call.integer(1) : 0;
   const auto count = static_cast<unsigned>(call.argument(0));
-  return give_file(call, File::Kind::pollable, Descriptor(eventfd(count, flags | O_CLOEXEC)), flags);
+  return give_file(call, PollableFile{}, Descriptor(eventfd(count, flags | O_CLOEXEC)), flags);
 }
 
 SyscallResult on_inotify_init(Syscall& call) {
   const int flags = call.number() == SYS_inotify_init1 ? call.integer(0) : 0;
-  return give_file(call, File::Kind::pollable, Descriptor(inotify_init1(flags | O_CLOEXEC)), flags);
+  return give_file(call, PollableFile{}, Descriptor(inotify_init1(flags | O_CLOEXEC)), flags);
 }
 
 SyscallResult on_pidfd_open(Syscall& call) {
   const pid_t process = real_id(call.machine, call.integer(0));
-  return give_file(call, File::Kind::pollable, Descriptor(syscall(SYS_pidfd_open, process, call.integer(1))),
+  return give_file(call, PollableFile{}, Descriptor(syscall(SYS_pidfd_open, process, call.integer(1))),
                    O_CLOEXEC);
 }
 
@@ -283,20 +280,8 @@ std::optional<OpenRequest> opening_of(const Syscall& call) {
 
 SyscallResult give_file(Syscall& call, File::Kind kind, Descriptor ours, int flags) {
   if (!ours) return SyscallResult::give(-errno);
-  return SyscallResult::give(call.add_file(std::make_shared<File>(File{kind, std::move(ours)}), flags));
-}
-
-SyscallResult give_pair(Syscall& call, File::Kind kind, const std::array<int, 2>& ours, int flags,
-                        int argument) {
-  std::array<Descriptor, 2> files = {Descriptor(ours[0]), Descriptor(ours[1])};
-  std::array<int, 2> numbers = {};
-  for (std::size_t i = 0; i < 2; ++i) {
-    const SyscallResult answer = give_file(call, kind, std::move(files[i]), flags);
-    if (answer.result < 0) return answer;
-    numbers[i] = static_cast<int>(answer.result);
-  }
-  call.put(argument, numbers);
-  return SyscallResult::give(0);
+  return SyscallResult::give(
+      call.add_file(std::make_shared<File>(File{std::move(kind), std::move(ours)}), flags));
 }
 
 SyscallFamily file_calls() {
@@ -326,7 +311,7 @@ void keep_place_for_epoll(const Syscall& call) {
   Process& process = call.process;
   process.keeps_place_for_epoll =
       process.is_go && call.machine.network != nullptr && !is_open(process.id(), kEpollOfGo) &&
-      call.add_file(std::make_shared<File>(File{.kind = File::Kind::plain,
+      call.add_file(std::make_shared<File>(File{.kind = PlainFile{},
                                                 .ours = Descriptor(open("/dev/null", O_RDONLY | O_CLOEXEC))}),
                     O_CLOEXEC, kEpollOfGo) >= 0;
 }

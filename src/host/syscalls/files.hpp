@@ -3,8 +3,10 @@
 // What the handlers of files, streams, polls and sockets share.
 
 #include <array>
+#include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <utility>
 #include <vector>
 
 #include "host/syscalls/call.hpp"
@@ -28,8 +30,18 @@ int flags_of_transfer(const Syscall& call);
 SyscallResult give_file(Syscall& call, File::Kind kind, Descriptor ours, int flags);
 
 /// The same for two descriptors, which it takes over. Writes their numbers to where `argument` points.
-SyscallResult give_pair(Syscall& call, File::Kind kind, const std::array<int, 2>& ours, int flags,
-                        int argument);
+template <typename Kind>
+SyscallResult give_pair(Syscall& call, const std::array<int, 2>& ours, int flags, int argument) {
+  std::array<Descriptor, 2> files = {Descriptor(ours[0]), Descriptor(ours[1])};
+  std::array<int, 2> numbers = {};
+  for (std::size_t i = 0; i < 2; ++i) {
+    const SyscallResult answer = give_file(call, Kind{}, std::move(files[i]), flags);
+    if (answer.result < 0) return answer;
+    numbers[i] = static_cast<int>(answer.result);
+  }
+  call.put(argument, numbers);
+  return SyscallResult::give(0);
+}
 
 /// Which of the `events` of poll the file has now.
 short events_of(const Syscall& call, const File& file, short events);

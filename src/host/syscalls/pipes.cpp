@@ -38,8 +38,8 @@ long write_at_once(const File& file, const std::string& bytes) {
   const int number = file.ours.number();
   const int flags = fcntl(number, F_GETFL);
   fcntl(number, F_SETFL, flags | O_NONBLOCK);
-  const long count = file.kind == File::Kind::socket ? send(number, bytes.data(), bytes.size(), MSG_NOSIGNAL)
-                                                     : write(number, bytes.data(), bytes.size());
+  const long count = file.is<KernelSocket>() ? send(number, bytes.data(), bytes.size(), MSG_NOSIGNAL)
+                                             : write(number, bytes.data(), bytes.size());
   const int error = errno;
   fcntl(number, F_SETFL, flags);
   return count < 0 ? -error : count;
@@ -84,7 +84,7 @@ SyscallResult wait_to_write(Syscall& asked) {
   const bool sends = asked.number() == SYS_sendto || asked.number() == SYS_sendmsg;
   const std::shared_ptr<File> file =
       sends ? asked.process.files.known(asked.integer(0)) : asked.file(asked.integer(0));
-  if (!file || (file->kind != File::Kind::pollable && file->kind != File::Kind::socket) ||
+  if (!file || !file->is<PollableFile, EpollFile, KernelSocket>() ||
       (flags_of_transfer(asked) & MSG_DONTWAIT) != 0 || is_non_blocking(asked, *file))
     return SyscallResult::go_on();
   asked.thread.moved = 0;

@@ -76,7 +76,7 @@ void look_at_files(const Syscall& call, std::vector<pollfd>& files) {
 
 /// A call without a timeout has found nothing to read from this descriptor.
 void note_endless_wait(const Syscall& call, int descriptor) {
-  if (const std::shared_ptr<File> file = virtual_socket(call, descriptor)) file->socket->note_wait();
+  if (const std::shared_ptr<File> file = virtual_socket(call, descriptor)) socket_of(*file).note_wait();
 }
 
 // ---- poll
@@ -197,8 +197,11 @@ bool watches_pending_signal(const Syscall& call) {
   std::ifstream watches(fmt::format("/proc/{}/fdinfo/{}", call.process.id(), call.integer(0)));
   int number = 0;
   for (std::string word; watches >> word;)
-    if (const auto file = word == "tfd:" && watches >> number ? files.known(number) : nullptr)
-      if (file->is_epoll || (file->signals & pending) != 0) return true;
+    if (const std::shared_ptr<File> file =
+            word == "tfd:" && watches >> number ? files.known(number) : nullptr) {
+      const auto* const signalfd = file_as<SignalFile>(file);
+      if (file->is<EpollFile>() || (signalfd != nullptr && (signalfd->signals & pending) != 0)) return true;
+    }
   return false;
 }
 
@@ -206,8 +209,9 @@ bool watches_pending_signal(const Syscall& call) {
 std::optional<SyscallResult> look_for_epoll(Syscall& call) {
   call.machine.standard.flush();
   if (watches_pending_signal(call) || lets_signal_in(call)) return SyscallResult::go_on();
-  if (const std::shared_ptr<File> epoll = call.process.files.known(call.integer(0))) {
-    if (const std::optional<SyscallResult> answer = give_virtual_events(call, *epoll)) return answer;
+  const std::shared_ptr<File> file = call.process.files.known(call.integer(0));
+  if (const auto* const epoll = file_as<EpollFile>(file)) {
+    if (const std::optional<SyscallResult> answer = give_virtual_events(call, *file)) return answer;
     if (epoll->ready && !epoll->has_kernel_watches) return {};
   }
   return go_on_if_readable(call);
@@ -226,13 +230,16 @@ SyscallResult on_epoll_wait(Syscall& call) {
 }  // namespace
 
 short events_of(const Syscall& call, const File& file, short events) {
-  if (file.kind == File::Kind::plain || file.kind == File::Kind::random)
+  if (file.is<PlainFile, RandomDevice>())
     return static_cast<short>(events & (POLLIN | POLLOUT | POLLRDNORM | POLLWRNORM));
-  if (file.socket) return static_cast<short>(file.socket->events() & (events | POLLERR | POLLHUP));
-  if (has_virtual_events(file)) return static_cast<short>(events & POLLIN);
-  if (file.kind == File::Kind::signals)
-    return static_cast<short>((call.pending_signals() & file.signals) != 0 ? events & POLLIN : 0);
-  if (file.kind == File::Kind::output)
+  if (file.is<VirtualSocket>())
+    return static_cast<short>(socket_of(file).events() & (events | POLLERR | POLLHUP));
+  if (file.is<EpollFile>() && has_virtual_events(file.as<EpollFile>()))
+    return static_cast<short>(events & POLLIN);
+  if (file.is<SignalFile>())
+    return static_cast<short>((call.pending_signals() & file.as<SignalFile>().signals) != 0 ? events & POLLIN
+                                                                                            : 0);
+  if (file.is<StandardOutput>())
     call.machine.standard.drain();
   else
     call.machine.standard.flush();

@@ -127,13 +127,13 @@ SyscallResult on_signalfd(Syscall& call) {
   const int flags = call.number() == SYS_signalfd4 ? call.integer(3) : 0;
   const bool is_new = call.integer(0) == -1;
   const SyscallResult answer =
-      is_new ? give_file(call, File::Kind::signals,
+      is_new ? give_file(call, SignalFile{},
                          Descriptor(syscall(SYS_signalfd4, -1, &signals, sizeof signals, flags | O_CLOEXEC)),
                          flags)
              : SyscallResult::go_on();
   const std::shared_ptr<File> file =
       call.process.files.known(is_new ? static_cast<int>(answer.result) : call.integer(0));
-  if (file && file->kind == File::Kind::signals) file->signals = signals;
+  if (auto* const signalfd = file_as<SignalFile>(file)) signalfd->signals = signals;
   return answer;
 }
 

@@ -37,7 +37,7 @@ namespace {
 SyscallResult on_socket(Syscall& call) {
   if (call.integer(0) == AF_NETLINK) return SyscallResult::go_on();
   const int type = call.integer(1);
-  return give_file(call, File::Kind::socket,
+  return give_file(call, KernelSocket{},
                    Descriptor(socket(call.integer(0), type | SOCK_CLOEXEC, call.integer(2))), type);
 }
 
@@ -45,7 +45,7 @@ SyscallResult on_socketpair(Syscall& call) {
   std::array<int, 2> pair = {};
   if (socketpair(call.integer(0), call.integer(1) | SOCK_CLOEXEC, call.integer(2), pair.data()) != 0)
     return SyscallResult::give(-errno);
-  return give_pair(call, File::Kind::socket, pair, call.integer(1), 3);
+  return give_pair<KernelSocket>(call, pair, call.integer(1), 3);
 }
 
 /// One spelling for each path, whichever folder the process is in.
@@ -97,7 +97,7 @@ SyscallResult bind_free_port(const Syscall& call) {
   const std::shared_ptr<File> file = call.file(call.integer(0));
   sockaddr_in6 address = {};
   const auto size = std::min<socklen_t>(static_cast<socklen_t>(call.argument(2)), sizeof address);
-  if (!file || file->kind != File::Kind::socket || !call.process.read(call.argument(1), &address, size))
+  if (!file || !file->is<KernelSocket>() || !call.process.read(call.argument(1), &address, size))
     return SyscallResult::go_on();
   address.sin6_port = 0;
   return answer_of(bind(file->ours.number(), reinterpret_cast<sockaddr*>(&address), size));
@@ -211,7 +211,7 @@ std::optional<SyscallResult> send_if_space(Syscall& call) {
   const auto [name, size] = destination_of_send(call);
   const SyscallResult answer = reach(call, name, size, "it sends network packets");
   const std::shared_ptr<File> file = call.process.files.known(call.integer(0));
-  if (answer.kind != SyscallResult::Kind::go_on || !file || file->kind != File::Kind::socket ||
+  if (answer.kind != SyscallResult::Kind::go_on || !file || !file->is<KernelSocket>() ||
       (flags_of_transfer(call) & MSG_DONTWAIT) != 0 || is_non_blocking(call, *file))
     return answer;
   const bool is_full = name == 0 ? events_of(call, *file, POLLOUT) == 0
@@ -240,13 +240,13 @@ std::optional<SyscallResult> accept_connection(Syscall& call) {
     call.process.write(call.argument(1), &peer, std::min(size, call.get<socklen_t>(2)));
     call.put(2, size);
   }
-  return give_file(call, File::Kind::socket, std::move(ours), flags);
+  return give_file(call, KernelSocket{}, std::move(ours), flags);
 }
 
 /// The kernel answers a netlink socket at once.
 SyscallResult on_receive(Syscall& call) {
   const std::shared_ptr<File> file = call.process.files.known(call.integer(0));
-  if (!file || file->kind != File::Kind::socket) return SyscallResult::go_on();
+  if (!file || !file->is<KernelSocket>()) return SyscallResult::go_on();
   if (call.number() == SYS_accept || call.number() == SYS_accept4)
     return wait_to_read(call, *file, accept_connection);
   return wait_to_read(call, *file, receive_from_abstract_name, (flags_of_transfer(call) & MSG_DONTWAIT) == 0);

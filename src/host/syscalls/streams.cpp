@@ -55,20 +55,20 @@ SyscallResult read_random(Syscall& call) {
 
 std::optional<SyscallResult> read_timer(Syscall& call) {
   const std::shared_ptr<File> file = call.file(call.integer(0));
-  return file && file->is_cancelled && take_expirations(*file) ? SyscallResult::give(-ECANCELED)
-                                                               : go_on_if_readable(call);
+  const auto* const timer = file_as<TimerFile>(file);
+  return timer != nullptr && timer->is_cancelled && take_expirations(*file) ? SyscallResult::give(-ECANCELED)
+                                                                            : go_on_if_readable(call);
 }
 
 SyscallResult on_read(Syscall& call) {
   const std::shared_ptr<File> file = call.file(call.integer(0));
-  if (!file || file->kind == File::Kind::plain || file->kind == File::Kind::output || call.argument(2) == 0)
-    return SyscallResult::go_on();
-  if (file->kind == File::Kind::random) return read_random(call);
-  const bool is_input = file->kind == File::Kind::input;
+  if (!file || file->is<PlainFile, StandardOutput>() || call.argument(2) == 0) return SyscallResult::go_on();
+  if (file->is<RandomDevice>()) return read_random(call);
+  const bool is_input = file->is<StandardInput>();
   SyscallResult answer = wait_to_read(call, *file,
-                                      is_input                          ? read_input
-                                      : file->kind == File::Kind::timer ? read_timer
-                                                                        : go_on_if_readable);
+                                      is_input                ? read_input
+                                      : file->is<TimerFile>() ? read_timer
+                                                              : go_on_if_readable);
   answer.waits.reads_input = is_input;
   return answer;
 }
@@ -100,9 +100,9 @@ bool writes_output_elsewhere(Syscall& call) {
   const std::shared_ptr<File> file = call.file(number);
   if (!file) return false;
   if (number != STDOUT_FILENO && number != STDERR_FILENO)
-    return file->is_reopened && file->kind == File::Kind::pollable;
+    return file->is_reopened && file->is<PollableFile>();
   std::error_code error;
-  return file->kind != File::Kind::plain ||
+  return !file->is<PlainFile>() ||
          std::filesystem::read_symlink(path_of_file(call.process.id(), number), error) != "/dev/null";
 }
 
@@ -112,7 +112,7 @@ SyscallResult on_write(Syscall& call) {
   Machine& machine = call.machine;
   const bool notes_output = machine.traces.begins != nullptr;
   const std::shared_ptr<File> file = call.process.files.known(call.integer(0));
-  if (!file || file->kind != File::Kind::output) {
+  if (!file || !file->is<StandardOutput>()) {
     if (notes_output && writes_output_elsewhere(call))
       note_output(call, bytes_to_write(call, kMaxRelayed).value_or(""), true);
     return wait_to_write(call);
@@ -139,7 +139,7 @@ bool is_non_blocking(const Syscall& call, const File& file) {
 Nanos timeout_of_real(const File& file, int option) {
   timeval timeout = {};
   socklen_t size = sizeof timeout;
-  if (file.kind == File::Kind::socket) getsockopt(file.ours.number(), SOL_SOCKET, option, &timeout, &size);
+  if (file.is<KernelSocket>()) getsockopt(file.ours.number(), SOL_SOCKET, option, &timeout, &size);
   return nanos(timeout) == 0 ? kForever : nanos(timeout);
 }
 

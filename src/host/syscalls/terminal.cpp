@@ -55,7 +55,7 @@ bool is_of_assertions(const Syscall& call, int descriptor) {
 bool is_needed_output(const Syscall& call, int descriptor, bool may_be_pipe = true) {
   const std::shared_ptr<File> file = call.process.files.known(descriptor);
   return call.machine.is_server() && descriptor == STDOUT_FILENO && file &&
-         (file->kind == File::Kind::output || (may_be_pipe && file->kind == File::Kind::pollable));
+         (file->is<StandardOutput>() || (may_be_pipe && file->is<PollableFile, EpollFile>()));
 }
 
 }  // namespace

@@ -180,7 +180,7 @@ SyscallResult on_timerfd_create(Syscall& call) {
       (call.integer(1) & ~(TFD_CLOEXEC | TFD_NONBLOCK)) != 0)
     return SyscallResult::give(-EINVAL);
   const auto file =
-      std::make_shared<File>(File{File::Kind::timer, Descriptor(eventfd(0, call.integer(1) | EFD_CLOEXEC))});
+      std::make_shared<File>(File{TimerFile{}, Descriptor(eventfd(0, call.integer(1) | EFD_CLOEXEC))});
   const int descriptor = call.add_file(file, call.integer(1));
   call.machine.timers.push_back({.file = file, .shows_date = shows_date(call.integer(0))});
   return SyscallResult::give(descriptor);
@@ -188,7 +188,7 @@ SyscallResult on_timerfd_create(Syscall& call) {
 
 SyscallResult on_timerfd(Syscall& call) {
   const std::shared_ptr<File> file = call.process.files.known(call.integer(0));
-  if (!file || file->kind != File::Kind::timer) return SyscallResult::go_on();
+  if (!file || !file->is<TimerFile>()) return SyscallResult::go_on();
   Timer& timer =
       *std::ranges::find(call.machine.timers, file, [](const Timer& each) { return each.file.lock(); });
   const bool only_reads = call.number() == SYS_timerfd_gettime;
@@ -211,14 +211,14 @@ SyscallResult on_timerfd(Syscall& call) {
 bool take_expirations(File& timer) {
   pollfd expired = {timer.ours.number(), POLLIN, 0};
   if (eventfd_t count = 0; poll(&expired, 1, 0) > 0) eventfd_read(expired.fd, &count);
-  return std::exchange(timer.is_cancelled, false);
+  return std::exchange(timer.as<TimerFile>().is_cancelled, false);
 }
 
 void step_timers(Machine& machine, Nanos step) {
   for (Timer& timer : machine.timers) {
     if (timer.is_set_to_date && timer.at != kForever) timer.at -= step;
     if (const std::shared_ptr<File> file = timer.file.lock(); file && timer.cancels) {
-      file->is_cancelled = true;
+      file->as<TimerFile>().is_cancelled = true;
       eventfd_write(file->ours.number(), 1);
     }
   }

@@ -68,7 +68,7 @@ bool for_each_piece(const Transfer& transfer, std::uint64_t from, std::uint64_t 
 
 /// Sends what fits of a message, from its byte `from` on.
 std::int64_t send_part(Syscall& call, File& file, const Transfer& transfer, std::uint64_t from) {
-  net::Socket& socket = *file.socket;
+  net::Socket& socket = socket_of(file);
   if ((flags_of_transfer(call) & MSG_OOB) != 0) call.machine.network->lacks("urgent data of TCP");
   const bool is_datagram = socket.protocol() == net::Protocol::udp;
   if (from > 0 && socket.tcp() != nullptr && socket.tcp()->error() != 0) return 0;  // The next call gets it.
@@ -88,7 +88,7 @@ std::int64_t send_part(Syscall& call, File& file, const Transfer& transfer, std:
 
 /// Receives into a message, from its byte `from` on.
 std::int64_t receive_part(Syscall& call, File& file, const Transfer& transfer, std::uint64_t from) {
-  net::Socket& socket = *file.socket;
+  net::Socket& socket = socket_of(file);
   const int flags = flags_of_transfer(call);
   const bool is_datagram = socket.protocol() == net::Protocol::udp;
   if ((flags & MSG_ERRQUEUE) != 0) call.machine.network->lacks("the queue of a socket's errors");
@@ -177,13 +177,13 @@ std::optional<SyscallResult> send_bytes(Syscall& call, File& file) {
 std::optional<SyscallResult> receive_bytes(Syscall& call, File& file) {
   if (is_of_many(call)) return move_many(call, file, false);
   const Transfer transfer = transfer_of(call, 0, false);
-  const bool is_stream = file.socket->protocol() == net::Protocol::tcp;
+  const bool is_stream = socket_of(file).protocol() == net::Protocol::tcp;
   const bool wants_all = is_stream && (flags_of_transfer(call) & (MSG_WAITALL | MSG_PEEK)) == MSG_WAITALL;
   if (is_stream && transfer.size() == 0) return SyscallResult::give(0);
   const bool peeks_all = is_stream && (flags_of_transfer(call) & (MSG_WAITALL | MSG_PEEK | MSG_DONTWAIT)) ==
                                           (MSG_WAITALL | MSG_PEEK);
-  if (peeks_all && !is_non_blocking(call, file) && file.socket->unread() < transfer.size() &&
-      (file.socket->events() & (POLLRDHUP | POLLHUP | POLLERR)) == 0)
+  if (peeks_all && !is_non_blocking(call, file) && socket_of(file).unread() < transfer.size() &&
+      (socket_of(file).events() & (POLLRDHUP | POLLHUP | POLLERR)) == 0)
     return {};
   for (;;) {
     const std::int64_t result = receive_part(call, file, transfer, call.thread.moved);
@@ -213,7 +213,7 @@ void move_position(Syscall& call, const std::string& path, off_t position) {
   const int flags = static_cast<int>(file_info(call.process.id(), call.integer(1), "flags:", 8));
   Descriptor anew(open(path.c_str(), (flags & ~(O_NOFOLLOW | O_TMPFILE)) | O_CLOEXEC));
   lseek(anew.number(), position, SEEK_SET);
-  call.add_file(std::make_shared<File>(File{File::Kind::plain, std::move(anew)}), flags, call.integer(1));
+  call.add_file(std::make_shared<File>(File{PlainFile{}, std::move(anew)}), flags, call.integer(1));
 }
 
 std::optional<SyscallResult> send_file(Syscall& call, File& file) {
@@ -224,12 +224,12 @@ std::optional<SyscallResult> send_file(Syscall& call, File& file) {
     const off_t offset =
         has_offset ? call.get<off_t>(2) : file_info(call.process.id(), call.integer(1), "pos:", 10);
     std::string bytes(
-        std::min<std::uint64_t>(call.argument(3) - from, std::max<std::size_t>(file.socket->space(), 1)),
+        std::min<std::uint64_t>(call.argument(3) - from, std::max<std::size_t>(socket_of(file).space(), 1)),
         '\0');
     const ssize_t count = pread(source.number(), bytes.data(), bytes.size(), offset);
     if (count <= 0) return count == 0 ? 0 : -EINVAL;
     const std::int64_t sent =
-        file.socket->send(std::string_view(bytes).substr(0, static_cast<std::size_t>(count)));
+        socket_of(file).send(std::string_view(bytes).substr(0, static_cast<std::size_t>(count)));
     if (sent > 0) has_offset ? call.put(2, offset + sent) : move_position(call, path, offset + sent);
     return sent;
   });
@@ -244,7 +244,7 @@ SyscallResult on_sendfile(Syscall& call, File& file) {
 SyscallResult on_splice(Syscall& call) {
   const auto is_socket = [&](int descriptor) {
     const std::shared_ptr<File> file = call.process.files.known(descriptor);
-    return file && (file->socket || file->kind == File::Kind::socket);
+    return file && file->is<VirtualSocket, KernelSocket>();
   };
   return is_socket(call.integer(0)) || is_socket(call.integer(2)) ? SyscallResult::give(-EINVAL)
                                                                   : SyscallResult::go_on();

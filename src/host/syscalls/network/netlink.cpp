@@ -128,7 +128,7 @@ SyscallResult send_netlink(Syscall& call, const File& file) {
     const std::string reply =
         answer_netlink(*call.machine.network, request,
                        bytes.substr(at + sizeof request, request.nlmsg_len - sizeof request));
-    send(file.kernel.number(), reply.data(), reply.size(), MSG_DONTWAIT | MSG_NOSIGNAL);
+    send(file.as<KernelSocket>().kernel.number(), reply.data(), reply.size(), MSG_DONTWAIT | MSG_NOSIGNAL);
   }
   return SyscallResult::give(std::ssize(bytes));
 }
@@ -176,10 +176,10 @@ SyscallResult open_netlink(Syscall& call) {
   if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC | (call.integer(1) & SOCK_NONBLOCK), 0,
                  pair.data()) != 0)
     return SyscallResult::give(-errno);
-  return SyscallResult::give(call.add_file(
-      std::make_shared<File>(
-          File{.kind = File::Kind::socket, .ours = Descriptor(pair[0]), .kernel = Descriptor(pair[1])}),
-      call.integer(1)));
+  return SyscallResult::give(
+      call.add_file(std::make_shared<File>(File{.kind = KernelSocket{.kernel = Descriptor(pair[1])},
+                                                .ours = Descriptor(pair[0])}),
+                    call.integer(1)));
 }
 
 SyscallResult handle_netlink(Syscall& call, File& file) {

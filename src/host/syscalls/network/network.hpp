@@ -22,6 +22,9 @@ namespace hearsay::host {
 /// The virtual socket that a descriptor refers to; null if it is anything else.
 std::shared_ptr<File> virtual_socket(const Syscall& call, int descriptor);
 
+/// Returns the network stack's socket. `file` must be a virtual socket.
+inline net::Socket& socket_of(const File& file) { return *file.as<VirtualSocket>().socket; }
+
 /// Makes the kernel take a virtual socket for idle, before it polls the socket itself.
 void look_idle(const File& socket);
 
@@ -78,10 +81,10 @@ void write_address(const Syscall& call, const net::Socket& socket, const net::Ad
                    std::uint64_t at, std::uint64_t size_at);
 
 /// Whether an epoll file has an event of a virtual socket.
-bool has_virtual_events(const File& epoll);
+bool has_virtual_events(const EpollFile& epoll);
 
-/// Ends a call of epoll_wait with its events, if a virtual socket has one.
-std::optional<SyscallResult> give_virtual_events(Syscall& call, File& epoll);
+/// Ends a call of epoll_wait with its events, if a virtual socket has one. `file` must be an epoll file.
+std::optional<SyscallResult> give_virtual_events(Syscall& call, File& file);
 
 /// Call these before each trapped call, and the second also when packets have come.
 void take_passed_files(Machine& machine);

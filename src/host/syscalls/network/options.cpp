@@ -28,10 +28,12 @@ constexpr int kMaxBuffer = 4 << 20;    // Linux's rmem_max and wmem_max
 constexpr socklen_t kMaxOption = 256;  // bytes
 constexpr std::size_t kMaxOptions = 100;
 
+const VirtualSocket::Options& options_of(const File& file) { return file.as<VirtualSocket>().options; }
+
 template <class T>
 T option_of(const File& file, Option option, T usual = {}) {
-  const auto found = file.options.find(option);
-  if (found == file.options.end()) return usual;
+  const auto found = options_of(file).find(option);
+  if (found == options_of(file).end()) return usual;
   T value = {};
   std::memcpy(&value, found->second.data(), std::min(sizeof value, found->second.size()));
   return value;
@@ -46,7 +48,7 @@ int buffer_of(const File& file, int name) {
 
 /// 0 if the program leaves the size to TCP.
 std::size_t fixed_buffer_of(const File& file, int name) {
-  return file.options.contains({SOL_SOCKET, name}) ? static_cast<std::size_t>(buffer_of(file, name)) : 0;
+  return options_of(file).contains({SOL_SOCKET, name}) ? static_cast<std::size_t>(buffer_of(file, name)) : 0;
 }
 
 /// The interface that has this index, or else this address. 0 if both are 0, and -1 if there is none.
@@ -68,8 +70,8 @@ int interface_to_send(const net::Stack& stack, const std::string& value) {
 }
 
 net::Socket::Options effects_of(const net::Stack& stack, const File& file) {
-  const auto chosen = file.options.find({SOL_IP, IP_MULTICAST_IF});
-  const int interface = chosen == file.options.end() ? 0 : interface_to_send(stack, chosen->second);
+  const auto chosen = options_of(file).find({SOL_IP, IP_MULTICAST_IF});
+  const int interface = chosen == options_of(file).end() ? 0 : interface_to_send(stack, chosen->second);
   const auto is_set = [&](int level, int name) { return option_of<int>(file, {level, name}) != 0; };
   const auto seconds = [&](int name, Duration usual) {
     return std::max(option_of(file, {SOL_TCP, name}, static_cast<int>(usual / kSecond)), 1) * kSecond;
@@ -114,8 +116,8 @@ bool is_unknown(const File& file, Option option) {
       {SOL_SOCKET, 75}, {SOL_IP, 50}, {SOL_IPV6, 78}, {SOL_TCP, 37}, {SOL_UDP, 104}};  // of Linux 6.1
   const Option* const last = std::ranges::find(kLast, option.first, &Option::first);
   return last == std::end(kLast) || option.second < 0 || option > *last ||
-         std::ranges::contains(kUnknown, option) || (option.first == SOL_IPV6 && !file.socket->is_v6()) ||
-         (option.first == SOL_TCP && file.socket->protocol() != net::Protocol::tcp);
+         std::ranges::contains(kUnknown, option) || (option.first == SOL_IPV6 && !socket_of(file).is_v6()) ||
+         (option.first == SOL_TCP && socket_of(file).protocol() != net::Protocol::tcp);
 }
 
 /// The group of an ip_mreq, an ipv6_mreq or a group_req. Nothing if the option has none.
@@ -171,7 +173,7 @@ void note_lacking(const Syscall& call, const File& file, Option option) {
 SyscallResult set_option(Syscall& call, File& file) {
   const Option option = {call.integer(1), call.integer(2)};
   if (is_unknown(file, option)) return SyscallResult::give(-ENOPROTOOPT);
-  if (file.options.size() >= kMaxOptions) return SyscallResult::give(-ENOMEM);
+  if (options_of(file).size() >= kMaxOptions) return SyscallResult::give(-ENOMEM);
   std::string value(std::min(static_cast<socklen_t>(call.argument(4)), kMaxOption), '\0');
   if (!call.process.read(call.argument(3), value.data(), value.size())) return SyscallResult::give(-EFAULT);
   const net::Stack& stack = *call.machine.network;
@@ -180,17 +182,17 @@ SyscallResult set_option(Syscall& call, File& file) {
                        option.second == MCAST_JOIN_GROUP;
     const int interface = interface_to_join(stack, option, value);
     if (interface < 0) return SyscallResult::give(joins ? -ENODEV : -EADDRNOTAVAIL);
-    return SyscallResult::give(file.socket->set_member({*group, interface == kLoopback}, joins));
+    return SyscallResult::give(socket_of(file).set_member({*group, interface == kLoopback}, joins));
   }
   if (option == Option{SOL_IP, IP_MULTICAST_IF} && interface_to_send(stack, value) < 0)
     return SyscallResult::give(-EADDRNOTAVAIL);
 
-  file.options[option] = std::move(value);
+  file.as<VirtualSocket>().options[option] = std::move(value);
   note_lacking(call, file, option);
-  file.socket->set(effects_of(stack, file));
+  socket_of(file).set(effects_of(stack, file));
   const bool is_on = option_of<int>(file, option) != 0;
-  if (option == Option{SOL_TCP, is_on ? TCP_NODELAY : TCP_CORK}) file.socket->flush();
-  if (option == Option{SOL_TCP, TCP_QUICKACK}) file.socket->set_quick_acknowledgements(is_on);
+  if (option == Option{SOL_TCP, is_on ? TCP_NODELAY : TCP_CORK}) socket_of(file).flush();
+  if (option == Option{SOL_TCP, TCP_QUICKACK}) socket_of(file).set_quick_acknowledgements(is_on);
   return SyscallResult::give(0);
 }
 
@@ -198,7 +200,7 @@ SyscallResult set_option(Syscall& call, File& file) {
 std::optional<int> number_of_option(File& file, Option option) {
   constexpr int kSegment = 1'448;
   constexpr int kBufferBeforeConnect = 16'384;
-  net::Socket& socket = *file.socket;
+  net::Socket& socket = socket_of(file);
   const bool is_tcp = socket.protocol() == net::Protocol::tcp;
   const net::Tcp::Options& tcp = socket.options().tcp;
   const auto [level, name] = option;
@@ -207,9 +209,9 @@ std::optional<int> number_of_option(File& file, Option option) {
   if (level == SOL_SOCKET && name == SO_DOMAIN) return socket.is_v6() ? AF_INET6 : AF_INET;
   if (level == SOL_SOCKET && name == SO_PROTOCOL) return is_tcp ? IPPROTO_TCP : IPPROTO_UDP;
   if (level == SOL_SOCKET && name == SO_ACCEPTCONN) return socket.is_listening() ? 1 : 0;
-  if (is_tcp && option == Option{SOL_SOCKET, SO_SNDBUF} && !file.options.contains(option))
+  if (is_tcp && option == Option{SOL_SOCKET, SO_SNDBUF} && !options_of(file).contains(option))
     return socket.tcp() == nullptr ? kBufferBeforeConnect : static_cast<int>(socket.tcp()->send_buffer());
-  if (is_tcp && option == Option{SOL_SOCKET, SO_RCVBUF} && !file.options.contains(option))
+  if (is_tcp && option == Option{SOL_SOCKET, SO_RCVBUF} && !options_of(file).contains(option))
     return static_cast<int>(socket.tcp() == nullptr ? net::ReceiveBuffer::kFirst
                                                     : socket.tcp()->receive_buffer());
   if (level == SOL_SOCKET && (name == SO_RCVBUF || name == SO_SNDBUF)) return buffer_of(file, name);
@@ -254,14 +256,14 @@ std::string value_of_option(File& file, Option option) {
                                                  {{SOL_IPV6, IPV6_MULTICAST_HOPS}, 1},
                                                  {{SOL_IPV6, IPV6_MULTICAST_LOOP}, 1}};
   if (const std::optional<int> number = number_of_option(file, option)) return bytes_of_value(*number);
-  if (const auto found = file.options.find(option); found != file.options.end()) return found->second;
+  if (const auto found = options_of(file).find(option); found != options_of(file).end()) return found->second;
   for (const auto& [each, value] : kAtFirst)
     if (each == option) return bytes_of_value(value);
   if (option == Option{SOL_SOCKET, SO_LINGER}) return bytes_of_value(linger{});
   if (option == Option{SOL_SOCKET, SO_RCVTIMEO} || option == Option{SOL_SOCKET, SO_SNDTIMEO})
     return bytes_of_value(timeval{});
   if (option == Option{SOL_IP, IP_OPTIONS}) return "";
-  return option == Option{SOL_TCP, TCP_INFO} ? bytes_of_value(info_of(*file.socket)) : bytes_of_value(0);
+  return option == Option{SOL_TCP, TCP_INFO} ? bytes_of_value(info_of(socket_of(file))) : bytes_of_value(0);
 }
 
 SyscallResult get_option(Syscall& call, File& file) {
@@ -275,8 +277,8 @@ SyscallResult get_option(Syscall& call, File& file) {
 
 SyscallResult count_bytes(Syscall& call, File& file) {
   const bool is_input = call.integer(1) == FIONREAD;
-  if (file.socket->is_listening()) return SyscallResult::give(-EINVAL);
-  call.put(2, static_cast<int>(is_input ? file.socket->unread() : file.socket->unacknowledged()));
+  if (socket_of(file).is_listening()) return SyscallResult::give(-EINVAL);
+  call.put(2, static_cast<int>(is_input ? socket_of(file).unread() : socket_of(file).unacknowledged()));
   return SyscallResult::give(0);
 }
 

@@ -29,9 +29,10 @@ SyscallResult on_fcntl(Syscall& call) {
     return each->id() == owner || -getpgid(each->id()) == owner;
   });
   if (owner != 0 && !is_of_node) return SyscallResult::give(-ESRCH);
-  if (!file->socket) return answer_of(fcntl(file->ours.number(), F_SETOWN, owner));
-  if (std::exchange(file->owner, owner) == 0) call.machine.owned.push_back(file);
-  file->signalled = file->socket->edges().in;
+  auto* const socket = file_as<VirtualSocket>(file);
+  if (socket == nullptr) return answer_of(fcntl(file->ours.number(), F_SETOWN, owner));
+  if (std::exchange(socket->owner, owner) == 0) call.machine.owned.push_back(file);
+  socket->signalled = socket_of(*file).edges().in;
   return SyscallResult::give(0);
 }
 
@@ -40,12 +41,14 @@ SyscallResult on_fcntl(Syscall& call) {
 void signal_owners(Machine& machine) {
   std::erase_if(machine.owned, [&](const std::weak_ptr<File>& each) {
     const std::shared_ptr<File> file = each.lock();
-    if (!file || file->owner == 0) return true;
-    const std::uint64_t edges = file->socket->edges().in;
-    const bool is_of_node = std::ranges::contains(machine.processes, std::abs(file->owner), &Process::id);
-    if (std::exchange(file->signalled, edges) != edges && is_of_node &&
+    if (!file) return true;
+    auto& socket = file->as<VirtualSocket>();
+    if (socket.owner == 0) return true;
+    const std::uint64_t edges = socket_of(*file).edges().in;
+    const bool is_of_node = std::ranges::contains(machine.processes, std::abs(socket.owner), &Process::id);
+    if (std::exchange(socket.signalled, edges) != edges && is_of_node &&
         (fcntl(file->ours.number(), F_GETFL) & O_ASYNC) != 0) {
-      kill(file->owner, SIGIO);
+      kill(socket.owner, SIGIO);
       machine.signalled();
     }
     return false;

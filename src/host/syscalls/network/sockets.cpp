@@ -20,17 +20,15 @@ namespace hearsay::host {
 namespace {
 
 SyscallResult give_socket(Syscall& call, std::shared_ptr<net::Socket> made, int flags,
-                          File::Options options = {}) {
+                          VirtualSocket::Options options = {}) {
   if (!made) {
     call.machine.network->lacks(fmt::format("room for more than {} sockets", net::Stack::kMaxSockets));
     return SyscallResult::give(-ENFILE);
   }
   made->report_to(call.machine.has_news);
   Descriptor ours(socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | (flags & SOCK_NONBLOCK), 0));
-  const auto file = std::make_shared<File>(File{.kind = File::Kind::network,
-                                                .ours = std::move(ours),
-                                                .socket = std::move(made),
-                                                .options = std::move(options)});
+  const auto file =
+      std::make_shared<File>(File{VirtualSocket{std::move(made), std::move(options)}, std::move(ours)});
   return SyscallResult::give(call.add_file(file, flags));
 }
 
@@ -63,27 +61,27 @@ SyscallResult bind_socket(Syscall& call, File& file) {
   if (call.machine.disk != nullptr && notes_all_files())
     note_server(call.machine.disk->folder(), call.process.id());
   net::Address address;
-  const int error = read_address(call, *file.socket, call.argument(1), call.argument(2), address);
-  return SyscallResult::give(error != 0 ? error : file.socket->bind(address));
+  const int error = read_address(call, socket_of(file), call.argument(1), call.argument(2), address);
+  return SyscallResult::give(error != 0 ? error : socket_of(file).bind(address));
 }
 
 SyscallResult listen_on_socket(Syscall& call, File& file) {
-  return SyscallResult::give(file.socket->listen(call.integer(1)));
+  return SyscallResult::give(socket_of(file).listen(call.integer(1)));
 }
 
 std::optional<SyscallResult> end_connect(Syscall&, File& file) {
-  if (file.socket->is_connecting()) return {};
-  return SyscallResult::give(file.socket->connect({}));
+  if (socket_of(file).is_connecting()) return {};
+  return SyscallResult::give(socket_of(file).connect({}));
 }
 
 SyscallResult connect_socket(Syscall& call, File& file) {
   if (call.get<sa_family_t>(1) == AF_UNSPEC) {
-    file.socket->disconnect();
+    socket_of(file).disconnect();
     return SyscallResult::give(0);
   }
   net::Address address;
-  int result = read_address(call, *file.socket, call.argument(1), call.argument(2), address);
-  if (result == 0) result = file.socket->connect(address);
+  int result = read_address(call, socket_of(file), call.argument(1), call.argument(2), address);
+  if (result == 0) result = socket_of(file).connect(address);
   if ((result != -EINPROGRESS && result != -EALREADY) || is_non_blocking(call, file))
     return SyscallResult::give(result);
   SyscallResult answer = wait_on_socket(call, file, SO_SNDTIMEO, attempt_on_socket<end_connect>);
@@ -93,14 +91,14 @@ SyscallResult connect_socket(Syscall& call, File& file) {
 
 /// As in Linux, the connection stays in the queue if the process has no free descriptor.
 std::optional<SyscallResult> take_connection(Syscall& call, File& listener) {
-  if (!listener.socket->is_listening())
-    return SyscallResult::give(listener.socket->protocol() == net::Protocol::tcp ? -EINVAL : -EOPNOTSUPP);
-  if (!listener.socket->has_waiting()) return {};
-  const auto socket = call.machine.network->open(net::Protocol::tcp, listener.socket->is_v6());
-  const SyscallResult answer =
-      give_socket(call, socket, call.number() == SYS_accept4 ? call.integer(3) : 0, listener.options);
+  if (!socket_of(listener).is_listening())
+    return SyscallResult::give(socket_of(listener).protocol() == net::Protocol::tcp ? -EINVAL : -EOPNOTSUPP);
+  if (!socket_of(listener).has_waiting()) return {};
+  const auto socket = call.machine.network->open(net::Protocol::tcp, socket_of(listener).is_v6());
+  const SyscallResult answer = give_socket(call, socket, call.number() == SYS_accept4 ? call.integer(3) : 0,
+                                           listener.as<VirtualSocket>().options);
   if (answer.result < 0) return answer;
-  listener.socket->accept_into(*socket);
+  socket_of(listener).accept_into(*socket);
   write_address(call, *socket, socket->remote(), call.argument(1), call.argument(2));
   return answer;
 }
@@ -111,15 +109,15 @@ SyscallResult accept_on_socket(Syscall& call, File& file) {
 
 SyscallResult name_socket(Syscall& call, File& file) {
   const std::optional<net::Address> address =
-      call.number() == SYS_getsockname ? file.socket->local() : file.socket->peer();
-  if (address) write_address(call, *file.socket, *address, call.argument(1), call.argument(2));
+      call.number() == SYS_getsockname ? socket_of(file).local() : socket_of(file).peer();
+  if (address) write_address(call, socket_of(file), *address, call.argument(1), call.argument(2));
   return SyscallResult::give(address ? 0 : -ENOTCONN);
 }
 
 SyscallResult shut_socket(Syscall& call, File& file) {
   const int how = call.integer(1);
   if (how != SHUT_RD && how != SHUT_WR && how != SHUT_RDWR) return SyscallResult::give(-EINVAL);
-  return SyscallResult::give(file.socket->shutdown(how != SHUT_WR, how != SHUT_RD));
+  return SyscallResult::give(socket_of(file).shutdown(how != SHUT_WR, how != SHUT_RD));
 }
 
 SyscallResult end_early(const Syscall& call, int error) {
@@ -130,7 +128,7 @@ SyscallResult end_early(const Syscall& call, int error) {
 
 std::shared_ptr<File> virtual_socket(const Syscall& call, int descriptor) {
   std::shared_ptr<File> file = call.process.files.known(descriptor);
-  return file && file->socket ? file : nullptr;
+  return file && file->is<VirtualSocket>() ? file : nullptr;
 }
 
 /// The stand-in of a virtual socket is not connected, so it is always ready. One that listens never is.

@@ -132,7 +132,7 @@ void note_passed_files(Syscall& call, const msghdr& header) {
          message.cmsg_type == SCM_RIGHTS && each + sizeof number <= message.cmsg_len; each += sizeof number) {
       std::memcpy(&number, &control[at + each], sizeof number);
       if (std::shared_ptr<File> file = call.process.files.known(number);
-          file && (file->kind == File::Kind::network || file->kind == File::Kind::socket))
+          file && file->is<VirtualSocket, KernelSocket>())
         call.machine.passed.push_back(std::move(file));
     }
   }
@@ -199,8 +199,8 @@ std::optional<SyscallResult> receive_from_abstract_name(Syscall& call) {
 
 SyscallResult handle_other_file(Syscall& call) {
   const std::shared_ptr<File> file = call.process.files.known(call.integer(0));
-  if (!file || file->kind != File::Kind::socket) return handle_without_network(call);
-  if (file->kernel) return handle_netlink(call, *file);
+  if (!file || !file->is<KernelSocket>()) return handle_without_network(call);
+  if (file->as<KernelSocket>().kernel) return handle_netlink(call, *file);
   const int number = call.number();
   if (number == SYS_getsockname || number == SYS_getpeername) return name_unix_socket(call, *file);
   if (const std::optional<std::string> name = abstract_name(call))

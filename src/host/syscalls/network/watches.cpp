@@ -17,53 +17,57 @@ namespace hearsay::host {
 namespace {
 
 /// The events that a watch would report now.
-std::uint32_t events_of_watch(const File::Watch& watch) {
+std::uint32_t events_of_watch(const EpollFile::Watch& watch) {
   const std::shared_ptr<File> file = watch.file.lock();
   if (!file || watch.is_spent) return 0;
-  if (!file->socket) return has_virtual_events(*file) ? watch.events & EPOLLIN : 0;
-  const net::Socket::Edges& edges = file->socket->edges();
+  if (file->is<EpollFile>()) return has_virtual_events(file->as<EpollFile>()) ? watch.events & EPOLLIN : 0;
+  const net::Socket::Edges& edges = socket_of(*file).edges();
   const bool has_edge =
       watch.is_new ||
       (edges.in != watch.seen_in && (watch.events & ~std::uint32_t{EPOLLOUT | EPOLLET}) != 0) ||
       (edges.out != watch.seen_out && (watch.events & EPOLLOUT) != 0);
   if ((watch.events & EPOLLET) != 0 && !has_edge) return 0;
-  return static_cast<std::uint16_t>(file->socket->events()) & (watch.events | EPOLLERR | EPOLLHUP);
+  return static_cast<std::uint16_t>(socket_of(*file).events()) & (watch.events | EPOLLERR | EPOLLHUP);
 }
 
 using ReadyEntry = std::set<int>::iterator;
 
 /// Returns the events of an entry in the ready list, and moves `entry` to the next one. Removes an entry
 /// without events, unless it is an inner epoll file, which does not report its changes.
-std::uint32_t take_events(const File& epoll, ReadyEntry& entry) {
+std::uint32_t take_events(const EpollFile& epoll, ReadyEntry& entry) {
   const auto watch = epoll.watches.find(*entry);
   const std::shared_ptr<File> file = watch == epoll.watches.end() ? nullptr : watch->second.file.lock();
   const std::uint32_t events = file ? events_of_watch(watch->second) : 0;
-  entry = events != 0 || (file && file->is_epoll) ? std::next(entry) : epoll.ready->erase(entry);
+  entry = events != 0 || (file && file->is<EpollFile>()) ? std::next(entry) : epoll.ready->erase(entry);
   return events;
 }
 
-void note_reported(File::Watch& watch) {
+void note_reported(EpollFile::Watch& watch) {
   watch.is_new = false;
   watch.is_spent = (watch.events & EPOLLONESHOT) != 0;
-  if (const std::shared_ptr<net::Socket> socket = watch.file.lock()->socket) {
-    watch.seen_in = socket->edges().in;
-    watch.seen_out = socket->edges().out;
+  if (const std::shared_ptr<File> file = watch.file.lock(); file->is<VirtualSocket>()) {
+    watch.seen_in = socket_of(*file).edges().in;
+    watch.seen_out = socket_of(*file).edges().out;
   }
 }
 
 /// An epoll file in another one is watched twice: here for its virtual sockets, and by the kernel. So deep
 /// nesting, which could be a circle, is left to the kernel alone.
 SyscallResult on_epoll_ctl(Syscall& call) {
-  const std::shared_ptr<File> epoll = call.process.files.known(call.integer(0));
+  const std::shared_ptr<File> outer = call.process.files.known(call.integer(0));
   const std::shared_ptr<File> file = call.process.files.known(call.integer(2));
-  if (!epoll || !epoll->is_epoll) return SyscallResult::go_on();
-  epoll->has_kernel_watches |= !file || !file->socket;
-  if (!file || (!file->socket && !file->is_epoll)) return SyscallResult::go_on();
+  auto* const epoll = file_as<EpollFile>(outer);
+  if (epoll == nullptr) return SyscallResult::go_on();
+  const bool is_socket = file && file->is<VirtualSocket>();
+  const auto* const nested = file_as<EpollFile>(file);
+  epoll->has_kernel_watches |= !is_socket;
+  if (!is_socket && nested == nullptr) return SyscallResult::go_on();
   const auto is_inner_epoll = [](const auto& each) {
     const std::shared_ptr<File> inner = each.second.file.lock();
-    return inner && inner->is_epoll;
+    return inner && inner->is<EpollFile>();
   };
-  if (file == epoll || std::ranges::any_of(file->watches, is_inner_epoll)) return SyscallResult::go_on();
+  if (nested != nullptr && (nested == epoll || std::ranges::any_of(nested->watches, is_inner_epoll)))
+    return SyscallResult::go_on();
   const auto known = epoll->watches.find(call.integer(2));
   const bool is_known = known != epoll->watches.end() && known->second.file.lock() == file;
   const int error = call.integer(1) == EPOLL_CTL_ADD ? (is_known ? -EEXIST : 0) : (is_known ? 0 : -ENOENT);
@@ -74,14 +78,14 @@ SyscallResult on_epoll_ctl(Syscall& call) {
     epoll->watches[call.integer(2)] = {.file = file, .events = wanted.events, .data = wanted.data.u64};
     if (!epoll->ready) epoll->ready = std::make_shared<std::set<int>>();
     epoll->ready->insert(call.integer(2));
-    if (file->socket) file->socket->add_watcher(epoll->ready, call.integer(2));
+    if (is_socket) socket_of(*file).add_watcher(epoll->ready, call.integer(2));
   }
-  return file->socket ? SyscallResult::give(error) : SyscallResult::go_on();
+  return is_socket ? SyscallResult::give(error) : SyscallResult::go_on();
 }
 
 }  // namespace
 
-bool has_virtual_events(const File& epoll) {
+bool has_virtual_events(const EpollFile& epoll) {
   if (!epoll.ready) return false;
   for (auto entry = epoll.ready->begin(); entry != epoll.ready->end();)
     if (take_events(epoll, entry) != 0) return true;
@@ -89,8 +93,9 @@ bool has_virtual_events(const File& epoll) {
 }
 
 /// Goes on after the socket that it reported last, so none has to wait for ever.
-std::optional<SyscallResult> give_virtual_events(Syscall& call, File& epoll) {
+std::optional<SyscallResult> give_virtual_events(Syscall& call, File& file) {
   constexpr std::size_t kMaxEvents = 1'024;
+  auto& epoll = file.as<EpollFile>();
   if (!epoll.ready) return {};
   const std::size_t max = std::min(static_cast<std::size_t>(call.integer(2)), kMaxEvents);
   std::vector<epoll_event> events;
@@ -100,7 +105,7 @@ std::optional<SyscallResult> give_virtual_events(Syscall& call, File& epoll) {
     const int descriptor = *entry;
     const std::uint32_t happened = take_events(epoll, entry);
     if (happened == 0) continue;
-    File::Watch& watch = epoll.watches.at(descriptor);
+    EpollFile::Watch& watch = epoll.watches.at(descriptor);
     events.push_back({happened, {.u64 = watch.data}});
     note_reported(watch);
     if (events.size() == max) epoll.last_reported = descriptor;
@@ -109,7 +114,7 @@ std::optional<SyscallResult> give_virtual_events(Syscall& call, File& epoll) {
   if (const std::size_t own = events.size(); own < max && epoll.has_kernel_watches) {
     constexpr std::size_t kMaxOfKernel = 16;
     events.resize(std::min(max, own + kMaxOfKernel));
-    const int more = epoll_wait(epoll.ours.number(), &events[own], static_cast<int>(events.size() - own), 0);
+    const int more = epoll_wait(file.ours.number(), &events[own], static_cast<int>(events.size() - own), 0);
     events.resize(own + static_cast<std::size_t>(std::max(more, 0)));
   }
   const std::string_view bytes(reinterpret_cast<const char*>(events.data()),
