@@ -57,7 +57,7 @@ std::string find_program(const std::string& name, const std::vector<std::string>
 /// misleads.
 std::string script_of(const std::string& line) {
   constexpr std::array kOnlyOfShell = {"!", ".", ":", "cd", "command", "eval", "exec", "exit", "type"};
-  if (line.find_first_of(";&|<>()\n") != std::string::npos) return line;
+  if (has_shell_operator(line)) return line;
   const std::vector<ShellWord> words = leading_words(line);
   if (words.empty() || std::ranges::contains(kOnlyOfShell, words[0].text)) return line;
   const bool is_first = words[0].begin == line.find_first_not_of(" \t");

@@ -7,6 +7,7 @@
 #include <ranges>
 #include <utility>
 
+#include "base/shell.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "report/characters.hpp"
@@ -232,13 +233,9 @@ std::string line_of_command(std::string_view lead, std::string_view command, con
   const std::string indent(std::min(lead.find_first_not_of(' '), lead.size()) + 2, ' ');
   std::string lines;
   std::string line(lead);
-  bool is_quoted = false;
-  for (std::size_t begin = 0, end = 0; begin < command.size(); begin = end) {
-    for (end = begin + (command[begin] == ' ' ? 1 : 0);
-         end < command.size() && (is_quoted || command[end] != ' '); ++end)
-      if (command[end] == '\'' && (is_quoted || end == 0 || command[end - 1] != '\\')) is_quoted = !is_quoted;
-    std::string_view word = command.substr(begin, end - begin);
-    if (style.is_terminal && begin > 0 && width(line) + width(word) + 2 > style.width) {
+  bool is_first = true;
+  for (std::string_view word : split_before_spaces(command)) {
+    if (!std::exchange(is_first, false) && style.is_terminal && width(line) + width(word) + 2 > style.width) {
       lines += std::exchange(line, indent) + " \\\n";
       word.remove_prefix(1);
     }

@@ -9,11 +9,11 @@
 #include <utility>
 
 #include "base/errors.hpp"
+#include "base/shell.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "base/units.hpp"
 #include "scenario/groups.hpp"
-#include "scenario/quoting.hpp"
 
 namespace hearsay::scenario {
 namespace {
@@ -142,7 +142,7 @@ class Filler {
 
   /// A quote that opens or closes outside of the word is no part of it.
   std::pair<std::size_t, std::size_t> word_around(std::string_view text, std::size_t at) const {
-    const std::string_view ends = is_command_ ? " \t\r\n;&|<>()" : " \t\r\n";
+    const std::string ends = std::string(" \t\r\n").append(is_command_ ? kShellOperators : "");
     std::size_t begin = text.find_last_of(ends, at) + 1;
     std::size_t end = std::min(text.find_first_of(ends, at), text.size());
     for (const char mark : {'\'', '"'}) {

@@ -26,6 +26,11 @@ TEST(ShellWords, TheNumberOfARedirectionIsNoWord) {
   EXPECT_THAT(leading_words("2>/dev/null ./node"), ElementsAre());
 }
 
+TEST(ShellWords, ACommandIsSplitOnlyAtUnquotedSpaces) {
+  EXPECT_THAT(split_before_spaces(R"(a 'b c' "d e" f\ g  && h)"),
+              ElementsAre("a", " 'b c'", R"( "d e")", R"( f\ g)", " ", " &&", " h"));
+}
+
 TEST(ShellWords, TheProgramFollowsTheVariables) {
   EXPECT_THAT(leading_words("A='x y' ./node B=2; other"), ElementsAre(word_with("./node"), word_with("B=2")));
   EXPECT_THAT(leading_words("'A=1' x"), ElementsAre(word_with("A=1"), word_with("x")));

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <ranges>
 #include <string_view>
 #include <system_error>
 
@@ -111,16 +112,13 @@ ProgramInCommand program_in(const std::string& command) {
 /// A word that is no file may be a command itself, as after `sh -c`.
 std::vector<fs::path> files_in(const std::string& command, const std::string& folder) {
   std::vector<fs::path> files;
-  for (std::size_t at = 0; at < command.size();) {
-    const std::vector<ShellWord> words = leading_words(std::string_view(command).substr(at));
-    for (const ShellWord& word : words) {
+  for (const SimpleCommand& simple : simple_commands_in(command)) {
+    for (const ShellWord& word : simple.words | std::views::drop_while(&ShellWord::sets_variable)) {
       if (is_file(fs::path(folder) / word.text))
         files.push_back(fs::path(folder) / word.text);
       else if (word.text.size() < word.end - word.begin)
         std::ranges::move(files_in(word.text, folder), std::back_inserter(files));
     }
-    at = words.empty() ? command.find_first_of(";&|<>()\n", at) : at + words.back().end;
-    if (at != std::string::npos) ++at;
   }
   return files;
 }

@@ -94,7 +94,6 @@ class ProgramFinder {
 
   /// After a wrapper, the next word that is a program counts. The words before that are options.
   void read_words(Words words) {
-    static const Pattern keyword(R"(^(?:if|then|elif|else|while|until|do|export|[{!])$)");
     static const Pattern wrapper(
         R"(^(?:env|exec|command|time|timeout|nice|ionice|chrt|taskset|prlimit|nohup|setsid|stdbuf|tini|dumb-init|valgrind)$)");
     static const Pattern shell(R"(^(?:[bd]?a|z|k)?sh$)");
@@ -105,7 +104,7 @@ class ProgramFinder {
       const std::string word = expanded(words.front().text);
       const std::string name = std::filesystem::path(word).filename();
       const Words rest = words.subspan(1);
-      if (assign(word) || keyword.is_in(word)) continue;
+      if (assign(word) || precedes_command(word) || word == "export") continue;
       if (!rest.empty() && (word == "cd" || (is_wrapped && word == "-C"))) {
         folder_ /= expanded(rest.front().text);
         words = rest;
@@ -172,19 +171,6 @@ bool has_other_language(const std::filesystem::path& file, const StartedProgram&
   return theirs.empty() ? file.extension() == ".sh" : theirs != ours;
 }
 
-/// Adds the words of a part of a command that begins at `offset`. The words within a quoted one follow it,
-/// since that may be a command itself, as after `sh -c`.
-void add_nested_words(std::string_view part, std::size_t offset, std::vector<ShellWord>& all) {
-  for (const SimpleCommand& simple : simple_commands_in(part))
-    for (const ShellWord& word : simple.words) {
-      all.push_back({word.text, offset + word.begin, offset + word.end});
-      for (const auto& [begin, end] : word.quoted)
-        if (const std::string_view inner = part.substr(begin, end - begin);
-            inner.find_first_of(" \t\n;&|()") != std::string_view::npos)
-          add_nested_words(inner, offset + begin, all);
-    }
-}
-
 }  // namespace
 
 std::filesystem::path installed_file(const std::string& program) {
@@ -222,8 +208,7 @@ std::string with_other_program(std::string command, const StartedProgram& own, c
             fs::equivalent((started_by(is_script ? "sh " + name : name).*part).path, (own.*part).path,
                            error));
   };
-  std::vector<ShellWord> words;
-  add_nested_words(command, 0, words);
+  const std::vector<ShellWord> words = nested_words(command);
   const auto names_interpreter = [&](const ShellWord& each) {
     return each.text == own.program.name || started_by(each.text).program.name == own.program.name;
   };
@@ -233,7 +218,7 @@ std::string with_other_program(std::string command, const StartedProgram& own, c
     const std::string before = command.substr(0, words[i].begin);
     // An argument may have the program's name, too.
     if (end > changed_from || !is_own(words[i].text) ||
-        (started_by(before.substr(before.find_last_of(";&|()\n") + 1) + shell_word(path)).*part).name != path)
+        (started_by(std::string(last_command_in(before)) + shell_word(path)).*part).name != path)
       continue;
     while (runs_alone && !names_interpreter(words[i]))
       if (i-- == 0) return shell_word(path);

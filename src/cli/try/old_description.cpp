@@ -7,6 +7,7 @@
 #include <set>
 
 #include "base/errors.hpp"
+#include "base/shell.hpp"
 #include "base/text.hpp"
 #include "cli/input/shell_command.hpp"
 #include "cli/input/started_program.hpp"
@@ -62,7 +63,7 @@ std::string with_old_variables(const search::ProgramUnderTest& old, const search
   const auto name_of = [](const std::string& variable) { return variable.substr(0, variable.find('=')); };
   // `env` would reach only the first part of a compound command, and nothing that the shell does itself.
   const bool is_simple =
-      old.command.find_first_of(";&|<>()$\n") == std::string::npos && !old.command.starts_with("exec ");
+      !has_shell_operator(old.command) && !old.command.contains('$') && !old.command.starts_with("exec ");
   std::string words;
   for (const std::string& variable : now)
     if (!std::ranges::contains(before, name_of(variable), name_of))

@@ -6,6 +6,7 @@
 #include <array>
 #include <utility>
 
+#include "base/shell.hpp"
 #include "base/text.hpp"
 #include "scenario/pattern.hpp"
 
@@ -145,29 +146,9 @@ Variables variables_in(std::string_view text, const std::string& file, const Loo
 }
 
 std::vector<std::string> words_of(std::string_view command, const Location& where) {
-  std::vector<std::string> words;
-  char mark = 0;
-  bool is_in_word = false;
-  for (std::size_t at = 0; at < command.size(); ++at) {
-    const char letter = command[at];
-    if (mark == 0 && std::string_view(";&|<>").contains(letter))
-      fail(where,
-           fmt::format("this command has '{}' outside of quotes, but no shell reads it; write sh -c \"…\"",
-                       letter));
-    const bool is_blank = mark == 0 && trimmed(command.substr(at, 1)).empty();
-    if (!std::exchange(is_in_word, !is_blank) && !is_blank) words.emplace_back();
-    if (is_blank) continue;
-    if (letter == '\\' && mark != '\'' && at + 1 < command.size()) {
-      const char next = command[++at];
-      words.back() += next == 'n' ? '\n' : next == 't' ? '\t' : next;
-    } else if (mark == 0 ? letter == '"' || letter == '\'' : letter == mark) {
-      mark = mark == 0 ? letter : '\0';
-    } else {
-      words.back() += letter;
-    }
-  }
-  if (mark != 0) fail(where, "this command lacks a closing quote");
-  return words;
+  std::expected<std::vector<std::string>, std::string> words = split_without_shell(command);
+  if (!words) fail(where, words.error());
+  return *std::move(words);
 }
 
 }  // namespace hearsay::scenario::compose
