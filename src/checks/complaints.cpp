@@ -9,6 +9,7 @@
 #include <tuple>
 #include <utility>
 
+#include "base/error_words.hpp"
 #include "base/formatting.hpp"
 #include "base/secret_mask.hpp"
 #include "base/text.hpp"
@@ -39,11 +40,10 @@ std::vector<std::string> until_end_of_trace(std::vector<std::string> lines) {
   return lines;
 }
 
+/// Whether a line reports an error. Fields such as `err=nil` and counts such as `0 failed` are ignored.
 bool is_error(std::string_view line) {
-  static const scenario::Pattern error(
-      R"((?i)err(or)?\b|exception|fatal|fail|invalid|cannot|can't|could not|dropp)");
   static const scenario::Pattern none(R"(\w+"?(?:=|: ?)(?:0|nil|<nil>|null|None)(?:$|[^.\w])|\b0 \w+)");
-  return error.is_in(line) && error.is_in(none.replaced(line, " "));
+  return has_error_word(line) && has_error_word(none.replaced(line, " "));
 }
 
 bool has_frames(const Logged::Printed& trace) { return std::ranges::any_of(trace.lines, is_frame); }

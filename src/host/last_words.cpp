@@ -7,8 +7,8 @@
 #include <optional>
 #include <string_view>
 
+#include "base/error_words.hpp"
 #include "base/text.hpp"
-#include "base/unicode.hpp"
 
 namespace hearsay::host {
 namespace {
@@ -18,13 +18,6 @@ bool is_panic(std::string_view line) {
          (line.contains(": Assertion ") && line.contains(" failed")) || line.starts_with("panic: ") ||
          line.starts_with("fatal error: ") ||
          (line.starts_with("thread '") && line.contains(" panicked at "));
-}
-
-bool tells_of_error(std::string_view line) {
-  const std::string lower = lower_case(line);
-  return std::ranges::any_of(std::array{"error", "fatal", "exception", "fail", "cannot", "could not", "can't",
-                                        "unable", "caused by"},
-                             [&](const char* word) { return lower.contains(word); });
 }
 
 /// Runtimes indent most lines of a stack trace. Node.js adds who required a module or emitted an error, and
@@ -70,7 +63,7 @@ std::string last_words_in(std::istream& log) {
       goes_on = line.ends_with(':') || (is_panic(line) && line.ends_with("==="));
       ++after_error;
     }
-    if (!tells_of_error(words) && !is_panic(words)) continue;
+    if (!has_error_word(words) && !is_panic(words)) continue;
     error = words;
     after_error = 0;
   }
