@@ -128,21 +128,21 @@ std::string hash_in_build(const std::string& name) {
   return hash.empty() ? kHashOfAbsent : hash;
 }
 
-std::string differing_file(const BuildFiles& one, const BuildFiles& other) {
+std::optional<std::string> differing_file(const BuildFiles& one, const BuildFiles& other) {
   for (const auto& [name, hash] : one)
     if (const auto found = other.find(name); found != other.end() && found->second != hash)
       return printable(name);
-  return "";
+  return std::nullopt;
 }
 
-std::string change_since(const BuildFiles& build, MissingFile missing) {
+std::optional<std::string> change_since(const BuildFiles& build, MissingFile missing) {
   for (const auto& [name, hash] : build)
     if (const std::string now = hash_in_build(name);
         now != hash && (now != kHashOfAbsent || missing == MissingFile::is_change))
       return printable(name) + (now == kHashOfAbsent    ? " has vanished"
                                 : hash == kHashOfAbsent ? " has appeared"
                                                         : " has changed");
-  return "";
+  return std::nullopt;
 }
 
 std::string lines_of_build(const BuildFiles& build) {

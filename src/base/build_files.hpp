@@ -35,14 +35,15 @@ std::string name_in_build(const std::filesystem::path& file);
 /// Returns the hash that this name of a build has on this machine.
 std::string hash_in_build(const std::string& name);
 
-/// Returns a file that has other bytes in each build, or an empty text if they may be the same build.
-std::string differing_file(const BuildFiles& one, const BuildFiles& other);
+/// Returns a file that has other bytes in each build, or nothing if they may be the same build.
+std::optional<std::string> differing_file(const BuildFiles& one, const BuildFiles& other);
 
 /// A machine that only collects results need not have the files.
 enum class MissingFile : std::uint8_t { is_change, is_fine };
 
-/// Says how the files of this machine differ: "./lib.py has changed". It is empty if they do not.
-std::string change_since(const BuildFiles& build, MissingFile missing = MissingFile::is_change);
+/// Says how the files of this machine differ: "./lib.py has changed". Returns nothing if they do not.
+std::optional<std::string> change_since(const BuildFiles& build,
+                                        MissingFile missing = MissingFile::is_change);
 
 /// Returns comments in ASCII that end a stored text.
 std::string lines_of_build(const BuildFiles& build);

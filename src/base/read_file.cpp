@@ -34,12 +34,13 @@ std::string read_file(const std::string& path, std::error_code& error, std::size
   return bytes;
 }
 
-std::string why_not_readable(const std::string& path) {
+std::optional<std::string> why_not_readable(const std::string& path) {
   std::error_code error;
   const std::filesystem::file_status status = std::filesystem::status(path, error);
   if (status.type() == std::filesystem::file_type::not_found) return "no such file";
   if (error) return "cannot be read: " + error.message();
-  return is_regular_file(status) ? "" : "is not a regular file";
+  if (!is_regular_file(status)) return "is not a regular file";
+  return std::nullopt;
 }
 
 }  // namespace hearsay

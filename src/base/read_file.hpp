@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstddef>
+#include <optional>
 #include <string>
 #include <system_error>
 
@@ -12,7 +13,8 @@ std::string read_file(const std::string& path, std::size_t max = std::string::np
 /// The same, but a failure sets `error` and returns "".
 std::string read_file(const std::string& path, std::error_code& error, std::size_t max = std::string::npos);
 
-/// Says why a file must not be opened, since a pipe or a device may never end. Empty for a regular file.
-std::string why_not_readable(const std::string& path);
+/// Says why a file must not be opened, since a pipe or a device may never end. Returns nothing for a regular
+/// file.
+std::optional<std::string> why_not_readable(const std::string& path);
 
 }  // namespace hearsay

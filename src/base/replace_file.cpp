@@ -139,17 +139,19 @@ std::error_code overwrite(const std::string& path, std::string_view text) {
 
 }  // namespace
 
-std::string replace_file(const std::string& path, std::string_view text) {
+std::expected<void, std::string> replace_file(const std::string& path, std::string_view text) {
   Replacement replacement(path);
   std::error_code error = replacement.error();
   if (!error && !replacement.take(text)) error = last_error();
   if (allows_overwriting(path, error)) error = overwrite(path, text);
-  return error ? error.message() : "";
+  if (error) return std::unexpected(error.message());
+  return {};
 }
 
-std::string why_not_replaceable(const std::string& path) {
+std::optional<std::string> why_not_replaceable(const std::string& path) {
   const std::error_code error = Replacement(path).error();
-  return error && !allows_overwriting(path, error) ? error.message() : "";
+  if (error && !allows_overwriting(path, error)) return error.message();
+  return std::nullopt;
 }
 
 FolderLock::FolderLock(const std::string& path) {

@@ -70,10 +70,10 @@ Tick Checks::content_since() const {
 
 /// Whether the error of a jq filter hides the answers that a check needs. If so, this notes that in `found`.
 bool Checks::is_blinded(const Kind& kind, metrics::ProgramResult& found) const {
-  const std::string error = history_.filter_errors().open_error(kind.request);
-  if (error.empty()) return false;
-  for (const MetricSpec& metric : kind.metrics) found.cannot_judge(metric.name, error);
-  note_unseen(found, error);
+  const std::optional<std::string> error = history_.filter_errors().open_error(kind.request);
+  if (!error) return false;
+  for (const MetricSpec& metric : kind.metrics) found.cannot_judge(metric.name, *error);
+  note_unseen(found, *error);
   return true;
 }
 
@@ -184,21 +184,21 @@ void Checks::judge_nothing(const Kind& kind, const std::string& why) {
 
 /// While a jq filter failed, no answer could show a change. So the times of a check may be far too long.
 void Checks::drop_blind_times(const Kind& kind) {
-  const std::string error = history_.filter_errors().first_error(kind.request);
+  const std::optional<std::string> error = history_.filter_errors().first_error(kind.request);
   for (const MetricSpec& metric : kind.metrics)
-    if (!error.empty() && metric.unit == MetricSpec::Unit::time) {
+    if (error && metric.unit == MetricSpec::Unit::time) {
       found_.stats.front().erase(std::string(metric.name));
-      found_.cannot_judge(metric.name, error);
+      found_.cannot_judge(metric.name, *error);
     }
 }
 
-void Checks::finish(const std::string& why_broken_off) {
+void Checks::finish(const std::optional<std::string>& why_broken_off) {
   add_kept(found_.findings);
   for (const Entry& entry : all_) {
-    if (!has_concluded_) judge_nothing(*entry.kind, why_broken_off);
+    if (!has_concluded_) judge_nothing(*entry.kind, why_broken_off.value_or(""));
     if (entry.check->is_in_doubt())
-      judge_nothing(*entry.kind, why_broken_off.empty() ? "this run was not compared with one without faults"
-                                                        : why_broken_off);
+      judge_nothing(*entry.kind,
+                    why_broken_off.value_or("this run was not compared with one without faults"));
     if (!is_blinded(*entry.kind, found_)) entry.check->finish(found_);
     drop_blind_times(*entry.kind);
   }

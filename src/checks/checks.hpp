@@ -4,6 +4,7 @@
 // judged.
 
 #include <memory>
+#include <optional>
 #include <vector>
 
 #include "checks/judging/judge.hpp"
@@ -75,8 +76,8 @@ class Checks {
   bool are_in_doubt() const;
   bool need_reference() const;
 
-  /// Call this after the last record. `why_broken_off` is empty if the run has done all that it should.
-  void finish(const std::string& why_broken_off);
+  /// Call this after the last record. `why_broken_off` is unset if the run has done all that it should.
+  void finish(const std::optional<std::string>& why_broken_off);
 
   /// Call this after the excuses. Counts the findings of each metric that was judged, and adds a plain
   /// warning for each kind of finding that no expectation is about.

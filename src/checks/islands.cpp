@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <numeric>
+#include <optional>
 
 #include "base/formatting.hpp"
 #include "checks/beliefs.hpp"
@@ -40,13 +41,11 @@ class Islands final : public Check {
       apart_.clear();
   }
 
-  bool is_in_doubt() const override {
-    return !apart_.empty() && now_ < since_ + kToMerge && why_not().empty();
-  }
+  bool is_in_doubt() const override { return !apart_.empty() && now_ < since_ + kToMerge && !why_not(); }
 
   void finish(metrics::ProgramResult& found) const override {
     if (apart_.empty() || is_in_doubt()) return;
-    if (const std::string why = why_not(); !why.empty()) return found.cannot_judge(kIslands, why);
+    if (const std::optional<std::string> why = why_not()) return found.cannot_judge(kIslands, *why);
     found.add(kIslands,
               {.text = fmt::format("the cluster is split into islands: from {} to {}, after the faults, no "
                                    "packet passed between {} "
@@ -65,7 +64,7 @@ class Islands final : public Check {
     apart_ = history_.islands_since(since_);
   }
 
-  std::string why_not() const {
+  std::optional<std::string> why_not() const {
     if (is_silent_at_rest_) return "even without faults, packets do not connect all idle nodes";
     if (std::ranges::contains(context_.found.findings, kMistaken, &metrics::Finding::metric))
       return "membership has not converged";
@@ -74,7 +73,7 @@ class Islands final : public Check {
     if (std::ranges::all_of(apart_,
                             [this](NodeId node) { return history_.lifecycles().of(node).may_stay_outside; }))
       return fmt::format("node {} has changed, and may stay outside", apart_.front());
-    return "";
+    return std::nullopt;
   }
 
   std::vector<NodeId> apart_;

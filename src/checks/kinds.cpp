@@ -103,13 +103,13 @@ std::string title_of(const metrics::Finding& finding) {
   return title.starts_with(nobody) ? "The cluster" + title.substr(nobody.size()) : title;
 }
 
-std::string_view why_not(const MetricSpec& metric, const scenario::Scenario& scenario) {
+std::optional<std::string_view> why_not(const MetricSpec& metric, const scenario::Scenario& scenario) {
   for (const Kind& kind : kinds())
     if (std::ranges::contains(kind.metrics, metric.name, &MetricSpec::name) && !applies(kind, scenario))
       return metric.is_loss && scenario::is_map(scenario)
                  ? "a map overwrites its values; \"converged\" and \"undone == 0\" say that none is lost"
                  : kind.needs;
-  return "";
+  return std::nullopt;
 }
 
 std::vector<const MetricSpec*> metrics_that_are(MetricSpec::Zero zero, const scenario::Scenario& scenario) {

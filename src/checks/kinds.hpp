@@ -3,6 +3,7 @@
 // The table of checks: one file each, and one row in kinds.cpp.
 
 #include <cmath>
+#include <optional>
 #include <string_view>
 #include <vector>
 
@@ -37,8 +38,8 @@ Tick shows_at(const metrics::Finding& finding, Tick end);
 /// Says in a few words what is wrong, and names no cause: "Node 2 lacks version 7".
 std::string title_of(const metrics::Finding& finding);
 
-/// Why the scenario cannot have an expectation on this metric. Empty: it can.
-std::string_view why_not(const MetricSpec& metric, const scenario::Scenario& scenario);
+/// Why the scenario cannot have an expectation on this metric, or nothing if it can.
+std::optional<std::string_view> why_not(const MetricSpec& metric, const scenario::Scenario& scenario);
 
 /// The metrics of a scenario that must be 0 in this case.
 std::vector<const MetricSpec*> metrics_that_are(MetricSpec::Zero zero, const scenario::Scenario& scenario);

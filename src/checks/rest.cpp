@@ -66,14 +66,14 @@ class Rest final : public Check {
     found.measure(kSteadyTraffic).add(steady_packets());
   }
 
-  bool is_in_doubt() const override { return why_not_.empty() && !has_rested_ && !storm_ && is_loud(); }
+  bool is_in_doubt() const override { return !why_not_ && !has_rested_ && !storm_ && is_loud(); }
 
   bool needs_reference() const override { return exchange_ && !fault_free_; }
 
   /// A run that fails or spends its budget is not watched for minutes. It still names two nodes that alone
   /// send more than the whole cluster does without faults.
   void finish(metrics::ProgramResult& found) const override {
-    if (!why_not_.empty()) found.cannot_judge(kRestless, why_not_);
+    if (why_not_) found.cannot_judge(kRestless, *why_not_);
     if (outsider_)
       found.cannot_judge(
           kRestless,
@@ -123,8 +123,8 @@ class Rest final : public Check {
     return absent_.empty() || (!absent_.contains(packet.from) && !absent_.contains(packet.to));
   }
 
-  /// Returns why the traffic cannot be compared, or "".
-  std::string why_not_judged() const {
+  /// Returns why the traffic cannot be compared, or nothing if it can.
+  std::optional<std::string> why_not_judged() const {
     const std::vector<scenario::Fault>& faults = context_.scenario.faults;
     if (faults.empty()) return "the run has no faults";
     if (std::ranges::any_of(faults,
@@ -132,7 +132,7 @@ class Rest final : public Check {
       return "another release may send more by design";
     if (changed_ > 0 && changed_ + 2 > history_.nodes())
       return "fewer than two nodes are up and have kept their place";
-    return "";
+    return std::nullopt;
   }
 
   /// Adds up what each node has sent in its quietest of the last three windows. The phase of a slower timer
@@ -212,7 +212,7 @@ class Rest final : public Check {
   Tick now_ = 0;
   Tick first_fault_ = kNever;
   std::size_t before_ = 0;  // the packets of a window, at the rate just before the first fault
-  std::string why_not_;
+  std::optional<std::string> why_not_;
   bool has_rested_ = false;
   std::optional<metrics::Finding> storm_;
   std::optional<Exchange> exchange_;

@@ -62,7 +62,8 @@ class WritesUnderFaults final : public Check {
 
 }  // namespace
 
-std::string why_no_write_met(const metrics::ProgramResult& found, const scenario::Scenario& scenario) {
+std::optional<std::string> why_no_write_met(const metrics::ProgramResult& found,
+                                            const scenario::Scenario& scenario) {
   for (const scenario::Fault& fault : scenario.faults) {
     metrics::MetricStats all;
     for (const metrics::StatsByMetric& run : found.stats)
@@ -74,7 +75,7 @@ std::string why_no_write_met(const metrics::ProgramResult& found, const scenario
               ? R"(Give it a longer "for" than the program pauses between two messages, and let "versions" in [publish] count messages until then)"
               : R"(Raise "versions" in [publish], so that clients write until then. If the fault need meet no write, give it optional = true)");
   }
-  return "";
+  return std::nullopt;
 }
 
 Kind writes_under_faults() {

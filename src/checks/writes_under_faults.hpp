@@ -3,6 +3,7 @@
 // A partition or a drop tests delivery only if a write is under way while it acts. Hearsay checks that,
 // unless it has planned the writes itself.
 
+#include <optional>
 #include <string>
 
 #include "metrics/program_result.hpp"
@@ -15,7 +16,9 @@ inline bool must_meet_a_write(const scenario::Fault& fault) {
          !fault.is_optional;
 }
 
-/// Names a fault that has met no write in any run, and says what would help. Returns "" if there is none.
-std::string why_no_write_met(const metrics::ProgramResult& found, const scenario::Scenario& scenario);
+/// Names a fault that has met no write in any run, and says what would help. Returns nothing if there is
+/// none.
+std::optional<std::string> why_no_write_met(const metrics::ProgramResult& found,
+                                            const scenario::Scenario& scenario);
 
 }  // namespace hearsay::checks

@@ -21,8 +21,7 @@ std::vector<std::string> why_no_baseline(const report::Result& result) {
   std::vector<std::string> why = judgement.reasons;
   why.append_range(judgement.unjudged);
   why.append_range(judgement.bugs);
-  if (const std::string outsiders = verdict::interference(outcome); !outsiders.empty())
-    why.push_back(outsiders);
+  if (const std::optional<std::string> outsiders = verdict::interference(outcome)) why.push_back(*outsiders);
   const auto learned = [](const metrics::VersionRecord& version) { return version.learnings > 0; };
   if (result.scenario.publish.versions > 0 && std::ranges::none_of(outcome.versions, learned))
     why.emplace_back("no node learned anything");

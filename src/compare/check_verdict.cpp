@@ -20,13 +20,13 @@ namespace {
 using scenario::Scenario;
 using verdict::Verdict;
 
-/// Why the reads of a server are too coarse to show a change of latency. Empty if they are not.
-std::string coarse_reads(const Scenario& scenario, const metrics::Outcome& now) {
+/// Why the reads of a server are too coarse to show a change of latency. Returns nothing if they are not.
+std::optional<std::string> coarse_reads(const Scenario& scenario, const metrics::Outcome& now) {
   const std::optional<Duration> median = metrics::latency(metrics::summarize(now), 0.5);
-  if (!scenario.programs.server || !median) return "";
+  if (!scenario.programs.server || !median) return std::nullopt;
   const bool is_by_choice = !scenario.clients.timed || scenario.clients.precision > *median / 10;
-  return is_by_choice && now.programs.value().precision > *median / 10 ? verdict::why_unsure(scenario, now)
-                                                                       : "";
+  if (!is_by_choice || now.programs.value().precision <= *median / 10) return std::nullopt;
+  return verdict::why_unsure(scenario, now);
 }
 
 /// Says why it is not sure that nothing got worse, and which runs would decide. Fewer runs than `min`
@@ -82,8 +82,8 @@ report::CheckResult judged_check(const CheckJob& work, metrics::Outcome outcome,
   check.reasons.append_range(check.result.judgement.unjudged);
   const regression::Samples& before = work.before->samples;
   const metrics::Outcome& now = check.result.outcome;
-  if (const std::string outsiders = verdict::interference(now); !outsiders.empty()) {
-    check.reasons.push_back(outsiders + ", so these runs are not checked; keep other clients away");
+  if (const std::optional<std::string> outsiders = verdict::interference(now)) {
+    check.reasons.push_back(*outsiders + ", so these runs are not checked; keep other clients away");
     return check;
   }
   // A few runs may lack a metric by chance.
@@ -129,8 +129,8 @@ report::CheckResult judged_check(const CheckJob& work, metrics::Outcome outcome,
     check.reasons.push_back("no further runs, since " + why_cut_short);
   else
     add_doubts(work, regression::min_runs(error), max, check);
-  if (std::string why = coarse_reads(work.scenario, now); !why.empty() && check.reasons.empty())
-    check.reasons.push_back(std::move(why));
+  if (std::optional<std::string> why = coarse_reads(work.scenario, now); why && check.reasons.empty())
+    check.reasons.push_back(std::move(*why));
   check.verdict = check.reasons.empty() ? of_changes : Verdict::inconclusive;
   const std::size_t older_runs =
       std::max(before.runs(), stops_before);  // A run that differs would get these.

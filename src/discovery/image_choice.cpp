@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <map>
+#include <optional>
 #include <set>
 
 #include "base/unicode.hpp"
@@ -51,22 +52,21 @@ std::map<std::string, std::string> build_all(const scenario::Scenario& read) {
   return built_as;
 }
 
-/// Returns what follows the name of the image in a caveat, or an empty text.
-std::string doubt_of(const scenario::Container& container, const images::Image& image) {
+/// Returns what follows the name of the image in a caveat, if one is needed.
+std::optional<std::string> doubt_of(const scenario::Container& container, const images::Image& image) {
   static std::set<std::string> chosen;  // A command may read a description again that it has completed.
   if (!images::has_pin(container.image)) {
     chosen.insert(image.pinned());
-    return image.why_cached.empty() ? ""
-                                    : "may be old. Hearsay takes the cached copy, since " + image.why_cached;
+    if (image.why_cached.empty()) return std::nullopt;
+    return "may be old. Hearsay takes the cached copy, since " + image.why_cached;
   }
-  if (chosen.contains(image.pinned())) return "";
+  if (chosen.contains(image.pinned())) return std::nullopt;
   constexpr std::string_view kRemedy = "add --set nodes.pinned=false";
   if (images::is_replaced(image))
     return fmt::format("has changed, but this scenario runs the earlier image. To run the new one, {}",
                        kRemedy);
-  return container.build
-             ? fmt::format("is pinned, so it lacks your later edits. To build and run those, {}", kRemedy)
-             : "";
+  if (!container.build) return std::nullopt;
+  return fmt::format("is pinned, so it lacks your later edits. To build and run those, {}", kRemedy);
 }
 
 void add_healthcheck_of(const images::Image& image, scenario::Table& service) {
@@ -86,8 +86,8 @@ CompletedDescription with_images(scenario::Table tree, const scenario::Scenario&
     scenario::Container container = wanted_container(read, node);
     if (built_as.contains(container.image)) container.image = built_as.at(container.image);
     const images::Image& image = images::image_named(container.image);
-    if (const std::string doubt = doubt_of(container, image); !doubt.empty())
-      caveats.insert(printable(fmt::format("The image {} {}", image.name, doubt)));
+    if (const std::optional<std::string> doubt = doubt_of(container, image))
+      caveats.insert(printable(fmt::format("The image {} {}", image.name, *doubt)));
     scenario::Table& service = table_of_node(tree, read, node);
     (service.find("image") != nullptr ? service : tree.table_at("nodes")).find("image")->node.value =
         scenario::node_of(image.pinned()).value;

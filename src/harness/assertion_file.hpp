@@ -4,6 +4,7 @@
 // it, the host first renames it: PATH.1, PATH.2 and so on.
 
 #include <functional>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -25,8 +26,8 @@ class AssertionFile {
   explicit AssertionFile(std::string path) : path_(std::move(path)) {}
 
   /// Calls `each` with the new lines; if `is_over`, also with a last one that has no end. Returns why some
-  /// cannot be read; empty: all can.
-  std::string follow(bool is_over, const Each& each);
+  /// cannot be read, or nothing if all can.
+  std::optional<std::string> follow(bool is_over, const Each& each);
 
   /// Call this for each line of standard output. The library for Python names the file there, and adds an
   /// empty line. It does so only because Hearsay gave it the file, so these lines are not the program's.
@@ -51,7 +52,7 @@ class AssertionFile {
   };
 
   std::string numbered(std::size_t number) const { return path_ + '.' + std::to_string(number); }
-  std::string follow(const std::string& path, Part& part, bool is_over, const Each& each);
+  std::optional<std::string> follow(const std::string& path, Part& part, bool is_over, const Each& each);
 
   std::string path_;
   std::vector<Part> parts_ = std::vector<Part>(1);  // the last one has no number

@@ -144,8 +144,8 @@ class Cluster {
   bool is_synced(const std::string& file) const;
 
   /// Names a shared file that a node has read after a wipe or a loss of power, and that may hold its writes.
-  /// Empty: there is none.
-  std::string why_faults_took_too_little() const;
+  /// Returns nothing if there is none.
+  std::optional<std::string> why_faults_took_too_little() const;
 
   /// On one host: the node that has a port.
   std::optional<NodeId> node_at(std::uint16_t port) const;

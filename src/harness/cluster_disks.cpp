@@ -142,7 +142,7 @@ void Cluster::note_spared_files(Machine& machine) {
   machine.disk->uses.read_names.clear();
 }
 
-std::string Cluster::why_faults_took_too_little() const {
+std::optional<std::string> Cluster::why_faults_took_too_little() const {
   for (NodeId node = 0; programs_.durable && node < all_.size(); ++node)
     if (all_[node].keeps_unsynced)
       return fmt::format(
@@ -158,7 +158,7 @@ std::string Cluster::why_faults_took_too_little() const {
             printable(all_[node].container ? path.filename().string() : host::short_name_of(path)),
             all_[node].container ? "several containers mount its folder. Give each a volume of its own"
                                  : R"("shared" in [nodes] names it. Let it keep that file in {dir})");
-  return "";
+  return std::nullopt;
 }
 
 }  // namespace hearsay::harness

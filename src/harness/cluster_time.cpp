@@ -135,9 +135,9 @@ void Cluster::tell_log(NodeId node, std::string_view line, bool is_about_reads, 
 }
 
 void Cluster::tell_assertions(NodeId node, bool is_over, Listener& listener) {
-  const std::string limit =
+  const std::optional<std::string> limit =
       all_[node].assertions.follow(is_over, [&](std::string_view line) { listener.asserted(node, line); });
-  if (!limit.empty()) listener.asserted_unseen(node, limit);
+  if (limit) listener.asserted_unseen(node, *limit);
   if (is_over && all_[node].assertions.is_empty())
     listener.asserted_unseen(
         node,
@@ -254,20 +254,20 @@ void Cluster::flush_logs(Listener& listener) {
 }
 
 void Cluster::check_space() const {
-  if (const std::string why = host::why_no_space(folder_.path()); !why.empty())
+  if (const std::optional<std::string> why = host::why_no_space(folder_.path()))
     throw CannotRun(fmt::format(
         "the temporary folder {} has no room for the files of nodes: {}; TMPDIR names another one",
-        std::filesystem::path(folder_.path()).parent_path().string(), why));
+        std::filesystem::path(folder_.path()).parent_path().string(), *why));
 }
 
 void Cluster::check_logs() const {
   if (programs_.logs.empty()) return;
-  std::string why = host::why_no_space(programs_.logs);
+  std::optional<std::string> why = host::why_no_space(programs_.logs);
   for (const Machine& machine : all_)
-    if (!machine.log->flush() && why.empty()) why = "a write failed";
-  if (!why.empty())
+    if (!machine.log->flush() && !why) why = "a write failed";
+  if (why)
     throw CannotRun(fmt::format("{}: the logs cannot be written: {}; change \"logs\" in [nodes]",
-                                printable(programs_.logs), why));
+                                printable(programs_.logs), *why));
 }
 
 Duration Cluster::work() const {

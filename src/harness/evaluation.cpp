@@ -117,10 +117,10 @@ void ProgramRun::note_cut_log(NodeId node) {
                                     node));
 }
 
-void ProgramRun::finish(metrics::Outcome& outcome, const std::string& why_broken_off,
+void ProgramRun::finish(metrics::Outcome& outcome, const std::optional<std::string>& why_broken_off,
                         const checks::RunWithout& run_without) {
   cluster_.flush_logs(*this);
-  for (NodeId node = 0; why_broken_off.empty() && node < cluster_.nodes(); ++node) note_cut_log(node);
+  for (NodeId node = 0; !why_broken_off && node < cluster_.nodes(); ++node) note_cut_log(node);
   if (const auto why = log_visibility_.why_unseen()) found_.cannot_judge(checks::kForbidden, *why);
   checks_.finish(why_broken_off);
   checks::apply_excuses(scenario_, history_.excuses().all(), run_without, found_);
@@ -128,7 +128,7 @@ void ProgramRun::finish(metrics::Outcome& outcome, const std::string& why_broken
   count_writes(outcome);
   if (!checks::mistakes_in(found_).empty()) {
     const auto links = scenario_.programs.server ? stale_links_in(cluster_) : std::vector<StaleLink>();
-    if (why_broken_off.empty() || has_waited_) note_silent_nodes();
+    if (!why_broken_off || has_waited_) note_silent_nodes();
     for (NodeId node = 0; node < cluster_.nodes(); ++node) take_stacks(node);
     checks::name_deadlocks(scenario_, silent_, found_);
     name_stale_links(links, found_.findings);
@@ -136,12 +136,13 @@ void ProgramRun::finish(metrics::Outcome& outcome, const std::string& why_broken
   checks_.count();
   transport_->conclude(found_);
   if (checks::mistakes_in(found_).empty() && history_.observed_versions().versions() > 0)
-    checks::note_unseen(found_, cluster_.why_faults_took_too_little());
+    if (const std::optional<std::string> why = cluster_.why_faults_took_too_little())
+      checks::note_unseen(found_, *why);
   for (NodeId node = 0; inspector_.is_on() && node < cluster_.nodes(); node = cluster_.end_of_machine(node))
     if (const host::Disk* const disk = cluster_.disk(node)) inspector_.add_files(node, disk->list());
   found_.run_log = inspector_.finish(lines_ ? &*lines_ : nullptr);
   if (!checks::mistakes_in(found_).empty()) cluster_.check_space();
-  if (why_broken_off.empty()) transport_->stop_programs(found_);
+  if (!why_broken_off) transport_->stop_programs(found_);
   cluster_.collect_coverage();
   cluster_.check_logs();
 }

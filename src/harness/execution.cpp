@@ -38,15 +38,14 @@ OneRun Execution::run() {
 
   // The checks conclude, and the metrics are taken.
   const bool is_whole = stepper_.is_running();
-  std::string why_blind = is_whole ? world_.client().why_blind() : "";
-  if (!why_blind.empty())
-    why_blind = world_.transport().explained(why_blind);  // This inspects running nodes.
+  std::optional<std::string> why_blind = is_whole ? world_.client().why_blind() : std::nullopt;
+  if (why_blind) why_blind = world_.transport().explained(*why_blind);  // This inspects running nodes.
   metrics::Outcome outcome =
       world_.conclude(stepper_.is_interrupted(), is_whole, std::min(load_.fault_free_since(), now()));
-  if (is_whole && why_blind.empty()) stepper_.announce_failure(world_.evaluate_so_far(), true);
+  if (is_whole && !why_blind) stepper_.announce_failure(world_.evaluate_so_far(), true);
 
   // A cluster that still works must come to rest, and must accept new writes.
-  if (!world_.has_lost_a_node() && !world_.found().busy && why_blind.empty()) try {
+  if (!world_.has_lost_a_node() && !world_.found().busy && !why_blind) try {
       if (stepper_.is_running()) recovery_.keep_watching();
       if (stepper_.is_running()) rest();
       if (stepper_.is_running()) new_writes_.run();
@@ -56,11 +55,11 @@ OneRun Execution::run() {
   add_last_reference();
 
   // The findings become final. See evaluation.cpp.
-  if (explains_blind_clients()) why_blind.clear();
+  if (explains_blind_clients()) why_blind.reset();
   world_.finish(outcome, why_broken_off(),
                 std::bind_front(&Answers::without_excuses, &answers_, std::cref(scenario_)));
   outcome.interrupted |= stepper_.is_interrupted() || observer_.interrupted();
-  return {std::move(outcome), std::move(why_blind), world_.client().do_writes_fail(),
+  return {std::move(outcome), std::move(why_blind).value_or(""), world_.client().do_writes_fail(),
           checks::forgetting_in(scenario_, world_.history())};
 }
 
@@ -157,10 +156,9 @@ bool Execution::explains_blind_clients() {
           found.count_of(checks::kBroken) > 0);
 }
 
-std::string Execution::why_broken_off() {
-  return stepper_.is_running()      ? ""
-         : world_.found().cut_short ? checks::why_cut_short(world_.found())
-                                    : "the run ended early";
+std::optional<std::string> Execution::why_broken_off() {
+  if (stepper_.is_running()) return std::nullopt;
+  return world_.found().cut_short ? checks::why_cut_short(world_.found()) : "the run ended early";
 }
 
 }  // namespace hearsay::harness

@@ -2,6 +2,8 @@
 
 // The life of one cluster, from its start to its result. `Execution::run` lists the phases.
 
+#include <optional>
+
 #include "harness/load_phase.hpp"
 #include "harness/new_writes_phase.hpp"
 #include "harness/one_run.hpp"
@@ -38,7 +40,7 @@ class Execution {
   void add_last_reference();
   std::optional<history::FaultFreeReference> traffic_without_faults(bool has_writes);
   bool explains_blind_clients();
-  std::string why_broken_off();
+  std::optional<std::string> why_broken_off();
 
   const scenario::Scenario& scenario_;
   engine::Observer& observer_;

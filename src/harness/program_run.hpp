@@ -5,6 +5,7 @@
 
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -128,8 +129,8 @@ class ProgramRun final : private Cluster::Listener, private history::Observer {
   const workload::LastWrites& last_writes() const { return last_writes_; }
 
   /// Ends the run, and completes what it found, and the writes of the outcome of `conclude`. `why_broken_off`
-  /// is empty if it has done all that it should.
-  void finish(metrics::Outcome& outcome, const std::string& why_broken_off,
+  /// is unset if it has done all that it should.
+  void finish(metrics::Outcome& outcome, const std::optional<std::string>& why_broken_off,
               const checks::RunWithout& run_without);
 
  private:

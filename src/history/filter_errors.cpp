@@ -19,15 +19,16 @@ void FilterErrors::observe(const HistoryEvent& record) {
     open_.try_emplace({error->request, error->node}, *error);
 }
 
-std::string FilterErrors::open_error(std::string_view request) const {
+std::optional<std::string> FilterErrors::open_error(std::string_view request) const {
   for (const auto& [key, error] : open_)
     if (key.first == request) return text_of(error);
-  return "";
+  return std::nullopt;
 }
 
-std::string FilterErrors::first_error(std::string_view request) const {
+std::optional<std::string> FilterErrors::first_error(std::string_view request) const {
   const auto found = first_.find(request);
-  return found == first_.end() ? "" : text_of(found->second);
+  if (found == first_.end()) return std::nullopt;
+  return text_of(found->second);
 }
 
 std::string FilterErrors::text_of(const FilterError& error) {

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -19,11 +20,11 @@ class FilterErrors {
     return open_.contains({std::string(request), node});
   }
 
-  /// Describes such an error on any node. The text is empty if there is none.
-  std::string open_error(std::string_view request) const;
+  /// Describes such an error on any node. Returns nothing if there is none.
+  std::optional<std::string> open_error(std::string_view request) const;
 
   /// The same for the first error after time 0, even if later answers had none.
-  std::string first_error(std::string_view request) const;
+  std::optional<std::string> first_error(std::string_view request) const;
 
   static std::string text_of(const FilterError& error);
 

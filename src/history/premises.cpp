@@ -91,8 +91,8 @@ bool can_block_quorum(const scenario::Fault& fault) {
 
 }  // namespace
 
-std::string why_waived(const scenario::RequestSpec& invariant, NodeId node,
-                       const scenario::Scenario& scenario, const History& history) {
+std::optional<std::string> why_waived(const scenario::RequestSpec& invariant, NodeId node,
+                                      const scenario::Scenario& scenario, const History& history) {
   const NodeLifecycles& lifecycles = history.lifecycles();
   const auto count = [&history](const scenario::Selector& among, const auto& is_such) {
     NodeId nodes = 0;
@@ -107,7 +107,7 @@ std::string why_waived(const scenario::RequestSpec& invariant, NodeId node,
   };
   // A selector may name only nodes that this cluster lacks. Nothing has happened to those.
   for (const auto* needed : {&invariant.needs_any, &invariant.needs_quorum})
-    if (*needed && count(**needed, [](NodeId) { return true; }) == 0) return "";
+    if (*needed && count(**needed, [](NodeId) { return true; }) == 0) return std::nullopt;
   // Consul elects its first leader only when all its voters have joined.
   const auto is_awaited = [&lifecycles](NodeId each) { return !lifecycles.of(each).has_joined; };
   for (const auto* needed : {&invariant.needs_all, &invariant.needs_any, &invariant.needs_quorum})
@@ -121,7 +121,7 @@ std::string why_waived(const scenario::RequestSpec& invariant, NodeId node,
       count(*invariant.needs_quorum, is_lost) >= count(*invariant.needs_quorum, std::not_fn(is_lost)))
     return "no quorum is left";
   if (invariant.needs_quorum && is_lost(node)) return "that node has lost its place in the cluster";
-  if (!invariant.needs_any && !invariant.needs_quorum) return "";
+  if (!invariant.needs_any && !invariant.needs_quorum) return std::nullopt;
 
   // After a long partition, Consul has dropped a voter, and Sentinel distrusts a replica.
   std::vector<NodeId> lost;
@@ -139,9 +139,8 @@ std::string why_waived(const scenario::RequestSpec& invariant, NodeId node,
                                 !spares(scenario.faults.at(step - 1U), deciders, lost, lifecycles));
   };
   const bool has_other_faults = history.disturbances().last_change(may_unseat) != kEver;
-  return !lost.empty() && has_other_faults
-             ? "a node is lost, and other faults may have unseated those that could take over"
-             : "";
+  if (lost.empty() || !has_other_faults) return std::nullopt;
+  return "a node is lost, and other faults may have unseated those that could take over";
 }
 
 }  // namespace hearsay::history

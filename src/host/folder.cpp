@@ -70,7 +70,7 @@ Folder::~Folder() {
 }
 
 /// A quota shows only when a write fails.
-std::string why_no_space(const std::string& folder) {
+std::optional<std::string> why_no_space(const std::string& folder) {
   constexpr std::size_t kSmall = 65'536;
   std::string path = folder + "/.room-XXXXXX";
   const Descriptor file(mkostemp(path.data(), O_CLOEXEC));
@@ -81,7 +81,8 @@ std::string why_no_space(const std::string& folder) {
   if (limit.rlim_cur < kSmall) return std::generic_category().message(EFBIG);
   int error = EINTR;  // On a tmpfs, older kernels let any signal interrupt this call.
   while (error == EINTR) error = posix_fallocate(file.number(), 0, kSmall);
-  return error == 0 ? "" : std::generic_category().message(error);
+  if (error != 0) return std::generic_category().message(error);
+  return std::nullopt;
 }
 
 }  // namespace hearsay::host

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -36,7 +37,7 @@ class Folder {
   Descriptor lock_;
 };
 
-/// Why a folder has no room for another small file; empty: it has.
-std::string why_no_space(const std::string& folder);
+/// Why a folder has no room for another small file, or nothing if it has.
+std::optional<std::string> why_no_space(const std::string& folder);
 
 }  // namespace hearsay::host

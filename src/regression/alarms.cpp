@@ -136,7 +136,7 @@ class Alarms {
     for (ComparedMetric& metric : all_)
       if (metric.is_amount() && metric.of_check != nullptr && is_never_measured(*metric.of_check) &&
           metric.name != checks::kNotRefilled && !only_warns(*metric.of_check) &&
-          checks::why_not(*metric.of_check, now_.scenario).empty() &&
+          !checks::why_not(*metric.of_check, now_.scenario) &&
           !std::ranges::contains(before_.named.at(metric.name), kNotJudged) &&
           (metric.of_check->counts_findings() || !had_crashes(before_)))
         metric.alarm = Reason::no_longer_measured;

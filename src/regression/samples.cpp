@@ -250,7 +250,7 @@ Samples samples_after(const Samples& before, const scenario::Scenario& scenario,
 }
 
 bool has_only_slack(const metrics::Outcome& outcome) {
-  return outcome.clock && verdict::interference(outcome).empty();
+  return outcome.clock && !verdict::interference(outcome);
 }
 
 /// The metric `crashes` also counts nodes that are only late to answer.

@@ -68,8 +68,8 @@ void check(const scenario::Scenario& scenario, const scenario::Expectation& expe
              : "only a built-in protocol has keys and values, or a server whose \"write\" has {key}; "
                "\"missing == 0\" says that all nodes eventually have all writes"});
   if (condition.spec != nullptr && !is_of_values)
-    if (const std::string_view why = checks::why_not(*condition.spec, scenario); !why.empty())
-      problems.push_back({expectation.where, std::string(why)});
+    if (const std::optional<std::string_view> why = checks::why_not(*condition.spec, scenario))
+      problems.push_back({expectation.where, std::string(*why)});
   if (condition.metric == verdict::MetricId::signature && scenario.programs.command.empty())
     problems.push_back(
         {expectation.where, "\"absent\" needs [nodes]: only the failures of programs have signatures"});

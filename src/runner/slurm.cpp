@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <chrono>
 #include <csignal>
+#include <expected>
 #include <filesystem>
 #include <fstream>
 #include <map>
@@ -114,10 +115,11 @@ class JobArray {
   void write(std::string_view name, const std::string& text) const {
     std::error_code error;
     std::filesystem::create_directory(plan_.name, error);
-    const std::string why = error ? error.message() : replace_file(file(name), text);
-    if (!why.empty())
+    const std::expected<void, std::string> written =
+        error ? std::unexpected(error.message()) : replace_file(file(name), text);
+    if (!written)
       throw CannotRun(fmt::format("{}: cannot be written: {}; start in a folder that all machines share",
-                                  file(name), why));
+                                  file(name), written.error()));
   }
 
   void open_folder() {
@@ -189,12 +191,12 @@ class JobArray {
 
   /// Call this when a task has failed: no machine is to blame if the work itself has changed.
   void mind_inputs() const {
-    std::string change = change_since(work_.build(), MissingFile::is_fine);
+    std::optional<std::string> change = change_since(work_.build(), MissingFile::is_fine);
     for (const auto& [path, hash] : inputs_)
       if (content_hash(path) != hash) change = path + " has changed";
-    if (change.empty()) return;
+    if (!change) return;
     slurm_.cancel();
-    throw CannotRun(change +
+    throw CannotRun(*change +
                     " while tasks waited, so they are cancelled; undo the change to continue, or start a new "
                     "sweep or search");
   }

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -15,12 +16,12 @@ constexpr NodeId kUsualServers = 5;
 constexpr std::size_t kMaxGroups = 100;
 
 /// Why a group may not have this name; empty: it may.
-std::string_view refusal_of(std::string_view name) {
+std::optional<std::string_view> refusal_of(std::string_view name) {
   if (!is_name(name)) return "must have a name of 1 to 64 letters, digits, spaces, - and _, such as \"edge\"";
   if (name == "initiator") return "cannot be called \"initiator\": the initiator belongs to no group";
   if (name.find_first_not_of("0123456789") == std::string_view::npos)
     return "cannot have a number as its name: a number selects a node";
-  return "";
+  return std::nullopt;
 }
 
 /// Adds a group without nodes if its nodes are wrong, so that no error is reported where it is named.
@@ -28,7 +29,7 @@ void read_group(Member& member, ClusterNames& members, std::vector<InputProblem>
   const auto refuse = [&](const Location& where, std::string_view why) {
     problems.push_back({where, fmt::format("group {} in [cluster.groups] {}", quote(member.key), why)});
   };
-  if (const std::string_view why = refusal_of(member.key); !why.empty()) return refuse(member.where, why);
+  if (const std::optional<std::string_view> why = refusal_of(member.key)) return refuse(member.where, *why);
   ParsedValue<Selector> reading = read_as_meant(selector(SelectorContext::group, members), member.node);
   if (!reading) refuse(member.node.where, reading.error().why);
   members.groups.emplace(member.key, reading.value_or(Selector{Selector::Kind::ids}));

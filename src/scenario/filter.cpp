@@ -216,19 +216,19 @@ std::string why_filter_stopped() {
 
 }  // namespace
 
-std::string mistake_in_filter(const std::string& filter) {
+std::optional<std::string> mistake_in_filter(const std::string& filter) {
   if (filter.contains('\0')) return "it has the character U+0000";
   if (with_exact_integers(filter) != filter)
     return "it has an integer beyond 2^53. Put that in quotes, since such an integer reaches the filter as a "
            "string";
   const std::optional<FilterOutput> compiled = call_filter_worker({filter});
-  return compiled ? compiled->error : why_filter_stopped();
+  if (!compiled) return why_filter_stopped();
+  if (!compiled->error.empty()) return compiled->error;
+  return std::nullopt;
 }
 
 std::string_view release_of_jq() {
-  return !mistake_in_filter("if . then . end").empty() ? "1.6"
-         : !mistake_in_filter("trim").empty()          ? "1.7"
-                                                       : "1.8 or later";
+  return mistake_in_filter("if . then . end") ? "1.6" : mistake_in_filter("trim") ? "1.7" : "1.8 or later";
 }
 
 FilterOutput filtered(const std::string& filter, std::string_view text) {

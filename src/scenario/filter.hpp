@@ -2,6 +2,7 @@
 
 // Filters of jq. They see no files, no variables and no clock, so that runs reproduce.
 
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -19,8 +20,8 @@ struct FilterOutput {
   std::string error = {};  ///< It says why the text is no JSON, or why the filter failed.
 };
 
-/// Returns why the text is no filter. It is empty if it is one.
-std::string mistake_in_filter(const std::string& filter);
+/// Returns why the text is no filter, or nothing if it is one.
+std::optional<std::string> mistake_in_filter(const std::string& filter);
 
 /// The release of the jq library, such as "1.6". It has no function for that, so this tests what each release
 /// has added.

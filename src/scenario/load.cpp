@@ -49,7 +49,7 @@ std::string read_text_file(const fs::path& path, const std::optional<Extension>&
                            std::size_t max_mebibytes) {
   std::error_code error;
   if (fs::is_directory(path, error)) refuse(path, from, "is a directory, not a scenario file");
-  if (const std::string why = why_not_readable(path); !why.empty()) refuse(path, from, why);
+  if (const std::optional<std::string> why = why_not_readable(path)) refuse(path, from, *why);
   std::string text = read_file(path, error, (max_mebibytes << 20) + 1);
   if (error) refuse(path, from, "cannot be read: " + error.message());
   if (text.starts_with("\177ELF"))

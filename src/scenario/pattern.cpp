@@ -54,7 +54,10 @@ const re2::RE2& Pattern::compiled_for(std::string_view text) const {
   return for_utf8_ && is_utf8(text) ? *for_utf8_ : *compiled_;
 }
 
-std::string Pattern::mistake() const { return compiled_->error(); }
+std::optional<std::string> Pattern::mistake() const {
+  if (compiled_->ok()) return std::nullopt;
+  return compiled_->error();
+}
 
 int Pattern::groups() const { return compiled_->NumberOfCapturingGroups(); }
 

@@ -21,8 +21,9 @@ class Pattern {
  public:
   explicit Pattern(const std::string& text);
 
-  /// Why the text is no regular expression; empty: it is one. Only then may the other functions be called.
-  std::string mistake() const;
+  /// Why the text is no regular expression, or nothing if it is one. Only then may the other functions be
+  /// called.
+  std::optional<std::string> mistake() const;
 
   /// How many groups in parentheses capture text.
   int groups() const;

@@ -206,8 +206,8 @@ ValueType<std::string> regular_expression() {
       allowed, [allowed](const Node& node) -> ParsedValue<std::string> {
         const std::string& text = node.text();
         if (text.empty()) return bad_value(mismatch(allowed, node));
-        if (const std::string mistake = Pattern(text).mistake(); !mistake.empty())
-          return bad_value("is no regular expression of RE2: " + shortened(mistake));
+        if (const std::optional<std::string> mistake = Pattern(text).mistake())
+          return bad_value("is no regular expression of RE2: " + shortened(*mistake));
         for (const std::string_view word : words_in_braces(text, false))
           if (std::ranges::contains(placeholders_of_servers(), word))
             return bad_value(fmt::format(

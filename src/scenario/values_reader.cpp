@@ -84,12 +84,12 @@ class PlaceholderCheck {
 };
 
 /// Why a value or a knob cannot have this name; empty: it can.
-std::string why_no_name(const std::string& name) {
+std::optional<std::string> why_no_name(const std::string& name) {
   static const Pattern word(R"(^[A-Za-z]\w{0,63}$)");
   if (!word.is_in(name)) return "must have a name of 1 to 64 letters, digits and _ that begins with a letter";
-  return std::ranges::contains(placeholders_of_servers(), name)
-             ? "has the name of a placeholder; choose another name"
-             : "";
+  if (std::ranges::contains(placeholders_of_servers(), name))
+    return "has the name of a placeholder; choose another name";
+  return std::nullopt;
 }
 
 /// The first choice.
@@ -169,7 +169,7 @@ Values valid_values(const Fields& nodes) {
   for (const TableOfValues& kind : kTablesOfValues)
     if (const Member* const member = nodes.find(kind.key))
       for (const Member& each : member->node.table().members)
-        if (ParsedValue<std::string> text = kind.read(each.node); text && why_no_name(each.key).empty())
+        if (ParsedValue<std::string> text = kind.read(each.node); text && !why_no_name(each.key))
           values[each.key] = *std::move(text);
   return values;
 }
@@ -182,11 +182,11 @@ Values read_values(Fields& nodes, std::vector<InputProblem>& problems) {
       nodes.refuse(*member, fmt::format("must be a table of {}", form));
     if (table == nullptr) continue;
     for (const Member& each : table->members) {
-      const std::string of_name = why_no_name(each.key);
+      const std::optional<std::string> of_name = why_no_name(each.key);
       const ParsedValue<std::string> text = read(each.node);
-      if (!of_name.empty() || !text)
+      if (of_name || !text)
         problems.push_back({each.where, fmt::format("{} {} in [nodes.{}] {}", noun, quote(each.key), key,
-                                                    of_name.empty() ? text.error().why : of_name)});
+                                                    of_name ? *of_name : text.error().why)});
     }
   }
   return valid_values(nodes);

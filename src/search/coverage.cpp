@@ -201,8 +201,8 @@ void want_features_of(const ProgramUnderTest& program, const std::set<SanitizerB
   want_bounds_of(program, recorder);
   for (const std::string& caveat : verdict::caveats_of_nodes(program.file))
     recorder.want({Category::caveat, caveat}, {});
-  if (const std::string why = verdict::why_nothing_is_checked(program.file); !why.empty())
-    recorder.end_test("members and data", {record::TestRecord::End::undecided, "not tested: " + why});
+  if (const std::optional<std::string> why = verdict::why_nothing_is_checked(program.file))
+    recorder.end_test("members and data", {record::TestRecord::End::undecided, "not tested: " + *why});
 }
 
 void want_faults_of(const testgen::FaultCatalog& catalog, Recorder& recorder) {

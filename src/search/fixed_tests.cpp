@@ -6,6 +6,7 @@
 #include <csignal>
 #include <cstdint>
 #include <iterator>
+#include <optional>
 #include <string_view>
 #include <utility>
 
@@ -32,12 +33,12 @@ namespace {
 
 using TestEnd = record::TestRecord::End;
 
-/// Returns why a test of actions has judged none of their bounds. The text is empty if it has judged one.
-std::string why_no_bound(const Test& test, const TestResult& result) {
+/// Returns why a test of actions has judged none of their bounds. Returns nothing if it has judged one.
+std::optional<std::string> why_no_bound(const Test& test, const TestResult& result) {
   const auto is_late_overlap = [](const metrics::Finding& each) {
     return each.kind.name == checks::kLateOverlap;
   };
-  if (std::ranges::any_of(result.found().findings, is_late_overlap)) return "";
+  if (std::ranges::any_of(result.found().findings, is_late_overlap)) return std::nullopt;
   const std::map<std::string, std::string>& bounds = result.found().bounds;
   std::string why;
   for (const testgen::TestStep& step : test.test.steps) {
@@ -46,6 +47,7 @@ std::string why_no_bound(const Test& test, const TestResult& result) {
       why = own->second;
     if (why.empty()) break;
   }
+  if (why.empty()) return std::nullopt;
   return why;
 }
 
@@ -169,7 +171,7 @@ void FixedTests::check_pair(std::vector<Test>& tests, const Test& calm) const {
   std::optional<std::string> why_not;
   for (Test& test : tests) {
     if (!test.is_pair || !test.why_not.empty()) continue;
-    if (!why_not) why_not = why_no_pair(calm, tester_);
+    if (!why_not) why_not = why_no_pair(calm, tester_).value_or("");
     test.why_not = *why_not;
   }
 }
@@ -314,9 +316,10 @@ record::TestRecord FixedTests::judge(Confirmation run) {
   if (trial_.has_virtual_time && !run.result.fails() && needs_longer_fault(run, tester_))
     if (std::optional<Confirmation> longer = run_with_longer_fault(run, tester_)) run = *std::move(longer);
   if (!run.result.fails()) slow_membership_.look_at(run);
-  const std::string why_not = run.test.is_pair && run.result.fails() ? why_no_pair(run, tester_) : "";
+  const std::optional<std::string> why_not =
+      run.test.is_pair && run.result.fails() ? why_no_pair(run, tester_) : std::nullopt;
   if (tester_.runner.interrupted()) return {};  // more time might have mended it
-  if (!why_not.empty()) return {TestEnd::untested, "does not apply: " + why_not};
+  if (why_not) return {TestEnd::untested, "does not apply: " + *why_not};
   const Test& entry = run.test;
   const TestResult& last = run.result;
   tester_.note_rare_lines(entry, last);
@@ -377,13 +380,13 @@ record::TestRecord FixedTests::judge_held(const Confirmation& run) {
     note_survival(run.result, tester_.recorder.facts());
     return {TestEnd::flawed};
   }
-  if (const std::string why = checks::why_no_write_met(result.found(), result.scenario);
-      has_hit && !why.empty())
-    return {test.only_warns() ? TestEnd::untested : TestEnd::undecided, "not tested: " + why};
+  if (const std::optional<std::string> why = checks::why_no_write_met(result.found(), result.scenario);
+      has_hit && why)
+    return {test.only_warns() ? TestEnd::untested : TestEnd::undecided, "not tested: " + *why};
   if (const auto broken = checks::broken_requests(result.found()); !broken.empty())
     return {TestEnd::untested, "not tested: " + broken.begin()->second};
-  if (const std::string why = why_no_bound(test, result); !why.empty())
-    return {TestEnd::untested, "not tested: " + why};
+  if (const std::optional<std::string> why = why_no_bound(test, result))
+    return {TestEnd::untested, "not tested: " + *why};
   if (!test.test.steps.empty() && !has_hit && !result.loses_versions()) {
     const bool lacks_traffic = !test.if_idle.empty() && faults.size() == 1 && faults[0].eligible == 0;
     return {TestEnd::untested,

@@ -23,8 +23,8 @@ void wait_for_bounds(Test& test, scenario::Scenario program) {
   test.test.quiet = scenario::quiet_for_bounds(program, test.quiet());
 }
 
-/// Returns why the description leaves a fixed row out, or an empty text if it does not.
-std::string why_left_out(const Test& test, const scenario::Scenario& file) {
+/// Returns why the description leaves a fixed row out, or nothing if it does not.
+std::optional<std::string> why_left_out(const Test& test, const scenario::Scenario& file) {
   if (const std::optional<std::string> group = testgen::lost_group(file.programs, test.test))
     return fmt::format("the last node of {} would die, and others name that group in \"after\"",
                        quote(*group));
@@ -35,9 +35,8 @@ std::string why_left_out(const Test& test, const scenario::Scenario& file) {
       return fmt::format("\"without\" in [search] has {}", quote(step.kind));
     deaths += step.is_death() || step.traits().wipes ? 1 : 0;
   }
-  return deaths > search.destroys.value_or(deaths)
-             ? "more nodes would die or be emptied than \"destroys\" in [search] allows"
-             : "";
+  if (deaths <= search.destroys.value_or(deaths)) return std::nullopt;
+  return "more nodes would die or be emptied than \"destroys\" in [search] allows";
 }
 
 std::vector<Test> tests_without(UsedBy other, const ProgramUnderTest& program, std::uint64_t seed) {
@@ -48,7 +47,7 @@ std::vector<Test> tests_without(UsedBy other, const ProgramUnderTest& program, s
   });
   if (!program.from.empty()) add_both_releases(tests, program);
   for (Test& test : tests) {
-    if (test.why_not.empty()) test.why_not = why_left_out(test, program.file);
+    if (test.why_not.empty()) test.why_not = why_left_out(test, program.file).value_or("");
     if (program.server()) wait_for_bounds(test, program.file);
   }
   return tests;

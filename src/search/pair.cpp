@@ -24,7 +24,7 @@ std::optional<std::string> trouble_in(const Test& test, const Tester& tester) {
 
 }  // namespace
 
-std::string why_no_pair(Test test, const Tester& tester) {
+std::optional<std::string> why_no_pair(Test test, const Tester& tester) {
   test.test.nodes = 2;
   test.test.steps.clear();
   test.test.expectations.clear();
@@ -35,12 +35,12 @@ std::string why_no_pair(Test test, const Tester& tester) {
   } catch (const InputError& error) {  // The description names a third node.
     trouble = error.what();
   }
-  if (!trouble) return "";
+  if (!trouble) return std::nullopt;
   return "two nodes do not pass without faults" +
          (trouble->empty() ? "" : ": " + trouble->substr(0, trouble->find('\n')));
 }
 
-std::string why_no_pair(const Confirmation& failed, const Tester& tester) {
+std::optional<std::string> why_no_pair(const Confirmation& failed, const Tester& tester) {
   Test test = failed.test;
   Duration length = failed.before_wait.outcome.duration;
   for (const verdict::Failure& bug : failed.result.bugs)

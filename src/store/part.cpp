@@ -52,8 +52,8 @@ std::size_t copy_rows(Store& from, Store& to, Shard shard) {
 
 PartFile::PartFile(std::string path, const SweepPlan& plan, const BuildCheck& check)
     : path_(std::move(path)), store_(path_, plan, Store::InMemory{}, check) {
-  if (const std::string why = why_not_replaceable(path_); !why.empty())
-    throw InputError(fmt::format("{}: cannot be written: {}", path_, why));
+  if (const std::optional<std::string> why = why_not_replaceable(path_))
+    throw InputError(fmt::format("{}: cannot be written: {}", path_, *why));
 }
 
 void PartFile::keep(std::size_t row, const StoredRow& measured, const BuildFiles& build) {
@@ -73,8 +73,8 @@ void PartFile::save() {
       throw CannotRun(path_ + " now holds other results; give each shard a --store of its own");
     if (there.plan().rows == store_.plan().rows) copy_rows(there, store_);
   }
-  if (const std::string why = replace_file(path_, store_.bytes()); !why.empty())
-    throw CannotRun(fmt::format("{}: cannot be written: {}", path_, why));
+  if (const auto written = replace_file(path_, store_.bytes()); !written)
+    throw CannotRun(fmt::format("{}: cannot be written: {}", path_, written.error()));
 }
 
 }  // namespace hearsay::store

@@ -138,9 +138,9 @@ std::optional<std::string> difference(const SweepPlan& stored, const SweepPlan& 
                        stored_secrets.text(shown(was == old_lines.end() ? "" : *was)),
                        shown(is == new_lines.end() ? "" : *is));
   }
-  if (const std::string file = stored.build && asked.build ? differing_file(*stored.build, *asked.build) : "";
-      !file.empty())
-    return fmt::format("its nodes had another {}", file);
+  if (const std::optional<std::string> file =
+          stored.build && asked.build ? differing_file(*stored.build, *asked.build) : std::nullopt)
+    return fmt::format("its nodes had another {}", *file);
   if (stored.repeat != asked.repeat)
     return fmt::format("its rows have --repeat {}, not {}", stored.repeat, asked.repeat);
   const std::set<Settings> rows(asked.rows.begin(), asked.rows.end());

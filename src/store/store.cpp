@@ -34,7 +34,7 @@ bool has_log(const std::string& path) {
 /// be writing. If the store may be written, it is opened for writing: this removes the other files again.
 Access access_to_read(const std::string& path) {
   std::error_code error;
-  if (const std::string why = why_not_readable(path); !why.empty()) throw InputError(path + ": " + why);
+  if (const std::optional<std::string> why = why_not_readable(path)) throw InputError(path + ": " + *why);
   const fs::path folder = fs::canonical(path, error).parent_path();
   if (access(path.c_str(), W_OK) == 0 && access(folder.c_str(), W_OK) == 0) return Access::write;
   return has_log(path) ? Access::read : Access::immutable;
@@ -191,9 +191,9 @@ void Store::keep(std::size_t row, const StoredRow& measured, const BuildFiles& b
   write_row(database_, numbers_[row], measured);
   std::optional<BuildFiles> grown;
   if (plan_.build && !std::ranges::includes(*plan_.build, build)) {
-    if (const std::string file = differing_file(*plan_.build, build); !file.empty())
+    if (const std::optional<std::string> file = differing_file(*plan_.build, build))
       throw CannotRun(
-          fmt::format("{} has changed since the first rows of {} were measured", file, database_.path()));
+          fmt::format("{} has changed since the first rows of {} were measured", *file, database_.path()));
     grown = *plan_.build;
     grown->insert_range(build);
     SweepPlan plan = plan_;

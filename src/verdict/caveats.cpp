@@ -27,21 +27,21 @@ std::vector<std::string> caveats_of_nodes(const scenario::Scenario& scenario) {
   // A stored row of an earlier release may have this caveat already.
   if (writes_by_publishing(scenario.programs) && !std::ranges::contains(all, kOnPublishedWrites))
     all.emplace_back(kOnPublishedWrites);
-  if (lacks_members_and_data(scenario.programs) && why_nothing_is_checked(scenario).empty())
+  if (lacks_members_and_data(scenario.programs) && !why_nothing_is_checked(scenario))
     all.emplace_back(
         "Hearsay checked only crashes, hangs, healthchecks or invariants, and traffic. It did not check "
         "members or data");
   return all;
 }
 
-std::string why_nothing_is_checked(const scenario::Scenario& scenario) {
-  if (!lacks_members_and_data(scenario.programs)) return "";
+std::optional<std::string> why_nothing_is_checked(const scenario::Scenario& scenario) {
+  if (!lacks_members_and_data(scenario.programs)) return std::nullopt;
   for (const scenario::Server* server : scenario::servers_in(scenario.programs))
     if (scenario::is_recognized(*server))
       return fmt::format(
           R"(the containers run {}, but Hearsay can check neither their members nor their data. Add "members", or "write" and "read", to a description; a password goes into "login" or "headers")",
           server->container.value().recognized);
-  if (!scenario.programs.server.value().invariants.empty()) return "";
+  if (!scenario.programs.server.value().invariants.empty()) return std::nullopt;
   return R"(Hearsay cannot see whether the containers work. Give a service a "healthcheck", or add "members", or "write" and "read", to a description; `hearsay init` drafts one from a compose file)";
 }
 

@@ -1,6 +1,7 @@
 // What a verdict on containers does not cover.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -13,7 +14,7 @@ namespace hearsay::verdict {
 std::vector<std::string> caveats_of_nodes(const scenario::Scenario& scenario);
 
 /// Containers do not pass unless some request checks them. For a known server, that must be one for members
-/// or data. This says what to add, or is empty.
-std::string why_nothing_is_checked(const scenario::Scenario& scenario);
+/// or data. Returns what to add, if anything is missing.
+std::optional<std::string> why_nothing_is_checked(const scenario::Scenario& scenario);
 
 }  // namespace hearsay::verdict

@@ -75,7 +75,7 @@ void change_counts(Outcome& outcome, Change sent, Change hit) {
 /// Sets the recovery time if foreign clients may have changed it. They may have helped, or published versions
 /// that never reached all nodes.
 void recover(Outcome& outcome, Duration after) {
-  if (outcome.recovery && !interference(outcome).empty()) outcome.recovery->longest = after;
+  if (outcome.recovery && interference(outcome)) outcome.recovery->longest = after;
 }
 
 /// Names the key that keeps reads so far apart.
@@ -164,11 +164,12 @@ Outcome at_worst(const Outcome& outcome) {
   return worst;
 }
 
-std::string interference(const Outcome& outcome) {
+std::optional<std::string> interference(const Outcome& outcome) {
   const std::uint64_t told = outcome.told_externally + outcome.foreign.size();
   if (told > 0 && outcome.told_externally == 0 && outcome.messages.foreign == 0)
     return fmt::format("nodes received {} that nobody had published", format_count(told, "foreign version"));
-  return told == 0 ? "" : "external clients sent nodes " + format_count(told, "version");
+  if (told == 0) return std::nullopt;
+  return "external clients sent nodes " + format_count(told, "version");
 }
 
 bool has_lagged(const Outcome& outcome) {
@@ -178,8 +179,8 @@ bool has_lagged(const Outcome& outcome) {
 }
 
 std::string why_unsure(const scenario::Scenario& scenario, const Outcome& outcome) {
-  if (const std::string what = interference(outcome); !what.empty())
-    return what + ", which may have changed the result; stop these clients";
+  if (const std::optional<std::string> what = interference(outcome))
+    return *what + ", which may have changed the result; stop these clients";
   if (outcome.interrupted) return "interrupted before the result was statistically significant";
   if (outcome.programs && !outcome.programs->busy && outcome.programs->precision > 0)
     return fmt::format("reads show latencies only to within {}; {}",

@@ -3,6 +3,7 @@
 // An inexact time, a foreign client or an interruption can change the outcome of a run. Then an outcome is
 // judged twice: as the best that it may have been, and as the worst. A verdict is sure if both are the same.
 
+#include <optional>
 #include <string>
 
 #include "metrics/outcome.hpp"
@@ -19,8 +20,8 @@ metrics::Outcome at_best(const metrics::Outcome& outcome);
 /// The worst case: each doubtful version is lost, with the most messages.
 metrics::Outcome at_worst(const metrics::Outcome& outcome);
 
-/// What foreign clients did that may have changed the outcome. Empty: nothing.
-std::string interference(const metrics::Outcome& outcome);
+/// What foreign clients did that may have changed the outcome, if anything.
+std::optional<std::string> interference(const metrics::Outcome& outcome);
 
 /// Why the verdict is unsure: the end of an explanation.
 std::string why_unsure(const scenario::Scenario& scenario, const metrics::Outcome& outcome);

@@ -57,9 +57,10 @@ void add_faults_without_hit(const scenario::Scenario& scenario, const metrics::O
     judgement.reasons.push_back(fmt::format("fault {} never hit: {}", quote(fault.name),
                                             cause(fault, rule, scenario.publish.time_of(1))));
   }
-  if (std::string why = outcome.programs ? checks::why_no_write_met(*outcome.programs, scenario) : "";
-      !why.empty() && judgement.missed_faults.empty())
-    judgement.reasons.push_back(std::move(why));
+  if (std::optional<std::string> why =
+          outcome.programs ? checks::why_no_write_met(*outcome.programs, scenario) : std::nullopt;
+      why && judgement.missed_faults.empty())
+    judgement.reasons.push_back(std::move(*why));
 }
 
 std::vector<std::string> faults_off_their_chance(const metrics::Outcome& outcome) {

@@ -179,8 +179,8 @@ ScenarioResult judge(const Scenario& scenario, const Outcome& outcome, std::size
   if (outcome.programs)
     for (const auto& [key, why] : checks::broken_requests(*outcome.programs))
       judgement.reasons.push_back("not everything was checked: " + why);
-  if (std::string why = why_nothing_is_checked(scenario); !why.empty())
-    judgement.reasons.push_back(std::move(why));
+  if (std::optional<std::string> why = why_nothing_is_checked(scenario))
+    judgement.reasons.push_back(std::move(*why));
   const bool do_others_warn = std::ranges::any_of(scenario.expectations, &Expectation::others_warn);
   const bool has_whole_run = scenario::is_regression_test(scenario) && !do_others_warn &&
                              accept_known_failures(scenario, outcome, judgement);

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cmath>
 #include <limits>
+#include <optional>
 #include <set>
 #include <span>
 
@@ -279,12 +280,12 @@ std::string with_story(const Condition& condition, double value, const std::stri
 }
 
 /// Returns "" if a count of 0 shows that a check has held.
-std::string why_zero_says_nothing(const checks::MetricSpec& metric, const metrics::ProgramResult& found) {
+std::optional<std::string> why_zero_says_nothing(const checks::MetricSpec& metric,
+                                                 const metrics::ProgramResult& found) {
   if (const auto why = found.inapplicable.find(metric.name); why != found.inapplicable.end())
     return "does not apply: " + why->second;
-  return checks::has_waivers(metric.name, found)
-             ? "an invariant is violated, but that is tolerated under these faults"
-             : "";
+  if (!checks::has_waivers(metric.name, found)) return std::nullopt;
+  return "an invariant is violated, but that is tolerated under these faults";
 }
 
 }  // namespace
@@ -364,8 +365,8 @@ void judge_per_run_bound(const Scenario& scenario, std::size_t expectation, cons
   }
   judged.verdict = worst.verdict;
   if (condition.spec != nullptr && outcome.programs && value == 0 && worst.verdict == Verdict::pass)
-    if (std::string why = why_zero_says_nothing(*condition.spec, *outcome.programs); !why.empty()) {
-      judged.why = std::move(why);
+    if (std::optional<std::string> why = why_zero_says_nothing(*condition.spec, *outcome.programs)) {
+      judged.why = std::move(*why);
       judged.is_waived = true;
       return;
     }

@@ -88,7 +88,7 @@ class Written {
   /// `without` are the findings of the run without the excusing faults.
   metrics::ProgramResult finish(const std::string& why_broken_off = "",
                                 const std::vector<metrics::Finding>& without = {}) {
-    checks_.finish(why_broken_off);
+    checks_.finish(why_broken_off.empty() ? std::nullopt : std::optional(why_broken_off));
     const ControlResult control = {.has_run = true, .findings = without};
     const ControlResult clean = {.has_run = true};
     apply_excuses(

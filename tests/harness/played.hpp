@@ -102,7 +102,7 @@ class Played {
         history.add(history::Hint{node, history::Hint::About::versions, seen->text, seen->kind});
     history.add(history::PhaseChange{now_, history::Phase::end});
     checks_.conclude();
-    checks_.finish("");
+    checks_.finish(std::nullopt);
     checks_.count();
     return found_;
   }

@@ -18,8 +18,8 @@ bool waives_failover(const std::string& keys) {
   Written run(it);
   run.add(history::NodeChange{2 * kSecond, 0, history::NodeChange::Type::killed, 1, true});
   run.add(history::OpenFaults{3 * kSecond, {2}});
-  return !history::why_waived(it.programs.server.value().invariants.at("leader"), 1, it, run.history())
-              .empty();
+  return history::why_waived(it.programs.server.value().invariants.at("leader"), 1, it, run.history())
+      .has_value();
 }
 
 TEST(Premises, ADropOnTheLinksOfTheLostVoterWaivesNoFailover) {

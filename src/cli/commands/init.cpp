@@ -229,7 +229,7 @@ void init(InitOptions options) {
     throw InputError(fmt::format("{}: cannot be created: {}", name, why));
   };
   if (is_taken(name)) refuse("it exists already; give another name");
-  if (const std::string why = why_not_replaceable(name); !why.empty()) refuse(why);
+  if (const std::optional<std::string> why = why_not_replaceable(name)) refuse(*why);
   const DescriptionDraft drafted = text();
   write_scenario(name, drafted.text);
   print(fmt::format("{}created {}; edit it, then run: {} run {}\n", drafted.remarks, printable(name),

@@ -67,11 +67,11 @@ std::string command_of(const SweepOptions& options) {
 store::BuildCheck check_of_build(const SweepOptions& options) {
   return [&options](const BuildFiles& build) {
     const MissingFile missing = options.shards.on_slurm ? MissingFile::is_fine : MissingFile::is_change;
-    if (const std::string change = change_since(build, missing); !change.empty())
+    if (const std::optional<std::string> change = change_since(build, missing))
       throw InputError(
           fmt::format("{} is the store of another build: {} since its nodes used it; undo that, or use "
                       "another --store",
-                      options.store, change));
+                      options.store, *change));
   };
 }
 

@@ -150,13 +150,12 @@ int try_program(const TryOptions& options) {
     return try_here(plan, options, std::move(search));
 
   if (!options.store.empty()) open_search(search, options.store);
-  if (const std::string change = change_since(
-          search.identity.build, shards.on_slurm ? MissingFile::is_fine : MissingFile::is_change);
-      !change.empty())
+  if (const std::optional<std::string> change = change_since(
+          search.identity.build, shards.on_slurm ? MissingFile::is_fine : MissingFile::is_change))
     throw InputError(
         fmt::format("{} belongs to another search: {} since its nodes used it; undo that, or name another "
                     "file with --store",
-                    options.store, change));
+                    options.store, *change));
   if (shards.shard) return try_shard(plan, options, search);
   std::vector<std::string> inputs = probed->files;
   inputs.append_range(files_needed_by(program.file));

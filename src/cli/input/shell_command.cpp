@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <optional>
 #include <ranges>
 #include <string_view>
 #include <system_error>
@@ -35,14 +36,14 @@ std::string first_line_of(const fs::path& file) {
 
 constexpr std::string_view kMarkOfUtf8 = "\xEF\xBB\xBF";
 
-/// What an editor of Windows did to a script with this first line. Empty: nothing.
-std::string damage_in(std::string_view line, const std::string& script) {
+/// What an editor of Windows did to a script with this first line, if anything.
+std::optional<std::string> damage_in(std::string_view line, const std::string& script) {
   const std::string file = shell_word(script);
   if (line.starts_with("\xFF\xFE") || line.starts_with("\xFE\xFF"))
     return file + " is saved as UTF-16; save it as UTF-8 without a byte order mark";
   const bool has_mark = line.starts_with(kMarkOfUtf8);
   const bool has_returns = line.ends_with('\r');
-  if (!has_mark && !has_returns) return "";
+  if (!has_mark && !has_returns) return std::nullopt;
   return fmt::format("{} has {}{}{}; to fix it: sed -i '{}{}' {}", file, has_mark ? "a byte order mark" : "",
                      has_mark && has_returns ? " and " : "", has_returns ? "Windows line ends (CRLF)" : "",
                      has_mark ? R"(1s/^\xEF\xBB\xBF//;)" : "", has_returns ? R"(s/\r$//)" : "", file);
@@ -98,8 +99,8 @@ std::string checked_command(const std::string& command, const std::string& folde
   const fs::path script = fs::path(folder) / words[0].text;
   const std::string line = is_file(script) ? first_line_of(script) : "";
   if (line.starts_with("\177ELF") || may_run_anyway(line)) return checked;
-  if (const std::string damage = damage_in(line, script.string()); !damage.empty())
-    throw InputError("the program cannot start: " + damage);
+  if (const std::optional<std::string> damage = damage_in(line, script.string()))
+    throw InputError("the program cannot start: " + *damage);
   return checked;
 }
 
@@ -134,7 +135,7 @@ std::string why_it_may_not_start(const std::string& command) {
   const std::string& script = is_shell && words.size() > 1 ? words[1].text : program;
   const std::string line = is_file(script) ? first_line_of(script) : "\177ELF";
   if (line.starts_with("\177ELF")) return "";
-  if (const std::string damage = damage_in(line, script); !damage.empty()) return "; " + damage;
+  if (const std::optional<std::string> damage = damage_in(line, script)) return "; " + *damage;
   if (line.starts_with("#!") || script != program) return "";
   return "; a script needs a first line that names its interpreter, such as #!/usr/bin/env python3";
 }

@@ -129,7 +129,7 @@ void add_keep(CLI::App& command, std::string& folder, const std::string& meaning
       ->type_name("DIR")
       ->group("Results")
       ->check([](const std::string& path) {
-        return path.empty() ? "needs the name of a folder" : why_no_own_folder(path);
+        return path.empty() ? "needs the name of a folder" : why_no_own_folder(path).value_or("");
       });
 }
 
@@ -262,7 +262,7 @@ void TrialOutputs::keep_warnings(std::map<record::CoverageItem, record::Reproduc
     files[name] = example.scenario;
     files[signature_file_of(name)] = signature + '\n';
   }
-  if (!why_no_own_folder(folder).empty()) return;
+  if (why_no_own_folder(folder)) return;
   if (files.empty()) return remove_own_folder(folder);
   fill_own_folder(folder, std::move(files));
   for (const auto& [name, example] : saved)

@@ -8,6 +8,7 @@
 #include <cerrno>
 #include <chrono>
 #include <deque>
+#include <expected>
 #include <filesystem>
 #include <set>
 #include <system_error>
@@ -69,13 +70,14 @@ bool is_or_gets_regular(const std::string& name) {
 }
 
 /// Returns why the file could not be written; empty: it was.
-std::string write_file(const std::string& name, const std::string& text) {
+std::expected<void, std::string> write_file(const std::string& name, const std::string& text) {
   if (is_or_gets_regular(name)) return replace_file(name, text);
   const File file = open_to_write(name);
   const bool written = file != nullptr &&
                        std::fwrite(text.data(), 1, text.size(), file.get()) == text.size() &&
                        std::fflush(file.get()) == 0;
-  return written ? "" : why();
+  if (!written) return std::unexpected(why());
+  return {};
 }
 
 /// Checks that a file can be written, without changing it. Throws InputError if it cannot. If the file does
@@ -170,10 +172,10 @@ void Outputs::check(const std::vector<std::string>& inputs) const {
     if (any_is_same(inputs.begin(), inputs.end(), *name))
       throw InputError(fmt::format(
           "{}: this command needs this file, and the output would replace it; write to another file", *name));
-    if (const std::string_view kind = *name == kStdout ? "" : precious(*name); !kind.empty())
+    if (const std::optional<std::string_view> kind = *name == kStdout ? std::nullopt : precious(*name))
       throw InputError(fmt::format(
           "{}: is {}, and the output would replace it; write to another file, or delete this one first",
-          *name, kind));
+          *name, *kind));
     if (any_is_same(names.begin(), name, *name))
       throw InputError(fmt::format("{}: two outputs cannot go to the same file", *name));
   }
@@ -216,8 +218,8 @@ int Outputs::write(const std::function<std::string(std::size_t)>& text) const {
     for (const std::string& name : names)
       if (name == kStdout) {
         print(VerbatimText{written});
-      } else if (const std::string wrong = write_file(name, written); !wrong.empty()) {
-        complain(fmt::format("cannot write {}: {}\n", name, wrong));
+      } else if (const auto result = write_file(name, written); !result) {
+        complain(fmt::format("cannot write {}: {}\n", name, result.error()));
         exit_code = kCannotRun;
       }
   }

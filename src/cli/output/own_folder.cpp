@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include <cstdio>
+#include <expected>
 #include <filesystem>
 #include <fstream>
 #include <system_error>
@@ -124,14 +125,15 @@ class StagedFiles {
   StagedFiles(const StagedFiles&) = delete;
   StagedFiles& operator=(const StagedFiles&) = delete;
 
-  // Both return why they failed; empty: they did not.
-  std::string write(const std::string& name, const std::string& text) const {
-    return why_not_.empty() ? replace_file(stage_ / name, text) : why_not_;
+  std::expected<void, std::string> write(const std::string& name, const std::string& text) const {
+    if (!why_not_.empty()) return std::unexpected(why_not_);
+    return replace_file(stage_ / name, text);
   }
-  std::string move_in(const std::string& name) const {
+  std::expected<void, std::string> move_in(const std::string& name) const {
     std::error_code error;
     std::filesystem::rename(stage_ / name, folder_ / name, error);
-    return error ? error.message() : "";
+    if (error) return std::unexpected(error.message());
+    return {};
   }
 
  private:
@@ -158,7 +160,7 @@ bool lies_in_own_folder(const std::string& file) {
   return is_own_folder(std::filesystem::absolute(file, error).parent_path());
 }
 
-std::string why_no_own_folder(const std::string& path) {
+std::optional<std::string> why_no_own_folder(const std::string& path) {
   std::error_code error;
   std::filesystem::path nearest = std::filesystem::absolute(path, error);
   while (!is_taken(nearest) && nearest.has_relative_path()) nearest = nearest.parent_path();
@@ -166,7 +168,7 @@ std::string why_no_own_folder(const std::string& path) {
   if (access(nearest.c_str(), W_OK) != 0) return fmt::format("{} cannot be written", nearest.string());
   if (is_taken(path) && !std::filesystem::is_empty(path, error) && !is_own_folder(path))
     return "it has files that Hearsay did not write; name a new or an empty folder";
-  return "";
+  return std::nullopt;
 }
 
 std::string free_subfolder(const std::string& path, const std::set<std::string>& taken) {
@@ -206,8 +208,8 @@ void fill_own_folder(const std::string& path, std::map<std::string, std::string>
   std::string list;
   for (const auto& [name, text] : files) list += fmt::format("{} {}\n", hash_of_text(text), name);
   files[kListOfFiles] = list;
-  const auto check = [&](const std::string& name, const std::string& why_not) {
-    if (!why_not.empty()) throw CannotRun(fmt::format("cannot write {}/{}: {}", path, name, why_not));
+  const auto check = [&](const std::string& name, const std::expected<void, std::string>& result) {
+    if (!result) throw CannotRun(fmt::format("cannot write {}/{}: {}", path, name, result.error()));
   };
   const StagedFiles staged(folder);
   for (const auto& [name, text] : files) check(name, staged.write(name, text));
@@ -234,8 +236,8 @@ void add_to_own_file(const std::string& path, const std::string& name, const std
   whole += report::masked_file(name.substr(name.rfind('.') + 1), text);
   list.replace(place, hash.size(), hash_of_text(whole));
   for (const auto& [file, bytes] : {std::pair(folder / name, &whole), {folder / kListOfFiles, &list}})
-    if (const std::string why = replace_file(file, *bytes); !why.empty())
-      throw CannotRun(fmt::format("cannot write {}: {}", file.string(), why));
+    if (const auto written = replace_file(file, *bytes); !written)
+      throw CannotRun(fmt::format("cannot write {}: {}", file.string(), written.error()));
 }
 
 void remove_own_folder(const std::string& path) {

@@ -4,6 +4,7 @@
 // So Hearsay never deletes what the user put there, or changed.
 
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 
@@ -12,8 +13,8 @@ namespace hearsay::cli {
 /// Whether Hearsay has written the folder of this file. Such a scenario is a saved run.
 bool lies_in_own_folder(const std::string& file);
 
-/// Why there can be no such folder at `path`; empty: there can. Changes nothing.
-std::string why_no_own_folder(const std::string& path);
+/// Why there can be no such folder at `path`, or nothing if there can. Changes nothing.
+std::optional<std::string> why_no_own_folder(const std::string& path);
 
 /// What becomes of the subfolders that hold the further failures of a search, or the runs of a suite.
 enum class Subfolders { keep, replace };

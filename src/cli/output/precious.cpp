@@ -58,10 +58,10 @@ bool looks_like_search(const std::string& path) {
   return first != std::string::npos && begin[first] == '{';
 }
 
-std::string_view precious(const std::string& path) {
+std::optional<std::string_view> precious(const std::string& path) {
   std::error_code error;
   const std::uintmax_t size = std::filesystem::file_size(path, error);  // an error unless it is regular
-  if (error || size == 0) return "";
+  if (error || size == 0) return std::nullopt;
   static const scenario::Pattern source(R"(\.(py|[cm]?js|ts|rb|lua|sh|go|rs|java|jar|dll|[ch](pp)?)$)");
   if (const std::string begin = bytes_at(path, 0);
       begin.starts_with("\177ELF") || begin.starts_with("#!") || source.is_in(path))
@@ -70,7 +70,8 @@ std::string_view precious(const std::string& path) {
   if (names_schema_of_nights(path, size)) return kFileOfNights;
   if (names_schema_of_baseline(bytes_at(path, 0) + bytes_at(path, size - std::min(size, kLookedAt))))
     return "a baseline";
-  return lower_case(path).ends_with(".toml") || scenario::is_scenario(path) ? "a scenario" : "";
+  if (lower_case(path).ends_with(".toml") || scenario::is_scenario(path)) return "a scenario";
+  return std::nullopt;
 }
 
 }  // namespace hearsay::cli

@@ -48,8 +48,8 @@ std::string as_comment(const std::string& sentence) {
 }
 
 void write_scenario(const std::filesystem::path& path, const std::string& text) {
-  if (const std::string why = replace_file(path, text); !why.empty())
-    throw CannotRun(fmt::format("cannot write {}: {}", path.string(), why));
+  if (const auto written = replace_file(path, text); !written)
+    throw CannotRun(fmt::format("cannot write {}: {}", path.string(), written.error()));
 }
 
 }  // namespace hearsay::cli

@@ -154,8 +154,8 @@ void OlderRunner::save() const try {
     for (std::size_t row = 0; const auto& [seed, outcome] : runs.by_seed)
       store.keep(row++, {.outcome = outcome, .origin = {own_release()}});
     const fs::path file = file_of_runs(key);
-    if (const std::string why = replace_file(file, store.bytes()); !why.empty())
-      throw CannotRun(fmt::format("{}: {}", file.string(), why));
+    if (const auto written = replace_file(file, store.bytes()); !written)
+      throw CannotRun(fmt::format("{}: {}", file.string(), written.error()));
   }
   if (std::ranges::any_of(all_ | std::views::values, &CachedRuns::has_grown))
     remove_oldest_runs(host::cache_folder("runs"));

@@ -60,9 +60,9 @@ SuiteEvidence::SuiteEvidence(const std::vector<scenario::Scenario>& scenarios, c
       is_suite_(scenarios.size() > 1),
       has_programs_(std::ranges::any_of(scenarios, runs_programs)) {
   if (is_suite_ && options.wants_page() && !folder_of_pages().empty())
-    if (const std::string why = why_no_own_folder(folder_of_pages()); !why.empty())
+    if (const std::optional<std::string> why = why_no_own_folder(folder_of_pages()))
       throw InputError(fmt::format("--html: the pages of the scenarios need the folder {}, but {}",
-                                   folder_of_pages(), why));
+                                   folder_of_pages(), *why));
   if (is_suite_ && has_programs_ && !options.keep.empty())
     fill_own_folder(options.keep, {}, Subfolders::replace);
 }

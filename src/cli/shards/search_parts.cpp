@@ -73,11 +73,11 @@ std::string text_of_json(const std::string& path, std::string_view what) {
 }
 
 void write_json(const std::string& path, const std::string& json) {
-  const std::string why =
-      json.size() > kMaxBytesOfSearch
-          ? fmt::format("it would have more than {} MiB; name another file", kMaxBytesOfSearch >> 20)
-          : replace_file(path, report::masked_file("json", json));
-  if (!why.empty()) throw CannotRun(fmt::format("{}: cannot be written: {}", path, why));
+  if (json.size() > kMaxBytesOfSearch)
+    throw CannotRun(fmt::format("{}: cannot be written: it would have more than {} MiB; name another file",
+                                path, kMaxBytesOfSearch >> 20));
+  if (const auto written = replace_file(path, report::masked_file("json", json)); !written)
+    throw CannotRun(fmt::format("{}: cannot be written: {}", path, written.error()));
 }
 
 /// The files of earlier releases spell out the secrets from --set.
@@ -137,15 +137,15 @@ record::Nights add_nights(const std::string& path, std::vector<record::Night>& s
 
 void take_parts(record::SearchRecord& search, const std::string& path, std::string_view advice) {
   const record::SearchRecord other = read_search(path);
-  if (const std::string why = search.identity.difference(other.identity); !why.empty())
-    throw InputError(fmt::format("{} belongs to another search: {}{}", path, why, advice));
+  if (const std::optional<std::string> why = search.identity.difference(other.identity))
+    throw InputError(fmt::format("{} belongs to another search: {}{}", path, *why, advice));
   record::join(search, other);
 }
 
 void open_search(record::SearchRecord& search, const std::string& path) {
   if (!holds_nothing(path)) take_parts(search, path, "; delete it, or name another file with --store");
-  if (const std::string why = why_not_replaceable(path); !why.empty())
-    throw InputError(fmt::format("{}: cannot be written: {}", path, why));
+  if (const std::optional<std::string> why = why_not_replaceable(path))
+    throw InputError(fmt::format("{}: cannot be written: {}", path, *why));
 }
 
 record::SearchRecord save_search(record::SearchRecord search, const std::string& path) {

@@ -90,9 +90,9 @@ std::string short_checksum(const std::string& text) {
 }
 
 void refuse_build_of_task(const BuildFiles& build) {
-  if (const std::string change = change_since(build, MissingFile::is_fine); !change.empty())
+  if (const std::optional<std::string> change = change_since(build, MissingFile::is_fine))
     throw InputError(
-        fmt::format("a task has run another build: {} since, or differs on its machine", change));
+        fmt::format("a task has run another build: {} since, or differs on its machine", *change));
 }
 
 std::string maker_of(const std::string& description) {

@@ -85,7 +85,7 @@ class Candidates {
     }
     for (auto& [text, seen] : seen_) {
       const Pattern pattern(text);
-      if (!pattern.mistake().empty()) continue;
+      if (pattern.mistake()) continue;
       for (const NodeOutput* line : telling)
         for (const std::string_view word : pattern.all_in(line->text))
           if (const std::optional<NodeId> about = named(word); about && about != line->node)

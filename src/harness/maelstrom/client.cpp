@@ -193,7 +193,8 @@ void MaelstromClient::hear_write(const Operation& write, const Json& body) {
 
 /// Empty if nothing is wrong. Go writes an empty list as null, and leaves out a 0 if it is told to omit what
 /// is empty.
-std::string MaelstromClient::wrong_in(const Operation& read, const Json& body, const Json& result) const {
+std::optional<std::string> MaelstromClient::wrong_in(const Operation& read, const Json& body,
+                                                     const Json& result) const {
   const bool says_nothing = read.purpose == history::Purpose::last &&
                             history_.observed_versions().acknowledged() > 0 && !kind_.is_sum() &&
                             !body.contains(kind_.words.result);
@@ -204,7 +205,8 @@ std::string MaelstromClient::wrong_in(const Operation& read, const Json& body, c
     if (const auto other = std::ranges::find_if_not(result, &Json::is_number); other != result.end())
       number = &*other;
   if (number->is_string()) return "with a text where a number should be";
-  return is_readable ? "" : "without saying what it holds";
+  if (!is_readable) return "without saying what it holds";
+  return std::nullopt;
 }
 
 void MaelstromClient::hear_read(const Operation& read, const Json& body) {
@@ -216,11 +218,11 @@ void MaelstromClient::hear_read(const Operation& read, const Json& body) {
   Reader& reader = readers_[node];
   if (reader.is_final) return;
   const Json& result = body.contains(kind_.words.result) ? body[kind_.words.result] : kNothing;
-  if (const std::string wrong = wrong_in(read, body, result); is_error || !wrong.empty()) {
+  if (const std::optional<std::string> wrong = wrong_in(read, body, result); is_error || wrong) {
     sampler_.refused(node, read.number);
     reader.has_refused |= read.purpose == history::Purpose::last;
     if (!is_error)
-      nodes_.blame(node, fmt::format("answered \"read\" {}: {}", wrong, quoted_output(body.dump())),
+      nodes_.blame(node, fmt::format("answered \"read\" {}: {}", *wrong, quoted_output(body.dump())),
                    checks::kUnreadable);
     return;
   }

@@ -72,7 +72,8 @@ class MaelstromClient final : public workload::Client {
   void complete(history::Operation operation, history::Operation::Result result, std::string error = "");
   void hear_write(const history::Operation& write, const Json& body);
   void hear_read(const history::Operation& read, const Json& body);
-  std::string wrong_in(const history::Operation& read, const Json& body, const Json& result) const;
+  std::optional<std::string> wrong_in(const history::Operation& read, const Json& body,
+                                      const Json& result) const;
   std::vector<VersionIndex> versions_in(NodeId node, const Json& list) const;
 
   const scenario::Scenario& scenario_;

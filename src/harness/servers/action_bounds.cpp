@@ -51,17 +51,18 @@ void ActionBounds::observe_fault_free_time() {
 
 /// Returns an empty text if an action that is told now can be judged. The beginning of a round counts as a
 /// step.
-std::string ActionBounds::why_not_judged(const scenario::RequestSpec& request) const {
+std::optional<std::string> ActionBounds::why_not_judged(const scenario::RequestSpec& request) const {
   const history::Disturbances& steps = history_.disturbances();
   const Duration calm = request.calm.value_or(scenario::kCalmBeforeAction);
   const Tick last =
       std::max({round_began_, request.calm ? told_before_ : kEver,
                 steps.last_change([this](FaultId step) { return step != faults_.acting_fault(); })});
   if (request.calm > now()) return fmt::format("the run had lasted less than {}", format_duration(calm));
-  if (last == kEver) return "";
+  if (last == kEver) return std::nullopt;
   if (steps.has_open_window() || (request.calm && steps.fault_free_since() == kNever) || last > now() - calm)
     return fmt::format("a fault had acted less than {} before", format_duration(calm));
-  return is_right_() && !(request.calm && wrong_at_ > now() - calm) ? "" : "the cluster had not settled";
+  if (!is_right_() || (request.calm && wrong_at_ > now() - calm)) return "the cluster had not settled";
+  return std::nullopt;
 }
 
 Requests::Done ActionBounds::begin(NodeId node, std::string_view name, const scenario::RequestSpec& request,
@@ -73,8 +74,8 @@ Requests::Done ActionBounds::begin(NodeId node, std::string_view name, const sce
     timed_.emplace(number, timed);
     if (details.target && name != scenario::kRemove && !history_.is_up(*details.target))
       end(number, Verdict::not_judged, "its target was down");
-    else if (std::string why = timed.overlaps ? "" : why_not_judged(request); !why.empty())
-      end(number, Verdict::not_judged, std::move(why));
+    else if (std::optional<std::string> why = timed.overlaps ? std::nullopt : why_not_judged(request))
+      end(number, Verdict::not_judged, std::move(*why));
   }
   return [this, number](const std::string& failure) { take_answer(number, failure); };
 }

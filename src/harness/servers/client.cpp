@@ -213,16 +213,15 @@ void ServerClient::end_last_read() {
     for (const NodeId node : versions_->mute()) history_.add(history::Silence{node, About::versions});
     if (versions_->has_read()) note_mute(versions_->mute(), versions_->watcher());
   }
-  if (statements_ && statements_->why_nothing().empty())
-    note_mute(statements_->mute(), statements_->watcher());
+  if (statements_ && !statements_->why_nothing()) note_mute(statements_->mute(), statements_->watcher());
   if (!members_) return;
   for (const NodeId node : members_->mute()) history_.add(history::Silence{node, About::members});
   note_mute(members_->mute(), members_->watcher());
 }
 
-std::string ServerClient::why_blind() const {
-  const std::string why = versions_ ? versions_->why_nothing() : "";
-  return why.empty() && statements_ ? statements_->why_nothing() : why;
+std::optional<std::string> ServerClient::why_blind() const {
+  const std::optional<std::string> why = versions_ ? versions_->why_nothing() : std::nullopt;
+  return !why && statements_ ? statements_->why_nothing() : why;
 }
 
 bool ServerClient::do_writes_fail() const {
@@ -270,13 +269,15 @@ void ServerClient::conclude(metrics::ProgramResult& found) const {
     checks::note_unseen(found, stray->text);
     found.findings.erase(stray);
   }
-  for (const Watcher* watcher : watchers_) checks::note_unseen(found, watcher->doubt_of_filter());
+  for (const Watcher* watcher : watchers_)
+    if (const std::optional<std::string> doubt = watcher->doubt_of_filter())
+      checks::note_unseen(found, *doubt);
   const auto is_never_seen = [](const metrics::Finding& each) {
     return each.kind.name == checks::kNeverSeenDead.name;
   };
   if (members_ && std::ranges::any_of(found.findings, is_never_seen))
-    if (const std::string doubt = members_->watcher().doubt_of_gone(); !doubt.empty())
-      found.add(checks::kWarning, {.text = doubt, .kind = checks::kUnseenDeath});
+    if (const std::optional<std::string> doubt = members_->watcher().doubt_of_gone())
+      found.add(checks::kWarning, {.text = *doubt, .kind = checks::kUnseenDeath});
   if (const VersionIndex lost = found.lacking == 0 ? 0 : lost_at_first(); lost > 0)
     found.add(
         checks::kWarning,

@@ -64,7 +64,7 @@ class ServerClient final : public workload::Client {
   bool has_last_answers() const override;
   void end_last_read() override;
   bool is_blind() const override { return has_load() && !versions_.value().has_read(); }
-  std::string why_blind() const override;
+  std::optional<std::string> why_blind() const override;
   bool do_writes_fail() const override;
 
  private:

@@ -104,7 +104,8 @@ std::string ServerClient::why_not_formed() const {
 
 std::string ServerClient::why_not_back(NodeId node) const {
   for (const std::string_view key : {"ready", "identity"})
-    if (history_.filter_errors().has(key, node)) throw CannotRun(history_.filter_errors().open_error(key));
+    if (history_.filter_errors().has(key, node))
+      throw CannotRun(history_.filter_errors().open_error(key).value());
   return fmt::format("node {} was not ready after a restart: {}{}", node, startup_.why_not_ready(node),
                      cluster_.log(node).last_words());
 }

@@ -107,9 +107,10 @@ std::string HttpAnswer::refusal() const {
                      redirects ? fmt::format(", and redirects to {}", quoted_output(parser_->location)) : "");
 }
 
-std::string HttpAnswer::mistake() const {
+std::optional<std::string> HttpAnswer::mistake() const {
   const auto error = static_cast<http_errno>(parser_->state.http_errno);
-  return error == HPE_OK || is_whole() ? "" : http_errno_description(error);
+  if (error == HPE_OK || is_whole()) return std::nullopt;
+  return http_errno_description(error);
 }
 
 }  // namespace hearsay::harness

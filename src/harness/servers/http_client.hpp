@@ -4,6 +4,7 @@
 
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -36,8 +37,8 @@ class HttpAnswer {
   /// The words for a status that is no success.
   std::string refusal() const;
 
-  /// Why the bytes are no answer of HTTP/1; empty: so far they are.
-  std::string mistake() const;
+  /// Why the bytes are no answer of HTTP/1, or nothing if they are valid so far.
+  std::optional<std::string> mistake() const;
 
  private:
   struct Parser;

@@ -126,9 +126,10 @@ bool Invariant::wants(NodeId node) const {
 void Invariant::take(NodeId node, Tick asked, const Requests::Answer& answer) {
   using Status = Requests::Answer::Status;
   if (!can_answer(node) || paused_[node] > asked) return;
-  const std::string why_waived =
-      answer.is == Status::yes ? "" : history::why_waived(watcher_.ask(node), node, scenario_, history_);
-  const Status is = why_waived.empty() ? answer.is : Status::yes;
+  const std::optional<std::string> why_waived =
+      answer.is == Status::yes ? std::nullopt
+                               : history::why_waived(watcher_.ask(node), node, scenario_, history_);
+  const Status is = why_waived ? Status::yes : answer.is;
   may_relapse_ |=
       history_.phase().phase == history::Phase::wait && is == Status::no && !watcher_.ask(node).only_warns;
   const std::string_view text = trimmed(answer.text);
@@ -148,7 +149,7 @@ void Invariant::take(NodeId node, Tick asked, const Requests::Answer& answer) {
       .is_excepted = is_excepted(node),
       .follows_other_step = is_excepted(node) && other_step > last_excepted_step(node),
       .has_filter_error = history_.filter_errors().has(key_, node),
-      .why_waived = why_waived});
+      .why_waived = why_waived.value_or("")});
   if (is_excepted(node)) follow_exception(node, is == Status::yes);
   if (is != Status::no || !history_.asks_for_answers())
     wrong_since_.erase(node);

@@ -288,8 +288,8 @@ void Requests::take_http(Request& request, std::string_view bytes) {
     end(request, is_refused ? http.refusal() : "");
   else if (bytes.empty())
     end(request, "the server closed the connection before its answer was whole");
-  else if (!http.mistake().empty())
-    end(request, fmt::format("the answer is not HTTP/1 ({}): {}", http.mistake(), quoted_output(bytes)));
+  else if (const std::optional<std::string> error = http.mistake())
+    end(request, fmt::format("the answer is not HTTP/1 ({}): {}", *error, quoted_output(bytes)));
 }
 
 // ---- Answers.

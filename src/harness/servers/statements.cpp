@@ -39,10 +39,9 @@ std::vector<NodeId> Statements::mute() const {
   return nodes;
 }
 
-std::string Statements::why_nothing() const {
-  return has_found_ || mute().size() + answers_.size() == 0
-             ? ""
-             : "nodes have nothing to agree on: " + watcher_.why_nothing("anything");
+std::optional<std::string> Statements::why_nothing() const {
+  if (has_found_ || mute().size() + answers_.size() == 0) return std::nullopt;
+  return "nodes have nothing to agree on: " + watcher_.why_nothing("anything");
 }
 
 }  // namespace hearsay::harness

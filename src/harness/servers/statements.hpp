@@ -3,6 +3,7 @@
 // Asks servers for `agree`. Only the end counts, so it begins when the faults are over, or an excuse may end.
 
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -24,8 +25,8 @@ class Statements {
   /// The nodes that are up, and have not answered, or whose last answer failed.
   std::vector<NodeId> mute() const;
 
-  /// The error if nodes have answered, but nothing fit the pattern. Empty otherwise.
-  std::string why_nothing() const;
+  /// The error if nodes have answered, but nothing fit the pattern. Otherwise nothing.
+  std::optional<std::string> why_nothing() const;
 
  private:
   void hurry_while_apart(Tick now);

@@ -299,13 +299,13 @@ std::vector<NodeId> Versions::mute() const {
   return nodes;
 }
 
-std::string Versions::why_nothing() const {
+std::optional<std::string> Versions::why_nothing() const {
   const bool has_none = history_.observed_versions().acknowledged() == 0;
   if (has_none && own_ && has_load()) return own_->why_none();
   if ((has_none || (!has_read_ && scenario_.programs.server.value().erase)) && !refusal_.empty())
     return "no write was acknowledged: \"write\" in [nodes] failed " + refusal_;
   const bool needs_no_message = cluster_.nodes() == 1 && !watcher_.ask(0).shows_own;
-  if (has_none || has_read_ || needs_no_message) return "";
+  if (has_none || has_read_ || needs_no_message) return std::nullopt;
   // FailureCauses names that link. No pattern can find a write that has never arrived.
   if (std::ranges::contains(stale_links_in(cluster_), StaleLink::Kind::given_up, &StaleLink::kind))
     return "no read showed any write";

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -55,8 +56,8 @@ class Versions {
   /// Whether any read has shown any version.
   bool has_read() const { return has_read_; }
 
-  /// The error if no write was acknowledged, or no read showed anything. Empty otherwise.
-  std::string why_nothing() const;
+  /// The error if no write was acknowledged, or no read showed anything. Otherwise nothing.
+  std::optional<std::string> why_nothing() const;
 
  private:
   void complete(std::uint64_t number, history::Operation::Result result, const std::string& error);

@@ -99,15 +99,14 @@ void Watcher::filter_line(NodeId node, std::string_view line) {
   for (const std::string& result : results.lines) take_line(node, result);
 }
 
-std::string Watcher::doubt_of_filter() const {
+std::optional<std::string> Watcher::doubt_of_filter() const {
   std::string error = error_of_a_line_;
   for (const WatchedRequest& way : all_ways_)
     if (error.empty()) error = printable(requests_.error_of_a_line(way.request));
-  return error.empty()
-             ? ""
-             : fmt::format(
-                   "the jq filter of {} in [nodes] fails for a line: {}. Let it skip such lines with select",
-                   quote(key_), error);
+  if (error.empty()) return std::nullopt;
+  return fmt::format(
+      "the jq filter of {} in [nodes] fails for a line: {}. Let it skip such lines with select", quote(key_),
+      error);
 }
 
 void Watcher::stir(NodeId node, Duration gap) {
@@ -271,9 +270,9 @@ void Watcher::ended(NodeId node, const std::string& failure) {
       hooks_.is_stuck && hooks_.is_stuck() ? now + (now - last_event_) / kPartsOfPrecision : 0;
 }
 
-std::string Watcher::doubt_of_gone() const {
+std::optional<std::string> Watcher::doubt_of_gone() const {
   const auto& [own, match, gone, list] = all_ways_.front();
-  if (!gone || saw_gone_) return "";
+  if (!gone || saw_gone_) return std::nullopt;
   const std::string best = lines_.best_for(own.gone);
   return fmt::format(
       "the pattern \"gone\" in [nodes], '{}', has matched no line. Either no node noticed the death, or the "
@@ -297,7 +296,7 @@ std::string Watcher::why_nothing(std::string_view wanted) const {
                        : match.groups() == 0 ? "; put parentheses around the part that is"
                                              : "");
   if (lines_.empty() && !last_failure_.empty()) return last_failure_;
-  if (std::string doubt = doubt_of_filter(); !doubt.empty()) return doubt;
+  if (std::optional<std::string> doubt = doubt_of_filter()) return *doubt;
   if (lines_.empty() && has_heard_ && !has_heard_json_)
     return fmt::format("{} in [nodes] has a jq filter, but no line that it watches is JSON{}", quote(key_),
                        cluster_.log(0).tail());

@@ -109,12 +109,12 @@ class Watcher {
   /// The sentence of an error which says why it has found nothing useful, with lines that came close.
   std::string why_nothing(std::string_view wanted) const;
 
-  /// A sentence which says that `gone` has never found anything. Empty if it has, or if there is no such
+  /// A sentence which says that `gone` has never found anything. Nothing if it has, or if there is no such
   /// pattern.
-  std::string doubt_of_gone() const;
+  std::optional<std::string> doubt_of_gone() const;
 
-  /// Returns a sentence which says that the filter has raised an error for a line. It is empty if it has not.
-  std::string doubt_of_filter() const;
+  /// Returns a sentence which says that the filter has raised an error for a line. Nothing if it has not.
+  std::optional<std::string> doubt_of_filter() const;
 
  private:
   /// A request, which many nodes may share, with its patterns.

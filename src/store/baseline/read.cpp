@@ -218,8 +218,8 @@ Baseline read_text(std::string_view text, const std::string& file) try {
 
 Baseline read(const std::string& path) {
   std::error_code error;
-  if (const std::string why = why_not_readable(path); !why.empty())
-    fail({path}, fs::exists(path, error) || error ? why : why + "; --update writes it");
+  if (const std::optional<std::string> why = why_not_readable(path))
+    fail({path}, fs::exists(path, error) || error ? *why : *why + "; --update writes it");
   if (fs::file_size(path, error) > kMaxBytes && !error)
     fail({path}, fmt::format("is larger than {} MiB", kMaxBytes >> 20));
   const std::string text = read_file(path, error, kMaxBytes);

@@ -82,16 +82,16 @@ void check_writable(const std::string& path) {
     if (access(path.c_str(), W_OK) != 0)
       fail({path}, "cannot be written: " + std::generic_category().message(errno));
   }
-  const std::string why = why_not_replaceable(path);
-  if (!why.empty()) fail({path}, "cannot be written: " + why);
+  if (const std::optional<std::string> why = why_not_replaceable(path))
+    fail({path}, "cannot be written: " + *why);
 }
 
 std::size_t update(const std::string& path, const Baseline& blocks) {
   const FolderLock lock(path);
   Baseline all = fs::exists(path) ? read(path) : Baseline{};
   for (const auto& [name, block] : blocks) all[name] = block;
-  const std::string why = replace_file(path, to_text(all));
-  if (!why.empty()) throw CannotRun(fmt::format("cannot write {}: {}", path, why));
+  if (const auto written = replace_file(path, to_text(all)); !written)
+    throw CannotRun(fmt::format("cannot write {}: {}", path, written.error()));
   return all.size();
 }
 

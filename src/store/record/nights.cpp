@@ -32,7 +32,7 @@ bool may_be_one_part(const ShardRecord& one, const ShardRecord& other) {
 }
 
 bool is_same_night(const Night& one, const Night& other) {
-  return one.record.identity.difference(other.record.identity).empty() &&
+  return !one.record.identity.difference(other.record.identity) &&
          (one.label.empty() || other.label.empty() || one.label == other.label) &&
          std::ranges::all_of(other.record.parts, [&](const auto& each) {
            const auto same = one.record.parts.find(each.first);
@@ -45,7 +45,7 @@ bool is_in_old_night(const SearchRecord& search, const SearchRecord& night) {
   SearchRecord sum = {search.identity};
   sum.identity.shards = 1;
   if (search.identity.shards == 1 || !search.conditions.empty() ||
-      !night.identity.difference(sum.identity).empty() || !night.has_finished(1))
+      night.identity.difference(sum.identity).has_value() || !night.has_finished(1))
     return false;
   sum.parts[1] = {.is_finished = search.missing().empty(), .generated = search.total()};
   sum.count_own_runs();

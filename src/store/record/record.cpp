@@ -90,15 +90,16 @@ bool are_same_options(const std::string& one, const std::string& other) {
 
 }  // namespace
 
-std::string SearchIdentity::difference(const SearchIdentity& other) const {
+std::optional<std::string> SearchIdentity::difference(const SearchIdentity& other) const {
   const std::string ours = scenario::concealed_options(options);
   const std::string theirs = scenario::concealed_options(other.options);
   if (other.program != program || !are_same_options(ours, theirs))
     return fmt::format("it is of `try{} {}`, not of `try{} {}`", theirs, other.program, ours, program);
   if (other.shards != shards) return fmt::format("its search has {} shards, not {}", other.shards, shards);
   if (other.maker != maker) return fmt::format("it was made by {}, not by {}", other.maker, maker);
-  const std::string file = differing_file(build, other.build);
-  return file.empty() ? "" : "its nodes had another " + file;
+  if (const std::optional<std::string> file = differing_file(build, other.build))
+    return "its nodes had another " + *file;
+  return std::nullopt;
 }
 
 /// The names do not count, since the folder of a program may change from night to night.

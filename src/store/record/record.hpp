@@ -191,8 +191,8 @@ struct SearchIdentity {
   /// Returns the maker, with a checksum of the build.
   std::string maker_and_build() const;
 
-  /// Returns how `other` differs, or an empty text if it is the same search.
-  std::string difference(const SearchIdentity& other) const;
+  /// Returns how `other` differs, or nothing if it is the same search.
+  std::optional<std::string> difference(const SearchIdentity& other) const;
 };
 
 struct SearchRecord {

@@ -176,7 +176,7 @@ TEST_F(Recognition, AServerThatAnswersNothingIsNoPass_AndAnUnknownOneNeedsAHealt
   EXPECT_EQ(verdict_of(known), verdict::Verdict::inconclusive);
   EXPECT_EQ(verdict_of(completed("mine")), verdict::Verdict::inconclusive);
   keys_ = "healthcheck: { test: [CMD, 'true'] }";
-  EXPECT_NE(verdict::why_nothing_is_checked(completed("redis-server")), "");
+  EXPECT_NE(verdict::why_nothing_is_checked(completed("redis-server")), std::nullopt);
   const Scenario unknown = completed("mine");
   EXPECT_TRUE(verdict::judge(unknown, outcome_with(unknown)).reasons.empty());
   EXPECT_EQ(verdict::caveats_of_nodes(unknown).size(), 1U);
@@ -200,7 +200,8 @@ TEST_F(Recognition, TwoCachesThatNeverTalkAreNoCluster) {
   senders_ = {{2}, {3}, {3}, {2}};
   answers_ = [](const Scenario&, NodeId, const RequestSpec&) { return false; };
   const Scenario it = completed("redis-server");
-  EXPECT_THAT(verdict::why_nothing_is_checked(it), ::testing::Not(HasSubstr("the containers run")));
+  EXPECT_THAT(verdict::why_nothing_is_checked(it).value_or(""),
+              ::testing::Not(HasSubstr("the containers run")));
   EXPECT_THAT(scenario::targets_among(it.programs, 4), ElementsAre(2, 3));
 }
 
