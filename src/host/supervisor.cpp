@@ -13,6 +13,7 @@
 #include <cmath>
 #include <utility>
 
+#include "base/check.hpp"
 #include "host/errors.hpp"
 #include "host/go_runtime.hpp"
 #include "host/net/stack.hpp"
@@ -33,6 +34,7 @@ Supervisor::Supervisor(Machine machine, pid_t process, Files files, std::functio
       turns_(machine_.randomness.with("turns").block(0, 0, 0, 0)[0]) {
   machine_.processes.push_back(std::make_unique<Process>(process, machine_.randomness.with(0)));
   output_ = files.known(STDOUT_FILENO);
+  HEARSAY_CHECK(!output_.expired(), "a node starts without a standard output");
   machine_.processes[0]->files = std::move(files);
   machine_.threads.push_back(std::make_unique<Thread>(Thread{
       .id = process, .process = machine_.processes[0].get(), .local_id = machine_.processes[0]->local_id}));
@@ -64,6 +66,8 @@ void Supervisor::run(Tick now) {
   fire_timers(machine_);
   signal_owners(machine_);
   work();
+  HEARSAY_CHECK(machine_.processes.empty() || machine_.has_stopped || !is_running(),
+                "virtual time would advance while a thread is running");
   rest();
   if (standard.is_full())
     throw NotVirtual(fmt::format("it writes more than {} MiB without a pause", StreamEnd::kMaxUntaken >> 20));
@@ -281,6 +285,8 @@ bool Supervisor::send(const Thread& thread, const SyscallResult& answer) const {
 }
 
 void Supervisor::resume(Thread& thread, const SyscallResult& answer) {
+  HEARSAY_CHECK(answer.kind != SyscallResult::Kind::wait && answer.kind != SyscallResult::Kind::yield,
+                "a thread is resumed before its system call has a result");
   if (machine_.has_new_signals && machine_.holds_signals) await_sleep(thread);
   if (last_process_ != thread.process && last_process_ != nullptr)
     machine_.now = std::max(machine_.now, last_process_->clock());

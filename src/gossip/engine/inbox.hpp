@@ -9,6 +9,7 @@
 #include <unordered_map>
 #include <utility>
 
+#include "base/check.hpp"
 #include "base/ids.hpp"
 #include "base/time.hpp"
 #include "gossip/engine/nodes.hpp"
@@ -58,6 +59,7 @@ class Inbox {
     while (next() <= until) {
       const auto [at, node] = *due_.begin();
       const auto found = boxes_.find(node);
+      HEARSAY_CHECK(found != boxes_.end(), "an empty inbox is scheduled");
       stop(node, found->second);
       Thing thing = std::move(found->second.waiting.front().thing);
       found->second.waiting.pop_front();
@@ -90,6 +92,7 @@ class Inbox {
   };
 
   void begin(NodeId node, Box& box, Tick at) {
+    HEARSAY_CHECK(box.done == kNever, "an inbox is scheduled twice");
     if (nodes_.is_paused(node)) return;
     box.done = std::max(at, box.waiting.front().came);
     if (nodes_.is_slow(node)) box.done += box.left ? *box.left : nodes_.next_takes(node, box.done);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/check.hpp"
 #include "gossip/engine/engine.hpp"
 
 namespace hearsay::engine {
@@ -72,6 +73,7 @@ bool Engine::restart(NodeId node) {
 }
 
 void Engine::start(NodeId node) {
+  HEARSAY_CHECK(is_up(node), "the protocol is started on a node that is down");
   ActingNode me(*this, {.node = node, .at = now_, .name = downs_[node]});
   protocol_->started(me);
 }

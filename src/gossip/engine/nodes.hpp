@@ -41,7 +41,9 @@ class NodeStates {
   void slow(NodeId node, faults::Slowness& by) { slow_[node].push_back(&by); }
   void unslow(NodeId node, faults::Slowness& by) {
     std::vector<faults::Slowness*>& all = slow_.at(node);
-    all.erase(std::ranges::find(all, &by));
+    const auto found = std::ranges::find(all, &by);
+    HEARSAY_CHECK(found != all.end(), "a fault removes a slowdown that it has not added");
+    all.erase(found);
     if (all.empty()) slow_.erase(node);
   }
 
@@ -60,7 +62,9 @@ class NodeStates {
   }
   void unskew(NodeId node, double factor, Tick now) {
     std::vector<double>& factors = clocks_.at(node).factors;
-    factors.erase(std::ranges::find(factors, factor));
+    const auto found = std::ranges::find(factors, factor);
+    HEARSAY_CHECK(found != factors.end(), "a fault removes a clock skew that it has not added");
+    factors.erase(found);
     turn(clocks_[node], now);
   }
 
@@ -81,6 +85,7 @@ class NodeStates {
   /// The new time of a timer that was due at `at` before the clock last changed its speed.
   Tick retimed(NodeId node, Tick at) const {
     const std::vector<Turn>& turns = clocks_.at(node).turns;
+    HEARSAY_CHECK(turns.size() >= 2, "a timer is rescheduled although its clock has not changed speed");
     return when(node, turns[turns.size() - 2].at(at));
   }
 

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/check.hpp"
 #include "faults/selection.hpp"
 #include "gossip/engine/engine.hpp"
 
@@ -54,6 +55,8 @@ void Engine::fail_attempt(VersionIndex version) {
 }
 
 VersionIndex Engine::open(Version version, Tick due, std::shared_ptr<const Write> write) {
+  HEARSAY_CHECK(commit_counter_.count_opened() < kMaxVersions,
+                "a version index would collide with the content ids of other messages");
   const VersionIndex index = commit_counter_.open(version, due, std::move(write));
   if (index > 0 && commit_counter_.version(index - 1) != version - 1) number_gaps_.push_back(index);
   network_.faults().count_pending_hits();

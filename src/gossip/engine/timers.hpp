@@ -25,6 +25,7 @@ class TimerCounts {
   void close(VersionIndex version) { versions_[version] = {}; }
 
   void set(VersionIndex version, NodeId node) {
+    HEARSAY_CHECK(!versions_[version].by_node.empty(), "a timer is set for a version that is over");
     HEARSAY_CHECK(++versions_[version].by_node[place(node)] != 0,
                   "a node has too many timers for one version");
     ++versions_[version].all;

@@ -15,6 +15,7 @@
 #include <csignal>
 #include <utility>
 
+#include "base/check.hpp"
 #include "host/proc.hpp"
 #include "host/syscalls/identity.hpp"
 #include "host/syscalls/table.hpp"
@@ -189,8 +190,10 @@ SyscallResult on_timerfd_create(Syscall& call) {
 SyscallResult on_timerfd(Syscall& call) {
   const std::shared_ptr<File> file = call.process.files.known(call.integer(0));
   if (!file || !file->is<TimerFile>()) return SyscallResult::go_on();
-  Timer& timer =
-      *std::ranges::find(call.machine.timers, file, [](const Timer& each) { return each.file.lock(); });
+  const auto found =
+      std::ranges::find(call.machine.timers, file, [](const Timer& each) { return each.file.lock(); });
+  HEARSAY_CHECK(found != call.machine.timers.end(), "an open timerfd has no virtual timer");
+  Timer& timer = *found;
   const bool only_reads = call.number() == SYS_timerfd_gettime;
   if (call.argument(only_reads ? 1 : 2) == 0) return SyscallResult::give(-EFAULT);
   if (only_reads) {

@@ -10,6 +10,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/check.hpp"
 #include "host/go_runtime.hpp"
 #include "host/syscalls/network/network.hpp"
 
@@ -45,7 +46,9 @@ std::uint32_t take_events(const EpollFile& epoll, ReadyEntry& entry) {
 void note_reported(EpollFile::Watch& watch) {
   watch.is_new = false;
   watch.is_spent = (watch.events & EPOLLONESHOT) != 0;
-  if (const std::shared_ptr<File> file = watch.file.lock(); file->is<VirtualSocket>()) {
+  const std::shared_ptr<File> file = watch.file.lock();
+  HEARSAY_CHECK(file != nullptr, "epoll reports an event of a closed file");
+  if (file->is<VirtualSocket>()) {
     watch.seen_in = socket_of(*file).edges().in;
     watch.seen_out = socket_of(*file).edges().out;
   }
