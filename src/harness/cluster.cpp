@@ -15,23 +15,23 @@
 namespace hearsay::harness {
 namespace {
 
-host::net::Directory directory_of(const scenario::ProgramConfig& programs, NodeId machines) {
+host::net::Directory address_book_of(const scenario::ProgramConfig& programs, NodeId machines) {
   std::vector<std::string> hosts(machines);
   for (NodeId node = 0; node < machines; ++node) hosts[node] = scenario::hostname_of(programs, node);
-  host::net::Directory directory(std::move(hosts), programs.subnet);
+  host::net::Directory address_book(std::move(hosts), programs.subnet);
   for (NodeId node = 0; node < machines; ++node)
     if (!scenario::has_containers(programs))
-      directory.add(scenario::name_of_node(node), {{node}});
+      address_book.add(scenario::name_of_node(node), {{node}});
     else if (const auto& container = scenario::server_of(programs, node).container;
              container && container->address)
-      directory.fix_address(node, *container->address);
+      address_book.fix_address(node, *container->address);
   for (const auto& [name, nodes] : programs.names) {
     host::net::Directory::Entry entry = {.machines = {}, .needs_program = true};
     for (NodeId node = 0; node < machines; ++node)
       if (scenario::selects(nodes, node)) entry.machines.push_back(node);
-    directory.add(name, std::move(entry));
+    address_book.add(name, std::move(entry));
   }
-  return directory;
+  return address_book;
 }
 
 const std::vector<std::string>& variables_of(const scenario::ProgramConfig& programs, NodeId node) {
@@ -68,20 +68,20 @@ Cluster::Cluster(scenario::ProgramConfig programs, NodeId nodes, Options options
                                         : host::Folder(options_.identity, options_.is_abandoned,
                                                        is_temporary_folder_private(programs_, nodes))),
       faults_(nodes),
-      directory_(directory_of(programs_, options_.shares_machine ? 1 : nodes)) {
+      address_book_(address_book_of(programs_, options_.shares_machine ? 1 : nodes)) {
   if (options_.randomness) name_server_.shuffle_by(options_.randomness->with("names"));
   const bool keeps_logs = !programs_.logs.empty();
   std::error_code error;
   if (keeps_logs) std::filesystem::create_directories(programs_.logs, error);
   std::string logs = keeps_logs ? std::filesystem::canonical(programs_.logs, error).string() : "";
   if (error) logs = programs_.logs;  // opening a log then says what is wrong
-  for (std::size_t machine = 0; machine < directory_.size(); ++machine) {
+  for (std::size_t machine = 0; machine < address_book_.size(); ++machine) {
     const auto node = static_cast<NodeId>(machine);
     const std::string name = scenario::name_of_node(node);
     const std::string log = fmt::format("{}/{}.log", logs, name);
     if (keeps_logs) remove_old_log(log);
     all_.push_back({.stack = options_.has_network ? std::make_unique<host::net::Stack>(
-                                                        machine, directory_, options_.shares_machine)
+                                                        machine, address_book_, options_.shares_machine)
                                                   : nullptr,
                     .log = std::make_unique<Log>(
                         Log::Files{options_.has_network ? "" : fmt::format("{}/{}.log", folder_.path(), name),
@@ -92,7 +92,7 @@ Cluster::Cluster(scenario::ProgramConfig programs, NodeId nodes, Options options
     if (options_.has_network) all_.back().stack->name_server = &name_server_;
     all_.back().boot = boot_of(node, host::kUpAtZero);
     if (programs_.server && server(node).container)
-      all_.back().container.emplace(server(node), directory_.name(node));
+      all_.back().container.emplace(server(node), address_book_.name(node));
     if (!is_one_host()) continue;
     all_.back().stack->share(host_);
     for (const auto protocol : {host::net::Protocol::tcp, host::net::Protocol::udp})
@@ -142,7 +142,7 @@ scenario::PlaceholderValues Cluster::filling(NodeId node, const Details& details
           .address =
               [this](NodeId each) {
                 return (options_.shares_machine || is_one_host() ? host::net::Address::localhost()
-                                                                 : directory_.address(each))
+                                                                 : address_book_.address(each))
                     .ip_text();
               },
           .has_joined =
@@ -289,7 +289,7 @@ metrics::RunLog::Start Cluster::start_of(NodeId node) const {
   start.command = (start.command.empty() ? "" : "env " + start.command) +
                   scenario::filled_command(of(node).command, with);
   if (const std::optional<Container>& container = of(node).container) {
-    start.command = "docker run --hostname " + directory_.name(node);
+    start.command = "docker run --hostname " + address_book_.name(node);
     const scenario::Container& written = server(node).container.value();
     for (const std::string& variable : written.environment) start.command += " --env " + shell_word(variable);
     start.command += options + " --entrypoint '' " + shell_word(images::image_named(written.image).name);
@@ -309,7 +309,7 @@ void Cluster::kill(NodeId node, bool wipe) {
   machine.runs = false;
   machine.starts = kNever;
   identities_.give_up(node);
-  directory_.set_running(first_of(node), false);
+  address_book_.set_running(first_of(node), false);
   if (!wipe || !machine.disk) return;
   note_spared_files(machine);
   machine.disk->wipe();
@@ -323,7 +323,7 @@ void Cluster::collect_coverage() {
 
 void Cluster::move(NodeId node) {
   stack(node).forget_connections();
-  directory_.move(node);
+  address_book_.move(node);
 }
 
 /// Clocks stay between 1970 and the years that their nanoseconds can count.

@@ -122,7 +122,7 @@ class Cluster {
   NodeId nodes() const { return nodes_; }
   /// The nodes must be servers.
   const scenario::Server& server(NodeId node) const { return scenario::server_of(programs_, node); }
-  const host::net::Directory& directory() const { return directory_; }
+  const host::net::Directory& address_book() const { return address_book_; }
   std::vector<host::net::Stack*> stacks() const;
   host::net::NameServer& name_server() { return name_server_; }
   host::net::Stack& stack(NodeId node) const { return *of(node).stack; }
@@ -332,8 +332,8 @@ class Cluster {
   host::FileTimes file_times_{date() * 1000};
   host::Folder folder_;
   engine::NodeStates faults_;
-  host::net::Directory directory_;
-  host::net::NameServer name_server_{directory_};
+  host::net::Directory address_book_;
+  host::net::NameServer name_server_{address_book_};
   host::net::OneHost host_;
   Identities identities_;
   std::set<std::string> changed_files_;  // on machines that have gone down since

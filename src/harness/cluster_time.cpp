@@ -106,7 +106,7 @@ std::string Cluster::let_work(NodeId node) try {
       program(node).trace();
 
   if (std::exchange(all_[node].starts, kNever) != kNever) {
-    directory_.set_running(node, true);
+    address_book_.set_running(node, true);
     if (host::PageCache* const cache = of(node).disk->cache()) cache->pass_time(now());
     program(node).start(clock_of(node));
   } else {

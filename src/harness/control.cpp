@@ -32,8 +32,8 @@ std::string first_command(const scenario::Scenario& scenario, NodeId node) {
 /// other have no order.
 bool is_first_only_joined(const Cluster& cluster) {
   const NodeId first = cluster.first();
-  if (first >= cluster.directory().size() || !seeds_of(cluster, first).empty()) return false;
-  for (NodeId node = 0; node < cluster.directory().size(); ++node)
+  if (first >= cluster.address_book().size() || !seeds_of(cluster, first).empty()) return false;
+  for (NodeId node = 0; node < cluster.address_book().size(); ++node)
     if (std::ranges::contains(seeds_of(cluster, node), first)) return true;
   return false;
 }
@@ -121,7 +121,7 @@ void Control::start(NodeId node, Duration after, std::string words) {
   const auto down = down_.extract(node);
   if (down && down.mapped().moves) {
     cluster_.move(node);
-    words = "starts at the new address " + cluster_.directory().address(node).ip_text();
+    words = "starts at the new address " + cluster_.address_book().address(node).ip_text();
   }
   orchestrator_.note_staggered_start(cluster_.now() + after);
   cluster_.start(node, after);

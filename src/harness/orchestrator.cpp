@@ -48,7 +48,7 @@ std::map<std::string, scenario::Dependency> Orchestrator::dependencies_of(NodeId
 bool Orchestrator::has_reached(NodeId node, scenario::Dependency dependency) const {
   using scenario::Dependency;
   return history_.lifecycles().of(node).has_finished ||
-         (dependency == Dependency::started ? cluster_.directory().runs(node)
+         (dependency == Dependency::started ? cluster_.address_book().runs(node)
                                             : dependency == Dependency::healthy && history_.is_up(node));
 }
 

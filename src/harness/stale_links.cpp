@@ -26,7 +26,7 @@ std::set<NodeId> add_stale_connections(const Cluster& cluster, NodeId node, std:
   const Tick long_ago = cluster.now() - 30 * kSecond;
   std::set<NodeId> peers;
   for (const Stack::Held& held : cluster.stack(node).held_connections()) {
-    const auto peer = static_cast<NodeId>(cluster.directory().machine_at(held.remote).value_or(node));
+    const auto peer = static_cast<NodeId>(cluster.address_book().machine_at(held.remote).value_or(node));
     if (peer == node) continue;
     peers.insert(peer);
     const bool is_lost = !cluster.stack(peer).has_connection(held.remote, held.local);
@@ -52,7 +52,7 @@ std::set<NodeId> add_stale_connections(const Cluster& cluster, NodeId node, std:
 void add_refusals(const Cluster& cluster, NodeId node, const std::set<NodeId>& connected,
                   std::vector<StaleLink>& links) {
   for (const auto& [address, refusal] : cluster.stack(node).refusals()) {
-    const auto peer = static_cast<NodeId>(cluster.directory().machine_at(address).value_or(node));
+    const auto peer = static_cast<NodeId>(cluster.address_book().machine_at(address).value_or(node));
     if (peer == node || connected.contains(peer) || !cluster.stack(peer).accepts_at(address)) continue;
     if (refusal.has_sent_since && refusal.at < cluster.began())
       continue;  // The cluster has formed without it.

@@ -45,8 +45,8 @@ class TwoMachines {
   /// Time 0 is after `before`.
   explicit TwoMachines(const std::string& fault = "", bool one_process = false, Duration before = 0)
       : scenario_(two_servers(fault, one_process ? "port = 8000\none_process = true" : "port = 8000")),
-        first_(0, directory_, one_process),
-        second_(1, directory_),
+        first_(0, address_book_, one_process),
+        second_(1, address_book_),
         network_(scenario_, {}),
         ledger_(engine::make_commit_counter(scenario_)),
         events_(nullptr),
@@ -75,7 +75,7 @@ class TwoMachines {
 
   SocketPointer bound(NodeId node, Protocol protocol, std::uint16_t port) {
     SocketPointer socket = machine(node).open(protocol);
-    EXPECT_EQ(socket->bind(directory_.address(node, port)), 0);
+    EXPECT_EQ(socket->bind(address_book_.address(node, port)), 0);
     if (protocol == Protocol::tcp) socket->listen(100);
     return socket;
   }
@@ -109,7 +109,7 @@ class TwoMachines {
 
  private:
   scenario::Scenario scenario_;
-  host::net::Directory directory_ = host::net::Directory({"n0", "n1"});
+  host::net::Directory address_book_ = host::net::Directory({"n0", "n1"});
   host::net::Stack first_;
   host::net::Stack second_;
   engine::Network network_;

@@ -29,8 +29,8 @@ struct TracedEnd {
 
 TracedEnd traced_end_of(const std::string& command, Duration hangs_after = 20 * kSecond) {
   const Folder folder;
-  net::Directory directory({"n0"});
-  net::Stack network(0, directory, false);
+  net::Directory address_book({"n0"});
+  net::Stack network(0, address_book, false);
   Node node({.command = {command},
              .folder = folder.path(),
              .log = "",

@@ -6,13 +6,13 @@
 namespace hearsay::host {
 
 Machines::Machines(std::size_t count, bool loops_out)
-    : directory_([count] {
+    : address_book_([count] {
         std::vector<std::string> names(count);
         for (std::size_t i = 0; i < count; ++i) names[i] = "n" + std::to_string(i);
         return names;
       }()) {
   for (std::size_t i = 0; i < count; ++i)
-    stacks_.push_back(std::make_unique<net::Stack>(i, directory_, loops_out));
+    stacks_.push_back(std::make_unique<net::Stack>(i, address_book_, loops_out));
   for (const auto& stack : stacks_) stack->name_server = &name_server_;
 }
 
@@ -30,7 +30,7 @@ Node& Machines::start(std::size_t machine, const std::string& command, std::uint
 void Machines::work() {
   for (const auto& stack : stacks_) stack->run(now_);
   for (; !under_way_.empty() && under_way_.front().first <= now_; under_way_.pop_front())
-    stacks_[directory_.machine_at(under_way_.front().second.to).value_or(0)]->receive(
+    stacks_[address_book_.machine_at(under_way_.front().second.to).value_or(0)]->receive(
         under_way_.front().second);
   for (const auto& node : nodes_) {
     if (node->next() <= now_) node->run(now_);

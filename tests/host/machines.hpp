@@ -42,8 +42,8 @@ class Machines {
   void work();
 
   Folder folder_;
-  net::Directory directory_;
-  net::NameServer name_server_{directory_};
+  net::Directory address_book_;
+  net::NameServer name_server_{address_book_};
   std::vector<std::unique_ptr<net::Stack>> stacks_;
   std::vector<std::unique_ptr<Node>> nodes_;
   std::deque<std::pair<Tick, net::Packet>> under_way_;

@@ -24,7 +24,7 @@ class PeersOnOnePort : public ::testing::Test {
     return socket;
   }
 
-  net::Address address(std::size_t machine) { return machines[0].directory().address(machine, 80); }
+  net::Address address(std::size_t machine) { return machines[0].address_book().address(machine, 80); }
   void pass(Duration span) { machines.run(machines.now() + span); }
 
   void open() {

@@ -109,7 +109,7 @@ class Look final : ServerTrial {
     seen_.only_localhost =
         cluster().runs(0) && !seen_.tcp.empty() && std::ranges::all_of(seen_.tcp, [&](std::uint16_t port) {
           const auto client = stack.open(Protocol::tcp, false, true);
-          return client == nullptr || client->connect(cluster().directory().address(0, port)) == 0 ||
+          return client == nullptr || client->connect(cluster().address_book().address(0, port)) == 0 ||
                  client->take_error() != 0;
         });
     const FailureCauses causes(server_, cluster());

@@ -58,7 +58,7 @@ bool ServerTrial::carry_packets() {
   for (host::net::Stack* stack : cluster_.stacks())
     for (const host::net::Packet& packet : stack->take_packets()) {
       host::net::Stack& to =
-          cluster_.stack(static_cast<NodeId>(cluster_.directory().machine_at(packet.to).value()));
+          cluster_.stack(static_cast<NodeId>(cluster_.address_book().machine_at(packet.to).value()));
       const bool is_taken = packet.protocol == Protocol::tcp
                                 ? !packet.bytes.empty()
                                 : std::ranges::contains(to.ports(Protocol::udp), packet.to.port);

@@ -97,7 +97,7 @@ std::string FailureCauses::missing_name() const {
 std::string FailureCauses::no_private_address(const std::string& error) const {
   static const scenario::Pattern words(
       "(?i)no private ip|no (suitable|routable|non-loopback) .{0,20}address");
-  return cluster_.directory().address(0).is_loopback() && words.is_in(error)
+  return cluster_.address_book().address(0).is_loopback() && words.is_in(error)
              ? "the machines have only loopback addresses. With subnet = \"10.0.0.0/24\" in [nodes], they "
                "have private ones"
              : "";
@@ -164,7 +164,7 @@ std::string FailureCauses::foreign_address() const {
       return fmt::format(
           "node {} tries to listen on {}, but its address is {}. Let it listen on {{address}} or 0.0.0.0",
           stack->machine(), *stack->remarks.foreign.begin(),
-          cluster_.directory().address(stack->machine()).ip_text());
+          cluster_.address_book().address(stack->machine()).ip_text());
   return "";
 }
 

@@ -143,7 +143,7 @@ std::uint64_t ServerClient::work() {
 
 void ServerClient::add_hints() {
   std::vector<std::vector<NodeId>> seeds;
-  for (NodeId node = 0; history_.is_any_down() && node < cluster_.directory().size(); ++node)
+  for (NodeId node = 0; history_.is_any_down() && node < cluster_.address_book().size(); ++node)
     seeds.push_back(history_.lifecycles().of(node).started > 0 && cluster_.has_joined(node)
                         ? seeds_of(cluster_, node)
                         : std::vector<NodeId>());

@@ -14,9 +14,9 @@ std::optional<NodeId> node_named(std::string_view text, const std::string& names
   if (!names.empty()) return {};
   // An identity that is not known yet may be a small number, too.
   if (const auto id = parse_number<std::uint16_t>(text);
-      id && *id < cluster.directory().size() && !cluster.server(*id).identity)
+      id && *id < cluster.address_book().size() && !cluster.server(*id).identity)
     return *id;
-  if (const auto machine = cluster.directory().machine_in(text)) return static_cast<NodeId>(*machine);
+  if (const auto machine = cluster.address_book().machine_in(text)) return static_cast<NodeId>(*machine);
   constexpr std::string_view kOfPort = "0123456789";
   text = text.substr(0, text.find_last_of(kOfPort) + 1);
   const auto port = parse_number<std::uint16_t>(text.substr(text.find_last_not_of(kOfPort) + 1));
@@ -45,7 +45,7 @@ std::vector<NodeId> seeds_of(const Cluster& cluster, NodeId node) {
     if (word.size() < 4 && word.find_first_not_of("0123456789") == std::string_view::npos) continue;
     if (const std::optional<NodeId> named = node_named(word, "", cluster); named && named != node)
       seeds.insert(*named);
-    if (const auto* const entry = cluster.directory().find(word.substr(0, word.find(':'))))
+    if (const auto* const entry = cluster.address_book().find(word.substr(0, word.find(':'))))
       for (const std::size_t machine : entry->machines)
         if (machine != node) seeds.insert(static_cast<NodeId>(machine));
   }
@@ -54,7 +54,7 @@ std::vector<NodeId> seeds_of(const Cluster& cluster, NodeId node) {
 
 std::vector<NodeId> seeds_of(const Cluster& cluster) {
   std::set<NodeId> seeds;
-  for (NodeId node = 0; node < cluster.directory().size(); ++node)
+  for (NodeId node = 0; node < cluster.address_book().size(); ++node)
     std::ranges::copy(seeds_of(cluster, node), std::inserter(seeds, seeds.end()));
   return {seeds.begin(), seeds.end()};
 }

@@ -98,8 +98,8 @@ void PacketNetwork::collect(Tick now) {
 std::optional<PacketNetwork::Link> PacketNetwork::link_of(const Packet& packet) const {
   const scenario::Server& server = *scenario_.programs.server;
   if (!server.one_process) {
-    const std::optional<std::size_t> from = machines_[0]->directory().machine_at(packet.from);
-    const std::optional<std::size_t> to = machines_[0]->directory().machine_at(packet.to);
+    const std::optional<std::size_t> from = machines_[0]->address_book().machine_at(packet.from);
+    const std::optional<std::size_t> to = machines_[0]->address_book().machine_at(packet.to);
     HEARSAY_CHECK(from && to, "a packet is not between machines");
     return Link{static_cast<NodeId>(*from), static_cast<NodeId>(*to)};
   }
@@ -324,7 +324,7 @@ void PacketNetwork::take_in(const Arrival& arrival, Tick now) {
     machine.receive(garbled(packet, now));
   else
     machine.receive(packet);
-  const bool fails = !is_up(link.to) || machine.directory().is_old(packet.to);
+  const bool fails = !is_up(link.to) || machine.address_book().is_old(packet.to);
   const bool is_for_node =
       link.from != kInitiator || packet.to.port == scenario_.programs.server->port + link.to;
   if (hooks_.payload && packet.protocol == host::net::Protocol::tcp && !packet.bytes.empty())

@@ -60,7 +60,7 @@ void Startup::identify(NodeId node) {
 
 /// By TCP or UDP. A program without a port need only run.
 bool Startup::listens(NodeId node) const {
-  if (cluster_.server(node).port == 0) return cluster_.directory().runs(node);
+  if (cluster_.server(node).port == 0) return cluster_.address_book().runs(node);
   const std::uint16_t port = scenario::port_of_node(cluster_.server(node), node);
   const host::net::Stack& stack = cluster_.stack(node);
   return stack.listener_at(port) || std::ranges::contains(stack.ports(host::net::Protocol::udp), port);

@@ -83,15 +83,15 @@ std::string datagram_of(const ldns_pkt* reply, const ldns_pkt* query) {
 }
 
 /// The machines that a name gives now. A name in reverse gives the one that has the address.
-std::vector<std::size_t> machines_of(const std::string& name, const Directory& directory) {
+std::vector<std::size_t> machines_of(const std::string& name, const Directory& address_book) {
   if (const std::optional<Address> address = address_in_reverse(name)) {
-    const std::optional<std::size_t> machine = directory.machine_at(*address);
-    return machine && !directory.is_old(*address) ? std::vector{*machine} : std::vector<std::size_t>();
+    const std::optional<std::size_t> machine = address_book.machine_at(*address);
+    return machine && !address_book.is_old(*address) ? std::vector{*machine} : std::vector<std::size_t>();
   }
-  const Directory::Entry* const entry = directory.find(name);
+  const Directory::Entry* const entry = address_book.find(name);
   if (entry == nullptr) return {};
   std::vector<std::size_t> all = entry->machines;
-  std::erase_if(all, [&](std::size_t machine) { return entry->needs_program && !directory.runs(machine); });
+  std::erase_if(all, [&](std::size_t machine) { return entry->needs_program && !address_book.runs(machine); });
   return all;
 }
 
@@ -110,10 +110,10 @@ bool is_of_localhost(const std::string& name) {
 /// Whether the name is in the lines that /etc/hosts has for localhost and for the machine itself.
 bool is_own_name(const std::string& name, const Stack& stack) {
   if (is_of_localhost(name)) return true;
-  const Directory& directory = stack.directory();
+  const Directory& address_book = stack.address_book();
   if (const std::optional<Address> address = address_in_reverse(name))
-    return address->ip == directory.address(stack.machine()).ip;
-  const std::string own = lower_case(directory.name(stack.machine()));
+    return address->ip == address_book.address(stack.machine()).ip;
+  const std::string own = lower_case(address_book.name(stack.machine()));
   return name == own || name == without_domain(own);
 }
 
@@ -125,7 +125,7 @@ bool is_about(const NameFault& fault, const std::string& name) {
 
 const NameServer::Hosts& NameServer::hosts_of(const Stack& stack) {
   const auto line_of = [&](std::size_t machine, const std::vector<std::string>& names) {
-    return fmt::format("{} {}\n", stack.shown(directory_.address(machine)).ip_text(), fmt::join(names, " "));
+    return fmt::format("{} {}\n", stack.shown(address_book_.address(machine)).ip_text(), fmt::join(names, " "));
   };
   const auto is_hit = [&](const std::string& given) {
     return std::ranges::any_of(open_, [&, name = lower_case(given)](const Open& open) {
@@ -135,8 +135,8 @@ const NameServer::Hosts& NameServer::hosts_of(const Stack& stack) {
   std::string own =
       stack.shares_host() ? "127.0.0.1 localhost\n" : "127.0.0.1 localhost\n::1 localhost ip6-localhost\n";
   std::vector<std::string> others;
-  for (std::size_t machine = 0; machine < directory_.size(); ++machine) {
-    std::vector<std::string> names = directory_.names_of(machine);
+  for (std::size_t machine = 0; machine < address_book_.size(); ++machine) {
+    std::vector<std::string> names = address_book_.names_of(machine);
     if (machine != stack.machine()) {
       if (std::ranges::none_of(names, is_hit)) others.push_back(line_of(machine, names));
       continue;
@@ -153,7 +153,7 @@ const NameServer::Hosts& NameServer::hosts_of(const Stack& stack) {
 
 void NameServer::add(std::size_t machine, const NameFault& fault) {
   open_.push_back(
-      {machine, fault, fault.how == NameFault::Mode::stale ? std::optional(directory_) : std::nullopt});
+      {machine, fault, fault.how == NameFault::Mode::stale ? std::optional(address_book_) : std::nullopt});
   hits_[fault.id];
 }
 
@@ -165,17 +165,17 @@ void NameServer::remove(std::size_t machine, const NameFault& fault) {
 /// A fault that is over lingers for a name whose machines are all down.
 bool NameServer::is_open_for(const Open& open, std::size_t machine, const std::string& name) const {
   if (open.machine != machine) return false;
-  const Directory::Entry* const entry = directory_.find(name);
+  const Directory::Entry* const entry = address_book_.find(name);
   return !open.is_over ||
          (entry != nullptr &&
-          std::ranges::none_of(entry->machines, [this](std::size_t each) { return directory_.runs(each); }));
+          std::ranges::none_of(entry->machines, [this](std::size_t each) { return address_book_.runs(each); }));
 }
 
 NameServer::LookupEffect NameServer::effect_on(std::size_t machine, const std::string& name) {
   const std::vector<std::size_t> owners =
-      address_in_reverse(name) ? machines_of(name, directory_) : std::vector<std::size_t>();
-  const std::string meant = owners.empty() ? name : lower_case(directory_.name(owners.front()));
-  LookupEffect effect = {&directory_};
+      address_in_reverse(name) ? machines_of(name, address_book_) : std::vector<std::size_t>();
+  const std::string meant = owners.empty() ? name : lower_case(address_book_.name(owners.front()));
+  LookupEffect effect = {&address_book_};
   for (const Open& open : open_) {
     const NameFault& fault = open.fault;
     if (!is_open_for(open, machine, meant)) continue;
@@ -185,7 +185,7 @@ NameServer::LookupEffect NameServer::effect_on(std::size_t machine, const std::s
     effect.is_missing |= fault.how == NameFault::Mode::missing;
     effect.is_unanswered |= fault.how == NameFault::Mode::timeout;
     effect.delay += fault.delay;
-    if (open.before && effect.directory == &directory_) effect.directory = &*open.before;
+    if (open.before && effect.address_book == &address_book_) effect.address_book = &*open.before;
   }
   return effect;
 }
@@ -214,24 +214,24 @@ NameServer::Reply NameServer::answer(Stack& from, std::string_view bytes, bool i
   const ldns_rr* const question = ldns_rr_list_rr(ldns_pkt_question(read), 0);
   const std::string name = name_in(question);
   const bool is_own = is_own_name(name, from);
-  if (const Directory::Entry* const entry = directory_.find(name)) {
+  if (const Directory::Entry* const entry = address_book_.find(name)) {
     for (const std::size_t machine : entry->machines)
       if (!is_of_client && machine != from.machine()) ++lookups_[machine];
   } else if (!name.ends_with(".arpa") && !is_own) {
     from.note_outside(name);
   }
-  const LookupEffect effect = is_own ? LookupEffect{&directory_} : effect_on(from.machine(), name);
+  const LookupEffect effect = is_own ? LookupEffect{&address_book_} : effect_on(from.machine(), name);
   if (effect.is_unanswered) return {};
 
   std::vector<std::string> values;
   const bool is_reverse = address_in_reverse(name) || name == kLocalhostOfIpv6InReverse;
-  for (const std::size_t machine : machines_of(name, *effect.directory))
-    values.push_back(is_reverse ? directory_.name(machine)
-                                : from.shown(effect.directory->address(machine)).ip_text());
+  for (const std::size_t machine : machines_of(name, *effect.address_book))
+    values.push_back(is_reverse ? address_book_.name(machine)
+                                : from.shown(effect.address_book->address(machine)).ip_text());
   const bool is_localhost = values.empty() && is_of_localhost(name);
   if (is_localhost) values = {is_reverse ? "localhost" : Address::localhost().ip_text()};
-  if (values.empty() && name == without_domain(lower_case(directory_.name(from.machine()))))
-    values = {from.shown(directory_.address(from.machine())).ip_text()};
+  if (values.empty() && name == without_domain(lower_case(address_book_.name(from.machine()))))
+    values = {from.shown(address_book_.address(from.machine())).ip_text()};
   if (values.empty() || effect.is_missing) {
     ldns_pkt_set_rcode(reply.get(), LDNS_RCODE_NXDOMAIN);
   } else if (ldns_rr_get_type(question) == (is_reverse ? LDNS_RR_TYPE_PTR : LDNS_RR_TYPE_A)) {

@@ -24,8 +24,8 @@ class NameServer {
   /// Where each machine reaches it.
   static Address address() { return Address::v4({127, 0, 0, 53}, 53); }
 
-  /// `directory` must outlive it.
-  explicit NameServer(const Directory& directory) : directory_(directory) {}
+  /// `address_book` must outlive it.
+  explicit NameServer(const Directory& address_book) : address_book_(address_book) {}
 
   /// The addresses of a name come in an order that depends on this key, as they do in Docker.
   void shuffle_by(RandomKey key) { key_ = key; }
@@ -74,7 +74,7 @@ class NameServer {
 
   /// What the faults do to one lookup.
   struct LookupEffect {
-    const Directory* directory;
+    const Directory* address_book;
     bool is_missing = false;
     bool is_unanswered = false;
     Duration delay = 0;
@@ -84,7 +84,7 @@ class NameServer {
   void shuffle(std::vector<std::string>& addresses, std::size_t machine, const std::string& name);
   LookupEffect effect_on(std::size_t machine, const std::string& name);
 
-  const Directory& directory_;
+  const Directory& address_book_;
   std::list<Open> open_;
   std::map<std::size_t, Hosts> hosts_;
   std::map<std::string, Hits> hits_;

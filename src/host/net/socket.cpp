@@ -62,14 +62,14 @@ void Socket::set_quick_acknowledgements(bool are_quick) {
 // ---- Addresses.
 
 bool Socket::takes(const Address& to) const {
-  if (stack_.shares_host() && local_.is_loopback() && stack_.directory().machine_at(to)) return true;
+  if (stack_.shares_host() && local_.is_loopback() && stack_.address_book().machine_at(to)) return true;
   if (!local_.is_any()) return local_.ip == to.ip;
   return local_.is_v4() ? to.is_v4() : !to.is_v4() || !options_.is_v6_only;
 }
 
 int Socket::bind(Address address) {
   if (is_bound_ || connection_) return -EINVAL;
-  if (stack_.directory().is_broadcast(address)) address = stack_.meant(protocol_, address);
+  if (stack_.address_book().is_broadcast(address)) address = stack_.meant(protocol_, address);
   if (!address.is_any() && !stack_.is_own(address) && !address.is_for_many()) {
     if (address.is_v4()) Remarks::add(stack_.remarks.foreign, address.ip_text());
     return -EADDRNOTAVAIL;
@@ -113,9 +113,9 @@ const Address& Socket::remote() const { return connection_->remote; }
 /// machine could answer.
 std::optional<Address> Socket::source_for(const Address& to) const {
   if (to.is_for_many() || (stack_.shares_host() && !stack_.is_own(to)))
-    return to.is_v4() ? stack_.directory().address(stack_.machine_, local_.port) : Address{};
+    return to.is_v4() ? stack_.address_book().address(stack_.machine_, local_.port) : Address{};
   if (local_.is_any() || local_.is_for_many()) return stack_.source_for(to).with_port(local_.port);
-  return stack_.is_own(to) || stack_.directory().is_for_machines(local_) ? std::optional(local_)
+  return stack_.is_own(to) || stack_.address_book().is_for_machines(local_) ? std::optional(local_)
                                                                          : std::nullopt;
 }
 
@@ -266,7 +266,7 @@ std::int64_t Socket::send_datagram(std::string_view bytes, const std::optional<A
   packet.time_to_live = target.is_multicast() ? options_.multicast_time_to_live : options_.time_to_live;
   if (target.is_multicast())
     packet.is_on_loopback = options_.multicasts_on_loopback.value_or(
-        local_.is_loopback() && !stack_.directory().is_for_machines(local_));
+        local_.is_loopback() && !stack_.address_book().is_for_machines(local_));
   constexpr std::size_t kMaxUnfragmented =
       1'472;  // The MTU of Ethernet, without the headers of IPv4 and UDP.
   if (!options_.may_fragment && bytes.size() > kMaxUnfragmented && target.is_v4() &&

@@ -17,8 +17,8 @@ std::string on_localhost(std::uint16_t port) { return fmt::format("localhost:{}"
 
 }  // namespace
 
-Stack::Stack(std::size_t machine, const Directory& directory, bool loops_out)
-    : machine_(machine), directory_(directory), loops_out_(loops_out) {}
+Stack::Stack(std::size_t machine, const Directory& address_book, bool loops_out)
+    : machine_(machine), address_book_(address_book), loops_out_(loops_out) {}
 
 /// The sockets of the port close while it is no longer asked to work.
 Stack::~Stack() { name_port_.reset(); }
@@ -40,7 +40,7 @@ std::shared_ptr<Socket> Stack::open(Protocol protocol, bool is_v6, bool is_of_cl
 }
 
 std::optional<Address> Stack::listener_at(std::uint16_t port) const {
-  for (const Address& usual : {Address::localhost(port), directory_.address(machine_, port)})
+  for (const Address& usual : {Address::localhost(port), address_book_.address(machine_, port)})
     if (find(Protocol::tcp, usual, {}) != nullptr) return usual;
   for (auto [each, end] = bound_.equal_range(port); each != end; ++each) {
     Address address = each->second->local();
@@ -108,25 +108,25 @@ void Stack::note_listener(std::uint16_t port) {
 }
 
 bool Stack::is_own(const Address& address) const {
-  return directory_.is_for_machines(address) ? address.ip == directory_.address(machine_).ip
+  return address_book_.is_for_machines(address) ? address.ip == address_book_.address(machine_).ip
                                              : address.is_loopback();
 }
 
 bool Stack::can_reach(const Address& to) {
-  if (is_own(to) || directory_.machine_at(to)) return true;
+  if (is_own(to) || address_book_.machine_at(to)) return true;
   note_outside(to.text());
   return false;
 }
 
 bool Stack::lacks_route(const Address& to) const {
-  const std::optional<std::size_t> machine = has_route ? directory_.machine_at(to) : std::nullopt;
+  const std::optional<std::size_t> machine = has_route ? address_book_.machine_at(to) : std::nullopt;
   return machine && *machine != machine_ && !has_route(*machine);
 }
 
 Address Stack::source_for(const Address& to) const {
   if (!to.is_v4()) return to.is_loopback() ? to.with_port(0) : Address{};
-  return to.is_loopback() && !directory_.is_for_machines(to) ? Address::localhost()
-                                                             : directory_.address(machine_);
+  return to.is_loopback() && !address_book_.is_for_machines(to) ? Address::localhost()
+                                                             : address_book_.address(machine_);
 }
 
 std::uint16_t Stack::free_port_of(std::size_t machine, std::uint32_t number) {
@@ -149,17 +149,17 @@ std::uint16_t Stack::free_port() {
 }
 
 Address Stack::shown(const Address& address) const {
-  return host_ != nullptr && directory_.machine_at(address) ? Address::localhost(address.port) : address;
+  return host_ != nullptr && address_book_.machine_at(address) ? Address::localhost(address.port) : address;
 }
 
 /// The address that a program means by `to`.
 Address Stack::meant(Protocol protocol, const Address& to) const {
-  if (directory_.is_broadcast(to)) return Address::v4({255, 255, 255, 255}, to.port);
+  if (address_book_.is_broadcast(to)) return Address::v4({255, 255, 255, 255}, to.port);
   if (host_ == nullptr || !is_own(to) || to.is_for_many() || find(protocol, to, {}) != nullptr) return to;
   const auto owner = host_->owners.find({protocol, to.port});
   return owner == host_->owners.end() || owner->second == machine_
              ? to
-             : directory_.address(owner->second, to.port);
+             : address_book_.address(owner->second, to.port);
 }
 
 bool Stack::is_taken(const Socket& by, const Address& address) const {
@@ -318,8 +318,8 @@ void Stack::note_contact(const Packet& packet) {
 /// No switch is between the machines, so each of them gets the packet.
 void Stack::send_to_all(Packet packet, bool loops, bool leaves_machine) {
   packet.group = packet.to;
-  for (std::size_t machine = 0; machine < directory_.size(); ++machine) {
-    packet.to = directory_.address(machine, packet.to.port);
+  for (std::size_t machine = 0; machine < address_book_.size(); ++machine) {
+    packet.to = address_book_.address(machine, packet.to.port);
     if (machine == machine_ ? loops : leaves_machine) send(packet);
   }
 }
@@ -335,7 +335,7 @@ void Stack::loop_back() {
 }
 
 void Stack::receive(const Packet& packet) {
-  if (!is_on_ || directory_.is_old(packet.to)) return;
+  if (!is_on_ || address_book_.is_old(packet.to)) return;
   take_in(packet);
   loop_back();
 }
@@ -353,7 +353,7 @@ void Stack::take_in(const Packet& packet) {
     return name_port_->take_datagram(packet, now_);
   const bool is_first = packet.syn && packet.acknowledged == 0;
   if ((is_first || packet.protocol == Protocol::udp) && !packet.is_of_client && !packet.is_refusal &&
-      packet.from != NameServer::address() && !directory_.is_for_machines(packet.to))
+      packet.from != NameServer::address() && !address_book_.is_for_machines(packet.to))
     Remarks::add(remarks.called, packet.to.port);
   if (packet.protocol == Protocol::udp) return take_datagram(packet);
   if (const auto known = connections_.find({packet.to, packet.from}); known != connections_.end()) {
@@ -385,7 +385,7 @@ void Stack::take_datagram(const Packet& packet) {
   }
   if (Socket* socket = find(Protocol::udp, packet.to, packet.from)) return socket->take_datagram(packet);
   if (packet.is_refusal) return;
-  if (!packet.is_of_client && packet.from != NameServer::address() && !directory_.is_for_machines(packet.to))
+  if (!packet.is_of_client && packet.from != NameServer::address() && !address_book_.is_for_machines(packet.to))
     Remarks::add(remarks.unheard, packet.to.port);
   send({.from = packet.to, .to = packet.from, .is_refusal = true, .is_of_client = packet.is_of_client});
 }
@@ -394,7 +394,7 @@ void Stack::take_datagram(const Packet& packet) {
 void Stack::take_syn(const Packet& packet) {
   const Socket* listener = find(Protocol::tcp, packet.to, packet.from);
   if (listener == nullptr) {
-    if (!packet.is_of_client && !directory_.is_for_machines(packet.to) &&
+    if (!packet.is_of_client && !address_book_.is_for_machines(packet.to) &&
         !had_listener_.contains(packet.to.port)) {
       note_outside(on_localhost(packet.to.port));
       Remarks::add(remarks.unheard, packet.to.port);

@@ -40,9 +40,9 @@ class Stack {
   static constexpr std::size_t kMaxLeavingBytes = std::size_t{64}
                                                   << 20;  ///< of datagrams; TCP has its windows
 
-  /// `directory` must outlive it. With `loops_out`, also the packets for this machine leave
+  /// `address_book` must outlive it. With `loops_out`, also the packets for this machine leave
   /// it, except those of clients. That serves a program which holds all its nodes.
-  Stack(std::size_t machine, const Directory& directory, bool loops_out = false);
+  Stack(std::size_t machine, const Directory& address_book, bool loops_out = false);
   ~Stack();
   Stack(const Stack&) = delete;
   Stack& operator=(const Stack&) = delete;
@@ -97,7 +97,7 @@ class Stack {
 
   /// Whether a connection from another machine to this address would find a listener.
   bool accepts_at(const Address& address) const {
-    return is_on_ && !directory_.is_old(address) && find(Protocol::tcp, address, {}) != nullptr;
+    return is_on_ && !address_book_.is_old(address) && find(Protocol::tcp, address, {}) != nullptr;
   }
 
   /// Whether a connection or a datagram waits for a program to take it.
@@ -171,7 +171,7 @@ class Stack {
   Address shown(const Address& address) const;
 
   std::size_t machine() const { return machine_; }
-  const Directory& directory() const { return directory_; }
+  const Directory& address_book() const { return address_book_; }
 
  private:
   friend class Socket;
@@ -202,7 +202,7 @@ class Stack {
   void take_syn(const Packet& packet);
 
   std::size_t machine_;
-  const Directory& directory_;
+  const Directory& address_book_;
   bool loops_out_;
   OneHost* host_ = nullptr;
   bool is_on_ = true;

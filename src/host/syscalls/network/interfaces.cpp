@@ -73,7 +73,7 @@ bool describe_interface(const Interface& it, int request, ifreq& entry) {
 }  // namespace
 
 std::array<Interface, 2> interfaces_of(const net::Stack& stack) {
-  const net::Address own = stack.directory().address(stack.machine());
+  const net::Address own = stack.address_book().address(stack.machine());
   return {
       {{kLoopback, "lo", IFF_UP | IFF_RUNNING | IFF_LOOPBACK, 65'536, ARPHRD_LOOPBACK, {}, {127, 0, 0, 1}, 8},
        {kEthernet,
@@ -83,7 +83,7 @@ std::array<Interface, 2> interfaces_of(const net::Stack& stack) {
         ARPHRD_ETHER,
         {2, 0, 127, 0, 1, static_cast<std::uint8_t>(stack.machine() + 1)},
         Interface::ip_of(own.number()),
-        static_cast<std::uint8_t>(stack.directory().prefix())}}};
+        static_cast<std::uint8_t>(stack.address_book().prefix())}}};
 }
 
 SyscallResult ask_about_interfaces(Syscall& call) {

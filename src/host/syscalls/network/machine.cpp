@@ -26,7 +26,7 @@ namespace hearsay::host {
 namespace {
 
 const std::string& name_of_machine(const Syscall& call) {
-  return call.machine.network->directory().name(call.machine.network->machine());
+  return call.machine.network->address_book().name(call.machine.network->machine());
 }
 
 SyscallResult on_uname(Syscall& call) {

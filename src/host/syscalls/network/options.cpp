@@ -56,8 +56,8 @@ int interface_named(const net::Stack& stack, int index, in_addr address) {
   const net::Address named = net::Address::of_number(ntohl(address.s_addr));
   if (index != 0) return index == kLoopback || index == kEthernet ? index : -1;
   if (address.s_addr == 0) return 0;
-  if (named.ip == stack.directory().address(stack.machine()).ip) return kEthernet;
-  return named.is_loopback() && !stack.directory().is_for_machines(named) ? kLoopback : -1;
+  if (named.ip == stack.address_book().address(stack.machine()).ip) return kEthernet;
+  return named.is_loopback() && !stack.address_book().is_for_machines(named) ? kLoopback : -1;
 }
 
 /// The value of IP_MULTICAST_IF is an in_addr, an ip_mreq or an ip_mreqn.
@@ -300,8 +300,8 @@ std::string control_messages(const Syscall& call, const File& file, const net::S
   };
   const net::Stack& stack = *call.machine.network;
   const net::Address seen = stack.shown(to);
-  const net::Address own = to.is_for_many() ? stack.shown(stack.directory().address(stack.machine())) : seen;
-  in_pktinfo four = {(to.is_for_many() && !datagram.is_on_loopback) || stack.directory().is_for_machines(seen)
+  const net::Address own = to.is_for_many() ? stack.shown(stack.address_book().address(stack.machine())) : seen;
+  in_pktinfo four = {(to.is_for_many() && !datagram.is_on_loopback) || stack.address_book().is_for_machines(seen)
                          ? kEthernet
                          : kLoopback,
                      {},
