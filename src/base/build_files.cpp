@@ -83,10 +83,10 @@ std::string content_hash(const std::filesystem::path& file) {
   return fmt::format("{:016x}", XXH3_64bits_digest(state.get()));
 }
 
-std::string hash_of_folder(const std::filesystem::path& folder) {
+std::string hash_of_directory(const std::filesystem::path& directory) {
   std::set<std::string> names;
   std::error_code error;
-  for (std::filesystem::directory_iterator each(folder, error); !error && each != end(each);
+  for (std::filesystem::directory_iterator each(directory, error); !error && each != end(each);
        each.increment(error))
     if (std::string name = each->path().filename(); !name.starts_with('.') && name != "__pycache__")
       names.insert(std::move(name));
@@ -105,11 +105,11 @@ std::string name_in_build(const std::filesystem::path& file) {
   std::error_code error;
   const fs::path here = fs::current_path(error);
   const fs::path home = variable_or_empty("HOME");
-  const auto depth_shared_with = [&](const fs::path& folder) {
-    return std::distance(folder.begin(), std::ranges::mismatch(folder, file).in1);
+  const auto depth_shared_with = [&](const fs::path& directory) {
+    return std::distance(directory.begin(), std::ranges::mismatch(directory, file).in1);
   };
-  const auto is_below = [&](const fs::path& folder) {
-    return folder.has_filename() && depth_shared_with(folder) == std::ranges::distance(folder);
+  const auto is_below = [&](const fs::path& directory) {
+    return directory.has_filename() && depth_shared_with(directory) == std::ranges::distance(directory);
   };
   if (is_below(here)) return "./" + file.lexically_relative(here).string();
   if (depth_shared_with(here) > std::max<std::ptrdiff_t>(2, is_below(home) ? depth_shared_with(home) : 0))
@@ -124,7 +124,7 @@ std::string hash_in_build(const std::string& name) {
   if (std::error_code error; name.starts_with('?'))
     return hash_of_text(
         fmt::to_string(std::to_underlying(std::filesystem::status(name.substr(1), error).type())));
-  std::string hash = name.ends_with('/') ? hash_of_folder(name) : content_hash(file_in_build(name));
+  std::string hash = name.ends_with('/') ? hash_of_directory(name) : content_hash(file_in_build(name));
   return hash.empty() ? kHashOfAbsent : hash;
 }
 

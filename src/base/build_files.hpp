@@ -24,7 +24,7 @@ std::string content_hash(const std::filesystem::path& file);
 inline constexpr const char* kHashOfAbsent = "0000000000000000";
 
 /// The hash of the names in a folder, without hidden ones and Python's cache. Empty if it cannot be read.
-std::string hash_of_folder(const std::filesystem::path& folder);
+std::string hash_of_directory(const std::filesystem::path& directory);
 
 std::string hash_of_variable(const std::string& name);
 

@@ -41,10 +41,10 @@ double cgroup_limit() {
   for (std::string line; std::getline(groups, line);) {
     const bool is_v2 = line.starts_with("0::/");
     if (!is_v2 && !line.contains(":memory:/")) continue;
-    std::filesystem::path folder = is_v2 ? "/sys/fs/cgroup" : "/sys/fs/cgroup/memory";
+    std::filesystem::path directory = is_v2 ? "/sys/fs/cgroup" : "/sys/fs/cgroup/memory";
     for (const auto& name : std::filesystem::path(line.substr(line.find('/')))) {
-      folder /= name.relative_path();
-      const auto file = folder / (is_v2 ? "memory.max" : "memory.limit_in_bytes");
+      directory /= name.relative_path();
+      const auto file = directory / (is_v2 ? "memory.max" : "memory.limit_in_bytes");
       lowest = std::min(lowest, number_in(file.c_str()).value_or(kNoLimit));
     }
   }

@@ -46,8 +46,8 @@ class Replacement {
  public:
   /// A symbolic link stays a link: the file that it leads to is replaced.
   explicit Replacement(const std::string& path) : target_(end_of_links(path)) {
-    if (target_.has_parent_path()) folder_ = target_.parent_path();
-    if (access(kDescriptors, X_OK) == 0) descriptor_ = open(folder_.c_str(), O_TMPFILE | kHow, kMode);
+    if (target_.has_parent_path()) directory_ = target_.parent_path();
+    if (access(kDescriptors, X_OK) == 0) descriptor_ = open(directory_.c_str(), O_TMPFILE | kHow, kMode);
     if (descriptor_ < 0)
       give_name([this](const char* name) {
         descriptor_ = open(name, O_CREAT | O_EXCL | kHow, kMode);
@@ -97,7 +97,7 @@ class Replacement {
   bool give_name(const Make& make) {
     constexpr int kMaxTries = 1000;
     for (int i = 0; i < kMaxTries; ++i) {
-      std::string name = (folder_ / fmt::format(".hearsay.{}.{}", getpid(), i)).string();
+      std::string name = (directory_ / fmt::format(".hearsay.{}.{}", getpid(), i)).string();
       if (make(name.c_str())) {
         name_ = std::move(name);
         return true;
@@ -112,7 +112,7 @@ class Replacement {
   static constexpr mode_t kMode = 0666;
 
   fs::path target_;
-  fs::path folder_ = ".";
+  fs::path directory_ = ".";
   std::string name_;  // empty: it has none
   std::error_code error_;
   int descriptor_ = -1;
@@ -154,13 +154,13 @@ std::optional<std::string> why_not_replaceable(const std::string& path) {
   return std::nullopt;
 }
 
-FolderLock::FolderLock(const std::string& path) {
-  const fs::path folder = end_of_links(path).parent_path();
-  descriptor_ = open(folder.empty() ? "." : folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+DirectoryLock::DirectoryLock(const std::string& path) {
+  const fs::path directory = end_of_links(path).parent_path();
+  descriptor_ = open(directory.empty() ? "." : directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
   while (descriptor_ >= 0 && flock(descriptor_, LOCK_EX) != 0 && errno == EINTR) continue;
 }
 
-FolderLock::~FolderLock() {
+DirectoryLock::~DirectoryLock() {
   if (descriptor_ >= 0) close(descriptor_);
 }
 

@@ -17,12 +17,12 @@ std::optional<std::string> why_not_replaceable(const std::string& path);
 
 /// Locks the folder of a file while that file is read and replaced. It follows symbolic links. The lock ends
 /// with the process.
-class FolderLock {
+class DirectoryLock {
  public:
-  explicit FolderLock(const std::string& path);
-  ~FolderLock();
-  FolderLock(const FolderLock&) = delete;
-  FolderLock& operator=(const FolderLock&) = delete;
+  explicit DirectoryLock(const std::string& path);
+  ~DirectoryLock();
+  DirectoryLock(const DirectoryLock&) = delete;
+  DirectoryLock& operator=(const DirectoryLock&) = delete;
 
  private:
   int descriptor_;

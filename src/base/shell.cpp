@@ -164,9 +164,9 @@ bool sets_variable(std::string_view text) {
 
 std::vector<std::string> paths_of_program(const std::string& name, std::string_view path) {
   std::vector<std::string> paths;
-  std::istringstream folders((std::string(path)));
-  for (std::string folder; !name.contains('/') && std::getline(folders, folder, ':');)
-    paths.push_back(std::filesystem::path(folder) / name);
+  std::istringstream directories((std::string(path)));
+  for (std::string directory; !name.contains('/') && std::getline(directories, directory, ':');)
+    paths.push_back(std::filesystem::path(directory) / name);
   return paths.empty() ? std::vector{name} : paths;
 }
 

@@ -25,7 +25,7 @@
 #include "host/command.hpp"
 #include "host/descriptor.hpp"
 #include "host/errors.hpp"
-#include "host/folder.hpp"
+#include "host/temp_directory.hpp"
 #include "host/last_words.hpp"
 #include "scenario/pattern.hpp"
 #include "scenario/placeholders.hpp"
@@ -49,11 +49,11 @@ bool has_stack_trace(const std::string& errors) {
 }
 
 /// The checker belongs to no node. So if each node has its own "dir", it runs in the current folder.
-std::string folder_of_checker(const scenario::ProgramConfig& programs) {
+std::string directory_of_checker(const scenario::ProgramConfig& programs) {
   scenario::Values values = programs.values;
   values.try_emplace("here", std::filesystem::current_path().string());
-  const std::string folder = scenario::filled(programs.folder, {values});
-  return scenario::words_in_braces(folder, false).empty() ? folder : "";
+  const std::string directory = scenario::filled(programs.directory, {values});
+  return scenario::words_in_braces(directory, false).empty() ? directory : "";
 }
 
 /// Returns its status. Nothing that it started is left.
@@ -89,9 +89,9 @@ std::optional<metrics::Finding> ask_checker(const scenario::ProgramConfig& progr
     throw CannotRun(fmt::format(
         "\"check\" in [nodes] cannot check a history of more than {} MiB; make fewer writes, or log less",
         history::JsonLines::kMaxBytes >> 20));
-  const host::Folder folder;
-  const std::string input = folder.path() + "/history.jsonl";
-  const std::array outputs = {folder.path() + "/output", folder.path() + "/errors"};
+  const host::TempDirectory directory;
+  const std::string input = directory.path() + "/history.jsonl";
+  const std::array outputs = {directory.path() + "/output", directory.path() + "/errors"};
   if (!(std::ofstream(input, std::ios::binary) << history.text() << std::flush))
     throw CannotRun(fmt::format("{}: the history for \"check\" cannot be written", input));
   const auto create = [](const std::string& path) {
@@ -101,10 +101,10 @@ std::optional<metrics::Finding> ask_checker(const scenario::ProgramConfig& progr
                             create(outputs[1])};
   const std::string line =
       scenario::filled_command(programs.checks.get<std::string>("check"), {programs.values});
-  const host::Command command = {line, folder_of_checker(programs),
+  const host::Command command = {line, directory_of_checker(programs),
                                  inherited_variables(line, programs.passed_variables)};
   const int status =
-      wait_for_checker(host::start(host::launches_of(command, folder.path()),
+      wait_for_checker(host::start(host::launches_of(command, directory.path()),
                                    {files[0].number(), files[1].number(), files[2].number()}, nullptr),
                        outputs, is_abandoned);
   if (status == 0) return {};

@@ -41,12 +41,12 @@ const std::vector<std::string>& variables_of(const scenario::ProgramConfig& prog
 
 /// Nodes find the folder of the run also below a private path. There its name begins with a dot, so that
 /// `rm -rf /tmp/*` leaves it.
-bool is_temporary_folder_private(const scenario::ProgramConfig& programs, NodeId nodes) {
+bool is_temporary_directory_private(const scenario::ProgramConfig& programs, NodeId nodes) {
   if (scenario::has_containers(programs)) return true;
-  const std::filesystem::path folder = host::temporary_folder();
+  const std::filesystem::path directory = host::temporary_directory();
   for (NodeId node = 0; programs.server && node < nodes; ++node)
-    if (host::NodeFolder(folder / "run/node", scenario::server_of(programs, node).private_paths)
-            .private_above(folder))
+    if (host::NodeDirectory(directory / "run/node", scenario::server_of(programs, node).private_paths)
+            .private_above(directory))
       return true;
   return false;
 }
@@ -64,9 +64,9 @@ Cluster::Cluster(scenario::ProgramConfig programs, NodeId nodes, Options options
     : programs_(std::move(programs)),
       nodes_(nodes),
       options_(std::move(options)),
-      folder_(options_.identity.empty() ? host::Folder()
-                                        : host::Folder(options_.identity, options_.is_abandoned,
-                                                       is_temporary_folder_private(programs_, nodes))),
+      directory_(options_.identity.empty() ? host::TempDirectory()
+                                        : host::TempDirectory(options_.identity, options_.is_abandoned,
+                                                       is_temporary_directory_private(programs_, nodes))),
       faults_(nodes),
       address_book_(address_book_of(programs_, options_.shares_machine ? 1 : nodes)) {
   if (options_.randomness) name_server_.shuffle_by(options_.randomness->with("names"));
@@ -84,9 +84,9 @@ Cluster::Cluster(scenario::ProgramConfig programs, NodeId nodes, Options options
                                                         machine, address_book_, options_.shares_machine)
                                                   : nullptr,
                     .log = std::make_unique<Log>(
-                        Log::Files{options_.has_network ? "" : fmt::format("{}/{}.log", folder_.path(), name),
+                        Log::Files{options_.has_network ? "" : fmt::format("{}/{}.log", directory_.path(), name),
                                    keeps_logs ? log : ""}),
-                    .folder = fmt::format("{}/{}", folder_.path(), name),
+                    .directory = fmt::format("{}/{}", directory_.path(), name),
                     .command = programs_.command,
                     .clock_step = date() - kUsualDate});
     if (options_.has_network) all_.back().stack->name_server = &name_server_;
@@ -137,7 +137,7 @@ scenario::PlaceholderValues Cluster::filling(NodeId node, const Details& details
           .server = programs_.server ? &server(node) : nullptr,
           .nodes = nodes_,
           .node = node,
-          .dir = [this](NodeId each) { return of(each).folder; },
+          .dir = [this](NodeId each) { return of(each).directory; },
           .version = details.version,
           .address =
               [this](NodeId each) {
@@ -160,7 +160,7 @@ std::optional<NodeId> Cluster::awaited_identity(NodeId node) const {
   scenario::PlaceholderValues with = filling(node, {});
   with.is_founder &= of(node).incarnations == 0;
   const scenario::Group* const group = scenario::group_of(programs_, node);
-  std::string texts = group != nullptr ? group->folder : programs_.folder;
+  std::string texts = group != nullptr ? group->directory : programs_.directory;
   for (const std::string& variable : variables_of(programs_, node)) texts += '\n' + variable;
   for (const auto& [name, text] : server(node).files) texts += '\n' + text;
   const std::optional<NodeId> of_command = scenario::unknown_identity_in(of(node).command, with, true);
@@ -204,9 +204,9 @@ host::NodeSetup Cluster::setup_of(NodeId node, std::string_view line, const Deta
   host::NodeSetup setup = {
       .command = {scenario::filled_command(line, with),
                   programs_.in_checkout(
-                      scenario::filled(group != nullptr ? group->folder : programs_.folder, with)),
+                      scenario::filled(group != nullptr ? group->directory : programs_.directory, with)),
                   options_.environment, !is_client, !machine.container},
-      .folder = machine.folder,
+      .directory = machine.directory,
       .log = machine.log->source(),
       .is_abandoned = options_.is_abandoned,
       .traps_writes = options_.traps_all_writes,
@@ -234,7 +234,7 @@ host::NodeSetup Cluster::setup_of(NodeId node, std::string_view line, const Deta
     setup.find_server = [&machine] { return machine.program ? machine.program->machine() : nullptr; };
   std::ranges::move(inherited_by(node, setup.command.line), std::back_inserter(setup.command.environment));
   if (!programs_.coverage.empty())
-    std::ranges::copy(variables_for_coverage(folder_.path(), node, machine.started),
+    std::ranges::copy(variables_for_coverage(directory_.path(), node, machine.started),
                       std::back_inserter(setup.command.environment));
   for (const std::string& variable : variables_of(programs_, node))
     setup.command.environment.push_back(scenario::filled_variable(variable, with));
@@ -318,7 +318,7 @@ void Cluster::kill(NodeId node, bool wipe) {
 void Cluster::collect_coverage() {
   if (programs_.coverage.empty()) return;
   stop(programs_.stop_within);
-  collect_counters(folder_.path(), programs_.coverage);
+  collect_counters(directory_.path(), programs_.coverage);
 }
 
 void Cluster::move(NodeId node) {

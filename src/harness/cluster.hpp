@@ -25,7 +25,7 @@
 #include "harness/identities.hpp"
 #include "harness/log.hpp"
 #include "host/disk.hpp"
-#include "host/folder.hpp"
+#include "host/temp_directory.hpp"
 #include "host/net/directory.hpp"
 #include "host/net/stack.hpp"
 #include "host/node.hpp"
@@ -267,9 +267,9 @@ class Cluster {
   struct Machine {
     std::unique_ptr<host::net::Stack> stack;
     std::unique_ptr<Log> log;
-    std::string folder;
+    std::string directory;
     std::string command;
-    AssertionFile assertions{host::assertions_of(folder)};
+    AssertionFile assertions{host::assertions_of(directory)};
     std::optional<DataFiles> first_files = {};                       // from time 0 to its first end
     std::map<std::filesystem::path, Fingerprint> first_shared = {};  // those that it had changed at time 0
     std::set<std::filesystem::path> spared = {};  // shared files that a fault would else have taken
@@ -304,8 +304,8 @@ class Cluster {
   Tick moment_of_start(Tick wanted) const;
   host::Boot boot_of(NodeId node, host::Nanos up_at_zero) const;
   host::Privacy privacy() const;
-  host::NodeFolder folder_of(NodeId node) const;
-  std::unique_ptr<const host::Isolation> isolation_of(NodeId node, const host::NodeFolder& folder);
+  host::NodeDirectory directory_of(NodeId node) const;
+  std::unique_ptr<const host::Isolation> isolation_of(NodeId node, const host::NodeDirectory& directory);
   void prepare_disk(NodeId node);
   static void note_spared_files(Machine& machine);
   static DataFiles data_files_of(const Machine& machine);
@@ -330,7 +330,7 @@ class Cluster {
   int at_once_ = 0;  // how often programs have run since time last advanced
   std::chrono::steady_clock::time_point made_ = std::chrono::steady_clock::now();
   host::FileTimes file_times_{date() * 1000};
-  host::Folder folder_;
+  host::TempDirectory directory_;
   engine::NodeStates faults_;
   host::net::Directory address_book_;
   host::net::NameServer name_server_{address_book_};

@@ -38,31 +38,31 @@ host::Privacy Cluster::privacy() const {
   return std::ranges::contains(programs_.shared, "/") ? host::Privacy::none : host::privacy_of_machine();
 }
 
-host::NodeFolder Cluster::folder_of(NodeId node) const {
+host::NodeDirectory Cluster::directory_of(NodeId node) const {
   const Machine& machine = of(node);
-  if (machine.container) return machine.container->prepare(machine.folder);
-  if (machine.disk) return machine.disk->folder();
+  if (machine.container) return machine.container->prepare(machine.directory);
+  if (machine.disk) return machine.disk->directory();
   const scenario::Group* const group = scenario::group_of(programs_, node);
   const std::string start = programs_.in_checkout(
-      scenario::filled(group != nullptr ? group->folder : programs_.folder, filling(node, {})));
+      scenario::filled(group != nullptr ? group->directory : programs_.directory, filling(node, {})));
   std::error_code is_missing;  // The start of the program says so.
   host::Areas areas = host::areas_for(
       privacy(), {scenario::value_of_here(programs_), std::filesystem::canonical(start, is_missing)},
       canonical_shared_paths(programs_));
   if (!options_.has_network) host::show_real_sockets(areas);  // A server reaches only its own.
-  return host::NodeFolder(machine.folder,
+  return host::NodeDirectory(machine.directory,
                           programs_.server ? server(node).private_paths : std::vector<std::string>(), "/",
                           std::move(areas));
 }
 
 /// In real time there is no fence, so something else must keep a program from the real files.
-std::unique_ptr<const host::Isolation> Cluster::isolation_of(NodeId node, const host::NodeFolder& folder) {
+std::unique_ptr<const host::Isolation> Cluster::isolation_of(NodeId node, const host::NodeDirectory& directory) {
   Machine& machine = of(node);
-  if (machine.container) return machine.container->root_for(folder, ++machine.mounts);
-  if (privacy() != host::Privacy::none || !folder.private_paths().empty())
-    return std::make_unique<host::Isolation>(folder, ++machine.mounts);
-  if (is_virtual() || folder.area_of("/") == host::Area::shared) return nullptr;
-  return std::make_unique<host::Isolation>(folder, std::filesystem::path(machine.log->source()));
+  if (machine.container) return machine.container->root_for(directory, ++machine.mounts);
+  if (privacy() != host::Privacy::none || !directory.private_paths().empty())
+    return std::make_unique<host::Isolation>(directory, ++machine.mounts);
+  if (is_virtual() || directory.area_of("/") == host::Area::shared) return nullptr;
+  return std::make_unique<host::Isolation>(directory, std::filesystem::path(machine.log->source()));
 }
 
 /// A program may have changed one of its files, so each is written only if it is missing or has a new text.
@@ -71,15 +71,15 @@ void Cluster::prepare_disk(NodeId node) {
   static const scenario::Server kNone;
   Machine& machine = of(node);
   if (machine.disk && machine.disk->cache() != nullptr) machine.disk->cache()->pass_time(now());
-  const host::NodeFolder folder = folder_of(node);
+  const host::NodeDirectory directory = directory_of(node);
   if (!machine.disk)
-    machine.disk = std::make_unique<host::Disk>(folder, fmt::format("node {}", node), file_times_);
+    machine.disk = std::make_unique<host::Disk>(directory, fmt::format("node {}", node), file_times_);
   host::Disk& disk = *machine.disk;
-  std::vector<std::filesystem::path> made = folder.make();
+  std::vector<std::filesystem::path> made = directory.make();
   for (const auto& [name, pattern] : (programs_.server ? server(node) : kNone).files) {
     const std::string text = scenario::filled_file(pattern, filling(node, {}));
-    if (std::exchange(machine.files[name], text) != text || !folder.has(name))
-      made.append_range(folder.write(name, text));
+    if (std::exchange(machine.files[name], text) != text || !directory.has(name))
+      made.append_range(directory.write(name, text));
   }
   const host::Nanos date_of_node = (kUsualDate + machine.clock_step + clock_of(node)) * 1000;
   for (const std::filesystem::path& path : made) {
@@ -87,7 +87,7 @@ void Cluster::prepare_disk(NodeId node) {
     if (host::FileTimes::Times* const times = file_times_.of(path, false))
       *times = {date_of_node, date_of_node, date_of_node, date_of_node};
   }
-  if (machine.container || !disk.is_mounted()) disk.isolate(isolation_of(node, folder));
+  if (machine.container || !disk.is_mounted()) disk.isolate(isolation_of(node, directory));
   if (options_.may_lose_power && is_virtual()) disk.follow_syncs(now());
 }
 
@@ -133,7 +133,7 @@ bool Cluster::is_synced(const std::string& file) const {
 /// file.
 void Cluster::note_spared_files(Machine& machine) {
   if (machine.container)
-    machine.disk->uses.changed_shared.insert_range(machine.container->shared_files(machine.folder));
+    machine.disk->uses.changed_shared.insert_range(machine.container->shared_files(machine.directory));
   for (const std::filesystem::path& path : machine.disk->uses.changed_shared)
     if (const auto first = machine.first_shared.find(path);
         std::filesystem::is_regular_file(status_of_name(path)) &&

@@ -44,7 +44,7 @@ void Cluster::begin() {
   for (Machine& machine : all_) {
     machine.log->begin(began_);
     if (machine.container)
-      for (const std::filesystem::path& path : machine.container->shared_files(machine.folder))
+      for (const std::filesystem::path& path : machine.container->shared_files(machine.directory))
         machine.first_shared[path] = fingerprint_of(path);
     if (!machine.runs) continue;
     machine.first_files = data_files_of(machine);
@@ -254,10 +254,10 @@ void Cluster::flush_logs(Listener& listener) {
 }
 
 void Cluster::check_space() const {
-  if (const std::optional<std::string> why = host::why_no_space(folder_.path()))
+  if (const std::optional<std::string> why = host::why_no_space(directory_.path()))
     throw CannotRun(fmt::format(
         "the temporary folder {} has no room for the files of nodes: {}; TMPDIR names another one",
-        std::filesystem::path(folder_.path()).parent_path().string(), *why));
+        std::filesystem::path(directory_.path()).parent_path().string(), *why));
 }
 
 void Cluster::check_logs() const {

@@ -47,7 +47,7 @@ host::Container settings_of(const scenario::Container& written, const images::Im
   host::Container settings = {
       .environment = {"PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
                       "HOSTNAME=" + hostname, "HOME=" + account[5]},
-      .folder = "/" / fs::path(written.folder.empty() ? image.folder : written.folder),
+      .directory = "/" / fs::path(written.directory.empty() ? image.directory : written.directory),
       .ids = {parse_number<std::uint32_t>(account[2]).value_or(0),
               parse_number<std::uint32_t>(group).value_or(0)},
       .has_init = written.has_init};
@@ -129,8 +129,8 @@ std::vector<std::string> Container::words_for(const std::string& command) const 
 }
 
 void Container::fill(const scenario::Mount& mount, const fs::path& place,
-                     const host::NodeFolder& folder) const try {
-  host::make_folders(folder.of_run(), place.parent_path());
+                     const host::NodeDirectory& directory) const try {
+  host::make_directories(directory.of_run(), place.parent_path());
   host::remove_tree(place);
   const fs::path source = mount.from.empty() ? image_.place_of(mount.path) : fs::canonical(mount.from);
   std::uintmax_t bytes = 0;
@@ -140,36 +140,36 @@ void Container::fill(const scenario::Mount& mount, const fs::path& place,
   } else if (!mount.is_temporary && !mount.is_empty && fs::exists(source)) {
     copy_for_volume(source, place, bytes);
   } else {
-    host::make_folders(folder.of_run(), place);
+    host::make_directories(directory.of_run(), place);
   }
 } catch (const std::runtime_error& error) {
   throw CannotRun(printable(fmt::format("the volume {} cannot be made from {}: {}", mount.path,
                                         mount.from.empty() ? image_.name : mount.from, error.what())));
 }
 
-host::NodeFolder Container::prepare(const fs::path& path) const {
+host::NodeDirectory Container::prepare(const fs::path& path) const {
   std::vector<std::string> own;
   for (const auto& [seen, mount] : mounts_)
     if (mount.shared.empty()) own.push_back(seen);
-  const bool is_new = !host::open_folder(path);
-  host::NodeFolder folder(path, own, image_.root, host::areas_of_image());
+  const bool is_new = !host::open_directory(path);
+  host::NodeDirectory directory(path, own, image_.root, host::areas_of_image());
   for (const auto& [seen, mount] : mounts_)
     if (mount.shared.empty() && (is_new || mount.is_temporary))
-      fill(mount, folder.inside(seen), folder);
-    else if (!mount.shared.empty() && !host::open_folder(shared_place(folder.of_run(), mount.shared)))
-      fill(mount, shared_place(folder.of_run(), mount.shared), folder);
-  return folder;
+      fill(mount, directory.inside(seen), directory);
+    else if (!mount.shared.empty() && !host::open_directory(shared_place(directory.of_run(), mount.shared)))
+      fill(mount, shared_place(directory.of_run(), mount.shared), directory);
+  return directory;
 }
 
-std::unique_ptr<const host::Isolation> Container::root_for(const host::NodeFolder& folder,
+std::unique_ptr<const host::Isolation> Container::root_for(const host::NodeDirectory& directory,
                                                            std::uint32_t incarnation) const {
-  host::ImageLayout layout = {.start = image_.resolved(settings_->folder)};
+  host::ImageLayout layout = {.start = image_.resolved(settings_->directory)};
   layout.volumes["/"] = written_.is_read_only;
   for (const auto& [seen, mount] : mounts_) {
-    if (!mount.shared.empty()) layout.shared[seen] = shared_place(folder.of_run(), mount.shared);
+    if (!mount.shared.empty()) layout.shared[seen] = shared_place(directory.of_run(), mount.shared);
     layout.volumes[seen] = mount.is_read_only;
   }
-  return std::make_unique<host::Isolation>(folder, host::mounts_of_image(folder, layout, incarnation));
+  return std::make_unique<host::Isolation>(directory, host::mounts_of_image(directory, layout, incarnation));
 }
 
 std::vector<fs::path> Container::shared_files(const fs::path& path) const {

@@ -13,7 +13,7 @@
 #include "host/command.hpp"
 #include "host/container.hpp"
 #include "host/isolation.hpp"
-#include "host/node_folder.hpp"
+#include "host/node_directory.hpp"
 #include "scenario/server.hpp"
 
 namespace hearsay::harness {
@@ -29,9 +29,9 @@ class Container {
   std::vector<std::string> words_for(const std::string& command) const;
 
   /// Returns the folder of the node. If that is new, its volumes get their first files. Throws CannotRun.
-  host::NodeFolder prepare(const std::filesystem::path& path) const;
+  host::NodeDirectory prepare(const std::filesystem::path& path) const;
 
-  std::unique_ptr<const host::Isolation> root_for(const host::NodeFolder& folder,
+  std::unique_ptr<const host::Isolation> root_for(const host::NodeDirectory& directory,
                                                   std::uint32_t incarnation) const;
 
   /// Returns the real files in the folders that the node shares with other containers, and may change. `path`
@@ -43,7 +43,7 @@ class Container {
 
  private:
   void fill(const scenario::Mount& mount, const std::filesystem::path& place,
-            const host::NodeFolder& folder) const;
+            const host::NodeDirectory& directory) const;
 
   const scenario::Container& written_;
   const images::Image& image_;

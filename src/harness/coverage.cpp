@@ -24,20 +24,20 @@ std::string kept_name_of(const std::filesystem::path& file, std::uint64_t unique
 
 }  // namespace
 
-std::vector<std::string> variables_for_coverage(const std::string& folder_of_run, NodeId node,
+std::vector<std::string> variables_for_coverage(const std::string& directory_of_run, NodeId node,
                                                 std::uint64_t number) {
-  const std::string folder = counters_in(folder_of_run) / fmt::format("{}-{}", node, number);
+  const std::string directory = counters_in(directory_of_run) / fmt::format("{}-{}", node, number);
   std::error_code unused;  // The program says so if it cannot write there.
-  std::filesystem::create_directories(folder, unused);
-  return {"GOCOVERDIR=" + folder, "LLVM_PROFILE_FILE=" + folder + "/%p.profraw"};
+  std::filesystem::create_directories(directory, unused);
+  return {"GOCOVERDIR=" + directory, "LLVM_PROFILE_FILE=" + directory + "/%p.profraw"};
 }
 
-void collect_counters(const std::string& folder_of_run, const std::string& into) try {
+void collect_counters(const std::string& directory_of_run, const std::string& into) try {
   namespace fs = std::filesystem;
   fs::create_directories(into);
-  if (!fs::is_directory(counters_in(folder_of_run))) return;
+  if (!fs::is_directory(counters_in(directory_of_run))) return;
   std::random_device random;
-  for (const fs::directory_entry& file : fs::recursive_directory_iterator(counters_in(folder_of_run))) {
+  for (const fs::directory_entry& file : fs::recursive_directory_iterator(counters_in(directory_of_run))) {
     const std::uint64_t unique = std::uint64_t{random()} << 30 ^ random();
     const fs::path kept = fs::path(into) / kept_name_of(file.path(), unique);
     if (!kept.has_filename() || !file.is_regular_file() || file.file_size() == 0 || fs::exists(kept))

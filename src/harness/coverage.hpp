@@ -14,10 +14,10 @@
 namespace hearsay::harness {
 
 /// Makes the folder for the program with this number on a node, and returns the variables that name it.
-std::vector<std::string> variables_for_coverage(const std::string& folder_of_run, NodeId node,
+std::vector<std::string> variables_for_coverage(const std::string& directory_of_run, NodeId node,
                                                 std::uint64_t number);
 
 /// Copies the counters of a run into a folder that other runs may share. Throws CannotRun if that fails.
-void collect_counters(const std::string& folder_of_run, const std::string& into);
+void collect_counters(const std::string& directory_of_run, const std::string& into);
 
 }  // namespace hearsay::harness

@@ -18,7 +18,7 @@ using DataFiles = std::map<std::string, Fingerprint>;
 inline DataFiles data_files_on(const host::Disk& disk, const std::map<std::string, std::string>& given) {
   DataFiles files;
   disk.for_each_file([&](const std::filesystem::path& place) {
-    if (std::string name = disk.folder().name_of(place); !given.contains(name))
+    if (std::string name = disk.directory().name_of(place); !given.contains(name))
       files.emplace(std::move(name), fingerprint_of(place));
   });
   return files;

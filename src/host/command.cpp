@@ -72,7 +72,7 @@ std::vector<Launch> launches_in_image(const Command& command, Launch shell) {
   std::vector<Launch> all;
   for (const std::string& path :
        words ? paths_in(shell.environment, words->front()) : std::vector<std::string>())
-    all.push_back({path, *words, shell.environment, shell.folder});
+    all.push_back({path, *words, shell.environment, shell.directory});
   if (command.words.empty()) all.push_back(shell);
   return all;
 }
@@ -89,18 +89,18 @@ std::vector<std::string> paths_in(const std::vector<std::string>& environment, c
   return paths_of_program(program, variable_in(environment, "PATH"));
 }
 
-std::vector<Launch> launches_of(const Command& command, const std::string& node_folder) {
+std::vector<Launch> launches_of(const Command& command, const std::string& node_directory) {
   Launch shell = {
-      .path = "/bin/sh", .arguments = {"sh", "-c", script_of(command.line)}, .folder = command.folder};
-  if (command.container) shell.folder = std::filesystem::path(command.container->folder) / command.folder;
-  set_variable(shell.environment, "NODE_DIR=" + node_folder);
+      .path = "/bin/sh", .arguments = {"sh", "-c", script_of(command.line)}, .directory = command.directory};
+  if (command.container) shell.directory = std::filesystem::path(command.container->directory) / command.directory;
+  set_variable(shell.environment, "NODE_DIR=" + node_directory);
   if (command.has_assertions)
-    shell.environment.push_back(std::string(kAssertionsVariable) + assertions_of(node_folder));
-  if (command.has_temporary_folder) shell.environment.push_back("TMPDIR=" + temporary_folder_of(node_folder));
+    shell.environment.push_back(std::string(kAssertionsVariable) + assertions_of(node_directory));
+  if (command.has_temporary_directory) shell.environment.push_back("TMPDIR=" + temporary_directory_of(node_directory));
   std::error_code error;
-  if (!command.folder.empty() && !command.container)
+  if (!command.directory.empty() && !command.container)
     set_variable(shell.environment,
-                 "PWD=" + std::filesystem::weakly_canonical(command.folder, error).string());
+                 "PWD=" + std::filesystem::weakly_canonical(command.directory, error).string());
   for (const std::string& assignment : command.environment) set_variable(shell.environment, assignment);
   // The check for leaks attaches to each thread, and would wait for ever for one in a trapped call.
   add_options(shell.environment, "LSAN_OPTIONS", "", ":detect_leaks=0");
@@ -112,7 +112,7 @@ std::vector<Launch> launches_of(const Command& command, const std::string& node_
   if (!words || sets_variable(words->front())) return {shell};
   const std::string path = find_program(words->front(), shell.environment);
   if (path.empty()) return {shell};
-  return {{path, *words, shell.environment, shell.folder}, shell};
+  return {{path, *words, shell.environment, shell.directory}, shell};
 }
 
 }  // namespace hearsay::host

@@ -9,18 +9,18 @@
 
 #include "host/container.hpp"
 #include "host/launch.hpp"
-#include "host/node_folder.hpp"
+#include "host/node_directory.hpp"
 
 namespace hearsay::host {
 
 /// How a node starts.
 struct Command {
   std::string line;                           ///< for a shell
-  std::string folder = {};                    ///< where it starts; empty: where Hearsay was started
+  std::string directory = {};                    ///< where it starts; empty: where Hearsay was started
   std::vector<std::string> environment = {};  ///< NAME=value; a later one wins
 
   bool has_assertions = false;        ///< it is told of that file, unless the user has named another one
-  bool has_temporary_folder = false;  ///< TMPDIR names that of its node
+  bool has_temporary_directory = false;  ///< TMPDIR names that of its node
 
   /// With this, the command runs in an image. It starts these words if it has any, and else its line.
   std::shared_ptr<const Container> container = {};
@@ -38,7 +38,7 @@ void set_variable(std::vector<std::string>& environment, const std::string& assi
 std::vector<std::string> paths_in(const std::vector<std::string>& environment, const std::string& program);
 
 /// The ways to start a command, the fastest first: without a shell if the line has only plain words, and with
-/// one. NODE_DIR is `node_folder`.
-std::vector<Launch> launches_of(const Command& command, const std::string& node_folder);
+/// one. NODE_DIR is `node_directory`.
+std::vector<Launch> launches_of(const Command& command, const std::string& node_directory);
 
 }  // namespace hearsay::host

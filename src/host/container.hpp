@@ -17,7 +17,7 @@ struct UserIds {
 
 struct Container {
   std::vector<std::string> environment = {};  ///< A command in it gets none of the caller's variables.
-  std::string folder = "/";
+  std::string directory = "/";
   UserIds ids = {};
   int stop_signal = SIGTERM;
   bool has_init = false;  ///< The first process is not shown as process 1.

@@ -17,7 +17,7 @@ void Disk::isolate(std::unique_ptr<const Isolation> isolation) {
 }
 
 void Disk::follow_syncs(Tick now) {
-  if (!cache_) cache_.emplace(folder_, now);
+  if (!cache_) cache_.emplace(directory_, now);
 }
 
 std::string Disk::lose_power(Tick now, bool syncs_first) {
@@ -33,15 +33,15 @@ std::string Disk::lose_power(Tick now, bool syncs_first) {
 void Disk::wipe() {
   is_mounted_ = false;
   cache_.reset();
-  const WriteAccess of_run(folder_.of_run());
-  for (const Path& each : folder_.folders_on_disk()) remove_tree(each);
+  const WriteAccess of_run(directory_.of_run());
+  for (const Path& each : directory_.directories_on_disk()) remove_tree(each);
 }
 
 void Disk::walk(const std::function<void(const Path&, const struct stat&)>& each) const {
   namespace fs = std::filesystem;
-  for (const Path& folder : folder_.folders_on_disk()) {
+  for (const Path& directory : directory_.directories_on_disk()) {
     std::error_code error;
-    for (fs::recursive_directory_iterator at(folder, fs::directory_options::skip_permission_denied, error),
+    for (fs::recursive_directory_iterator at(directory, fs::directory_options::skip_permission_denied, error),
          end;
          !error && at != end; at.increment(error))
       if (struct stat is = {}; lstat(at->path().c_str(), &is) == 0) each(at->path(), is);
@@ -58,14 +58,14 @@ std::string Disk::list() const {
   std::set<std::string> lines;
   walk([&](const Path& place, const struct stat& is) {
     if (S_ISDIR(is.st_mode)) return;
-    const std::string name = folder_.name_of(place);
+    const std::string name = directory_.name_of(place);
     const std::string what = S_ISREG(is.st_mode)
                                  ? format_count(static_cast<std::uint64_t>(is.st_size), "byte")
                              : is_removal(is)      ? "removed"
                              : S_ISLNK(is.st_mode) ? "a link"
                                                    : "a socket or a pipe";
-    const bool is_in_folder = folder_.seen_at(place) == place && is_within(place, folder_.path());
-    lines.insert(fmt::format("{}{} ({})\n", is_in_folder ? "{dir}/" : "", printable(name), what));
+    const bool is_in_directory = directory_.seen_at(place) == place && is_within(place, directory_.path());
+    lines.insert(fmt::format("{}{} ({})\n", is_in_directory ? "{dir}/" : "", printable(name), what));
   });
   return fmt::to_string(fmt::join(lines, ""));
 }

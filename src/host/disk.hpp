@@ -13,7 +13,7 @@
 
 #include "host/file_times.hpp"
 #include "host/isolation.hpp"
-#include "host/node_folder.hpp"
+#include "host/node_directory.hpp"
 #include "host/page_cache.hpp"
 
 namespace hearsay::host {
@@ -23,14 +23,14 @@ class Disk {
   using Path = std::filesystem::path;
 
   /// `owner` is "node 3". All disks of a run share the `times`, which must outlive them.
-  Disk(NodeFolder folder, std::string owner, FileTimes& times)
-      : folder_(std::move(folder)), owner_(std::move(owner)), times_(times) {}
+  Disk(NodeDirectory directory, std::string owner, FileTimes& times)
+      : directory_(std::move(directory)), owner_(std::move(owner)), times_(times) {}
 
   /// The same files and mounts, for another thread. It knows nothing of what programs have done or synced.
   Disk(const Disk& other, FileTimes& times)
-      : folder_(other.folder_), owner_(other.owner_), times_(times), isolation_(other.isolation_) {}
+      : directory_(other.directory_), owner_(other.owner_), times_(times), isolation_(other.isolation_) {}
 
-  const NodeFolder& folder() const { return folder_; }
+  const NodeDirectory& directory() const { return directory_; }
   const std::string& owner() const { return owner_; }
   FileTimes& times() const { return times_; }
 
@@ -75,7 +75,7 @@ class Disk {
  private:
   void walk(const std::function<void(const Path& place, const struct stat& is)>& each) const;
 
-  NodeFolder folder_;
+  NodeDirectory directory_;
   std::string owner_;
   FileTimes& times_;
   std::shared_ptr<const Isolation> isolation_;

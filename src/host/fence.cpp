@@ -20,8 +20,8 @@ namespace {
 namespace fs = std::filesystem;
 
 /// The real file or folder on the way to `seen` that the layer cannot take.
-std::optional<fs::path> obstacle_in_layer(const NodeFolder& folder, fs::path seen) {
-  for (; !is_taken(folder.place_on_disk(seen).value()); seen = seen.parent_path())
+std::optional<fs::path> obstacle_in_layer(const NodeDirectory& directory, fs::path seen) {
+  for (; !is_taken(directory.place_on_disk(seen).value()); seen = seen.parent_path())
     if (struct stat is = {}; lstat(seen.c_str(), &is) == 0 && !can_be_copied(is)) return seen;
   return {};
 }
@@ -44,18 +44,18 @@ std::optional<int> answer_without_change(const fs::path& seen, Change change) {
 
 }  // namespace
 
-int check_change(const NodeFolder& folder, const fs::path& seen, Change change, std::string_view who) {
-  const Area area = folder.area_of(seen);
-  if (folder.is_in_image() || (area != Area::real && area != Area::layer)) return 0;
-  const std::optional<fs::path> obstacle = area == Area::layer ? obstacle_in_layer(folder, seen) : seen;
+int check_change(const NodeDirectory& directory, const fs::path& seen, Change change, std::string_view who) {
+  const Area area = directory.area_of(seen);
+  if (directory.is_in_image() || (area != Area::real && area != Area::layer)) return 0;
+  const std::optional<fs::path> obstacle = area == Area::layer ? obstacle_in_layer(directory, seen) : seen;
   if (!obstacle) return 0;
   if (const std::optional<int> answer = answer_without_change(seen, change)) return *answer;
-  if (is_within(seen, folder.of_run()))
+  if (is_within(seen, directory.of_run()))
     throw CannotRun(
         printable(fmt::format("{} tried to change {{dir}}/{}, which is not on its disk. Name a folder in "
                               "\"shared\" in [nodes], and "
                               "let the nodes use that",
-                              who, seen.lexically_relative(folder.path()).string())));
+                              who, seen.lexically_relative(directory.path()).string())));
   std::string why;
   if (area == Area::layer)
     why =
@@ -67,20 +67,20 @@ int check_change(const NodeFolder& folder, const fs::path& seen, Change change, 
   refuse_real_thing(who, fmt::format("tried to change {}{}", short_name_of(seen), why), seen.parent_path());
 }
 
-void refuse_real_thing(std::string_view who, std::string_view deed, const fs::path& folder_to_share) {
+void refuse_real_thing(std::string_view who, std::string_view deed, const fs::path& directory_to_share) {
   const Privacy privacy = privacy_of_machine();
   std::string text = printable(fmt::format("{} {}. Hearsay has refused that, since it {}.", who, deed,
                                            privacy >= Privacy::layers
                                                ? "would reach the real machine"
                                                : "cannot give the node a disk of its own on this machine"));
   text += "\n- Let the server keep its files in {dir}, or in $TMPDIR.";
-  if (privacy != Privacy::none && !is_within(fs::current_path(), folder_to_share))
+  if (privacy != Privacy::none && !is_within(fs::current_path(), directory_to_share))
     text += fmt::format("\n- Or give each node an empty folder there: private = [{}] in [nodes].",
-                        quote(folder_to_share.string()));
+                        quote(directory_to_share.string()));
   text += fmt::format(
       "\n- Or let all nodes use the real one, which no fault takes: shared = [{}] in [nodes], or --set "
       "nodes.shared={}.",
-      quote(short_name_of(folder_to_share)), shell_word(short_name_of(folder_to_share)));
+      quote(short_name_of(directory_to_share)), shell_word(short_name_of(directory_to_share)));
   if (privacy < Privacy::layers)
     text += fmt::format("\n- Or allow namespaces and overlays. {}.", kToAllowNamespaces);
   throw CannotRun(text);

@@ -6,7 +6,7 @@
 #include <filesystem>
 #include <string_view>
 
-#include "host/node_folder.hpp"
+#include "host/node_directory.hpp"
 
 namespace hearsay::host {
 
@@ -22,12 +22,12 @@ enum class Change : std::uint8_t {
 
 /// Returns 0 if the kernel may have the call, or the error with which Linux would refuse it. Throws CannotRun
 /// if it would change a real file. `seen` is canonical, and `who` is "node 3".
-int check_change(const NodeFolder& folder, const std::filesystem::path& seen, Change change,
+int check_change(const NodeDirectory& directory, const std::filesystem::path& seen, Change change,
                  std::string_view who);
 
 /// Throws CannotRun for a lock or another thing that would be the real machine's, and not the node's own.
 /// `deed` follows `who`: "tried to lock ./data".
 [[noreturn]] void refuse_real_thing(std::string_view who, std::string_view deed,
-                                    const std::filesystem::path& folder_to_share);
+                                    const std::filesystem::path& directory_to_share);
 
 }  // namespace hearsay::host

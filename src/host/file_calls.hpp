@@ -14,7 +14,7 @@ struct FileCall {
 
   int number;
   Use use;
-  int folder;  ///< This argument has the folder of the path. It is -1 if the call has none.
+  int directory;  ///< This argument has the folder of the path. It is -1 if the call has none.
   int path;    ///< The flags of a call that opens follow this argument.
 };
 

@@ -42,11 +42,11 @@ void remove_space() {
   std::error_code error;
   if (space().empty()) return;
   for (const auto& link : std::filesystem::directory_iterator(space(), error)) {
-    const std::filesystem::path folder = std::filesystem::read_symlink(link, error);
-    const Descriptor lock(open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
-    if (link.path().filename() == hash_of_text(folder.native()) &&
+    const std::filesystem::path directory = std::filesystem::read_symlink(link, error);
+    const Descriptor lock(open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
+    if (link.path().filename() == hash_of_text(directory.native()) &&
         flock(lock.number(), LOCK_EX | LOCK_NB) == 0)
-      remove_tree(folder);
+      remove_tree(directory);
   }
   remove_tree(space());
 }
@@ -156,7 +156,7 @@ void be_guarded() {
   sigemptyset(&passed);
   for (const int number : kPassedOn) sigaddset(&passed, number);
   sigprocmask(SIG_BLOCK, &passed, &before);
-  space() = make_folder();
+  space() = make_directory();
   if (has_children()) {
     // A guard could not tell their orphans from those of nodes. So this process only waits.
     if (const pid_t child = fork_child()) end_as(follow_child(child, before));
@@ -172,7 +172,7 @@ void be_guarded() {
 }
 
 /// An image may lack /tmp. An empty TMPDIR counts as none.
-std::filesystem::path temporary_folder() {
+std::filesystem::path temporary_directory() {
   std::error_code error;
   if (const std::filesystem::path usual = std::filesystem::temp_directory_path(error); !error)
     return canonical(usual);
@@ -185,24 +185,24 @@ std::filesystem::path temporary_folder() {
 }
 
 /// A node may have removed the folder of the guard.
-std::string make_folder() {
-  if (!space().empty()) make_folders(space(), space());
-  const std::string location = space().empty() ? temporary_folder().string() : space();
-  return make_folder(location + "/hearsay-");
+std::string make_directory() {
+  if (!space().empty()) make_directories(space(), space());
+  const std::string location = space().empty() ? temporary_directory().string() : space();
+  return make_directory(location + "/hearsay-");
 }
 
-std::string make_folder(const std::string& prefix) {
+std::string make_directory(const std::string& prefix) {
   std::string path = prefix + "XXXXXX";
   if (mkdtemp(path.data()) == nullptr) throw CannotRun(path + ": cannot make a folder there");
   return path;
 }
 
-std::string entrust_folder(const std::string& path) {
-  if (space().empty() || !open_folder(space())) return "";
+std::string register_directory_for_cleanup(const std::string& path) {
+  if (space().empty() || !open_directory(space())) return "";
   std::error_code error;
-  const std::string folder = std::filesystem::weakly_canonical(std::filesystem::absolute(path, error), error);
-  const std::string link = space() + '/' + hash_of_text(folder);  // No link of a node has this name.
-  return symlink(folder.c_str(), link.c_str()) == 0 ? link : "";
+  const std::string directory = std::filesystem::weakly_canonical(std::filesystem::absolute(path, error), error);
+  const std::string link = space() + '/' + hash_of_text(directory);  // No link of a node has this name.
+  return symlink(directory.c_str(), link.c_str()) == 0 ? link : "";
 }
 
 /// Stops them first, so that none of them starts another process meanwhile. Processes of other users are left

@@ -17,18 +17,18 @@ namespace hearsay::host {
 void be_guarded();
 
 /// The canonical path of the folder that TMPDIR names.
-std::filesystem::path temporary_folder();
+std::filesystem::path temporary_directory();
 
 /// Makes a temporary folder. The guard removes it when this process has ended, however it ends. Without a
 /// guard the caller must remove it. Throws CannotRun.
-std::string make_folder();
+std::string make_directory();
 
 /// Makes a folder whose path is `prefix` and six random characters. Throws CannotRun.
-std::string make_folder(const std::string& prefix);
+std::string make_directory(const std::string& prefix);
 
 /// The guard also removes this folder, unless somebody else has locked it by then. Returns a file whose
 /// removal takes that back; empty: there is no guard.
-std::string entrust_folder(const std::string& path);
+std::string register_directory_for_cleanup(const std::string& path);
 
 /// Kills all descendants of this process, even those that detached from their parents.
 void end_descendants();

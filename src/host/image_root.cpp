@@ -8,25 +8,25 @@ namespace hearsay::host {
 
 /// The points of all mounts lie in a layer of their own above the image, or else in the mount that covers
 /// them.
-std::vector<Mount> mounts_of_image(const NodeFolder& folder, const ImageLayout& layout,
+std::vector<Mount> mounts_of_image(const NodeDirectory& directory, const ImageLayout& layout,
                                    std::uint32_t incarnation) {
   namespace fs = std::filesystem;
-  const fs::path layer = layer_of(folder.path());
+  const fs::path layer = layer_of(directory.path());
   std::map<fs::path, fs::path> mounts = layout.shared;
   for (const auto& [path, is_read_only] : layout.volumes)
-    if (path != "/") mounts.emplace(path, folder.inside(path));
+    if (path != "/") mounts.emplace(path, directory.inside(path));
   for (const char* const path :
        {"/proc", "/sys", "/dev/null", "/dev/zero", "/dev/full", "/dev/random", "/dev/urandom"})
     if (std::error_code error; fs::exists(path, error)) mounts.emplace(path, path);
   // The folder of the run lies below /tmp, which a container may tidy. So it shows no other node, and no
   // volume.
   for (const fs::path& own :
-       {folder.path(), fs::path(assertions_of(folder.path())).parent_path(), counters_in(folder.of_run())}) {
-    make_folders(folder.of_run(), own);
+       {directory.path(), fs::path(assertions_of(directory.path())).parent_path(), counters_in(directory.of_run())}) {
+    make_directories(directory.of_run(), own);
     mounts.emplace(own, own);
   }
-  make_folders(folder.of_run(), layer / "empty");
-  mounts.emplace(folder.path() / "private", layer / "empty");
+  make_directories(directory.of_run(), layer / "empty");
+  mounts.emplace(directory.path() / "private", layer / "empty");
 
   std::vector<Mount> plan;
   const auto place_of = [&](const fs::path& path) {
@@ -37,11 +37,11 @@ std::vector<Mount> mounts_of_image(const NodeFolder& folder, const ImageLayout& 
             path == above.path ? fs::path(above.source) : above.source / path.lexically_relative(above.path);
     return place;
   };
-  const auto make = [&](const fs::path& path, bool is_folder) {
+  const auto make = [&](const fs::path& path, bool is_dir) {
     const fs::path place = place_of(path);
-    if (!is_within(place, folder.of_run())) return;
-    make_folders(folder.of_run(), is_folder ? place : place.parent_path());
-    if (!is_folder) open_to_write(place, 0);
+    if (!is_within(place, directory.of_run())) return;
+    make_directories(directory.of_run(), is_dir ? place : place.parent_path());
+    if (!is_dir) open_to_write(place, 0);
   };
   for (const char* const path : {"/etc/hosts", "/etc/hostname", "/etc/resolv.conf"}) make(path, false);
   for (const auto& [path, source] : mounts) {
@@ -52,9 +52,9 @@ std::vector<Mount> mounts_of_image(const NodeFolder& folder, const ImageLayout& 
   if (layout.start != "/") make(layout.start, true);
   for (const auto& [name, target] :
        {std::pair("fd", ""), {"stdin", "/0"}, {"stdout", "/1"}, {"stderr", "/2"}})
-    if (std::error_code exists; open_folder(layer / "points/dev"))
+    if (std::error_code exists; open_directory(layer / "points/dev"))
       fs::create_symlink(std::string("/proc/self/fd") + target, layer / "points/dev" / name, exists);
-  plan.insert(plan.begin(), overlay_for(folder, "/", {layer / "points", folder.root()}, incarnation));
+  plan.insert(plan.begin(), overlay_for(directory, "/", {layer / "points", directory.root()}, incarnation));
   for (const auto& [path, is_read_only] : layout.volumes)
     if (is_read_only) plan.push_back({.path = path, .kind = Mount::Kind::seal});
   return plan;

@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "host/mounts.hpp"
-#include "host/node_folder.hpp"
+#include "host/node_directory.hpp"
 
 namespace hearsay::host {
 
@@ -27,7 +27,7 @@ struct ImageLayout {
 };
 
 /// Prepares the root for one life of the node, whose private paths must exist. Throws CannotRun.
-std::vector<Mount> mounts_of_image(const NodeFolder& folder, const ImageLayout& layout,
+std::vector<Mount> mounts_of_image(const NodeDirectory& directory, const ImageLayout& layout,
                                    std::uint32_t incarnation);
 
 }  // namespace hearsay::host

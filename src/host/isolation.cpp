@@ -20,7 +20,7 @@
 #include "base/errors.hpp"
 #include "base/file_status.hpp"
 #include "base/unicode.hpp"
-#include "host/folder.hpp"
+#include "host/temp_directory.hpp"
 #include "host/image_root.hpp"
 #include "host/launch.hpp"
 #include "host/own_files.hpp"
@@ -45,9 +45,9 @@ struct Builder {
   std::string failed_path() const { return printable(failed->path.substr(root.size())); }
 };
 
-Builder builder_for(const NodeFolder& folder, std::vector<Mount> plan) {
-  const fs::path stage = folder.of_run() / "stage";
-  make_folders(folder.of_run(), stage);
+Builder builder_for(const NodeDirectory& directory, std::vector<Mount> plan) {
+  const fs::path stage = directory.of_run() / "stage";
+  make_directories(directory.of_run(), stage);
   Builder builder = {stage, stage / "root", std::move(plan)};
   for (Mount& step : builder.plan) step.path.insert(0, builder.root);
   return builder;
@@ -66,7 +66,7 @@ bool make_mount(const Mount& step) {
       return mount("overlay", path, "overlay", 0, step.source.c_str()) == 0;
     case Mount::Kind::memory:
       return mount("tmpfs", path, "tmpfs", MS_NOSUID | MS_NODEV, nullptr) == 0;
-    case Mount::Kind::folder:
+    case Mount::Kind::directory:
       return mkdir(path, 0755) == 0;
     case Mount::Kind::seal:
       return make_read_only(path, 0);
@@ -180,8 +180,8 @@ Descriptor users_of_nodes() {
 }
 
 bool allows(Privacy privacy) try {
-  const Folder run;
-  const NodeFolder node(run.path() + "/node", {}, "/", areas_for(privacy, {fs::current_path()}, {}));
+  const TempDirectory run;
+  const NodeDirectory node(run.path() + "/node", {}, "/", areas_for(privacy, {fs::current_path()}, {}));
   node.make();
   const Isolation tried(node, 0);
   return true;
@@ -202,9 +202,9 @@ Privacy privacy_of_machine() {
 }
 
 /// Root with all of its capabilities needs no user namespace.
-Isolation::Isolation(const NodeFolder& folder, std::uint32_t generation)
-    : start_(fs::current_path()), above_start_(folder.private_above(start_).value_or("")) {
-  Builder builder = builder_for(folder, mounts_for(folder, generation));
+Isolation::Isolation(const NodeDirectory& directory, std::uint32_t generation)
+    : start_(fs::current_path()), above_start_(directory.private_above(start_).value_or("")) {
+  Builder builder = builder_for(directory, mounts_for(directory, generation));
   if (geteuid() == 0) run_builder(builder);
   if (builder.mounts < 0) {
     users_ = users_of_nodes();
@@ -221,7 +221,7 @@ Isolation::Isolation(const NodeFolder& folder, std::uint32_t generation)
   const char* const why = std::strerror(builder.error);
   if (builder.failed != nullptr && builder.error != EPERM)
     throw CannotRun(fmt::format("{} cannot be mounted for a node: {}", builder.failed_path(), why));
-  if (folder.private_paths().empty())
+  if (directory.private_paths().empty())
     throw CannotRun(fmt::format("this machine refuses one more namespace for a node: {}", why));
   throw CannotRun(
       fmt::format("\"private\" in [nodes] needs a mount namespace, which this machine refuses ({}). {}. Or "
@@ -229,8 +229,8 @@ Isolation::Isolation(const NodeFolder& folder, std::uint32_t generation)
                   why, kToAllowNamespaces));
 }
 
-Isolation::Isolation(const NodeFolder& folder, std::vector<Mount> of_image) : start_("/") {
-  Builder builder = builder_for(folder, std::move(of_image));
+Isolation::Isolation(const NodeDirectory& directory, std::vector<Mount> of_image) : start_("/") {
+  Builder builder = builder_for(directory, std::move(of_image));
   users_ = make_user_namespace(map_to_root);
   builder.error = errno;
   builder.users = users_.number();
@@ -255,7 +255,7 @@ Isolation::Isolation(const NodeFolder& folder, std::vector<Mount> of_image) : st
 }
 
 /// Landlock's first version forbids each move to another folder, and only its third sees `truncate`.
-Isolation::Isolation(const NodeFolder& folder, const fs::path& log) {
+Isolation::Isolation(const NodeDirectory& directory, const fs::path& log) {
   constexpr std::uint64_t kTruncate = 1 << 14;
   constexpr std::uint64_t kOfNames = (LANDLOCK_ACCESS_FS_REFER << 1) - LANDLOCK_ACCESS_FS_REMOVE_DIR;
   const long version = syscall(SYS_landlock_create_ruleset, nullptr, 0, LANDLOCK_CREATE_RULESET_VERSION);
@@ -274,15 +274,15 @@ Isolation::Isolation(const NodeFolder& folder, const fs::path& log) {
   };
   open_to_write(log, O_APPEND);
   for (const fs::path& path : {log, fs::path("/dev")}) allow(path, of_files);
-  allow(folder.of_run(), handled.handled_access_fs);
-  for (const auto& [path, area] : folder.areas())
-    if (area == Area::shared) allow(path, is_real_folder(path) ? handled.handled_access_fs : of_files);
+  allow(directory.of_run(), handled.handled_access_fs);
+  for (const auto& [path, area] : directory.areas())
+    if (area == Area::shared) allow(path, is_real_directory(path) ? handled.handled_access_fs : of_files);
 }
 
 void Isolation::check_for_images() {
-  const Folder run;
-  const NodeFolder node(run.path() + "/node", {}, run.path() + "/image", areas_of_image());
-  make_folders(node.of_run(), node.root());
+  const TempDirectory run;
+  const NodeDirectory node(run.path() + "/node", {}, run.path() + "/image", areas_of_image());
+  make_directories(node.of_run(), node.root());
   const Isolation empty(node, mounts_of_image(node, {}, 1));
 }
 

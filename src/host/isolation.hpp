@@ -12,7 +12,7 @@
 
 #include "host/descriptor.hpp"
 #include "host/mounts.hpp"
-#include "host/node_folder.hpp"
+#include "host/node_directory.hpp"
 
 namespace hearsay::host {
 
@@ -30,14 +30,14 @@ class Isolation {
  public:
   /// Makes the namespaces. Call `make` of the folder right before. The places of its paths must stay the same
   /// folders. Throws CannotRun if the machine does not allow that.
-  Isolation(const NodeFolder& folder, std::uint32_t generation);
+  Isolation(const NodeDirectory& directory, std::uint32_t generation);
 
   /// Makes the namespaces of a node in an image. They have one user, who is root there.
-  Isolation(const NodeFolder& folder, std::vector<Mount> of_image);
+  Isolation(const NodeDirectory& directory, std::vector<Mount> of_image);
 
   /// Needs no namespace: Landlock makes each change fail that is not to the node's own files, to shared ones,
   /// or to its `log`. Throws CannotRun if the machine lacks that, too.
-  Isolation(const NodeFolder& folder, const std::filesystem::path& log);
+  Isolation(const NodeDirectory& directory, const std::filesystem::path& log);
 
   /// Throws CannotRun if this machine can run no image.
   static void check_for_images();

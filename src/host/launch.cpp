@@ -33,9 +33,9 @@ namespace {
 constexpr std::string_view kNodeDir = "NODE_DIR=";
 
 /// The variables that name a node's folder, or one beside it.
-std::array<std::string, 3> variables_of(const std::string& folder) {
-  return {std::string(kNodeDir) + folder, std::string(kAssertionsVariable) + assertions_of(folder),
-          "TMPDIR=" + temporary_folder_of(folder)};
+std::array<std::string, 3> variables_of(const std::string& directory) {
+  return {std::string(kNodeDir) + directory, std::string(kAssertionsVariable) + assertions_of(directory),
+          "TMPDIR=" + temporary_directory_of(directory)};
 }
 
 /// The null-terminated array that `execve` takes.
@@ -55,7 +55,7 @@ struct Plan {
     std::vector<char*> environment;
   };
   std::vector<Program> programs;
-  const char* folder;
+  const char* directory;
   std::array<int, 3> files;
   rlimit open_files;
   SeccompFilter* filter;
@@ -101,7 +101,7 @@ void give_up_machine(std::uint64_t kept) {
 /// Runs in the new process, which shares our memory until it calls exec. Resets the signals that this process
 /// handles, ignores or blocks, and the limit on open files.
 [[gnu::noinline]] void become(const Plan& plan) {
-  constexpr std::string_view kNoFolder = "cannot enter the folder that \"dir\" names\n";
+  constexpr std::string_view kNoDirectory = "cannot enter the folder that \"dir\" names\n";
   setpgid(0, 0);
   give_up_machine(plan.capabilities);
   syscall(SYS_prctl, PR_SET_PDEATHSIG, SIGKILL, 0, 0, 0);
@@ -114,8 +114,8 @@ void give_up_machine(std::uint64_t kept) {
   for (int number = 1; number < NSIG; ++number) syscall(SYS_rt_sigaction, number, &by_default, nullptr, 8);
   syscall(SYS_rt_sigprocmask, SIG_SETMASK, &by_default, nullptr, 8);
   for (int file = 0; file < 3; ++file) dup2(plan.files[static_cast<std::size_t>(file)], file);
-  const bool is_there = plan.is_isolated && (*plan.folder == 0 || chdir(plan.folder) == 0);
-  if (!is_there) syscall(SYS_write, STDERR_FILENO, kNoFolder.data(), kNoFolder.size());
+  const bool is_there = plan.is_isolated && (*plan.directory == 0 || chdir(plan.directory) == 0);
+  if (!is_there) syscall(SYS_write, STDERR_FILENO, kNoDirectory.data(), kNoDirectory.size());
   if ((plan.filter == nullptr || plan.filter->install()) && is_there)
     for (const Plan::Program& program : plan.programs)
       syscall(SYS_execve, program.path, program.arguments.data(), program.environment.data(), 0, 0,
@@ -173,7 +173,7 @@ std::vector<std::string> texts_in(const std::string& path) {
 pid_t start(const std::vector<Launch>& launches, const std::array<int, 3>& files, SeccompFilter* filter,
             const Isolation* isolation) {
   Plan plan = {
-      {}, launches.front().folder.c_str(), files, file_limit(), filter, isolation, kept_capabilities()};
+      {}, launches.front().directory.c_str(), files, file_limit(), filter, isolation, kept_capabilities()};
   for (const Launch& launch : launches)
     plan.programs.push_back(
         {launch.path.c_str(), pointers_to(launch.arguments), pointers_to(launch.environment)});
@@ -227,29 +227,29 @@ pid_t start_tool(const std::vector<std::string>& words, const ToolSetup& setup, 
   return process;
 }
 
-std::optional<Launch> launch_of(pid_t process, const std::string& folder) {
+std::optional<Launch> launch_of(pid_t process, const std::string& directory) {
   const std::string self = fmt::format("/proc/{}/", process);
   std::error_code error;
   Launch launch = {.path = std::filesystem::read_symlink(self + "exe", error),
                    .arguments = texts_in(self + "cmdline"),
                    .environment = texts_in(self + "environ"),
-                   .folder = std::filesystem::read_symlink(self + "cwd", error)};
-  const auto names_folder = [&](const std::string& text) {
-    return text.contains(folder) && !std::ranges::contains(variables_of(folder), text);
+                   .directory = std::filesystem::read_symlink(self + "cwd", error)};
+  const auto names_directory = [&](const std::string& text) {
+    return text.contains(directory) && !std::ranges::contains(variables_of(directory), text);
   };
-  const bool is_told = std::ranges::any_of(launch.arguments, names_folder) ||
-                       std::ranges::any_of(launch.environment, names_folder) || names_folder(launch.folder);
-  const bool is_changed = is_told || has_own_limits(process) || !std::filesystem::is_empty(folder, error);
+  const bool is_told = std::ranges::any_of(launch.arguments, names_directory) ||
+                       std::ranges::any_of(launch.environment, names_directory) || names_directory(launch.directory);
+  const bool is_changed = is_told || has_own_limits(process) || !std::filesystem::is_empty(directory, error);
   if (launch.arguments.empty() || is_changed) return {};
   return launch;
 }
 
-Launch with_folder(Launch launch, const std::string& folder) {
+Launch with_directory(Launch launch, const std::string& directory) {
   const auto old = std::ranges::find_if(launch.environment,
                                         [](const std::string& each) { return each.starts_with(kNodeDir); });
   if (old == launch.environment.end()) return launch;
   for (const auto& [before, after] :
-       std::views::zip(variables_of(old->substr(kNodeDir.size())), variables_of(folder)))
+       std::views::zip(variables_of(old->substr(kNodeDir.size())), variables_of(directory)))
     std::ranges::replace(launch.environment, before, after);
   return launch;
 }

@@ -20,7 +20,7 @@ struct Launch {
   std::string path;                           ///< of the program
   std::vector<std::string> arguments;         ///< the first one is its name
   std::vector<std::string> environment = {};  ///< NAME=value
-  std::string folder = {};                    ///< where it runs; empty: where Hearsay was started
+  std::string directory = {};                    ///< where it runs; empty: where Hearsay was started
 
   friend bool operator==(const Launch&, const Launch&) = default;
 };
@@ -59,12 +59,12 @@ struct ToolSetup {
 /// Starts a program that is not under test, without a shell and without input. Sets `error` if that fails.
 pid_t start_tool(const std::vector<std::string>& words, const ToolSetup& setup, std::error_code& error);
 
-/// The Launch that would start the program which `process` runs now. Its NODE_DIR is `folder`. Returns
-/// nothing if the path of `folder` is also elsewhere in its arguments or environment, if it has other limits
+/// The Launch that would start the program which `process` runs now. Its NODE_DIR is `directory`. Returns
+/// nothing if the path of `directory` is also elsewhere in its arguments or environment, if it has other limits
 /// on resources than we gave it, or if the folder is not empty.
-std::optional<Launch> launch_of(pid_t process, const std::string& folder);
+std::optional<Launch> launch_of(pid_t process, const std::string& directory);
 
-/// The same Launch, with `folder` as NODE_DIR.
-Launch with_folder(Launch launch, const std::string& folder);
+/// The same Launch, with `directory` as NODE_DIR.
+Launch with_directory(Launch launch, const std::string& directory);
 
 }  // namespace hearsay::host

@@ -44,7 +44,7 @@ void Supervisor::begin_program(Thread& thread) {
   Process& process = *thread.process;
   if (!process.begin(machine_.date_of_boot)) return;
   if (machine_.on_program) machine_.on_program(process.id());
-  if (machine_.disk != nullptr) note_program(machine_.disk->folder(), process.id());
+  if (machine_.disk != nullptr) note_program(machine_.disk->directory(), process.id());
   give_alias(machine_, process);
   std::erase_if(machine_.timers,
                 [&](const Timer& timer) { return timer.process == &process && timer.id != 0; });

@@ -53,39 +53,39 @@ const std::set<fs::path>& real_mount_points() {
 }
 
 /// The mount points below a folder that lie below no other one of them.
-std::vector<fs::path> mounts_below(const fs::path& folder) {
+std::vector<fs::path> mounts_below(const fs::path& directory) {
   std::vector<fs::path> outermost;
   for (const fs::path& point : real_mount_points())
-    if (point != folder && is_within(point, folder) &&
+    if (point != directory && is_within(point, directory) &&
         (outermost.empty() || !is_within(point, outermost.back())))
       outermost.push_back(point);
   return outermost;
 }
 
 /// Whether a layer above a folder already takes the changes to it.
-bool is_covered(const Areas& areas, fs::path folder) {
-  const auto above = area_above(areas, folder);
+bool is_covered(const Areas& areas, fs::path directory) {
+  const auto above = area_above(areas, directory);
   if (above == areas.end() || above->second != Area::layer) return false;
-  for (; folder != above->first; folder = folder.parent_path())
-    if (!can_be_copied(status_of_file(folder))) return false;
+  for (; directory != above->first; directory = directory.parent_path())
+    if (!can_be_copied(status_of_file(directory))) return false;
   return true;
 }
 
 /// An overlay does not show the mounts below its folder, so they are mounted again. Without wide layers,
 /// the folders inside are covered instead, unless these are too many to mount for each node.
-void cover(const fs::path& folder, Privacy privacy, Areas& areas) {
+void cover(const fs::path& directory, Privacy privacy, Areas& areas) {
   constexpr std::size_t kMaxInside = 64;
-  if (is_covered(areas, folder)) return;
-  const std::vector<fs::path> mounts = mounts_below(folder);
+  if (is_covered(areas, directory)) return;
+  const std::vector<fs::path> mounts = mounts_below(directory);
   if (mounts.empty() || privacy == Privacy::wide_layers) {
-    areas[folder] = Area::layer;
+    areas[directory] = Area::layer;
     for (const fs::path& point : mounts) areas.try_emplace(point, Area::real);
     return;
   }
   std::vector<fs::path> inside;
   std::error_code error;
-  for (const fs::path& each : fs::directory_iterator(folder, error))
-    if (!std::ranges::contains(mounts, each) && is_real_folder(each) && access(each.c_str(), W_OK) == 0)
+  for (const fs::path& each : fs::directory_iterator(directory, error))
+    if (!std::ranges::contains(mounts, each) && is_real_directory(each) && access(each.c_str(), W_OK) == 0)
       inside.push_back(each);
   if (inside.size() <= kMaxInside)
     for (const fs::path& each : inside) cover(each, privacy, areas);
@@ -98,10 +98,10 @@ void cover(const fs::path& folder, Privacy privacy, Areas& areas) {
 }
 
 /// The missing private paths, by the nearest real folder above them.
-std::map<fs::path, std::vector<fs::path>> missing_paths(const NodeFolder& folder) {
+std::map<fs::path, std::vector<fs::path>> missing_paths(const NodeDirectory& directory) {
   std::map<fs::path, std::vector<fs::path>> all;
   std::error_code error;
-  for (const fs::path& path : folder.private_paths()) {
+  for (const fs::path& path : directory.private_paths()) {
     fs::path parent = path;
     for (; !fs::is_directory(parent, error); parent = parent.parent_path())
       if (parent != path && fs::exists(parent, error))
@@ -122,23 +122,23 @@ void imitate(const fs::path& real, const fs::path& stand_in) {
 }
 
 /// Makes a folder of the layer, and those above it. Each looks like the real one that it hides.
-void make_in_layer(const NodeFolder& folder, const fs::path& place) {
-  for (const fs::path& made : make_folders(folder.of_run(), place))
-    if (made != folder.changed_in_layer() && is_within(made, folder.changed_in_layer()))
-      imitate(folder.seen_at(made), made);
+void make_in_layer(const NodeDirectory& directory, const fs::path& place) {
+  for (const fs::path& made : make_directories(directory.of_run(), place))
+    if (made != directory.changed_in_layer() && is_within(made, directory.changed_in_layer()))
+      imitate(directory.seen_at(made), made);
 }
 
 /// Makes a copy of a link, or else an empty folder or file. Returns whether the entry can be mounted on that.
 bool make_mount_point(const fs::directory_entry& entry, const fs::path& point) {
   std::error_code error;
-  const bool is_folder = entry.is_directory(error);
+  const bool is_dir = entry.is_directory(error);
   if (entry.is_symlink(error)) {
     fs::copy_symlink(entry, point, error);
     return false;
   }
-  std::ignore = is_folder ? mkdir(point.c_str(), 0755) : mknod(point.c_str(), S_IFREG, 0);
+  std::ignore = is_dir ? mkdir(point.c_str(), 0755) : mknod(point.c_str(), S_IFREG, 0);
   return fs::symlink_status(point, error).type() ==
-         (is_folder ? fs::file_type::directory : fs::file_type::regular);
+         (is_dir ? fs::file_type::directory : fs::file_type::regular);
 }
 
 /// Mounts are made in the order of their paths, and those of one path in this order.
@@ -147,18 +147,18 @@ using MountPlan = std::map<std::pair<fs::path, Rank>, Mount>;
 
 /// A mount needs a folder to cover. So a stand-in covers the real parent of missing paths. It has these
 /// paths, and shows each entry of the real parent.
-void add_stand_in(const fs::path& parent, const std::vector<fs::path>& missing, const NodeFolder& folder,
+void add_stand_in(const fs::path& parent, const std::vector<fs::path>& missing, const NodeDirectory& directory,
                   MountPlan& plan) {
-  const fs::path stand_in = folder.of_run() / ("parent-" + hash_of_text(parent.native()));
-  const bool is_real = folder.area_of(parent) != Area::shared;
-  make_folders(folder.of_run(), stand_in);
+  const fs::path stand_in = directory.of_run() / ("parent-" + hash_of_text(parent.native()));
+  const bool is_real = directory.area_of(parent) != Area::shared;
+  make_directories(directory.of_run(), stand_in);
   plan[{parent, Rank::stand_in}] = {.path = parent, .source = stand_in, .is_read_only = is_real};
   std::error_code error;
   const fs::directory_iterator entries(parent, error);
   if (error && access(parent.c_str(), X_OK) == 0)
     refuse_private(missing.front(), fmt::format("the machine lacks it, and {} cannot be read: {}",
                                                 printable(parent.string()), error.message()));
-  for (const fs::path& path : missing) make_folders(stand_in, stand_in / path.lexically_relative(parent));
+  for (const fs::path& path : missing) make_directories(stand_in, stand_in / path.lexically_relative(parent));
   {
     const WriteAccess open(stand_in);
     for (const fs::directory_entry& entry : entries)
@@ -168,15 +168,15 @@ void add_stand_in(const fs::path& parent, const std::vector<fs::path>& missing, 
   imitate(parent, stand_in);
 }
 
-void add_private_paths(const NodeFolder& folder, MountPlan& plan) {
-  for (const auto& [parent, missing] : missing_paths(folder))
-    if (const Area area = folder.area_of(parent); area == Area::layer)
+void add_private_paths(const NodeDirectory& directory, MountPlan& plan) {
+  for (const auto& [parent, missing] : missing_paths(directory))
+    if (const Area area = directory.area_of(parent); area == Area::layer)
       for (const fs::path& path : missing)
-        make_in_layer(folder, folder.place_on_disk(parent).value() / path.lexically_relative(parent));
+        make_in_layer(directory, directory.place_on_disk(parent).value() / path.lexically_relative(parent));
     else if (area != Area::memory)
-      add_stand_in(parent, missing, folder, plan);
-  for (const fs::path& path : folder.private_paths())
-    plan[{path, Rank::own}] = {path, folder.place_of(path).value_or("")};
+      add_stand_in(parent, missing, directory, plan);
+  for (const fs::path& path : directory.private_paths())
+    plan[{path, Rank::own}] = {path, directory.place_of(path).value_or("")};
 }
 
 std::string escaped_for_overlay(const fs::path& path) {
@@ -190,12 +190,12 @@ std::string escaped_for_overlay(const fs::path& path) {
 }  // namespace
 
 /// Programs start sooner if their files come from no overlay, so a wide layer leaves /usr out.
-Areas areas_for(Privacy privacy, const std::vector<fs::path>& working_folders,
+Areas areas_for(Privacy privacy, const std::vector<fs::path>& working_directories,
                 const std::vector<fs::path>& shared) {
   Areas areas;
   std::error_code error;
   if (privacy >= Privacy::layers) {
-    std::set<fs::path> wanted(working_folders.begin(), working_folders.end());
+    std::set<fs::path> wanted(working_directories.begin(), working_directories.end());
     const char* const home = std::getenv("HOME");
     for (const char* const path : {home != nullptr ? home : "", "/tmp", "/var/tmp"})
       wanted.insert(fs::canonical(path, error));
@@ -204,10 +204,10 @@ Areas areas_for(Privacy privacy, const std::vector<fs::path>& working_folders,
     wanted.erase("/");
     if (privacy == Privacy::wide_layers) {
       wanted.emplace("/");
-      if (is_real_folder("/usr")) areas["/usr"] = Area::real;
+      if (is_real_directory("/usr")) areas["/usr"] = Area::real;
     }
-    for (const fs::path& folder : wanted)
-      if (access(folder.c_str(), W_OK) == 0) cover(folder, privacy, areas);
+    for (const fs::path& directory : wanted)
+      if (access(directory.c_str(), W_OK) == 0) cover(directory, privacy, areas);
   }
   if (const fs::path memory = fs::canonical("/dev/shm", error); !error && privacy != Privacy::none)
     areas[memory] = Area::memory;
@@ -247,37 +247,37 @@ void show_real_sockets(Areas& areas) {
 
 /// An overlay is volatile, since it would else sync the whole file system when it ends. Its folder for work
 /// then serves only once.
-Mount overlay_for(const NodeFolder& folder, const fs::path& path, const std::vector<fs::path>& lower,
+Mount overlay_for(const NodeDirectory& directory, const fs::path& path, const std::vector<fs::path>& lower,
                   std::uint32_t generation) {
-  const fs::path upper = folder.place_on_disk(path).value();
-  const fs::path work = layer_of(folder.path()) / fmt::format("{}-{}", upper.filename().string(), generation);
-  for (const fs::path& each : {upper, work}) make_folders(folder.of_run(), each);
-  std::string folders;
-  for (const fs::path& each : lower) folders += (folders.empty() ? "" : ":") + escaped_for_overlay(each);
+  const fs::path upper = directory.place_on_disk(path).value();
+  const fs::path work = layer_of(directory.path()) / fmt::format("{}-{}", upper.filename().string(), generation);
+  for (const fs::path& each : {upper, work}) make_directories(directory.of_run(), each);
+  std::string directories;
+  for (const fs::path& each : lower) directories += (directories.empty() ? "" : ":") + escaped_for_overlay(each);
   return {path,
-          fmt::format("userxattr,volatile,lowerdir={},upperdir={},workdir={}", folders,
+          fmt::format("userxattr,volatile,lowerdir={},upperdir={},workdir={}", directories,
                       escaped_for_overlay(upper), escaped_for_overlay(work)),
           Mount::Kind::overlay, false, path != "/"};
 }
 
 /// The folder of the run is one mount, so that a node can rename a temporary file into its own folder.
-std::vector<Mount> mounts_for(const NodeFolder& folder, std::uint32_t generation) {
+std::vector<Mount> mounts_for(const NodeDirectory& directory, std::uint32_t generation) {
   using Kind = Mount::Kind;
   MountPlan plan;
   plan[{"/", Rank::area}] = {"/", "/", Kind::bind, true};
-  for (const auto& [path, area] : folder.areas()) {
-    if (area == Area::layer) make_in_layer(folder, folder.place_on_disk(path).value());
-    plan[{path, Rank::area}] = area == Area::layer    ? overlay_for(folder, path, {path}, generation)
+  for (const auto& [path, area] : directory.areas()) {
+    if (area == Area::layer) make_in_layer(directory, directory.place_on_disk(path).value());
+    plan[{path, Rank::area}] = area == Area::layer    ? overlay_for(directory, path, {path}, generation)
                                : area == Area::memory ? Mount{.path = path, .kind = Kind::memory}
                                : area == Area::real   ? Mount{path, path, Kind::bind, true, true}
                                                       : Mount{path, path};
   }
-  add_private_paths(folder, plan);
-  plan[{folder.of_run(), Rank::own}] = {folder.of_run(), folder.of_run()};
+  add_private_paths(directory, plan);
+  plan[{directory.of_run(), Rank::own}] = {directory.of_run(), directory.of_run()};
   for (const auto& [key, mount] : MountPlan(plan))
-    for (fs::path path = key.first; path != "/" && folder.area_of(path.parent_path()) == Area::memory;
+    for (fs::path path = key.first; path != "/" && directory.area_of(path.parent_path()) == Area::memory;
          path = path.parent_path())
-      plan[{path, Rank::point}] = {.path = path, .kind = Kind::folder};
+      plan[{path, Rank::point}] = {.path = path, .kind = Kind::directory};
   std::vector<Mount> mounts;
   for (auto& [key, mount] : plan) mounts.push_back(std::move(mount));
   return mounts;

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "host/node_folder.hpp"
+#include "host/node_directory.hpp"
 
 namespace hearsay::host {
 
@@ -18,7 +18,7 @@ struct Mount {
     bind,     ///< shows the real folder or file `source`, with the mounts below it
     overlay,  ///< `source` has its options
     memory,
-    folder,  ///< makes a folder in memory, for a later mount
+    directory,  ///< makes a folder in memory, for a later mount
     seal,    ///< makes the mount at `path` read-only, but none below it
   };
   std::string path;
@@ -39,7 +39,7 @@ enum class Privacy : std::uint8_t {
 
 /// Returns the areas of a node that works in these folders. Its layer covers them, the home folder, /tmp and
 /// /var/tmp, and with wide layers nearly all. All paths are canonical.
-Areas areas_for(Privacy privacy, const std::vector<std::filesystem::path>& working_folders,
+Areas areas_for(Privacy privacy, const std::vector<std::filesystem::path>& working_directories,
                 const std::vector<std::filesystem::path>& shared);
 
 /// Returns the mount that keeps a layer from covering this canonical path. An overlay does not show the
@@ -52,10 +52,10 @@ void show_real_sockets(Areas& areas);
 
 /// Prepares the mounts of a node outside of an image. Its private paths must exist. Each call for one layer
 /// needs another `generation`. Throws CannotRun.
-std::vector<Mount> mounts_for(const NodeFolder& folder, std::uint32_t generation);
+std::vector<Mount> mounts_for(const NodeDirectory& directory, std::uint32_t generation);
 
 /// Prepares an overlay that shows `lower` at `path`, and puts changes into the node's layer.
-Mount overlay_for(const NodeFolder& folder, const std::filesystem::path& path,
+Mount overlay_for(const NodeDirectory& directory, const std::filesystem::path& path,
                   const std::vector<std::filesystem::path>& lower, std::uint32_t generation);
 
 }  // namespace hearsay::host

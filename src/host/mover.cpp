@@ -30,24 +30,24 @@ constexpr const char* kOriginInOverlay = "user.overlay.origin";
 int error_of(int result) { return result == 0 ? 0 : errno; }
 
 /// The folder of the run comes last, since no other mount hides it.
-std::vector<fs::path> mount_points_of(const NodeFolder& folder) {
+std::vector<fs::path> mount_points_of(const NodeDirectory& directory) {
   std::vector<fs::path> all;
-  for (const auto& [path, area] : folder.areas()) all.push_back(path);
-  all.append_range(folder.private_paths());
-  all.push_back(folder.of_run());
+  for (const auto& [path, area] : directory.areas()) all.push_back(path);
+  all.append_range(directory.private_paths());
+  all.push_back(directory.of_run());
   return all;
 }
 
-fs::path mount_of(const NodeFolder& folder, const fs::path& seen) {
+fs::path mount_of(const NodeDirectory& directory, const fs::path& seen) {
   fs::path last = "/";
-  for (const fs::path& point : mount_points_of(folder))
+  for (const fs::path& point : mount_points_of(directory))
     if (is_within(seen, point)) last = point;
   return last;
 }
 
 /// A shared folder may lie on another file system than the node's disk.
 int move_place(const fs::path& from, const fs::path& to) {
-  const WriteAccess of_folder(from);
+  const WriteAccess of_directory(from);
   if (const int error = error_of(std::rename(from.c_str(), to.c_str())); error != EXDEV) return error;
   const fs::path copy = fmt::format("{}.{}", to.native(), gettid());
   std::error_code error;
@@ -60,16 +60,16 @@ int move_place(const fs::path& from, const fs::path& to) {
 }  // namespace
 
 bool Mover::is_needed(const Path& from, const Path& to, Mode mode) const {
-  const NodeFolder& folder = disk_.folder();
+  const NodeDirectory& directory = disk_.directory();
   const auto is_on_disk = [&](const Path& seen) {
-    const Area area = folder.area_of(seen);
+    const Area area = directory.area_of(seen);
     return area != Area::real && area != Area::memory && !is_within(seen, "/proc") &&
-           seen != mount_of(folder, seen) && seen.parent_path() != folder.of_run();
+           seen != mount_of(directory, seen) && seen.parent_path() != directory.of_run();
   };
-  const auto is_from_below = [&](const Path& seen) { return is_in_layer(seen) && is_real_folder(seen); };
-  return disk_.isolation() != nullptr && !folder.is_in_image() && from != to && is_on_disk(from) &&
+  const auto is_from_below = [&](const Path& seen) { return is_in_layer(seen) && is_real_directory(seen); };
+  return disk_.isolation() != nullptr && !directory.is_in_image() && from != to && is_on_disk(from) &&
          is_on_disk(to) &&
-         (mount_of(folder, from) != mount_of(folder, to) || is_from_below(from) ||
+         (mount_of(directory, from) != mount_of(directory, to) || is_from_below(from) ||
           (mode == Mode::exchange && is_from_below(to)));
 }
 
@@ -97,7 +97,7 @@ int Mover::check(const Path& from, const Path& to, Mode mode) const {
         printable(fmt::format("{} tried to rename the socket {}, which Hearsay cannot imitate there. Let the "
                               "server keep it in {{dir}}",
                               disk_.owner(), short_name_of(from))));
-  for (const Path& point : mount_points_of(disk_.folder()))
+  for (const Path& point : mount_points_of(disk_.directory()))
     if (is_within(point, from) || (mode == Mode::exchange && is_within(point, to)))
       throw CannotRun(printable(fmt::format(
           "{} tried to rename a folder above {}, which is a mount of its machine. Let the server keep that "
@@ -112,14 +112,14 @@ int Mover::move(const Path& from, const Path& to, Mode mode) const {
                                         lstat(place_of(to).c_str(), &other) == 0 &&
                                         one.st_dev == other.st_dev && one.st_ino == other.st_ino)
     return 0;
-  const Path staged = disk_.folder().path().native() + ".moved";
-  const Path swapped = disk_.folder().path().native() + ".swapped";
+  const Path staged = disk_.directory().path().native() + ".moved";
+  const Path swapped = disk_.directory().path().native() + ".swapped";
   if (const int error = take_out(from, staged)) return error;
   int error = mode == Mode::exchange ? take_out(to, swapped) : 0;
   if (error == 0) error = put_in(staged, to);
   if (error != 0 || mode == Mode::exchange) put_in(error != 0 ? staged : swapped, from);
   if (PageCache* const cache = disk_.cache();
-      cache != nullptr && disk_.folder().area_of(from) == Area::shared)
+      cache != nullptr && disk_.directory().area_of(from) == Area::shared)
     cache->sync_all_in(place_of(to));  // No fault takes what a shared file has.
   return error;
 }
@@ -127,7 +127,7 @@ int Mover::move(const Path& from, const Path& to, Mode mode) const {
 /// No copy can stand in for a link, so it needs both places on one file system.
 int Mover::add_name(const Path& from, const Path& to) const {
   require_own_copy(from);
-  const Path staged = is_in_layer(to) ? Path(disk_.folder().path().native() + ".moved") : place_of(to);
+  const Path staged = is_in_layer(to) ? Path(disk_.directory().path().native() + ".moved") : place_of(to);
   if (link(place_of(from).c_str(), staged.c_str()) != 0) {
     if (errno != EXDEV) return errno;
     throw CannotRun(printable(
@@ -155,7 +155,7 @@ void Mover::require_own_copy(const Path& seen) const {
 int Mover::take_out(const Path& seen, const Path& staged) const {
   if (!is_in_layer(seen)) return move_place(place_of(seen), staged);
   require_own_copy(seen);
-  if (is_real_folder(view_of(seen))) return take_folder_out_of_layer(seen, staged);
+  if (is_real_directory(view_of(seen))) return take_directory_out_of_layer(seen, staged);
   if (link(place_of(seen).c_str(), staged.c_str()) != 0) return errno;
   const int error = error_of(unlink(view_of(seen).c_str()));
   if (error != 0) remove_tree(staged);
@@ -164,7 +164,7 @@ int Mover::take_out(const Path& seen, const Path& staged) const {
 }
 
 /// A new folder takes the part of the old one.
-int Mover::take_folder_out_of_layer(const Path& seen, const Path& staged) const {
+int Mover::take_directory_out_of_layer(const Path& seen, const Path& staged) const {
   const Path view = view_of(seen);
   const struct stat is = status_of_file(view);
   disk_.times().of(place_of(seen), false);

@@ -34,13 +34,13 @@ class Mover {
 
  private:
   Path view_of(const Path& seen) const { return root_ + seen.native(); }
-  Path place_of(const Path& seen) const { return disk_.folder().place_on_disk(seen).value_or(seen); }
-  bool is_in_layer(const Path& seen) const { return disk_.folder().area_of(seen) == Area::layer; }
+  Path place_of(const Path& seen) const { return disk_.directory().place_on_disk(seen).value_or(seen); }
+  bool is_in_layer(const Path& seen) const { return disk_.directory().area_of(seen) == Area::layer; }
 
   void require_own_copy(const Path& seen) const;
   int add_name(const Path& from, const Path& to) const;
   int take_out(const Path& seen, const Path& staged) const;
-  int take_folder_out_of_layer(const Path& seen, const Path& staged) const;
+  int take_directory_out_of_layer(const Path& seen, const Path& staged) const;
   int put_in(const Path& staged, const Path& seen) const;
 
   Disk& disk_;

@@ -123,15 +123,15 @@ void Node::find_shortcut(Tick now) {
   if (machine.processes.size() != 1 || machine.ended_count == 0) return;
   if (std::ranges::any_of(machine.ends, &ProcessExit::is_crash)) return;  // a shortcut would hide that
   const std::optional<Launch> first = begun_;
-  if (!first || has_touched_disk() || !launch_of(process_, setup_.folder)) return;
+  if (!first || has_touched_disk() || !launch_of(process_, setup_.directory)) return;
   kill();
-  const std::string own = std::exchange(setup_.folder, setup_.folder + "-again");
-  make_folders(setup_.folder, setup_.folder);
+  const std::string own = std::exchange(setup_.directory, setup_.directory + "-again");
+  make_directories(setup_.directory, setup_.directory);
   launch(now);
-  const bool is_same = begun_ == with_folder(*first, setup_.folder);
+  const bool is_same = begun_ == with_directory(*first, setup_.directory);
   shortcuts().add(setup_.command, is_same ? first : std::nullopt);
   kill();
-  remove_tree(std::exchange(setup_.folder, own));
+  remove_tree(std::exchange(setup_.directory, own));
   setup_.incarnation -= 2;  // this node starts in the same way as all others
   launch(now);
 }
@@ -156,14 +156,14 @@ void Node::launch(Tick now) {
   // A script may start a node that finds files in its folder in another way.
   std::optional<Launch> shortcut = filter && !has_network ? shortcuts().find(setup_.command) : std::nullopt;
   if (std::error_code error;
-      shortcut && (has_touched_disk() || !std::filesystem::is_empty(setup_.folder, error)))
+      shortcut && (has_touched_disk() || !std::filesystem::is_empty(setup_.directory, error)))
     shortcut.reset();
-  const std::vector<Launch> launches = shortcut ? std::vector{with_folder(*shortcut, setup_.folder)}
-                                                : launches_of(setup_.command, setup_.folder);
+  const std::vector<Launch> launches = shortcut ? std::vector{with_directory(*shortcut, setup_.directory)}
+                                                : launches_of(setup_.command, setup_.directory);
   if (std::error_code error; setup_.disk != nullptr)
     note_execution(
-        setup_.disk->folder(),
-        std::filesystem::absolute(std::filesystem::path(launches[0].folder) / launches[0].path, error));
+        setup_.disk->directory(),
+        std::filesystem::absolute(std::filesystem::path(launches[0].directory) / launches[0].path, error));
   const std::array standard = {their_input.number(), their_output.number(),
                                (has_network ? their_output : log).number()};
   const Isolation* const isolation = setup_.disk != nullptr ? setup_.disk->isolation() : nullptr;
@@ -187,7 +187,7 @@ void Node::launch(Tick now) {
   supervisor_ = std::make_unique<Supervisor>(
       Machine{standard_, filter->listener(), setup_.randomness->with(setup_.incarnation++),
               filter->holds_signals(), setup_.network, setup_.is_client, setup_.has_debugger, setup_.disk,
-              setup_.boot.date() + setup_.clock_step * 1000, setup_.folder, setup_.hangs_after * 1000,
+              setup_.boot.date() + setup_.clock_step * 1000, setup_.directory, setup_.hangs_after * 1000,
               setup_.absent},
       process_, std::move(files), setup_.is_abandoned);
   supervisor_->machine().stalls = setup_.stalls;
@@ -201,7 +201,7 @@ void Node::launch(Tick now) {
   supervisor_->machine().traces.begins = setup_.begins_trace;
   if (!has_network && !shortcuts().knows(setup_.command))
     supervisor_->machine().on_program = [this](pid_t process) {
-      if (process == process_) begun_ = launch_of(process, setup_.folder);
+      if (process == process_) begun_ = launch_of(process, setup_.directory);
     };
   supervisor_->run(now);
 }
@@ -300,7 +300,7 @@ void Node::resume() const { signal(SIGCONT); }
 /// A program that runs as another user is left behind. It may end when nobody writes to it.
 void Node::kill() {
   if (process_ > 0 && setup_.disk != nullptr && !setup_.randomness && !real_calls_)
-    note_program(setup_.disk->folder(), process_, false);
+    note_program(setup_.disk->directory(), process_, false);
   if (tracer_) stack_ = std::exchange(tracer_, nullptr)->finish();
   signal(SIGKILL);
   const bool is_ours = process_ > 0 && ::kill(process_, SIGKILL) == 0;

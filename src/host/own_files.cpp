@@ -19,9 +19,9 @@ namespace {
 namespace fs = std::filesystem;
 
 /// Of a link, it opens the link itself.
-Descriptor handle_in(const Descriptor& folder, const fs::path& name, int flags = 0) {
-  if (!folder) return {};
-  return Descriptor(openat(folder.number(), name.c_str(), O_PATH | O_NOFOLLOW | O_CLOEXEC | flags));
+Descriptor handle_in(const Descriptor& directory, const fs::path& name, int flags = 0) {
+  if (!directory) return {};
+  return Descriptor(openat(directory.number(), name.c_str(), O_PATH | O_NOFOLLOW | O_CLOEXEC | flags));
 }
 
 /// Whether a write to this file would change one that is elsewhere, too.
@@ -38,25 +38,25 @@ std::optional<mode_t> allow_all(const Descriptor& handle) {
   return is.st_mode & ALLPERMS;
 }
 
-void remove_in(const Descriptor& folder, const fs::path& name) {
-  if (!folder || unlinkat(folder.number(), name.c_str(), 0) == 0) return;
-  const Descriptor inner = handle_in(folder, name, O_DIRECTORY);
+void remove_in(const Descriptor& directory, const fs::path& name) {
+  if (!directory || unlinkat(directory.number(), name.c_str(), 0) == 0) return;
+  const Descriptor inner = handle_in(directory, name, O_DIRECTORY);
   if (!inner) return;
   allow_all(inner);
   std::error_code error;
   for (const fs::path& each :
        std::vector<fs::path>(fs::directory_iterator(inner.path(), error), fs::directory_iterator()))
     remove_in(inner, each.filename());
-  unlinkat(folder.number(), name.c_str(), AT_REMOVEDIR);
+  unlinkat(directory.number(), name.c_str(), AT_REMOVEDIR);
 }
 
-void make_one_folder(const fs::path& path, mode_t mode) {
-  const Descriptor folder = open_folder(path.parent_path());
+void make_one_directory(const fs::path& path, mode_t mode) {
+  const Descriptor directory = open_directory(path.parent_path());
   const fs::path name = path.filename();
   if (struct stat is = {};
-      folder && fstatat(folder.number(), name.c_str(), &is, AT_SYMLINK_NOFOLLOW) == 0 && S_ISLNK(is.st_mode))
-    unlinkat(folder.number(), name.c_str(), 0);
-  if (folder && mkdirat(folder.number(), name.c_str(), mode) == 0) return;
+      directory && fstatat(directory.number(), name.c_str(), &is, AT_SYMLINK_NOFOLLOW) == 0 && S_ISLNK(is.st_mode))
+    unlinkat(directory.number(), name.c_str(), 0);
+  if (directory && mkdirat(directory.number(), name.c_str(), mode) == 0) return;
   throw CannotRun(
       fmt::format("{}: cannot make a folder there: {}", printable(path.string()), std::strerror(errno)));
 }
@@ -83,47 +83,47 @@ std::optional<fs::path> resolved_path(const fs::path& seen,
   return at;
 }
 
-Descriptor open_folder(const fs::path& path) {
-  Descriptor folder(open(path.is_absolute() ? "/" : ".", O_PATH | O_CLOEXEC));
-  for (const fs::path& name : path.relative_path()) folder = handle_in(folder, name, O_DIRECTORY);
-  return folder;
+Descriptor open_directory(const fs::path& path) {
+  Descriptor directory(open(path.is_absolute() ? "/" : ".", O_PATH | O_CLOEXEC));
+  for (const fs::path& name : path.relative_path()) directory = handle_in(directory, name, O_DIRECTORY);
+  return directory;
 }
 
-std::vector<fs::path> make_folders(const fs::path& base, const fs::path& path) {
-  if (open_folder(path)) return {};
+std::vector<fs::path> make_directories(const fs::path& base, const fs::path& path) {
+  if (open_directory(path)) return {};
   if (path == base) {
-    make_one_folder(path, S_IRWXU);
+    make_one_directory(path, S_IRWXU);
     return {path};
   }
-  std::vector<fs::path> made = make_folders(base, path.parent_path());
+  std::vector<fs::path> made = make_directories(base, path.parent_path());
   const WriteAccess parent(path.parent_path());
-  make_one_folder(path, ACCESSPERMS);
+  make_one_directory(path, ACCESSPERMS);
   made.push_back(path);
   return made;
 }
 
 /// Without O_NONBLOCK, a named pipe would make us wait for ever.
 Descriptor open_to_write(const fs::path& path, int flags) {
-  const Descriptor folder = open_folder(path.parent_path());
-  if (!folder) return {};
+  const Descriptor directory = open_directory(path.parent_path());
+  if (!directory) return {};
   const fs::path name = path.filename();
-  if (struct stat is = {}; fstatat(folder.number(), name.c_str(), &is, AT_SYMLINK_NOFOLLOW) == 0 &&
-                           is_link(is) && unlinkat(folder.number(), name.c_str(), 0) != 0)
+  if (struct stat is = {}; fstatat(directory.number(), name.c_str(), &is, AT_SYMLINK_NOFOLLOW) == 0 &&
+                           is_link(is) && unlinkat(directory.number(), name.c_str(), 0) != 0)
     return {};
-  Descriptor file(openat(folder.number(), name.c_str(),
+  Descriptor file(openat(directory.number(), name.c_str(),
                          O_WRONLY | O_CREAT | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC | flags, DEFFILEMODE));
   if (file) fcntl(file.number(), F_SETFL, flags);
   return file;
 }
 
-void remove_tree(const fs::path& path) { remove_in(open_folder(path.parent_path()), path.filename()); }
+void remove_tree(const fs::path& path) { remove_in(open_directory(path.parent_path()), path.filename()); }
 
 bool can_be_copied(const struct stat& is) {
   return geteuid() == 0 || (is.st_uid == geteuid() && is.st_gid == getegid());
 }
 
 WriteAccess::WriteAccess(const fs::path& path)
-    : handle_(handle_in(open_folder(path.parent_path()), path.filename())), before_(allow_all(handle_)) {}
+    : handle_(handle_in(open_directory(path.parent_path()), path.filename())), before_(allow_all(handle_)) {}
 
 WriteAccess::~WriteAccess() {
   if (before_) chmod(handle_.path().c_str(), *before_);

@@ -21,11 +21,11 @@ std::optional<std::filesystem::path> resolved_path(
     const std::function<std::filesystem::path(const std::filesystem::path&)>& place_of);
 
 /// Opens a folder with O_PATH. If that fails, errno says why.
-Descriptor open_folder(const std::filesystem::path& path);
+Descriptor open_directory(const std::filesystem::path& path);
 
 /// Makes `base`, for this user alone, and the folders from there to `path`. A folder takes the place of a
 /// link. Returns the new ones. Throws CannotRun.
-std::vector<std::filesystem::path> make_folders(const std::filesystem::path& base,
+std::vector<std::filesystem::path> make_directories(const std::filesystem::path& base,
                                                 const std::filesystem::path& path);
 
 /// Opens a file to write, with these further flags. A new file takes the place of a link, and of a file that

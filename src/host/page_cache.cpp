@@ -11,8 +11,8 @@
 
 namespace hearsay::host {
 
-PageCache::PageCache(NodeFolder folder, Tick now)
-    : folder_(std::move(folder)), safe_(folder_.folders_on_disk(), mapped_), marked_(now) {}
+PageCache::PageCache(NodeDirectory directory, Tick now)
+    : directory_(std::move(directory)), safe_(directory_.directories_on_disk(), mapped_), marked_(now) {}
 
 /// No program has worked since the last call, so the disk still is as it was at each mark in between.
 void PageCache::pass_time(Tick now) {
@@ -21,7 +21,7 @@ void PageCache::pass_time(Tick now) {
   marked_ += marks * kToExpire;
   for (std::int64_t left = std::min<std::int64_t>(marks, 2); left > 0; --left) {
     if (ageing_) safe_ = *std::move(ageing_);
-    ageing_.emplace(folder_.folders_on_disk(), mapped_);
+    ageing_.emplace(directory_.directories_on_disk(), mapped_);
   }
 }
 
@@ -69,13 +69,13 @@ std::string PageCache::lose_power(const SyncedData::Replaced& replaced) {
         "a node cannot lose power, since Hearsay could not keep each of its synced files open: {}",
         safe_.error()));
   std::vector<std::string> losses =
-      safe_.losses([this](const std::filesystem::path& path) { return folder_.name_of(path); });
+      safe_.losses([this](const std::filesystem::path& path) { return directory_.name_of(path); });
   if (losses.empty()) return "";
   safe_.restore(replaced);
   ageing_.reset();
   resized_.clear();
   mapped_.clear();
-  safe_ = SyncedData(folder_.folders_on_disk(), mapped_);
+  safe_ = SyncedData(directory_.directories_on_disk(), mapped_);
   const std::size_t more = losses.size() - std::min(losses.size(), kMaxNamed);
   losses.resize(losses.size() - more);
   return fmt::format("{}{}", fmt::join(losses, ", "), more == 0 ? "" : fmt::format(", and {} more", more));

@@ -12,7 +12,7 @@
 #include <string>
 
 #include "base/time.hpp"
-#include "host/node_folder.hpp"
+#include "host/node_directory.hpp"
 #include "host/synced.hpp"
 
 namespace hearsay::host {
@@ -20,7 +20,7 @@ namespace hearsay::host {
 class PageCache {
  public:
   /// All that the disk has now is synced.
-  explicit PageCache(NodeFolder folder, Tick now = 0);
+  explicit PageCache(NodeDirectory directory, Tick now = 0);
   PageCache(const PageCache&) = delete;
   PageCache& operator=(const PageCache&) = delete;
 
@@ -50,7 +50,7 @@ class PageCache {
   std::string lose_power(const SyncedData::Replaced& replaced = {});
 
  private:
-  NodeFolder folder_;
+  NodeDirectory directory_;
   std::set<ino_t> mapped_;
   SyncedData safe_;                   // what a loss of power leaves
   std::optional<SyncedData> ageing_;  // the same with all that the disk had at `marked_`

@@ -103,15 +103,15 @@ std::size_t descriptors_of(pid_t process) {
 }
 
 int port_of(pid_t process) {
-  const std::string folder = fmt::format("/proc/{}/", process);
+  const std::string directory = fmt::format("/proc/{}/", process);
   std::set<std::string> sockets;
   std::error_code error;
-  for (const auto& file : std::filesystem::directory_iterator(folder + "fd", error)) {
+  for (const auto& file : std::filesystem::directory_iterator(directory + "fd", error)) {
     const std::string target = std::filesystem::read_symlink(file, error);
     if (target.starts_with("socket:[")) sockets.insert(target.substr(8, target.size() - 9));
   }
   for (const char* table : {"net/tcp", "net/tcp6"}) {
-    std::ifstream lines(folder + table);
+    std::ifstream lines(directory + table);
     for (std::string line; std::getline(lines, line);) {
       std::istringstream words(line);
       std::string word[10];

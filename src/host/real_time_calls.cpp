@@ -30,7 +30,7 @@ RealTimeCalls::RealTimeCalls(Descriptor listener, pid_t first, const Disk& disk,
           .listener = std::move(listener),
           .randomness = RandomKey(0, "unused"),
           .disk = &disk_,
-          .folder = disk.folder().path(),
+          .directory = disk.directory().path(),
           .is_virtual = false,
           .process_table = disk.isolation() != nullptr ? disk.isolation()->process_table().get() : nullptr},
       stop_(eventfd(0, EFD_CLOEXEC)) {
@@ -109,7 +109,7 @@ bool RealTimeCalls::tries_to_answer(Thread& thread) {
 /// Most calls pass unseen, so what a handler has learnt of descriptors and memory does not last.
 std::optional<SyscallResult> RealTimeCalls::handle(Syscall& call) {
   if (call.number() == SYS_wait4 || call.number() == SYS_waitid) return attempt_wait(call);
-  if (watches_build()) note_real_call(disk_.folder(), call.thread.call);
+  if (watches_build()) note_real_call(disk_.directory(), call.thread.call);
   if (call.number() == SYS_execve || call.number() == SYS_execveat) return SyscallResult::go_on();
   call.process.open_memory();
   const SyscallResult result = handle_without_network(call);

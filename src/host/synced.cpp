@@ -32,15 +32,15 @@ struct stat status_at(const fs::path& path) {
 }
 
 /// Sorted, so that the same files give the same words. A link has none.
-std::set<fs::path> paths_in(const fs::path& folder) {
-  if (!S_ISDIR(status_at(folder).st_mode)) return {};
+std::set<fs::path> paths_in(const fs::path& directory) {
+  if (!S_ISDIR(status_at(directory).st_mode)) return {};
   std::error_code error;
-  return {fs::directory_iterator(folder, error), fs::directory_iterator()};
+  return {fs::directory_iterator(directory, error), fs::directory_iterator()};
 }
 
 /// Calls `each` with all that is in a folder and below it, a folder before what it has.
-void walk(const fs::path& folder, const std::function<void(const fs::path&)>& each) {
-  for (const fs::path& path : paths_in(folder)) {
+void walk(const fs::path& directory, const std::function<void(const fs::path&)>& each) {
+  for (const fs::path& path : paths_in(directory)) {
     each(path);
     if (S_ISDIR(status_at(path).st_mode)) walk(path, each);
   }
@@ -82,11 +82,11 @@ void restore_content(const fs::path& path, const OldBytes& old, off_t length) {
 }
 
 /// In a layer, a folder with this attribute has taken the place of the real one.
-constexpr const char* kHidesRealFolder = "user.overlay.opaque";
+constexpr const char* kHidesRealDirectory = "user.overlay.opaque";
 
-Descriptor watch_names(const fs::path& folder) {
+Descriptor watch_names(const fs::path& directory) {
   Descriptor changes(inotify_init1(IN_NONBLOCK | IN_CLOEXEC));
-  return inotify_add_watch(changes.number(), folder.c_str(), IN_CREATE | IN_DELETE | IN_MOVE) < 0
+  return inotify_add_watch(changes.number(), directory.c_str(), IN_CREATE | IN_DELETE | IN_MOVE) < 0
              ? Descriptor()
              : std::move(changes);
 }
@@ -109,12 +109,12 @@ std::optional<std::set<std::string>> changed_names(const Descriptor& changes) {
 
 }  // namespace
 
-SyncedData::SyncedData(const std::vector<fs::path>& folders, const std::set<ino_t>& mapped)
+SyncedData::SyncedData(const std::vector<fs::path>& directories, const std::set<ino_t>& mapped)
     : mapped_(&mapped) {
-  for (const fs::path& folder : folders)
-    if (const struct stat is = status_at(folder); S_ISDIR(is.st_mode)) {
-      roots_[folder] = is.st_ino;
-      kept_[is.st_ino] = {.handle = handle_of(folder), .mode = is.st_mode};
+  for (const fs::path& directory : directories)
+    if (const struct stat is = status_at(directory); S_ISDIR(is.st_mode)) {
+      roots_[directory] = is.st_ino;
+      kept_[is.st_ino] = {.handle = handle_of(directory), .mode = is.st_mode};
     }
   sync_all();
 }
@@ -132,7 +132,7 @@ void SyncedData::before_write(ino_t file, ByteRange bytes) {
 }
 
 void SyncedData::sync_all() {
-  for (const auto& [folder, number] : roots_) sync_all_in(folder);
+  for (const auto& [directory, number] : roots_) sync_all_in(directory);
 }
 
 void SyncedData::sync_all_in(const fs::path& top) {
@@ -170,8 +170,8 @@ bool SyncedData::keep_path(const fs::path& path) {
   for (const auto& [root, number] : roots_) {
     auto [outer, inner] = std::mismatch(root.begin(), root.end(), path.begin(), path.end());
     if (outer != root.end()) continue;
-    ino_t folder = number;
-    for (fs::path walked = root; inner != path.end(); ++inner) folder = keep_name(folder, walked /= *inner);
+    ino_t directory = number;
+    for (fs::path walked = root; inner != path.end(); ++inner) directory = keep_name(directory, walked /= *inner);
     return true;
   }
   return false;
@@ -181,30 +181,30 @@ void SyncedData::hand_over(const fs::path& old, const fs::path& copy) {
   auto entry = kept_.extract(status_at(old).st_ino);
   if (!entry) return;
   const ino_t number = status_at(copy).st_ino;
-  Kept& folder = entry.mapped();
-  for (const auto& [parent, name] : folder.places) kept_.at(parent).names[name] = number;
-  for (const auto& [name, file] : folder.names) {
+  Kept& directory = entry.mapped();
+  for (const auto& [parent, name] : directory.places) kept_.at(parent).names[name] = number;
+  for (const auto& [name, file] : directory.names) {
     kept_.at(file).places.erase({entry.key(), name});
     kept_.at(file).places.emplace(number, name);
   }
-  folder.changes = {};
-  folder.handle = handle_of(copy);
-  if (!folder.handle) error_ = std::generic_category().message(errno);
+  directory.changes = {};
+  directory.handle = handle_of(copy);
+  if (!directory.handle) error_ = std::generic_category().message(errno);
   entry.key() = number;
   kept_.insert(std::move(entry));
 }
 
 /// A rename is atomic, so the file loses the names that it no longer has. In a layer, the real file stays
 /// removed there.
-ino_t SyncedData::keep_name(ino_t folder, const fs::path& path) {
+ino_t SyncedData::keep_name(ino_t directory, const fs::path& path) {
   const struct stat is = status_at(path);
-  const Place place = {folder, path.filename()};
+  const Place place = {directory, path.filename()};
   const auto [found, is_new] = kept_.try_emplace(is.st_ino);
   Kept& file = found->second;
   file.mode = is.st_mode;
   char mark = 0;
   file.hides_real =
-      S_ISDIR(is.st_mode) && lgetxattr(path.c_str(), kHidesRealFolder, &mark, 1) == 1 && mark == 'y';
+      S_ISDIR(is.st_mode) && lgetxattr(path.c_str(), kHidesRealDirectory, &mark, 1) == 1 && mark == 'y';
   if (is_new) file.handle = handle_of(path);
   if (is_new && !file.handle) error_ = std::generic_category().message(errno);
   if (const auto synced = nameless_.extract(is.st_ino)) file.length = synced.mapped();
@@ -214,7 +214,7 @@ ino_t SyncedData::keep_name(ino_t folder, const fs::path& path) {
     if (status_at(old).st_ino != is.st_ino) drop(other, is.st_ino);
     if (is_removal(status_at(old)) && !is_removal(is)) keep_name(other.first, old);
   }
-  std::map<std::string, ino_t>& names = kept_.at(folder).names;
+  std::map<std::string, ino_t>& names = kept_.at(directory).names;
   if (const auto replaced = names.find(place.second); replaced != names.end()) drop(place, replaced->second);
   names[place.second] = is.st_ino;
   file.places.insert(place);
@@ -222,9 +222,9 @@ ino_t SyncedData::keep_name(ino_t folder, const fs::path& path) {
 }
 
 /// A large folder is not listed each time, since a program may sync it after each new file.
-void SyncedData::keep_names(ino_t folder, const fs::path& path) {
+void SyncedData::keep_names(ino_t directory, const fs::path& path) {
   constexpr std::size_t kLarge = 100;
-  Kept& kept = kept_.at(folder);
+  Kept& kept = kept_.at(directory);
   std::optional<std::set<std::string>> names = changed_names(kept.changes);
   if (!names) {
     names.emplace();
@@ -235,10 +235,10 @@ void SyncedData::keep_names(ino_t folder, const fs::path& path) {
   std::vector<std::string> gone;
   for (const std::string& name : *names)
     status_at(path / name).st_ino == 0 ? gone.push_back(name)
-                                       : static_cast<void>(keep_name(folder, path / name));
+                                       : static_cast<void>(keep_name(directory, path / name));
   for (const std::string& name : gone)
     if (const auto found = kept.names.find(name); found != kept.names.end())
-      drop({folder, name}, found->second);
+      drop({directory, name}, found->second);
 }
 
 void SyncedData::drop(const Place& place, ino_t file) {
@@ -268,17 +268,17 @@ void SyncedData::forget(ino_t file) {
 
 // ---- The power goes.
 
-void SyncedData::compare(const Kept& folder, const fs::path& path, const Name& name_of,
+void SyncedData::compare(const Kept& directory, const fs::path& path, const Name& name_of,
                          std::vector<std::string>& losses) const {
   const auto shown_path = [&](const fs::path& each) { return quoted_output(name_of(each)); };
 
   const std::set<fs::path> paths = paths_in(path);
   for (const fs::path& each : paths) {
     const struct stat is = status_at(each);
-    const auto name = folder.names.find(each.filename());
-    if (name == folder.names.end() || name->second != is.st_ino) {
+    const auto name = directory.names.find(each.filename());
+    if (name == directory.names.end() || name->second != is.st_ino) {
       const char* const what = is_removal(is)               ? "the removal of "
-                               : name == folder.names.end() ? "all of "
+                               : name == directory.names.end() ? "all of "
                                                             : "the new ";
       losses.push_back(what + shown_path(each));
     } else if (const Kept& file = kept_.at(is.st_ino); S_ISDIR(is.st_mode)) {
@@ -295,7 +295,7 @@ void SyncedData::compare(const Kept& folder, const fs::path& path, const Name& n
                                    shown_path(each)));
     }
   }
-  for (const auto& [name, file] : folder.names)
+  for (const auto& [name, file] : directory.names)
     if (!paths.contains(path / name)) losses.push_back("the removal of " + shown_path(path / name));
 }
 
@@ -314,7 +314,7 @@ struct SyncedData::Rebuilt {
 
 /// A file that has no name any more can only be copied. So is one that must change, and that has a name
 /// outside of the folders, too.
-void SyncedData::rebuild(const Kept& folder, const fs::path& path, Rebuilt& rebuilt) const {
+void SyncedData::rebuild(const Kept& directory, const fs::path& path, Rebuilt& rebuilt) const {
   const auto make_like = [&](const Kept& file, const fs::path& target) {
     if (rebuilt.replaced) rebuilt.replaced(file.handle.path(), target);
     const struct stat is = status_of_handle(file.handle);
@@ -322,8 +322,8 @@ void SyncedData::rebuild(const Kept& folder, const fs::path& path, Rebuilt& rebu
     if (file.mode != 0) chmod(target.c_str(), file.mode);  // 0: the node has removed its folder
   };
   fs::create_directory(path);
-  if (folder.hides_real) setxattr(path.c_str(), kHidesRealFolder, "y", 1, 0);
-  for (const auto& [name, number] : folder.names) {
+  if (directory.hides_real) setxattr(path.c_str(), kHidesRealDirectory, "y", 1, 0);
+  for (const auto& [name, number] : directory.names) {
     const Kept& file = kept_.at(number);
     const fs::path target = path / name;
     const auto [first, is_first] = rebuilt.made.try_emplace(number, target);
@@ -352,7 +352,7 @@ void SyncedData::rebuild(const Kept& folder, const fs::path& path, Rebuilt& rebu
     }
     if (is_changed) rebuilt.changed[target] = &file;
   }
-  make_like(folder, path);
+  make_like(directory, path);
 }
 
 void SyncedData::restore(const Replaced& replaced) const {
@@ -361,7 +361,7 @@ void SyncedData::restore(const Replaced& replaced) const {
   for (const auto& [root, number] : roots_)
     walk(root, [&](const fs::path& path) { ++rebuilt.names[status_at(path).st_ino]; });
   for (const auto& [root, number] : roots_) {
-    make_folders(root.parent_path(), root.parent_path());
+    make_directories(root.parent_path(), root.parent_path());
     const WriteAccess parent(root.parent_path());
     remove_tree(anew(root));
     rebuild(kept_.at(number), anew(root), rebuilt);

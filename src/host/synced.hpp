@@ -30,7 +30,7 @@ class SyncedData {
  public:
   /// All that the folders have now is synced. Their paths must be canonical. Programs may write to the
   /// `mapped` files unseen, so all bytes of those are copied. That set must outlive this object.
-  SyncedData(const std::vector<std::filesystem::path>& folders, const std::set<ino_t>& mapped);
+  SyncedData(const std::vector<std::filesystem::path>& directories, const std::set<ino_t>& mapped);
 
   void before_write(ino_t file, ByteRange bytes);
 
@@ -74,14 +74,14 @@ class SyncedData {
   };
 
   bool keep_path(const std::filesystem::path& path);
-  ino_t keep_name(ino_t folder, const std::filesystem::path& path);
-  void keep_names(ino_t folder, const std::filesystem::path& path);
+  ino_t keep_name(ino_t directory, const std::filesystem::path& path);
+  void keep_names(ino_t directory, const std::filesystem::path& path);
   void drop(const Place& place, ino_t file);
   void forget(ino_t file);
-  void compare(const Kept& folder, const std::filesystem::path& path, const Name& name_of,
+  void compare(const Kept& directory, const std::filesystem::path& path, const Name& name_of,
                std::vector<std::string>& losses) const;
   struct Rebuilt;
-  void rebuild(const Kept& folder, const std::filesystem::path& path, Rebuilt& rebuilt) const;
+  void rebuild(const Kept& directory, const std::filesystem::path& path, Rebuilt& rebuilt) const;
 
   std::map<std::filesystem::path, ino_t> roots_;
   const std::set<ino_t>* mapped_;

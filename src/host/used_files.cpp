@@ -56,7 +56,7 @@ class UsedFiles {
     if (!name.starts_with("./") || name.starts_with("./.") || name.contains("__pycache__") ||
         names_.contains(name) || fs::exists(path, error) != is_listed)
       return;
-    if (std::string hash = is_listed ? hash_of_folder(path) : kHashOfAbsent; !hash.empty())
+    if (std::string hash = is_listed ? hash_of_directory(path) : kHashOfAbsent; !hash.empty())
       names_[name] = {fs::weakly_canonical(path, error), std::move(hash)};
   }
 
@@ -167,15 +167,15 @@ fs::path source_of_cache(const fs::path& path) {
   return path.parent_path().parent_path() / (name.substr(0, name.find('.')) + ".py");
 }
 
-void note_found(const NodeFolder& folder, const fs::path& path, const std::string& name) {
-  if (notes_all_files() && !describes_machine(path) && !folder.place_of(path) &&
-      !is_within(path, folder.of_run()))
+void note_found(const NodeDirectory& directory, const fs::path& path, const std::string& name) {
+  if (notes_all_files() && !describes_machine(path) && !directory.place_of(path) &&
+      !is_within(path, directory.of_run()))
     used_files().add_found(name);
 }
 
-void note_use(const NodeFolder& folder, const fs::path& used, bool counts_in_system) {
+void note_use(const NodeDirectory& directory, const fs::path& used, bool counts_in_system) {
   if (!watches_build() || !used.is_absolute()) return;
-  if (folder.is_in_image()) {
+  if (directory.is_in_image()) {
     const fs::path seen = source_of_cache(used.lexically_normal());
     for (const auto& [top, source] : used_files().mounts())
       if (is_within(seen, top)) {
@@ -186,25 +186,25 @@ void note_use(const NodeFolder& folder, const fs::path& used, bool counts_in_sys
     return;
   }
   fs::path path = without_dots(used);
-  note_found(folder, path, source_of_cache(path));
+  note_found(directory, path, source_of_cache(path));
   if (belongs_to_system(path) && (!counts_in_system || describes_machine(path))) return;
-  if (const std::optional<fs::path> place = folder.place_on_disk(path); place && is_taken(*place)) {
+  if (const std::optional<fs::path> place = directory.place_on_disk(path); place && is_taken(*place)) {
     std::error_code error;  // The node has its own file there, or a link to a real one.
-    if (const fs::path real = fs::canonical(*place, error); !error && !is_within(real, folder.of_run()))
-      note_use(folder, real, counts_in_system);
-  } else if (!folder.place_of(path) && !is_within(path, folder.of_run())) {
+    if (const fs::path real = fs::canonical(*place, error); !error && !is_within(real, directory.of_run()))
+      note_use(directory, real, counts_in_system);
+  } else if (!directory.place_of(path) && !is_within(path, directory.of_run())) {
     used_files().add(source_of_cache(path));
   }
 }
 
 /// A new file changes what a node finds. Only the user's own folders count, which lie below the working one.
-void note_names(const NodeFolder& folder, const fs::path& seen, bool is_listed) {
-  if (!watches_build() || !seen.is_absolute() || folder.is_in_image()) return;
+void note_names(const NodeDirectory& directory, const fs::path& seen, bool is_listed) {
+  if (!watches_build() || !seen.is_absolute() || directory.is_in_image()) return;
   fs::path path = without_dots(seen);
   if (!path.has_filename()) path = path.parent_path();
-  if (is_listed) note_found(folder, path, path / "");
-  if (belongs_to_system(path) || folder.place_of(path) || is_within(path, folder.of_run())) return;
-  if (const std::optional<fs::path> place = folder.place_on_disk(path); !place || !is_taken(*place))
+  if (is_listed) note_found(directory, path, path / "");
+  if (belongs_to_system(path) || directory.place_of(path) || is_within(path, directory.of_run())) return;
+  if (const std::optional<fs::path> place = directory.place_on_disk(path); !place || !is_taken(*place))
     used_files().add_names(path, is_listed);
 }
 
@@ -223,7 +223,7 @@ bool belongs_to_system(const fs::path& path) {
          std::ranges::any_of(kStarts, [&](const char* start) { return path.native().starts_with(start); });
 }
 
-void note_real_call(const NodeFolder& folder, const seccomp_notif& call) {
+void note_real_call(const NodeDirectory& directory, const seccomp_notif& call) {
   const auto* const row = std::ranges::find(kFileCalls, call.data.nr, &FileCall::number);
   if (row == kFileCalls.end()) return;
   const std::string self = fmt::format("/proc/{}/", call.pid);
@@ -234,19 +234,19 @@ void note_real_call(const NodeFolder& folder, const seccomp_notif& call) {
   };
   std::array<char, PATH_MAX + 1> text = {};
   if (!read_at(row->path, text.data(), PATH_MAX)) return;
-  const int from = row->folder < 0 ? AT_FDCWD : static_cast<int>(argument(row->folder));
+  const int from = row->directory < 0 ? AT_FDCWD : static_cast<int>(argument(row->directory));
   std::error_code error;
   const fs::path path =
       fs::read_symlink(self + (from == AT_FDCWD ? "cwd" : fmt::format("fd/{}", from)), error) / text.data();
-  note_program(folder, static_cast<pid_t>(call.pid));
-  if (row->use == FileCall::Use::executes) return note_execution(folder, path);
+  note_program(directory, static_cast<pid_t>(call.pid));
+  if (row->use == FileCall::Use::executes) return note_execution(directory, path);
   std::uint64_t flags = row->use == FileCall::Use::opens ? argument(row->path + 1) : O_WRONLY;
   if (row->number == SYS_openat2) read_at(row->path + 1, &flags, sizeof flags);
   if ((flags & (O_ACCMODE | O_CREAT)) != O_RDONLY && (flags & O_DIRECTORY) == 0)
     if (const fs::path real = fs::weakly_canonical(path, error);
-        folder.area_of(real) == Area::shared && !is_within(real, folder.of_run()))
+        directory.area_of(real) == Area::shared && !is_within(real, directory.of_run()))
       leave_out_of_build(real);
-  note_opening(folder, path, static_cast<int>(flags));
+  note_opening(directory, path, static_cast<int>(flags));
 }
 
 void watch_build() { used_files().is_watched = true; }
@@ -274,16 +274,16 @@ BuildFiles files_found_during(const std::function<void()>& work) {
 
 bool notes_all_files() { return used_files().notes_all; }
 
-void note_server(const NodeFolder& folder, pid_t process) {
+void note_server(const NodeDirectory& directory, pid_t process) {
   std::error_code error;
   const fs::path program = fs::read_symlink(fmt::format("/proc/{}/exe", process), error);
-  if (!error && !folder.is_in_image()) note_found(folder, program, kMarkOfServer + program.native());
+  if (!error && !directory.is_in_image()) note_found(directory, program, kMarkOfServer + program.native());
 }
 
-void note_look(const NodeFolder& folder, const fs::path& seen) {
-  if (!seen.is_absolute() || folder.is_in_image() || seen.native().contains("__pycache__")) return;
+void note_look(const NodeDirectory& directory, const fs::path& seen) {
+  if (!seen.is_absolute() || directory.is_in_image() || seen.native().contains("__pycache__")) return;
   const fs::path path = without_dots(seen);
-  note_found(folder, path, '?' + path.native());
+  note_found(directory, path, '?' + path.native());
 }
 
 void leave_out_of_build(const fs::path& path) {
@@ -298,34 +298,34 @@ void note_mount(const fs::path& seen, const fs::path& source) {
   used_files().add_mount(seen, without_dots(fs::absolute(source, error)));
 }
 
-void note_opening(const NodeFolder& folder, const fs::path& seen, int flags) {
+void note_opening(const NodeDirectory& directory, const fs::path& seen, int flags) {
   if ((flags & O_ACCMODE) != O_WRONLY && (flags & (O_TRUNC | O_APPEND | O_PATH | O_DIRECTORY)) == 0)
-    note_use(folder, seen, false);
+    note_use(directory, seen, false);
   if ((flags & (O_ACCMODE | O_CREAT | O_PATH)) == O_RDONLY)
-    note_names(folder, seen, (flags & O_DIRECTORY) != 0);
+    note_names(directory, seen, (flags & O_DIRECTORY) != 0);
 }
 
 /// Hearsay itself starts commands through the shell and env.
-void note_execution(const NodeFolder& folder, const fs::path& seen) {
+void note_execution(const NodeDirectory& directory, const fs::path& seen) {
   std::error_code error;
   if (watches_build() && !fs::equivalent(seen, "/bin/sh", error) &&
       !fs::equivalent(seen, "/usr/bin/env", error))
-    note_use(folder, seen, true);
+    note_use(directory, seen, true);
 }
 
-void note_program(const NodeFolder& folder, pid_t process, bool sees_openings) {
+void note_program(const NodeDirectory& directory, pid_t process, bool sees_openings) {
   if (!watches_build()) return;
   const std::string self = fmt::format("/proc/{}/", process);
   std::error_code error;
-  note_execution(folder, fs::read_symlink(self + "exe", error));
+  note_execution(directory, fs::read_symlink(self + "exe", error));
   std::ifstream arguments(self + "cmdline", std::ios::binary);
   std::string word;
   for (std::getline(arguments, word, '\0'); std::getline(arguments, word, '\0');) {
     if (word.starts_with('-')) word.erase(0, word.find('=') + 1);
     if (belongs_to_system(word))
-      note_execution(folder, word);
+      note_execution(directory, word);
     else if (!sees_openings)
-      note_use(folder, fs::read_symlink(self + "cwd", error) / word, false);
+      note_use(directory, fs::read_symlink(self + "cwd", error) / word, false);
   }
 }
 

@@ -15,7 +15,7 @@
 #include <string>
 
 #include "base/build_files.hpp"
-#include "host/node_folder.hpp"
+#include "host/node_directory.hpp"
 
 namespace hearsay::host {
 
@@ -36,10 +36,10 @@ BuildFiles files_found_during(const std::function<void()>& work);
 bool notes_all_files();
 
 /// Call this meanwhile, when a process of a server binds a port.
-void note_server(const NodeFolder& folder, pid_t process);
+void note_server(const NodeDirectory& directory, pid_t process);
 
 /// Call this meanwhile, before a node reads the status of an absolute path.
-void note_look(const NodeFolder& folder, const std::filesystem::path& seen);
+void note_look(const NodeDirectory& directory, const std::filesystem::path& seen);
 
 /// Whether the package manager owns a file.
 bool belongs_to_system(const std::filesystem::path& path);
@@ -54,14 +54,14 @@ void note_variable(const std::string& name);
 void note_mount(const std::filesystem::path& seen, const std::filesystem::path& source);
 
 /// Call these before a node opens or executes a path, which is absolute. It need not exist.
-void note_opening(const NodeFolder& folder, const std::filesystem::path& seen, int flags);
-void note_execution(const NodeFolder& folder, const std::filesystem::path& seen);
+void note_opening(const NodeDirectory& directory, const std::filesystem::path& seen, int flags);
+void note_execution(const NodeDirectory& directory, const std::filesystem::path& seen);
 
 /// Notes the program that a process runs. A file in the system's folders counts if an argument names it, such
 /// as a configuration in /etc. If nobody sees what the process opens, each file among its arguments counts.
-void note_program(const NodeFolder& folder, pid_t process, bool sees_openings = true);
+void note_program(const NodeDirectory& directory, pid_t process, bool sees_openings = true);
 
 /// Notes one call in real time. Its thread must sleep meanwhile.
-void note_real_call(const NodeFolder& folder, const seccomp_notif& call);
+void note_real_call(const NodeDirectory& directory, const seccomp_notif& call);
 
 }  // namespace hearsay::host

@@ -24,9 +24,9 @@ std::string next_step(std::string_view label, std::string_view text, const TextS
                       : line_of_command(fmt::format("{:<{}}", label, kWidthOfLabel), printable(text), style);
 }
 
-std::string report_in(const std::string& folder) {
-  return folder.empty() ? ""
-                        : next_step("Report", folder + "/page.html (also report.md, logs, messages)", {});
+std::string report_in(const std::string& directory) {
+  return directory.empty() ? ""
+                        : next_step("Report", directory + "/page.html (also report.md, logs, messages)", {});
 }
 
 std::string remark_on_step(std::string_view text, const TextStyle& style) {

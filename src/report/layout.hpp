@@ -19,8 +19,8 @@ std::string marked_line(verdict::Verdict verdict, std::string_view mark, std::st
 /// Returns a line with a label and something to copy, such as a command. It is empty if `text` is.
 std::string next_step(std::string_view label, std::string_view text, const TextStyle& style);
 
-/// Returns the next step that leads to the folder of a run. It is empty if `folder` is.
-std::string report_in(const std::string& folder);
+/// Returns the next step that leads to the folder of a run. It is empty if `directory` is.
+std::string report_in(const std::string& directory);
 
 /// Returns a wrapped remark that stands below a next step.
 std::string remark_on_step(std::string_view text, const TextStyle& style);

@@ -41,13 +41,13 @@ std::string_view head_of_plain_page() {
 )";
 }
 
-std::string link_to(const std::string& folder, const char* file, const std::string& page) {
+std::string link_to(const std::string& directory, const char* file, const std::string& page) {
   namespace fs = std::filesystem;
   std::error_code error;
-  if (!fs::exists(fs::path(folder) / file, error)) return "";
+  if (!fs::exists(fs::path(directory) / file, error)) return "";
   std::string address = "./";
   for (const char letter :
-       fs::relative(fs::path(folder) / file, fs::absolute(page, error).parent_path(), error).string())
+       fs::relative(fs::path(directory) / file, fs::absolute(page, error).parent_path(), error).string())
     address += std::isalnum(static_cast<unsigned char>(letter)) != 0 || letter == '/' || letter == '.' ||
                        letter == '-'
                    ? std::string(1, letter)

@@ -70,9 +70,9 @@ TaskLog read_task_log(const std::string& path) {
 }
 
 /// Slurm expands each % in the path of a log, also in its folders. After a backslash it expands none.
-std::string pattern_of_logs(const std::string& folder) {
+std::string pattern_of_logs(const std::string& directory) {
   std::string pattern;
-  for (const char letter : std::filesystem::absolute(folder).string())
+  for (const char letter : std::filesystem::absolute(directory).string())
     pattern.append(letter == '%' ? 2 : 1, letter);
   return !pattern.contains('\\') ? pattern + "/%a.log" : "/dev/null";
 }
@@ -85,7 +85,7 @@ class JobArray {
   void run() {
     for (const std::string& input : plan_.inputs) inputs_[input] = content_hash(input);
     queue_ = slurm_.queue();
-    open_folder();
+    open_directory();
     if (!queue_.empty())
       listener_.notice(
           fmt::format("Slurm still has {} of the {} tasks of {}", queue_.size(), shards_, plan_.name));
@@ -122,7 +122,7 @@ class JobArray {
                                   file(name), written.error()));
   }
 
-  void open_folder() {
+  void open_directory() {
     std::ifstream(file("tasks")) >> shards_;
     if (shards_ < 1 || shards_ > kMaxShards) {
       shards_ = work_.count_shards();
@@ -230,7 +230,7 @@ class JobArray {
       slurm_.submit(file("job.sh"), tasks, options_of_sbatch());
     } catch (const CannotRun&) {
       if (!queue_.empty()) cancel();
-      remove_unused_folder();
+      remove_unused_directory();
       throw;
     }
     listener_.notice(fmt::format("submitted task{} {} of {} as {}", tasks.size() > 1 ? "s" : "",
@@ -241,7 +241,7 @@ class JobArray {
     }
   }
 
-  void remove_unused_folder() const {
+  void remove_unused_directory() const {
     std::error_code error;
     for (std::uint32_t task = 1; task <= shards_; ++task)
       if (started_.contains(task) || std::filesystem::exists(part_of(task), error)) return;

@@ -60,7 +60,7 @@ struct Container {
   std::vector<std::string> environment = {};  ///< Each has the form NAME=value, and no placeholders.
   std::vector<std::string> unset = {};        ///< It lacks these variables of the image.
   std::string user = {};
-  std::string folder = {};
+  std::string directory = {};
   std::string stop_signal = {};
   Duration stop_grace = 10 * kSecond;
   bool has_init = false;

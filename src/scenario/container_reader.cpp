@@ -168,7 +168,7 @@ std::optional<Container> read_container(Fields& nodes, std::vector<InputProblem>
   fields.read(keys.args, container.arguments);
   fields.read(keys.unset, container.unset);
   fields.read(keys.user, container.user);
-  fields.read(keys.working_dir, container.folder);
+  fields.read(keys.working_dir, container.directory);
   fields.read(keys.stop_signal, container.stop_signal);
   fields.read(keys.stop_grace, container.stop_grace);
   fields.read(keys.init, container.has_init);

@@ -229,7 +229,7 @@ Group read_service(Fields& fields, bool has_image, std::vector<InputProblem>& pr
   if (has_image) service.command = kOwnArguments;
   has_image ? fields.read(declared<NodesKeys>().command, service.command)
             : fields.require(declared<NodesKeys>().command, service.command);
-  fields.read(declared<NodesKeys>().dir, service.folder);
+  fields.read(declared<NodesKeys>().dir, service.directory);
   read_environment(fields, service.environment);
   service.values = read_values(fields, problems);
   return service;

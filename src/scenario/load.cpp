@@ -91,9 +91,9 @@ fs::path identity(const fs::path& path) {
 /// `path` without "." and "..". After a linked folder, ".." is the parent of the folder that the link leads
 /// to.
 fs::path simplified(const fs::path& path) {
-  const auto folder_of = [](const fs::path& file) { return identity(fs::path(".") / file.parent_path()); };
+  const auto directory_of = [](const fs::path& file) { return identity(fs::path(".") / file.parent_path()); };
   const fs::path plain = path.lexically_normal();
-  return folder_of(plain) == folder_of(path) ? plain : folder_of(path) / path.filename();
+  return directory_of(plain) == directory_of(path) ? plain : directory_of(path) / path.filename();
 }
 
 /// The file that `extends` names in `file`. If `file` is a link, this looks beside the file that the link
@@ -195,7 +195,7 @@ class ChainLoader {
   /// A file wins over a known server, unless it is a program. A path may name the program of a known server.
   Table base_at(const fs::path& path, const Extension& extension) {
     std::error_code error;
-    if (extends_from_working_folder(path, extension.text)) {
+    if (extends_from_working_directory(path, extension.text)) {
       if (known_.notify != nullptr)
         known_.notify(printable(fmt::format(
             R"(warning: {} extends {}, which does not exist. Hearsay takes {} from the working folder instead. Correct the path in "extends".)",

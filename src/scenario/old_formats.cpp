@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <array>
 
-#include "base/own_folder_mark.hpp"
+#include "base/output_directory_mark.hpp"
 #include "base/read_file.hpp"
 #include "scenario/fault_defaults.hpp"
 #include "scenario/load.hpp"
@@ -37,7 +37,7 @@ bool has_old_heading(std::string_view text) {
 bool is_saved_with_a_failure(const std::filesystem::path& path) {
   std::error_code error;
   const std::filesystem::path file = std::filesystem::canonical(path, error);
-  return is_own_folder(file.parent_path()) && (file.filename().string().starts_with("scenario.toml") ||
+  return is_output_directory(file.parent_path()) && (file.filename().string().starts_with("scenario.toml") ||
                                                read_file(file.parent_path() / kListOfFiles, error)
                                                    .contains(' ' + file.filename().string() + '\n'));
 }
@@ -112,7 +112,7 @@ bool is_kept_by_release_07(const Table& tree, const Scenario& read) {
   return tree["run"].table().find("exact_seed") != nullptr && !is_regression_test(read);
 }
 
-bool extends_from_working_folder(const std::filesystem::path& path, const std::string& extends) {
+bool extends_from_working_directory(const std::filesystem::path& path, const std::string& extends) {
   std::error_code error;
   return !std::filesystem::exists(path, error) && std::filesystem::is_regular_file(extends, error) &&
          is_yaml(extends);

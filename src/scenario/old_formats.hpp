@@ -35,6 +35,6 @@ bool is_kept_by_release_07(const Table& tree, const Scenario& read);
 
 /// Whether `extends` names a compose file as seen from the working folder, as in a test that release 0.10
 /// wrote into a pipe. `path` is the file as seen from the test.
-bool extends_from_working_folder(const std::filesystem::path& path, const std::string& extends);
+bool extends_from_working_directory(const std::filesystem::path& path, const std::string& extends);
 
 }  // namespace hearsay::scenario

@@ -28,7 +28,7 @@ struct Group {
   std::string command = {};
   // Only if groups differ in more than their commands. See ProgramConfig.
   std::string name = {};
-  std::string folder = {};
+  std::string directory = {};
   std::vector<std::string> environment = {};
   Values values = {};
   std::optional<Server> server = {};
@@ -47,7 +47,7 @@ inline constexpr std::string_view kWorkloadOfMaps = "map";
 /// [nodes]: the program that every node runs. No command: nodes run the protocol of [gossip].
 struct ProgramConfig {
   std::string command = {};  ///< for a shell
-  std::string folder = {};   ///< where it starts; may have placeholders; empty: where Hearsay was started
+  std::string directory = {};   ///< where it starts; may have placeholders; empty: where Hearsay was started
   std::vector<std::string> environment = {};  ///< NAME=value, besides what Hearsay was started with
   std::string workload = "broadcast";
   std::string topology = "grid";

@@ -108,7 +108,7 @@ ProgramConfig read_programs(Fields fields, Fields& top, const Registry& known, C
   const bool has_image = has_images(nodes->node.table());
   Group own = read_service(fields, has_image, problems);
   programs.command = std::move(own.command);
-  programs.folder = std::move(own.folder);
+  programs.directory = std::move(own.directory);
   programs.environment = std::move(own.environment);
   programs.values = std::move(own.values);
   fields.read(keys.speaks, speaks);

@@ -154,14 +154,14 @@ inline constexpr std::array<SingleRequest, 11> kSingleRequests = {{{"ready", &Se
                                                                    {"identity", &Server::identity},
                                                                    {"login", &Server::login}}};
 
-inline bool is_at_or_below(std::string_view path, std::string_view folder) {
-  return path.starts_with(folder) && (path.size() == folder.size() || path[folder.size()] == '/');
+inline bool is_at_or_below(std::string_view path, std::string_view directory) {
+  return path.starts_with(directory) && (path.size() == directory.size() || path[directory.size()] == '/');
 }
 
 /// Whether a path is a private one of the server, or below one.
 inline bool is_private(const Server& server, std::string_view path) {
   return std::ranges::any_of(server.private_paths,
-                             [path](const std::string& folder) { return is_at_or_below(path, folder); });
+                             [path](const std::string& directory) { return is_at_or_below(path, directory); });
 }
 
 /// Whether no client writes, since "write" follows the log.

@@ -202,13 +202,13 @@ void check_placeholders(ProgramConfig& programs, Fields& nodes, Fields& top,
   check.look_at(programs.command, "command", place("command"), true);
   if (programs.checks.has("check"))
     check.look_at(programs.checks.get<std::string>("check"), "check", place("check"), true);
-  check.look_at(programs.folder, "dir", place("dir"), false);
+  check.look_at(programs.directory, "dir", place("dir"), false);
   check.look_at_commands(nodes.find("group"));
   check.look_at_commands(top.find("fault"));
   for (const std::string& variable : programs.environment)
     check.look_at(variable, "env", place("env"), false);
   for (const Group& group : programs.groups) {
-    if (group.folder != programs.folder) check.look_at(group.folder, "dir", place("group"), false);
+    if (group.directory != programs.directory) check.look_at(group.directory, "dir", place("group"), false);
     for (const std::string& variable : group.environment)
       if (!std::ranges::contains(programs.environment, variable))
         check.look_at(variable, "env", place("group"), false);

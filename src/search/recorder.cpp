@@ -56,7 +56,7 @@ void Recorder::explain(const record::CoverageItem& bug, const Test& test, record
   reproducer.signature = bug.name;
   reproducer.test = test.name;
   reproducer.shard = shard_;
-  reproducer.folder = each->second.folder;
+  reproducer.directory = each->second.directory;
   reproducer.repeat = each->second.repeat;
   each->second = std::move(reproducer);
   if (is_first) listener_.found(bug, test, each->second);

@@ -35,8 +35,8 @@ bool has_log(const std::string& path) {
 Access access_to_read(const std::string& path) {
   std::error_code error;
   if (const std::optional<std::string> why = why_not_readable(path)) throw InputError(path + ": " + *why);
-  const fs::path folder = fs::canonical(path, error).parent_path();
-  if (access(path.c_str(), W_OK) == 0 && access(folder.c_str(), W_OK) == 0) return Access::write;
+  const fs::path directory = fs::canonical(path, error).parent_path();
+  if (access(path.c_str(), W_OK) == 0 && access(directory.c_str(), W_OK) == 0) return Access::write;
   return has_log(path) ? Access::read : Access::immutable;
 }
 

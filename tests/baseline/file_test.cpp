@@ -25,11 +25,11 @@ class BaselineFile : public ::testing::Test {
  protected:
   BaselineFile() {
     std::string name = (fs::temp_directory_path() / "baseline.XXXXXX").string();
-    folder_ = mkdtemp(name.data());
+    directory_ = mkdtemp(name.data());
   }
-  ~BaselineFile() override { fs::remove_all(folder_); }
+  ~BaselineFile() override { fs::remove_all(directory_); }
 
-  std::string path(const std::string& name) const { return (folder_ / name).string(); }
+  std::string path(const std::string& name) const { return (directory_ / name).string(); }
 
   std::string put(const std::string& name, const std::string& text) const {
     std::ofstream(path(name)) << text;
@@ -41,9 +41,9 @@ class BaselineFile : public ::testing::Test {
     return {std::istreambuf_iterator<char>(file), std::istreambuf_iterator<char>()};
   }
 
-  auto files() const { return std::distance(fs::directory_iterator(folder_), fs::directory_iterator()); }
+  auto files() const { return std::distance(fs::directory_iterator(directory_), fs::directory_iterator()); }
 
-  fs::path folder_;
+  fs::path directory_;
 };
 
 template <typename Action>
@@ -136,7 +136,7 @@ TEST_F(BaselineFile, StaysAsItWasOnAFullDisk) {
 
 // This needs a file system that supports files without a name (O_TMPFILE).
 TEST_F(BaselineFile, LeavesNothingOfAWriteThatIsKilled) {
-  const int unnamed = open(folder_.c_str(), O_TMPFILE | O_WRONLY | O_CLOEXEC, 0600);
+  const int unnamed = open(directory_.c_str(), O_TMPFILE | O_WRONLY | O_CLOEXEC, 0600);
   if (unnamed < 0) GTEST_SKIP();
   close(unnamed);
   const std::string file = put("it.json", to_text({}));

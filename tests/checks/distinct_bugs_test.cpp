@@ -113,8 +113,8 @@ TEST_F(DistinctBugs, AKnownLossAfterAFaultIsNoLossWithoutFaults) {
 }
 
 TEST_F(DistinctBugs, PanicsOfRustInFilesOfOneNameDiffer) {
-  const auto panic_in = [](const std::string& folder) {
-    return last_words({"thread 'main' panicked at src/" + folder + "/mod.rs:7:9:", "no such peer"}, 101);
+  const auto panic_in = [](const std::string& directory) {
+    return last_words({"thread 'main' panicked at src/" + directory + "/mod.rs:7:9:", "no such peer"}, 101);
   };
   accept(panic_in("ring"));
   EXPECT_THAT(new_failures({panic_in("disk")}), ::testing::ElementsAre(::testing::HasSubstr("disk/mod.rs")));

@@ -30,8 +30,8 @@ struct Refused {
 };
 
 TEST(BadUsage, IsRefused) {
-  const Folder folder;
-  const std::string file = folder.write("it.toml", quick());
+  const Folder directory;
+  const std::string file = directory.write("it.toml", quick());
   for (const Refused& refused : std::vector<Refused>{
            {{}, "hearsay run my.toml"},
            {{"nonsense"},
@@ -80,7 +80,7 @@ TEST(BadUsage, IsRefused) {
            {{"run", file, "--set", "cluster.start_port=65533"}, "65535"},
            {{"run", file, "--set", "cluster.start_port=65536"}, "65535"},
            {{"run", file, "--set", "fault.wifi.probability=1"}, "wifi"},
-           {{"run", folder.path("missing.toml")}, "missing.toml: no such file"},
+           {{"run", directory.path("missing.toml")}, "missing.toml: no such file"},
            {{"run", "serff"}, "serff: no such file or known server; did you mean \"serf\"?"},
            {{"run", "/dev/null"}, "/dev/null"},
            {{"up", "one.toml", "two.toml"}, "two.toml"},
@@ -106,7 +106,7 @@ TEST(BadUsage, IsRefused) {
 }
 
 TEST(BadScenario, IsRefused) {
-  const Folder folder;
+  const Folder directory;
   for (const auto& [text, why] : std::vector<std::pair<std::string, std::string>>{
            {"", "missing key \"nodes\""},
            {std::string("\x7f"
@@ -134,20 +134,20 @@ TEST(BadScenario, IsRefused) {
            {quick("extends = \"it.toml\""), "it.toml"},
            {"extends = \"missing.toml\"", "missing.toml"},
        })
-    expect_refused(hearsay({"run", folder.write("it.toml", text)}), why, text.substr(0, 200));
+    expect_refused(hearsay({"run", directory.write("it.toml", text)}), why, text.substr(0, 200));
 }
 
 TEST(BadScenario, AFolderWithoutScenariosIsRefused) {
-  const Folder folder;
-  expect_refused(hearsay({"run", folder.path("")}), "there is no .toml file", "an empty folder");
+  const Folder directory;
+  expect_refused(hearsay({"run", directory.path("")}), "there is no .toml file", "an empty folder");
 }
 
 TEST(BadScenario, TheProblemsOfAllFilesAreSaid) {
-  const Folder folder;
-  folder.write("a.toml", "cluster.nodes = -1\n");
-  folder.write("b.toml", quick());
-  folder.write("c.toml", "cluster.nodse = 3\n");
-  const Ended ended = hearsay({"run", folder.path("")});
+  const Folder directory;
+  directory.write("a.toml", "cluster.nodes = -1\n");
+  directory.write("b.toml", quick());
+  directory.write("c.toml", "cluster.nodse = 3\n");
+  const Ended ended = hearsay({"run", directory.path("")});
   EXPECT_EQ(ended.exit_code, 64);
   EXPECT_THAT(ended.err, AllOf(HasSubstr("a.toml:1:"), HasSubstr("c.toml:1:")));
 }

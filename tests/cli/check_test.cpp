@@ -44,7 +44,7 @@ that = "commit_latency.p99 <= 600ms"
 class Check : public ::testing::Test {
  protected:
   Ended check(std::vector<std::string> options, const std::string& text = kLossy) {
-    options.insert(options.begin(), {"check", folder_.write("it.toml", text), "--baseline", baseline_});
+    options.insert(options.begin(), {"check", directory_.write("it.toml", text), "--baseline", baseline_});
     return hearsay(options);
   }
 
@@ -64,8 +64,8 @@ class Check : public ::testing::Test {
     return {};
   }
 
-  Folder folder_;
-  std::string baseline_ = folder_.path("base.json");
+  Folder directory_;
+  std::string baseline_ = directory_.path("base.json");
 };
 
 TEST_F(Check, WhatIsAsItWasPasses) {
@@ -148,7 +148,7 @@ TEST_F(Check, ABaselineMeasuredByAnotherProgramIsToldAndJudged) {
   const std::size_t at = text.find("\"program\": \"hearsay ");
   ASSERT_NE(at, std::string::npos);
   text.replace(at, text.find('\n', at) - at, "\"program\": \"hearsay 0.0.1 (old)\",");
-  folder_.write("base.json", text);
+  directory_.write("base.json", text);
   const Ended ended = check({});
   EXPECT_EQ(ended.exit_code, 0);
   EXPECT_THAT(ended.out, HasSubstr("the baseline was measured by hearsay 0.0.1 (old), this is "));
@@ -216,8 +216,8 @@ TEST_F(Check, ARenamedFaultIsStillJudged) {
 }
 
 TEST_F(Check, TwoUpdatesAtOnceKeepBothScenarios) {
-  const std::string one = folder_.write("one.toml", kLossy);
-  const std::string two = folder_.write("two.toml", kLossy);
+  const std::string one = directory_.write("one.toml", kLossy);
+  const std::string two = directory_.write("two.toml", kLossy);
   Process first({"check", one, "--baseline", baseline_, "--update", "--repeat", "100"});
   Process second({"check", two, "--baseline", baseline_, "--update", "--repeat", "100"});
   EXPECT_EQ(first.wait().exit_code, 0);
@@ -270,7 +270,7 @@ TEST_F(Check, RunsThatForeignClientsMeddledWithDecideNothing) {
       "publish = {{ versions = 3, interval = \"300ms\" }}\n",
       port);
   ASSERT_EQ(check({"--update", "--repeat", "1", "--world", "live"}, live).exit_code, 0);
-  Process process({"check", folder_.path("it.toml"), "--baseline", baseline_, "--world", "live"});
+  Process process({"check", directory_.path("it.toml"), "--baseline", baseline_, "--world", "live"});
   while (!testing::listens(port)) ASSERT_FALSE(process.has_ended());
   testing::ask(port, testing::put("777"));
   const Ended ended = process.wait();
@@ -296,7 +296,7 @@ TEST_F(Check, ANewBoundIsToldAndNotJudged) {
 TEST_F(Check, AnUpdateKeepsScenariosThatAreNotGiven) {
   update();
   const std::string before = text_of(baseline_);
-  const std::string other = folder_.write("other.toml", kLossy);
+  const std::string other = directory_.write("other.toml", kLossy);
   EXPECT_EQ(hearsay({"check", other, "--baseline", baseline_, "--update", "--repeat", "20"}).exit_code, 0);
   const Json both = Json::parse(text_of(baseline_));
   EXPECT_EQ(both["scenarios"].size(), 2U);
@@ -335,7 +335,7 @@ TEST_F(Check, AnInterruptedUpdateLeavesTheBaseline) {
   update();
   const std::string before = text_of(baseline_);
   Process process(
-      {"check", folder_.write("it.toml", endless()), "--baseline", baseline_, "--update", "--repeat", "50"});
+      {"check", directory_.write("it.toml", endless()), "--baseline", baseline_, "--update", "--repeat", "50"});
   process.wait_for("50 runs");
   process.signal(SIGINT);
   EXPECT_EQ(process.wait().exit_code, 130);
@@ -371,21 +371,21 @@ TEST_F(Check, ABadBaselineIsRefusedBeforeAnythingStarts) {
     EXPECT_THAT(ended.out, IsEmpty()) << why;
   };
   refused({}, "base.json: no such file; --update writes it");
-  folder_.write("base.json", "{\n  \"schema\": ");
+  directory_.write("base.json", "{\n  \"schema\": ");
   refused({}, "base.json:2:13: is not valid JSON");
   refused({"--update"}, "base.json:2:13: is not valid JSON");
-  folder_.write("base.json", "{\"schema\": \"else/1\"}");
+  directory_.write("base.json", "{\"schema\": \"else/1\"}");
   refused({"--update"}, "schema: must be \"hearsay/baseline/13\", not \"else/1\"");
-  baseline_ = folder_.path("no/base.json");
+  baseline_ = directory_.path("no/base.json");
   refused({"--update"}, "no/base.json: cannot be written");
-  baseline_ = folder_.path(".");
+  baseline_ = directory_.path(".");
   refused({"--update"}, "must be a regular file");
-  baseline_ = folder_.path("it.toml");
+  baseline_ = directory_.path("it.toml");
   refused({"--update"}, "it.toml: is a scenario file; give --baseline another file");
 }
 
 TEST_F(Check, ANameThatABaselineCannotHoldIsRefusedBeforeAnythingStarts) {
-  const std::string file = folder_.write("\xff.toml", kLossy);
+  const std::string file = directory_.write("\xff.toml", kLossy);
   const Ended ended = hearsay({"check", file, "--baseline", baseline_, "--update"});
   EXPECT_EQ(ended.exit_code, 64);
   EXPECT_THAT(ended.err, HasSubstr("a baseline can hold only names and values that are UTF-8"));
@@ -399,8 +399,8 @@ TEST_F(Check, ABaselineIsAFile) {
 
 TEST_F(Check, ScenariosOfOneNameAreRefused) {
   const std::string named = std::string("name = \"it\"\n") + kLossy;
-  const std::string one = folder_.write("one.toml", named);
-  const std::string two = folder_.write("two.toml", named);
+  const std::string one = directory_.write("one.toml", named);
+  const std::string two = directory_.write("two.toml", named);
   const Ended ended = hearsay({"check", one, two, "--baseline", baseline_, "--update"});
   EXPECT_EQ(ended.exit_code, 64);
   EXPECT_THAT(ended.err, HasSubstr("has the same name as " + one + ": \"it\""));

@@ -161,15 +161,15 @@ TEST(Options, TakeOneValueAtATimeAndLeaveWhatFollows) {
 }
 
 TEST(Options, MayStandBeforeTheFile) {
-  const Folder folder;
-  const std::string file = folder.write("it.toml", quick());
+  const Folder directory;
+  const std::string file = directory.write("it.toml", quick());
   for (const std::vector<std::string>& options : std::vector<std::vector<std::string>>{
            {"run", "--dry-run", "--set", "gossip.rounds=2", "--set", "seed=3"},
            {"compare", "--dry-run", "--reference", "gossip.rounds=3", "--vary", "gossip.rounds=2,3"},
-           {"sweep", "--dry-run", "--store", folder.path("it.db"), "--vary", "gossip.rounds=2,3"},
+           {"sweep", "--dry-run", "--store", directory.path("it.db"), "--vary", "gossip.rounds=2,3"},
            {"limit", "--world", "sim", "--until", "commit_rate >= 1%", "--vary", "gossip.rounds=2,3", "--set",
             "seed=3"},
-           {"check", "--dry-run", "--update", "--baseline", folder.path("it.json"), "--set", "world=sim"}}) {
+           {"check", "--dry-run", "--update", "--baseline", directory.path("it.json"), "--set", "world=sim"}}) {
     std::vector<std::string> words = options;
     words.push_back(file);
     const Ended ended = hearsay(words);
@@ -178,20 +178,20 @@ TEST(Options, MayStandBeforeTheFile) {
 }
 
 TEST(Init, WritesAScenarioThatRuns) {
-  const Folder folder;
-  const Ended init = hearsay({"init"}, {.folder = folder.path("")});
+  const Folder directory;
+  const Ended init = hearsay({"init"}, {.directory = directory.path("")});
   EXPECT_EQ(init.exit_code, 0);
   const std::string command = HEARSAY_PROGRAM " run scenario.toml\n";
   EXPECT_THAT(init.out, HasSubstr(command));
-  EXPECT_THAT(text_of(folder.path("scenario.toml")), HasSubstr(command));
-  const Ended run = hearsay({"run", folder.path("scenario.toml"), "--json", "-"});
+  EXPECT_THAT(text_of(directory.path("scenario.toml")), HasSubstr(command));
+  const Ended run = hearsay({"run", directory.path("scenario.toml"), "--json", "-"});
   EXPECT_EQ(run.exit_code, 0) << run.out << run.err;
 }
 
 TEST(Init, OverridesNothingOfAPreset) {
-  const Folder folder;
+  const Folder directory;
   for (const std::string preset : {"serf-lan", "serf-wan", "consul"}) {
-    const std::string file = folder.path(preset + ".toml");
+    const std::string file = directory.path(preset + ".toml");
     ASSERT_EQ(hearsay({"init", file, "--like", preset}).exit_code, 0);
     EXPECT_THAT(text_of(file),
                 ::testing::ContainsRegex("\\[gossip]\nlike = \"" + preset + "\"\n(#[^\n]*\n)+\n\\[publish]"));
@@ -202,12 +202,12 @@ TEST(Init, OverridesNothingOfAPreset) {
 }
 
 TEST(Init, WritesToStdoutWhatItWouldToAFile) {
-  const Folder folder;
-  hearsay({"init"}, {.folder = folder.path("")});
-  const Ended ended = hearsay({"init", "-"}, {.folder = folder.path("")});
+  const Folder directory;
+  hearsay({"init"}, {.directory = directory.path("")});
+  const Ended ended = hearsay({"init", "-"}, {.directory = directory.path("")});
   EXPECT_EQ(ended.exit_code, 0);
-  EXPECT_EQ(ended.out, text_of(folder.path("scenario.toml")));
-  EXPECT_FALSE(std::filesystem::exists(folder.path("-")));
+  EXPECT_EQ(ended.out, text_of(directory.path("scenario.toml")));
+  EXPECT_FALSE(std::filesystem::exists(directory.path("-")));
 }
 
 TEST(Commands, MissAStdoutThatIsFull) {
@@ -217,13 +217,13 @@ TEST(Commands, MissAStdoutThatIsFull) {
     EXPECT_EQ(ended.exit_code, 69) << arguments.back();
     EXPECT_EQ(ended.err, "cannot write to standard output: No space left on device\n") << arguments.back();
   }
-  const Folder folder;
-  EXPECT_EQ(hearsay({"init"}, {.folder = folder.path(""), .out = "/dev/full"}).exit_code, 69);
+  const Folder directory;
+  EXPECT_EQ(hearsay({"init"}, {.directory = directory.path(""), .out = "/dev/full"}).exit_code, 69);
 }
 
 TEST(Init, NeverReplacesAFile) {
-  const Folder folder;
-  const std::string file = folder.write("mine.toml", "precious");
+  const Folder directory;
+  const std::string file = directory.write("mine.toml", "precious");
   const Ended ended = hearsay({"init", file});
   EXPECT_EQ(ended.exit_code, 64);
   EXPECT_THAT(ended.err, HasSubstr("it exists already"));
@@ -231,16 +231,16 @@ TEST(Init, NeverReplacesAFile) {
 }
 
 TEST(Init, LeavesNoFileOnAFullDisk) {
-  const Folder folder;
-  const std::string file = folder.path("mine.toml");
+  const Folder directory;
+  const std::string file = directory.path("mine.toml");
   EXPECT_EQ(hearsay({"init", file}, {.most_bytes = 100}).exit_code, 69);
   EXPECT_FALSE(std::filesystem::exists(file));
   EXPECT_EQ(hearsay({"init", file}).exit_code, 0);
 }
 
 TEST(Init, SaysWhereItCannotWrite) {
-  const Folder folder;
-  const Ended ended = hearsay({"init", folder.path("no/folder.toml")});
+  const Folder directory;
+  const Ended ended = hearsay({"init", directory.path("no/folder.toml")});
   EXPECT_EQ(ended.exit_code, 64);
   EXPECT_THAT(ended.err, HasSubstr("No such file or directory"));
 }

@@ -28,7 +28,7 @@ constexpr const char* kWifi = "[[fault]]\nname = \"bad wifi\"\nkind = \"drop\"\n
 class Compare : public ::testing::Test {
  protected:
   Ended compare(std::vector<std::string> options, const std::string& text = kFifty) {
-    options.insert(options.begin(), {"compare", folder_.write("it.toml", text)});
+    options.insert(options.begin(), {"compare", directory_.write("it.toml", text)});
     return hearsay(options);
   }
 
@@ -37,7 +37,7 @@ class Compare : public ::testing::Test {
     return Json::parse(compare(options, text).out);
   }
 
-  Folder folder_;
+  Folder directory_;
 };
 
 // A correct program fails one row with probability 1e-7 at most, so all eight rows with 8e-7. The seeds are
@@ -97,8 +97,8 @@ TEST_F(Compare, AnotherReferenceCanBeNamed) {
 }
 
 TEST_F(Compare, FilesAreComparedUnderTheSeedOfTheFirst) {
-  const std::string one = folder_.write("one.toml", std::string("seed = 5\n") + kFifty);
-  const std::string two = folder_.write("two.toml", std::string("seed = 9\n") + kFifty + kWifi);
+  const std::string one = directory_.write("one.toml", std::string("seed = 5\n") + kFifty);
+  const std::string two = directory_.write("two.toml", std::string("seed = 9\n") + kFifty + kWifi);
   const Ended ended = hearsay({"compare", one, two, "--repeat", "20", "--json", "-"});
   const Json all = Json::parse(ended.out);
   ASSERT_THAT(all, SizeIs(2));
@@ -137,8 +137,8 @@ TEST_F(Compare, TheFirstLineSaysOnlyWhatHoldsOfAllRows) {
 }
 
 TEST_F(Compare, CsvAndMarkdownHaveTheSameRows) {
-  const std::string csv = folder_.path("out.csv");
-  const std::string markdown = folder_.path("out.md");
+  const std::string csv = directory_.path("out.csv");
+  const std::string markdown = directory_.path("out.md");
   compare({"--loss", "0,70%", "--repeat", "20", "--csv", csv, "--markdown", markdown});
   const auto lines = lines_of(text_of(csv));
   ASSERT_THAT(lines, SizeIs(3));
@@ -156,9 +156,9 @@ TEST_F(Compare, MeasuresAndJudgesOnlyAsAGate) {
 }
 
 TEST_F(Compare, AGateHoldsRowsToNewExpectationsToo) {
-  const std::string plain = folder_.write("plain.toml", kFifty);
+  const std::string plain = directory_.write("plain.toml", kFifty);
   const std::string one =
-      folder_.write("one.toml", std::string(kFifty) + "expect = [{ that = \"messages.sent <= 9\" }]\n");
+      directory_.write("one.toml", std::string(kFifty) + "expect = [{ that = \"messages.sent <= 9\" }]\n");
   const Ended ended = hearsay({"compare", plain, one, "--repeat", "50", "--gate"});
   EXPECT_EQ(ended.exit_code, 1);
   EXPECT_THAT(ended.out, HasSubstr("worse than the reference row: messages.sent <= 9"));
@@ -167,13 +167,13 @@ TEST_F(Compare, AGateHoldsRowsToNewExpectationsToo) {
 TEST_F(Compare, AGateFailsIfRowsFailAnExpectationThoughNoneIsWorse) {
   const auto gate = [&](const std::string& expectation) {
     const std::string one =
-        folder_.write("one.toml", std::string(kFifty) + "expect = [{ " + expectation + " }]\n");
-    return hearsay({"compare", one, one, "--repeat", "20", "--gate", "--junit", folder_.path("it.xml")});
+        directory_.write("one.toml", std::string(kFifty) + "expect = [{ " + expectation + " }]\n");
+    return hearsay({"compare", one, one, "--repeat", "20", "--gate", "--junit", directory_.path("it.xml")});
   };
   const Ended ended = gate("that = 'messages.sent <= 9'");
   EXPECT_EQ(ended.exit_code, 1);
   EXPECT_THAT(ended.out, HasSubstr("messages.sent <= 9 does not hold: it is 15060"));
-  EXPECT_THAT(text_of(folder_.path("it.xml")), AllOf(HasSubstr("name=\"messages.sent &lt;= 9\""),
+  EXPECT_THAT(text_of(directory_.path("it.xml")), AllOf(HasSubstr("name=\"messages.sent &lt;= 9\""),
                                                      HasSubstr("<failure"), HasSubstr("nothing is worse")));
   EXPECT_EQ(gate("that = 'messages.sent <= 9', severity = 'warn'").exit_code, 0);
 }
@@ -235,9 +235,9 @@ TEST_F(Compare, ADryRunStartsNothing) {
 
 // ^C comes while the first of two rows runs. The partial result is written, without a comparison.
 TEST_F(Compare, AnInterruptionWritesWhatThereIs) {
-  const std::string json = folder_.path("out.json");
+  const std::string json = directory_.path("out.json");
   Process process(
-      {"compare", folder_.write("it.toml", endless()), "--world", "live", "--loss", "0,10%", "--json", json});
+      {"compare", directory_.write("it.toml", endless()), "--world", "live", "--loss", "0,10%", "--json", json});
   process.wait_for("2 rows");
   process.signal(SIGINT);
   EXPECT_EQ(process.wait().exit_code, 130);

@@ -16,8 +16,8 @@ class Complaining : public ::testing::Test {
  protected:
   /// Writes it.toml. `more` has lines with dotted keys.
   void describe(const std::string& flaw, const std::string& more = "") const {
-    folder_.write("it.py", text_of(HEARSAY_SOURCE_DIR "/tests/programs/complaining.py"));
-    folder_.write("base.toml", "cluster.nodes = 3\npublish.versions = 4\n[nodes]\ncommand = 'python3 it.py " +
+    directory_.write("it.py", text_of(HEARSAY_SOURCE_DIR "/tests/programs/complaining.py"));
+    directory_.write("base.toml", "cluster.nodes = 3\npublish.versions = 4\n[nodes]\ncommand = 'python3 it.py " +
                                    flaw +
                                    R"( {address} {port} {peer}'
 port = 7000
@@ -25,11 +25,11 @@ durable = false
 write = { send = "{version}\n", match = '^ok' }
 read = { log = '^has (\d+)' }
 )");
-    folder_.write("it.toml", "extends = 'base.toml'\n" + more);
+    directory_.write("it.toml", "extends = 'base.toml'\n" + more);
   }
 
   Ended here(const std::vector<std::string>& words) const {
-    return hearsay(words, {.environment = {"COLUMNS=200"}, .folder = folder_.path("")});
+    return hearsay(words, {.environment = {"COLUMNS=200"}, .directory = directory_.path("")});
   }
 
   Ended run(const std::string& flaw, const std::string& more = "",
@@ -39,10 +39,10 @@ read = { log = '^has (\d+)' }
     return here(words);
   }
 
-  std::string file(const std::string& name) const { return text_of(folder_.path(name)); }
+  std::string file(const std::string& name) const { return text_of(directory_.path(name)); }
   nlohmann::json json(const std::string& name) const { return nlohmann::json::parse(file(name)); }
 
-  Folder folder_;
+  Folder directory_;
 };
 
 }  // namespace hearsay::cli

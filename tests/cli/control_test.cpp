@@ -114,8 +114,8 @@ TEST_F(Control, AllFaultsAreReplacedAtOnce) {
 
 /// A run that is judged can be watched, but not changed.
 TEST(RunOnAPage, ShowsItAndLetsNobodyChangeIt) {
-  const Folder folder;
-  Process run({"run", folder.write("it.toml", "cluster.nodes = 5\n"), "--page"});
+  const Folder directory;
+  Process run({"run", directory.write("it.toml", "cluster.nodes = 5\n"), "--page"});
   run.wait_for("/\n");
   const std::string& address = run.errors();
   const auto port = static_cast<std::uint16_t>(std::stoi(address.substr(address.find("127.0.0.1:") + 10)));
@@ -179,8 +179,8 @@ TEST(ControlAtTheStart, BadAddressesAndTokensAreRefused) {
 }
 
 TEST(ControlAtTheStart, ItsTokenMayComeFromAFileOrTheEnvironment) {
-  const Folder folder;
-  const std::string file = folder.write("token", "secret\n");
+  const Folder directory;
+  const std::string file = directory.write("token", "secret\n");
   const auto lets_in = [](std::vector<std::string> options, const Surroundings& surroundings) {
     const std::uint16_t port = testing::free_ports(1);
     options.insert(options.begin(),
@@ -192,9 +192,9 @@ TEST(ControlAtTheStart, ItsTokenMayComeFromAFileOrTheEnvironment) {
   };
   EXPECT_TRUE(lets_in({"--control-token-file", file}, {}));
   EXPECT_TRUE(lets_in({}, {.environment = {"HEARSAY_CONTROL_TOKEN=secret"}}));
-  EXPECT_FALSE(lets_in({"--control-token-file", folder.write("other", "else")},
+  EXPECT_FALSE(lets_in({"--control-token-file", directory.write("other", "else")},
                        {.environment = {"HEARSAY_CONTROL_TOKEN=secret"}}));
-  EXPECT_EQ(hearsay({"up", "--control", "0", "--control-token-file", folder.path("none")}).exit_code, 64);
+  EXPECT_EQ(hearsay({"up", "--control", "0", "--control-token-file", directory.path("none")}).exit_code, 64);
 }
 
 TEST(ControlAtTheStart, ATakenPortEndsWith69) {

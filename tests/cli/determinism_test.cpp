@@ -147,8 +147,8 @@ TEST(Checked, WhatIsInterruptedIsNotCompared) {
 }
 
 TEST(CheckDeterminism, PassesInEveryDeterministicWorldAndIsRefusedInOthers) {
-  const Folder folder;
-  const std::string file = folder.write("it.toml", quick());
+  const Folder directory;
+  const std::string file = directory.write("it.toml", quick());
   for (const runner::WorldKind& world : runner::worlds()) {
     const Ended ended =
         hearsay({"run", file, "--world", std::string(world.name), "--repeat", "3", "--check-determinism"});

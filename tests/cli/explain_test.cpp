@@ -40,7 +40,7 @@ for = "4s"
 class Explain : public ::testing::Test {
  protected:
   std::string explain(std::vector<std::string> options, const std::string& text = kHard) {
-    options.insert(options.begin(), {"explain", folder_.write("it.toml", text)});
+    options.insert(options.begin(), {"explain", directory_.write("it.toml", text)});
     const Ended ended = hearsay(options);
     EXPECT_EQ(ended.exit_code, 0) << ended.err;
     return ended.out;
@@ -49,14 +49,14 @@ class Explain : public ::testing::Test {
   /// The versions that a run loses, as the text lists them.
   std::string lost(std::vector<std::string> options) {
     options.insert(options.begin(),
-                   {"run", folder_.write("it.toml", kHard), "--world", "sim", "--json", "-"});
+                   {"run", directory_.write("it.toml", kHard), "--world", "sim", "--json", "-"});
     const Json result = Json::parse(hearsay(options).out);
     std::vector<int> versions;
     for (const Json& version : result["lost_versions"]) versions.push_back(version["version"]);
     return fmt::format("{}", fmt::join(versions, ", "));
   }
 
-  Folder folder_;
+  Folder directory_;
 };
 
 // Each remedy in the text must have the stated effect when a run uses it.
@@ -102,7 +102,7 @@ TEST_F(Explain, TriesTheParametersOfSwim) {
 
 TEST_F(Explain, APassOfOneSeedSaysSoAndCompareCountsTheOthers) {
   const std::string file =
-      folder_.write("it.toml", "world = 'sim'\ncluster.nodes = 10\n[[expect]]\nthat = 'lost == 0'\n");
+      directory_.write("it.toml", "world = 'sim'\ncluster.nodes = 10\n[[expect]]\nthat = 'lost == 0'\n");
   EXPECT_THAT(hearsay({"run", file}).out, HasSubstr("other seeds may fail"));
   EXPECT_THAT(hearsay({"run", file, "--repeat", "20"}).out, Not(HasSubstr("other seeds may fail")));
   EXPECT_THAT(hearsay({"compare", file, "--loss", "0,100%", "--repeat", "20"}).out,
@@ -132,7 +132,7 @@ TEST_F(Explain, TriesFaultsTogetherOnlyIfOneIsNotEnough) {
 
 TEST_F(Explain, ShrinksAScenarioWithoutVersions) {
   const Ended ended =
-      hearsay({"shrink", folder_.write("small.toml", "cluster.nodes = 20\n"), "--loss", "90%"});
+      hearsay({"shrink", directory_.write("small.toml", "cluster.nodes = 20\n"), "--loss", "90%"});
   EXPECT_EQ(ended.exit_code, 0) << ended.err;
   EXPECT_THAT(ended.out, HasSubstr("versions = 1\n"));
 }
@@ -189,7 +189,7 @@ probability = "100%"
 }
 
 TEST_F(Explain, AVersionThatIsNotPublishedIsRefused) {
-  EXPECT_EQ(hearsay({"explain", folder_.write("it.toml", kHard), "--version", "31"}).exit_code, 64);
+  EXPECT_EQ(hearsay({"explain", directory_.write("it.toml", kHard), "--version", "31"}).exit_code, 64);
 }
 
 }  // namespace

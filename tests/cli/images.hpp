@@ -19,7 +19,7 @@ class WithImages : public WithServers {
   /// Runs a shell command in the folder, and returns its status.
   int shell(const std::string& line) const {
     // NOLINTNEXTLINE(bugprone-command-processor,cert-env33-c,concurrency-mt-unsafe)
-    return std::system(("cd '" + folder_.path("") + "' && " + line).c_str());
+    return std::system(("cd '" + directory_.path("") + "' && " + line).c_str());
   }
 
   void make_image(const std::string& quirks = "", const std::string& file = "box.tar") const {
@@ -28,32 +28,32 @@ class WithImages : public WithServers {
 
   /// Builds the server "peer", which the quirk "adds=peer" puts into an image.
   void build_peer() const {
-    folder_.write("peer.c", kSourceOfPeer);
+    directory_.write("peer.c", kSourceOfPeer);
     ASSERT_EQ(shell("musl-gcc -g -static -o peer peer.c"), 0);
   }
 
   /// Writes a script that stands for Docker or skopeo. It notes its arguments in the file "calls".
   void write_tool(const std::string& name, const std::string& script) const {
     std::filesystem::permissions(
-        folder_.write(name, "#!/bin/sh\nPATH=/usr/bin:/bin\necho \"$*\" >>calls\n" + script),
+        directory_.write(name, "#!/bin/sh\nPATH=/usr/bin:/bin\necho \"$*\" >>calls\n" + script),
         std::filesystem::perms::owner_all);
   }
 
   /// Hearsay has its own cache, and finds only the tools in the folder.
   Surroundings surroundings() const {
-    return {.environment = {"XDG_CACHE_HOME=" + folder_.path("cache"), "COLUMNS=1000", "OF_CALLER=seen",
-                            "PATH=" + folder_.path("")},
-            .folder = folder_.path("")};
+    return {.environment = {"XDG_CACHE_HOME=" + directory_.path("cache"), "COLUMNS=1000", "OF_CALLER=seen",
+                            "PATH=" + directory_.path("")},
+            .directory = directory_.path("")};
   }
 
   /// The services n1 and n2 run `start`, and then call each other once a second. `more` continues their keys.
   void write_compose(const std::string& start, const std::string& more = "",
                      const std::string& others = "") const {
-    folder_.write(
+    directory_.write(
         "node.sh",
         start +
             "\nhttpd -p 80 -h /tmp\nwhile sleep 1; do wget -q -O- http://n1 http://n2 2>/dev/null; done\n");
-    folder_.write("compose.yaml",
+    directory_.write("compose.yaml",
                   "services:\n  n1: &node\n    image: box.tar\n    volumes: ['./node.sh:/node.sh']\n    "
                   "entrypoint: [sh, /node.sh]\n" +
                       more + "  n2: *node\n" + others);
@@ -66,7 +66,7 @@ class WithImages : public WithServers {
   }
 
   Ended run_only_with(const std::string& keys, const std::vector<std::string>& more = {}) const {
-    return run(folder_.write("it.toml",
+    return run(directory_.write("it.toml",
                              "extends = 'compose.yaml'\nrun.length = '10s'\nclients.quiet = '10s'\n" + keys),
                more);
   }
@@ -77,7 +77,7 @@ class WithImages : public WithServers {
   }
 
   std::string log_of(int node) const {
-    return text_of(folder_.path("logs/n" + std::to_string(node) + ".log"));
+    return text_of(directory_.path("logs/n" + std::to_string(node) + ".log"));
   }
 };
 

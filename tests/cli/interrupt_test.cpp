@@ -22,12 +22,12 @@ using Json = nlohmann::json;
 
 class InterruptedRun : public ::testing::TestWithParam<int> {
  protected:
-  Folder folder_;
+  Folder directory_;
 };
 
 TEST_P(InterruptedRun, EndsWith130AndPartialResults) {
   const std::uint16_t port = testing::free_ports(4);
-  Process run({"run", folder_.write("it.toml", endless()), "--json", "-", "--set",
+  Process run({"run", directory_.write("it.toml", endless()), "--json", "-", "--set",
                fmt::format("cluster.start_port={}", port)});
   run.wait_for("seed 1");
   run.signal(GetParam());
@@ -45,8 +45,8 @@ INSTANTIATE_TEST_SUITE_P(Signal, InterruptedRun, ::testing::Values(SIGINT, SIGTE
                          [](const auto& test) { return std::string("Signal") + std::to_string(test.param); });
 
 TEST(Interrupted, WhatComesAfterItIsNotRun) {
-  const Folder folder;
-  const std::string file = folder.write("it.toml", endless());
+  const Folder directory;
+  const std::string file = directory.write("it.toml", endless());
   Process run({"run", file, file, "--repeat", "2", "--json", "-"});
   run.wait_for("seed 1");
   run.signal(SIGINT);
@@ -58,11 +58,11 @@ TEST(Interrupted, WhatComesAfterItIsNotRun) {
 
 /// Nobody reads the results, so hearsay hangs while it writes them. Only the second ^C can end it.
 TEST(Interrupted, ASecondInterruptEndsItAtOnce) {
-  const Folder folder;
+  const Folder directory;
   std::string text = endless();
   for (int i = 0; i < 100; ++i)
     text += fmt::format("[[fault]]\nname = \"fault {}\"\nkind = \"drop\"\nprobability = 0.01\n", i);
-  Process run({"run", folder.write("it.toml", text), "--json", "-"}, {.narrow = true});
+  Process run({"run", directory.write("it.toml", text), "--json", "-"}, {.narrow = true});
   run.wait_for("seed 1");
   run.signal(SIGINT);
   run.wait_until_stdout_is_full();
@@ -75,9 +75,9 @@ TEST(Interrupted, ASecondInterruptEndsItAtOnce) {
 
 /// Interrupts hearsay before its first run, while it hangs in its first line of output, which nobody reads.
 Ended interrupted_early(const std::string& scenario, std::vector<std::string> options) {
-  const Folder folder;
-  const std::string second = folder.write("second.toml", quick());
-  options.insert(options.begin(), {"run", folder.write("first.toml", scenario), second, "--set",
+  const Folder directory;
+  const std::string second = directory.write("second.toml", quick());
+  options.insert(options.begin(), {"run", directory.write("first.toml", scenario), second, "--set",
                                    "name=" + std::string(8000, 'x')});
   Process run(options, {.narrow = true});
   run.wait_until_stdout_is_full();
@@ -99,10 +99,10 @@ TEST(Interrupted, AnInterruptBeatsATimeout) {
 }
 
 TEST(Interrupted, ANamedPipeThatNobodyReadsIsGivenUp) {
-  const Folder folder;
-  const std::string pipe = folder.path("pipe");
+  const Folder directory;
+  const std::string pipe = directory.path("pipe");
   ASSERT_EQ(mkfifo(pipe.c_str(), 0600), 0);
-  Process run({"run", folder.write("it.toml", quick()), "--quiet", "--json", pipe});
+  Process run({"run", directory.write("it.toml", quick()), "--quiet", "--json", pipe});
   run.wait_for("100%");
   run.signal(SIGINT);
   EXPECT_THAT(run.wait().err, HasSubstr("cannot write " + pipe));

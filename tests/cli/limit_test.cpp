@@ -25,7 +25,7 @@ class LimitTest : public ::testing::Test {
   Ended limit(std::vector<std::string> options, const std::string& more = "") {
     const std::string text =
         "world = \"sim\"\ncluster.nodes = 50\npublish = { versions = 20, deadline = \"60s\" }\n" + more;
-    options.insert(options.begin(), {"limit", folder_.write("it.toml", text)});
+    options.insert(options.begin(), {"limit", directory_.write("it.toml", text)});
     return hearsay(options);
   }
 
@@ -34,7 +34,7 @@ class LimitTest : public ::testing::Test {
     return Json::parse(limit(options, more).out);
   }
 
-  Folder folder_;
+  Folder directory_;
 };
 
 /// "21.35%" as 0.2135.
@@ -105,7 +105,7 @@ TEST_F(LimitTest, TheTextHasALineForEachRowAndTheAnswer) {
 }
 
 TEST_F(LimitTest, AnInterruptedSearchShowsWhatItTried) {
-  Process search({"limit", folder_.write("endless.toml", endless()), "--world", "live", "--loss", "0..70%",
+  Process search({"limit", directory_.write("endless.toml", endless()), "--world", "live", "--loss", "0..70%",
                   "--until", "commit_rate >= 99%"});
   search.wait_for(" to ");
   search.signal(SIGINT);
@@ -132,9 +132,9 @@ TEST_F(LimitTest, BadInputEndsWith64AndStartsNothing) {
 }
 
 TEST(LimitNotes, NameAFaultThatNeverStarted) {
-  const Folder folder;
+  const Folder directory;
   const Ended ended = hearsay({"limit", "--loss=0,90%",
-                               folder.write("it.toml",
+                               directory.write("it.toml",
                                             "cluster.nodes = 5\npublish.deadline = '9s'\n"
                                             "fault = [{ name = 'split', kind = 'partition', between = [0, "
                                             "1], at = '18.9s' }]\ngossip.interval = '1ms'\n")});

@@ -10,8 +10,8 @@ namespace hearsay::cli {
 class LoneServer : public ::testing::Test {
  protected:
   LoneServer() {
-    folder_.write("lone.sh", "echo \"has $* $API_TOKEN\"; printf 'up n%s\\n' 0 1 2; exec sleep 100000\n");
-    folder_.write("lone.toml", R"(cluster.nodes = 3
+    directory_.write("lone.sh", "echo \"has $* $API_TOKEN\"; printf 'up n%s\\n' 0 1 2; exec sleep 100000\n");
+    directory_.write("lone.toml", R"(cluster.nodes = 3
 run.length = "1s"
 clients.quiet = "1s"
 [nodes]
@@ -23,11 +23,11 @@ members = { log = '^up (\S+)', gone = '^down (\S+)' }
   }
 
   Ended here(const std::vector<std::string>& words, const std::vector<std::string>& variables = {}) const {
-    return hearsay(words, {.environment = variables, .folder = folder_.path("")});
+    return hearsay(words, {.environment = variables, .directory = directory_.path("")});
   }
-  std::string file(const std::string& name) const { return text_of(folder_.path(name)); }
+  std::string file(const std::string& name) const { return text_of(directory_.path(name)); }
 
-  Folder folder_;
+  Folder directory_;
 };
 
 }  // namespace hearsay::cli

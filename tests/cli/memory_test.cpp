@@ -22,9 +22,9 @@ constexpr const char* kManyAtOnce =
 /// Each of these scenarios needs more than a terabyte. The limit is 2 GiB, so that trials stay small on any
 /// machine.
 void expect_too_large(const std::string& text) {
-  const Folder folder;
+  const Folder directory;
   const Ended ended =
-      hearsay({"run", folder.write("huge.toml", kHugeCluster + text)}, {.most_memory = 2ULL << 30});
+      hearsay({"run", directory.write("huge.toml", kHugeCluster + text)}, {.most_memory = 2ULL << 30});
   EXPECT_EQ(ended.exit_code, 69);
   EXPECT_THAT(ended.err, ContainsRegex("100000000 nodes need about [0-9]{4,} GiB of memory"));
 }
@@ -32,14 +32,14 @@ void expect_too_large(const std::string& text) {
 TEST(TooLarge, IsASimulationWithTooManyMessagesOnTheirWay) { expect_too_large(kManyAtOnce); }
 
 TEST(TooLarge, IsToldByOtherCommandsAndByDryRuns) {
-  const Folder folder;
-  const std::string file = folder.write("huge.toml", std::string(kHugeCluster) + kManyAtOnce);
+  const Folder directory;
+  const std::string file = directory.write("huge.toml", std::string(kHugeCluster) + kManyAtOnce);
   const std::vector<std::vector<std::string>> commands = {
       {"explain", file},
       {"run", file, "--dry-run"},
       {"compare", file, "--loss=0,0.1", "--dry-run"},
-      {"sweep", file, "--loss=0,0.1", "--store", folder.path("it.db"), "--dry-run"},
-      {"check", file, "--update", "--baseline", folder.path("it.json"), "--dry-run"}};
+      {"sweep", file, "--loss=0,0.1", "--store", directory.path("it.db"), "--dry-run"},
+      {"check", file, "--update", "--baseline", directory.path("it.json"), "--dry-run"}};
   // A low limit makes the answer quick, but a sanitizer needs much memory of its own.
   const Surroundings limited = {.most_memory = testing::kSanitized ? 2ULL << 30 : 128ULL << 20};
   for (const auto& command : commands) {
@@ -61,8 +61,8 @@ fault = [{ name = "frozen", kind = "pause", nodes = "50000000..99999999", for = 
 
 /// Each node tells only one other node, so a version reaches few nodes, and needs little memory.
 TEST(LargeSimulation, RunsIfItsVersionsHardlySpread) {
-  const Folder folder;
-  const std::string file = folder.write("thin.toml", R"(
+  const Folder directory;
+  const std::string file = directory.write("thin.toml", R"(
 world = "sim"
 cluster.nodes = 1000000
 gossip = { fanout = 1, rounds = 1, interval = "5s" }
@@ -79,12 +79,12 @@ class With256MiB : public ::testing::Test {
   }
 
   Ended run(const std::string& text, std::vector<std::string> options = {}) const {
-    options.insert(options.begin(), {"run", folder_.write("it.toml", "world = \"sim\"\n" + text)});
+    options.insert(options.begin(), {"run", directory_.write("it.toml", "world = \"sim\"\n" + text)});
     return hearsay(options, {.most_memory = 256 << 20});
   }
 
  private:
-  Folder folder_;
+  Folder directory_;
 };
 
 /// One version only, but each node has hundreds of messages on their way: 125 MiB for 600 nodes, 3 GiB for

@@ -31,8 +31,8 @@ class Output : public ::testing::Test {
     return hearsay(options);
   }
 
-  Folder folder_;
-  std::string file_ = folder_.write("it.toml", quick());
+  Folder directory_;
+  std::string file_ = directory_.write("it.toml", quick());
 };
 
 TEST_F(Output, JsonOnStdoutSendsTheTextToStderr) {
@@ -50,8 +50,8 @@ TEST_F(Output, CsvHasARowAVersion) {
 }
 
 TEST_F(Output, FilesGetWhatIsAskedFor) {
-  const std::string json = folder_.path("result.json");
-  const std::string csv = folder_.write("result.csv", "replaced");
+  const std::string json = directory_.path("result.json");
+  const std::string csv = directory_.write("result.csv", "replaced");
   const Ended ended = run({"--json", json, "--csv", csv});
   EXPECT_EQ(ended.exit_code, 0);
   EXPECT_THAT(ended.out, HasSubstr("verdict: pass"));
@@ -60,7 +60,7 @@ TEST_F(Output, FilesGetWhatIsAskedFor) {
 }
 
 TEST_F(Output, HtmlIsThePageOfOneScenario_OrTheIndexOfASuite) {
-  const std::string page = folder_.path("page.html");
+  const std::string page = directory_.path("page.html");
   EXPECT_EQ(run({"--html", page}).exit_code, 0);
   EXPECT_THAT(text_of(page), AllOf(StartsWith("<!doctype html>"), HasSubstr("id=\"recording\">")));
   EXPECT_EQ(run({file_, "--html", page}).exit_code, 0);
@@ -68,7 +68,7 @@ TEST_F(Output, HtmlIsThePageOfOneScenario_OrTheIndexOfASuite) {
 }
 
 TEST_F(Output, JunitHasACaseAnExpectation) {
-  const std::string file = folder_.write("failing.toml", quick("[[expect]]\nthat = \"lost > 0\"\n"));
+  const std::string file = directory_.write("failing.toml", quick("[[expect]]\nthat = \"lost > 0\"\n"));
   const Ended ended = hearsay({"run", file, "--world", "sim", "--junit", "-"});
   EXPECT_EQ(ended.exit_code, 1);
   EXPECT_THAT(testing::junit_violations(ended.out), IsEmpty());
@@ -94,7 +94,7 @@ TEST_F(Output, MarkdownIsForTheSummaryOfAJob) {
 }
 
 TEST_F(Output, GitHubIsToldByAnnotationsWhereItRunsThis) {
-  const std::string file = folder_.write("failing.toml", quick("[[expect]]\nthat = \"lost > 0\"\n"));
+  const std::string file = directory_.write("failing.toml", quick("[[expect]]\nthat = \"lost > 0\"\n"));
   const std::string annotation = "\n::error file=" + file + ",line=";
   const Surroundings actions = {.environment = {"GITHUB_ACTIONS=true"}};
   EXPECT_THAT(hearsay({"run", file, "--world", "sim"}, actions).out, HasSubstr(annotation));
@@ -105,7 +105,7 @@ TEST_F(Output, GitHubIsToldByAnnotationsWhereItRunsThis) {
 }
 
 TEST_F(Output, GitHubIsToldWhereAScenarioIsWrong) {
-  const std::string file = folder_.write("wrong.toml", "[cluster]\nnodes = 0\n");
+  const std::string file = directory_.write("wrong.toml", "[cluster]\nnodes = 0\n");
   const Ended ended = hearsay({"run", file}, {.environment = {"GITHUB_ACTIONS=true"}});
   EXPECT_EQ(ended.exit_code, 64);
   EXPECT_THAT(ended.err, HasSubstr("\n::error file=" + file + ",line=2,col=9,title=hearsay::"));
@@ -123,19 +123,19 @@ TEST_F(Output, NoProgressAndNoColourWhereThereIsNoTerminal) {
 }
 
 TEST_F(Output, NeverReplacesAScenarioOfTheCommand) {
-  const std::string scenario = folder_.write("mine.toml", quick());
-  const Ended ended = hearsay({"run", scenario, "--json", folder_.path("./mine.toml")});
+  const std::string scenario = directory_.write("mine.toml", quick());
+  const Ended ended = hearsay({"run", scenario, "--json", directory_.path("./mine.toml")});
   EXPECT_EQ(ended.exit_code, 64);
   EXPECT_THAT(ended.err, HasSubstr("this command needs this file"));
   EXPECT_EQ(text_of(scenario), quick());
 }
 
 TEST_F(Output, NeverReplacesWhatAScenarioExtends) {
-  const std::string base = folder_.write("base.toml", quick());
-  folder_.write("middle.toml", "extends = \"base.toml\"\n");
-  const std::string scenario = folder_.write("mine.toml", "extends = \"middle.toml\"\n");
+  const std::string base = directory_.write("base.toml", quick());
+  directory_.write("middle.toml", "extends = \"base.toml\"\n");
+  const std::string scenario = directory_.write("mine.toml", "extends = \"middle.toml\"\n");
   for (const char* option : {"--json", "--csv", "--trace"}) {
-    const Ended ended = hearsay({"run", scenario, option, folder_.path("./base.toml")});
+    const Ended ended = hearsay({"run", scenario, option, directory_.path("./base.toml")});
     EXPECT_EQ(ended.exit_code, 64) << option;
     EXPECT_THAT(ended.err, HasSubstr("this command needs this file")) << option;
     EXPECT_EQ(text_of(base), quick()) << option;
@@ -144,69 +144,69 @@ TEST_F(Output, NeverReplacesWhatAScenarioExtends) {
 
 TEST_F(Output, OneFileTakesOneOutput) {
   for (const char* option : {"--csv", "--trace"}) {
-    const Ended ended = run({"--json", folder_.path("both"), option, folder_.path("./both")});
+    const Ended ended = run({"--json", directory_.path("both"), option, directory_.path("./both")});
     EXPECT_EQ(ended.exit_code, 64) << option;
     EXPECT_THAT(ended.err, HasSubstr("two outputs cannot go to the same file")) << option;
-    EXPECT_FALSE(std::filesystem::exists(folder_.path("both"))) << option;
+    EXPECT_FALSE(std::filesystem::exists(directory_.path("both"))) << option;
   }
 }
 
 TEST_F(Output, OneFileTakesOneOutputUnderWhateverNames) {
-  std::filesystem::create_directory(folder_.path("folder"));
-  std::filesystem::create_symlink("folder", folder_.path("link"));
-  std::filesystem::create_symlink("file", folder_.path("alias"));
+  std::filesystem::create_directory(directory_.path("folder"));
+  std::filesystem::create_symlink("folder", directory_.path("link"));
+  std::filesystem::create_symlink("file", directory_.path("alias"));
   for (const auto& [json, csv] :
        {std::pair("file", "./file"), std::pair("folder/file", "link/file"), std::pair("file", "alias")}) {
-    const Ended ended = hearsay({"run", file_, "--json", json, "--csv", csv}, {.folder = folder_.path("")});
+    const Ended ended = hearsay({"run", file_, "--json", json, "--csv", csv}, {.directory = directory_.path("")});
     EXPECT_EQ(ended.exit_code, 64) << csv;
     EXPECT_THAT(ended.err, HasSubstr("two outputs cannot go to the same file")) << csv;
-    EXPECT_FALSE(std::filesystem::exists(folder_.path(json))) << json;
+    EXPECT_FALSE(std::filesystem::exists(directory_.path(json))) << json;
   }
-  EXPECT_TRUE(std::filesystem::is_symlink(folder_.path("alias")));
+  EXPECT_TRUE(std::filesystem::is_symlink(directory_.path("alias")));
 }
 
 TEST_F(Output, AFileBehindADescriptorKeepsWhatOthersWrite) {
   for (const std::string option :
        {"--json /dev/stdout >&3", "--json /dev/fd/3", "--trace /dev/stderr 2>&3"}) {
-    const std::string line = "cd " + folder_.path("") +
+    const std::string line = "cd " + directory_.path("") +
                              "; exec 3>log >other 2>&1; echo before >&3; " HEARSAY_PROGRAM
                              " run it.toml --world sim " +
                              option + " && echo after >&3";
     // NOLINTNEXTLINE(bugprone-command-processor,cert-env33-c,concurrency-mt-unsafe)
     ASSERT_EQ(std::system(line.c_str()), 0) << option;
-    EXPECT_THAT(text_of(folder_.path("log")),
+    EXPECT_THAT(text_of(directory_.path("log")),
                 AllOf(StartsWith("before\n{"), ::testing::EndsWith("}\nafter\n")))
         << option;
   }
 }
 
 TEST_F(Output, AFileThatCannotBeReplacedIsOverwritten) {
-  const std::string json = folder_.write("result.json", "old");
-  ASSERT_EQ(chmod(folder_.path("").c_str(), 0500), 0);
+  const std::string json = directory_.write("result.json", "old");
+  ASSERT_EQ(chmod(directory_.path("").c_str(), 0500), 0);
   const Ended ended = hearsay({"run", file_, "--world", "sim", "--json", json},
                               {.without_capabilities = geteuid() == 0 ? "-dac_override" : ""});
-  ASSERT_EQ(chmod(folder_.path("").c_str(), 0700), 0);
+  ASSERT_EQ(chmod(directory_.path("").c_str(), 0700), 0);
   EXPECT_EQ(ended.exit_code, 0) << ended.err;
   EXPECT_THAT(text_of(json), StartsWith("{"));
 }
 
 TEST_F(Output, SoIsABaseline) {
-  const std::string baseline = folder_.path("baseline.json");
+  const std::string baseline = directory_.path("baseline.json");
   const auto update = [&](const std::string& runs) {
     return hearsay({"check", file_, "--update", "--repeat", runs, "--baseline", baseline},
                    {.without_capabilities = geteuid() == 0 ? "-dac_override" : ""});
   };
   ASSERT_EQ(update("40").exit_code, 0);
   const std::string before = text_of(baseline);
-  ASSERT_EQ(chmod(folder_.path("").c_str(), 0500), 0);
+  ASSERT_EQ(chmod(directory_.path("").c_str(), 0500), 0);
   const Ended ended = update("30");
-  ASSERT_EQ(chmod(folder_.path("").c_str(), 0700), 0);
+  ASSERT_EQ(chmod(directory_.path("").c_str(), 0700), 0);
   EXPECT_EQ(ended.exit_code, 0) << ended.err;
   EXPECT_NE(Json::parse(text_of(baseline)), Json::parse(before));
 }
 
 TEST_F(Output, AReplacedFileKeepsItsOwner) {
-  const std::string json = folder_.write("result.json", "old");
+  const std::string json = directory_.write("result.json", "old");
   const uid_t owner = chown(json.c_str(), 4100, 4100) == 0 ? 4100 : geteuid();
   EXPECT_EQ(run({"--world", "sim", "--json", json}).exit_code, 0);
   struct stat is = {};
@@ -215,7 +215,7 @@ TEST_F(Output, AReplacedFileKeepsItsOwner) {
 }
 
 TEST_F(Output, ANamedPipeGivesItsReaderTheWhole) {
-  const std::string pipe = folder_.path("pipe");
+  const std::string pipe = directory_.path("pipe");
   ASSERT_EQ(mkfifo(pipe.c_str(), 0600), 0);
   Process run({"run", file_, "--json", pipe});
   EXPECT_EQ(Json::parse(text_of(pipe))["scenario"], "it");
@@ -223,7 +223,7 @@ TEST_F(Output, ANamedPipeGivesItsReaderTheWhole) {
 }
 
 TEST_F(Output, AFullStdoutEndsWith69AndLosesNoFile) {
-  const std::string json = folder_.path("result.json");
+  const std::string json = directory_.path("result.json");
   const Ended ended = hearsay({"run", file_, "--json", json}, {.out = "/dev/full"});
   EXPECT_EQ(ended.exit_code, 69);
   EXPECT_EQ(ended.err, "cannot write to standard output: No space left on device\n");
@@ -232,7 +232,7 @@ TEST_F(Output, AFullStdoutEndsWith69AndLosesNoFile) {
 
 TEST_F(Output, AReaderThatLeavesLosesNoFile) {
   for (const char* world : {"sim", "live"}) {
-    const std::string json = folder_.path(world);
+    const std::string json = directory_.path(world);
     Process run({"run", file_, "--world", world, "--json", json});
     run.hang_up();
     const Ended ended = run.wait();
@@ -251,8 +251,8 @@ TEST_F(Output, OneStdoutTakesOneOutput) {
 }
 
 TEST_F(Output, AFileThatCannotBeWrittenIsSaidBeforeAnythingStarts) {
-  for (const std::string& name : {folder_.path("no/such/folder.json"), folder_.path(""),
-                                  folder_.path(std::string(300, 'x')), file_ + "/below"}) {
+  for (const std::string& name : {directory_.path("no/such/folder.json"), directory_.path(""),
+                                  directory_.path(std::string(300, 'x')), file_ + "/below"}) {
     const Ended ended = run({"--json", name});
     EXPECT_EQ(ended.exit_code, 64) << name;
     EXPECT_THAT(ended.err, HasSubstr("cannot be written")) << name;
@@ -261,7 +261,7 @@ TEST_F(Output, AFileThatCannotBeWrittenIsSaidBeforeAnythingStarts) {
 }
 
 TEST_F(Output, BadUsageWritesNoFile) {
-  const std::string json = folder_.path("result.json");
+  const std::string json = directory_.path("result.json");
   EXPECT_EQ(run({"--json", json, "--set", "gossip.fanout=5"}).exit_code, 64);
   EXPECT_FALSE(std::filesystem::exists(json));
 }

@@ -62,7 +62,7 @@ std::vector<std::string> command_for(const std::vector<std::string>& arguments,
     words.insert(words.end(), {"setpriv", "--bounding-set", surroundings.without_capabilities});
   if (surroundings.leads_group) words.emplace_back("setsid");
   words.emplace_back("env");
-  if (!surroundings.folder.empty()) words.push_back("--chdir=" + surroundings.folder);
+  if (!surroundings.directory.empty()) words.push_back("--chdir=" + surroundings.directory);
   for (const char* name : {"NUM_GOROUTINES", "START_PORT", "NUM_NODES_TO_SEND", "SEND_INTERVAL", "NO_COLOR",
                            "TERM", "GITHUB_ACTIONS"})
     words.insert(words.end(), {"--unset", name});

@@ -38,7 +38,7 @@ std::vector<std::string> lines_of(const std::string& text);
 
 struct Surroundings {
   std::vector<std::string> environment = {};  ///< NAME=VALUE, added to the environment of the tests
-  std::string folder = {};                    ///< its working directory; empty: that of the tests
+  std::string directory = {};                    ///< its working directory; empty: that of the tests
   std::uint64_t most_files = 0;               ///< how many files it may open; 0: as the tests
   std::uint64_t most_bytes = 0;               ///< how large a file it may write; 0: as the tests
   std::uint64_t most_memory = 0;              ///< `ulimit -m`, in bytes; 0: as the tests

@@ -37,8 +37,8 @@ command = '{}'
 }
 
 Ended run_program(const std::string& command, const std::string& more = "") {
-  const Folder folder;
-  const std::string file = folder.write("it.toml", with_program(command, more));
+  const Folder directory;
+  const std::string file = directory.write("it.toml", with_program(command, more));
   return Process({"run", file}).wait();
 }
 
@@ -93,8 +93,8 @@ INSTANTIATE_TEST_SUITE_P(All, Flaws,
 // This counter sends each number once, and adds all that arrives. So a copy counts twice, and a loss not at
 // all.
 TEST(Programs, ThatCountWrongAreToldTheRightSum) {
-  const Folder folder;
-  const std::string node = folder.write("node.py", R"(
+  const Folder directory;
+  const std::string node = directory.write("node.py", R"(
 import json, sys
 def say(to, **body): print(json.dumps({"src": got["dest"], "dest": to, "body": body}), flush=True)
 value = 0
@@ -113,7 +113,7 @@ publish = {{ versions = 1, interval = "20ms", deadline = "200ms" }}
 fault = [{{ name = "it", kind = "{}", probability = 1.0 }}]
 )",
                                              node, fault);
-    return hearsay({"shrink", folder.write("it.toml", scenario)}).out;
+    return hearsay({"shrink", directory.write("it.toml", scenario)}).out;
   };
   EXPECT_THAT(
       story_with("duplicate"),
@@ -143,21 +143,21 @@ for line in sys.stdin:
 
 // Maelstrom's library for Go ends a program that receives a message without a handler.
 TEST(Programs, AreTriedThoughTheyDieOfQuestions) {
-  const Folder folder;
-  const std::string dies = folder.write("dies.py", counter_that("sys.exit('no handler')"));
-  const std::string file = folder.path("it.toml");
+  const Folder directory;
+  const std::string dies = directory.write("dies.py", counter_that("sys.exit('no handler')"));
+  const std::string file = directory.path("it.toml");
   EXPECT_EQ(Process({"init", "--node", "python3 " + dies, file}).wait().exit_code, 0);
   EXPECT_THAT(text_of(file), HasSubstr("workload = \"g-counter\""));
-  const std::string floods = folder.write("floods.py", counter_that("while True: print('hello' * 1000)"));
-  EXPECT_EQ(Process({"init", "--node", "python3 " + floods, folder.path("two.toml")}).wait().exit_code, 0);
+  const std::string floods = directory.write("floods.py", counter_that("while True: print('hello' * 1000)"));
+  EXPECT_EQ(Process({"init", "--node", "python3 " + floods, directory.path("two.toml")}).wait().exit_code, 0);
 }
 
 // The first program answers every message, even those that only broadcast programs understand. The second one
 // needs the service seq-kv to add.
 TEST(Programs, AreTakenForWhatTheyDoAndNotForWhatTheySay) {
-  const Folder folder;
-  const std::string agrees = folder.write("agrees.py", counter_that("pass"));
-  const std::string asks = folder.write("asks.py", R"(
+  const Folder directory;
+  const std::string agrees = directory.write("agrees.py", counter_that("pass"));
+  const std::string asks = directory.write("asks.py", R"(
 import json, sys
 for line in sys.stdin:
     asked = json.loads(line)
@@ -206,8 +206,8 @@ for line in sys.stdin:
 
 // Node 4 needs longer to start than the others. It must get their greetings nevertheless.
 TEST(Programs, MayGreetOthersThatStartLater) {
-  const Folder folder;
-  const std::string node = folder.write("greets.py", talker(R"(if me == "n4": time.sleep(1)
+  const Folder directory;
+  const std::string node = directory.write("greets.py", talker(R"(if me == "n4": time.sleep(1)
         for node in nodes: say(node, type="hello"))",
                                                             "pass"));
   const Ended ended = run_program("python3 " + node);
@@ -216,8 +216,8 @@ TEST(Programs, MayGreetOthersThatStartLater) {
 
 // The script runs other programs first. Only if it finds the file does the node read it.
 TEST(Programs, MayStartInAnotherWayOnceTheyHaveFiles) {
-  const Folder folder;
-  const std::string node = folder.write("starts.py",
+  const Folder directory;
+  const std::string node = directory.write("starts.py",
                                         "import os, runpy, sys\n"
                                         "file = os.environ['NODE_DIR'] + '/versions'\n"
                                         "if sys.argv[1] == 'new' and os.path.exists(file): os.remove(file)\n"
@@ -245,21 +245,21 @@ TEST(Programs, AreJudgedEvenIfTheyMayStopByThemselves) {
 
 // Each node creates a file in a random folder that its script made. Two nodes in one folder would fail.
 TEST(Programs, HaveWhatTheirScriptGivesEachOfThem) {
-  const Folder folder;
-  const std::string node = folder.write("own.py",
+  const Folder directory;
+  const std::string node = directory.write("own.py",
                                         "import os, runpy, sys\n"
                                         "open(sys.argv[1] + '/mine', 'x')\n"
                                         "runpy.run_path('" +
                                             kExamples + "broadcast.py', run_name='__main__')\n");
   const Ended ended =
-      run_program(fmt::format("D=$(mktemp -d -p {}); exec python3 {} $D", folder.path(""), node));
+      run_program(fmt::format("D=$(mktemp -d -p {}); exec python3 {} $D", directory.path(""), node));
   EXPECT_EQ(ended.exit_code, 0) << ended.out << ended.err;
 }
 
 // With five nodes the program works. Among three, it computes for ever after the first version.
 TEST(Programs, ThatComputeForEverFail) {
-  const Folder folder;
-  const std::string node = folder.write("loops.py", R"(import io, json, runpy, sys
+  const Folder directory;
+  const std::string node = directory.write("loops.py", R"(import io, json, runpy, sys
 class Lines(io.TextIOBase):
     few = False
     def __iter__(self):
@@ -276,8 +276,8 @@ class Lines(io.TextIOBase):
 sys.stdin = Lines()
 runpy.run_path(')" + kExamples + R"(broadcast.py', run_name='__main__')
 )");
-  const std::string five = folder.write("five.toml", with_program("python3 " + node));
-  const std::string three = folder.write(
+  const std::string five = directory.write("five.toml", with_program("python3 " + node));
+  const std::string three = directory.write(
       "three.toml",
       "extends = \"five.toml\"\ncluster.nodes = 3\npublish.versions = 1\nnodes.hangs_after = '2s'\n");
   const Ended ended = Process({"run", five, three}).wait();
@@ -287,8 +287,8 @@ runpy.run_path(')" + kExamples + R"(broadcast.py', run_name='__main__')
 
 // Real time cannot end the loop of a single thread.
 TEST(Programs, ThatLoopInTheirOnlyThreadFailInTheirFirstRun) {
-  const Folder folder;
-  const std::string node = folder.write("loops.py", R"(import json, sys
+  const Folder directory;
+  const std::string node = directory.write("loops.py", R"(import json, sys
 for line in sys.stdin:
     asked = json.loads(line)
     while asked["body"]["type"] == "broadcast":
@@ -296,7 +296,7 @@ for line in sys.stdin:
     body = {"type": asked["body"]["type"] + "_ok", "in_reply_to": asked["body"]["msg_id"], "messages": []}
     print(json.dumps({"src": asked["dest"], "dest": asked["src"], "body": body}), flush=True)
 )");
-  const std::string file = folder.write(
+  const std::string file = directory.write(
       "it.toml",
       "cluster.nodes = 1\npublish.versions = 1\nnodes.hangs_after = '1s'\nnodes.command = 'python3 " + node +
           "'\n");
@@ -307,25 +307,25 @@ for line in sys.stdin:
 
 // `shrink` reduces three nodes, five versions and two faults to two nodes, one version and one lost message.
 TEST(Programs, FailInTheSmallestScenario) {
-  const Folder folder;
+  const Folder directory;
   const std::string program = "python3 " + kExamples + "flawed.py never-again";
-  folder.write("it.toml", with_program(program, std::string(kMuchLost) + kAllCrash));
+  directory.write("it.toml", with_program(program, std::string(kMuchLost) + kAllCrash));
   const std::string file =
-      folder.write("three.toml", "extends = \"it.toml\"\ncluster.nodes = 3\npublish.versions = 5\n");
+      directory.write("three.toml", "extends = \"it.toml\"\ncluster.nodes = 3\npublish.versions = 5\n");
   const Ended small = Process({"shrink", file}).wait();
   EXPECT_EQ(small.exit_code, 0) << small.err;
   for (const char* part :
        {"nodes = 2\n", "versions = 1\n", "limit = 1\n", "with write 1 to node", "A node should send"})
     EXPECT_THAT(small.out, HasSubstr(part));
   EXPECT_THAT(small.out, Not(HasSubstr("\"kill\"")));
-  EXPECT_EQ(Process({"run", folder.write("small.toml", small.out)}).wait().exit_code, 1);
+  EXPECT_EQ(Process({"run", directory.write("small.toml", small.out)}).wait().exit_code, 1);
 }
 
 // This program makes no mistake if there is only one version, or if no message is lost.
 TEST(Programs, ThatFailWhenTwoMessagesCrossAreShrunkToThose) {
-  const Folder folder;
+  const Folder directory;
   const std::string program = "python3 " + kExamples + "flawed.py crossing";
-  const Ended small = Process({"shrink", folder.write("it.toml", with_program(program, kMuchLost))}).wait();
+  const Ended small = Process({"shrink", directory.write("it.toml", with_program(program, kMuchLost))}).wait();
   EXPECT_THAT(small.out, HasSubstr("nodes = 2\n"));
   EXPECT_THAT(small.out, HasSubstr("versions = 2\n"));
   EXPECT_THAT(small.out, HasSubstr("with write 1 to node"));
@@ -334,8 +334,8 @@ TEST(Programs, ThatFailWhenTwoMessagesCrossAreShrunkToThose) {
 
 // If a node is killed soon after it learned a version, it may only have answered too early: another mistake.
 TEST(Programs, ThatForgetAllAreShrunkToFewVersionsThatWereKnownForLong) {
-  const Folder folder;
-  const std::string file = folder.path("it.toml");
+  const Folder directory;
+  const std::string file = directory.path("it.toml");
   const std::string program = "python3 " + kExamples + "flawed.py forgets";
   ASSERT_EQ(Process({"init", "--node", program, "--with", "crash", file}).wait().exit_code, 0);
   const Ended small = Process({"shrink", file}).wait();
@@ -374,12 +374,12 @@ TEST(Programs, DoNotBlameTheRecoveryPeriodForAFaultThatSettleEnded) {
 
 // Both programs run under the same faults. A program that fails in each of 17 runs is surely worse.
 TEST(Programs, AreHeldToOlderOnes) {
-  const Folder folder;
+  const Folder directory;
   const std::string good = "python3 " + kExamples + "durable.py";
   const std::string bad = "python3 " + kExamples + "flawed.py never-again";
-  const std::string file = folder.write("it.toml", with_program(bad, kMuchLost));
+  const std::string file = directory.write("it.toml", with_program(bad, kMuchLost));
   const std::string quick =
-      folder.write("quick.toml",
+      directory.write("quick.toml",
                    "extends = \"it.toml\"\ncluster.nodes = 2\n[publish]\nversions = 5\ninterval = "
                    "\"1ms\"\ndeadline = \"300ms\"\n");
   const Ended ended = Process({"check", quick, "--against", good, "--repeat", "17"}).wait();
@@ -390,10 +390,10 @@ TEST(Programs, AreHeldToOlderOnes) {
 
 // In real time, an unchanged program would look slower than its baseline.
 TEST(Programs, AreNotHeldToABaselineOfAnotherTime) {
-  const Folder folder;
-  const std::string file = folder.write("it.toml", with_program(HEARSAY_EXAMPLE_NODE));
+  const Folder directory;
+  const std::string file = directory.write("it.toml", with_program(HEARSAY_EXAMPLE_NODE));
   const auto check = [&](const std::string& option) {
-    return hearsay({"check", file, "--baseline", folder.path("it.json"), "--repeat", "1", option});
+    return hearsay({"check", file, "--baseline", directory.path("it.json"), "--repeat", "1", option});
   };
   ASSERT_EQ(check("--update").exit_code, 0);
   const Ended ended = check("--set=nodes.time=real");
@@ -403,16 +403,16 @@ TEST(Programs, AreNotHeldToABaselineOfAnotherTime) {
 
 // Two runs of half a minute must give the same figures. Even latencies are equal to the microsecond.
 TEST(Programs, GiveTheSameResultInVirtualTime) {
-  const Folder folder;
-  folder.write("short.toml", with_program("python3 " + kExamples + "durable.py",
+  const Folder directory;
+  directory.write("short.toml", with_program("python3 " + kExamples + "durable.py",
                                           "time = \"virtual\"\n[[fault]]\nname = \"loss\"\nkind = "
                                           "\"drop\"\nprobability = \"30%\"\n"));
   const std::string file =
-      folder.write("it.toml", "extends = \"short.toml\"\n[publish]\nversions = 30\ninterval = \"1s\"\n");
+      directory.write("it.toml", "extends = \"short.toml\"\n[publish]\nversions = 30\ninterval = \"1s\"\n");
   const auto result = [&] {
-    const Ended ended = Process({"run", file, "--json", folder.path("it.json")}).wait();
+    const Ended ended = Process({"run", file, "--json", directory.path("it.json")}).wait();
     EXPECT_EQ(ended.exit_code, 0) << ended.out << ended.err;
-    return text_of(folder.path("it.json"));
+    return text_of(directory.path("it.json"));
   };
   const std::string first = result();
   EXPECT_THAT(first, HasSubstr("processes in virtual time"));
@@ -421,8 +421,8 @@ TEST(Programs, GiveTheSameResultInVirtualTime) {
 
 // Some seeds fail. Hearsay runs the first of them again.
 TEST(Programs, GiveTheSameResultSideBySide) {
-  const Folder folder;
-  const std::string file = folder.write(
+  const Folder directory;
+  const std::string file = directory.write(
       "it.toml", with_program("python3 " + kExamples + "flawed.py never-again",
                               "[[fault]]\nname = \"loss\"\nkind = \"drop\"\nprobability = \"1%\"\n"));
   const auto result = [&](const char* jobs) {
@@ -437,9 +437,9 @@ TEST(Programs, GiveTheSameResultSideBySide) {
 TEST(Programs, MayBeSlow) {
   const std::string slow = "[[fault]]\nname = \"old\"\nkind = \"slow\"\nnodes = \"*\"\ndelay = \"100ms\"\n";
   const std::string late = "[[expect]]\nthat = \"commit_latency.min >= 100ms\"\n";
-  const Folder folder;
+  const Folder directory;
   const std::string file =
-      folder.write("it.toml", with_program("python3 " + kExamples + "broadcast.py", slow + late));
+      directory.write("it.toml", with_program("python3 " + kExamples + "broadcast.py", slow + late));
   const Ended ended =
       Process({"run", file, "--set", "publish.versions=5", "--set", "publish.interval=2s"}).wait();
   EXPECT_EQ(ended.exit_code, 0) << ended.out << ended.err;
@@ -448,8 +448,8 @@ TEST(Programs, MayBeSlow) {
 // A real server answers in real time, so programs that connect to one cannot have virtual time. On a busy
 // machine the result of a good program may be inconclusive (2), but never a failure (1).
 TEST(Programs, ThatTalkToOthersHaveRealTime) {
-  const Folder folder;
-  const std::string node = folder.write("node.py", fmt::format(R"(
+  const Folder directory;
+  const std::string node = directory.write("node.py", fmt::format(R"(
 import socket
 socket.socket().connect_ex(('127.0.0.1', 9))
 exec(open('{}durable.py').read())
@@ -465,8 +465,8 @@ exec(open('{}durable.py').read())
 }
 
 TEST(Programs, RunInNoSimulation) {
-  const Folder folder;
-  const std::string file = folder.write("it.toml", with_program("true"));
+  const Folder directory;
+  const std::string file = directory.write("it.toml", with_program("true"));
   EXPECT_THAT(Process({"run", file, "--world", "sim"}).wait().err, HasSubstr("programs cannot be simulated"));
   EXPECT_THAT(Process({"up", file}).wait().err, HasSubstr("cannot run programs"));
   EXPECT_THAT(run_program("true", std::string("time = \"real\"\n") + kSkew).err,
@@ -500,14 +500,14 @@ bool comes_true(const std::function<bool()>& holds) {
 TEST(Programs, LeaveNothingBehindHoweverHearsayEnds) {
   for (const int signal : {SIGKILL, SIGINT, SIGTERM}) {
     const std::string mark = fmt::format("HEARSAY_MARK={}-{}", getpid(), signal);
-    const Folder folder;
+    const Folder directory;
     const std::string nodes = "python3 " + kPrograms + "clinging.py " + kExamples + "durable.py";
-    const std::string file = folder.write("it.toml", with_program(nodes));
+    const std::string file = directory.write("it.toml", with_program(nodes));
     const std::string long_one =
-        folder.write("long.toml",
+        directory.write("long.toml",
                      "extends = \"it.toml\"\nnodes.pass_env = \"HEARSAY_MARK\"\n[publish]\nversions = "
                      "1000\ninterval = \"100ms\"\n");
-    const std::string files = folder.path("files");
+    const std::string files = directory.path("files");
     std::filesystem::create_directory(files);
     const Process hearsay({"run", long_one}, {.environment = {mark, "TMPDIR=" + files}});
     EXPECT_TRUE(comes_true([&] { return processes_with(mark) >= 15; }));

@@ -38,9 +38,9 @@ class Regressions : public ::testing::TestWithParam<Pair> {};
 
 TEST_P(Regressions, AreTheSameToCheckAndCompare) {
   const Pair& pair = GetParam();
-  const Folder folder;
-  const std::string file = folder.write("it.toml", kCluster + pair.rest);
-  const std::string baseline = folder.path("base.json");
+  const Folder directory;
+  const std::string file = directory.write("it.toml", kCluster + pair.rest);
+  const std::string baseline = directory.path("base.json");
   const auto check = [&](const std::string& value, const std::string& option) {
     return hearsay(
         {"check", file, "--baseline", baseline, "--set", pair.key + "=" + value, "--repeat", "300", option});

@@ -28,7 +28,7 @@ class RunCommand : public ::testing::Test {
  protected:
   /// Runs a scenario of this text.
   Ended run(const std::string& text, std::vector<std::string> options = {}) {
-    std::vector<std::string> arguments = {"run", folder_.write("it.toml", text)};
+    std::vector<std::string> arguments = {"run", directory_.write("it.toml", text)};
     arguments.insert(arguments.end(), options.begin(), options.end());
     return hearsay(arguments);
   }
@@ -38,14 +38,14 @@ class RunCommand : public ::testing::Test {
     return Json::parse(run(text, options).out);
   }
 
-  Folder folder_;
+  Folder directory_;
 };
 
 TEST_F(RunCommand, PassEndsWith0) {
   const Ended ended = run(quick("[[expect]]\nthat = \"lost == 0\"\n"));
   EXPECT_EQ(ended.exit_code, 0);
   EXPECT_THAT(ended.out,
-              AllOf(StartsWith(folder_.path("it.toml") + ": seed 1, 4 nodes (built-in, live), 5 versions\n"),
+              AllOf(StartsWith(directory_.path("it.toml") + ": seed 1, 4 nodes (built-in, live), 5 versions\n"),
                     HasSubstr("5 published: 5 committed, 0 lost"), HasSubstr("verdict: pass")));
   EXPECT_THAT(ended.err, IsEmpty());
 }
@@ -55,12 +55,12 @@ TEST_F(RunCommand, AFailedExpectationEndsWith1AndTheCommandToRepeat) {
   EXPECT_EQ(ended.exit_code, 1);
   EXPECT_THAT(ended.out, EndsWith(fmt::format("hearsay run {} --world live --seed 7 --set gossip.rounds=2\n1 "
                                               "of 1 expectation failed in 1 run.\nverdict: fail\n",
-                                              folder_.path("it.toml"))));
+                                              directory_.path("it.toml"))));
 }
 
 TEST_F(RunCommand, TheCommandToRepeatTakesNoFileForAnOption) {
-  folder_.write("-x.toml", quick(kWillFail));
-  const Ended ended = hearsay({"run", "--world", "sim", "--", "-x.toml"}, {.folder = folder_.path("")});
+  directory_.write("-x.toml", quick(kWillFail));
+  const Ended ended = hearsay({"run", "--world", "sim", "--", "-x.toml"}, {.directory = directory_.path("")});
   EXPECT_THAT(ended.out, HasSubstr(" run ./-x.toml --world sim --seed 1\n"));
 }
 
@@ -71,10 +71,10 @@ TEST_F(RunCommand, ExpectationsMayNameTheFaultThatLossAdds) {
 }
 
 TEST_F(RunCommand, TheCommandToRepeatRepeats) {
-  const std::string file = folder_.write("with space's.toml", quick(kWillFail));
+  const std::string file = directory_.write("with space's.toml", quick(kWillFail));
   const Ended ended = hearsay({"run", file});
   EXPECT_THAT(ended.out,
-              HasSubstr("hearsay run '" + folder_.path("with space'\\''s.toml") + "' --world live"));
+              HasSubstr("hearsay run '" + directory_.path("with space'\\''s.toml") + "' --world live"));
 }
 
 TEST_F(RunCommand, TooLittleEvidenceEndsWith2) {
@@ -100,14 +100,14 @@ TEST_F(RunCommand, ATakenPortEndsWith69AndItsNumber) {
 }
 
 TEST_F(RunCommand, TooFewFilesEndWith69AndTheNumberNeeded) {
-  const Ended ended = hearsay({"run", folder_.write("it.toml", quick()), "--set", "cluster.nodes=100000"},
+  const Ended ended = hearsay({"run", directory_.write("it.toml", quick()), "--set", "cluster.nodes=100000"},
                               {.most_files = 200});
   EXPECT_EQ(ended.exit_code, 69);
   EXPECT_THAT(ended.err, HasSubstr("100000 nodes need 300160 open files"));
 }
 
 TEST_F(RunCommand, AResultThatCannotBeWrittenEndsWith69AndLosesNothingElse) {
-  const std::string csv = folder_.path("result.csv");
+  const std::string csv = directory_.path("result.csv");
   const Ended ended = run(quick(kWillFail), {"--json", "/dev/full", "--csv", csv});
   EXPECT_EQ(ended.exit_code, 69);
   EXPECT_THAT(ended.err, HasSubstr("cannot write /dev/full: No space left on device"));
@@ -116,11 +116,11 @@ TEST_F(RunCommand, AResultThatCannotBeWrittenEndsWith69AndLosesNothingElse) {
 }
 
 TEST_F(RunCommand, WhatCannotRunLosesNoOtherResult) {
-  const std::string fine = folder_.write("fine.toml", quick());
+  const std::string fine = directory_.write("fine.toml", quick());
   const std::uint16_t port = testing::free_ports(4);
   const testing::Descriptor taken = testing::occupy(port);
   const std::string not_here =
-      folder_.write("not.toml", quick(fmt::format("cluster.start_port = {}\n", port)));
+      directory_.write("not.toml", quick(fmt::format("cluster.start_port = {}\n", port)));
   const Ended ended = hearsay({"run", fine, not_here, "--json", "-"});
   EXPECT_EQ(ended.exit_code, 69);
   const Json results = Json::parse(ended.out);
@@ -130,9 +130,9 @@ TEST_F(RunCommand, WhatCannotRunLosesNoOtherResult) {
 }
 
 TEST_F(RunCommand, TheWorstOfSeveralScenariosDecides) {
-  const std::string pass = folder_.write("pass.toml", quick());
-  const std::string fail = folder_.write("fail.toml", quick(kWillFail));
-  const std::string unclear = folder_.write("unclear.toml", quick(kCannotTell));
+  const std::string pass = directory_.write("pass.toml", quick());
+  const std::string fail = directory_.write("fail.toml", quick(kWillFail));
+  const std::string unclear = directory_.write("unclear.toml", quick(kCannotTell));
   const Ended all = hearsay({"run", fail, unclear, pass, "--json", "-"});
   EXPECT_EQ(all.exit_code, 1);
   const Json results = Json::parse(all.out);
@@ -144,25 +144,25 @@ TEST_F(RunCommand, TheWorstOfSeveralScenariosDecides) {
 }
 
 TEST_F(RunCommand, AFolderIsRunInTheOrderOfNames) {
-  folder_.write("b.toml", quick());
-  folder_.write("a.toml", quick());
-  folder_.write("notes.txt", "no scenario");
-  const Ended ended = hearsay({"run", folder_.path(""), "--dry-run"});
+  directory_.write("b.toml", quick());
+  directory_.write("a.toml", quick());
+  directory_.write("notes.txt", "no scenario");
+  const Ended ended = hearsay({"run", directory_.path(""), "--dry-run"});
   EXPECT_EQ(ended.exit_code, 0);
   ASSERT_EQ(lines_of(ended.out).size(), 2U);
   EXPECT_THAT(lines_of(ended.out)[0], HasSubstr("a.toml: seed 1"));
 }
 
 TEST_F(RunCommand, SeveralScenariosGiveAListHoweverManyAreLeft) {
-  const std::string fail = folder_.write("fail.toml", quick(kWillFail));
+  const std::string fail = directory_.write("fail.toml", quick(kWillFail));
   const Ended ended = hearsay({"run", fail, fail, "--fail-fast", "--json", "-"});
   EXPECT_EQ(Json::parse(ended.out).size(), 1U);
   EXPECT_TRUE(Json::parse(ended.out).is_array());
 }
 
 TEST_F(RunCommand, FailFastStopsAtTheFirstThatDoesNotPass) {
-  const std::string pass = folder_.write("pass.toml", quick());
-  const std::string fail = folder_.write("fail.toml", quick(kWillFail));
+  const std::string pass = directory_.write("pass.toml", quick());
+  const std::string fail = directory_.write("fail.toml", quick(kWillFail));
   const Ended ended = hearsay({"run", pass, fail, pass, "--fail-fast", "--json", "-"});
   EXPECT_EQ(ended.exit_code, 1);
   EXPECT_EQ(Json::parse(ended.out).size(), 2U);
@@ -171,7 +171,7 @@ TEST_F(RunCommand, FailFastStopsAtTheFirstThatDoesNotPass) {
 TEST_F(RunCommand, ADryRunStartsNothing) {
   const std::uint16_t port = testing::free_ports(1);
   const testing::Descriptor taken = testing::occupy(port);
-  const std::string json = folder_.path("result.json");
+  const std::string json = directory_.path("result.json");
   const Ended ended =
       run(quick(), {"--dry-run", "--set", fmt::format("cluster.start_port={}", port), "--json", json});
   EXPECT_EQ(ended.exit_code, 0);
@@ -237,8 +237,8 @@ TEST_F(RunCommand, ATimeoutEndsItWithPartialResults) {
 }
 
 TEST_F(RunCommand, AModelSaysWhereItWasNotChecked) {
-  const Folder folder;
-  const std::string file = folder.write(
+  const Folder directory;
+  const std::string file = directory.write(
       "it.toml", "world = 'sim'\ncluster.nodes = 5\ngossip.like = 'serf-lan'\npublish.versions = 2\n");
   const auto output = [&](const std::string& command, const std::string& option) {
     return hearsay({command, file, option, "--repeat", "2"}, {.environment = {"COLUMNS=400"}}).out;
@@ -254,12 +254,12 @@ TEST_F(RunCommand, AModelSaysWhereItWasNotChecked) {
 
 // A parameter of the old protocol would be unknown to the new one.
 TEST_F(RunCommand, AFileMayChangeTheProtocolOfTheOneItExtends) {
-  const Folder folder;
-  folder.write("base.toml",
+  const Folder directory;
+  directory.write("base.toml",
                "cluster.nodes = 5\ngossip = { protocol = \"push\", rounds = 5, interval = \"2s\" }\n");
   for (const char* change : {"protocol = \"swim\"", "like = \"serf-lan\""}) {
     const std::string file =
-        folder.write("it.toml", std::string("extends = \"base.toml\"\n[gossip]\n") + change + "\n");
+        directory.write("it.toml", std::string("extends = \"base.toml\"\n[gossip]\n") + change + "\n");
     const Ended ended = hearsay({"run", file, "--world", "sim"});
     EXPECT_EQ(ended.exit_code, 0) << ended.err;
   }

@@ -35,9 +35,9 @@ class WithServers : public ::testing::Test {
   Ended command(const std::string& name, const std::string& scenario,
                 std::vector<std::string> options = {}) const {
     // `try` gives all words after the file to the program.
-    options.insert(name == "try" ? options.end() : options.begin(), folder_.write("it.toml", scenario));
+    options.insert(name == "try" ? options.end() : options.begin(), directory_.write("it.toml", scenario));
     options.insert(options.begin(), name);
-    Ended ended = hearsay(options, {.folder = folder_.path("")});
+    Ended ended = hearsay(options, {.directory = directory_.path("")});
     for (std::string* text : {&ended.out, &ended.err}) {
       std::ranges::replace(*text, '\n', ' ');
       text->erase(
@@ -55,7 +55,7 @@ class WithServers : public ::testing::Test {
     return nlohmann::json::parse(ended.out);
   }
 
-  Folder folder_;
+  Folder directory_;
 };
 
 }  // namespace hearsay::cli

@@ -66,10 +66,10 @@ class SingleRuns : public WithServers {
     return times;
   }
 
-  std::string file(const std::string& name) const { return text_of(folder_.path(name)); }
+  std::string file(const std::string& name) const { return text_of(directory_.path(name)); }
 
   Ended here(const std::vector<std::string>& words) const {
-    return hearsay(words, {.environment = {"COLUMNS=1000"}, .folder = folder_.path("")});
+    return hearsay(words, {.environment = {"COLUMNS=1000"}, .directory = directory_.path("")});
   }
 };
 

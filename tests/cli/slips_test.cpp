@@ -14,9 +14,9 @@ namespace {
 using ::testing::HasSubstr;
 
 std::string advice_on(const std::string& scenario, std::vector<std::string> options = {}) {
-  const Folder folder;
+  const Folder directory;
   options.insert(options.begin(),
-                 {"run", folder.write("it.toml", "cluster.nodes = 5\n" + scenario), "--dry-run"});
+                 {"run", directory.write("it.toml", "cluster.nodes = 5\n" + scenario), "--dry-run"});
   const Ended ended = hearsay(options);
   EXPECT_EQ(ended.exit_code, 64);
   return ended.err;
@@ -35,8 +35,8 @@ TEST(Slips, InAScenario) {
 }
 
 TEST(Slips, ARepeatedPresetKeepsTheParametersOfTheExtendedFile) {
-  const Folder folder;
-  const std::string base = folder.write("base.toml", "gossip = { like = 'consul', fanout = 0 }");
+  const Folder directory;
+  const std::string base = directory.write("base.toml", "gossip = { like = 'consul', fanout = 0 }");
   EXPECT_THAT(advice_on("extends = '" + base + "'\ngossip.like = 'consul'"), HasSubstr("\"fanout\""));
 }
 
@@ -50,9 +50,9 @@ TEST(Slips, InOptions) {
 }
 
 void expect_valid_scenario(const std::string& scenario) {
-  const Folder folder;
+  const Folder directory;
   const Ended ended =
-      hearsay({"run", folder.write("it.toml", "cluster.nodes = 5\n" + scenario), "--dry-run"});
+      hearsay({"run", directory.write("it.toml", "cluster.nodes = 5\n" + scenario), "--dry-run"});
   EXPECT_EQ(ended.exit_code, 0) << ended.err;
 }
 

@@ -37,7 +37,7 @@ class Sweep : public ::testing::Test {
  protected:
   std::vector<std::string> command(const std::vector<std::string>& options,
                                    const std::string& text = kThirty) const {
-    std::vector<std::string> all = {"sweep", folder_.write("it.toml", text), "--store", store()};
+    std::vector<std::string> all = {"sweep", directory_.write("it.toml", text), "--store", store()};
     all.insert(all.end(), options.begin(), options.end());
     return all;
   }
@@ -47,16 +47,16 @@ class Sweep : public ::testing::Test {
     return hearsay(command(options, text), surroundings);
   }
 
-  std::string store() const { return folder_.path("it.db"); }
+  std::string store() const { return directory_.path("it.db"); }
 
   std::string json_of_report() const { return hearsay({"report", store(), "--json", "-"}).out; }
 
-  Folder folder_;
+  Folder directory_;
 };
 
 /// The server logs its token, and aborts.
 TEST_F(Sweep, GivesWhatCompareGivesForACrash_AndNeitherKeepsNorNeedsItsSecret) {
-  const std::string variables = folder_.write("it.env", "API_TOKEN=made-up-token-4711\n");
+  const std::string variables = directory_.write("it.env", "API_TOKEN=made-up-token-4711\n");
   const std::string text = "nodes.secrets.API_TOKEN = ['" + variables + R"(']
 cluster.nodes = 2
 nodes.command = 'echo ready; echo up n0; echo up n1; sleep {life}; echo fatal: $API_TOKEN; kill -ABRT $$'
@@ -71,7 +71,7 @@ nodes.members = { log = '^up (.+)', gone = '^down (.+)' }
   EXPECT_THAT(swept.out,
               HasSubstr("life=1: it is worse than the reference row: a new failure in 2 runs: crash"))
       << swept.err;
-  EXPECT_EQ(hearsay({"compare", folder_.path("it.toml"), vary, "--repeat=2", "--markdown=-"}).out, swept.out);
+  EXPECT_EQ(hearsay({"compare", directory_.path("it.toml"), vary, "--repeat=2", "--markdown=-"}).out, swept.out);
   EXPECT_EQ(text_of(store()).find("made-up"), std::string::npos);
 
   std::filesystem::remove(variables);
@@ -79,7 +79,7 @@ nodes.members = { log = '^up (.+)', gone = '^down (.+)' }
   EXPECT_THAT(
       hearsay({"report", store(), "--csv=-"}).out,
       ::testing::AllOf(HasSubstr(",failing_runs,clock_wait_ms,unacknowledged,bytes_per_write\r\n"), ::testing::EndsWith(",2,0,0,\r\n")));
-  EXPECT_EQ(hearsay({"run", folder_.path("it.toml")}).exit_code, 64);
+  EXPECT_EQ(hearsay({"run", directory_.path("it.toml")}).exit_code, 64);
 }
 
 TEST_F(Sweep, AFindingWithASecretStaysAcceptedInItsStore) {
@@ -110,7 +110,7 @@ nodes.members = { log = '^up (.+)', gone = '^down (.+)' }
 TEST_F(Sweep, GivesWhatCompareGives) {
   const auto with = [&](std::vector<std::string> all, const std::string& stem) {
     for (const std::string format : {"json", "csv", "markdown", "junit"})
-      all.insert(all.end(), {"--" + format, folder_.path(stem + format)});
+      all.insert(all.end(), {"--" + format, directory_.path(stem + format)});
     return all;
   };
   const std::string text = std::string(kThirty) + "[[expect]]\nthat = \"commit_rate >= 90%\"\n";
@@ -118,17 +118,17 @@ TEST_F(Sweep, GivesWhatCompareGives) {
   const Ended swept = sweep(with(grid, "swept."), text);
   EXPECT_EQ(swept.exit_code, 0);
   std::vector<std::string> compare = with(grid, "compared.");
-  compare.insert(compare.begin(), {"compare", folder_.path("it.toml")});
+  compare.insert(compare.begin(), {"compare", directory_.path("it.toml")});
   ASSERT_EQ(hearsay(compare).exit_code, 0);
   const Ended shown = hearsay(with({"report", store()}, "shown."));
   EXPECT_EQ(shown.exit_code, 0);
   EXPECT_EQ(shown.out, swept.out);
   for (const std::string format : {"json", "csv", "markdown", "junit"}) {
-    const std::string written = text_of(folder_.path("swept." + format));
+    const std::string written = text_of(directory_.path("swept." + format));
     EXPECT_THAT(written, Not(IsEmpty()));
-    EXPECT_EQ(text_of(folder_.path("shown." + format)), written);
+    EXPECT_EQ(text_of(directory_.path("shown." + format)), written);
     if (format == "junit") continue;
-    EXPECT_EQ(text_of(folder_.path("compared." + format)), written);
+    EXPECT_EQ(text_of(directory_.path("compared." + format)), written);
   }
 }
 
@@ -149,7 +149,7 @@ TEST_F(Sweep, DoesNotDependOnItsThreads) {
 
 // The program fails, so the table quotes its expectations. Then the program changes.
 TEST_F(Sweep, OfAProgramEndsWhenTheProgramChanges) {
-  const std::string node = folder_.write(
+  const std::string node = directory_.write(
       "my node.py", "import runpy, sys\nsys.argv = ['', 'selfish']\nrunpy.run_path('" HEARSAY_SOURCE_DIR
                     "/examples/flawed.py', run_name='__main__')\n");
   const std::string text =
@@ -159,7 +159,7 @@ TEST_F(Sweep, OfAProgramEndsWhenTheProgramChanges) {
   const Ended ended = Process(command({"--vary", "cluster.nodes=2,3"}, text)).wait();
   EXPECT_EQ(ended.exit_code, 0) << ended.err;
   EXPECT_THAT(ended.out, HasSubstr("lost"));
-  folder_.write("my node.py", "import sys\n");
+  directory_.write("my node.py", "import sys\n");
   const Ended changed = Process(command({"--vary", "cluster.nodes=2,3,4"}, text)).wait();
   EXPECT_EQ(changed.exit_code, 64);
   EXPECT_THAT(changed.err, HasSubstr("my node.py has changed"));
@@ -228,7 +228,7 @@ TEST_F(Sweep, SurvivesKills) {
 }
 
 TEST_F(Sweep, KeepsWhatIsFinishedWhenInterrupted) {
-  const std::string out = folder_.path("out.json");
+  const std::string out = directory_.path("out.json");
   Process process(
       command({"--world", "live", "--vary", "publish.versions=2,100000", "--json", out}, endless()),
       {.terminal = true});
@@ -246,14 +246,14 @@ TEST_F(Sweep, KeepsWhatIsFinishedWhenInterrupted) {
 
 // The command names its files relative to the folder in which the sweep ran.
 TEST_F(Sweep, AReportFromElsewhereNamesTheFolder) {
-  folder_.write("it.toml", kThirty);
+  directory_.write("it.toml", kThirty);
   const std::vector<std::string> command = {"sweep", "it.toml", "--store", "it.db"};
-  ASSERT_EQ(hearsay(command, {.folder = folder_.path("")}).exit_code, 0);
-  const auto junit = [&](const std::string& folder) {
-    return hearsay({"report", store(), "--junit", "-"}, {.folder = folder}).out;
+  ASSERT_EQ(hearsay(command, {.directory = directory_.path("")}).exit_code, 0);
+  const auto junit = [&](const std::string& directory) {
+    return hearsay({"report", store(), "--junit", "-"}, {.directory = directory}).out;
   };
   const std::string sweep = HEARSAY_PROGRAM " sweep it.toml --store it.db";
-  EXPECT_THAT(junit(folder_.path("")), HasSubstr("\"" + sweep + "\""));
+  EXPECT_THAT(junit(directory_.path("")), HasSubstr("\"" + sweep + "\""));
   EXPECT_THAT(junit("/"), ContainsRegex("\"cd .* &amp;&amp; " + sweep + "\""));
 }
 
@@ -301,7 +301,7 @@ TEST_F(Sweep, WhoHasTheStoreLockedIsTold) {
 }
 
 TEST_F(Sweep, BadInputEndsWith64AndStartsNothing) {
-  const std::string other = folder_.write("other.toml", kThirty);
+  const std::string other = directory_.write("other.toml", kThirty);
   const std::vector<std::pair<std::vector<std::string>, std::string>> bad = {
       {{"--vary", "gossip.fanot=3,4"}, "did you mean \"fanout\"?"},
       {{"--vary", "gossip.fanout=3,3"}, "two rows have the same settings: gossip.fanout=3"},

@@ -19,11 +19,11 @@ constexpr const char* kGreen = "\x1b[32m";
 class Terminal : public ::testing::Test {
  protected:
   std::string shown(std::vector<std::string> options, std::vector<std::string> environment = {}) {
-    options.insert(options.begin(), {"run", folder_.write("it.toml", quick())});
+    options.insert(options.begin(), {"run", directory_.write("it.toml", quick())});
     return hearsay(options, {.environment = std::move(environment), .terminal = true}).out;
   }
 
-  Folder folder_;
+  Folder directory_;
 };
 
 TEST_F(Terminal, ShowsProgressAndColours) {
@@ -33,7 +33,7 @@ TEST_F(Terminal, ShowsProgressAndColours) {
 TEST_F(Terminal, ShowsHowVersionsSpreadInOneRun) {
   EXPECT_THAT(shown({"--repeat", "1"}), HasSubstr("█ half of the nodes after "));
   EXPECT_THAT(shown({"--repeat", "2"}), Not(HasSubstr("half of the nodes")));
-  const std::string file = folder_.write("it.toml", quick());
+  const std::string file = directory_.write("it.toml", quick());
   EXPECT_THAT(hearsay({"run", file, "--repeat", "1"}).out, Not(HasSubstr("half of the nodes")));
 }
 
@@ -48,7 +48,7 @@ TEST_F(Terminal, NoLineIsWiderThan80Columns) {
 }
 
 TEST_F(Terminal, ListsAndErrorsFit) {
-  const std::string file = folder_.write("it.toml", quick());
+  const std::string file = directory_.write("it.toml", quick());
   for (const std::vector<std::string>& command : std::vector<std::vector<std::string>>{
            {"list", "faults"},
            {"list", "protocols"},
@@ -56,7 +56,7 @@ TEST_F(Terminal, ListsAndErrorsFit) {
            {"init", "-"},
            {"--help"},
            {"run", file, "--set", "gossip.interval=soon", "--set", "cluster.nodes=some"},
-           {"sweep", file, "--dry-run", "--store", folder_.path("it.db"), "--set", "gossip.rounds=3", "--set",
+           {"sweep", file, "--dry-run", "--store", directory_.path("it.db"), "--set", "gossip.rounds=3", "--set",
             "gossip.fanout=2"}})
     for (std::string& line : lines_of(hearsay(command, {.terminal = true}).out)) {
       std::erase(line, '\r');

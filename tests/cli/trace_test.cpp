@@ -32,7 +32,7 @@ class TraceOf : public ::testing::TestWithParam<std::string> {
  protected:
   /// Runs the scenario and writes its trace to the file. Returns the result.
   Json run(std::vector<std::string> options = {}) {
-    options.insert(options.begin(), {"run", folder_.write("it.toml", quick(kFaults)), "--world", GetParam(),
+    options.insert(options.begin(), {"run", directory_.write("it.toml", quick(kFaults)), "--world", GetParam(),
                                      "--trace", trace_, "--json", "-"});
     return Json::parse(hearsay(options).out);
   }
@@ -43,8 +43,8 @@ class TraceOf : public ::testing::TestWithParam<std::string> {
     return events;
   }
 
-  Folder folder_;
-  std::string trace_ = folder_.path("trace.jsonl");
+  Folder directory_;
+  std::string trace_ = directory_.path("trace.jsonl");
 };
 
 TEST_P(TraceOf, HasAllThatTheResultCounts) {
@@ -97,8 +97,8 @@ INSTANTIATE_TEST_SUITE_P(World, TraceOf, ::testing::ValuesIn(names_of_worlds()),
 
 class Trace : public ::testing::Test {
  protected:
-  Folder folder_;
-  std::string file_ = folder_.write("it.toml", quick());
+  Folder directory_;
+  std::string file_ = directory_.write("it.toml", quick());
 };
 
 TEST_F(Trace, OnStdoutSendsTheTextToStderr) {
@@ -108,7 +108,7 @@ TEST_F(Trace, OnStdoutSendsTheTextToStderr) {
 }
 
 TEST_F(Trace, ReplacesAnOlderOne) {
-  const std::string trace = folder_.write("trace.jsonl", "older");
+  const std::string trace = directory_.write("trace.jsonl", "older");
   hearsay({"run", file_, "--trace", trace});
   EXPECT_THAT(lines_of(text_of(trace)), Each(StartsWith("{\"t_us\":")));
 }
@@ -120,13 +120,13 @@ TEST_F(Trace, AFullDiskEndsWith69) {
 }
 
 TEST_F(Trace, OfAnInterruptedRunIsWritten) {
-  const std::string trace = folder_.path("trace.jsonl");
-  hearsay({"run", folder_.write("endless.toml", endless()), "--trace", trace, "--timeout", "200ms"});
+  const std::string trace = directory_.path("trace.jsonl");
+  hearsay({"run", directory_.write("endless.toml", endless()), "--trace", trace, "--timeout", "200ms"});
   EXPECT_THAT(text_of(trace), HasSubstr("\"event\":\"publish\",\"version\":1}\n"));
 }
 
 TEST_F(Trace, ADryRunMakesNone) {
-  const std::string trace = folder_.path("trace.jsonl");
+  const std::string trace = directory_.path("trace.jsonl");
   EXPECT_EQ(hearsay({"run", file_, "--dry-run", "--trace", trace}).exit_code, 0);
   EXPECT_FALSE(std::filesystem::exists(trace));
 }

@@ -9,7 +9,7 @@ class WithPair : public WithServers {
   /// Two nodes beat once a second, and run `step` at each event. `back` is when the peer last returned. A
   /// request gets `status`.
   std::string pair(const std::string& step, const std::string& more = "") const {
-    folder_.write("node.py", R"(import sys, time, select, posix
+    directory_.write("node.py", R"(import sys, time, select, posix
 from _socket import *
 me, peer = ((each, 7000) for each in sys.argv[1:])
 udp, tcp = socket(type=SOCK_DGRAM), socket()

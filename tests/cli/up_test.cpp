@@ -41,9 +41,9 @@ Ended interrupt(Process& up) {
 }
 
 TEST(Up, SaysWhatFaultsDo) {
-  const Folder folder;
+  const Folder directory;
   Process up({"up", "--start-port", "0", "--interval", "100ms", "--set", "gossip.interval=10ms",
-              folder.write("it.toml",
+              directory.write("it.toml",
                            "[[fault]]\nname = \"crash\"\nkind = \"kill\"\nnodes = 3\nat = \"250ms\"\n"
                            "restart_after = \"500ms\"\n"
                            "[[fault]]\nname = \"split\"\nkind = \"drop\"\nprobability = 1\nto = 1\n"
@@ -57,9 +57,9 @@ TEST(Up, SaysWhatFaultsDo) {
 }
 
 TEST(Up, NamesALostVersion) {
-  const Folder folder;
+  const Folder directory;
   Process up({"up", "--start-port", "0", "--interval", "100ms", "--set", "gossip.interval=10ms", "--fanout",
-              "6", folder.write("it.toml", "fault = [{ kind = 'drop', probability = 1, to = 1 }]")});
+              "6", directory.write("it.toml", "fault = [{ kind = 'drop', probability = 1, to = 1 }]")});
   up.wait_for("Lost version 1 → count = 5 of 6\n");
 }
 
@@ -136,8 +136,8 @@ std::size_t nodes_of(const std::vector<std::string>& arguments, const std::vecto
 }
 
 TEST(Up, AFlagBeatsTheFileAndTheFileTheEnvironment) {
-  const Folder folder;
-  const std::string file = folder.write("it.toml", "[cluster]\nnodes = 4\n[publish]\ninterval = \"100ms\"\n");
+  const Folder directory;
+  const std::string file = directory.write("it.toml", "[cluster]\nnodes = 4\n[publish]\ninterval = \"100ms\"\n");
   const std::vector<std::string> environment = {"START_PORT=0", "NUM_GOROUTINES=2", "SEND_INTERVAL=1"};
   EXPECT_EQ(nodes_of({"up"}, environment), 3U);
   EXPECT_EQ(nodes_of({"up", file}, environment), 4U);
@@ -147,8 +147,8 @@ TEST(Up, AFlagBeatsTheFileAndTheFileTheEnvironment) {
 }
 
 TEST(Up, WhatTheFileLeavesOutComesFromTheEnvironment) {
-  const Folder folder;
-  const std::string file = folder.write("it.toml", "cluster.nodes = 4\n");
+  const Folder directory;
+  const std::string file = directory.write("it.toml", "cluster.nodes = 4\n");
   const std::uint16_t port = testing::free_ports(4);
   Process up({"up", file}, {.environment = {fmt::format("START_PORT={}", port), "NUM_GOROUTINES=8"}});
   up.wait_for(fmt::format("Starting server 3 on port {}\n", port + 3));
@@ -167,9 +167,9 @@ TEST(Up, WhatIsWrongInTheEnvironmentIsToldByItsName) {
 
 /// `up` has no end, so a fault may open after the last version of the file. Expectations are not judged.
 TEST(Up, HasNoEnd) {
-  const Folder folder;
+  const Folder directory;
   const std::string file =
-      folder.write("it.toml", quick("[[fault]]\nname = \"late\"\nkind = \"kill\"\nnodes = 1\nat = \"10h\"\n"
+      directory.write("it.toml", quick("[[fault]]\nname = \"late\"\nkind = \"kill\"\nnodes = 1\nat = \"10h\"\n"
                                     "[[expect]]\nthat = \"lost == 0\"\n"));
   Process up({"up", file, "--start-port", "0"});
   up.wait_for("Sending version 6");
@@ -227,9 +227,9 @@ TEST(Up, SurvivesMoreConnectionsThanItMayOpen) {
 TEST(Run, EndsWhereOthersTakeAllFilesThatItMayOpen) {
   if (testing::kSanitized) GTEST_SKIP() << "a sanitizer needs to open files itself";
   constexpr int kFiles = 200;
-  const Folder folder;
+  const Folder directory;
   const std::uint16_t port = testing::free_ports(3);
-  Process run({"run", folder.write("it.toml", fmt::format(R"(
+  Process run({"run", directory.write("it.toml", fmt::format(R"(
 cluster = {{ nodes = 3, start_port = {} }}
 publish = {{ versions = 10000, interval = "50ms" }}
 )",

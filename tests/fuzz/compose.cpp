@@ -47,13 +47,13 @@ extern "C" std::size_t LLVMFuzzerCustomMutator(std::uint8_t* data, std::size_t s
 }
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) try {
-  static const fuzzing::WorkFolder folder;
+  static const fuzzing::WorkFolder directory;
   const std::vector<std::string> files = fuzzing::files_of_input(std::string(data, data + size), 4);
-  std::ofstream(folder / "compose.yaml") << files[0];
-  std::ofstream(folder / ".env") << files[1];
-  std::ofstream(folder / "more.env") << files[2];
-  std::ofstream(folder / "own.toml") << "extends = 'compose.yaml'\n" << files[3];
-  runner::validate(scenario::read(folder / "own.toml", runner::known(), {}));
+  std::ofstream(directory / "compose.yaml") << files[0];
+  std::ofstream(directory / ".env") << files[1];
+  std::ofstream(directory / "more.env") << files[2];
+  std::ofstream(directory / "own.toml") << "extends = 'compose.yaml'\n" << files[3];
+  runner::validate(scenario::read(directory / "own.toml", runner::known(), {}));
   return 0;
 } catch (const InputError&) {
   return 0;

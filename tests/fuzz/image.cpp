@@ -60,20 +60,20 @@ extern "C" std::size_t LLVMFuzzerCustomMutator(std::uint8_t* data, std::size_t s
 }
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
-  static const fuzzing::WorkFolder folder;
+  static const fuzzing::WorkFolder directory;
   static std::uint64_t runs = 0;
-  setenv("XDG_CACHE_HOME", (folder / "cache").c_str(), 1);
+  setenv("XDG_CACHE_HOME", (directory / "cache").c_str(), 1);
   const std::string name =
-      folder / fmt::format("{}.tar", ++runs);  // The cache knows a file by its name and time.
+      directory / fmt::format("{}.tar", ++runs);  // The cache knows a file by its name and time.
   std::ofstream(name) << archive_of(fuzzing::files_of_input(std::string(data, data + size), 3));
   try {
     const images::Image& image = images::image_named(name);
-    static_cast<void>(image.place_of(image.folder));
+    static_cast<void>(image.place_of(image.directory));
   } catch (const CannotRun& error) {
     if (std::string_view(error.what()).empty()) std::abort();
   }
   images::forget_image(name);
   std::filesystem::remove(name);
-  std::filesystem::remove_all(folder / "cache");
+  std::filesystem::remove_all(directory / "cache");
   return 0;
 }

@@ -6,7 +6,7 @@
 #include <fstream>
 #include <string>
 
-#include "host/folder.hpp"
+#include "host/temp_directory.hpp"
 #include "host/guard.hpp"
 #include "tests/host/written.hpp"
 
@@ -29,10 +29,10 @@ TEST(Command, HasTheWordsThatAShellSees) {
 }
 
 TEST(Command, StartsAProgramOfAnyName) {
-  const Folder folder;
+  const TempDirectory directory;
   for (const std::string name : {"my node", "a=b"})
     for (const std::string first_line : {"#!/bin/sh\n", ""}) {
-      const std::string path = folder.path() + "/" + name;
+      const std::string path = directory.path() + "/" + name;
       std::ofstream(path) << first_line << "echo here\n";
       std::filesystem::permissions(path, std::filesystem::perms::owner_all);
       EXPECT_EQ(first_line_of("'" + path + "'"), "here") << name;

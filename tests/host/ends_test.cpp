@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "host/errors.hpp"
-#include "host/folder.hpp"
+#include "host/temp_directory.hpp"
 #include "host/node.hpp"
 #include "tests/host/machines.hpp"
 #include "tests/host/written.hpp"
@@ -28,11 +28,11 @@ struct TracedEnd {
 };
 
 TracedEnd traced_end_of(const std::string& command, Duration hangs_after = 20 * kSecond) {
-  const Folder folder;
+  const TempDirectory directory;
   net::Directory address_book({"n0"});
   net::Stack network(0, address_book, false);
   Node node({.command = {command},
-             .folder = folder.path(),
+             .directory = directory.path(),
              .log = "",
              .randomness = RandomKey(1, "test"),
              .network = &network,
@@ -72,11 +72,11 @@ TEST(AnExit, HasNoStackOfAFaultThatWasSurvived) {
 
 TEST(AnExit, ByAPanicOfGoHasTheStackOfItsFault) {
   HEARSAY_NEEDS("go");
-  const Folder folder;
-  std::ofstream(folder.path() + "/it.go") << "package main\nvar nowhere *int\nfunc main() { *nowhere = 1 }";
-  const std::string build = "cd " + folder.path() + " && HOME=$PWD go build it.go";
+  const TempDirectory directory;
+  std::ofstream(directory.path() + "/it.go") << "package main\nvar nowhere *int\nfunc main() { *nowhere = 1 }";
+  const std::string build = "cd " + directory.path() + " && HOME=$PWD go build it.go";
   ASSERT_EQ(std::system(build.c_str()), 0);  // NOLINT(bugprone-command-processor)
-  EXPECT_THAT(traced_end_of(folder.path() + "/it").stack, ::testing::StartsWith("main.main"));
+  EXPECT_THAT(traced_end_of(directory.path() + "/it").stack, ::testing::StartsWith("main.main"));
 }
 
 class ALoop : public ::testing::TestWithParam<const char*> {};

@@ -33,8 +33,8 @@ class Cases : public ::testing::TestWithParam<const char*> {};
 
 TEST_P(Cases, PrintTheSameAsOnLinux) {
   const std::string command = std::string(HEARSAY_HOST_CASES) + " " + GetParam();
-  const Folder folder;
-  const std::string on_linux = printed_by("NODE_DIR=" + folder.path() + " " + command);
+  const TempDirectory directory;
+  const std::string on_linux = printed_by("NODE_DIR=" + directory.path() + " " + command);
   ASSERT_THAT(on_linux, ::testing::EndsWith("the end\n"));
   for (const std::uint64_t seed : {1, 2, 3, 4, 5}) {
     std::string in_virtual_time;
@@ -66,12 +66,12 @@ TEST(Sockets, PrintTheSameAsOnLinux) {
 }
 
 TEST(Sockets, WaitForAFullQueueAsOnLinux) {
-  const Folder folder;
+  const TempDirectory directory;
   const std::string command = HEARSAY_HOST_CASES " full_queues";
   Machines machines(1);
   machines.start(0, command);
   machines.run();
-  EXPECT_EQ(machines.text(), printed_by("NODE_DIR=" + folder.path() + " " + command));
+  EXPECT_EQ(machines.text(), printed_by("NODE_DIR=" + directory.path() + " " + command));
 }
 
 /// Runs other tests of this program again, under the limits of `confined`.

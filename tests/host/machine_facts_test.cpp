@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "host/descriptor.hpp"
-#include "host/folder.hpp"
+#include "host/temp_directory.hpp"
 #include "tests/host/machines.hpp"
 #include "tests/host/written.hpp"
 
@@ -20,9 +20,9 @@ namespace hearsay::host {
 namespace {
 
 TEST(MachineFacts, RareFlagsOfSocketsWorkAsOnLinux) {
-  const Folder folder;
+  const TempDirectory directory;
   const std::string command = "python3 -S -B " HEARSAY_SOURCE_DIR "/tests/programs/socket_flags.py";
-  const std::string file = folder.path() + "/printed";
+  const std::string file = directory.path() + "/printed";
   ASSERT_EQ(std::system((command + " >" + file).c_str()), 0);  // NOLINT(bugprone-command-processor)
   std::ifstream on_linux(file);
 
@@ -47,15 +47,15 @@ while entry:
 }
 
 TEST(MachineFacts, NoDatagramReachesAUnixSocketOfTheRealMachine) {
-  const Folder folder;
+  const TempDirectory directory;
   const Descriptor real(socket(AF_UNIX, SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
   if (real.number() < 0) FAIL() << "no socket";
   sockaddr_un address = {.sun_family = AF_UNIX, .sun_path = {}};
-  (folder.path() + "/real").copy(address.sun_path, sizeof address.sun_path - 1);
+  (directory.path() + "/real").copy(address.sun_path, sizeof address.sun_path - 1);
   ASSERT_EQ(bind(real.number(), reinterpret_cast<sockaddr*>(&address), sizeof address), 0);
 
   Machines machines(1);
-  machines.start(0, "cd " + folder.path() + " && " + python(R"(import os, socket
+  machines.start(0, "cd " + directory.path() + " && " + python(R"(import os, socket
 it = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
 for path in "real", os.path.abspath("real"):
     for attempt in lambda: it.bind(path), lambda: it.sendto(b"x", path), lambda: it.sendmsg([b"x"], [], 0, path):

@@ -19,7 +19,7 @@ Machines::Machines(std::size_t count, bool loops_out)
 Node& Machines::start(std::size_t machine, const std::string& command, std::uint64_t seed) {
   nodes_.push_back(
       std::make_unique<Node>(NodeSetup{.command = {command},
-                                       .folder = folder_.path(),
+                                       .directory = directory_.path(),
                                        .log = "",
                                        .randomness = RandomKey(seed, "machines").with(nodes_.size()),
                                        .network = stacks_[machine].get()}));

@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "host/folder.hpp"
+#include "host/temp_directory.hpp"
 #include "host/guard.hpp"
 #include "host/net/stack.hpp"
 #include "host/node.hpp"
@@ -41,7 +41,7 @@ class Machines {
  private:
   void work();
 
-  Folder folder_;
+  TempDirectory directory_;
   net::Directory address_book_;
   net::NameServer name_server_{address_book_};
   std::vector<std::unique_ptr<net::Stack>> stacks_;

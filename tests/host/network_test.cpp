@@ -10,7 +10,7 @@
 #include <string>
 
 #include "host/descriptor.hpp"
-#include "host/folder.hpp"
+#include "host/temp_directory.hpp"
 #include "tests/host/machines.hpp"
 #include "tests/support/needs.hpp"
 
@@ -163,8 +163,8 @@ TEST(OnANetwork, AThreadMaySpinUntilAnotherOneWakes) {
 // With one processor, only the runtime's monitor thread can end the turn of a goroutine.
 TEST(OnANetwork, GoroutinesMaySpinUntilAnotherOneRuns) {
   HEARSAY_NEEDS("go");
-  const Folder folder;
-  std::ofstream(folder.path() + "/it.go") << R"(package main
+  const TempDirectory directory;
+  std::ofstream(directory.path() + "/it.go") << R"(package main
 import ("fmt"; "sync/atomic"; "time")
 func main() {
 	var stop int32
@@ -174,10 +174,10 @@ func main() {
 	atomic.StoreInt32(&stop, 1)
 	fmt.Println(<-done, <-done, <-done)
 })";
-  const std::string build = "cd " + folder.path() + " && HOME=$PWD go build it.go";
+  const std::string build = "cd " + directory.path() + " && HOME=$PWD go build it.go";
   ASSERT_EQ(std::system(build.c_str()), 0);  // NOLINT(bugprone-command-processor)
   Machines machines(1);
-  machines.start(0, folder.path() + "/it");
+  machines.start(0, directory.path() + "/it");
   machines.run();
   EXPECT_EQ(machines.text(), "true true true\n");
 }

@@ -8,8 +8,8 @@
 #include <string>
 
 #include "base/errors.hpp"
-#include "host/folder.hpp"
-#include "host/node_folder.hpp"
+#include "host/temp_directory.hpp"
+#include "host/node_directory.hpp"
 #include "host/own_files.hpp"
 #include "host/page_cache.hpp"
 
@@ -45,11 +45,11 @@ class OwnFiles : public ::testing::Test {
 
   fs::path place(const fs::path& seen) const { return node_.place_of(seen).value(); }
 
-  Folder folder_;
-  fs::path top_ = folder_.path();
+  TempDirectory directory_;
+  fs::path top_ = directory_.path();
   fs::path real_ = top_ / "real";
   fs::path own_ = top_ / "run/n0";
-  NodeFolder node_{own_, {top_ / "etc", top_ / "data"}};
+  NodeDirectory node_{own_, {top_ / "etc", top_ / "data"}};
 };
 
 TEST_F(OwnFiles, AFileTakesThePlaceOfALinkToTheMachine) {
@@ -79,12 +79,12 @@ TEST_F(OwnFiles, ALinkToAPrivatePathLeadsWhereItDoesForTheNode) {
 TEST_F(OwnFiles, AFolderTakesThePlaceOfALinkAtAnyLevel) {
   const fs::path file = top_ / "etc/more/app.conf";
   node_.write(file, "old");
-  for (fs::path folder = place(file).parent_path(); folder != top_; folder = folder.parent_path()) {
-    link(folder, real_);
+  for (fs::path directory = place(file).parent_path(); directory != top_; directory = directory.parent_path()) {
+    link(directory, real_);
     node_.make();
-    node_.write(file, folder.string());
+    node_.write(file, directory.string());
     EXPECT_EQ(fs::canonical(place(file)), place(file));
-    EXPECT_EQ(text_in(place(file)), folder);
+    EXPECT_EQ(text_in(place(file)), directory);
   }
 }
 

@@ -8,7 +8,7 @@
 #include <string>
 
 #include "base/read_file.hpp"
-#include "host/folder.hpp"
+#include "host/temp_directory.hpp"
 #include "host/guard.hpp"
 #include "host/page_cache.hpp"
 
@@ -24,7 +24,7 @@ class PowerLoss : public ::testing::Test {
   PowerLoss() {
     fs::create_directory(root_);
     append("state", "old");
-    disk_.emplace(NodeFolder(root_));
+    disk_.emplace(NodeDirectory(root_));
   }
 
   void append(const std::string& name, const std::string& text) const {
@@ -45,8 +45,8 @@ class PowerLoss : public ::testing::Test {
     return texts;
   }
 
-  Folder folder_;
-  fs::path root_ = folder_.path() + "/node";
+  TempDirectory directory_;
+  fs::path root_ = directory_.path() + "/node";
   std::optional<PageCache> disk_;
   std::string lost_;
 };

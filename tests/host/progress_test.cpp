@@ -6,7 +6,7 @@
 
 #include <string>
 
-#include "host/folder.hpp"
+#include "host/temp_directory.hpp"
 #include "host/node.hpp"
 #include "tests/host/machines.hpp"
 #include "tests/host/written.hpp"
@@ -18,19 +18,19 @@ using ::testing::ElementsAre;
 using ::testing::Field;
 using ::testing::HasSubstr;
 
-NodeSetup setup_with_short_limit(const Folder& folder, const std::string& command) {
+NodeSetup setup_with_short_limit(const TempDirectory& directory, const std::string& command) {
   return {.command = {command},
-          .folder = folder.path(),
-          .log = folder.path() + "/log",
+          .directory = directory.path(),
+          .log = directory.path() + "/log",
           .randomness = RandomKey(1, "test"),
           .hangs_after = 100 * kMillisecond};
 }
 
 TEST(Progress, AnEndlessLogHangsAfterTheLimit) {
   for (const bool traps_writes : {true, false}) {
-    const Folder folder;
+    const TempDirectory directory;
     NodeSetup setup = setup_with_short_limit(
-        folder, python("import os\nwhile True: sum(range(200_000)); os.write(1, b'x' * 40_000 + b'\\n')"));
+        directory, python("import os\nwhile True: sum(range(200_000)); os.write(1, b'x' * 40_000 + b'\\n')"));
     setup.traps_writes = traps_writes;
     Node node(setup);
     EXPECT_THROW(node.start(), NeverPauses);
@@ -40,9 +40,9 @@ TEST(Progress, AnEndlessLogHangsAfterTheLimit) {
 
 // Each read of the clock lets a little virtual time pass.
 TEST(Progress, AnEndlessLogWithTimestampsHangsAfterTheLimit) {
-  const Folder folder;
+  const TempDirectory directory;
   Node node(setup_with_short_limit(
-      folder, python("import os, time\nwhile True: os.write(1, b'%f\\n' % time.time())")));
+      directory, python("import os, time\nwhile True: os.write(1, b'%f\\n' % time.time())")));
   const auto run = [&] {
     for (node.start(); node.work() < 2 * kSecond;) node.run(node.next());
   };
@@ -50,8 +50,8 @@ TEST(Progress, AnEndlessLogWithTimestampsHangsAfterTheLimit) {
 }
 
 TEST(SlowProgress, AThreadThatNeitherWaitsNorComputesEndsTheRun) {
-  const Folder folder;
-  Node node(setup_with_short_limit(folder, "sleep 1"));
+  const TempDirectory directory;
+  Node node(setup_with_short_limit(directory, "sleep 1"));
   node.start();
   if (ptrace(PTRACE_SEIZE, node.process(), 0, 0) != 0) GTEST_SKIP() << "this machine forbids ptrace";
   ptrace(PTRACE_INTERRUPT, node.process(), 0, 0);

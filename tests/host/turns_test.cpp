@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "host/folder.hpp"
+#include "host/temp_directory.hpp"
 #include "host/guard.hpp"
 #include "host/node.hpp"
 #include "tests/host/written.hpp"
@@ -50,8 +50,8 @@ print(len(values)))");
 // waits until the runtime's monitor thread takes the processor from a blocked read.
 TEST(Turns, OfGoRepeatAndComeInTime) {
   HEARSAY_NEEDS("go");
-  const Folder folder;
-  std::ofstream(folder.path() + "/it.go") << R"(package main
+  const TempDirectory directory;
+  std::ofstream(directory.path() + "/it.go") << R"(package main
 import ("fmt"; "os"; "time")
 func main() {
 	go os.Stdin.Read(make([]byte, 1))
@@ -61,11 +61,11 @@ func main() {
 	for key := range keys { order += fmt.Sprint(key, " ") }
 	fmt.Println(order)
 })";
-  const std::string build = "cd " + folder.path() + " && HOME=$PWD go build it.go";
+  const std::string build = "cd " + directory.path() + " && HOME=$PWD go build it.go";
   ASSERT_EQ(std::system(build.c_str()), 0);  // NOLINT(bugprone-command-processor)
-  EXPECT_EQ(last_lines_of(folder.path() + "/it", 3).size(), 3);
+  EXPECT_EQ(last_lines_of(directory.path() + "/it", 3).size(), 3);
   for (const std::string processors : {"", "GOMAXPROCS=1 "}) {
-    const std::vector<Line> lines = written_by(processors + folder.path() + "/it");
+    const std::vector<Line> lines = written_by(processors + directory.path() + "/it");
     ASSERT_EQ(lines.size(), 6);
     EXPECT_NEAR(static_cast<double>(lines[4].at - lines[1].at), 3 * kSecond, 50 * kMillisecond) << processors;
   }
@@ -74,10 +74,10 @@ func main() {
 TEST(Turns, GiveProgramsAProcessIdFromTheSeed) { EXPECT_EQ(last_lines_of("echo $$; true", 3).size(), 3); }
 
 TEST(Turns, MayEndRightAfterAWrite) {
-  const Folder folder;
+  const TempDirectory directory;
   Node node({{"read line; echo first; echo answer; touch $NODE_DIR/stored"},
-             folder.path(),
-             folder.path() + "/log",
+             directory.path(),
+             directory.path() + "/log",
              RandomKey(1, "test")});
   node.start();
   node.stop_after([](std::string_view bytes) { return bytes == "answer\n"; });
@@ -86,12 +86,12 @@ TEST(Turns, MayEndRightAfterAWrite) {
   EXPECT_TRUE(node.has_stopped());
   EXPECT_EQ(node.standard().untaken(), "first\nanswer\n");
   EXPECT_EQ(node.next(), kNever);
-  EXPECT_FALSE(std::filesystem::exists(folder.path() + "/stored"));
+  EXPECT_FALSE(std::filesystem::exists(directory.path() + "/stored"));
 }
 
 TEST(Turns, EndWhenTheCallerGivesUp) {
-  const Folder folder;
-  Node node({{"while :; do :; done"}, folder.path(), folder.path() + "/log", RandomKey(1, "test"), 0, [] {
+  const TempDirectory directory;
+  Node node({{"while :; do :; done"}, directory.path(), directory.path() + "/log", RandomKey(1, "test"), 0, [] {
                return true;
              }});
   EXPECT_THROW(node.start(), Abandoned);

@@ -6,7 +6,7 @@
 #include <csignal>
 #include <filesystem>
 
-#include "host/folder.hpp"
+#include "host/temp_directory.hpp"
 #include "host/guard.hpp"
 #include "host/node.hpp"
 
@@ -14,10 +14,10 @@ namespace hearsay::host {
 
 std::vector<Line> written_by(const std::string& command, std::uint64_t seed) {
   std::signal(SIGPIPE, SIG_IGN);
-  const Folder folder;
-  const std::string own = folder.path() + "/n0";
+  const TempDirectory directory;
+  const std::string own = directory.path() + "/n0";
   std::filesystem::create_directory(own);
-  const std::string log = folder.path() + "/log";
+  const std::string log = directory.path() + "/log";
   Node node({{command}, own, log, RandomKey(seed, "test")});
   std::vector<Line> lines;
   Tick now = 0;

@@ -185,12 +185,12 @@ const Arrows& designed_arrows() {
 }
 
 std::string room_of(const std::string& path) {
-  static const std::regex folders(
+  static const std::regex directories(
       R"(^(?:src/(?:gossip/|sim/(?=batch/|theory/)|store/(?=baseline/|record/)|report/(?=page/)|)"
       R"(http_nodes/(?=control/)|harness/(?=images/)|discovery/(?=drafting/))?|)"
       R"(tools/(?=bench/|study/|packaging/))?([^/]+)/.*)");
   std::smatch match;
-  return std::regex_match(path, match, folders) ? match[1].str() : "";
+  return std::regex_match(path, match, directories) ? match[1].str() : "";
 }
 
 std::size_t floor_of(const std::string& path) {

@@ -25,8 +25,8 @@ const std::vector<Source>& tree() {
   static const std::vector<Source> sources = [] {
     const std::filesystem::path root = HEARSAY_SOURCE_DIR;
     std::vector<Source> found;
-    for (const char* folder : {"src", "faults", "tools"})
-      for (const auto& entry : std::filesystem::recursive_directory_iterator(root / folder))
+    for (const char* directory : {"src", "faults", "tools"})
+      for (const auto& entry : std::filesystem::recursive_directory_iterator(root / directory))
         if (entry.path().extension() == ".cpp" || entry.path().extension() == ".hpp")
           found.push_back({entry.path().lexically_relative(root).generic_string(), text_of(entry.path())});
     std::sort(found.begin(), found.end(), [](const Source& a, const Source& b) { return a.path < b.path; });

@@ -32,7 +32,7 @@ class TextOfASearch : public ::testing::Test {
     record_.examples[failure] = {.test = "partition",
                                  .text = "the evidence",
                                  .timeline = {"1s  a cut"},
-                                 .folder = "kept",
+                                 .directory = "kept",
                                  .repeat = "hearsay run kept/scenario.toml",
                                  .check = "who is believed alive"};
     record_.parts[1] = {.is_finished = true, .has_stopped = true};

@@ -101,10 +101,10 @@ class OldDefaults : public Defaults {
   void SetUp() override {
     std::string pattern = std::filesystem::temp_directory_path() / "hearsay-formats-XXXXXX";
     ASSERT_NE(mkdtemp(pattern.data()), nullptr);
-    folder_ = pattern;
+    directory_ = pattern;
     write("node.toml", released("node.toml"));
   }
-  void TearDown() override { std::filesystem::remove_all(folder_); }
+  void TearDown() override { std::filesystem::remove_all(directory_); }
 
   static std::string released(const std::string& name) {
     std::ostringstream text;
@@ -113,7 +113,7 @@ class OldDefaults : public Defaults {
   }
 
   void write(const std::string& name, const std::string& text) const {
-    std::ofstream(folder_ / name) << text;
+    std::ofstream(directory_ / name) << text;
   }
 
   /// "memory" is a known server.
@@ -124,7 +124,7 @@ class OldDefaults : public Defaults {
       return name == "memory" ? std::optional(std::string(kServer) + "durable = false\n") : std::nullopt;
     };
     write("scenario.toml", text);
-    return scenario::read(folder_ / "scenario.toml", registry);
+    return scenario::read(directory_ / "scenario.toml", registry);
   }
 
   static void expect_first_failure(const scenario::Scenario& scenario) {
@@ -142,7 +142,7 @@ class OldDefaults : public Defaults {
                                  &scenario::Expectation::that);
   }
 
-  std::filesystem::path folder_;
+  std::filesystem::path directory_;
 };
 
 TEST_F(OldDefaults, HoldInTheFolderOfAFailure) {
@@ -168,11 +168,11 @@ TEST_F(OldDefaults, HoldForTheLossThatTheRowsOfAStoreAdd) {
 }
 
 TEST_F(OldDefaults, HoldBehindALink) {
-  std::filesystem::create_directory(folder_ / "failure");
+  std::filesystem::create_directory(directory_ / "failure");
   write("failure/.written-by-hearsay", "");
   write("failure/scenario.toml", released("failure-1.toml"));
-  std::filesystem::create_symlink("failure/scenario.toml", folder_ / "link.toml");
-  expect_first_failure(scenario::read(folder_ / "link.toml", known()));
+  std::filesystem::create_symlink("failure/scenario.toml", directory_ / "link.toml");
+  expect_first_failure(scenario::read(directory_ / "link.toml", known()));
 }
 
 TEST_F(OldDefaults, HoldInAKeptTest_WhichIsKnownByItsFormatOrItsHeading) {

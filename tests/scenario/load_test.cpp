@@ -24,24 +24,24 @@ class Files : public ::testing::Test {
   void SetUp() override {
     std::string pattern = (fs::temp_directory_path() / "hearsay-load-XXXXXX").string();
     ASSERT_NE(mkdtemp(pattern.data()), nullptr);
-    folder_ = pattern;
+    directory_ = pattern;
   }
-  void TearDown() override { fs::remove_all(folder_); }
+  void TearDown() override { fs::remove_all(directory_); }
 
   fs::path write(const std::string& name, const std::string& text) {
-    fs::create_directories((folder_ / name).parent_path());
-    std::ofstream(folder_ / name, std::ios::binary) << text;
-    return folder_ / name;
+    fs::create_directories((directory_ / name).parent_path());
+    std::ofstream(directory_ / name, std::ios::binary) << text;
+    return directory_ / name;
   }
 
   /// The errors of reading the file `name`, with the folder cut out of the paths.
   std::string errors_of(const std::string& name, std::string_view beneath = {}) {
     try {
-      read(folder_ / name, known(), {}, beneath);
+      read(directory_ / name, known(), {}, beneath);
       return "";
     } catch (const InputError& error) {
       std::string text = error.what();
-      const std::string prefix = folder_.string() + "/";
+      const std::string prefix = directory_.string() + "/";
       for (std::size_t at = text.find(prefix); at != std::string::npos; at = text.find(prefix)) {
         text.erase(at, prefix.size());
       }
@@ -49,9 +49,9 @@ class Files : public ::testing::Test {
     }
   }
 
-  Scenario read_file(const std::string& name) { return read(folder_ / name, known()); }
+  Scenario read_file(const std::string& name) { return read(directory_ / name, known()); }
 
-  fs::path folder_;
+  fs::path directory_;
 };
 
 TEST_F(Files, GiveTheirNameAndPath) {
@@ -64,22 +64,22 @@ TEST_F(Files, GiveTheirNameAndPath) {
 TEST_F(Files, NameAllThatWereRead) {
   write("bases/base.toml", "cluster.nodes = 3");
   write("middle.toml", "extends = 'bases/base.toml'");
-  fs::create_symlink("middle.toml", folder_ / "link.toml");
+  fs::create_symlink("middle.toml", directory_ / "link.toml");
   write("top.toml", "extends = './link.toml'");
-  const fs::path folder = fs::canonical(folder_);
+  const fs::path directory = fs::canonical(directory_);
   EXPECT_THAT(read_file("top.toml").files,
-              ElementsAre(folder / "top.toml", folder / "middle.toml", folder / "bases/base.toml"));
+              ElementsAre(directory / "top.toml", directory / "middle.toml", directory / "bases/base.toml"));
 }
 
 TEST_F(Files, TakeSettings) {
   write("a.toml", "cluster.nodes = 3");
-  EXPECT_EQ(read(folder_ / "a.toml", known(), {"cluster.nodes=4"}).cluster.nodes, 4U);
+  EXPECT_EQ(read(directory_ / "a.toml", known(), {"cluster.nodes=4"}).cluster.nodes, 4U);
 }
 
 TEST_F(Files, BeatWhatLiesBeneathThem) {
   write("base.toml", "seed = 2");
   write("a.toml", "extends = 'base.toml'\n[cluster]\nnodes = 3\n");
-  const Scenario scenario = read(folder_ / "a.toml", known(), {"gossip.rounds=9"},
+  const Scenario scenario = read(directory_ / "a.toml", known(), {"gossip.rounds=9"},
                                  "seed = 1\nworld = 'sim'\ncluster = { nodes = 5, start_port = 80 }\n");
   EXPECT_EQ(scenario.name, "a");
   EXPECT_EQ(scenario.seed, 2U);
@@ -99,15 +99,15 @@ TEST_F(Files, ReplaceValuesAsAWhole) {
   write("a.toml",
         "extends = 'base.toml'\ncluster.groups.b = 4\n"
         "network.latency = { distribution = 'exponential', mean = '10ms' }\n");
-  const Scenario scenario = read(folder_ / "a.toml", known(), {});
+  const Scenario scenario = read(directory_ / "a.toml", known(), {});
   EXPECT_EQ(scenario.cluster.groups.size(), 2U);
   EXPECT_EQ(scenario.network.latency->mean, 10 * kMillisecond);
 }
 
 TEST_F(Files, ThatCannotBeReadSayWhy) {
-  fs::create_directory(folder_ / "folder");
-  ASSERT_EQ(mkfifo((folder_ / "pipe").c_str(), 0600), 0);
-  fs::create_symlink("loop", folder_ / "loop");
+  fs::create_directory(directory_ / "folder");
+  ASSERT_EQ(mkfifo((directory_ / "pipe").c_str(), 0600), 0);
+  fs::create_symlink("loop", directory_ / "loop");
   write("file", "");
   EXPECT_EQ(errors_of("missing.toml"), "missing.toml: no such file");
   EXPECT_EQ(errors_of("folder"), "folder: is a directory, not a scenario file");
@@ -127,7 +127,7 @@ TEST_F(Files, ThatAreTooLargeAreRefused) {
   const std::size_t mebibyte = std::size_t{1} << 20;
   write("two.toml", "cluster.nodes = 3\n#" + std::string(2 * mebibyte, 'x'));
   write("huge.toml", "");
-  fs::resize_file(folder_ / "huge.toml", 256 * mebibyte + 1);
+  fs::resize_file(directory_ / "huge.toml", 256 * mebibyte + 1);
   write("part", std::string(mebibyte + 1, 'x'));
   write("includes.toml", "nodes.files.a = { file = 'part' }");
   EXPECT_EQ(errors_of("two.toml"), "");
@@ -166,7 +166,7 @@ TEST_F(Files, ExtendAnother) {
   ASSERT_EQ(scenario.faults.size(), 1U);
   EXPECT_EQ(scenario.faults[0].name, "b");
   ASSERT_EQ(scenario.expectations.size(), 1U);
-  EXPECT_EQ(scenario.expectations[0].where.file, (folder_ / "base.toml").string());
+  EXPECT_EQ(scenario.expectations[0].where.file, (directory_ / "base.toml").string());
   EXPECT_EQ(scenario.expectations[0].where.line, 11U);
 }
 
@@ -251,7 +251,7 @@ TEST_F(Files, MustNotExtendInACircle) {
   write("self.toml", "extends = 'self.toml'\ncluster.nodes = 3");
   write("a.toml", "extends = 'b.toml'");
   write("b.toml", "extends = 'sub/../a.toml'");
-  fs::create_directory(folder_ / "sub");
+  fs::create_directory(directory_ / "sub");
   EXPECT_EQ(errors_of("self.toml"),
             "self.toml:1:11: cannot extend \"self.toml\": the files extend each other in a circle");
   EXPECT_EQ(errors_of("a.toml"),
@@ -303,14 +303,14 @@ TEST_F(Files, ExtendTheSameFileThroughLinks) {
   write("real/base.toml", "cluster.nodes = 20");
   write("real/sub/x.toml", "extends = '../base.toml'");
   write("other/base.toml", "cluster.nodes = 3");
-  fs::create_directory_symlink("../real/sub", folder_ / "other/sub");
+  fs::create_directory_symlink("../real/sub", directory_ / "other/sub");
   EXPECT_EQ(read_file("other/sub/x.toml").cluster.nodes, 20U);
   write("other/y.toml", "extends = 'sub/../base.toml'");
   EXPECT_EQ(read_file("other/y.toml").cluster.nodes, 20U);
-  fs::create_directory(folder_ / "other/files");
-  fs::create_symlink("../../real/sub/x.toml", folder_ / "other/files/x.toml");
+  fs::create_directory(directory_ / "other/files");
+  fs::create_symlink("../../real/sub/x.toml", directory_ / "other/files/x.toml");
   EXPECT_EQ(read_file("other/files/x.toml").cluster.nodes, 20U);
-  fs::remove(folder_ / "real/base.toml");
+  fs::remove(directory_ / "real/base.toml");
   EXPECT_EQ(read_file("other/files/x.toml").cluster.nodes, 3U);
   EXPECT_THAT(errors_of("other/sub/x.toml"), HasSubstr("no such file"));
 }

@@ -29,13 +29,13 @@ std::string with_plain_secrets(Table tree) {
 }
 
 TEST(SecretReferences, AreSavedInThePlaceOfSecrets_AndReadBackWhereTheSourceExists) {
-  const std::filesystem::path folder = ::testing::TempDir() + fmt::format("hearsay-secrets-{}", getpid());
-  std::filesystem::create_directory(folder);
-  std::ofstream(folder / ".env") << "MY_TOKEN=\"it's{4711}\"\nMY_WORD=word-4712\nMY_FLAGS=--password "
+  const std::filesystem::path directory = ::testing::TempDir() + fmt::format("hearsay-secrets-{}", getpid());
+  std::filesystem::create_directory(directory);
+  std::ofstream(directory / ".env") << "MY_TOKEN=\"it's{4711}\"\nMY_WORD=word-4712\nMY_FLAGS=--password "
                                     "flag-4713\nMY_LEVEL=debug\nMY_SALT=x\n";
-  std::ofstream(folder / "own.env")
+  std::ofstream(directory / "own.env")
       << "MY_URL=db://me:url-4714@host\nMY_PASSWORD_PROD=built-4715-${MY_SALT}\n";
-  std::ofstream(folder / "compose.yaml") << R"(
+  std::ofstream(directory / "compose.yaml") << R"(
 services:
   app:
     image: app
@@ -44,7 +44,7 @@ services:
     environment: [MY_TOKEN]
     healthcheck: { test: [CMD, ping, "${MY_TOKEN}"] }
 )";
-  const Table loaded = load(folder / "compose.yaml").tree;
+  const Table loaded = load(directory / "compose.yaml").tree;
   const std::string saved = to_toml(loaded);
   for (const char* const part : {"{4711", "'4711", "word-4712", "flag-4713", "url-4714", "built-4715"}) {
     EXPECT_THAT(with_plain_secrets(loaded), ::testing::HasSubstr(part));
@@ -57,7 +57,7 @@ services:
   EXPECT_EQ(to_toml(again), saved);
   EXPECT_EQ(with_plain_secrets(again), with_plain_secrets(loaded));
 
-  std::filesystem::remove_all(folder);
+  std::filesystem::remove_all(directory);
   again = parse_toml(saved, "saved.toml");
   EXPECT_THAT(reveal_secrets(again).at(0).what, ::testing::HasSubstr("MY_FLAGS"));
   EXPECT_EQ(to_toml(again), saved);

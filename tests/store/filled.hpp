@@ -20,13 +20,13 @@ class InAFolder : public ::testing::Test {
  protected:
   InAFolder() {
     std::string pattern = ::testing::TempDir() + "hearsay-store-XXXXXX";
-    folder_ = mkdtemp(pattern.data());
+    directory_ = mkdtemp(pattern.data());
   }
-  ~InAFolder() override { std::filesystem::remove_all(folder_); }
+  ~InAFolder() override { std::filesystem::remove_all(directory_); }
 
-  std::string path() const { return folder_ / "it.db"; }
+  std::string path() const { return directory_ / "it.db"; }
 
-  std::filesystem::path folder_;
+  std::filesystem::path directory_;
 };
 
 /// What one row of a store shows.

@@ -88,7 +88,7 @@ TEST_F(Stores, HaveTheNamesOfTheLastSweep) {
 TEST_F(Stores, AreOneFileInWalMode) {
   fill();
   EXPECT_EQ(Database(path(), Database::Access::write).text("PRAGMA journal_mode"), "wal");
-  const std::filesystem::directory_iterator files(folder_);
+  const std::filesystem::directory_iterator files(directory_);
   EXPECT_EQ(std::distance(begin(files), end(files)), 1);
 }
 
@@ -207,7 +207,7 @@ TEST_F(Stores, ThatLostRowsAreRefused) {
 TEST_F(Stores, WhateverIsWrongWithTheirBytesIsToldOrHarmless) {
   fill();
   const auto size = std::filesystem::file_size(path());
-  const std::filesystem::path copy = folder_ / "copy.db";
+  const std::filesystem::path copy = directory_ / "copy.db";
   std::filesystem::copy(path(), copy);
   for (std::uintmax_t at = 0; at < size; at += 1021) {
     std::filesystem::copy(copy, path(), std::filesystem::copy_options::overwrite_existing);
@@ -240,7 +240,7 @@ TEST_F(Stores, CutShortAreRefused) {
 TEST_F(Stores, ThatAreRemovedTakeNoMore) {
   Store store(path(), three_rows());
   store.keep(0, all_kinds());
-  std::filesystem::rename(path(), folder_ / "elsewhere.db");
+  std::filesystem::rename(path(), directory_ / "elsewhere.db");
   EXPECT_THROW(store.keep(1, all_kinds()), CannotRun);
   std::ofstream(path()).close();
   EXPECT_THROW(store.keep(1, all_kinds()), CannotRun);
@@ -276,11 +276,11 @@ TEST_F(Stores, ThatCannotBeWrittenAreRefusedToSweepsOnly) {
   GTEST_FLAG_SET(death_test_style, "fast");
   fill();
   chmod(path().c_str(), 0444);
-  chmod(folder_.c_str(), 0555);
+  chmod(directory_.c_str(), 0555);
   EXPECT_EXIT(use_as_nobody([&] { Store(path(), three_rows()); }), ::testing::ExitedWithCode(64),
               "it.db: cannot be written: Permission denied");
   EXPECT_EXIT(use_as_nobody([&] { read_a_row(); }), ::testing::ExitedWithCode(0), "");
-  chmod(folder_.c_str(), 0755);
+  chmod(directory_.c_str(), 0755);
 }
 
 TEST_F(Stores, APathMayBeginWithTwoSlashes) {

@@ -13,7 +13,7 @@
 #include "base/text.hpp"
 #include "cli/input/load.hpp"
 #include "harness/programs.hpp"
-#include "host/folder.hpp"
+#include "host/temp_directory.hpp"
 #include "host/guard.hpp"
 #include "host/syscalls/table.hpp"
 #include "tools/bench/process.hpp"
@@ -22,10 +22,10 @@
 namespace hearsay::bench {
 namespace {
 
-/// Builds the examples that need it in `folder`. Returns the commands of all.
-std::vector<std::string> example_commands(const std::string& folder) {
+/// Builds the examples that need it in `directory`. Returns the commands of all.
+std::vector<std::string> example_commands(const std::string& directory) {
   const std::string examples = shell_word(HEARSAY_BENCH_EXAMPLES);
-  const std::string built = shell_word(folder);
+  const std::string built = shell_word(directory);
   run_command(
       fmt::format("g++ -std=c++23 -O2 {0}/broadcast.cpp -o {1}/cpp && go build -o {1}/go {0}/broadcast.go",
                   examples, built));
@@ -112,11 +112,11 @@ void run_programs(const ProgramsPlan& plan) {
     run_servers(plan.servers, plan.settings, plan.rounds);
   if (!plan.servers.empty() && plan.commands.empty()) return;
   const std::string hearsay = std::filesystem::read_symlink("/proc/self/exe").replace_filename("hearsay");
-  const host::Folder folder;
-  const std::string file = folder.path() + "/loss.toml";
+  const host::TempDirectory directory;
+  const std::string file = directory.path() + "/loss.toml";
   // Both programs must read the scenario, so the other one writes it.
   const std::string& writer = plan.against.empty() ? hearsay : plan.against;
-  for (const std::string& command : plan.commands.empty() ? example_commands(folder.path()) : plan.commands) {
+  for (const std::string& command : plan.commands.empty() ? example_commands(directory.path()) : plan.commands) {
     run_command(fmt::format("{} init --node {} --with loss - > {}", shell_word(writer), shell_word(command),
                             shell_word(file)));
     fmt::print("{}\n", command);

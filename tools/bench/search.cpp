@@ -12,7 +12,7 @@
 
 #include "base/text.hpp"
 
-#include "host/folder.hpp"
+#include "host/temp_directory.hpp"
 #include "host/guard.hpp"
 #include "testgen/generate.hpp"
 
@@ -33,9 +33,9 @@ double cost_of_command(const std::string& command) {
 /// How many steps hit something in a processor second, in the first runs of the search among six nodes. With
 /// a budget, as in the search, a run that loses versions is not repeated.
 double hits_per_second(const std::string& hearsay, const std::string& server, unsigned runs) {
-  const host::Folder folder;
-  const std::string file = shell_word(folder.path() + "/run.toml");
-  const std::string result = folder.path() + "/result.json";
+  const host::TempDirectory directory;
+  const std::string file = shell_word(directory.path() + "/run.toml");
+  const std::string result = directory.path() + "/result.json";
   double seconds = 0;
   double hits = 0;
   for (unsigned number = 0; number < runs; ++number) {
@@ -56,10 +56,10 @@ void run_search(const std::vector<std::string>& servers, const std::string& agai
   host::be_guarded();
   const std::string own =
       shell_word(std::filesystem::read_symlink("/proc/self/exe").replace_filename("hearsay").string());
-  const host::Folder folder;
+  const host::TempDirectory directory;
   for (const std::string& server : servers) {
     const auto cost_of_try = [&](const std::string& hearsay) {
-      return cost_of_command(fmt::format("{} try --keep {} {}", hearsay, shell_word(folder.path() + "/kept"),
+      return cost_of_command(fmt::format("{} try --keep {} {}", hearsay, shell_word(directory.path() + "/kept"),
                                          shell_word(server)));
     };
     const auto show = [&](std::string_view what, const std::function<double(const std::string&)>& measure) {

@@ -140,13 +140,13 @@ bool names_only_a_symptom(const metrics::Finding& finding) {
 
 std::string masked(std::string_view line) {
   constexpr std::size_t kMaxRead = 2'000;
-  static const Pattern folders(R"((?:/[^\s/"':]+)+/)");
+  static const Pattern directories(R"((?:/[^\s/"':]+)+/)");
   static const Pattern ids(R"(\b[[:xdigit:]]{8,}(?:-[[:xdigit:]]{4,})*\b|[\w+/]{16,}={1,2}(?:\B|$))");
   static const Pattern units(
       R"(# (?:[nuµm]?s|sec|(?:milli|micro|nano)?seconds?|min|minutes?|h|hours?|[kKMGT]?i?B|bytes?)\b)");
   static const Pattern lists(R"(#(?:[-+.,:@/ ]*#)+)");
   std::string text = on_one_line(message_of(line.substr(0, kMaxRead)));
-  text = without_numbers(ids.replaced(folders.replaced(text, ""), "#"));
+  text = without_numbers(ids.replaced(directories.replaced(text, ""), "#"));
   text = lists.replaced(units.replaced(text, "#"), "#");
   return with_hash_of_rest(folded(without_stamp(trimmed(text))));
 }

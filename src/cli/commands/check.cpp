@@ -131,8 +131,8 @@ void follow_worlds(const Baseline& baseline, const CheckOptions& options, std::v
 
 /// Reports scenarios that are in the baseline but no longer in the folders that are checked.
 void print_missing(const Baseline& baseline, const std::vector<CheckJob>& all, const CheckOptions& options) {
-  const auto is_folder = [](const std::string& path) { return std::filesystem::is_directory(path); };
-  if (std::ranges::none_of(options.paths, is_folder)) return;
+  const auto is_dir = [](const std::string& path) { return std::filesystem::is_directory(path); };
+  if (std::ranges::none_of(options.paths, is_dir)) return;
   std::vector<std::string_view> names;
   for (const auto& [name, block] : baseline)
     if (!std::ranges::contains(all, name, [](const CheckJob& work) { return work.scenario.name; }))
@@ -197,7 +197,7 @@ int check(const CheckOptions& options) {
   runner::limit_time(options.time);
   print_heading_of_check(all, options);
   print_commands(all, options);
-  if (const std::string note = options.note_on_subfolders(); !note.empty()) options.outputs.say_line(note);
+  if (const std::string note = options.note_on_subdirectories(); !note.empty()) options.outputs.say_line(note);
   if (options.dry_run) {
     for (const CheckJob& work : all) runner::check_that_it_fits(work.scenario, work.runs);
     return kPass;

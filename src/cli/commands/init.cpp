@@ -140,7 +140,7 @@ discovery::DraftNames names_in_draft(const std::string& file) {
 DescriptionDraft text_for_compose(const std::string& compose, const std::string& file) {
   const scenario::Scenario scenario = load(std::vector{compose}, std::vector<std::string>()).front();
   runner::LocalRunner runner(1, progress_line());
-  std::string path = compose.starts_with('/') && !is_in_working_folder(compose)
+  std::string path = compose.starts_with('/') && !is_in_working_directory(compose)
                          ? compose
                          : seen_from(file, compose).string();
   if (path.starts_with("./")) path.erase(0, 2);
@@ -186,11 +186,11 @@ DescriptionDraft text_for_program(const InitOptions& options) {
 }
 
 void init_standard_suite(const InitOptions& options) {
-  const std::string folder = options.name == kFile ? "resilience" : options.name;
-  if (folder == "-" || folder.empty() || lower_case(folder).ends_with(".toml"))
+  const std::string directory = options.name == kFile ? "resilience" : options.name;
+  if (directory == "-" || directory.empty() || lower_case(directory).ends_with(".toml"))
     throw InputError(fmt::format(
         "--with standard writes several files, so {} cannot take them; name a folder, such as resilience",
-        quote(folder)));
+        quote(directory)));
   if (!options.program.from.empty())
     throw InputError(
         "--with standard cannot be combined with --from; `check --against` compares two releases");
@@ -203,12 +203,12 @@ void init_standard_suite(const InitOptions& options) {
             fmt::format("the suite for built-in nodes follows {}, so --set, --nodes, --workload and --crash "
                         "do not apply; write the keys into that file",
                         printable(file)));
-      return write_builtin_suite(file, scenario, folder, options.seed);
+      return write_builtin_suite(file, scenario, directory, options.seed);
     }
   }
   const std::optional<ProbeResult> probed = probe_program(command, options.program);
   if (!probed) throw runner::Interrupted();
-  TestFiles(command, probed->program).write_standard_suite(folder, options.seed.value_or(1));
+  TestFiles(command, probed->program).write_standard_suite(directory, options.seed.value_or(1));
 }
 
 void init(InitOptions options) {

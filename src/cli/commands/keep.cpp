@@ -45,8 +45,8 @@ scenario::Scenario load_program(const std::string& path) {
   return loaded;
 }
 
-std::filesystem::path free_path(const std::filesystem::path& folder, const std::string& stem) {
-  std::filesystem::path path = folder / (stem + ".toml");
+std::filesystem::path free_path(const std::filesystem::path& directory, const std::string& stem) {
+  std::filesystem::path path = directory / (stem + ".toml");
   for (int number = 2; is_taken(path); ++number)
     path.replace_filename(fmt::format("{}-{}.toml", stem, number));
   return path;

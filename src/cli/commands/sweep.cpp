@@ -59,7 +59,7 @@ std::string text_of_sweep(const std::string& path, const Overrides& overrides) {
 
 /// The command that continues this sweep, from any folder.
 std::string command_of(const SweepOptions& options) {
-  return to_this_folder() + program_name() + " sweep " + shell_file(options.path) + options.rows.judging() +
+  return to_this_directory() + program_name() + " sweep " + shell_file(options.path) + options.rows.judging() +
          options.measuring() + options.shards.options() + " --store " + shell_file(options.store);
 }
 

@@ -25,7 +25,7 @@
 #include "cli/output/kept_run.hpp"
 #include "cli/print.hpp"
 #include "harness/maelstrom/probe.hpp"
-#include "host/folder.hpp"
+#include "host/temp_directory.hpp"
 #include "report/table.hpp"
 #include "runner/interrupt.hpp"
 #include "runner/load.hpp"
@@ -105,9 +105,9 @@ search::MaelstromTest test_of(const TestOptions& options) {
   return test;
 }
 
-void print_logs(const std::string& folder, NodeId nodes) {
+void print_logs(const std::string& directory, NodeId nodes) {
   for (NodeId node = 0; node < nodes; ++node) {
-    std::ifstream log(fmt::format("{}/n{}.log", folder, node));
+    std::ifstream log(fmt::format("{}/n{}.log", directory, node));
     for (std::string line; std::getline(log, line);) print_notice(fmt::format("n{}: {}\n", node, line));
   }
 }
@@ -170,7 +170,7 @@ class Tests {
   /// Returns false if interrupted.
   bool run_seed() {
     scenario::Scenario scenario = loaded();
-    const host::Folder logs;
+    const host::TempDirectory logs;
     if (options_.log_stderr) scenario.programs.logs = logs.path();
     say_wrapped(fmt::format("{}: {} on {} node{} for {}s, seed {}", test_.command, test_.workload,
                             test_.nodes, test_.nodes == 1 ? "" : "s", test_.seconds, test_.seed));
@@ -239,7 +239,7 @@ class Tests {
                                fmt::join(failure().timeline, "\n  ")));
     }
     outputs_.keep_run_of(failure());
-    if (!failure().folder.empty()) outputs_.say('\n' + steps_for_folder(failure(), outputs_.style()));
+    if (!failure().directory.empty()) outputs_.say('\n' + steps_for_directory(failure(), outputs_.style()));
   }
 
   record::Reproducer& failure() { return summary_.bugs.front().reproducer; }

@@ -89,7 +89,7 @@ int try_on_slurm(const TryOptions& options, const std::vector<std::string>& inpu
   std::vector<record::Reproducer*> failures;
   for (const record::Bug& bug : record::summarize(search).bugs)
     if (bug.is_distinct()) failures.push_back(&search.examples[{bug.standing, bug.reproducer.signature}]);
-  for (record::Reproducer* failure : failures) failure->folder.clear();
+  for (record::Reproducer* failure : failures) failure->directory.clear();
   for (record::Reproducer* failure : failures) options.outputs.keep_scenario(*failure, search.examples);
   options.outputs.say(text_of_search(search, options.outputs.style()));
   for (record::Reproducer* failure : failures)

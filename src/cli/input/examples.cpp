@@ -16,17 +16,17 @@ namespace hearsay::cli {
 std::string own_or_example(const std::string& path) {
   namespace fs = std::filesystem;
   const fs::path plain = fs::path(path).lexically_normal();
-  const std::string folder = plain.empty() ? "" : plain.begin()->string();
+  const std::string directory = plain.empty() ? "" : plain.begin()->string();
   std::error_code error;
-  if ((folder != "scenarios" && folder != "examples") || fs::exists(fs::symlink_status(folder, error)))
+  if ((directory != "scenarios" && directory != "examples") || fs::exists(fs::symlink_status(directory, error)))
     return path;
   const fs::path share = own_path().parent_path().parent_path() / "share/hearsay";
   if (!fs::exists(share / plain, error)) return path;
   static std::mutex mutex;
   static std::set<std::string> notes;
-  if (const std::scoped_lock lock(mutex); notes.insert(folder).second)
+  if (const std::scoped_lock lock(mutex); notes.insert(directory).second)
     print_notice(
-        fmt::format("there is no folder \"{}\" here; using {}\n", folder, (share / folder).string()));
+        fmt::format("there is no folder \"{}\" here; using {}\n", directory, (share / directory).string()));
   return (share / plain).string();
 }
 

@@ -8,7 +8,7 @@
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "cli/heartbeat.hpp"
-#include "cli/input/folders.hpp"
+#include "cli/input/directories.hpp"
 #include "cli/input/known_servers.hpp"
 #include "cli/input/shell_command.hpp"
 #include "cli/output/environment.hpp"
@@ -66,7 +66,7 @@ std::vector<scenario::Scenario> load(const std::vector<std::string>& paths,
     warn_of_other_environment(file, scenarios.back());
     if (scenario::has_containers(scenarios.back().programs)) return;
     for (std::string* command : scenario::commands_in(scenarios.back()))
-      *command = checked_command(*command, scenarios.back().programs.folder);
+      *command = checked_command(*command, scenarios.back().programs.directory);
   };
   for (const std::string& path : paths)
     collect(problems, [&] {

@@ -14,7 +14,7 @@
 #include "cli/input/known_servers.hpp"
 #include "cli/input/shell_command.hpp"
 #include "cli/input/started_program.hpp"
-#include "host/node_folder.hpp"
+#include "host/node_directory.hpp"
 #include "host/used_files.hpp"
 #include "runner/load.hpp"
 #include "scenario/groups.hpp"
@@ -53,11 +53,11 @@ void take_program(const scenario::Table& older, const scenario::Table& newer, sc
 }
 
 /// Returns the top of the repository that has a folder, or else the folder.
-fs::path top_of_repository(const fs::path& folder) {
+fs::path top_of_repository(const fs::path& directory) {
   std::error_code error;
-  for (fs::path top = folder; top.has_filename(); top = top.parent_path())
+  for (fs::path top = directory; top.has_filename(); top = top.parent_path())
     if (fs::exists(top / ".git", error)) return top;
-  return folder;
+  return directory;
 }
 
 /// The tops of the two checkouts. The older one may lie in the newer one.
@@ -95,13 +95,13 @@ void refuse_installed_copies(const TwoCheckouts& tops, const std::multimap<fs::p
 
 }  // namespace
 
-OlderScenario in_older_checkout(const scenario::Scenario& newer, const std::string& folder,
+OlderScenario in_older_checkout(const scenario::Scenario& newer, const std::string& directory,
                                 const std::vector<std::string>& settings) {
-  const fs::path checkout = fs::canonical(folder);
+  const fs::path checkout = fs::canonical(directory);
   if (checkout == fs::current_path())
     throw InputError(
-        fmt::format("--against {}: is the current folder; give another checkout", printable(folder)));
-  const auto counterpart = [&](const fs::path& file) { return fs::path(folder) / fs::proximate(file); };
+        fmt::format("--against {}: is the current folder; give another checkout", printable(directory)));
+  const auto counterpart = [&](const fs::path& file) { return fs::path(directory) / fs::proximate(file); };
   const auto file = std::ranges::find_if(newer.files, [&](const std::string& each) {
     return is_file(counterpart(each)) && !fs::equivalent(counterpart(each), each);
   });
@@ -123,10 +123,10 @@ OlderScenario in_older_checkout(const scenario::Scenario& newer, const std::stri
     programs.checkout = checkout;
     if (!scenario::has_containers(programs))
       for (std::string* command : scenario::commands_in(older.scenario))
-        *command = checked_command(*command, programs.in_checkout(programs.folder));
+        *command = checked_command(*command, programs.in_checkout(programs.directory));
   } catch (const InputError& error) {
     throw InputError(fmt::format("{} does not fit the program of {}:\n{}", printable(newer.file),
-                                 printable(folder), error.what()));
+                                 printable(directory), error.what()));
   }
   return older;
 }

@@ -16,9 +16,9 @@ struct OlderScenario {
                          ///< today.
 };
 
-/// Returns the scenario that runs in `folder`. It has the conditions of `newer`, and the keys of the program
+/// Returns the scenario that runs in `directory`. It has the conditions of `newer`, and the keys of the program
 /// from the same files in that folder. `settings` apply to both. Throws InputError.
-OlderScenario in_older_checkout(const scenario::Scenario& newer, const std::string& folder,
+OlderScenario in_older_checkout(const scenario::Scenario& newer, const std::string& directory,
                                 const std::vector<std::string>& settings);
 
 /// Throws CannotRun if the files that nodes have `found` show that they did not run the build in `checkout`.

@@ -17,17 +17,17 @@ namespace {
 
 /// Groups and faults with a command of their own keep their arguments, and get the older program or script.
 void replace_whole_command(const std::string& older, scenario::Scenario& scenario) {
-  const std::string& folder = scenario.programs.folder;
+  const std::string& directory = scenario.programs.directory;
   const std::string newer = scenario.programs.command;
-  const StartedProgram own = program_started_by(newer, folder, {});
-  const StartedProgram other = program_started_by(older, folder, {});
+  const StartedProgram own = program_started_by(newer, directory, {});
+  const StartedProgram other = program_started_by(older, directory, {});
   const NamedFile& file =
       other.script.name.empty() || other.script == own.script ? other.program : other.script;
   for (std::string* command : scenario::commands_in(scenario)) {
     if (*command == newer)
       *command = older;
     else if (other != own && !file.path.empty())
-      if (std::string changed = with_other_program(*command, own, file.name, folder); !changed.empty())
+      if (std::string changed = with_other_program(*command, own, file.name, directory); !changed.empty())
         *command = std::move(changed);
   }
 }
@@ -48,9 +48,9 @@ std::set<NodeId> unchanged_nodes(const scenario::Scenario& newer, const scenario
 bool runs_the_same(const scenario::Scenario& older, const scenario::Scenario& newer,
                    const std::string& against) {
   if (older.programs.command == newer.programs.command) return true;
-  const ProgramInCommand given = program_in(checked_command(against, newer.programs.folder));
-  const StartedProgram own = program_started_by(newer.programs.command, newer.programs.folder, {});
-  const std::filesystem::path file = std::filesystem::path(newer.programs.folder) / given.program;
+  const ProgramInCommand given = program_in(checked_command(against, newer.programs.directory));
+  const StartedProgram own = program_started_by(newer.programs.command, newer.programs.directory, {});
+  const std::filesystem::path file = std::filesystem::path(newer.programs.directory) / given.program;
   const auto is_it = [&](const NamedFile& each) {
     return !each.path.empty() && std::filesystem::absolute(each.path).lexically_normal() ==
                                      std::filesystem::absolute(file).lexically_normal();
@@ -72,21 +72,21 @@ scenario::Scenario with_older_program(scenario::Scenario scenario, const std::st
     throw InputError(fmt::format(
         "--against cannot replace the images of {}; give `check --against` a folder with the older checkout",
         scenario.file));
-  const std::string folder = scenario.programs.folder;
-  const std::string older = checked_command(against, folder);
+  const std::string directory = scenario.programs.directory;
+  const std::string older = checked_command(against, directory);
   const ProgramInCommand given = program_in(older);
   if (!scenario::words_in_braces(older, true).empty() || !trimmed(given.before + given.after).empty()) {
     replace_whole_command(older, scenario);
     return scenario;
   }
-  if (installed_file(given.program).empty() && !is_file(std::filesystem::path(folder) / given.program))
+  if (installed_file(given.program).empty() && !is_file(std::filesystem::path(directory) / given.program))
     throw InputError(fmt::format("--against {}: there is no such program or script{}", against,
-                                 folder.empty() ? "" : " in " + folder));
-  const StartedProgram own = program_started_by(scenario.programs.command, folder, {});
+                                 directory.empty() ? "" : " in " + directory));
+  const StartedProgram own = program_started_by(scenario.programs.command, directory, {});
   for (std::string* command : scenario::commands_in(scenario)) {
-    if (std::string changed = with_other_program(*command, own, given.program, folder); !changed.empty())
+    if (std::string changed = with_other_program(*command, own, given.program, directory); !changed.empty())
       *command = std::move(changed);
-    else if (!command->empty() && program_started_by(*command, folder, {}) == own)
+    else if (!command->empty() && program_started_by(*command, directory, {}) == own)
       throw InputError(
           fmt::format("--against {}: Hearsay cannot tell which word of the command in {} it replaces; give "
                       "the whole older command, with its placeholders",

@@ -81,10 +81,10 @@ std::string joined_command(const std::vector<std::string>& words) {
   return fmt::format("{}", fmt::join(quoted, " "));
 }
 
-std::string shell_command(const std::string& command, const std::string& folder) {
-  if (is_file(fs::path(folder) / command)) return program_word(command);
+std::string shell_command(const std::string& command, const std::string& directory) {
+  if (is_file(fs::path(directory) / command)) return program_word(command);
   std::string changed = command;
-  const std::vector<ShellWord> words = folder.empty() ? leading_words(command) : std::vector<ShellWord>();
+  const std::vector<ShellWord> words = directory.empty() ? leading_words(command) : std::vector<ShellWord>();
   for (auto word = words.rbegin(); word != words.rend(); ++word) {
     const std::string path = !word->text.contains('/') ? word->text : own_or_example(word->text);
     if (path != word->text) changed.replace(word->begin, word->end - word->begin, program_word(path));
@@ -92,11 +92,11 @@ std::string shell_command(const std::string& command, const std::string& folder)
   return changed;
 }
 
-std::string checked_command(const std::string& command, const std::string& folder) {
-  std::string checked = shell_command(command, folder);
+std::string checked_command(const std::string& command, const std::string& directory) {
+  std::string checked = shell_command(command, directory);
   const std::vector<ShellWord> words = leading_words(checked);
   if (words.empty() || !words[0].text.contains('/')) return checked;
-  const fs::path script = fs::path(folder) / words[0].text;
+  const fs::path script = fs::path(directory) / words[0].text;
   const std::string line = is_file(script) ? first_line_of(script) : "";
   if (line.starts_with("\177ELF") || may_run_anyway(line)) return checked;
   if (const std::optional<std::string> damage = damage_in(line, script.string()))
@@ -111,14 +111,14 @@ ProgramInCommand program_in(const std::string& command) {
 }
 
 /// A word that is no file may be a command itself, as after `sh -c`.
-std::vector<fs::path> files_in(const std::string& command, const std::string& folder) {
+std::vector<fs::path> files_in(const std::string& command, const std::string& directory) {
   std::vector<fs::path> files;
   for (const SimpleCommand& simple : simple_commands_in(command)) {
     for (const ShellWord& word : simple.words | std::views::drop_while(&ShellWord::sets_variable)) {
-      if (is_file(fs::path(folder) / word.text))
-        files.push_back(fs::path(folder) / word.text);
+      if (is_file(fs::path(directory) / word.text))
+        files.push_back(fs::path(directory) / word.text);
       else if (word.text.size() < word.end - word.begin)
-        std::ranges::move(files_in(word.text, folder), std::back_inserter(files));
+        std::ranges::move(files_in(word.text, directory), std::back_inserter(files));
     }
   }
   return files;

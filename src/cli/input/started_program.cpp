@@ -22,10 +22,10 @@ using scenario::Pattern;
 
 constexpr const char* kUsualPath = "/usr/bin:/bin";
 
-std::filesystem::path executable_file(const std::string& program, const std::filesystem::path& folder,
+std::filesystem::path executable_file(const std::string& program, const std::filesystem::path& directory,
                                       const std::string& path) {
   for (const std::string& each : paths_of_program(program, path))
-    if (const std::filesystem::path file = folder / each; is_file(file) && access(file.c_str(), X_OK) == 0)
+    if (const std::filesystem::path file = directory / each; is_file(file) && access(file.c_str(), X_OK) == 0)
       return file;
   return {};
 }
@@ -44,7 +44,7 @@ bool interprets(const std::filesystem::path& program, const std::filesystem::pat
 /// Reads a command as a shell would run it, and keeps the program that fits best.
 class ProgramFinder {
  public:
-  explicit ProgramFinder(const std::string& folder) : folder_(folder) {}
+  explicit ProgramFinder(const std::string& directory) : directory_(directory) {}
 
   const StartedProgram& found() const { return found_; }
 
@@ -82,14 +82,14 @@ class ProgramFinder {
       std::string name(match == "~" ? "HOME" : match.substr(1));
       std::erase_if(name, [](char letter) { return letter == '{' || letter == '}'; });
       text.append(done, match.data())
-          .append(name == "PWD" ? std::filesystem::absolute(folder_ / ".").string() : value_of(name));
+          .append(name == "PWD" ? std::filesystem::absolute(directory_ / ".").string() : value_of(name));
       done = match.data() + match.size();
     }
     return text.append(done, word.data() + word.size());
   }
 
   std::filesystem::path file_of(const std::string& program) const {
-    return executable_file(program, folder_, value_of("PATH"));
+    return executable_file(program, directory_, value_of("PATH"));
   }
 
   /// After a wrapper, the next word that is a program counts. The words before that are options.
@@ -106,7 +106,7 @@ class ProgramFinder {
       const Words rest = words.subspan(1);
       if (assign(word) || precedes_command(word) || word == "export") continue;
       if (!rest.empty() && (word == "cd" || (is_wrapped && word == "-C"))) {
-        folder_ /= expanded(rest.front().text);
+        directory_ /= expanded(rest.front().text);
         words = rest;
       } else if (wrapper.is_in(name) && !word.starts_with('.')) {
         is_wrapped = true;
@@ -140,17 +140,17 @@ class ProgramFinder {
   NamedFile script_in(Words arguments) const {
     for (std::size_t i = 0; i < arguments.size(); ++i) {
       std::string name = expanded(arguments[i].text);
-      if (is_file(folder_ / name)) return {name, folder_ / name};
+      if (is_file(directory_ / name)) return {name, directory_ / name};
       if (i == 0 || arguments[i - 1].text != "-m") continue;
       std::ranges::replace(name, '.', '/');
       for (const std::string& file : {name + ".py", name + "/__main__.py"})
-        if (is_file(folder_ / file)) return {file, folder_ / file};
+        if (is_file(directory_ / file)) return {file, directory_ / file};
       return {"the module " + arguments[i].text};
     }
     return {};
   }
 
-  std::filesystem::path folder_;
+  std::filesystem::path directory_;
   std::map<std::string, std::string> variables_;
   StartedProgram found_;
   Rank rank_ = Rank::tool;
@@ -180,24 +180,24 @@ std::filesystem::path installed_file(const std::string& program) {
 
 bool is_interpreter(const std::filesystem::path& program) { return interprets(program, "script"); }
 
-StartedProgram program_started_by(const std::string& command, const std::string& folder,
+StartedProgram program_started_by(const std::string& command, const std::string& directory,
                                   const std::vector<std::string>& variables) {
-  ProgramFinder finder(folder);
+  ProgramFinder finder(directory);
   for (const std::string& variable : variables) finder.assign(variable);
   finder.read(command);
   return finder.found().program.name.empty() ? StartedProgram{{command}} : finder.found();
 }
 
 std::string with_other_program(std::string command, const StartedProgram& own, const std::string& other,
-                               const std::string& folder) {
+                               const std::string& directory) {
   namespace fs = std::filesystem;
-  const auto started_by = [&](const std::string& text) { return program_started_by(text, folder, {}); };
+  const auto started_by = [&](const std::string& text) { return program_started_by(text, directory, {}); };
   const StartedProgram asked = started_by(
       shell_word(other) + ' ' + (own.script.path.empty() ? "" : shell_word(fs::absolute(own.script.path))));
   const bool is_script = !own.script.name.empty() && asked.script.name.empty();
   const auto part = is_script ? &StartedProgram::script : &StartedProgram::program;
   const bool is_on_path = !is_script && !asked.program.path.empty() && !other.contains('/');
-  fs::path file = fs::path(folder) / other;
+  fs::path file = fs::path(directory) / other;
   if (is_script && !is_file(file)) file = asked.program.path;
   const bool runs_alone = is_script && access(file.c_str(), X_OK) == 0 && has_other_language(file, own);
   const std::string path = !is_on_path && is_file(file) ? fs::absolute(file).string() : other;

@@ -28,16 +28,16 @@ struct StartedProgram {
   friend bool operator==(const StartedProgram&, const StartedProgram&) = default;
 };
 
-/// Returns what a command without placeholders starts. It begins in `folder`, and `variables` have the form
+/// Returns what a command without placeholders starts. It begins in `directory`, and `variables` have the form
 /// NAME=value. Of several programs in one command, the one after `exec` counts, or else the last that is no
 /// common tool. It does not look into a start script.
-StartedProgram program_started_by(const std::string& command, const std::string& folder,
+StartedProgram program_started_by(const std::string& command, const std::string& directory,
                                   const std::vector<std::string>& variables);
 
 /// Returns a command that starts `other` wherever `command` starts the program `own`, or its script. It is
 /// empty if the command nowhere names that file. An executable in another language also replaces the
 /// interpreter.
 std::string with_other_program(std::string command, const StartedProgram& own, const std::string& other,
-                               const std::string& folder);
+                               const std::string& directory);
 
 }  // namespace hearsay::cli

@@ -20,11 +20,11 @@
 #include "cli/input/arguments.hpp"
 #include "cli/output/annotate.hpp"
 #include "cli/output/environment.hpp"
-#include "cli/output/own_folder.hpp"
+#include "cli/output/output_directory.hpp"
 #include "cli/output/program_version.hpp"
 #include "cli/print.hpp"
 #include "harness/images/image.hpp"
-#include "host/folder.hpp"
+#include "host/temp_directory.hpp"
 #include "metrics/run_log.hpp"
 #include "report/layout.hpp"
 #include "report/run/run_log_files.hpp"
@@ -71,9 +71,9 @@ struct KeptRun {
 /// Makes the run, unless `recorded` has it. Returns nothing if the run did not end.
 std::optional<KeptRun> run_and_keep(const record::Reproducer& reproducer, triage::RecordedRun recorded,
                                     const triage::ShrinkReport& shrinking) {
-  const std::string& folder = reproducer.folder;
+  const std::string& directory = reproducer.directory;
   const std::string toml = scenario_with_timeline(reproducer);
-  const std::string file = folder + '/' + kScenarioFile;
+  const std::string file = directory + '/' + kScenarioFile;
   const scenario::Scenario scenario = runner::load_text(toml, file, {});
   metrics::SearchEffort effort;
   runner::LocalRunner local;
@@ -82,7 +82,7 @@ std::optional<KeptRun> run_and_keep(const record::Reproducer& reproducer, triage
   if (!recorded.outcome || recorded.outcome->interrupted) return {};
   const metrics::Outcome& outcome = *recorded.outcome;
   effort +=
-      keep_run(folder, toml, {scenario, outcome, verdict::judge(scenario, outcome), command_to_run(file)},
+      keep_run(directory, toml, {scenario, outcome, verdict::judge(scenario, outcome), command_to_run(file)},
                recorded, reproducer, shrinking);
   return KeptRun{verdict::failures_of(scenario, outcome), outcome.lag.has_value(),
                  triage::is_not_reproduced(scenario, outcome, reproducer, shrinking), effort};
@@ -120,16 +120,16 @@ std::string file_stem_of(const std::string& signature) {
 
 std::string command_to_run(const std::string& file) { return program_name() + " run " + shell_file(file); }
 
-std::string steps_for_folder(const record::Reproducer& kept, const report::TextStyle& style) {
-  return report::report_in(kept.folder) + report::next_step("Reproduce", kept.repeat, style);
+std::string steps_for_directory(const record::Reproducer& kept, const report::TextStyle& style) {
+  return report::report_in(kept.directory) + report::next_step("Reproduce", kept.repeat, style);
 }
 
-void add_keep(CLI::App& command, std::string& folder, const std::string& meaning) {
-  command.add_option("--keep", folder, meaning)
+void add_keep(CLI::App& command, std::string& directory, const std::string& meaning) {
+  command.add_option("--keep", directory, meaning)
       ->type_name("DIR")
       ->group("Results")
       ->check([](const std::string& path) {
-        return path.empty() ? "needs the name of a folder" : why_no_own_folder(path).value_or("");
+        return path.empty() ? "needs the name of a folder" : output_directory_error(path).value_or("");
       });
 }
 
@@ -137,20 +137,20 @@ std::map<std::string, std::string> logs_of_error(scenario::Scenario scenario) {
   struct Quiet final : engine::Observer {
     bool interrupted() override { return runner::interrupted(); }
   } quiet;
-  const host::Folder folder;
-  scenario.programs.logs = folder.path();
+  const host::TempDirectory directory;
+  scenario.programs.logs = directory.path();
   scenario.plan.stop.reset();
   std::map<std::string, std::string> logs;
   try {
     runner::world_named(scenario.world).run(scenario, quiet);
   } catch (const CannotRun&) {
-    for (const std::filesystem::directory_entry& file : std::filesystem::directory_iterator(folder.path()))
+    for (const std::filesystem::directory_entry& file : std::filesystem::directory_iterator(directory.path()))
       logs[file.path().filename()] = read_file(file.path(), metrics::RunLog::kMaxBytes);
   }
   return logs;
 }
 
-metrics::SearchEffort keep_run(const std::string& folder, const std::string& toml,
+metrics::SearchEffort keep_run(const std::string& directory, const std::string& toml,
                                const report::Result& result, const triage::RecordedRun& recorded,
                                const record::Reproducer& reproducer, const triage::ShrinkReport& shrinking) {
   const metrics::RunLog& run_log = *recorded.outcome.value().programs.value().run_log;
@@ -178,12 +178,12 @@ metrics::SearchEffort keep_run(const std::string& folder, const std::string& tom
   if (!run_log.pcap.empty()) files["traffic.pcap"] = run_log.pcap;
   files["result.json"] = report::to_json({result});
   files["page.html"] = page_of(result, recorded);
-  fill_own_folder(folder, std::move(files));
+  fill_output_directory(directory, std::move(files));
   print_notice(scenario::new_notes_on_given_secrets());
   if (!run_log.is_whole)
     print_notice(
         fmt::format("{} has only the first {} MiB of messages, of logs, of packets and of the history\n",
-                    folder, metrics::RunLog::kMaxBytes >> 20));
+                    directory, metrics::RunLog::kMaxBytes >> 20));
   return effort;
 }
 
@@ -195,21 +195,21 @@ void TrialOutputs::add_all_to(CLI::App& command, bool has_page) {
         command,
         "Also print all that each test has seen, the faults and checks, and the tests that did not run");
   add_keep(
-      command, folder_,
+      command, directory_,
       "Where a failure leaves its scenario, logs, messages and page, in place of the last one; default: " +
-          folder_);
+          directory_);
 }
 
 void TrialOutputs::keep_scenario(record::Reproducer& failure,
                                  const std::map<record::CoverageItem, record::Reproducer>& others) const try {
   std::set<std::string> taken;
-  for (const auto& [bug, each] : others) taken.insert(each.folder);
-  const bool is_first = !taken.contains(folder_);
-  const std::string path = is_first ? folder_ : free_subfolder(folder_, taken);
-  fill_own_folder(path, files_of_scenario(scenario_with_timeline(failure), failure.signature),
-                  is_first ? Subfolders::replace : Subfolders::keep);
+  for (const auto& [bug, each] : others) taken.insert(each.directory);
+  const bool is_first = !taken.contains(directory_);
+  const std::string path = is_first ? directory_ : free_subdirectory(directory_, taken);
+  fill_output_directory(path, files_of_scenario(scenario_with_timeline(failure), failure.signature),
+                  is_first ? Subdirectories::replace : Subdirectories::keep);
   images::pin_used_images();
-  failure.folder = path;
+  failure.directory = path;
   failure.repeat = command_to_run(path + '/' + kScenarioFile);
 } catch (const CannotRun& error) {
   complain(fmt::format("the failure is not kept: {}; --keep names another folder\n", error.what()));
@@ -218,7 +218,7 @@ void TrialOutputs::keep_scenario(record::Reproducer& failure,
 metrics::SearchEffort TrialOutputs::keep_run_of(record::Reproducer& failure, triage::RecordedRun recorded,
                                                 const triage::ShrinkReport& shrinking,
                                                 const std::string& story) const {
-  const std::string& path = failure.folder;
+  const std::string& path = failure.directory;
   std::optional<KeptRun> kept;
   try {
     const runner::InterruptShield undisturbed;
@@ -241,16 +241,16 @@ metrics::SearchEffort TrialOutputs::keep_run_of(record::Reproducer& failure, tri
 }
 
 void TrialOutputs::keep_error(const scenario::Scenario& scenario, const std::string& why) const {
-  if (folder_ == kUsualFolder) return;
+  if (directory_ == kDefaultFailureDirectory) return;
   std::map<std::string, std::string> files = logs_of_error(scenario);
   files["error.txt"] = why + '\n';
-  fill_own_folder(folder_, std::move(files));
+  fill_output_directory(directory_, std::move(files));
 }
 
 void TrialOutputs::keep_warnings(std::map<record::CoverageItem, record::Reproducer>& examples) const try {
-  const std::string folder = folder_ == kUsualFolder
+  const std::string directory = directory_ == kDefaultFailureDirectory
                                  ? "hearsay-warnings"
-                                 : folder_.substr(0, folder_.find_last_not_of('/') + 1) + "-warnings";
+                                 : directory_.substr(0, directory_.find_last_not_of('/') + 1) + "-warnings";
   std::map<std::string, std::string> files;
   std::map<std::string, record::Reproducer*> saved;
   for (auto& [item, example] : examples) {
@@ -262,11 +262,11 @@ void TrialOutputs::keep_warnings(std::map<record::CoverageItem, record::Reproduc
     files[name] = example.scenario;
     files[signature_file_of(name)] = signature + '\n';
   }
-  if (why_no_own_folder(folder)) return;
-  if (files.empty()) return remove_own_folder(folder);
-  fill_own_folder(folder, std::move(files));
+  if (output_directory_error(directory)) return;
+  if (files.empty()) return remove_output_directory(directory);
+  fill_output_directory(directory, std::move(files));
   for (const auto& [name, example] : saved)
-    example->repeat = command_to_run(std::filesystem::path(folder) / name);
+    example->repeat = command_to_run(std::filesystem::path(directory) / name);
 } catch (const CannotRun& error) {
   complain(fmt::format("the warnings are not saved: {}\n", error.what()));
 }

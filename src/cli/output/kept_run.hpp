@@ -19,7 +19,7 @@ namespace hearsay::cli {
 inline constexpr const char* kScenarioFile = "scenario.toml";
 /// The scenario that found a failure has this further ending, which keeps it out of suites.
 inline constexpr const char* kEndingOfOriginal = ".orig";
-inline constexpr const char* kUsualFolder = "hearsay-failure";
+inline constexpr const char* kDefaultFailureDirectory = "hearsay-failure";
 
 /// Returns the logs of a run that throws CannotRun, by the names of their files.
 std::map<std::string, std::string> logs_of_error(scenario::Scenario scenario);
@@ -34,15 +34,15 @@ std::string file_stem_of(const std::string& signature);
 std::string command_to_run(const std::string& file);
 
 /// Returns the lines that lead to the folder of a run, and to the command that reproduces it.
-std::string steps_for_folder(const record::Reproducer& kept, const report::TextStyle& style);
+std::string steps_for_directory(const record::Reproducer& kept, const report::TextStyle& style);
 
 /// Adds `--keep DIR`. It refuses a folder that cannot be Hearsay's.
-void add_keep(CLI::App& command, std::string& folder, const std::string& meaning);
+void add_keep(CLI::App& command, std::string& directory, const std::string& meaning);
 
 /// Fills the folder. The recorded run must have a run log. If it fails, its report is about the failure or
 /// the warning of the `reproducer`, or else about the gravest failure. Returns the effort of the runs that
 /// the report has needed. Throws CannotRun.
-metrics::SearchEffort keep_run(const std::string& folder, const std::string& toml,
+metrics::SearchEffort keep_run(const std::string& directory, const std::string& toml,
                                const report::Result& result, const triage::RecordedRun& recorded,
                                const record::Reproducer& reproducer = {},
                                const triage::ShrinkReport& shrinking = {});
@@ -53,7 +53,7 @@ class TrialOutputs : public Outputs {
   /// Adds the formats and --keep. Only a search `has_page`.
   void add_all_to(CLI::App& command, bool has_page = false);
 
-  void keep_in(std::string folder) { folder_ = std::move(folder); }
+  void keep_in(std::string directory) { directory_ = std::move(directory); }
 
   /// Gives a failure its folder, and writes its scenario there. That takes no run. Unless one of the
   /// `others` has it, the failure gets the folder of --keep, in place of all that an earlier search left.
@@ -83,7 +83,7 @@ class TrialOutputs : public Outputs {
   void save(report::SearchResult search_result) const;
 
  private:
-  std::string folder_ = kUsualFolder;
+  std::string directory_ = kDefaultFailureDirectory;
 };
 
 }  // namespace hearsay::cli

@@ -76,7 +76,7 @@ StartedProgram started_on(const scenario::Scenario& scenario, NodeId node, const
   std::vector<std::string> variables = group != nullptr ? group->environment : programs.environment;
   for (std::string& variable : variables) variable = scenario::filled_variable(variable, with);
   return program_started_by(scenario::filled_command(command, with),
-                            scenario::filled(group != nullptr ? group->folder : programs.folder, with),
+                            scenario::filled(group != nullptr ? group->directory : programs.directory, with),
                             variables);
 }
 

@@ -32,7 +32,7 @@ std::string line_of_extends(const std::string& description, const std::filesyste
   return fmt::format("extends = {}\n", scenario::toml_string(name));
 }
 
-bool is_in_working_folder(const std::filesystem::path& path) {
+bool is_in_working_directory(const std::filesystem::path& path) {
   return !std::filesystem::absolute(path)
               .lexically_normal()
               .lexically_relative(std::filesystem::current_path())

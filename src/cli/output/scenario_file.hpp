@@ -15,7 +15,7 @@ std::filesystem::path seen_from(const std::filesystem::path& test, const std::fi
 std::string line_of_extends(const std::string& description, const std::filesystem::path& test);
 
 /// Whether a path leads from the working folder downwards.
-bool is_in_working_folder(const std::filesystem::path& path);
+bool is_in_working_directory(const std::filesystem::path& path);
 
 std::string as_comment(const std::string& sentence);
 

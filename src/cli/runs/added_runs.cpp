@@ -6,7 +6,7 @@
 
 #include "base/formatting.hpp"
 #include "base/unicode.hpp"
-#include "cli/output/own_folder.hpp"
+#include "cli/output/output_directory.hpp"
 #include "runner/worlds.hpp"
 #include "verdict/verdict.hpp"
 
@@ -46,7 +46,7 @@ bool AddedRuns::may_add(const scenario::Scenario& scenario) const {
   if (options_.repeat_of(scenario) || verdict::count_rates(scenario) == 0) return false;
   if (options_.until_sure) return true;
   if (options_.check_determinism) return false;
-  return !is_program(scenario) || !(options_.stop || lies_in_own_folder(scenario.file));
+  return !is_program(scenario) || !(options_.stop || is_in_output_directory(scenario.file));
 }
 
 bool AddedRuns::is_costly(const scenario::Scenario& scenario) const {

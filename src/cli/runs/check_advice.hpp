@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "cli/input/arguments.hpp"
-#include "cli/input/folders.hpp"
+#include "cli/input/directories.hpp"
 #include "cli/output/output.hpp"
 #include "compare/check.hpp"
 #include "runner/local.hpp"

@@ -18,7 +18,7 @@
 #include "cli/input/older_checkout.hpp"
 #include "cli/output/environment.hpp"
 #include "cli/print.hpp"
-#include "host/cache_folder.hpp"
+#include "host/cache_directory.hpp"
 #include "host/used_files.hpp"
 #include "scenario/groups.hpp"
 #include "scenario/placeholders.hpp"
@@ -33,7 +33,7 @@ namespace fs = std::filesystem;
 
 constexpr std::uintmax_t kMaxBytesOfRunCache = std::uintmax_t{256} << 20;
 
-fs::path file_of_runs(const std::string& key) { return host::cache_folder("runs") / (key + ".db"); }
+fs::path file_of_runs(const std::string& key) { return host::cache_directory("runs") / (key + ".db"); }
 
 /// The hash of Hearsay's program stands for the method, and for all else that gives a seed its run.
 std::string key_of_runs(scenario::Scenario scenario) {
@@ -57,16 +57,16 @@ bool may_keep_run(const scenario::Scenario& scenario, const metrics::Outcome& ou
 
 /// Hearsay does not see what a node only asks `access` for. So each folder of the checkout that leads to a
 /// file of the build must keep its names.
-void add_folders(const fs::path& checkout, BuildFiles& found) {
+void add_directories(const fs::path& checkout, BuildFiles& found) {
   if (checkout.empty()) return;
   for (const std::string& name : found | std::views::keys | std::ranges::to<std::vector>())
-    for (fs::path folder = fs::path(name).parent_path(); host::is_within(folder, checkout);
-         folder = folder.parent_path())
-      if (!found.contains(folder / "")) found[folder / ""] = hash_in_build(folder / "");
+    for (fs::path directory = fs::path(name).parent_path(); host::is_within(directory, checkout);
+         directory = directory.parent_path())
+      if (!found.contains(directory / "")) found[directory / ""] = hash_in_build(directory / "");
 }
 
-void remove_oldest_runs(const fs::path& folder) {
-  std::vector<fs::directory_entry> files(fs::directory_iterator(folder), {});
+void remove_oldest_runs(const fs::path& directory) {
+  std::vector<fs::directory_entry> files(fs::directory_iterator(directory), {});
   std::ranges::sort(files, std::greater(),
                     [](const fs::directory_entry& each) { return each.last_write_time(); });
   std::uintmax_t bytes = 0;
@@ -122,7 +122,7 @@ void OlderRunner::run_each(const std::vector<scenario::Scenario>& scenarios, con
     CachedRuns& cached = runs_of(scenarios[i]);
     cached.by_seed.emplace(scenarios[i].seed, *all[i].outcome);
     cached.found.insert_range(found);
-    add_folders(scenarios[i].programs.checkout, cached.found);
+    add_directories(scenarios[i].programs.checkout, cached.found);
     cached.has_grown = true;
   }
   for (std::size_t i = 0; i < all.size(); ++i) {
@@ -158,7 +158,7 @@ void OlderRunner::save() const try {
       throw CannotRun(fmt::format("{}: {}", file.string(), written.error()));
   }
   if (std::ranges::any_of(all_ | std::views::values, &CachedRuns::has_grown))
-    remove_oldest_runs(host::cache_folder("runs"));
+    remove_oldest_runs(host::cache_directory("runs"));
 } catch (const std::exception& error) {
   complain(fmt::format("notice: the runs of the older build are not cached: {}\n", error.what()));
 }

@@ -15,7 +15,7 @@
 #include "cli/exit_code.hpp"
 #include "cli/heartbeat.hpp"
 #include "cli/input/variants.hpp"
-#include "host/folder.hpp"
+#include "host/temp_directory.hpp"
 #include "host/launch.hpp"
 #include "runner/interrupt.hpp"
 
@@ -25,7 +25,7 @@ namespace {
 /// One start of the other program. It has a temporary folder, which ends with this object.
 class OtherHearsay {
  public:
-  std::string baseline_file() const { return folder_.path() + "/baseline.json"; }
+  std::string baseline_file() const { return directory_.path() + "/baseline.json"; }
 
   /// Runs the program `words[0]` to its end. Returns its exit code, or -1 if a signal ended it.
   int run(const std::vector<std::string>& words) const {
@@ -55,7 +55,7 @@ class OtherHearsay {
 
  private:
   host::ToolOutput output_;
-  host::Folder folder_;
+  host::TempDirectory directory_;
 };
 
 }  // namespace

@@ -21,7 +21,7 @@
 
 namespace hearsay::cli {
 
-std::string to_this_folder() {
+std::string to_this_directory() {
   std::error_code error;
   return "cd " + shell_word(std::filesystem::current_path(error).string()) + " && ";
 }
@@ -51,7 +51,7 @@ std::vector<std::string> other_origins(store::Store& store, const std::string& p
 namespace {
 
 std::string command_from_here(const store::SweepPlan& plan) {
-  const std::string here = to_this_folder();
+  const std::string here = to_this_directory();
   return scenario::concealed_options(plan.command.substr(plan.command.starts_with(here) ? here.size() : 0));
 }
 

@@ -13,7 +13,7 @@ namespace hearsay::cli {
 
 /// "cd /home/me && ". The commands in a store begin with this, since they name files relative to that folder.
 /// `show` leaves it out if the user is in that folder.
-std::string to_this_folder();
+std::string to_this_directory();
 
 /// All files of an open store. No output may be one of them.
 std::vector<std::string> files_of_store(const std::string& path);

@@ -13,7 +13,7 @@
 #include "checks/judging/judge.hpp"
 #include "cli/exit_code.hpp"
 #include "cli/output/annotate.hpp"
-#include "cli/output/own_folder.hpp"
+#include "cli/output/output_directory.hpp"
 #include "cli/output/program_version.hpp"
 #include "cli/output/recorded.hpp"
 #include "cli/output/spreading.hpp"
@@ -79,7 +79,7 @@ class Suite {
                            report::summary_table(all_.results, options_.outputs.style(), all_.missing));
     if (options_.quiet && !all_.results.empty())
       options_.outputs.say(report::text_of_notes(conclusion.notes, options_.outputs.style()));
-    if (const std::string note = options_.note_on_subfolders(); !note.empty())
+    if (const std::string note = options_.note_on_subdirectories(); !note.empty())
       options_.outputs.say_line(note);
     const std::string page = evidence_.finish(all_, conclusion);
     const auto text = [&](std::size_t format) {
@@ -205,7 +205,7 @@ class Suite {
 
   /// The runs of one scenario, merged.
   runner::Runs measure_all(const scenario::Scenario& scenario, runner::RunWatcher& watch) {
-    const bool is_exact = lies_in_own_folder(scenario.file) || scenario::is_regression_test(scenario);
+    const bool is_exact = is_in_output_directory(scenario.file) || scenario::is_regression_test(scenario);
     runner::Job job = {.scenario = scenario,
                        .runs = options_.repeat_of(scenario).value_or(1),
                        .with_events = options_.outputs.has_trace() || options_.check_determinism,

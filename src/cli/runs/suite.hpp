@@ -7,7 +7,7 @@
 
 #include "base/time.hpp"
 #include "cli/input/arguments.hpp"
-#include "cli/input/folders.hpp"
+#include "cli/input/directories.hpp"
 #include "cli/output/output.hpp"
 #include "runner/at_once.hpp"
 #include "scenario/scenario.hpp"

@@ -6,7 +6,7 @@
 #include <filesystem>
 
 #include "cli/output/kept_run.hpp"
-#include "cli/output/own_folder.hpp"
+#include "cli/output/output_directory.hpp"
 #include "report/layout.hpp"
 #include "runner/local.hpp"
 #include "runner/worlds.hpp"
@@ -49,9 +49,9 @@ void record_worst_run(const report::Result& result, triage::RecordedRun& recorde
 
 }  // namespace
 
-bool lies_in(const std::string& file, const std::string& folder) {
+bool lies_in(const std::string& file, const std::string& directory) {
   std::error_code error;
-  const std::filesystem::path path = std::filesystem::relative(file, folder, error);
+  const std::filesystem::path path = std::filesystem::relative(file, directory, error);
   return !path.empty() && *path.begin() != "..";
 }
 
@@ -59,12 +59,12 @@ SuiteEvidence::SuiteEvidence(const std::vector<scenario::Scenario>& scenarios, c
     : options_(options),
       is_suite_(scenarios.size() > 1),
       has_programs_(std::ranges::any_of(scenarios, runs_programs)) {
-  if (is_suite_ && options.wants_page() && !folder_of_pages().empty())
-    if (const std::optional<std::string> why = why_no_own_folder(folder_of_pages()))
+  if (is_suite_ && options.wants_page() && !directory_of_pages().empty())
+    if (const std::optional<std::string> why = output_directory_error(directory_of_pages()))
       throw InputError(fmt::format("--html: the pages of the scenarios need the folder {}, but {}",
-                                   folder_of_pages(), *why));
+                                   directory_of_pages(), *why));
   if (is_suite_ && has_programs_ && !options.keep.empty())
-    fill_own_folder(options.keep, {}, Subfolders::replace);
+    fill_output_directory(options.keep, {}, Subdirectories::replace);
 }
 
 void SuiteEvidence::begin() {
@@ -97,7 +97,7 @@ std::string SuiteEvidence::unique_name(const scenario::Scenario& scenario) {
 }
 
 /// It is empty if the index goes to no regular file.
-std::string SuiteEvidence::folder_of_pages() const {
+std::string SuiteEvidence::directory_of_pages() const {
   const std::size_t html = report::formats().size();
   return options_.outputs.is_regular(html)
              ? std::filesystem::path(options_.outputs.file_of(html)).replace_extension().string() + "-pages"
@@ -113,20 +113,20 @@ void SuiteEvidence::add(std::size_t index, const report::Result& result) {
     report::Result shown = result;
     scenario::set_seed(shown.scenario, recorded.outcome->seed);
     pages_[name + ".html"] = page_of(shown, recorded);
-    linked_pages_.emplace(index, fmt::format("{}/{}.html", folder_of_pages(), name));
+    linked_pages_.emplace(index, fmt::format("{}/{}.html", directory_of_pages(), name));
   }
   if (options_.keep.empty() || !runs_programs(result.scenario) ||
       (is_suite_ && result.judgement.verdict == verdict::Verdict::pass))
     return;
-  const std::string folder = is_suite_ ? subfolder_of_run(options_.keep, name)
-                                       : folder_for_run_of(result.scenario.file, options_.keep);
+  const std::string directory = is_suite_ ? subdirectory_of_run(options_.keep, name)
+                                       : directory_for_run_of(result.scenario.file, options_.keep);
   report::Result one = result_of_one(result, *recorded.outcome);
-  if (result.outcome.runs > 1) one.command = command_to_run(folder + '/' + kScenarioFile);
-  keep_run(folder, scenario::to_toml(scenario::as_saved(*one.scenario.written)), one, recorded);
-  for (const char* const file : {"/page.html", "/report.md"}) kept_files_.emplace(index, folder + file);
+  if (result.outcome.runs > 1) one.command = command_to_run(directory + '/' + kScenarioFile);
+  keep_run(directory, scenario::to_toml(scenario::as_saved(*one.scenario.written)), one, recorded);
+  for (const char* const file : {"/page.html", "/report.md"}) kept_files_.emplace(index, directory + file);
   next_steps_ += report::next_step(
       "Logs",
-      fmt::format("{}/page.html (seed {}; the folder also has logs and messages)", folder, one.scenario.seed),
+      fmt::format("{}/page.html (seed {}; the folder also has logs and messages)", directory, one.scenario.seed),
       {});
 }
 
@@ -134,12 +134,12 @@ void SuiteEvidence::add_error(const scenario::Scenario& scenario, const std::str
   if (options_.keep.empty() || !runs_programs(scenario) || lies_in(scenario.file, options_.keep) ||
       (!is_suite_ && !kept_files_.empty()))
     return;
-  const std::string folder =
-      is_suite_ ? subfolder_of_run(options_.keep, unique_name(scenario)) : options_.keep;
+  const std::string directory =
+      is_suite_ ? subdirectory_of_run(options_.keep, unique_name(scenario)) : options_.keep;
   std::map<std::string, std::string> files = std::exchange(logs_of_error_, {});
-  if (!files.empty()) next_steps_ += report::next_step("Logs", folder, {});
+  if (!files.empty()) next_steps_ += report::next_step("Logs", directory, {});
   files["error.txt"] = why + '\n';
-  fill_own_folder(folder, std::move(files));
+  fill_output_directory(directory, std::move(files));
 } catch (const CannotRun& error) {
   complain(fmt::format("{}\n", error.what()));
 }
@@ -149,10 +149,10 @@ std::string SuiteEvidence::finish(const report::Results& results, const report::
     return report::index_page(results, files, {conclusion, {}, path});
   };
   if (is_suite_ && has_programs_ && !options_.keep.empty())
-    fill_own_folder(options_.keep, {{"index.html", index_at(options_.keep + "/index.html", kept_files_)}});
+    fill_output_directory(options_.keep, {{"index.html", index_at(options_.keep + "/index.html", kept_files_)}});
   if (!options_.wants_page()) return "";
   if (!is_suite_ && !pages_.empty()) return std::move(pages_.begin()->second);
-  if (is_suite_ && !folder_of_pages().empty()) fill_own_folder(folder_of_pages(), std::move(pages_));
+  if (is_suite_ && !directory_of_pages().empty()) fill_output_directory(directory_of_pages(), std::move(pages_));
   return index_at(options_.outputs.file_of(report::formats().size()), linked_pages_);
 }
 

@@ -43,7 +43,7 @@ class SuiteEvidence {
 
  private:
   std::string unique_name(const scenario::Scenario& scenario);
-  std::string folder_of_pages() const;
+  std::string directory_of_pages() const;
 
   const RunOptions& options_;
   bool is_suite_;
@@ -59,6 +59,6 @@ class SuiteEvidence {
 };
 
 /// Whether a file lies in a folder, or below it.
-bool lies_in(const std::string& file, const std::string& folder);
+bool lies_in(const std::string& file, const std::string& directory);
 
 }  // namespace hearsay::cli

@@ -122,7 +122,7 @@ record::Nights read_nights(const std::string& path) {
 }
 
 record::Nights add_nights(const std::string& path, std::vector<record::Night>& searches) {
-  const FolderLock lock(path);
+  const DirectoryLock lock(path);
   record::Nights nights = holds_nothing(path) ? record::Nights() : read_nights(path);
   for (record::Night& search : searches) {
     const std::size_t index = nights.add(search);
@@ -149,7 +149,7 @@ void open_search(record::SearchRecord& search, const std::string& path) {
 }
 
 record::SearchRecord save_search(record::SearchRecord search, const std::string& path) {
-  const FolderLock lock(path);
+  const DirectoryLock lock(path);
   if (!holds_nothing(path)) take_parts(search, path);
   write_json(path, record::to_json(search));
   return search;

@@ -49,7 +49,7 @@ struct OpenPart {
 
 /// The command of a part, changed so that it continues the store at `path`.
 std::string command_of_whole(const std::string& of_part, const std::string& path) {
-  const bool is_here = of_part.starts_with(to_this_folder());
+  const bool is_here = of_part.starts_with(to_this_directory());
   return of_part.substr(0, of_part.rfind(" --shard ")) + " --store " +
          shell_file(is_here ? path : std::filesystem::absolute(path).string());
 }

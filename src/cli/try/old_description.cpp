@@ -104,7 +104,7 @@ std::string command_of_old_server(const search::ProgramUnderTest& old,
 std::string command_of_old_program(const std::string& old, const search::ProgramUnderTest& program) {
   const scenario::ProgramConfig& programs = program.file.programs;
   const auto started_by = [&](const std::string& command) {
-    return program_started_by(command, programs.folder, programs.environment);
+    return program_started_by(command, programs.directory, programs.environment);
   };
   const StartedProgram own = started_by(program.command);
   const ProgramInCommand now = program_in(program.command);
@@ -115,7 +115,7 @@ std::string command_of_old_program(const std::string& old, const search::Program
       started_by(command) != own)
     return command;
   const ProgramInCommand given = program_in(old);
-  const std::string command = with_other_program(program.command, own, given.program, programs.folder);
+  const std::string command = with_other_program(program.command, own, given.program, programs.directory);
   if (command.empty())
     throw InputError(
         fmt::format("--from {}: Hearsay cannot find this file, or the word of the command that it replaces; "

@@ -96,13 +96,13 @@ std::string sentences_on_cost(const search::SuiteCost& cost) {
   return report::wrapped(text, 0, columns_of(1)) + '\n';
 }
 
-std::string next_steps(std::uint64_t scenarios, const std::filesystem::path& folder) {
+std::string next_steps(std::uint64_t scenarios, const std::filesystem::path& directory) {
   return printable(
       fmt::format("created {} in {}. Commit the folder. Then compare each change with the base branch:\n"
                   "  git worktree add --detach ../base main   # then build your program there, too\n"
                   "  {} check {} --against ../base\n",
-                  format_count(scenarios, "scenario"), printable(folder.string()), program_name(),
-                  printable(shell_file(folder))),
+                  format_count(scenarios, "scenario"), printable(directory.string()), program_name(),
+                  printable(shell_file(directory))),
       "\n");
 }
 
@@ -122,15 +122,15 @@ class NewFiles {
       throw InputError(path.string() + ": cannot be created: it exists already; give another folder");
   }
 
-  void make_folder(const std::filesystem::path& folder) {
+  void make_directory(const std::filesystem::path& directory) {
     std::filesystem::path path;
-    for (const std::filesystem::path& part : folder) {
+    for (const std::filesystem::path& part : directory) {
       path /= part;
       std::error_code error;
       if (std::filesystem::create_directories(path, error)) made_.push_back(path);
       if (error)
         throw InputError(
-            fmt::format("{}: cannot be created as a folder: {}", folder.string(), error.message()));
+            fmt::format("{}: cannot be created as a folder: {}", directory.string(), error.message()));
     }
   }
 
@@ -166,7 +166,7 @@ std::string TestFiles::text_of(const search::Test& test, const std::filesystem::
                                   "a file, the test follows later changes.",
                                   name_));
   const bool move_together =
-      !path.empty() && (!is_absolute || (is_in_working_folder(name_) && is_in_working_folder(path)));
+      !path.empty() && (!is_absolute || (is_in_working_directory(name_) && is_in_working_directory(path)));
   if (is_lost_in_pipe)
     complain(
         fmt::format("notice: this test names {} by its absolute path, so it always tests this folder. For a "
@@ -178,11 +178,11 @@ std::string TestFiles::text_of(const search::Test& test, const std::filesystem::
                              program_.command);
 }
 
-void TestFiles::write_standard_suite(const std::filesystem::path& folder, std::uint64_t seed) const {
+void TestFiles::write_standard_suite(const std::filesystem::path& directory, std::uint64_t seed) const {
   for (const search::Test& entry : search::standard_tests(program_, seed))
-    NewFiles::need_free(folder / file_of_test(entry));
+    NewFiles::need_free(directory / file_of_test(entry));
   NewFiles files;
-  files.make_folder(folder);
+  files.make_directory(directory);
 
   runner::LocalRunner runner(1);
   search::SuiteCostMeter meter(runner);
@@ -197,7 +197,7 @@ void TestFiles::write_standard_suite(const std::filesystem::path& folder, std::u
   std::uint64_t written = 0;
   for (const search::StandardTest& test : suite.tests) {
     if (!test.test.why_not.empty()) continue;
-    const std::filesystem::path path = folder / file_of_test(test.test);
+    const std::filesystem::path path = directory / file_of_test(test.test);
     files.write(path, text_of(test.test, path));
     ++written;
   }
@@ -205,15 +205,15 @@ void TestFiles::write_standard_suite(const std::filesystem::path& folder, std::u
   print(overview_of(suite));
   if (written == 0) throw CannotRun("no scenario applies to this program, so nothing was written");
   print(sentences_on_cost(meter.cost_of(written)));
-  print(next_steps(written, folder));
+  print(next_steps(written, directory));
 }
 
 void write_builtin_suite(const std::string& description, const scenario::Scenario& scenario,
-                         const std::filesystem::path& folder, std::optional<std::uint64_t> seed) {
+                         const std::filesystem::path& directory, std::optional<std::uint64_t> seed) {
   const std::vector<search::SuiteFile> suite = search::builtin_suite(scenario);
-  for (const search::SuiteFile& file : suite) NewFiles::need_free(folder / file.name);
+  for (const search::SuiteFile& file : suite) NewFiles::need_free(directory / file.name);
   NewFiles files;
-  files.make_folder(folder);
+  files.make_directory(directory);
   report::Table table({{"", report::Align::left}, {"", report::Align::left}, {"", report::Align::left}});
   std::vector<std::string> written;
   for (const search::SuiteFile& file : suite) {
@@ -221,7 +221,7 @@ void write_builtin_suite(const std::string& description, const scenario::Scenari
     table.add({fits ? "✓" : "-", file.name,
                fits ? file.purpose.substr(0, file.purpose.find('.')) : "left out: " + file.why_not});
     if (!fits) continue;
-    const std::filesystem::path path = folder / file.name;
+    const std::filesystem::path path = directory / file.name;
     const bool is_fault_free = file.name == search::kFaultFreeFile;
     files.write(path, as_comment(file.purpose) +
                           (is_fault_free ? line_of_extends(description, path)
@@ -236,7 +236,7 @@ void write_builtin_suite(const std::string& description, const scenario::Scenari
                                  printable(description), error.what()));
   }
   files.keep();
-  print(table.text("  ", columns_of(1)) + '\n' + next_steps(written.size(), folder));
+  print(table.text("  ", columns_of(1)) + '\n' + next_steps(written.size(), directory));
 }
 
 }  // namespace hearsay::cli

@@ -20,7 +20,7 @@ class TestFiles {
 
   /// Measures the program, writes the standard suite, and tells what to do next. It replaces no file, and
   /// writes all files or none.
-  void write_standard_suite(const std::filesystem::path& folder, std::uint64_t seed) const;
+  void write_standard_suite(const std::filesystem::path& directory, std::uint64_t seed) const;
 
  private:
   const search::ProgramUnderTest& program_;
@@ -31,6 +31,6 @@ class TestFiles {
 /// Writes the standard suite for `scenario`, which has built-in nodes and is in the file `description`. It
 /// replaces no file, and writes all files or none.
 void write_builtin_suite(const std::string& description, const scenario::Scenario& scenario,
-                         const std::filesystem::path& folder, std::optional<std::uint64_t> seed);
+                         const std::filesystem::path& directory, std::optional<std::uint64_t> seed);
 
 }  // namespace hearsay::cli

@@ -14,7 +14,7 @@
 #include "cli/exit_code.hpp"
 #include "cli/input/arguments.hpp"
 #include "cli/input/shell_command.hpp"
-#include "cli/output/own_folder.hpp"
+#include "cli/output/output_directory.hpp"
 #include "cli/output/program_version.hpp"
 #include "cli/print.hpp"
 #include "cli/shards/search_parts.hpp"
@@ -201,10 +201,10 @@ std::string TryPrinter::command_of_search(std::optional<std::uint64_t> rounds,
 
 /// Returns the command that makes a regression test of a failure. It is empty if that has no folder.
 std::string TryPrinter::command_to_keep(const record::Reproducer& failure) const {
-  if (failure.folder.empty()) return "";
+  if (failure.directory.empty()) return "";
   const std::string command = tried_command(options_.command);
   const bool is_described = !program_.file.files.empty() || (program_.server() && !is_plain_node(command));
-  return fmt::format("{} keep {}{}", program_name(), shell_file(failure.folder),
+  return fmt::format("{} keep {}{}", program_name(), shell_file(failure.directory),
                      is_described ? ' ' + shell_file(program_in(command).program) : "");
 }
 
@@ -244,19 +244,19 @@ void TryPrinter::examined(const search::Counterexample& failure, record::Reprodu
 
 void TryPrinter::renamed(record::Reproducer& reproducer) {
   unnamed_.erase(std::string(checks::without_kinds(reproducer.signature)));
-  if (saves_a_part() && reproducer.folder.empty())
+  if (saves_a_part() && reproducer.directory.empty())
     reproducer.repeat = command_to_run(scenario_in(options_.store, reproducer.signature));
 }
 
 void TryPrinter::joined(record::Reproducer& symptom, const record::Reproducer& failure) {
   heartbeat_.advance_aside({});
   unnamed_.erase(symptom.signature);
-  if (symptom.folder.empty() || failure.folder.empty() || symptom.folder == failure.folder) return;
-  remove_own_folder(symptom.folder);
-  symptom.folder = failure.folder;
+  if (symptom.directory.empty() || failure.directory.empty() || symptom.directory == failure.directory) return;
+  remove_output_directory(symptom.directory);
+  symptom.directory = failure.directory;
   symptom.repeat = failure.repeat;
   try {
-    add_to_own_file(failure.folder, "report.md", triage::entry_to_accept(symptom.signature));
+    append_to_output_file(failure.directory, "report.md", triage::entry_to_accept(symptom.signature));
   } catch (const CannotRun& error) {
     complain(fmt::format("{}\n", error.what()));
   }
@@ -300,8 +300,8 @@ int TryPrinter::keep_warning() {
   record::Reproducer warning = found->second;
   outputs_.keep_scenario(warning);
   outputs_.keep_run_of(warning);
-  if (warning.folder.empty()) return kCannotRun;
-  outputs_.say('\n' + steps_for_folder(warning, outputs_.style()));
+  if (warning.directory.empty()) return kCannotRun;
+  outputs_.say('\n' + steps_for_directory(warning, outputs_.style()));
   return kPass;
 }
 

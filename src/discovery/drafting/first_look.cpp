@@ -155,11 +155,11 @@ scenario::ProgramConfig as_in_a_container(const std::string& command, std::vecto
   scenario::Server server = {.port = kPortOfFirstLook};
   for (const std::string_view word : paths.all_in(command)) {
     const std::filesystem::path path(word);
-    const std::string folder = path.has_extension() ? path.parent_path() : path;
-    if (std::error_code error; !std::filesystem::exists(folder, error) &&
-                               !scenario::is_private(server, folder) && !folder.starts_with("/proc/") &&
-                               !folder.starts_with("/sys/") && !folder.starts_with("/dev/"))
-      server.private_paths.push_back(folder);
+    const std::string directory = path.has_extension() ? path.parent_path() : path;
+    if (std::error_code error; !std::filesystem::exists(directory, error) &&
+                               !scenario::is_private(server, directory) && !directory.starts_with("/proc/") &&
+                               !directory.starts_with("/sys/") && !directory.starts_with("/dev/"))
+      server.private_paths.push_back(directory);
   }
   if (!server.private_paths.empty() && host::privacy_of_machine() == host::Privacy::none)
     server.private_paths.clear();

@@ -15,7 +15,7 @@
 #include "harness/images/image.hpp"
 #include "harness/images/sources.hpp"
 #include "harness/images/tool.hpp"
-#include "host/folder.hpp"
+#include "host/temp_directory.hpp"
 
 namespace hearsay::images {
 namespace {
@@ -61,7 +61,7 @@ void build_with(const std::string& engine, const std::vector<std::string>& names
                 const scenario::ImageBuild& build) {
   const std::string& name = names.front();
   const bool is_remote = scenario::ImageBuild::is_remote(build.context);
-  const host::Folder scratch;
+  const host::TempDirectory scratch;
   const std::string file = build.text  ? scratch.path() + "/Dockerfile"
                            : is_remote ? build.dockerfile
                                        : fs::absolute(dockerfile_of(build)).string();

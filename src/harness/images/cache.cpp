@@ -16,9 +16,9 @@
 #include "base/errors.hpp"
 #include "base/read_file.hpp"
 #include "harness/images/layers.hpp"
-#include "host/cache_folder.hpp"
+#include "host/cache_directory.hpp"
 #include "host/descriptor.hpp"
-#include "host/folder.hpp"
+#include "host/temp_directory.hpp"
 #include "host/guard.hpp"
 #include "host/own_files.hpp"
 
@@ -30,7 +30,7 @@ namespace fs = std::filesystem;
 constexpr const char* kExtent = "extent";
 constexpr const char* kPinned = "pinned";
 
-fs::path cache_of_images() { return host::cache_folder("images"); }
+fs::path cache_of_images() { return host::cache_directory("images"); }
 
 fs::path note_of(const std::string& name) {
   return cache_of_images() / ("name-" + digest_of(name).substr(7, 32));
@@ -43,8 +43,8 @@ CachedName name_in(const fs::path& note) {
 }
 
 /// Returns no descriptor if the lock is refused. Whoever uses a folder holds a shared lock on it.
-host::Descriptor locked(const fs::path& folder, int how) {
-  host::Descriptor opened(open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+host::Descriptor locked(const fs::path& directory, int how) {
+  host::Descriptor opened(open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
   return opened && flock(opened.number(), how) == 0 ? std::move(opened) : host::Descriptor();
 }
 
@@ -68,16 +68,16 @@ ImageExtent extent_of(const fs::path& root) {
 }
 
 /// Release 0.7 wrote no extent, and did not note which images its failures need.
-bool is_pinned(const fs::path& folder) {
-  return fs::exists(folder / kPinned) || !fs::exists(folder / kExtent);
+bool is_pinned(const fs::path& directory) {
+  return fs::exists(directory / kPinned) || !fs::exists(directory / kExtent);
 }
 
 bool is_whole(const std::string& id) {
-  const fs::path folder = folder_of_image(id);
+  const fs::path directory = directory_of_image(id);
   std::error_code damaged;
-  if (digest_of(read_file(folder / "config.json", damaged)) != id) return false;
-  const ImageExtent extent = extent_of(folder / "root");
-  return fs::exists(folder / kExtent) ? read_file(folder / kExtent, damaged) == extent.text()
+  if (digest_of(read_file(directory / "config.json", damaged)) != id) return false;
+  const ImageExtent extent = extent_of(directory / "root");
+  return fs::exists(directory / kExtent) ? read_file(directory / kExtent, damaged) == extent.text()
                                       : extent.bytes > 0;
 }
 
@@ -92,19 +92,19 @@ void check_platform(const nlohmann::json& config) {
 
 }  // namespace
 
-fs::path folder_of_image(const std::string& id) { return cache_of_images() / id.substr(id.find(':') + 1); }
+fs::path directory_of_image(const std::string& id) { return cache_of_images() / id.substr(id.find(':') + 1); }
 
 /// The locks last until the process ends.
 bool is_cached(const std::string& id) {
   static auto& in_use = *new std::map<std::string, host::Descriptor>();
   if (!is_digest(id) || in_use.contains(id)) return is_digest(id);
-  host::Descriptor lock = locked(folder_of_image(id), LOCK_SH);
+  host::Descriptor lock = locked(directory_of_image(id), LOCK_SH);
   if (is_whole(id)) in_use.emplace(id, std::move(lock));
   return in_use.contains(id);
 }
 
 std::string add_to_cache(const ImageSource& source) {
-  const host::Folder scratch(cache_of_images() / "part-");
+  const host::TempDirectory scratch(cache_of_images() / "part-");
   const PackedImage packed = source.fetch(scratch.path());
   const std::string id = digest_of(packed.config);
   if (is_cached(id)) return id;
@@ -113,17 +113,17 @@ std::string add_to_cache(const ImageSource& source) {
   const std::vector<std::string> digests = config.at("rootfs").at("diff_ids");
   if (digests.size() != packed.layers.size())
     throw CannotRun("it is damaged: its manifest lacks some layers");
-  const fs::path folder = scratch.path() + "/image";
-  fs::create_directories(folder / "root");
-  unpack(packed.layers, digests, folder / "root");
-  if (!(std::ofstream(folder / "config.json") << packed.config << std::flush))
+  const fs::path directory = scratch.path() + "/image";
+  fs::create_directories(directory / "root");
+  unpack(packed.layers, digests, directory / "root");
+  if (!(std::ofstream(directory / "config.json") << packed.config << std::flush))
     throw CannotRun(fmt::format("cannot write to {}", cache_of_images().string()));
-  std::ofstream(folder / kExtent) << extent_of(folder / "root").text();
-  if (fs::exists(folder_of_image(id)) && !is_cached(id)) {
-    if (is_pinned(folder_of_image(id))) std::ofstream(folder / kPinned).flush();
-    host::remove_tree(folder_of_image(id));
+  std::ofstream(directory / kExtent) << extent_of(directory / "root").text();
+  if (fs::exists(directory_of_image(id)) && !is_cached(id)) {
+    if (is_pinned(directory_of_image(id))) std::ofstream(directory / kPinned).flush();
+    host::remove_tree(directory_of_image(id));
   }
-  if (std::error_code error; fs::rename(folder, folder_of_image(id), error), !is_cached(id))
+  if (std::error_code error; fs::rename(directory, directory_of_image(id), error), !is_cached(id))
     throw CannotRun(fmt::format("cannot write to {}: {}", cache_of_images().string(), error.message()));
   return id;
 }
@@ -143,7 +143,7 @@ std::string cached_with_stamp(const std::string& stamp) {
   return "";
 }
 
-void pin(const std::string& id) { std::ofstream(folder_of_image(id) / kPinned).flush(); }
+void pin(const std::string& id) { std::ofstream(directory_of_image(id) / kPinned).flush(); }
 
 void tidy_cache(std::uint64_t max_bytes) {
   constexpr std::chrono::hours kToUnpack(1);  // Release 0.7 locks no folder.
@@ -154,7 +154,7 @@ void tidy_cache(std::uint64_t max_bytes) {
     const std::string name = each.filename();
     std::error_code gone;
     const fs::file_time_type made = fs::last_write_time(each, gone);
-    if (name.starts_with("name-")) named.insert(folder_of_image(name_in(each).id));
+    if (name.starts_with("name-")) named.insert(directory_of_image(name_in(each).id));
     if (is_digest("sha256:" + name))
       bytes += by_age.emplace(made, std::pair(each, extent_of(each).bytes))->second.second;
     if (name.starts_with("part-") && made + kToUnpack < fs::file_time_type::clock::now() &&

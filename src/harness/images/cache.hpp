@@ -14,7 +14,7 @@
 namespace hearsay::images {
 
 /// It has config.json and the folder "root".
-std::filesystem::path folder_of_image(const std::string& id);
+std::filesystem::path directory_of_image(const std::string& id);
 
 /// Whether the image is there and undamaged. If so, no other process drops it while this one runs.
 bool is_cached(const std::string& id);

@@ -19,7 +19,7 @@ namespace {
 namespace fs = std::filesystem;
 
 Image read_image(const std::string& name, const std::string& id) {
-  const auto whole = nlohmann::json::parse(read_file(folder_of_image(id) / "config.json"));
+  const auto whole = nlohmann::json::parse(read_file(directory_of_image(id) / "config.json"));
   const auto at = [&](const std::string& path) {
     const nlohmann::json::json_pointer pointer("/config/" + path);
     return whole.contains(pointer) ? whole.at(pointer) : nlohmann::json();
@@ -30,14 +30,14 @@ Image read_image(const std::string& name, const std::string& id) {
   const auto text = [&](const char* path) { return at(path).is_null() ? "" : at(path).get<std::string>(); };
   Image image = {.name = name,
                  .id = id,
-                 .root = folder_of_image(id) / "root",
+                 .root = directory_of_image(id) / "root",
                  .entrypoint = words("Entrypoint"),
                  .command = words("Cmd"),
                  .environment = words("Env"),
                  .healthcheck = words("Healthcheck/Test"),
                  .shell = words("Shell"),
                  .user = text("User"),
-                 .folder = text("WorkingDir"),
+                 .directory = text("WorkingDir"),
                  .stop_signal = text("StopSignal")};
   const nlohmann::json volumes = at("Volumes");
   for (const auto& volume : volumes.items()) image.volumes.push_back(volume.key());
@@ -45,8 +45,8 @@ Image read_image(const std::string& name, const std::string& id) {
 }
 
 std::string note_on_damage(const std::string& id) {
-  return is_digest(id) && fs::exists(folder_of_image(id)) && !is_cached(id)
-             ? fmt::format(". Its copy in the cache is damaged: {}", folder_of_image(id).string())
+  return is_digest(id) && fs::exists(directory_of_image(id)) && !is_cached(id)
+             ? fmt::format(". Its copy in the cache is damaged: {}", directory_of_image(id).string())
              : "";
 }
 

@@ -21,7 +21,7 @@ struct Image {
   std::vector<std::string> healthcheck = {};
   std::vector<std::string> shell = {};
   std::string user = {};
-  std::string folder = {};
+  std::string directory = {};
   std::string stop_signal = {};
 
   std::string why_cached = {};  ///< No source had the image for this reason, so the cached copy may be old.

@@ -97,9 +97,9 @@ class Unpacker {
     of_layer_.contains(place) ? remove_lower_in(place) : host::remove_tree(place);
   }
 
-  void remove_lower_in(const fs::path& folder) const {
-    if (std::error_code error; fs::is_directory(fs::symlink_status(folder, error)))
-      for (const fs::path& each : std::vector<fs::path>(fs::directory_iterator(folder), {}))
+  void remove_lower_in(const fs::path& directory) const {
+    if (std::error_code error; fs::is_directory(fs::symlink_status(directory, error)))
+      for (const fs::path& each : std::vector<fs::path>(fs::directory_iterator(directory), {}))
         remove_lower(each);
   }
 

@@ -150,9 +150,9 @@ PackedImage packed_in_archive(const fs::path& file, const fs::path& scratch) {
   return files.of_manifest(nlohmann::json::parse(PackedFiles::text_of(files.at("index.json"))));
 }
 
-PackedImage packed_in_folder(const fs::path& folder) {
+PackedImage packed_in_directory(const fs::path& directory) {
   PackedFiles files;
-  for (const fs::directory_entry& each : fs::directory_iterator(folder))
+  for (const fs::directory_entry& each : fs::directory_iterator(directory))
     files.blobs[each.path().filename()] = {each.path(), 0, static_cast<std::int64_t>(each.file_size())};
   return files.of_manifest(nlohmann::json::parse(PackedFiles::text_of(files.at("manifest.json"))));
 }

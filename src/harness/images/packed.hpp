@@ -23,6 +23,6 @@ std::string own_architecture();
 PackedImage packed_in_archive(const std::filesystem::path& file, const std::filesystem::path& scratch);
 
 /// Reads the folder that skopeo writes for "dir:".
-PackedImage packed_in_folder(const std::filesystem::path& folder);
+PackedImage packed_in_directory(const std::filesystem::path& directory);
 
 }  // namespace hearsay::images

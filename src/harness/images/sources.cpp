@@ -84,7 +84,7 @@ ImageSource skopeo_source(const std::string& name) {
   if (!found.has_succeeded) return {.why_not = found.complaint};
   return {digest_of(found.output), [location, tls](const fs::path& scratch) {
             download({"skopeo", "copy", "--src-" + tls, location, "dir:" + (scratch / "parts").string()});
-            return packed_in_folder(scratch / "parts");
+            return packed_in_directory(scratch / "parts");
           }};
 }
 

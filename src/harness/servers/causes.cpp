@@ -45,10 +45,10 @@ std::string FailureCauses::unshared_file(bool have_talked) const {
   namespace fs = std::filesystem;
   std::map<fs::path, std::set<NodeId>> writers;
   for (NodeId node = 0; node < cluster_.stacks().size(); ++node)
-    if (const host::Disk* const disk = cluster_.disk(node); disk != nullptr && !disk->folder().is_in_image())
+    if (const host::Disk* const disk = cluster_.disk(node); disk != nullptr && !disk->directory().is_in_image())
       disk->for_each_file([&](const fs::path& place) {
-        if (host::is_within(place, disk->folder().changed_in_layer()))
-          writers[disk->folder().seen_at(place)].insert(node);
+        if (host::is_within(place, disk->directory().changed_in_layer()))
+          writers[disk->directory().seen_at(place)].insert(node);
       });
   for (const auto& [path, nodes] : writers)
     for (NodeId reader = 0; reader < cluster_.stacks().size(); ++reader) {

@@ -174,7 +174,7 @@ SyscallResult on_fsync(Syscall& call) {
 SyscallResult on_sync(Syscall& call) {
   if (PageCache* const cache = cache_of(call);
       cache != nullptr && (call.number() == SYS_sync ||
-                           call.machine.disk->folder().place_on_disk(absolute_path(call, {call.integer(0)}))))
+                           call.machine.disk->directory().place_on_disk(absolute_path(call, {call.integer(0)}))))
     cache->sync_all();
   return SyscallResult::give(0);
 }

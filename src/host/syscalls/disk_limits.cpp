@@ -35,13 +35,13 @@ bool has_free_space(const std::string& path, std::uint64_t bytes, bool needs_ino
 }
 
 [[noreturn]] void refuse_full_disk(const Disk& disk, const fs::path& seen) {
-  if (!disk.folder().place_on_disk(seen))
+  if (!disk.directory().place_on_disk(seen))
     throw CannotRun(printable(fmt::format("{} tried to write {}, but that file system has no room",
                                           disk.owner(), short_name_of(seen))));
   throw CannotRun(printable(fmt::format(
       "the temporary folder {} has no room for the files of nodes: No space left on device; TMPDIR "
       "names another one",
-      temporary_folder().string())));
+      temporary_directory().string())));
 }
 
 [[noreturn]] void refuse_stale_mapping(const Disk& disk, const fs::path& seen) {
@@ -68,13 +68,13 @@ void check_users_of_original(const Syscall& call, const fs::path& seen) {
 
 /// An overlay marks a directory that hides a real one with an extended attribute.
 bool needs_extended_attribute(const Syscall& call, const fs::path& seen, Change change) {
-  const NodeFolder& folder = call.machine.disk->folder();
+  const NodeDirectory& directory = call.machine.disk->directory();
   const int number = call.number();
   if (number == SYS_mkdir || number == SYS_mkdirat)
-    return is_removal(status_of_file(folder.place_on_disk(seen).value()));
+    return is_removal(status_of_file(directory.place_on_disk(seen).value()));
   const bool renames = number == SYS_rename || number == SYS_renameat || number == SYS_renameat2;
-  return change == Change::removes && is_real_folder(root_of(call.process.id()) + seen.native()) &&
-         (renames || is_real_folder(folder.root() / seen.relative_path()));
+  return change == Change::removes && is_real_directory(root_of(call.process.id()) + seen.native()) &&
+         (renames || is_real_directory(directory.root() / seen.relative_path()));
 }
 
 }  // namespace
@@ -86,24 +86,24 @@ void check_space_to_write(const Syscall& call, int descriptor, std::uint64_t byt
 
 void check_change_is_supported(const Syscall& call, const fs::path& seen, Change change) {
   const Disk& disk = *call.machine.disk;
-  const NodeFolder& folder = disk.folder();
-  const std::optional<fs::path> place = folder.place_on_disk(seen);
+  const NodeDirectory& directory = disk.directory();
+  const std::optional<fs::path> place = directory.place_on_disk(seen);
   if (!place) return;
-  if (!has_free_space(folder.of_run(), 1, true)) refuse_full_disk(disk, seen);
-  if (folder.area_of(seen) != Area::layer) return;
+  if (!has_free_space(directory.of_run(), 1, true)) refuse_full_disk(disk, seen);
+  if (directory.area_of(seen) != Area::layer) return;
   // Docker's overlay has stale mappings, too, so an image keeps them.
-  if ((change == Change::opens || change == Change::writes) && !folder.is_in_image() && !is_taken(*place) &&
+  if ((change == Change::opens || change == Change::writes) && !directory.is_in_image() && !is_taken(*place) &&
       is_taken(seen))
     check_users_of_original(call, seen);
   if (needs_extended_attribute(call, seen, change) &&
-      getxattr(folder.of_run().c_str(), "user.hearsay", nullptr, 0) < 0 && errno == ENOTSUP)
+      getxattr(directory.of_run().c_str(), "user.hearsay", nullptr, 0) < 0 && errno == ENOTSUP)
     throw CannotRun(
         printable(fmt::format("{} tried to remove, rename or replace the directory {}. Its layer needs "
                               "extended attributes for that, "
                               "which the temporary folder {} does not support, like a tmpfs before Linux "
                               "6.6. Set TMPDIR to a directory "
                               "on a disk, such as /var/tmp",
-                              disk.owner(), short_name_of(seen), temporary_folder().string())));
+                              disk.owner(), short_name_of(seen), temporary_directory().string())));
 }
 
 void check_mapping_is_supported(const Syscall& call, int descriptor) {

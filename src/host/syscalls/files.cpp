@@ -67,7 +67,7 @@ std::string text_of_uuid(const RandomBlock& bits) {
 /// gets a number, and that process keeps it.
 void keep_assertions(Machine& machine, const std::string& path, int flags) {
   const bool empties = (flags & O_TRUNC) != 0 || (flags & (O_ACCMODE | O_APPEND)) == O_RDWR;
-  if (!path.starts_with(machine.folder) || path != assertions_of(machine.folder)) return;
+  if (!path.starts_with(machine.directory) || path != assertions_of(machine.directory)) return;
   machine.has_opened_assertions = true;
   if (empties && (flags & O_CREAT) != 0 &&
       rename(path.c_str(), fmt::format("{}.{}", path, machine.moved_assertions + 1).c_str()) == 0)
@@ -130,7 +130,7 @@ SyscallResult open_counters(Syscall& call, const std::filesystem::path& path, in
 SyscallResult open_on_disk(Syscall& call, const NamedPath& path, int flags) {
   Machine& machine = call.machine;
   if (machine.disk == nullptr) return SyscallResult::go_on();
-  if (watches_build()) note_opening(machine.disk->folder(), absolute_path(call, path), flags);
+  if (watches_build()) note_opening(machine.disk->directory(), absolute_path(call, path), flags);
   if ((flags & O_PATH) != 0 || (flags & O_TMPFILE) == O_TMPFILE) return SyscallResult::go_on();
   if (machine.keeps_counters && path.text.ends_with(".gcda"))
     return open_counters(call, absolute_path(call, path), flags);
@@ -179,7 +179,7 @@ SyscallResult on_open(Syscall& call) {
   if (path.starts_with(kCountersOfJava)) return SyscallResult::give(-EACCES);
   const std::string real = real_path(call.machine, path);
   if (real != path) return give_file(call, PlainFile{}, open_in_proc(real, flags), flags);
-  const NamedPath named = {opening.folder, path, (flags & (O_NOFOLLOW | O_EXCL)) == 0};
+  const NamedPath named = {opening.directory, path, (flags & (O_NOFOLLOW | O_EXCL)) == 0};
   if ((flags & O_ACCMODE) == O_RDONLY && is_being_rewritten(call, named))
     return SyscallResult::wait({.until = call.after(kNanosInMillisecond), .on_timeout = on_open});
   return open_on_disk(call, named, flags);

@@ -63,7 +63,7 @@ Nanos timeout_of_real(const File& file, int option);
 
 /// What a call that opens a file asks for; nothing: it is no such call.
 struct OpenRequest {
-  int folder;  ///< a descriptor, or AT_FDCWD
+  int directory;  ///< a descriptor, or AT_FDCWD
   std::uint64_t path;
   int flags;
 };

@@ -117,7 +117,7 @@ SyscallResult wait_for_lock(Syscall& call) {
 /// Without a namespace, a key names one object for all nodes and runs.
 SyscallResult on_get_object(Syscall& call) {
   const Disk* const disk = call.machine.disk;
-  if (disk == nullptr || disk->isolation() != nullptr || disk->folder().area_of("/dev/shm") == Area::shared)
+  if (disk == nullptr || disk->isolation() != nullptr || disk->directory().area_of("/dev/shm") == Area::shared)
     return SyscallResult::go_on();
   refuse_real_thing(disk->owner(), "tried to use an object of System V", "/dev/shm");
 }
@@ -131,7 +131,7 @@ SyscallResult on_lock(Syscall& call) {
     const std::shared_ptr<File> known = call.process.files.known(call.integer(0));
     const std::filesystem::path seen = absolute_path(call, {call.integer(0)});
     if (seen.empty() || (known && known->ours)) return SyscallResult::go_on();
-    const Area area = disk->folder().area_of(seen);
+    const Area area = disk->directory().area_of(seen);
     if (area == Area::real && is_flock && (call.integer(1) & LOCK_EX) != 0 && std::filesystem::exists(seen))
       refuse_real_thing(disk->owner(), "tried to lock " + short_name_of(seen), seen.parent_path());
     if (area == Area::real || area == Area::shared) return SyscallResult::go_on();

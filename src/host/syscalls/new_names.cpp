@@ -67,7 +67,7 @@ void follow(const Syscall& call, const OpenFiles& files, const fs::path& moved_t
 /// name in the folder in which it was made, for as long as it takes to link that.
 SyscallResult give_first_name(const Syscall& call, const Mover& mover, const NamedPath& from,
                               const fs::path& next) {
-  const std::optional<int> descriptor = from.text.empty() ? from.folder
+  const std::optional<int> descriptor = from.text.empty() ? from.directory
                                         : from.follows_link
                                             ? parse_number<int>(fs::path(from.text).filename().native())
                                             : std::nullopt;
@@ -117,11 +117,11 @@ SyscallResult give_new_name(const Syscall& call, const NamedPath& from, const Na
 /// The old name is copied into the layer as if it changed.
 SyscallResult on_new_name(Syscall& call) {
   const int number = call.number();
-  const bool has_folders = number != SYS_rename && number != SYS_link;
+  const bool has_dir_arguments = number != SYS_rename && number != SYS_link;
   const bool renames = number != SYS_link && number != SYS_linkat;
   const bool follows = number == SYS_linkat && (call.integer(4) & AT_SYMLINK_FOLLOW) != 0;
-  const NamedPath from = named_path(call, has_folders ? 0 : -1, has_folders ? 1 : 0, follows);
-  const NamedPath to = named_path(call, has_folders ? 2 : -1, has_folders ? 3 : 1, false);
+  const NamedPath from = named_path(call, has_dir_arguments ? 0 : -1, has_dir_arguments ? 1 : 0, follows);
+  const NamedPath to = named_path(call, has_dir_arguments ? 2 : -1, has_dir_arguments ? 3 : 1, false);
   const int flags = number == SYS_renameat2 ? call.integer(4) : 0;
   const Mover::Mode mode = !renames                          ? Mover::Mode::link
                            : (flags & RENAME_EXCHANGE) != 0  ? Mover::Mode::exchange

@@ -44,20 +44,20 @@ fs::path link_in_proc(const Syscall& call, const fs::path& at) {
 
 /// An argument is -1 if the call lacks it.
 struct PathArgument {
-  int folder = -1;
+  int directory = -1;
   int path = -1;
   Change change = Change::attributes;
   bool follows_link = false;
 };
 
 std::optional<SyscallResult> before(Syscall& call, const PathArgument& argument) {
-  return before_change(call, named_path(call, argument.folder, argument.path, argument.follows_link),
+  return before_change(call, named_path(call, argument.directory, argument.path, argument.follows_link),
                        argument.change);
 }
 
-template <int Folder, int Path, Change What, bool Follows = false>
+template <int DirArgument, int Path, Change What, bool Follows = false>
 SyscallResult on_path(Syscall& call) {
-  return before(call, {Folder, Path, What, Follows}).value_or(SyscallResult::go_on());
+  return before(call, {DirArgument, Path, What, Follows}).value_or(SyscallResult::go_on());
 }
 
 /// `Flags` is the argument that may have AT_SYMLINK_NOFOLLOW.
@@ -91,10 +91,10 @@ std::array<timespec, 2> times_to_set(const Syscall& call) {
 }
 
 SyscallResult on_set_times(Syscall& call) {
-  const bool has_folder = call.number() == SYS_utimensat || call.number() == SYS_futimesat;
+  const bool has_dir_argument = call.number() == SYS_utimensat || call.number() == SYS_futimesat;
   const bool follows = call.number() != SYS_utimensat || (call.integer(3) & AT_SYMLINK_NOFOLLOW) == 0;
   if (const auto refusal =
-          before(call, {has_folder ? 0 : -1, has_folder ? 1 : 0, Change::attributes, follows}))
+          before(call, {has_dir_argument ? 0 : -1, has_dir_argument ? 1 : 0, Change::attributes, follows}))
     return *refusal;
   if (!call.machine.changed_paths.empty()) call.machine.changed_paths.back().times = times_to_set(call);
   return SyscallResult::go_on();
@@ -104,10 +104,10 @@ void stamp(FileTimes& all, const ChangedPath& path) {
   struct stat is = {};
   const bool exists = lstat(path.place.c_str(), &is) == 0 && !is_removal(is);
   const Nanos date = path.date;
-  if (FileTimes::Times* const folder = exists != path.existed || path.change == Change::replaces
+  if (FileTimes::Times* const directory = exists != path.existed || path.change == Change::replaces
                                            ? all.of(path.place.parent_path(), true)
                                            : nullptr)
-    folder->modified = folder->changed = date;
+    directory->modified = directory->changed = date;
   FileTimes::Times* const file = exists ? all.of(path.place, false) : nullptr;
   if (file == nullptr) return;
   if (path.is_new) *file = {date, date, date, date};
@@ -120,8 +120,8 @@ void stamp(FileTimes& all, const ChangedPath& path) {
 
 }  // namespace
 
-NamedPath named_path(const Syscall& call, int folder_argument, int path_argument, bool follows_link) {
-  return {folder_argument < 0 ? AT_FDCWD : call.integer(folder_argument),
+NamedPath named_path(const Syscall& call, int directory_argument, int path_argument, bool follows_link) {
+  return {directory_argument < 0 ? AT_FDCWD : call.integer(directory_argument),
           path_argument < 0 ? "" : call.process.text_at(call.argument(path_argument)), follows_link};
 }
 
@@ -129,7 +129,7 @@ std::string root_of(pid_t process) { return fmt::format("/proc/{}/root", process
 
 fs::path path_of_descriptor(const Machine& machine, const Process& process, int descriptor) {
   const std::shared_ptr<File> file = process.files.known(descriptor);
-  return file && file->moved ? machine.disk->folder().seen_at(target_of(file->moved->path()))
+  return file && file->moved ? machine.disk->directory().seen_at(target_of(file->moved->path()))
                              : target_of(path_of_file(process.id(), descriptor));
 }
 
@@ -143,9 +143,9 @@ std::vector<int> descriptors_for(const Process& process, const fs::path& seen) {
 
 fs::path absolute_path(const Syscall& call, const NamedPath& path) {
   if (path.text.starts_with('/')) return path.text;
-  if (path.text.empty() && path.folder == AT_FDCWD) return {};
-  const fs::path from = path.folder == AT_FDCWD ? target_of(fmt::format("/proc/{}/cwd", call.process.id()))
-                                                : path_of_descriptor(call.machine, call.process, path.folder);
+  if (path.text.empty() && path.directory == AT_FDCWD) return {};
+  const fs::path from = path.directory == AT_FDCWD ? target_of(fmt::format("/proc/{}/cwd", call.process.id()))
+                                                : path_of_descriptor(call.machine, call.process, path.directory);
   return !from.is_absolute() ? fs::path() : path.text.empty() ? from : from / path.text;
 }
 
@@ -168,9 +168,9 @@ std::optional<fs::path> seen_path(const Syscall& call, const NamedPath& named) {
 }
 
 fs::path place_of(const Machine& machine, pid_t process, const fs::path& seen) {
-  const NodeFolder& folder = machine.disk->folder();
-  return folder.place_on_disk(seen).value_or(
-      folder.area_of(seen) == Area::memory ? fs::path(root_of(process) + seen.native()) : seen);
+  const NodeDirectory& directory = machine.disk->directory();
+  return directory.place_on_disk(seen).value_or(
+      directory.area_of(seen) == Area::memory ? fs::path(root_of(process) + seen.native()) : seen);
 }
 
 fs::path place_at(const Syscall& call, int descriptor) {
@@ -187,9 +187,9 @@ std::optional<SyscallResult> before_change(Syscall& call, const NamedPath& path,
   if (path.text.starts_with(kCountersOfJava)) return SyscallResult::give(-EACCES);
   const std::optional<fs::path> seen = seen_path(call, path);
   if (!seen) return {};
-  if (const int error = check_change(disk->folder(), *seen, change, disk->owner()))
+  if (const int error = check_change(disk->directory(), *seen, change, disk->owner()))
     return SyscallResult::give(-error);
-  const Area area = disk->folder().area_of(*seen);
+  const Area area = disk->directory().area_of(*seen);
   const fs::file_status status = status_of_name(root_of(call.process.id()) + seen->native());
   const bool is_written = change == Change::opens || change == Change::writes;
   if (area == Area::real || is_within(*seen, "/proc") ||
@@ -200,9 +200,9 @@ std::optional<SyscallResult> before_change(Syscall& call, const NamedPath& path,
   check_change_is_supported(call, *seen, change);
   if (new_length == 0) note_rewrite(call, *seen);
   disk->touch(area);
-  if (area == Area::shared && !disk->folder().is_for_hearsay(*seen)) disk->uses.changed_shared.insert(*seen);
+  if (area == Area::shared && !disk->directory().is_for_hearsay(*seen)) disk->uses.changed_shared.insert(*seen);
   if (area == Area::shared && change != Change::attributes && !is_directory(status) && watches_build() &&
-      !is_within(*seen, disk->folder().of_run()))
+      !is_within(*seen, disk->directory().of_run()))
     leave_out_of_build(*seen);
   const fs::path place = place_of(call.machine, call.process.id(), *seen);
   if (PageCache* const cache = disk->cache()) {

@@ -18,15 +18,15 @@ namespace hearsay::host {
 /// Java keeps counters there that only its tools read, and does without them. So no node gets that folder.
 inline constexpr std::string_view kCountersOfJava = "/tmp/hsperfdata_";
 
-/// A path as a call names it. An empty one means the descriptor `folder` itself.
+/// A path as a call names it. An empty one means the descriptor `directory` itself.
 struct NamedPath {
-  int folder = AT_FDCWD;
+  int directory = AT_FDCWD;
   std::string text = {};
   bool follows_link = true;
 };
 
 /// Reads the arguments with these numbers. -1: the call has no such argument.
-NamedPath named_path(const Syscall& call, int folder_argument, int path_argument, bool follows_link);
+NamedPath named_path(const Syscall& call, int directory_argument, int path_argument, bool follows_link);
 
 /// Hearsay sees below this path what the process sees.
 std::string root_of(pid_t process);

@@ -28,7 +28,7 @@ namespace {
 Descriptor open_as_process(const Syscall& call, const NamedPath& named) {
   const std::filesystem::path path = absolute_path(call, named);
   if (call.machine.network != nullptr && !call.machine.container &&
-      call.machine.disk->folder().area_of(path) == Area::layer)
+      call.machine.disk->directory().area_of(path) == Area::layer)
     net::Remarks::add(call.machine.network->remarks.looked_for, path.lexically_normal().native(),
                       net::Remarks::kMaxPaths);
   if (const std::string real = real_path(call.machine, path); real != path.native())
@@ -61,19 +61,19 @@ std::optional<struct statx> own_status(const Syscall& call, const NamedPath& nam
   if (call.machine.network != nullptr && named.text == "/etc/hosts")
     return status_of_hosts(*call.machine.network);
   if (call.machine.disk == nullptr || !call.machine.is_virtual) return {};
-  if (const auto known = named.text.empty() ? call.process.files.known(named.folder) : nullptr;
+  if (const auto known = named.text.empty() ? call.process.files.known(named.directory) : nullptr;
       known && known->moved)
     return own_status(call, {AT_FDCWD, absolute_path(call, named)}, mask);
   const Descriptor file = named.text.empty() ? Descriptor() : open_as_process(call, named);
   if (!named.text.empty() && !file) return {};
-  const std::string link = file ? file.path() : path_of_file(call.process.id(), named.folder);
+  const std::string link = file ? file.path() : path_of_file(call.process.id(), named.directory);
   struct statx is = {};
   if (statx(AT_FDCWD, link.c_str(), 0, mask | STATX_BASIC_STATS | STATX_BTIME, &is) != 0) return {};
   Disk& disk = *call.machine.disk;
   std::error_code error;
   const std::filesystem::path seen = std::filesystem::read_symlink(link, error);
   const bool is_recent = disk.times().is_recent(is);
-  const auto place = is_recent && seen.is_absolute() ? disk.folder().place_on_disk(seen) : std::nullopt;
+  const auto place = is_recent && seen.is_absolute() ? disk.directory().place_on_disk(seen) : std::nullopt;
   const FileTimes::Times* own = place ? disk.times().of(*place, false) : nullptr;
   if (own == nullptr && is_recent)
     own = disk.times().find(identity_in(is));  // by what the process sees of it
@@ -110,15 +110,15 @@ struct stat in_old_form(const struct statx& is) {
 }
 
 /// Each parameter is the number of an argument, or -1.
-template <int Folder, int Path, int Flags, int Result>
+template <int DirArgument, int Path, int Flags, int Result>
 SyscallResult on_status(Syscall& call) {
   const int flags = Flags >= 0 ? call.integer(Flags) : call.number() == SYS_lstat ? AT_SYMLINK_NOFOLLOW : 0;
-  const NamedPath named = named_path(call, Folder, Path, (flags & AT_SYMLINK_NOFOLLOW) == 0);
+  const NamedPath named = named_path(call, DirArgument, Path, (flags & AT_SYMLINK_NOFOLLOW) == 0);
   if (Path >= 0 && named.text.empty() && (flags & AT_EMPTY_PATH) == 0) return SyscallResult::go_on();
   if (!named.text.empty() && call.machine.disk != nullptr && notes_all_files())
-    note_look(call.machine.disk->folder(), absolute_path(call, named));
+    note_look(call.machine.disk->directory(), absolute_path(call, named));
   const bool is_new_form = call.number() == SYS_statx;
-  std::optional<struct statx> is = named.text.empty() ? status_of_terminal(call, named.folder) : std::nullopt;
+  std::optional<struct statx> is = named.text.empty() ? status_of_terminal(call, named.directory) : std::nullopt;
   if (!is) is = own_status(call, named, is_new_form ? static_cast<unsigned>(call.argument(3)) : 0);
   if (!is) return SyscallResult::go_on();
   if (call.machine.container && is->stx_uid == geteuid()) is->stx_uid = is->stx_gid = 0;  // as it maps us

@@ -48,7 +48,7 @@ bool is_of_assertions(const Syscall& call, int descriptor) {
   return machine.has_opened_assertions && machine.disk != nullptr &&
          path_of_descriptor(machine, call.process, descriptor)
              .native()
-             .starts_with(assertions_of(machine.folder));
+             .starts_with(assertions_of(machine.directory));
 }
 
 /// A wrapper may read a pipe.

@@ -24,7 +24,7 @@ namespace {
 
 /// Adds permissions to a directory of Hearsay, without following a link that a node may have left.
 void add_permissions(const std::filesystem::path& directory, mode_t bits) {
-  if (const Descriptor handle = open_folder(directory))
+  if (const Descriptor handle = open_directory(directory))
     chmod(handle.path().c_str(), (status_of_file(handle.path()).st_mode & ALLPERMS) | bits);
 }
 
@@ -34,21 +34,21 @@ void add_permissions(const std::filesystem::path& directory, mode_t bits) {
 void admit_other_user(const Syscall& call, uid_t user) {
   constexpr mode_t kSearch = S_IXGRP | S_IXOTH;
   Disk& disk = *call.machine.disk;
-  const NodeFolder& folder = disk.folder();
-  add_permissions(folder.of_run(), kSearch);
+  const NodeDirectory& directory = disk.directory();
+  add_permissions(directory.of_run(), kSearch);
   for (const std::filesystem::path& each :
-       {std::filesystem::path(temporary_folder_of(folder.path())),
-        std::filesystem::path(assertions_of(folder.path())).parent_path(), counters_in(folder.of_run())})
+       {std::filesystem::path(temporary_directory_of(directory.path())),
+        std::filesystem::path(assertions_of(directory.path())).parent_path(), counters_in(directory.of_run())})
     add_permissions(each, S_ISVTX | ACCESSPERMS);
-  for (std::filesystem::path above = folder.of_run().parent_path(); above != "/";
+  for (std::filesystem::path above = directory.of_run().parent_path(); above != "/";
        above = above.parent_path()) {
     const std::string view = root_of(call.process.id()) + above.native();
     const struct stat is = status_of_file(view);
     if ((is.st_mode & S_IXOTH) != 0 || is.st_uid == user) continue;
-    if (const Area area = folder.area_of(above); area != Area::real && area != Area::shared) {
+    if (const Area area = directory.area_of(above); area != Area::real && area != Area::shared) {
       Mover(disk, root_of(call.process.id())).copy_into_layer(above);
       chmod(view.c_str(), (is.st_mode & ALLPERMS) | kSearch);
-    } else if (!is_within(temporary_folder(), above)) {
+    } else if (!is_within(temporary_directory(), above)) {
       add_permissions(above, kSearch);
     } else {
       throw CannotRun(printable(fmt::format(

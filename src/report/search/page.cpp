@@ -124,8 +124,8 @@ class PageOfHistory {
   std::string steps_for(const record::Reproducer& about) const {
     std::string files;
     for (const char* file : {"report.md", "page.html", "scenario.toml"})
-      files += about.folder.empty() ? "" : link_to(about.folder, file, path_);
-    return (files.empty() ? "" : fmt::format("<small>{}:{}</small>", markup(about.folder), files)) +
+      files += about.directory.empty() ? "" : link_to(about.directory, file, path_);
+    return (files.empty() ? "" : fmt::format("<small>{}:{}</small>", markup(about.directory), files)) +
            (about.repeat.empty() ? "" : fmt::format("<small><code>{}</code></small>", markup(about.repeat)));
   }
 

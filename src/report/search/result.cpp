@@ -29,7 +29,7 @@ std::string about_failure(const record::Reproducer& failure) {
     if (!lines->empty()) text += fmt::format("{}\n\n", fmt::join(*lines, "\n"));
   if (!failure.signature.empty()) text += fmt::format("signature: {}\n", failure.signature);
   if (!failure.same_as.empty()) text += fmt::format("the same failure as: {}\n", failure.same_as);
-  if (!failure.folder.empty()) text += fmt::format("logs, messages and the page: {}\n", failure.folder);
+  if (!failure.directory.empty()) text += fmt::format("logs, messages and the page: {}\n", failure.directory);
   if (!failure.repeat.empty()) text += fmt::format("to reproduce: {}\n", failure.repeat);
   return printable(text, "\n\t");
 }
@@ -67,7 +67,7 @@ Json failure_object(const record::Bug& bug) {
           {"thresholds", failure.thresholds},
           {"story", failure.timeline},
           {"log", failure.log},
-          {"folder", failure.folder},
+          {"folder", failure.directory},
           {"repeat", failure.repeat},
           {"signature", failure.signature},
           {"row", failure.test},
@@ -79,7 +79,7 @@ Json failure_object(const record::Bug& bug) {
           {"same_as", text_or_null(failure.same_as)},
           {"more_evidence", array_of(bug.more_evidence, [](const record::Reproducer& each) {
              return Json{{"row", each.test},         {"text", each.text},     {"thresholds", each.thresholds},
-                         {"story", each.timeline},   {"folder", each.folder}, {"repeat", each.repeat},
+                         {"story", each.timeline},   {"folder", each.directory}, {"repeat", each.repeat},
                          {"scenario", each.scenario}};
            })}};
 }

@@ -79,9 +79,9 @@ std::string steps_for_failure(const record::Bug& bug, const record::Summary& sum
     remarks.emplace_back("It names only a symptom, which other bugs may have, too.");
   if (failure.may_shrink) remarks.emplace_back("The command `shrink` may find a smaller run.");
   if (!remarks.empty()) text += remark_on_step(fmt::format("{}", fmt::join(remarks, " ")), style);
-  if (!failure.timeline.empty()) text += report_in(failure.folder);
+  if (!failure.timeline.empty()) text += report_in(failure.directory);
   text += next_step("Reproduce", failure.repeat, style);
-  if (ending.has_images && !failure.folder.empty())
+  if (ending.has_images && !failure.directory.empty())
     text += next_step("Test a fix", failure.repeat + " --set nodes.pinned=false", style);
   if (ending.keep && failure.signature != record::kNoCluster)
     text += next_step("Save test", ending.keep(failure), style);
@@ -123,7 +123,7 @@ std::string steps_for_bugs(const record::Summary& summary, const TextStyle& styl
     if (bug.is_distinct()) text += steps_for_failure(bug, summary, style, ending);
   if (const record::Bug* const first = summary.first_new())
     text += next_step("Accept",
-                      first->reproducer.folder.empty()
+                      first->reproducer.directory.empty()
                           ? "list each signature under [[known]]"
                           : "list each signature under [[known]]; report.md shows how",
                       {});

@@ -252,13 +252,13 @@ class Translation {
   }
 
   /// Returns a sentence on the first mounted folder that lies in another one. It is empty if there is none.
-  std::string note_on_folders() const {
-    std::map<std::string, std::string> folders;  // The key is the absolute path.
+  std::string note_on_directories() const {
+    std::map<std::string, std::string> directories;  // The key is the absolute path.
     for (const auto& [source, users] : users_)
-      if (source.ends_with('/')) folders[std::filesystem::absolute(source).lexically_normal()] = source;
-    for (const auto& [whole, outer] : folders)
-      if (const auto inner = folders.upper_bound(whole);
-          inner != folders.end() && inner->first.starts_with(whole))
+      if (source.ends_with('/')) directories[std::filesystem::absolute(source).lexically_normal()] = source;
+    for (const auto& [whole, outer] : directories)
+      if (const auto inner = directories.upper_bound(whole);
+          inner != directories.end() && inner->first.starts_with(whole))
         return fmt::format(
             "the mounted folder {} lies in {}. Each is a copy of its own, so neither shows what is written "
             "to the other",
@@ -269,7 +269,7 @@ class Translation {
   std::vector<std::string> notes() const {
     std::vector<std::string> all;
     const std::string& file = project_["services"].where.file;
-    if (const std::string note = note_on_folders(); !note.empty())
+    if (const std::string note = note_on_directories(); !note.empty())
       all.push_back(fmt::format("{}: {}", file, note));
     if (std::filesystem::path other = file;
         std::filesystem::exists(other.replace_extension(".override" + other.extension().string())))

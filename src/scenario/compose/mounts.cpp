@@ -93,12 +93,12 @@ ServiceMount volume_of(const Yaml& entry, const Project& project, std::set<std::
   return mount;
 }
 
-/// `kind` is "configs" or "secrets", and `folder` is where they lie unless they have an absolute target.
-ServiceMount given_file(const Yaml& entry, const std::string& kind, const fs::path& folder,
+/// `kind` is "configs" or "secrets", and `directory` is where they lie unless they have an absolute target.
+ServiceMount given_file(const Yaml& entry, const std::string& kind, const fs::path& directory,
                         const Project& project) {
   const std::string& name = text_of(entry.is == Yaml::Type::map ? entry["source"] : entry);
   const Yaml& given = project[kind][name];
-  ServiceMount mount = mount_at(folder / (entry["target"] ? entry["target"].text : name), entry.where);
+  ServiceMount mount = mount_at(directory / (entry["target"] ? entry["target"].text : name), entry.where);
   if (const fs::path file = project.path_of(given["file"].text); given["file"]) {
     if (std::error_code error; !fs::exists(file, error))
       fail(given["file"].where, fmt::format("there is no file {}", quote(file.string())));

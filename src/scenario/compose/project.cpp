@@ -20,7 +20,7 @@ namespace {
 }  // namespace
 
 Project::Project(const std::string& text, const std::filesystem::path& path, ReadFile read)
-    : root_(parse_yaml(text, path.string())), folder_(path.parent_path()), read_(std::move(read)) {
+    : root_(parse_yaml(text, path.string())), directory_(path.parent_path()), read_(std::move(read)) {
   if (root_["apiVersion"])
     fail({path.string()},
          "is a manifest of Kubernetes. Hearsay reads compose files, and descriptions in TOML");
@@ -28,8 +28,8 @@ Project::Project(const std::string& text, const std::filesystem::path& path, Rea
     fail({path.string()},
          "is no compose file: it has no \"services\". In a file of version 1, move the services below that "
          "key. Any other description must be TOML");
-  if (std::error_code error; std::filesystem::is_regular_file(folder_ / ".env", error))
-    of_file_ = variables_in(read_(folder_ / ".env", {path.string()}), folder_ / ".env",
+  if (std::error_code error; std::filesystem::is_regular_file(directory_ / ".env", error))
+    of_file_ = variables_in(read_(directory_ / ".env", {path.string()}), directory_ / ".env",
                             [this](const std::string& name) { return variable(name); });
   for (Yaml& part : root_.items)
     if (part.key == "name") interpolate(part);
@@ -50,10 +50,10 @@ void Project::interpolate(Yaml& value) {
 
 std::string Project::name() const {
   static const Pattern odd("^[_-]+|[^a-z0-9_-]");
-  const std::string folder =
-      std::filesystem::weakly_canonical(std::filesystem::absolute(folder_ / "file")).parent_path().filename();
+  const std::string directory =
+      std::filesystem::weakly_canonical(std::filesystem::absolute(directory_ / "file")).parent_path().filename();
   std::string name = variable("COMPOSE_PROJECT_NAME").value_or("");
-  if (name.empty()) name = root_["name"].text.empty() ? folder : root_["name"].text;
+  if (name.empty()) name = root_["name"].text.empty() ? directory : root_["name"].text;
   return odd.replaced(lower_case(name), "");
 }
 
@@ -61,13 +61,13 @@ std::optional<std::string> Project::variable(const std::string& name) const {
   const char* const inherited = std::getenv(name.c_str());
   if (inherited == nullptr && !of_file_.contains(name)) return {};
   std::string value = inherited != nullptr ? inherited : of_file_.at(name);
-  note_outer({name, value, {kFromEnvironment, (folder_ / ".env").lexically_normal()}});
+  note_outer({name, value, {kFromEnvironment, (directory_ / ".env").lexically_normal()}});
   return value;
 }
 
 std::filesystem::path Project::path_of(const std::string& written) const {
   const bool is_at_home = written == "~" || written.starts_with("~/");
-  return (folder_ / (is_at_home ? variable("HOME").value_or("") + written.substr(1) : written))
+  return (directory_ / (is_at_home ? variable("HOME").value_or("") + written.substr(1) : written))
       .lexically_normal();
 }
 

@@ -44,7 +44,7 @@ class Project {
   void interpolate(Yaml& value);
 
   Yaml root_;
-  std::filesystem::path folder_;
+  std::filesystem::path directory_;
   ReadFile read_;
   Variables of_file_;
   std::set<std::string> unset_;

@@ -87,7 +87,7 @@ void check_writable(const std::string& path) {
 }
 
 std::size_t update(const std::string& path, const Baseline& blocks) {
-  const FolderLock lock(path);
+  const DirectoryLock lock(path);
   Baseline all = fs::exists(path) ? read(path) : Baseline{};
   for (const auto& [name, block] : blocks) all[name] = block;
   if (const auto written = replace_file(path, to_text(all)); !written)

@@ -92,7 +92,7 @@ struct Declared<Reproducer> {
                                          Field{"thresholds", &Reproducer::thresholds},
                                          Field{"story", &Reproducer::timeline},
                                          Field{"log", &Reproducer::log},
-                                         Field{"folder", &Reproducer::folder},
+                                         Field{"folder", &Reproducer::directory},
                                          Field{"repeat", &Reproducer::repeat},
                                          Field{"scenario", &Reproducer::scenario},
                                          Field{"shard", &Reproducer::shard},

@@ -238,7 +238,7 @@ std::vector<Trend> trends_in(std::span<const Counted> nights) {
       trend.text += fmt::format(", in {} of the {} nights since night {}", trend.nights, last - first + 1,
                                 trend.first_night);
     if (trend.is == Status::not_seen)
-      trend.reproducer.folder.clear(), trend.text = text_of_absence(trend, nights, last);
+      trend.reproducer.directory.clear(), trend.text = text_of_absence(trend, nights, last);
     trends.push_back(std::move(trend));
   }
   std::ranges::stable_sort(

@@ -205,7 +205,7 @@ Nights old_nights_in(const Json& json) {
                                      {.signature = text("signature"),
                                       .test = text("row"),
                                       .text = text("text"),
-                                      .folder = text("folder"),
+                                      .directory = text("folder"),
                                       .scenario = text("scenario")}};
   });
   Nights nights;

@@ -152,7 +152,7 @@ struct Reproducer {
   std::vector<std::string> thresholds = {};
   std::vector<std::string> timeline = {};
   std::vector<std::string> log = {};  ///< It is the end of the log of a node that crashed.
-  std::string folder = {};            ///< It is empty if no folder was written.
+  std::string directory = {};            ///< It is empty if no folder was written.
   std::string repeat = {};            ///< It is a command.
   std::string scenario = {};          ///< It is TOML.
   std::uint64_t shard = 1;

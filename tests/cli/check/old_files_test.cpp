@@ -26,12 +26,12 @@ class OldFiles : public ::testing::Test {
  protected:
   OldFiles() {
     for (const auto& file : std::filesystem::directory_iterator(HEARSAY_SOURCE_DIR "/tests/support/released"))
-      folder_.write(file.path().filename().string(), text_of(file.path()));
+      directory_.write(file.path().filename().string(), text_of(file.path()));
   }
 
   /// Runs in the folder of the files. No line is wrapped.
   Ended here(const std::vector<std::string>& words) const {
-    return hearsay(words, {.environment = {"COLUMNS=400"}, .folder = folder_.path(".")});
+    return hearsay(words, {.environment = {"COLUMNS=400"}, .directory = directory_.path(".")});
   }
 
   Json json_of(std::vector<std::string> words) const {
@@ -39,7 +39,7 @@ class OldFiles : public ::testing::Test {
     return Json::parse(here(words).out);
   }
 
-  std::string text(const std::string& name) const { return text_of(folder_.path(name)); }
+  std::string text(const std::string& name) const { return text_of(directory_.path(name)); }
 
   Ended check_lossy(const std::string& baseline, std::vector<std::string> words = {}) const {
     words.insert(words.begin(), {"check", "lossy.toml", "--baseline", baseline});
@@ -58,7 +58,7 @@ class OldFiles : public ::testing::Test {
     return all;
   }
 
-  Folder folder_;
+  Folder directory_;
 };
 
 TEST_F(OldFiles, ASimulatedBaselineStaysCurrentSinceSchema3) {
@@ -140,7 +140,7 @@ TEST_F(OldFiles, FiguresOfProgramsThatHadAnotherMeaningAreNoRegression) {
 
 TEST_F(OldFiles, ABaselineInRealTimeNeedsNoWorldOnTheCommandLine) {
   std::string live = text("baseline-1.json");
-  folder_.write("live.json", live.replace(live.find("\"sim\""), 5, "\"live\""));
+  directory_.write("live.json", live.replace(live.find("\"sim\""), 5, "\"live\""));
   EXPECT_EQ(here({"check", "lossy.toml", "--baseline", "live.json", "--dry-run"}).exit_code, 0);
   EXPECT_EQ(here({"check", "lossy.toml", "--baseline", "live.json", "--dry-run", "--world", "sim"}).exit_code,
             64);
@@ -209,7 +209,7 @@ TEST_F(OldFiles, ASweepAddsNoRowToAnOldStore_AndReportStillShowsIt) {
 }
 
 TEST_F(OldFiles, ReportShowsAStoreWhoseScenarioHasRetiredKeys) {
-  store::Database(folder_.path("store-1.db"), store::Database::Access::write)
+  store::Database(directory_.path("store-1.db"), store::Database::Access::write)
       .run(
           "UPDATE sweep SET scenario = replace(scenario, '[[expect]]\nthat', "
           "'[[expect]]\nconfidence = 0.99\nindifference = 0.01\nthat')");
@@ -219,7 +219,7 @@ TEST_F(OldFiles, ReportShowsAStoreWhoseScenarioHasRetiredKeys) {
 
 TEST_F(OldFiles, ReportRefusesADamagedRow) {
   for (const std::string name : {"store-1.db", "store-4.db"}) {
-    store::Database(folder_.path(name), store::Database::Access::write)
+    store::Database(directory_.path(name), store::Database::Access::write)
         .run("UPDATE versions SET sent = sent + 1 WHERE cell = 1");
     EXPECT_THAT(here({"report", name}).err, HasSubstr("is damaged: the results of row 1"));
   }

@@ -20,16 +20,16 @@ class OlderCheckout : public ::testing::Test {
  protected:
   OlderCheckout() {
     for (const std::string side : {"new", "base"}) {
-      fs::create_directory(folder_.path(side));
-      fs::copy_file(fs::path(HEARSAY_PROGRAM).replace_filename("beacon"), folder_.path(side + "/beacon"));
-      folder_.write(side + "/timeout", "2000\n");
+      fs::create_directory(directory_.path(side));
+      fs::copy_file(fs::path(HEARSAY_PROGRAM).replace_filename("beacon"), directory_.path(side + "/beacon"));
+      directory_.write(side + "/timeout", "2000\n");
       describe(side, "./beacon 0 $t");
     }
   }
 
   void describe(const std::string& side, const std::string& start,
                 const std::string& file = "timeout") const {
-    folder_.write(side + "/it.toml",
+    directory_.write(side + "/it.toml",
                   "extends = '" HEARSAY_SOURCE_DIR
                   "/tools/study/beacon/beacon.toml'\n"
                   "cluster.nodes = 2\npublish.versions = 1\nrun = { first_runs = 6, age = '0s..1s' }\n"
@@ -40,22 +40,22 @@ class OlderCheckout : public ::testing::Test {
 
   Ended check(const std::string& against = "../base") const {
     return hearsay({"check", "it.toml", "--against", against, "--details"},
-                   {.environment = {"COLUMNS=200", "XDG_CACHE_HOME=" + folder_.path("cache")},
-                    .folder = folder_.path("new")});
+                   {.environment = {"COLUMNS=200", "XDG_CACHE_HOME=" + directory_.path("cache")},
+                    .directory = directory_.path("new")});
   }
 
-  fs::path cached() const { return fs::directory_iterator(folder_.path("cache/hearsay/runs"))->path(); }
+  fs::path cached() const { return fs::directory_iterator(directory_.path("cache/hearsay/runs"))->path(); }
 
   /// The lines before the times of the command.
   static std::string results_in(const Ended& ended) {
     return ended.out.substr(0, ended.out.find("The scenario "));
   }
 
-  Folder folder_;
+  Folder directory_;
 };
 
 TEST_F(OlderCheckout, TheCacheChangesNoResult) {
-  folder_.write("new/timeout", "4000\n");
+  directory_.write("new/timeout", "4000\n");
   const Ended cold = check();
   EXPECT_EQ(cold.exit_code, 1);
   EXPECT_THAT(cold.out, AllOf(HasSubstr("detection time"), HasSubstr("old: read t <timeout; exec ./beacon"),
@@ -64,7 +64,7 @@ TEST_F(OlderCheckout, TheCacheChangesNoResult) {
   EXPECT_EQ(results_in(check()), results_in(cold));
   EXPECT_EQ(fs::last_write_time(cached()), written);  // It has made no old run.
 
-  folder_.write("base/timeout", "4000\n");
+  directory_.write("base/timeout", "4000\n");
   const Ended stale = check();
   EXPECT_EQ(stale.exit_code, 0);
   EXPECT_THAT(stale.out, AllOf(HasSubstr("both builds sent the same messages"), Not(HasSubstr("✗"))));
@@ -81,7 +81,7 @@ TEST_F(OlderCheckout, HasItsOwnDescription) {
 }
 
 TEST_F(OlderCheckout, NeedNotHaveTheScenarioYet) {
-  fs::remove(folder_.path("base/it.toml"));
+  fs::remove(directory_.path("base/it.toml"));
   const Ended ended = check();
   EXPECT_EQ(ended.exit_code, 0);
   EXPECT_THAT(ended.out, HasSubstr("../base lacks the files of this scenario"));
@@ -89,9 +89,9 @@ TEST_F(OlderCheckout, NeedNotHaveTheScenarioYet) {
 
 TEST_F(OlderCheckout, ANewScenarioGetsTheOlderFormOfWhatItExtends) {
   describe("new", "./beacon 0 4000");
-  fs::rename(folder_.path("new/it.toml"), folder_.path("new/server.toml"));
-  fs::rename(folder_.path("base/it.toml"), folder_.path("base/server.toml"));
-  folder_.write("new/it.toml", "extends = 'server.toml'\nnodes.values.tries = 3");
+  fs::rename(directory_.path("new/it.toml"), directory_.path("new/server.toml"));
+  fs::rename(directory_.path("base/it.toml"), directory_.path("base/server.toml"));
+  directory_.write("new/it.toml", "extends = 'server.toml'\nnodes.values.tries = 3");
   const Ended ended = check();
   EXPECT_EQ(ended.exit_code, 1);
   EXPECT_THAT(ended.out, AllOf(HasSubstr("nodes.command was"), Not(HasSubstr("tries was"))));
@@ -100,26 +100,26 @@ TEST_F(OlderCheckout, ANewScenarioGetsTheOlderFormOfWhatItExtends) {
 TEST_F(OlderCheckout, BuiltInNodesGetItsProtocol) {
   const std::string lossy =
       "fault = [{ kind = 'drop', probability = '20%' }]\ncluster.nodes = 12\npublish.versions = 1\n";
-  folder_.write("new/it.toml", lossy + "gossip.fanout = 1");
-  folder_.write("base/it.toml", lossy + "gossip.fanout = 4");
+  directory_.write("new/it.toml", lossy + "gossip.fanout = 1");
+  directory_.write("base/it.toml", lossy + "gossip.fanout = 4");
   EXPECT_EQ(check().exit_code, 1);
-  fs::remove(folder_.path("base/it.toml"));
+  fs::remove(directory_.path("base/it.toml"));
   EXPECT_THAT(check().err, HasSubstr("there is nothing to compare"));
 }
 
 TEST_F(OlderCheckout, AFileThatNodesOnlyLookAtIsPartOfTheBuild) {
   for (const std::string side : {"new", "base"}) {
     describe(side, "./beacon 0 $([ -f flags/slow ] && echo 4000 || echo $t)");
-    fs::create_directory(folder_.path(side + "/flags"));
-    folder_.write(side + "/flags/slow", "");
+    fs::create_directory(directory_.path(side + "/flags"));
+    directory_.write(side + "/flags/slow", "");
   }
   EXPECT_EQ(check().exit_code, 0);
-  fs::remove(folder_.path("base/flags/slow"));
+  fs::remove(directory_.path("base/flags/slow"));
   EXPECT_EQ(check().exit_code, 1);
 }
 
 TEST_F(OlderCheckout, ANewCheckJudgesBothBuilds) {
-  folder_.write("new/it.toml", text_of(folder_.path("new/it.toml")) + "\nnodes.forbid = '^down'");
+  directory_.write("new/it.toml", text_of(directory_.path("new/it.toml")) + "\nnodes.forbid = '^down'");
   EXPECT_EQ(check().exit_code, 0);
 }
 
@@ -131,17 +131,17 @@ TEST_F(OlderCheckout, ShowsNoChangedSecret) {
 }
 
 TEST_F(OlderCheckout, MustRunItsOwnBuild) {
-  folder_.write("new/timeout", "4000\n");
-  describe("base", "./beacon 0 $t", folder_.path("new/timeout"));
+  directory_.write("new/timeout", "4000\n");
+  describe("base", "./beacon 0 $t", directory_.path("new/timeout"));
   const Ended mixed = check();
   EXPECT_EQ(mixed.exit_code, 69);
   EXPECT_THAT(mixed.err, HasSubstr("new/timeout of the newer checkout"));
 
-  describe("base", "./beacon 0 $t", folder_.write("timeout", "4000\n"));
+  describe("base", "./beacon 0 $t", directory_.write("timeout", "4000\n"));
   EXPECT_THAT(check().err, HasSubstr("timeout, a copy of"));
 
-  fs::copy_file(folder_.path("new/beacon"), folder_.path("installed"));
-  describe("base", folder_.path("installed") + " 0 $t");
+  fs::copy_file(directory_.path("new/beacon"), directory_.path("installed"));
+  describe("base", directory_.path("installed") + " 0 $t");
   const Ended outside = check();
   EXPECT_EQ(outside.exit_code, 69);
   EXPECT_THAT(outside.err, HasSubstr("both sides would run the same program"));
@@ -150,11 +150,11 @@ TEST_F(OlderCheckout, MustRunItsOwnBuild) {
 }
 
 TEST_F(OlderCheckout, OneWordKeepsTheArguments_AlsoWithoutPlaceholders) {
-  folder_.write("new/it.toml",
+  directory_.write("new/it.toml",
                 "nodes = { command = './beacon --every 500', port = 1, env.AT = '{address}', members = { log "
                 "= '(.+)', match = '.+' } }");
   EXPECT_THAT(
-      hearsay({"check", "it.toml", "--against=../base/beacon", "--dry-run"}, {.folder = folder_.path("new")})
+      hearsay({"check", "it.toml", "--against=../base/beacon", "--dry-run"}, {.directory = directory_.path("new")})
           .out,
       HasSubstr("base/beacon --every 500\nnew: ./beacon --every 500\n"));
 }

@@ -23,12 +23,12 @@ class RedCheck : public ::testing::Test {
  protected:
   RedCheck() {
     std::filesystem::create_symlink(std::filesystem::path(HEARSAY_PROGRAM).replace_filename("beacon"),
-                                    folder_.path("beacon"));
-    std::filesystem::create_directory(folder_.path("suite"));
+                                    directory_.path("beacon"));
+    std::filesystem::create_directory(directory_.path("suite"));
   }
 
   void add(const std::string& name, const std::string& keys) const {
-    folder_.write("suite/" + name + ".toml",
+    directory_.write("suite/" + name + ".toml",
                   "extends = '" HEARSAY_SOURCE_DIR
                   "/tools/study/beacon/beacon.toml'\n"
                   "nodes.command = './beacon {salt} {timeout} {tries} {resend} {address} {peer}'\n"
@@ -37,7 +37,7 @@ class RedCheck : public ::testing::Test {
   }
 
   Ended here(const std::vector<std::string>& words) const {
-    return hearsay(words, {.environment = {"COLUMNS=80"}, .folder = folder_.path("")});
+    return hearsay(words, {.environment = {"COLUMNS=80"}, .directory = directory_.path("")});
   }
 
   Ended check(std::vector<std::string> options) const {
@@ -70,7 +70,7 @@ class RedCheck : public ::testing::Test {
   static constexpr const char* kDeath = "fault = [{ kind = 'power-off', nodes = 2, at = '2s' }]";
   static constexpr const char* kLoss = "fault = [{ kind = 'drop', probability = '40%', for = '6s' }]";
 
-  Folder folder_;
+  Folder directory_;
 };
 
 TEST_F(RedCheck, BeginsWithASentence_AndItsWorstRunFailsByThatMetric) {
@@ -84,7 +84,7 @@ TEST_F(RedCheck, BeginsWithASentence_AndItsWorstRunFailsByThatMetric) {
                             "baseline to 8[.0-9]*s. In one run, it was 9[.0-9]*s: .* node 2 off at 2s, and "
                             "node . saw that last"));
   EXPECT_THAT(red.out, HasSubstr("1 of 2 scenarios regressed; 1 not finished"));
-  EXPECT_EQ(nlohmann::json::parse(text_of(folder_.path("result.json")))[0]["runs"], 2);
+  EXPECT_EQ(nlohmann::json::parse(text_of(directory_.path("result.json")))[0]["runs"], 2);
 
   const Ended worst = worst_run_of(red);
   EXPECT_EQ(worst.exit_code, 1);
@@ -96,7 +96,7 @@ TEST_F(RedCheck, OffersToAcceptBesideAnUnfinishedScenarioWhoseFaultHasNotHit) {
   add("rare", "fault = [{ kind = 'drop', probability = '1%', for = '1s' }]");
   measure_baseline({"--set=nodes.values.timeout=4000"});
   const Ended red = check({"--set=nodes.values.timeout=9000", "--json=result.json"});
-  EXPECT_THAT(text_of(folder_.path("result.json")), HasSubstr("never hit"));
+  EXPECT_THAT(text_of(directory_.path("result.json")), HasSubstr("never hit"));
   EXPECT_THAT(red.out, AllOf(HasSubstr("1 not finished"), HasSubstr("\nAccept ")));
 }
 
@@ -155,7 +155,7 @@ TEST_F(RedCheck, ABaselineOfAnotherReleaseMayBeTheCause) {
   add("calm", "");
   add("death", kDeath);
   measure_baseline({"--set=nodes.values.timeout=4000"});
-  folder_.write("baseline.json", std::regex_replace(text_of(folder_.path("baseline.json")),
+  directory_.write("baseline.json", std::regex_replace(text_of(directory_.path("baseline.json")),
                                                     std::regex("\"hearsay [^\"]*\""), "\"hearsay 0.1.0\""));
   EXPECT_THAT(on_one_line(check({"--set=nodes.values.timeout=9000"}).out),
               HasSubstr("another release measured the baseline, so Hearsay itself may be the cause"));
@@ -197,7 +197,7 @@ TEST_F(RedCheck, OnlyTheFirstRunsWaitInFullForANewFailure) {
       EXPECT_THAT(line, ContainsRegex("(new|more|worse|%|pt)$"));
     }
   const double minutes =
-      nlohmann::json::parse(text_of(folder_.path("result.json")))[0]["duration_ms"].get<double>() / 60'000;
+      nlohmann::json::parse(text_of(directory_.path("result.json")))[0]["duration_ms"].get<double>() / 60'000;
   EXPECT_GT(minutes, 6);
   EXPECT_LT(minutes, 12 * 6 / 2);
 }
@@ -230,8 +230,8 @@ TEST_F(RedCheck, MoreTrafficFails_AndTheGainStandsBesideIt) {
   const std::string cluster =
       "cluster.nodes = 12\ngossip = { protocol = 'push-pull', fanout = 3 }\npublish = { versions = 10, "
       "interval = '200ms', deadline = '20s' }\nnetwork.latency = '1ms..5ms'\n";
-  folder_.write("suite/loss.toml", cluster + "fault = [{ kind = 'drop', probability = '20%' }]");
-  folder_.write("suite/pause.toml",
+  directory_.write("suite/loss.toml", cluster + "fault = [{ kind = 'drop', probability = '20%' }]");
+  directory_.write("suite/pause.toml",
                 cluster + "fault = [{ kind = 'pause', nodes = 11, at = '10ms', for = '4s' }]");
   ASSERT_EQ(check({"--update", "--repeat=100"}).exit_code, 0);
   const Ended traded = check({"--set=gossip.fanout=4"});

@@ -38,7 +38,7 @@ class Gate : public WithServers {
   }
 
   Ended here(const std::vector<std::string>& arguments) const {
-    return hearsay(arguments, {.folder = folder_.path("")});
+    return hearsay(arguments, {.directory = directory_.path("")});
   }
 };
 
@@ -67,18 +67,18 @@ TEST_F(Gate, AKeptFailureFailsUntilTheDescriptionIsFixed) {
   const Ended kept = here({"keep", "hearsay-failure", "it.toml", "--to", "tests/split.toml"});
   ASSERT_EQ(kept.exit_code, 0) << kept.err;
   EXPECT_THAT(kept.out, ContainsRegex("[0-9]+ of its 10 runs fail with this bug"));
-  EXPECT_THAT(text_of(folder_.path("tests/split.toml")),
+  EXPECT_THAT(text_of(directory_.path("tests/split.toml")),
               AllOf(HasSubstr("extends = \"../it.toml\""), ContainsRegex("for = \"[^\"]+\\.\\."),
                     Not(HasSubstr("server.py"))));
   EXPECT_EQ(here({"run", "tests", "--repeat", "1"}).exit_code, 1);
   EXPECT_EQ(here({"keep", "hearsay-failure", "--to", "tests/split.toml"}).exit_code, 64);
 
-  folder_.write("it.toml", server("resents", kMembers + std::string("env.TIMEOUT = '40'\n")));
+  directory_.write("it.toml", server("resents", kMembers + std::string("env.TIMEOUT = '40'\n")));
   EXPECT_EQ(here({"run", "tests/split.toml", "--repeat", "1"}).exit_code, 0);
   EXPECT_EQ(here({"run", "tests/split.toml", "--repeat", "2"}).exit_code, 1);
   EXPECT_EQ(here({"run", "tests/split_unshrunk.toml"}).exit_code, 1);
 
-  folder_.write("it.toml", server("", kMembers));
+  directory_.write("it.toml", server("", kMembers));
   const Ended fixed = here({"run", "tests"});
   EXPECT_EQ(fixed.exit_code, 0) << fixed.out;
   EXPECT_THAT(fixed.out, HasSubstr("10 runs"));
@@ -113,21 +113,21 @@ TEST_F(Gate, NoSetOfOutputOptionsChangesTheVerdict) {
 }
 
 TEST_F(Gate, ASuiteKeepsAFailingRunOfEachScenarioThatFails) {
-  folder_.write("bad.toml", failing_late());
-  folder_.write("good.toml", small(""));
+  directory_.write("bad.toml", failing_late());
+  directory_.write("good.toml", small(""));
   EXPECT_EQ(here({"run", "bad.toml", "good.toml", "--keep", "logs", "--html", "all.html"}).exit_code, 1);
-  EXPECT_THAT(text_of(folder_.path("all.html")),
+  EXPECT_THAT(text_of(directory_.path("all.html")),
               AllOf(HasSubstr("./all-pages/bad.html"), HasSubstr("./all-pages/good.html")));
-  EXPECT_FALSE(std::filesystem::exists(folder_.path("logs/good.run")));
+  EXPECT_FALSE(std::filesystem::exists(directory_.path("logs/good.run")));
   const nlohmann::json again =
       nlohmann::json::parse(here({"run", "logs/bad.run/scenario.toml", "--json", "-"}).out);
   EXPECT_EQ(again["seed"], 2);
   EXPECT_EQ(again["verdict"], "fail");
   EXPECT_EQ(again["trace_digest"],
-            nlohmann::json::parse(text_of(folder_.path("logs/bad.run/result.json")))["trace_digest"]);
+            nlohmann::json::parse(text_of(directory_.path("logs/bad.run/result.json")))["trace_digest"]);
 
   EXPECT_EQ(here({"run", "good.toml", "good.toml", "--keep", "logs"}).exit_code, 0);
-  EXPECT_FALSE(std::filesystem::exists(folder_.path("logs/bad.run")));
+  EXPECT_FALSE(std::filesystem::exists(directory_.path("logs/bad.run")));
 }
 
 TEST_F(Gate, EachSummarySaysThatAServerCannotStart_AndMasksItsSecret) {
@@ -137,20 +137,20 @@ TEST_F(Gate, EachSummarySaysThatAServerCannotStart_AndMasksItsSecret) {
   for (const char* const name : {"try", "run"}) {
     std::vector<std::string> options;
     for (const std::string format : {"json", "junit", "markdown", "html"})
-      options.insert(options.end(), {"--" + format, folder_.write(format, "an older pass")});
+      options.insert(options.end(), {"--" + format, directory_.write(format, "an older pass")});
     EXPECT_EQ(command(name, broken, options).exit_code, 69);
     for (const char* const format : {"json", "junit", "markdown", "html"})
-      EXPECT_THAT(text_of(folder_.path(format)), AllOf(HasSubstr("refused"), Not(HasSubstr("4711"))))
+      EXPECT_THAT(text_of(directory_.path(format)), AllOf(HasSubstr("refused"), Not(HasSubstr("4711"))))
           << name << ' ' << format;
   }
 }
 
 TEST_F(Gate, ASuiteNamesTheSubfoldersThatItLeavesOut) {
   const std::string model = "world = 'sim'\ncluster.nodes = 5\n";
-  std::filesystem::create_directories(folder_.path("suite/old/bugs"));
-  std::filesystem::create_directory_symlink("..", folder_.path("suite/old/up"));
-  folder_.write("suite/a.toml", model);
-  folder_.write("suite/old/bugs/a.toml", model + expect("messages.sent <= 1"));
+  std::filesystem::create_directories(directory_.path("suite/old/bugs"));
+  std::filesystem::create_directory_symlink("..", directory_.path("suite/old/up"));
+  directory_.write("suite/a.toml", model);
+  directory_.write("suite/old/bugs/a.toml", model + expect("messages.sent <= 1"));
   const Ended flat = here({"run", "suite", "--quiet"});
   EXPECT_EQ(flat.exit_code, 0);
   EXPECT_THAT(flat.out, HasSubstr("suite/old/bugs;"));
@@ -162,13 +162,13 @@ TEST_F(Gate, ASuiteNamesTheSubfoldersThatItLeavesOut) {
 }
 
 TEST_F(Gate, CheckTellsApartFilesOfOneNameInSubfolders) {
-  for (const std::string folder : {"suite/fast", "suite/slow"}) {
-    std::filesystem::create_directories(folder_.path(folder));
-    folder_.write(folder + "/a.toml", "world = 'sim'\ncluster.nodes = 5\nnetwork.latency = '" +
-                                          std::string(folder == "suite/fast" ? "1ms" : "90ms") + "'\n");
+  for (const std::string directory : {"suite/fast", "suite/slow"}) {
+    std::filesystem::create_directories(directory_.path(directory));
+    directory_.write(directory + "/a.toml", "world = 'sim'\ncluster.nodes = 5\nnetwork.latency = '" +
+                                          std::string(directory == "suite/fast" ? "1ms" : "90ms") + "'\n");
   }
   EXPECT_EQ(here({"check", "suite", "--recursive", "--update", "--repeat=100"}).exit_code, 0);
-  EXPECT_THAT(text_of(folder_.path("baseline.json")),
+  EXPECT_THAT(text_of(directory_.path("baseline.json")),
               AllOf(HasSubstr("\"suite/fast/a\""), HasSubstr("\"suite/slow/a\"")));
   EXPECT_EQ(here({"check", "suite", "--recursive", "--repeat=100"}).exit_code, 0);
 }

@@ -20,12 +20,12 @@ class StandardJob : public ::testing::Test {
  protected:
   StandardJob() {
     std::filesystem::create_symlink(std::filesystem::path(HEARSAY_PROGRAM).replace_filename("beacon"),
-                                    folder_.path("beacon"));
+                                    directory_.path("beacon"));
     describe("0 4000");
   }
 
   void describe(const std::string& salt_and_timeout) const {
-    folder_.write("server.toml",
+    directory_.write("server.toml",
                   "extends = '" HEARSAY_SOURCE_DIR
                   "/tools/study/beacon/beacon.toml'\nfault = [{ kind = 'kill', nodes = '*' }]\n"
                   "nodes.command = 'SALT={salt}{timeout} ./beacon " +
@@ -33,17 +33,17 @@ class StandardJob : public ::testing::Test {
   }
 
   Ended here(const std::vector<std::string>& words) const {
-    return hearsay(words, {.environment = {"COLUMNS=200"}, .folder = folder_.path("")});
+    return hearsay(words, {.environment = {"COLUMNS=200"}, .directory = directory_.path("")});
   }
   Ended init() const { return here({"init", "--node=server.toml", "--with=standard", "suite"}); }
-  std::string file(const std::string& name) const { return text_of(folder_.path(name)); }
+  std::string file(const std::string& name) const { return text_of(directory_.path(name)); }
 
-  Folder folder_;
+  Folder directory_;
 };
 
 TEST_F(StandardJob, AWriteFallsIntoThePowerBlip) {
-  folder_.write("forgetful.py", text_of(HEARSAY_SOURCE_DIR "/tests/programs/forgetful.py"));
-  folder_.write("it.toml", text_of(HEARSAY_SOURCE_DIR "/tests/support/released/unnoticed.toml"));
+  directory_.write("forgetful.py", text_of(HEARSAY_SOURCE_DIR "/tests/programs/forgetful.py"));
+  directory_.write("it.toml", text_of(HEARSAY_SOURCE_DIR "/tests/support/released/unnoticed.toml"));
   const auto run = [this](const std::string& test) {
     EXPECT_EQ(here({"init", "--node=it.toml", "--with=" + test, test + ".toml"}).exit_code, 0);
     return here({"run", test + ".toml", "--repeat=1", "--csv=writes.csv"}).out;
@@ -102,16 +102,16 @@ TEST_F(StandardJob, FitsTheFaultsToASlowDetector) {
 }
 
 TEST_F(StandardJob, ReplacesNoFile) {
-  std::filesystem::create_directory(folder_.path("suite"));
-  folder_.write("suite/loss.toml", "mine");
+  std::filesystem::create_directory(directory_.path("suite"));
+  directory_.write("suite/loss.toml", "mine");
   EXPECT_THAT(init().err, HasSubstr("suite/loss.toml: cannot be created: it exists already"));
   EXPECT_EQ(file("suite/loss.toml"), "mine");
-  EXPECT_FALSE(std::filesystem::exists(folder_.path("suite/partition.toml")));
+  EXPECT_FALSE(std::filesystem::exists(directory_.path("suite/partition.toml")));
 }
 
 TEST_F(StandardJob, ComparesWithABareProgram) {
   ASSERT_EQ(here({"init", "--node=server.toml", "--with=dead machine", "it.toml"}).exit_code, 0);
-  std::filesystem::permissions(folder_.write("older", "#!/bin/sh\nshift 2\nexec ./beacon 0 2000 \"$@\"\n"),
+  std::filesystem::permissions(directory_.write("older", "#!/bin/sh\nshift 2\nexec ./beacon 0 2000 \"$@\"\n"),
                                std::filesystem::perms::owner_all);
   const Ended red = here({"check", "it.toml", "--against=./older", "--set=run.first_runs=6"});
   EXPECT_EQ(red.exit_code, 1);
@@ -121,11 +121,11 @@ TEST_F(StandardJob, ComparesWithABareProgram) {
 }
 
 TEST_F(StandardJob, OneWordReplacesTheScriptBehindAnInterpreter) {
-  folder_.write("new.sh", "");
-  const std::string old = folder_.write("old.sh", "");
+  directory_.write("new.sh", "");
+  const std::string old = directory_.write("old.sh", "");
   const auto changed = [this](const char* command, const char* word) {
-    return with_other_program(command, program_started_by(command, folder_.path(""), {}), word,
-                              folder_.path(""));
+    return with_other_program(command, program_started_by(command, directory_.path(""), {}), word,
+                              directory_.path(""));
   };
   EXPECT_EQ(changed("A=1 sh -e new.sh {peer}", "old.sh"), "A=1 sh -e " + old + " {peer}");
   EXPECT_EQ(changed("echo new.sh; exec env sh 'new.sh' {peer}", "old.sh"),

@@ -36,8 +36,8 @@ fault = [{ name = "early", kind = "delay", delay = "500ms", for = "1s" },
          { name = "late", kind = "delay", delay = "1ms", at = "2s", for = "400ms" }]
 expect = [{ that = "commit_latency.p50 <= 150ms", during = "late" }])";
   ASSERT_EQ(command("check", it, {"--update", "--repeat=40"}).exit_code, 0);
-  EXPECT_THAT(text_of(folder_.path("baseline.json")), HasSubstr("hearsay/baseline/13"));
-  EXPECT_THAT(text_of(folder_.path("baseline.json")),
+  EXPECT_THAT(text_of(directory_.path("baseline.json")), HasSubstr("hearsay/baseline/13"));
+  EXPECT_THAT(text_of(directory_.path("baseline.json")),
               HasSubstr("\"it\": {\n   \"about\": [\n    \"commit rate: 100%\",\n"));
   EXPECT_EQ(command("check", it).exit_code, 0);
   const Ended traded = command("check", it, {"--set=fault.late.delay=150ms", "--set=fault.early.delay=1ms"});
@@ -98,7 +98,7 @@ TEST_F(CheckStatus, OnlyAFaultThatCanBlockAQuorumWaivesAFailover) {
 
 TEST_F(CheckStatus, AWholeOlderCommandReachesGroupsOrPassesNoFailureOfThem) {
   pair("pass");
-  std::filesystem::rename(folder_.path("node.py"), folder_.path("old.py"));
+  std::filesystem::rename(directory_.path("node.py"), directory_.path("old.py"));
   const std::string it =
       pair("if now > start + 9 and status: status = print('BUG')",
            "nodes.group = [{ nodes = 1, command = 'python3 -S -u node.py {address} {peer}' }]");

@@ -29,7 +29,7 @@ class DefaultVerdicts : public WithServers {
   static constexpr const char* kRestart =
       "publish.versions = 4\nfault = [{ kind = 'kill', nodes = 1, at = '4500ms', restart_after = '100ms' }]";
 
-  DefaultVerdicts() { std::filesystem::create_symlink(HEARSAY_TRUTHFUL, folder_.path("truthful")); }
+  DefaultVerdicts() { std::filesystem::create_symlink(HEARSAY_TRUTHFUL, directory_.path("truthful")); }
 
   /// Three nodes of tests/programs/truthful.cpp. Each first runs `script`.
   static std::string nodes(const std::string& script, const std::string& top,
@@ -53,7 +53,7 @@ class DefaultVerdicts : public WithServers {
 
   /// The scenario of a server that repairs only while its certificate is valid, or never.
   std::string with_certificate(bool repairs) const {
-    folder_.write("peer.pem", text_of(HEARSAY_SOURCE_DIR "/tests/support/from-2040.pem"));
+    directory_.write("peer.pem", text_of(HEARSAY_SOURCE_DIR "/tests/support/from-2040.pem"));
     return nodes(
         fmt::format("read -r _ <peer.pem; [ $(date +%Y) -ge 2040 ] && {}", repairs ? "export REPAIR=1" : ":"),
         cut("2500ms", "1s"));
@@ -163,12 +163,12 @@ TEST_F(DefaultVerdicts, ALogMustShowThemAtANewAddressToo) {
 
 TEST_F(DefaultVerdicts, CheckPassesNoBuildThatStopsShowingOlderWrites) {
   const std::string scenario = nodes(". ./build", kRestart, kLogged);
-  folder_.write("build", kSaves);
+  directory_.write("build", kSaves);
   ASSERT_EQ(command("check", scenario, {"--update", "--repeat=20"}).exit_code, 0);
   const nlohmann::json same = result_of(scenario, {}, "check").at(0).at("check");
   EXPECT_EQ(same["verdict"], "pass");
   EXPECT_TRUE(same.at("told").is_array());
-  folder_.write("build", "export SAVE=1; rm -f $NODE_DIR/held");
+  directory_.write("build", "export SAVE=1; rm -f $NODE_DIR/held");
   EXPECT_THAT(command("check", scenario).exit_code, ::testing::AnyOf(1, 2));
 }
 
@@ -188,7 +188,7 @@ TEST_F(DefaultVerdicts, ABusyNodeStaysDownAsLongAsTheFaultSays) {
            "fault = [{ kind = 'kill', nodes = 1, at = '4200ms', moment = 'busy', restart_after = '100ms' }]"),
        {"--keep=kept"});
   std::vector<Tick> times;
-  for (const std::string& line : lines_of(text_of(folder_.path("kept/history.jsonl"))))
+  for (const std::string& line : lines_of(text_of(directory_.path("kept/history.jsonl"))))
     if (const nlohmann::json record = nlohmann::json::parse(line);
         record.value("event", "") == "killed" || (record.value("event", "") == "starts" && !times.empty()))
       times.push_back(record["t_us"].get<Tick>());
@@ -224,32 +224,32 @@ TEST_F(DefaultVerdicts, SuchACertificateHidesNoBug) { EXPECT_EQ(once(with_certif
 
 /// Twelve nodes need more than 64 files of Hearsay, but each needs only a few.
 TEST_F(DefaultVerdicts, TheLimitOfOpenFilesIsNoCrashOfANode) {
-  folder_.write("it.toml", nodes("echo limit $(ulimit -n)", "publish.versions = 2") + "logs = 'logs'");
+  directory_.write("it.toml", nodes("echo limit $(ulimit -n)", "publish.versions = 2") + "logs = 'logs'");
   const std::vector<std::string> words = {"run", "it.toml", "--repeat=1", "--set=cluster.nodes=12"};
-  const Ended soft = hearsay(words, {.folder = folder_.path(""), .launcher = "ulimit -Sn 64; exec \"$@\""});
+  const Ended soft = hearsay(words, {.directory = directory_.path(""), .launcher = "ulimit -Sn 64; exec \"$@\""});
   EXPECT_EQ(soft.exit_code, 0) << soft.out << soft.err;
-  EXPECT_THAT(text_of(folder_.path("logs/n11.log")), HasSubstr("limit 64\n"));
-  const Ended hard = hearsay(words, {.folder = folder_.path(""), .most_files = 64});
+  EXPECT_THAT(text_of(directory_.path("logs/n11.log")), HasSubstr("limit 64\n"));
+  const Ended hard = hearsay(words, {.directory = directory_.path(""), .most_files = 64});
   EXPECT_EQ(hard.exit_code, 69);
   EXPECT_THAT(hard.err, AllOf(HasSubstr("limit of 64 open files"), HasSubstr("ulimit -Hn")));
 }
 
 TEST_F(DefaultVerdicts, AKeptTestOfAnEarlierReleaseStillShowsItsBug) {
   const Ended ended = hearsay({"run", HEARSAY_SOURCE_DIR "/tests/support/released/kept-1.toml"},
-                              {.folder = folder_.path("")});
+                              {.directory = directory_.path("")});
   EXPECT_EQ(ended.exit_code, 1) << ended.err;
   EXPECT_THAT(ended.out, HasSubstr("the bug occurs"));
 }
 
 TEST_F(DefaultVerdicts, AKeptTestSpellsOutItsFaults_AndInheritsNoExpectation) {
   const std::string description = nodes(kNeverLoads, "expect = [{ that = 'commit_latency.max <= 1h' }]");
-  folder_.write("node.toml", description);
+  directory_.write("node.toml", description);
   once(std::string("extends = 'node.toml'\ninherit_expect = false\n") + kRestart, {"--keep=failure"});
-  EXPECT_THAT(text_of(folder_.path("failure/scenario.toml")),
+  EXPECT_THAT(text_of(directory_.path("failure/scenario.toml")),
               AllOf(HasSubstr("format = 2\n"), HasSubstr("state = \"keep\"")));
   ASSERT_EQ(
-      hearsay({"keep", "failure", "node.toml", "--to=kept.toml"}, {.folder = folder_.path("")}).exit_code, 0);
-  const std::string kept = text_of(folder_.path("kept.toml"));
+      hearsay({"keep", "failure", "node.toml", "--to=kept.toml"}, {.directory = directory_.path("")}).exit_code, 0);
+  const std::string kept = text_of(directory_.path("kept.toml"));
   EXPECT_THAT(kept, AllOf(HasSubstr("format = 2\n"), HasSubstr("state = \"keep\"")));
   EXPECT_THAT(once(kept).out, AllOf(HasSubstr("the bug occurs"), Not(HasSubstr("commit_latency"))));
 }
@@ -259,7 +259,7 @@ TEST_F(DefaultVerdicts, InitDraftsDurableForAServerWhoseFilesDoNotGrow) {
     return hearsay(
                {"init", "--node",
                 "python3 -S " HEARSAY_SOURCE_DIR "/tests/programs/server.py {address} {peers} " + quirk, "-"},
-               {.folder = folder_.path("")})
+               {.directory = directory_.path("")})
         .out;
   };
   EXPECT_THAT(draft(""), HasSubstr("\ndurable = false"));

@@ -17,7 +17,7 @@ using ::testing::HasSubstr;
 class FalsePasses : public WithServers {
  protected:
   FalsePasses() {
-    folder_.write("node.py", R"(import os, select, socket, sys
+    directory_.write("node.py", R"(import os, select, socket, sys
 mode, own, peer = os.environ.get('MODE', '').split(), sys.argv[1], sys.argv[2]
 os.chdir(os.environ['NODE_DIR'])
 if 'key' in mode and not os.path.exists('key'): open('key', 'w').write('secret')
@@ -45,7 +45,7 @@ while True:
             if news and 'hasty' in mode: learn(news[0])
         if news: udp.sendto(news[0].encode(), (peer, 7000))
 )");
-    folder_.write("base.toml", R"(cluster.nodes = 2
+    directory_.write("base.toml", R"(cluster.nodes = 2
 publish = { versions = 2, interval = "1s", deadline = "5s" }
 clients.quiet = "4s"
 [nodes]
@@ -88,9 +88,9 @@ TEST_F(FalsePasses, AnAnswerThatWasSentBeforeAnExitAcknowledgesTheWrite) {
 }
 
 TEST_F(FalsePasses, AnExitThatClosesTheConnectionAcknowledgesNothing) {
-  std::string without_match = text_of(folder_.path("base.toml"));
+  std::string without_match = text_of(directory_.path("base.toml"));
   const std::string match = ", match = '^ok'";
-  folder_.write("base.toml", without_match.erase(without_match.find(match), match.size()));
+  directory_.write("base.toml", without_match.erase(without_match.find(match), match.size()));
   expect_end(run("dies"), 1, "1 acknowledged");
 }
 
@@ -146,8 +146,8 @@ TEST_F(FalsePasses, ALogThatWasSeenOrIsDeclaredSilentIsChecked) {
 
 TEST_F(FalsePasses, TryNeedsARunWhoseLogWasSeen) {
   const auto try_calm = [this](const std::string& mode) {
-    folder_.write("it.toml", scenario(mode, forbidding("", "")));
-    return hearsay({"try", "--only=calm", "it.toml"}, {.folder = folder_.path("")});
+    directory_.write("it.toml", scenario(mode, forbidding("", "")));
+    return hearsay({"try", "--only=calm", "it.toml"}, {.directory = directory_.path("")});
   };
   expect_end(try_calm(""), 2, "silent_log");
   expect_end(try_calm("logs"), 0);

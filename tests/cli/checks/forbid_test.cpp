@@ -28,7 +28,7 @@ TEST_F(ForbiddenLines, FailARun) {
   EXPECT_EQ(command("run", calm()).exit_code, 0);
   const Ended ended = command("run", split(), {"--keep", "kept"});
   EXPECT_EQ(ended.exit_code, 1);
-  EXPECT_EQ(nlohmann::json::parse(text_of(folder_.path("kept/result.json")))["programs"]["findings"]
+  EXPECT_EQ(nlohmann::json::parse(text_of(directory_.path("kept/result.json")))["programs"]["findings"]
                 .front()["figure"],
             "forbidden");
 }
@@ -51,7 +51,7 @@ TEST_F(ForbiddenLines, AreShrunkAndExplained) {
 TEST_F(ForbiddenLines, AreKeptInAStoreAndABaseline) {
   const nlohmann::json swept =
       result_of(calm(), {"--loss", "0,100%", "--repeat", "1", "--store", "it.db"}, "sweep");
-  const Ended report = hearsay({"report", "it.db", "--json", "-"}, {.folder = folder_.path("")});
+  const Ended report = hearsay({"report", "it.db", "--json", "-"}, {.directory = directory_.path("")});
   EXPECT_EQ(nlohmann::json::parse(report.out)[1]["programs"], swept[1]["programs"]);
   EXPECT_EQ(swept[1]["programs"]["findings"].front()["kind"], "forbidden-line");
   ASSERT_EQ(command("check", calm(), {"--baseline", "it.json", "--update", "--repeat", "24"}).exit_code, 0);

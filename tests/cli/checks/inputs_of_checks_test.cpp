@@ -15,7 +15,7 @@ namespace {
 using InputsOfChecks = WithServers;
 
 TEST_F(InputsOfChecks, AProgramThatOpensStandardErrorAnewLosesNoLine) {
-  folder_.write("node.py", R"(import json, sys
+  directory_.write("node.py", R"(import json, sys
 have = []
 for line in sys.stdin:
     got = json.loads(line)
@@ -36,12 +36,12 @@ for line in sys.stdin:
 
 TEST_F(InputsOfChecks, ACheckerRunsInTheFolderOfAllNodesOrElseInTheCurrentOne) {
   for (const char* const name : {"n0", "n1", "n2", "all"})
-    std::filesystem::create_directory(folder_.path(name));
-  for (const auto& [folder, mark] : {std::pair("{name}", "ran"), {"{here}/all", "all/ran"}}) {
-    const std::string keys = "check = 'touch ran'\ndir = '" + std::string(folder) + "'\n";
+    std::filesystem::create_directory(directory_.path(name));
+  for (const auto& [directory, mark] : {std::pair("{name}", "ran"), {"{here}/all", "all/ran"}}) {
+    const std::string keys = "check = 'touch ran'\ndir = '" + std::string(directory) + "'\n";
     const Ended ended = command("run", "publish.versions = 2\n" + server("", keys), {"--repeat=1"});
     EXPECT_EQ(ended.exit_code, 0) << ended.err;
-    EXPECT_TRUE(std::filesystem::exists(folder_.path(mark))) << folder;
+    EXPECT_TRUE(std::filesystem::exists(directory_.path(mark))) << directory;
   }
 }
 

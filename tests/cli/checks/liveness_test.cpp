@@ -55,7 +55,7 @@ TEST_F(Liveness, TrySavesItsDemandWithTheFailure) {
       command("try", server("once mutes", std::string(kFromLog) + kBestEffort), {"--only", "partition"});
   EXPECT_EQ(tried.exit_code, 1);
   EXPECT_THAT(tried.out, HasSubstr("Signature never-delivers "));
-  EXPECT_EQ(hearsay({"run", "hearsay-failure/scenario.toml", "--repeat", "1"}, {.folder = folder_.path("")})
+  EXPECT_EQ(hearsay({"run", "hearsay-failure/scenario.toml", "--repeat", "1"}, {.directory = directory_.path("")})
                 .exit_code,
             1);
 }
@@ -213,14 +213,14 @@ TEST_F(Liveness, CalmSaysHowSoonAnActionIsJudged) {
 }
 
 TEST_F(Liveness, CoverageKeepsTheCountersOfEachNodeAndRun) {
-  const std::string node = folder_.write(
+  const std::string node = directory_.write(
       "node.sh", "trap 'echo 1 >$GOCOVERDIR/covcounters.ab.1.1; exit' TERM\nsleep 1000 & wait\n");
   const std::string scenario =
       "cluster.nodes = 2\nrun.length = '1s'\nclients.quiet = '1s'\n[nodes]\nport = 8000\nready = { run = "
       "'true' }\ncommand = 'sh " +
       node + "'\ncoverage = 'counters'\ninvariants.well = { run = 'true' }\n";
   for (int i = 0; i < 2; ++i) EXPECT_EQ(run(scenario).exit_code, 0);
-  EXPECT_EQ(std::distance(std::filesystem::directory_iterator(folder_.path("counters")), {}), 4);
+  EXPECT_EQ(std::distance(std::filesystem::directory_iterator(directory_.path("counters")), {}), 4);
 }
 
 TEST_F(Liveness, ASteadyFaultDoesNotStopTheClockOfABound) {

@@ -92,8 +92,8 @@ TEST_F(MoreChecks, AnAssertionFailsUnlessTheUserTakesItsFile) {
 
 TEST_F(MoreChecks, ACheckerGetsTheHistoryThatTheFolderKeeps) {
   EXPECT_EQ(checked_by("cat >got; test $(grep -c '\"result\":\"ok\"' got) = 2").exit_code, 0);
-  std::ifstream got(folder_.path("got"));
-  std::ifstream kept(folder_.path("kept/history.jsonl"));
+  std::ifstream got(directory_.path("got"));
+  std::ifstream kept(directory_.path("kept/history.jsonl"));
   std::vector<nlohmann::json> lines;
   for (std::string line, same; std::getline(got, line) && std::getline(kept, same);
        lines.push_back(nlohmann::json::parse(line)))

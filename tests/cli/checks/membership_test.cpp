@@ -40,7 +40,7 @@ TEST_F(Membership, DetectionLastsFromAKillUntilAllSeeIt) {
   EXPECT_THAT(result["expectations"][0]["why"].get<std::string>(),
               ContainsRegex("\"crash\" killed node 2 at 1.*, and node . saw that last"));
   EXPECT_NE(result["faults"][0]["times_ms"][0], result["faults"][0]["times_ms"][1]);
-  EXPECT_THAT(text_of(folder_.path("trace.jsonl")),
+  EXPECT_THAT(text_of(directory_.path("trace.jsonl")),
               HasSubstr(R"("event":"believes_dead","node":0,"about":2})"));
 }
 
@@ -99,7 +99,7 @@ TEST_F(Membership, ASweepShowsWhatAValueBuysAndKeepsIt) {
                 {"--vary", "nodes.values.timeout=1,4", "--repeat", "2", "--store", "it.db"}, "sweep");
   EXPECT_THAT(rows[0]["programs"]["figures"]["detection"]["longest_ms"].get<double>(), Le(1'510));
   EXPECT_THAT(rows[1]["programs"]["figures"]["detection"]["least_ms"].get<double>(), Ge(3'500));
-  const std::string store = folder_.path("it.db");
+  const std::string store = directory_.path("it.db");
   EXPECT_EQ(nlohmann::json::parse(hearsay({"report", store, "--json", "-"}).out)[1]["programs"],
             rows[1]["programs"]);
   EXPECT_THAT(hearsay({"report", store}).out, ContainsRegex("timeout +failure detection time +packets"));
@@ -112,7 +112,7 @@ TEST_F(Membership, CheckFindsThatDetectionGotSlower) {
     return command("check", scenario, options);
   };
   ASSERT_EQ(check({"--update", "--repeat", "24"}).exit_code, 0);
-  EXPECT_THAT(text_of(folder_.path("it.json")), HasSubstr("hearsay/baseline/13"));
+  EXPECT_THAT(text_of(directory_.path("it.json")), HasSubstr("hearsay/baseline/13"));
   const Ended slower = check({"--set", "nodes.values.timeout=5"});
   EXPECT_EQ(slower.exit_code, 1) << slower.err;
   EXPECT_THAT(slower.out, AllOf(HasSubstr("nodes.values.timeout was 3, and is now 5"),

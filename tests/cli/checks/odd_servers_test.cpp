@@ -11,7 +11,7 @@ using ::testing::HasSubstr;
 using OddServers = LoneServer;
 
 TEST_F(OddServers, ANodeMayListAPeerThatHasNotStarted) {
-  folder_.write("it.toml", R"(extends = "lone.toml"
+  directory_.write("it.toml", R"(extends = "lone.toml"
 nodes.group = [{ name = "seed", nodes = 0 }, { name = "rest", nodes = "1..2", after = "seed" }]
 )");
   const Ended ended = here({"run", "it.toml", "--repeat=1"});
@@ -19,17 +19,17 @@ nodes.group = [{ name = "seed", nodes = 0 }, { name = "rest", nodes = "1..2", af
 }
 
 TEST_F(OddServers, ALineAfterABacktraceMayBeForbidden) {
-  folder_.write("lone.sh",
+  directory_.write("lone.sh",
                 "printf '%s\\n' 'up n0' 'up n1' 'up n2' 'stack backtrace:' '   0: app::work' 'ERROR shard 3: "
                 "lost quorum'; exec sleep 1000\n");
   EXPECT_EQ(here({"run", "lone.toml", "--repeat=1", "--set=nodes.forbid=lost quorum"}).exit_code, 1);
 }
 
 TEST_F(OddServers, ALoopOfLongAndShortLivesFailsWheneverTheRunEnds) {
-  folder_.write(
+  directory_.write(
       "lone.sh",
       "printf 'up n%s\\n' 0 1 2; if rm $1/long; then sleep 15; else touch $1/long; sleep 1; fi; exit 1\n");
-  folder_.write("it.toml",
+  directory_.write("it.toml",
                 "extends = 'lone.toml'\ncluster.nodes = 2\nnodes.command = 'sh lone.sh {dir}'\nnodes.restart "
                 "= 'on-failure'\n");
   for (const std::string length : {"50s", "58s"})
@@ -38,8 +38,8 @@ TEST_F(OddServers, ALoopOfLongAndShortLivesFailsWheneverTheRunEnds) {
 }
 
 TEST_F(OddServers, CutsWithoutACommonNodeDoNotPassTheCheckOfBystanders) {
-  folder_.write("lone.sh", "printf 'up n%s\\n' 0 1 2 3 4; exec sleep 1000\n");
-  folder_.write("it.toml", R"(extends = "lone.toml"
+  directory_.write("lone.sh", "printf 'up n%s\\n' 0 1 2 3 4; exec sleep 1000\n");
+  directory_.write("it.toml", R"(extends = "lone.toml"
 cluster.nodes = 5
 expect = [{ that = "bystanders == 0" }]
 fault = [{ name = "a", kind = "partition", between = [[0, 3]], at = "1s", for = "1s", optional = true },
@@ -56,7 +56,7 @@ TEST_F(OddServers, CheckNamesAChangeAtTheEndOfALongValue) {
 }
 
 TEST_F(OddServers, LimitRefusesALaterRowWithoutWrites) {
-  folder_.write(
+  directory_.write(
       "it.toml",
       "extends = 'lone.toml'\nnodes.write = { run = 'echo {version}' }\nnodes.read = { log = 'v(\\d+)' }\n");
   EXPECT_EQ(here({"limit", "it.toml", "--vary=publish.versions=2,1,0"}).exit_code, 64);

@@ -13,7 +13,7 @@ class PlainMap : public WithServers {
  protected:
   /// One node, which keeps only so many keys. It speaks HTTP, or takes the same lines after a login.
   nlohmann::json verdict_with(int keys, const std::string& read) const {
-    folder_.write("map.py", R"(
+    directory_.write("map.py", R"(
 import socket, sys
 server, values = socket.create_server(("", 8000)), {}
 while True:

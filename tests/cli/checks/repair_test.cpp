@@ -20,7 +20,7 @@ class Repair : public WithServers {
     return text_of(HEARSAY_SOURCE_DIR "/tests/support/released/unnoticed.toml");
   }
 
-  Repair() { folder_.write("forgetful.py", text_of(HEARSAY_SOURCE_DIR "/tests/programs/forgetful.py")); }
+  Repair() { directory_.write("forgetful.py", text_of(HEARSAY_SOURCE_DIR "/tests/programs/forgetful.py")); }
 
   Ended check(const std::string& mode, const std::string& option) const {
     return command("check", unnoticed_restart(), {"--set=nodes.values.mode=" + mode, option});

@@ -39,9 +39,9 @@ TEST_F(ServerCosts, TrafficIsCountedForAsLongAsTheScenarioSays) {
 }
 
 TEST_F(ServerCosts, AKnownServerHasACommonNameButAFileWins) {
-  const Surroundings here = {.folder = folder_.path("")};
+  const Surroundings here = {.directory = directory_.path("")};
   EXPECT_THAT(hearsay({"run", "redis", "--dry-run"}, here).out, HasSubstr("servers"));
-  folder_.write("redis", quick());
+  directory_.write("redis", quick());
   EXPECT_THAT(hearsay({"run", "redis", "--dry-run"}, here).out, ::testing::Not(HasSubstr("servers")));
 }
 

@@ -28,7 +28,7 @@ class TrueTicks : public WithServers {
   static constexpr const char* kWipe =
       "{ kind = 'power-off', nodes = 2, at = '8s', restart_after = '2s', state = 'wipe' }";
 
-  TrueTicks() { std::filesystem::create_symlink(HEARSAY_TRUTHFUL, folder_.path("truthful")); }
+  TrueTicks() { std::filesystem::create_symlink(HEARSAY_TRUTHFUL, directory_.path("truthful")); }
 
   static std::string truthful(const std::string& kind, const std::vector<std::string>& faults,
                               const std::string& more, bool follows_log = false) {
@@ -213,7 +213,7 @@ class RandomTicks : public TrueTicks, public ::testing::WithParamInterface<const
  protected:
   TrueState true_state_of(int node) const {
     TrueState state;
-    for (const std::string& line : lines_of(text_of(folder_.path(fmt::format("logs/n{}.log", node))))) {
+    for (const std::string& line : lines_of(text_of(directory_.path(fmt::format("logs/n{}.log", node))))) {
       std::istringstream words(line);
       std::string word;
       words >> word >> word;

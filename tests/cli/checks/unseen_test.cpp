@@ -17,7 +17,7 @@ namespace {
 class Unseen : public ::testing::Test {
  protected:
   Unseen() {
-    folder_.write("node.py", R"(import os, select, socket, sys, time
+    directory_.write("node.py", R"(import os, select, socket, sys, time
 mode, own, peer = os.environ.get('MODE', ''), sys.argv[1], sys.argv[2]
 path = os.environ['NODE_DIR'] + '/journal'
 journal = open(path, 'a', 1)
@@ -49,7 +49,7 @@ while True:
         if 'halves' in mode and ready is udp: news = [each for each in news if int(each) < 3 or int(each) % 2]
         for each in set(news) - items: items.add(each); print(each, file=journal)
 )");
-    folder_.write("base.toml", R"(cluster.nodes = 2
+    directory_.write("base.toml", R"(cluster.nodes = 2
 publish = { versions = 2, interval = "1s", deadline = "5s" }
 clients.quiet = "4s"
 [nodes]
@@ -61,12 +61,12 @@ read = { send = "all\n", match = '\d+', every = "1s" }
   }
 
   Ended run(const std::string& mode, const std::string& more = "", const std::string& heading = "") const {
-    folder_.write("it.toml",
+    directory_.write("it.toml",
                   fmt::format("{}extends = 'base.toml'\nnodes.env.MODE = '{}'\n{}\n", heading, mode, more));
-    return hearsay({"run", "it.toml", "--repeat=1", "--json=it.json"}, {.folder = folder_.path("")});
+    return hearsay({"run", "it.toml", "--repeat=1", "--json=it.json"}, {.directory = directory_.path("")});
   }
 
-  nlohmann::json result() const { return nlohmann::json::parse(text_of(folder_.path("it.json"))); }
+  nlohmann::json result() const { return nlohmann::json::parse(text_of(directory_.path("it.json"))); }
 
   /// The text may be wrapped.
   static void expect(const Ended& ended, int exit_code, const std::string& words = "") {
@@ -90,7 +90,7 @@ read = { send = "all\n", match = '\d+', every = "1s" }
   static constexpr const char* kBlackout =
       "fault = [{ kind = 'power-off', nodes = '*', at = '3s', restart_after = '1s' }]\n";
 
-  Folder folder_;
+  Folder directory_;
 };
 
 TEST_F(Unseen, AForbiddenLineDoesNotWaitInTheBufferOfARuntime) {
@@ -167,7 +167,7 @@ TEST_F(Unseen, EachReadOfASetIsJudged) {
 }
 
 TEST_F(Unseen, NodesThatShareAKeyAreNotBlamedForOverwritingEachOther) {
-  folder_.write("map.toml", R"(cluster.nodes = 3
+  directory_.write("map.toml", R"(cluster.nodes = 3
 publish.keys = 2
 fault = [{ kind = "drop", probability = 0.1 }]
 [nodes]
@@ -175,7 +175,7 @@ command = "python3 )" HEARSAY_SOURCE_DIR R"(/examples/map.py {address} {port} {p
 port = 7000
 write = { send = "set k{key} {version}\n", match = '^ok' }
 read = { send = "all\n", match = 'k(\d+)=(\d+)', every = "1s" })");
-  expect(hearsay({"run", folder_.path("map.toml"), "--repeat=1"}), 0, "new writes arrive after the faults");
+  expect(hearsay({"run", directory_.path("map.toml"), "--repeat=1"}), 0, "new writes arrive after the faults");
 }
 
 TEST_F(Unseen, EachReadOfAMapIsJudged) {
@@ -217,26 +217,26 @@ TEST_F(Unseen, OnlyItsFormatOrAHeadingMakesAFileOld) {
 
 TEST_F(Unseen, EachFileOfAChainHasItsOwnFormat) {
   const auto run_heir = [this](int format) {
-    folder_.write(
+    directory_.write(
         "kill.toml",
         fmt::format("format = {}\nextends = 'base.toml'\nfault = [{{ kind = 'kill', nodes = '*', at = "
                     "'3s', restart_after = '1s' }}]",
                     format));
-    folder_.write("heir.toml", "format = 1\nextends = 'kill.toml'");
-    return hearsay({"run", "heir.toml", "--repeat=1"}, {.folder = folder_.path("")});
+    directory_.write("heir.toml", "format = 1\nextends = 'kill.toml'");
+    return hearsay({"run", "heir.toml", "--repeat=1"}, {.directory = directory_.path("")});
   };
   expect(run_heir(2), 0);
   expect(run_heir(99), 64, "\"format\"");
 }
 
 TEST_F(Unseen, ClientsWriteUntilTheLastFaultWhateverTheirInterval) {
-  folder_.write("late.toml", R"(cluster.nodes = 2
+  directory_.write("late.toml", R"(cluster.nodes = 2
 nodes.command = "true"
 publish.interval = "1ms"
 fault = [{ kind = "kill", nodes = 1, at = "1h", restart_after = "1s" }])");
-  const std::vector<std::string> words = {"run", folder_.path("late.toml"), "--dry-run"};
+  const std::vector<std::string> words = {"run", directory_.path("late.toml"), "--dry-run"};
   expect(hearsay(words), 64, "but the limit is 1000000");
-  folder_.write("late.toml", R"(cluster.nodes = 2
+  directory_.write("late.toml", R"(cluster.nodes = 2
 nodes.command = "true"
 publish.interval = "10ms"
 fault = [{ kind = "kill", nodes = 1, at = "59s", restart_after = "1s" }])");
@@ -244,13 +244,13 @@ fault = [{ kind = "kill", nodes = 1, at = "59s", restart_after = "1s" }])");
 }
 
 TEST_F(Unseen, ASavedFailureNamesAVariableThatDiffers) {
-  folder_.write("it.toml",
+  directory_.write("it.toml",
                 "extends = 'base.toml'\nnodes = { pass_env = ['MODE', 'API_TOKEN'], forbid = 'BUG' }");
   const auto with = [this](const std::string& variables, const std::vector<std::string>& words) {
-    return hearsay(words, {.folder = folder_.path(""), .launcher = "exec env " + variables + " \"$@\""});
+    return hearsay(words, {.directory = directory_.path(""), .launcher = "exec env " + variables + " \"$@\""});
   };
   expect(with("MODE=asserts API_TOKEN=made-up-token", {"run", "it.toml", "--repeat=1", "--keep=kept"}), 1);
-  EXPECT_THAT(text_of(folder_.path("kept/environment.digest")), ::testing::HasSubstr("\nAPI_TOKEN secret\n"));
+  EXPECT_THAT(text_of(directory_.path("kept/environment.digest")), ::testing::HasSubstr("\nAPI_TOKEN secret\n"));
   expect(with("API_TOKEN=made-up-token", {"run", "kept/scenario.toml"}), 0, "the variable MODE is not set");
 }
 

@@ -22,8 +22,8 @@ class TwoBuilds : public ::testing::Test {
   /// Each first send is dropped, so a write takes as long as a node waits to send it again.
   TwoBuilds() {
     std::filesystem::create_symlink(std::filesystem::path(HEARSAY_PROGRAM).replace_filename("beacon"),
-                                    folder_.path("beacon"));
-    folder_.write("it.toml",
+                                    directory_.path("beacon"));
+    directory_.write("it.toml",
                   "extends = '" HEARSAY_SOURCE_DIR
                   "/tools/study/beacon/beacon.toml'\n"
                   "nodes.command = './beacon {salt} {timeout} {tries} {resend} {address} {peer}'\n"
@@ -35,12 +35,12 @@ class TwoBuilds : public ::testing::Test {
 
   Ended compare(std::vector<std::string> words) const {
     words.insert(words.begin(), {"compare", "it.toml"});
-    return hearsay(words, {.environment = {"COLUMNS=80"}, .folder = folder_.path("")});
+    return hearsay(words, {.environment = {"COLUMNS=80"}, .directory = directory_.path("")});
   }
 
   static constexpr const char* kOld = "--against=./beacon 0 4000 6 200 {address} {peer}";
 
-  Folder folder_;
+  Folder directory_;
 };
 
 TEST_F(TwoBuilds, TheTableAndTheChartGiveTheRatio) {
@@ -50,7 +50,7 @@ TEST_F(TwoBuilds, TheTableAndTheChartGiveTheRatio) {
               AllOf(HasSubstr(" p50 "), HasSubstr("3.5×"), HasSubstr("slower"), HasSubstr("likely"),
                     Not(HasSubstr("connections")), Not(HasSubstr("Better, worse"))));
   EXPECT_THAT(
-      text_of(folder_.path("it.svg")),
+      text_of(directory_.path("it.svg")),
       AllOf(HasSubstr(">old build<"), HasSubstr(">Cost: bytes per write<"), Not(HasSubstr("connections"))));
 }
 
@@ -59,7 +59,7 @@ TEST_F(TwoBuilds, TheGateComparesEachRowOnlyWithItsOldBuild) {
   EXPECT_EQ(compare({"--against=./beacon", latencies, "--gate", "--repeat=20"}).exit_code, 0);
   const Ended red = compare({kOld, "--gate", "--repeat=20", "--json=it.json"});
   EXPECT_EQ(red.exit_code, 1) << red.out;
-  const nlohmann::json rows = nlohmann::json::parse(text_of(folder_.path("it.json")));
+  const nlohmann::json rows = nlohmann::json::parse(text_of(directory_.path("it.json")));
   EXPECT_EQ(rows[0]["settings"]["build"], "old");
   EXPECT_EQ(rows[1]["versus_reference"]["standing"], "worse");
   EXPECT_EQ(rows[1]["bounds"], "met");
@@ -68,12 +68,12 @@ TEST_F(TwoBuilds, TheGateComparesEachRowOnlyWithItsOldBuild) {
 TEST_F(TwoBuilds, TheChartSaysWhichBuildFails) {
   compare({"--against=./beacon 0 4000 1 200 {address} {peer}", "--repeat=2", "--svg=it.svg", "--gate",
            "--set=expect.that=missing == 0"});
-  EXPECT_THAT(text_of(folder_.path("it.svg")),
+  EXPECT_THAT(text_of(directory_.path("it.svg")),
               AllOf(HasSubstr(">✗ old build<"), HasSubstr(R"(class="alert">fails)")));
 }
 
 TEST_F(TwoBuilds, BuiltInNodesHaveNoOlderBuild) {
-  folder_.write("it.toml", "cluster.nodes = 3");
+  directory_.write("it.toml", "cluster.nodes = 3");
   const Ended ended = compare({kOld});
   EXPECT_EQ(ended.exit_code, 64);
   EXPECT_THAT(ended.err, HasSubstr("--against needs a program"));

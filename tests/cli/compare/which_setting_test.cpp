@@ -21,7 +21,7 @@ class WhichSetting : public ::testing::Test {
  protected:
   /// With a fanout of 1, versions get lost. With an interval of 400 ms, they are late.
   WhichSetting() {
-    folder_.write("it.toml", R"(cluster.nodes = 20
+    directory_.write("it.toml", R"(cluster.nodes = 20
 network.latency = "1ms"
 gossip = { fanout = 3, rounds = 8, interval = "100ms" }
 publish = { versions = 50, interval = "100ms" }
@@ -30,12 +30,12 @@ expect = [{ that = "commit_rate >= 99.5%" }, { that = "commit_latency.p99 <= 700
   }
 
   Ended here(const std::vector<std::string>& words) const {
-    return hearsay(words, {.environment = {"COLUMNS=80"}, .folder = folder_.path("")});
+    return hearsay(words, {.environment = {"COLUMNS=80"}, .directory = directory_.path("")});
   }
 
-  std::string file(std::string_view name) const { return text_of(folder_.path(name)); }
+  std::string file(std::string_view name) const { return text_of(directory_.path(name)); }
 
-  Folder folder_;
+  Folder directory_;
 };
 
 TEST_F(WhichSetting, EachFileNamesTheCheapestThatMeetsTheBounds) {
@@ -53,7 +53,7 @@ TEST_F(WhichSetting, EachFileNamesTheCheapestThatMeetsTheBounds) {
 }
 
 TEST_F(WhichSetting, ABoundWithoutAUsualColumnGetsOne) {
-  folder_.write(
+  directory_.write(
       "max.toml",
       "extends = 'it.toml'\nexpect = [{ that = 'commit_latency.max <= 1s' }, { that = 'lost == 0' }]");
   here({"compare", "max.toml", "--vary", "gossip.fanout=3,5", "--repeat", "2", "--markdown", "it.md"});
@@ -74,7 +74,7 @@ TEST_F(WhichSetting, AListOfValuesNeedsVary) {
 using BuiltinSuite = WhichSetting;
 
 TEST_F(BuiltinSuite, FitsAFewNodes_AndFailsSlowerGossip) {
-  folder_.write("few.toml", "extends = 'it.toml'\ncluster.nodes = 4\ngossip.interval = '20ms'");
+  directory_.write("few.toml", "extends = 'it.toml'\ncluster.nodes = 4\ngossip.interval = '20ms'");
   EXPECT_THAT(here({"init", "--node", "few.toml", "--with", "standard", "suite"}).out,
               HasSubstr("created 12 scenarios"));
   EXPECT_THAT(file("suite/frozen-node.toml"), HasSubstr(R"(nodes = 3, at = "200ms", for = "800ms")"));
@@ -133,7 +133,7 @@ TEST_F(RowsAndBounds, AVersionBeyondItsDeadlineHasItsTime) {
 TEST_F(RowsAndBounds, FilesWithOtherNetworksDoNotCompete) {
   const std::string bounded = kTenNodes + std::string("expect = [{ that = 'commit_latency.max <= 60s' }]\n");
   EXPECT_THAT(command("compare", bounded + "network.latency = '1ms'",
-                      {folder_.write("wan.toml", bounded + "network.latency = '1s'"), "--repeat=40"})
+                      {directory_.write("wan.toml", bounded + "network.latency = '1s'"), "--repeat=40"})
                   .out,
               ::testing::Not(HasSubstr("cheapest")));
 }

@@ -24,13 +24,13 @@ class ComposeRules : public WithImages {
 
 TEST_F(ComposeRules, VariablesKeepTheirText_AndAVolumeMayBeginEmpty) {
   make_image(R"('config={"Env": ["PATH=/bin", "MODE=of-image"]}')");
-  folder_.write(".env", "RELEASE=1.10\nCOMMIT=0123456\n");
-  folder_.write("more.env", "SEED=${CLUSTER}.local\nPREFIX='a\\\\'\nNEXT='b'\n");
+  directory_.write(".env", "RELEASE=1.10\nCOMMIT=0123456\n");
+  directory_.write("more.env", "SEED=${CLUSTER}.local\nPREFIX='a\\\\'\nNEXT='b'\n");
   write_compose(R"(printf '%s ' has "$A" "$B" "$SEED" "$PREFIX" "$NEXT" "${MODE-unset}" $(ls /data); echo .)",
                 "    env_file: more.env\n    environment:\n      A: ${RELEASE}\n      B: $COMMIT\n"
                 "      CLUSTER: blue\n      MODE:\n");
-  std::string compose = text_of(folder_.path("compose.yaml"));
-  folder_.write("compose.yaml", compose.insert(compose.find("'./node.sh"), "'data:/data:nocopy', "));
+  std::string compose = text_of(directory_.path("compose.yaml"));
+  directory_.write("compose.yaml", compose.insert(compose.find("'./node.sh"), "'data:/data:nocopy', "));
   const Ended ended = run_briefly();
   EXPECT_THAT(log_of(0), HasSubstr(R"(has 1.10 0123456 blue.local a\\ b unset .)")) << ended.err;
 }
@@ -78,14 +78,14 @@ TEST(StopSignal, HasAllNamesThatDockerTakes) {
 TEST_F(ComposeRules, APipedTestRunsInAnyFolder_AndAFileOfTheWorkingFolderGetsAWarning) {
   make_image();
   write_compose("");
-  folder_.write("it.toml", "extends = 'compose.yaml'\nclients.quiet = '1s'\n");
-  std::filesystem::create_directory(folder_.path("tests"));
-  folder_.write("tests/calm.toml",
+  directory_.write("it.toml", "extends = 'compose.yaml'\nclients.quiet = '1s'\n");
+  std::filesystem::create_directory(directory_.path("tests"));
+  directory_.write("tests/calm.toml",
                 hearsay({"init", "--node=it.toml", "--with=calm", "-"}, surroundings()).out);
   const Ended piped = run("tests/calm.toml", {"--dry-run"});
   EXPECT_EQ(piped.exit_code, 0) << piped.err;
   EXPECT_THAT(piped.err, Not(HasSubstr("working folder")));
-  folder_.write("tests/old.toml", "extends = 'compose.yaml'\n");
+  directory_.write("tests/old.toml", "extends = 'compose.yaml'\n");
   EXPECT_THAT(run("tests/old.toml", {"--dry-run"}).err,
               AllOf(HasSubstr("warning: tests/old.toml extends tests/compose.yaml, which does not exist"),
                     HasSubstr("/compose.yaml from the working folder")));
@@ -134,7 +134,7 @@ TEST_F(ComposeRules, NamesAndAddressesThatCannotWorkAreListed) {
 
 TEST_F(ComposeRules, AnEmptyNameOfTheProjectIsNone) {
   make_image();
-  folder_.write(".env", "COMPOSE_PROJECT_NAME=\n");
+  directory_.write(".env", "COMPOSE_PROJECT_NAME=\n");
   write_compose("sleep 0.2; nslookup shop-n2-1", "", "name: shop\n");
   run_briefly();
   EXPECT_THAT(log_of(0), HasSubstr("172.18.0.3"));
@@ -142,12 +142,12 @@ TEST_F(ComposeRules, AnEmptyNameOfTheProjectIsNone) {
 
 TEST_F(ComposeRules, AFolderInTheMountedProjectGetsANotice) {
   make_image();
-  std::filesystem::create_directories(folder_.path("app/data"));
-  folder_.write("app/compose.yaml",
+  std::filesystem::create_directories(directory_.path("app/data"));
+  directory_.write("app/compose.yaml",
                 "services:\n  a: { image: ../box.tar, volumes: ['.:/app'] }\n  b: { image: ../box.tar, "
                 "volumes: ['./data:/data'] }\n");
   Surroundings inside = surroundings();
-  inside.folder = folder_.path("app");
+  inside.directory = directory_.path("app");
   EXPECT_THAT(hearsay({"run", "compose.yaml", "--dry-run"}, inside).err, HasSubstr("data/ lies in"));
 }
 

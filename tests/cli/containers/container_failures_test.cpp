@@ -24,11 +24,11 @@ class ContainerFailures : public WithImages {
 
   /// Both services have these keys. `more` continues the file.
   void write_pair(const std::string& keys, const std::string& more = "") const {
-    folder_.write("compose.yaml",
+    directory_.write("compose.yaml",
                   "services:\n  n1: &node { image: box.tar, " + keys + " }\n  n2: *node\n" + more);
   }
 
-  std::string file(const std::string& name) const { return text_of(folder_.path(name)); }
+  std::string file(const std::string& name) const { return text_of(directory_.path(name)); }
 };
 
 using SlowContainerFailures = ContainerFailures;
@@ -51,20 +51,20 @@ TEST_F(SlowContainerFailures, TryNamesTheFunctionOfACrashThatDockerWouldRestart)
   EXPECT_THAT(nlohmann::json::parse(ended.out)["failure"]["signature"].get<std::string>(),
               ::testing::EndsWith(" in takes_back"));
   EXPECT_THAT(file("hearsay-failure/report.md"), HasSubstr("takes_back"));
-  std::filesystem::remove(folder_.path("box.tar"));
+  std::filesystem::remove(directory_.path("box.tar"));
   EXPECT_EQ(run("hearsay-failure/scenario.toml").exit_code, 1);
 }
 
 /// Nodes log three secrets. The fourth is only in the environment of the job.
 TEST_F(ContainerFailures, NoSummaryHasALoggedSecret_AndNoFileHasOneOfTheJob) {
-  folder_.write("word.txt", "filed-4711\n");
-  folder_.write("node.sh", R"(echo ERROR refused $API_TOKEN $(cat /run/secrets/one) $(cat /run/secrets/two)
+  directory_.write("word.txt", "filed-4711\n");
+  directory_.write("node.sh", R"(echo ERROR refused $API_TOKEN $(cat /run/secrets/one) $(cat /run/secrets/two)
 test ${#JOB_TOKEN} = 11 && exec peer n1)");
   write_pair(
       "command: sh /node.sh, volumes: ['./node.sh:/node.sh'], secrets: [one, two], "
       "environment: { API_TOKEN: written-4712, JOB_TOKEN: '${JOB_TOKEN}' }",
       "secrets: { one: { file: ./word.txt }, two: { environment: WORD } }");
-  folder_.write("it.toml", "extends = 'compose.yaml'\nnodes.forbid = '^ERROR'\n");
+  directory_.write("it.toml", "extends = 'compose.yaml'\nnodes.forbid = '^ERROR'\n");
   Surroundings of_job = surroundings();
   of_job.environment.insert(of_job.environment.end(), {"WORD=passed-4713", "JOB_TOKEN=unseen-4714"});
   const Ended ended = hearsay(
@@ -77,7 +77,7 @@ test ${#JOB_TOKEN} = 11 && exec peer n1)");
       EXPECT_THAT(file(summary), Not(HasSubstr(secret))) << summary;
   }
   EXPECT_THAT(file("try.json"), Not(HasSubstr("unseen-4714")));
-  for (const auto& entry : std::filesystem::directory_iterator(folder_.path("hearsay-failure")))
+  for (const auto& entry : std::filesystem::directory_iterator(directory_.path("hearsay-failure")))
     EXPECT_EQ(text_of(entry.path()).find("unseen-4714"), std::string::npos) << entry.path();
   EXPECT_EQ(hearsay({"run", "hearsay-failure/scenario.toml", "--repeat=1"}, of_job).exit_code, 1);
 }

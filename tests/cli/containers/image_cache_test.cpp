@@ -20,11 +20,11 @@ TEST(ImageCache, DropsOnlyReplacedImagesThatNobodyNeeds) {
   setenv("XDG_CACHE_HOME", home.path("").c_str(), 1);  // NOLINT(concurrency-mt-unsafe)
   const auto add = [&](const std::string& config, bool is_of_release_07) {
     const std::string id = images::digest_of(config);
-    const std::string folder = "hearsay/images/" + id.substr(7);
-    std::filesystem::create_directories(home.path(folder + "/root"));
-    home.write(folder + "/config.json", config);
-    home.write(folder + "/root/program", "12345");
-    if (!is_of_release_07) home.write(folder + "/extent", "hearsay/image/2 1 5\n");
+    const std::string directory = "hearsay/images/" + id.substr(7);
+    std::filesystem::create_directories(home.path(directory + "/root"));
+    home.write(directory + "/config.json", config);
+    home.write(directory + "/root/program", "12345");
+    if (!is_of_release_07) home.write(directory + "/extent", "hearsay/image/2 1 5\n");
     return id;
   };
   const std::string replaced = add("replaced", false);
@@ -39,18 +39,18 @@ TEST(ImageCache, DropsOnlyReplacedImagesThatNobodyNeeds) {
 
   images::tidy_cache(1'000);
   EXPECT_FALSE(std::filesystem::exists(part));
-  EXPECT_TRUE(std::filesystem::exists(images::folder_of_image(replaced)));
+  EXPECT_TRUE(std::filesystem::exists(images::directory_of_image(replaced)));
   images::tidy_cache(1);
-  EXPECT_FALSE(std::filesystem::exists(images::folder_of_image(replaced)));
+  EXPECT_FALSE(std::filesystem::exists(images::directory_of_image(replaced)));
   EXPECT_THAT(kept, ::testing::Each(::testing::Truly(images::is_cached)));
   unsetenv("XDG_CACHE_HOME");  // NOLINT(concurrency-mt-unsafe)
 }
 
 TEST(ImageCache, TakesFromAnIndexTheImageForLinuxAndThisProcessor) {
-  const Folder folder;
+  const Folder directory;
   const auto stored = [&](const std::string& blob) {
     const std::string digest = images::digest_of(blob);
-    folder.write(digest.substr(7), blob);
+    directory.write(digest.substr(7), blob);
     return nlohmann::json{{"digest", digest}};
   };
   // The configuration of each image is the name of its platform.
@@ -65,14 +65,14 @@ TEST(ImageCache, TakesFromAnIndexTheImageForLinuxAndThisProcessor) {
   const std::string own = images::own_architecture();
   nlohmann::json index = {
       {"manifests", nlohmann::json::array({image_for("windows", own), image_for("linux", "s390x")})}};
-  folder.write("manifest.json", index.dump());
-  EXPECT_THAT([&] { images::packed_in_folder(folder.path("")); },
+  directory.write("manifest.json", index.dump());
+  EXPECT_THAT([&] { images::packed_in_directory(directory.path("")); },
               ::testing::ThrowsMessage<CannotRun>(::testing::HasSubstr("windows/" + own)));
 
   index["manifests"].push_back(image_for("linux", own));
   index["manifests"].push_back(image_for("freebsd", own));
-  folder.write("manifest.json", index.dump());
-  EXPECT_EQ(images::packed_in_folder(folder.path("")).config, "linux/" + own);
+  directory.write("manifest.json", index.dump());
+  EXPECT_EQ(images::packed_in_directory(directory.path("")).config, "linux/" + own);
 }
 
 }  // namespace

@@ -35,11 +35,11 @@ esac)");
     for (const std::string release : {"old", "new"})
       make_image(R"(adds=peer 'config={"Env": ["PATH=/bin", "RELEASE=)" + release + R"("]}')", release);
     write_engine();
-    folder_.write("compose.yaml", R"(services:
+    directory_.write("compose.yaml", R"(services:
   n1: &node { image: 'app:1', build: ., command: "sh -c 'echo is $$RELEASE; exec peer n1'" }
   n2: *node
 )");
-    folder_.write("it.toml",
+    directory_.write("it.toml",
                   "extends = 'compose.yaml'\nrun.length = '2s'\nclients.quiet = '2s'\n"
                   "nodes.forbid = 'is old'\nnodes.invariants.up.run = 'true'\n");
   }
@@ -64,26 +64,26 @@ TEST_F(ImageSources, ReplicasWithoutAShellComeFromARegistryOnce) {
   inspect) cat served/manifest.json ;;
   copy) cp -r served "${4#dir:}" ;;
 esac)");
-  folder_.write(".env", "REGISTRY=127.0.0.1:1\n");
-  folder_.write("compose.yaml",
+  directory_.write(".env", "REGISTRY=127.0.0.1:1\n");
+  directory_.write("compose.yaml",
                 "services:\n  ring: { image: '${REGISTRY}/ring:1', command: ring, deploy: { replicas: 3 } }");
   const Ended ended = run_only_with(R"(nodes.members = { log = '^up: (\S+)', gone = '^down: (\S+)' })");
   EXPECT_EQ(ended.exit_code, 0) << ended.err;
   EXPECT_THAT(log_of(2), HasSubstr("runs as 77:88, process 1\n"));
-  EXPECT_THAT(text_of(folder_.path("calls")), HasSubstr("docker://127.0.0.1:1/ring:1 dir:"));
+  EXPECT_THAT(text_of(directory_.path("calls")), HasSubstr("docker://127.0.0.1:1/ring:1 dir:"));
 
-  folder_.write("calls", "");
+  directory_.write("calls", "");
   EXPECT_EQ(run("it.toml").exit_code, 0);
-  EXPECT_THAT(text_of(folder_.path("calls")), Not(HasSubstr("dir:")));
+  EXPECT_THAT(text_of(directory_.path("calls")), Not(HasSubstr("dir:")));
 }
 
 TEST_F(ImageSources, EachRunBuildsTheCodeAsItIs_AndNoCachedImagePassesUnnamed) {
   write_project_with_two_releases();
-  folder_.write("Dockerfile", "new");
+  directory_.write("Dockerfile", "new");
   EXPECT_EQ(json_of("it.toml")["verdict"], "pass");
 
-  std::filesystem::remove(folder_.path("built"));
-  folder_.write("Dockerfile", "old");
+  std::filesystem::remove(directory_.path("built"));
+  directory_.write("Dockerfile", "old");
   EXPECT_EQ(caveats_on_image(json_of("it.toml", "--set=nodes.build=false")), 1);
   const nlohmann::json edited = json_of("it.toml");
   EXPECT_EQ(edited["verdict"], "fail");
@@ -92,7 +92,7 @@ TEST_F(ImageSources, EachRunBuildsTheCodeAsItIs_AndNoCachedImagePassesUnnamed) {
 
 TEST_F(ImageSources, WhatCannotBeBuiltIsAnError_UnlessTheOldImageIsAskedFor) {
   write_project_with_two_releases();
-  folder_.write("Dockerfile", "new");
+  directory_.write("Dockerfile", "new");
   ASSERT_EQ(run("it.toml").exit_code, 0);
   const auto expect_error = [this](const char* why, const std::string& file = "it.toml") {
     const Ended ended = run(file);
@@ -100,10 +100,10 @@ TEST_F(ImageSources, WhatCannotBeBuiltIsAnError_UnlessTheOldImageIsAskedFor) {
     EXPECT_THAT(ended.err, ::testing::AllOf(HasSubstr(why), HasSubstr("nodes.build=false")));
   };
   expect_error("its name is that of a file",
-               folder_.write("it.yaml", "services: { a: { image: ./new, build: . } }"));
-  std::filesystem::remove(folder_.path("docker"));
+               directory_.write("it.yaml", "services: { a: { image: ./new, build: . } }"));
+  std::filesystem::remove(directory_.path("docker"));
   expect_error("neither Docker nor Podman answers");
-  std::filesystem::remove(folder_.path("Dockerfile"));
+  std::filesystem::remove(directory_.path("Dockerfile"));
   expect_error("Dockerfile is missing");
   EXPECT_EQ(run("it.toml", {"--set=nodes.build=false"}).exit_code, 0);
 }
@@ -111,11 +111,11 @@ TEST_F(ImageSources, WhatCannotBeBuiltIsAnError_UnlessTheOldImageIsAskedFor) {
 TEST_F(SlowImageSources, TryBuildsAFixFirst_AndOnlyTheSavedFailureSaysThatItRunsTheEarlierImage) {
   write_project_with_two_releases();
   const auto tried = [this](const std::string& release) {
-    folder_.write("Dockerfile", release);
+    directory_.write("Dockerfile", release);
     return nlohmann::json::parse(hearsay({"try", "--only=calm", "--json=-", "it.toml"}, surroundings()).out);
   };
   EXPECT_EQ(tried("old")["verdict"], "fail");
-  std::filesystem::rename(folder_.path("hearsay-failure"), folder_.path("saved"));
+  std::filesystem::rename(directory_.path("hearsay-failure"), directory_.path("saved"));
   const nlohmann::json fixed = tried("new");
   EXPECT_EQ(fixed["verdict"], "pass");
   EXPECT_EQ(caveats_on_image(fixed), 0);
@@ -128,9 +128,9 @@ TEST_F(SlowImageSources, TryBuildsAFixFirst_AndOnlyTheSavedFailureSaysThatItRuns
 
 TEST_F(ImageSources, EqualBuildsRunOnceAfterTheirBase_AndTheNameOfTheProjectIsNoChange) {
   write_project_with_two_releases();
-  folder_.write("Dockerfile", "new");
+  directory_.write("Dockerfile", "new");
   const auto checked = [this](const std::string& project, const char* option) {
-    folder_.write("compose.yaml", "name: " + project + R"(
+    directory_.write("compose.yaml", "name: " + project + R"(
 services:
   n1: &node { build: { additional_contexts: { core: 'service:base' } }, command: peer n1 }
   n2: *node
@@ -139,7 +139,7 @@ services:
   };
   EXPECT_EQ(checked("shop", "--update").exit_code, 0);
   ASSERT_EQ(shell("grep -E '^(build|save) ' calls >some"), 0);
-  EXPECT_THAT(text_of(folder_.path("some")),
+  EXPECT_THAT(text_of(directory_.path("some")),
               ::testing::MatchesRegex("build --tag base --load [^\n]*\nbuild --tag shop-n1 --tag shop-n2 "
                                       "--load [^\n]*core=docker-image://base [^\n]*\nsave [^\n]*\n"));
   EXPECT_THAT(checked("job17", "--details").out,
@@ -149,17 +149,17 @@ services:
 TEST_F(ImageSources, AnImageThatWasJustBuiltIsNeverSoughtInARegistry) {
   write_tool("docker", "test $1 != image");
   write_tool("skopeo", "false");
-  folder_.write("Dockerfile", "");
+  directory_.write("Dockerfile", "");
   const Ended ended =
-      run(folder_.write("it.yaml", "services: { a: { image: 'app:latest' }, b: { image: app, build: . } }"));
+      run(directory_.write("it.yaml", "services: { a: { image: 'app:latest' }, b: { image: app, build: . } }"));
   EXPECT_EQ(ended.exit_code, 69);
   EXPECT_THAT(ended.err, HasSubstr("docker has built app"));
-  EXPECT_THAT(text_of(folder_.path("calls")), Not(::testing::ContainsRegex("pull |docker://")));
+  EXPECT_THAT(text_of(directory_.path("calls")), Not(::testing::ContainsRegex("pull |docker://")));
 }
 
 TEST_F(ImageSources, AnInlineDockerfileIsBuiltWholeOrNotAtAll) {
   write_tool("docker", "");
-  folder_.write("it.yaml",
+  directory_.write("it.yaml",
                 "services: { a: { build: { dockerfile_inline: " + std::string(200'000, 'x') + " } } }");
   Surroundings limited = surroundings();
   limited.most_bytes = 100'000;
@@ -168,13 +168,13 @@ TEST_F(ImageSources, AnInlineDockerfileIsBuiltWholeOrNotAtAll) {
 
 TEST_F(ImageSources, WhatGivesNoContainersIsNamed) {
   write_tool("skopeo", "echo manifest unknown >&2; false");
-  folder_.write("Dockerfile", "");
+  directory_.write("Dockerfile", "");
   for (const auto& [yaml, exit_code, named] :
        {std::tuple("services: { a: { image: '127.0.0.1:1/absent:1' } }", 69, "127.0.0.1:1/absent:1"),
         {"services: { a: { build: . } }", 69, "build"},
         {"services: { a: { image: it, devices: ['./disk:/dev/disk'] } }", 64, "\"devices\""},
         {"routes: [{ to: mail }]", 64, "it.yaml"}}) {
-    folder_.write("it.yaml", yaml);
+    directory_.write("it.yaml", yaml);
     const Ended ended = run("it.yaml");
     EXPECT_EQ(ended.exit_code, exit_code) << yaml;
     EXPECT_THAT(ended.err, HasSubstr(named));
@@ -183,21 +183,21 @@ TEST_F(ImageSources, WhatGivesNoContainersIsNamed) {
 
 /// Hearsay names a source after ten seconds. The script answers only after that.
 TEST_F(SlowImageSources, OneThatIsSilentIsNamedWhileHearsayWaits) {
-  ASSERT_EQ(mkfifo(folder_.path("answer").c_str(), 0600), 0);
+  ASSERT_EQ(mkfifo(directory_.path("answer").c_str(), 0600), 0);
   write_tool("skopeo", "timeout 100 cat answer; false");
-  folder_.write("compose.yaml", "services: { a: { image: '127.0.0.1:1/silent:1' } }");
+  directory_.write("compose.yaml", "services: { a: { image: '127.0.0.1:1/silent:1' } }");
   Process waiting({"run", "compose.yaml"}, surroundings());
   waiting.wait_for("127.0.0.1:1/silent:1");
   ASSERT_FALSE(waiting.has_ended());
-  folder_.write("answer", "");
+  directory_.write("answer", "");
   EXPECT_EQ(waiting.wait().exit_code, 69);
 }
 
 TEST_F(ImageSources, ATestInAnotherFolderFindsTheComposeFileOfTheWorkingFolder) {
   write_project_with_two_releases();
-  folder_.write("Dockerfile", "new");
-  std::filesystem::create_directory(folder_.path("tests"));
-  std::filesystem::rename(folder_.path("it.toml"), folder_.path("tests/it.toml"));
+  directory_.write("Dockerfile", "new");
+  std::filesystem::create_directory(directory_.path("tests"));
+  std::filesystem::rename(directory_.path("it.toml"), directory_.path("tests/it.toml"));
   EXPECT_EQ(json_of("tests/it.toml")["verdict"], "pass");
 }
 

@@ -36,8 +36,8 @@ TEST_F(Images, AJobRunsOnceAndOthersWaitForIt) {
                 "    tmpfs: /run\n    depends_on: { job: { condition: service_completed_successfully } }\n",
                 "  job:\n    image: box.tar\n    volumes: ['shared:/shared']\n    command: sh -c 'sleep 5; "
                 "echo done >/shared/note'\n");
-  std::string compose = text_of(folder_.path("compose.yaml"));
-  folder_.write("compose.yaml", compose.insert(compose.find("'./node.sh"), "'shared:/shared', "));
+  std::string compose = text_of(directory_.path("compose.yaml"));
+  directory_.write("compose.yaml", compose.insert(compose.find("'./node.sh"), "'shared:/shared', "));
   EXPECT_EQ(run_with("").exit_code, 0);
   EXPECT_THAT(log_of(0), HasSubstr("found done"));
 }
@@ -45,8 +45,8 @@ TEST_F(Images, AJobRunsOnceAndOthersWaitForIt) {
 TEST_F(Images, DataInASharedFolderPassesNoLossOfPower) {
   make_image();
   write_compose("touch /shared/$(hostname); cat /shared/$(hostname)");
-  std::string compose = text_of(folder_.path("compose.yaml"));
-  folder_.write("compose.yaml", compose.insert(compose.find("'./node.sh"), "'shared:/shared', "));
+  std::string compose = text_of(directory_.path("compose.yaml"));
+  directory_.write("compose.yaml", compose.insert(compose.find("'./node.sh"), "'shared:/shared', "));
   const Ended ended = run_only_with(R"toml(publish.versions = 2
 nodes.write.run = 'echo {version} >>/shared/n1; echo {version} >>/shared/n2'
 nodes.read = { run = 'cat /shared/$(hostname)', match = '\d+', every = '1s' }
@@ -64,13 +64,13 @@ TEST_F(Images, AHealthcheckThatStaysBadFailsAndReproducesFromTheCache) {
                {"--keep", "kept"});
   EXPECT_EQ(failed.exit_code, 1) << failed.err;
   EXPECT_THAT(failed.out, HasSubstr("node 1 violates the invariant \"healthcheck\""));
-  std::filesystem::remove(folder_.path("box.tar"));
+  std::filesystem::remove(directory_.path("box.tar"));
   EXPECT_EQ(run("kept/scenario.toml").exit_code, 1);
 }
 
 TEST_F(Images, NoCommandPassesContainersThatNothingChecks) {
   make_image();
-  folder_.write("it.toml", "extends = 'compose.yaml'\nrun.length = '2s'\nclients.quiet = '2s'\n");
+  directory_.write("it.toml", "extends = 'compose.yaml'\nrun.length = '2s'\nclients.quiet = '2s'\n");
   const std::vector<std::string> update = {"check", "it.toml", "--repeat=1", "--update"};
   write_compose("", "    healthcheck: { test: [CMD, 'true'] }\n");
   EXPECT_EQ(hearsay(update, surroundings()).exit_code, 0);
@@ -89,10 +89,10 @@ TEST_F(Images, NoCommandPassesContainersThatNothingChecks) {
 TEST_F(Images, AnEngineBuildsEachTime_AndAPinnedImageGetsACaveat) {
   make_image();
   write_compose("", "    build: { context: ., args: [MODE=fast] }\n");
-  std::string compose = "name: shop\n" + text_of(folder_.path("compose.yaml"));
-  folder_.write("compose.yaml", compose.replace(compose.find("image: box.tar"), 14, "init: false"));
-  folder_.write("Dockerfile", "");
-  std::filesystem::permissions(folder_.write("docker", R"(#!/bin/sh
+  std::string compose = "name: shop\n" + text_of(directory_.path("compose.yaml"));
+  directory_.write("compose.yaml", compose.replace(compose.find("image: box.tar"), 14, "init: false"));
+  directory_.write("Dockerfile", "");
+  std::filesystem::permissions(directory_.write("docker", R"(#!/bin/sh
 echo "$*" >>calls
 case $1 in
   build) test ! -s Dockerfile ;;
@@ -105,15 +105,15 @@ esac
     return nlohmann::json::parse(ended.out)["caveats"].dump();
   };
   EXPECT_THAT(caveats_of(run_with("", {"--json=-", "--keep=kept"})), Not(HasSubstr("shop-n1")));
-  EXPECT_THAT(text_of(folder_.path("calls")),
+  EXPECT_THAT(text_of(directory_.path("calls")),
               AllOf(HasSubstr("build --tag shop-n1 --tag shop-n2"), HasSubstr("--build-arg=MODE=fast")));
 
-  folder_.write("calls", "");
-  folder_.write("Dockerfile", "broken");
+  directory_.write("calls", "");
+  directory_.write("Dockerfile", "broken");
   EXPECT_EQ(run_with("").exit_code, 69);
   EXPECT_EQ(run_with("nodes.build = false").exit_code, 0);
   EXPECT_THAT(caveats_of(run("kept/scenario.toml", {"--json=-"})), HasSubstr("shop-n1"));
-  EXPECT_THAT(text_of(folder_.path("calls")), Not(HasSubstr("save")));
+  EXPECT_THAT(text_of(directory_.path("calls")), Not(HasSubstr("save")));
 }
 
 TEST_F(Images, ALayerMayLinkToADevice_AndLackItsPadding) {
@@ -137,25 +137,25 @@ TEST_F(Images, AFailedWriteIsNoDamage_AndGivesNoNodeHalfAConfig) {
 
 TEST_F(Images, AComposeFileDoesNotEndAtAByteThatIsNotUtf8) {
   const Ended ended =
-      run(folder_.write("it.yaml", "services:\n  a: { image: ./a }\n# f\xfcr\n  b: { image: ./b }\n"));
+      run(directory_.write("it.yaml", "services:\n  a: { image: ./a }\n# f\xfcr\n  b: { image: ./b }\n"));
   EXPECT_EQ(ended.exit_code, 64);
   EXPECT_THAT(ended.err, AllOf(HasSubstr("it.yaml:3:4"), HasSubstr("UTF-8")));
 }
 
 TEST_F(Images, EqualBuildsRunOnce_HoweverTheyAreSpelled) {
-  folder_.write("compose.yaml", R"(name: shop
+  directory_.write("compose.yaml", R"(name: shop
 services:
   app: { build: { context: ., additional_contexts: { base: "service:base" }, tags: ["mine:2"] } }
   base: { build: . }
   twin: { build: { context: ./, dockerfile: Dockerfile } }
 )");
-  folder_.write("Dockerfile", "");
+  directory_.write("Dockerfile", "");
   std::filesystem::permissions(
-      folder_.write("docker", "#!/bin/sh\ntest $1 != build || echo \"$*\" >>calls\n"),
+      directory_.write("docker", "#!/bin/sh\ntest $1 != build || echo \"$*\" >>calls\n"),
       std::filesystem::perms::owner_all);
   run("compose.yaml");
   EXPECT_THAT(
-      text_of(folder_.path("calls")),
+      text_of(directory_.path("calls")),
       ::testing::MatchesRegex(
           "build --tag shop-base --tag shop-twin [^\n]*\nbuild --tag shop-app [^\n]* --tag=mine:2 [^\n]*\n"));
 }
@@ -166,7 +166,7 @@ TEST_F(Images, AContainerFindsNoVolumeBelowTmp_AndADamagedCacheHeals) {
   for (int time = 0; time < 2; ++time) {
     EXPECT_EQ(run_with("").exit_code, 0);
     EXPECT_THAT(log_of(1), HasSubstr("found /data/kept.\n"));
-    for (const auto& image : std::filesystem::directory_iterator(folder_.path("cache/hearsay/images")))
+    for (const auto& image : std::filesystem::directory_iterator(directory_.path("cache/hearsay/images")))
       if (image.is_directory()) std::filesystem::remove(image.path() / "root/data/kept");
   }
 }
@@ -212,14 +212,14 @@ TEST_F(Images, OnlyProcessOneGetsTheStopSignal) {
 }
 
 TEST_F(Images, ALayerWritesNothingOutsideOfTheCache) {
-  std::filesystem::create_directory(folder_.path("real"));
-  folder_.write("real/old", "");
-  make_image("escapes=" + folder_.path("real"));
+  std::filesystem::create_directory(directory_.path("real"));
+  directory_.write("real/old", "");
+  make_image("escapes=" + directory_.path("real"));
   write_compose("ls /link/");
   EXPECT_EQ(run_with("").exit_code, 0);
   EXPECT_THAT(log_of(0), HasSubstr("new"));
-  EXPECT_EQ(std::vector<std::filesystem::path>(std::filesystem::directory_iterator(folder_.path("real")), {}),
-            std::vector<std::filesystem::path>{folder_.path("real/old")});
+  EXPECT_EQ(std::vector<std::filesystem::path>(std::filesystem::directory_iterator(directory_.path("real")), {}),
+            std::vector<std::filesystem::path>{directory_.path("real/old")});
 }
 
 TEST_F(Images, WhatDockerWouldDoOtherwiseGetsANoticeOrIsRefused) {

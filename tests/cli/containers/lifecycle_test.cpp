@@ -25,8 +25,8 @@ class ContainerLife : public WithImages {
   /// The services n1 and n2 run the script, which must start the peer. `more` continues their keys.
   void write_pair(const std::string& script, const std::string& more = "",
                   const std::string& volumes = "") const {
-    folder_.write("node.sh", script);
-    folder_.write("compose.yaml",
+    directory_.write("node.sh", script);
+    directory_.write("compose.yaml",
                   "services:\n  n1: &node\n    image: box.tar\n    entrypoint: [sh, /node.sh]\n"
                   "    volumes: ['./node.sh:/node.sh'" +
                       volumes + "]\n" + more + "  n2: *node\n");
@@ -46,7 +46,7 @@ TEST_F(ContainerLife, ADescriptionRunsTheOwnCommandOfASavedImageAsItsUser) {
   make_image(R"(adds=peer 'config={"Entrypoint": ["peer"], "Cmd": ["n0"], "User": "app"}')");
   for (const std::string image : {"box.tar", "docker-archive:box.tar"}) {
     const Ended ended =
-        run(folder_.write("it.toml",
+        run(directory_.write("it.toml",
                           "cluster.nodes = 2\nrun.length = '2s'\nclients.quiet = '2s'\n[nodes]\nport = 7000\n"
                           "members = { log = '^up: (\\S+)', gone = '^down: (\\S+)' }\nimage = '" +
                               image + "'\n"));
@@ -67,18 +67,18 @@ TEST_F(ContainerLife, TheSameNeedsNoRootOnTheMachine) {
   if (geteuid() != 0) GTEST_SKIP() << "the other tests run without root already";
   make_image("adds=peer");
   write_pair_that_drops_root();
-  folder_.write("it.toml", "extends = 'compose.yaml'\nnodes.invariants.up.run = 'true'\n");
+  directory_.write("it.toml", "extends = 'compose.yaml'\nnodes.invariants.up.run = 'true'\n");
   EXPECT_EQ(shell("chown -R 65534:65534 . && XDG_CACHE_HOME=$PWD/cache "
                   "setpriv --reuid 65534 --regid 65534 --clear-groups /proc/self/fd/3 "
                   "run it.toml --repeat=1 --set=nodes.logs=logs >out 2>&1 3<" HEARSAY_PROGRAM),
             0)
-      << text_of(folder_.path("out"));
+      << text_of(directory_.path("out"));
   EXPECT_THAT(log_of(1), AllOf(HasSubstr("app:x:4100:app\n"), HasSubstr("runs as 4100:4100")));
 }
 
 TEST_F(ContainerLife, HasTheFilesOfItsLayersAndTheVariablesInTheOrderOfDocker) {
   make_image(R"(adds=peer layered 'config={"Env": ["PATH=/bin", "A=image", "B=image", "C=image"]}')");
-  folder_.write("more.env", "B=file\nC=file\n");
+  directory_.write("more.env", "B=file\nC=file\n");
   write_pair("echo has $A $B $C $(ls /srv) $(cat /opt/second) $(ls -d /usr 2>/dev/null).; exec peer n1",
              "    env_file: more.env\n    environment: [C=own]\n");
   EXPECT_EQ(run_with("").exit_code, 0);
@@ -87,14 +87,14 @@ TEST_F(ContainerLife, HasTheFilesOfItsLayersAndTheVariablesInTheOrderOfDocker) {
 
 TEST_F(ContainerLife, WhatItWritesReachesNoPeerNoLaterRunAndNoRealFolder) {
   make_image("adds=peer");
-  std::filesystem::create_directory(folder_.path("real"));
-  folder_.write("real/mark", "");
+  std::filesystem::create_directory(directory_.path("real"));
+  directory_.write("real/mark", "");
   write_pair(R"(marks='/etc/mark /data/mark /real/mark'
 for file in $marks; do hostname >>$file; done
 touch /real/new; sleep 2; echo marks: $(cat $marks).; exec peer n1)",
              "", ", './real:/real'");
-  std::string compose = text_of(folder_.path("compose.yaml"));
-  folder_.write("compose.yaml",
+  std::string compose = text_of(directory_.path("compose.yaml"));
+  directory_.write("compose.yaml",
                 compose.replace(compose.find("*node"), 5,
                                 "{ <<: *node, volumes: ['./node.sh:/node.sh'], tmpfs: /real }"));
   for (int time = 0; time < 2; ++time) {
@@ -102,8 +102,8 @@ touch /real/new; sleep 2; echo marks: $(cat $marks).; exec peer n1)",
     EXPECT_THAT(log_of(0), HasSubstr("marks: n1 n1 n1.\n"));
     EXPECT_THAT(log_of(1), HasSubstr("marks: n2 n2 n2.\n"));
   }
-  EXPECT_EQ(text_of(folder_.path("real/mark")), "");
-  EXPECT_EQ(std::distance(std::filesystem::directory_iterator(folder_.path("real")), {}), 1);
+  EXPECT_EQ(text_of(directory_.path("real/mark")), "");
+  EXPECT_EQ(std::distance(std::filesystem::directory_iterator(directory_.path("real")), {}), 1);
 }
 
 /// The signal aims at the process of this test, which would ignore it.
@@ -150,7 +150,7 @@ while :; do wait; done)",
 
 TEST_F(ContainerLife, WaitsForAHealthyService_AndFindsItByEachOfItsNames) {
   make_image("adds=peer");
-  folder_.write("compose.yaml", R"(
+  directory_.write("compose.yaml", R"(
 services:
   seed:
     image: box.tar
@@ -175,7 +175,7 @@ networks: { default: { ipam: { config: [{ subnet: 172.29.0.0/24 }] } } }
   EXPECT_EQ(ended.exit_code, 0) << ended.err;
   EXPECT_THAT(log_of(1), HasSubstr("finds well.\n"));
   for (const int node : {1, 2}) EXPECT_THAT(log_of(node), HasSubstr("up: 172.29.0.40\n"));
-  EXPECT_FALSE(std::filesystem::exists(folder_.path("logs/n3.log")));
+  EXPECT_FALSE(std::filesystem::exists(directory_.path("logs/n3.log")));
 }
 
 }  // namespace

@@ -12,7 +12,7 @@ class OldImage : public WithImages {
  protected:
   void describe_new_image() const {
     make_image();
-    folder_.write("new.toml", R"(cluster.nodes = 2
+    directory_.write("new.toml", R"(cluster.nodes = 2
 [nodes]
 image = "box.tar"
 command = "httpd -f -p 80"
@@ -25,7 +25,7 @@ invariants.fine = { run = "true" }
 TEST_F(OldImage, IsRefusedSinceNoNodeWouldRunIt) {
   make_image("layered", "old.tar");
   describe_new_image();
-  folder_.write("old.toml", "extends = 'new.toml'\nnodes.image = 'old.tar'\n");
+  directory_.write("old.toml", "extends = 'new.toml'\nnodes.image = 'old.tar'\n");
   const Ended ended = hearsay({"try", "--only=upgrade", "--from", "old.toml", "new.toml"}, surroundings());
   EXPECT_EQ(ended.exit_code, 64);
   EXPECT_THAT(ended.err, ::testing::HasSubstr("differ in \"image\" of [nodes]"));

@@ -13,7 +13,7 @@ using ImagesAsInDocker = WithImages;
 TEST_F(ImagesAsInDocker, AnEmptyEntryPointKeepsTheCommandOfTheImage) {
   make_image(R"('config={"Entrypoint": ["false"], "Cmd": ["sh", "/node.sh"]}')");
   write_compose("echo is its own");
-  folder_.write("compose.yaml", R"(services:
+  directory_.write("compose.yaml", R"(services:
   n1: &node { image: box.tar, volumes: ['./node.sh:/node.sh'], entrypoint: [] }
   n2: *node
 )");
@@ -24,8 +24,8 @@ TEST_F(ImagesAsInDocker, AnEmptyEntryPointKeepsTheCommandOfTheImage) {
 
 TEST_F(ImagesAsInDocker, AFailedBuildShowsTheEndOfALongLastLine) {
   write_tool("docker", R"(test $1 != build || { printf 'ERROR: %03000d exit code: 7\n' 0; exit 1; })");
-  folder_.write("Dockerfile", "");
-  const Ended ended = run(folder_.write("it.yaml", "services: { a: { build: . } }"));
+  directory_.write("Dockerfile", "");
+  const Ended ended = run(directory_.write("it.yaml", "services: { a: { build: . } }"));
   EXPECT_EQ(ended.exit_code, 69);
   EXPECT_THAT(ended.err, ::testing::HasSubstr("exit code: 7"));
 }

@@ -20,7 +20,7 @@ class EvidenceOfAFailure : public WithServers {
   static constexpr const char* kAsksMembers =
       "members = { send = 'MEMBERS', match = '(\\S+):8000 alive', every = '1s' }\n";
 
-  std::string kept(const std::string& name) const { return text_of(folder_.path("kept/" + name)); }
+  std::string kept(const std::string& name) const { return text_of(directory_.path("kept/" + name)); }
 };
 
 TEST_F(EvidenceOfAFailure, HasTheRequestTheAnswersAndTheLinesThatDiffer) {
@@ -75,7 +75,7 @@ TEST_F(EvidenceOfAFailure, ComparesWithARunThatWritesAtTheSameTimes) {
 
 /// The server takes 5 s to get ready.
 TEST_F(EvidenceOfAFailure, ShowsARestartAndNamesEachProgram) {
-  folder_.write("late.py",
+  directory_.write("late.py",
                 "import runpy, time\nprint('warms up')\ntime.sleep(5)\nrunpy.run_path('" HEARSAY_SOURCE_DIR
                 "/tests/programs/server.py')\n");
   command("run",
@@ -88,13 +88,13 @@ TEST_F(EvidenceOfAFailure, ShowsARestartAndNamesEachProgram) {
       kept("report.md"),
       AllOf(HasSubstr("- Program: python3 (Python 3."), HasSubstr("server.py ("),
             HasSubstr(" with late.py (" +
-                      std::to_string(std::filesystem::file_size(folder_.path("late.py"))) + " bytes, XXH3 "),
+                      std::to_string(std::filesystem::file_size(directory_.path("late.py"))) + " bytes, XXH3 "),
             HasSubstr(
                 "1.000  (the node goes down)\n    3.000  (the node starts again)\n    3.000  warms up\n")));
 }
 
 TEST_F(EvidenceOfAFailure, HasTheEventsOfConnections) {
-  folder_.write("calls.py", R"(
+  directory_.write("calls.py", R"(
 import socket, sys, time
 listener = socket.create_server((sys.argv[1], 8000))
 time.sleep(3)
@@ -118,13 +118,13 @@ time.sleep(999)
 TEST_F(EvidenceOfAFailure, OfAWarningIsKeptWhenTheUserAsks) {
   const std::string scenario =
       server("picky", kFromLog + std::string("write = { http = 'PUT /gossip', body = '{version}' }\n"));
-  folder_.write("it.toml", scenario);
+  directory_.write("it.toml", scenario);
   const Ended ended =
-      hearsay({"try", "--warning", "writes-refused", "it.toml"}, {.folder = folder_.path("")});
+      hearsay({"try", "--warning", "writes-refused", "it.toml"}, {.directory = directory_.path("")});
   EXPECT_EQ(ended.exit_code, 0) << ended.out << ended.err;
-  EXPECT_THAT(text_of(folder_.path("hearsay-warning/report.md")),
+  EXPECT_THAT(text_of(directory_.path("hearsay-warning/report.md")),
               AllOf(HasSubstr("Signature: writes-refused"), HasSubstr("too busy")));
-  EXPECT_FALSE(std::filesystem::exists(folder_.path("hearsay-failure")));
+  EXPECT_FALSE(std::filesystem::exists(directory_.path("hearsay-failure")));
 }
 
 }  // namespace

@@ -44,22 +44,22 @@ for line in sys.stdin:
     more = {"messages": list(have)} if body["type"] == "read" else {}
     say(got["src"], {"type": body["type"] + "_ok", "in_reply_to": body["msg_id"], **more})
 )";
-    std::filesystem::permissions(folder_.write("node", text), std::filesystem::perms::owner_all);
+    std::filesystem::permissions(directory_.write("node", text), std::filesystem::perms::owner_all);
   }
 
   Ended here(const std::vector<std::string>& words) const {
-    return hearsay(words, {.folder = folder_.path("")});
+    return hearsay(words, {.directory = directory_.path("")});
   }
   Ended test(std::vector<std::string> more = {}) const {
     more.insert(more.begin(),
                 {"test", "-w", "broadcast", "--bin", "node", "--node-count", "2", "--time-limit", "1"});
     return here(more);
   }
-  std::string file(const std::string& name) const { return text_of(folder_.path(name)); }
+  std::string file(const std::string& name) const { return text_of(directory_.path(name)); }
 
   std::set<std::string> files_in(const std::string& name) const {
     std::set<std::string> names;
-    for (const auto& entry : std::filesystem::directory_iterator(folder_.path(name)))
+    for (const auto& entry : std::filesystem::directory_iterator(directory_.path(name)))
       if (!entry.path().filename().string().starts_with('.')) names.insert(entry.path().filename());
     return names;
   }
@@ -74,7 +74,7 @@ for line in sys.stdin:
   /// Runs a shell script in the folder, and returns what it printed.
   std::string shell(const std::string& script) const {
     const std::string command =
-        "cd " + folder_.path("") + " && timeout 60 sh " + folder_.write("script", script) + " >printed 2>&1";
+        "cd " + directory_.path("") + " && timeout 60 sh " + directory_.write("script", script) + " >printed 2>&1";
     EXPECT_EQ(std::system(command.c_str()), 0) << file("printed");  // NOLINT(bugprone-command-processor)
     return file("printed");
   }
@@ -116,10 +116,10 @@ TEST_F(AFailure, HasEachMessageAndEachLineOfALogAtItsTime) {
 }
 
 TEST_F(AFailure, ReplacesTheLastOneButNothingOfTheUser) {
-  folder_.write("wide.toml", "cluster.nodes = 4\npublish.versions = 1\nnodes.command = './node'\n");
+  directory_.write("wide.toml", "cluster.nodes = 4\npublish.versions = 1\nnodes.command = './node'\n");
   EXPECT_EQ(here({"run", "wide.toml", "--keep", "hearsay-failure"}).exit_code, 0);
-  folder_.write("hearsay-failure/notes", "mine");
-  folder_.write("hearsay-failure/scenario.toml", "# mine, too");
+  directory_.write("hearsay-failure/notes", "mine");
+  directory_.write("hearsay-failure/scenario.toml", "# mine, too");
   EXPECT_THAT(test().err, HasSubstr("is now hearsay-failure/scenario.toml.1"));
   EXPECT_THAT(files_in("hearsay-failure"),
               ::testing::ElementsAre("environment.digest", "history.jsonl", "messages.jsonl", "n0.log",
@@ -133,7 +133,7 @@ TEST_F(AFailure, ReplacesTheLastOneButNothingOfTheUser) {
 }
 
 TEST_F(AFailure, StaysAFailureIfItCannotBeKept) {
-  folder_.write("hearsay-failure", "a file");
+  directory_.write("hearsay-failure", "a file");
   const Ended ended = test();
   EXPECT_EQ(ended.exit_code, 1);
   EXPECT_THAT(ended.err, HasSubstr("the failure is not kept"));
@@ -142,7 +142,7 @@ TEST_F(AFailure, StaysAFailureIfItCannotBeKept) {
 
 TEST_F(AFailure, CanBeStoppedForGdbAndThenGoesOnAsBefore) {
   HEARSAY_NEEDS("gdb");
-  folder_.write("it.toml",
+  directory_.write("it.toml",
                 "cluster.nodes = 2\npublish.versions = 2\nclients.timed = false\nnodes.command = './node'\n");
   const Ended plain = here({"run", "it.toml", "--keep", "kept"});
   nlohmann::json tell;

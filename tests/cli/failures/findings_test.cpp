@@ -19,7 +19,7 @@ class Findings : public WithServers {
  protected:
   /// Each node logs a free port. It asks its peer each second, and waits for the answer without a timeout.
   std::string asking_nodes(const std::string& wait = "pass") const {
-    folder_.write("asks.py", R"(
+    directory_.write("asks.py", R"(
 import _thread, socket, sys, time
 print(socket.create_server(("", 0)).getsockname()[1])
 server = socket.create_server(("", 8000))
@@ -46,7 +46,7 @@ while True:
 
   /// Node 0 dials once, after `first`, and then only listens. Node 1 starts slowly, and sends it each write.
   std::string subscriber(const std::string& first) const {
-    folder_.write("feed.py", R"(
+    directory_.write("feed.py", R"(
 import select, sys, time
 from _socket import *
 door, link = socket(), socket()
@@ -128,7 +128,7 @@ TEST_F(Findings, ANodeThatWaitsForEverIsNamed_AndMachinesChooseDifferentFreePort
 
   std::set<std::string> ports;
   for (const char* const log : {"logs/n0.log", "logs/n1.log"})
-    ports.emplace(scenario::Pattern(R"(\b([3-6]\d{4})\n)").all_in(text_of(folder_.path(log))).at(0));
+    ports.emplace(scenario::Pattern(R"(\b([3-6]\d{4})\n)").all_in(text_of(directory_.path(log))).at(0));
   EXPECT_EQ(ports.size(), 2U);
 }
 
@@ -143,15 +143,15 @@ TEST_F(Findings, ACommandThatFailsOnlyDuringAFaultIsNoWarning) {
 TEST_F(Findings, AWarningIsSavedForOneRun_AndGitIgnoresIt) {
   const std::string described = server("", kMembers + std::string("leave = { run = 'true' }\n"));
   ASSERT_EQ(command("try", described, {"--only", "leave"}).exit_code, 0);
-  EXPECT_THAT(text_of(folder_.path("hearsay-warnings/.gitignore")), HasSubstr("*\n"));
+  EXPECT_THAT(text_of(directory_.path("hearsay-warnings/.gitignore")), HasSubstr("*\n"));
   EXPECT_THAT(
-      hearsay({"run", "hearsay-warnings/overdue.toml", "--json", "-"}, {.folder = folder_.path("")}).out,
+      hearsay({"run", "hearsay-warnings/overdue.toml", "--json", "-"}, {.directory = directory_.path("")}).out,
       HasSubstr("still ran"));
 
-  folder_.write("hearsay-warnings/overdue.toml", "# mine");
+  directory_.write("hearsay-warnings/overdue.toml", "# mine");
   ASSERT_EQ(command("try", described, {"--only", "calm"}).exit_code, 0);
-  EXPECT_EQ(text_of(folder_.path("hearsay-warnings/overdue.toml")), "# mine");
-  EXPECT_EQ(text_of(folder_.path("hearsay-warnings/.gitignore")), "*\n");
+  EXPECT_EQ(text_of(directory_.path("hearsay-warnings/overdue.toml")), "# mine");
+  EXPECT_EQ(text_of(directory_.path("hearsay-warnings/.gitignore")), "*\n");
 }
 
 TEST_F(Findings, ASignatureHasNoSecret_AndStillMatchesItsKnownEntry) {

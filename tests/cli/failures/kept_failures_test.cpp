@@ -33,7 +33,7 @@ class KeptFailures : public ::testing::TestWithParam<int> {
   using Words = std::vector<std::string>;
 
   KeptFailures() {
-    folder_.write("node.py", R"(import signal, sys, time
+    directory_.write("node.py", R"(import signal, sys, time
 signal.signal(signal.SIGTERM, lambda *_: sys.exit(print("BUG at the stop")))
 print("up")
 while True:
@@ -42,7 +42,7 @@ while True:
     late = time.monotonic() - began - 2
     if late > 1: print("BUG after a long pause" if late > 25 else "BUG after a short pause")
 )");
-    folder_.write("it.toml", R"(cluster.nodes = 1
+    directory_.write("it.toml", R"(cluster.nodes = 1
 [nodes]
 command = "python3 -S node.py"
 port = 1
@@ -52,13 +52,13 @@ members = { log = '^up (\S+)', gone = '^down (\S+)' }
 )");
   }
 
-  Surroundings place() const { return {.environment = {"COLUMNS=400"}, .folder = folder_.path("")}; }
+  Surroundings place() const { return {.environment = {"COLUMNS=400"}, .directory = directory_.path("")}; }
   Ended here(const Words& words) const { return hearsay(words, place()); }
   Json json_of(Words words) const {
     words.insert(words.begin() + 1, {"--json", "-"});
     return Json::parse(here(words).out);
   }
-  std::string file(const std::string& name) const { return text_of(folder_.path(name)); }
+  std::string file(const std::string& name) const { return text_of(directory_.path(name)); }
   Json search() const { return json_of({"try", "--runs", "12", "--keep-going", "it.toml"}); }
 
   /// The forbidden lines that a text quotes.
@@ -78,7 +78,7 @@ members = { log = '^up (\S+)', gone = '^down (\S+)' }
     return here(words);
   }
 
-  Folder folder_;
+  Folder directory_;
 };
 
 TEST_P(KeptFailures, RepeatFromTheDiskAfterASignalAtAnyMoment) {
@@ -88,8 +88,8 @@ TEST_P(KeptFailures, RepeatFromTheDiskAfterASignalAtAnyMoment) {
     const std::string after = Words{"✗", "smallest run", "after a long", "after a short"}[random() % 4];
     const std::chrono::microseconds delay(random() % (1U << (random() % 19)));
     SCOPED_TRACE(fmt::format("signal {}, {} us after {}", signal, delay.count(), after));
-    std::filesystem::remove(folder_.path("part.json"));
-    std::filesystem::remove(folder_.path("all.json"));
+    std::filesystem::remove(directory_.path("part.json"));
+    std::filesystem::remove(directory_.path("all.json"));
 
     Process trying(
         {"try", "--for=1h", "--keep-going", "--keep=kept", "--shard=1/1", "--store=part.json", "it.toml"},
@@ -102,7 +102,7 @@ TEST_P(KeptFailures, RepeatFromTheDiskAfterASignalAtAnyMoment) {
     ASSERT_FALSE(printed.empty());
 
     std::string from_folders;
-    for (const auto& entry : std::filesystem::recursive_directory_iterator(folder_.path("kept")))
+    for (const auto& entry : std::filesystem::recursive_directory_iterator(directory_.path("kept")))
       if (entry.path().filename() == "scenario.toml") from_folders += here({"run", entry.path()}).out;
     EXPECT_THAT(bugs_in(from_folders), IsSupersetOf(printed));
 
@@ -132,17 +132,17 @@ TEST_F(KeptFailures, OnlyANewSearchReplacesTheNumberedSubfolders) {
   EXPECT_EQ(here({"run", "hearsay-failure/scenario.toml", "--keep", "hearsay-failure"}).exit_code, 1);
   EXPECT_EQ(bugs_in(file("hearsay-failure/2/report.md")), bugs_in(second));
 
-  std::filesystem::copy(folder_.path("hearsay-failure/2"), folder_.path("hearsay-failure/saved"));
-  folder_.write("once.toml", "extends = 'it.toml'\nnodes.forbid = '^up'\n");
+  std::filesystem::copy(directory_.path("hearsay-failure/2"), directory_.path("hearsay-failure/saved"));
+  directory_.write("once.toml", "extends = 'it.toml'\nnodes.forbid = '^up'\n");
   EXPECT_EQ(here({"try", "--runs", "0", "once.toml"}).exit_code, 1);
-  EXPECT_FALSE(std::filesystem::exists(folder_.path("hearsay-failure/2")));
+  EXPECT_FALSE(std::filesystem::exists(directory_.path("hearsay-failure/2")));
   EXPECT_EQ(bugs_in(file("hearsay-failure/saved/report.md")), bugs_in(second));
 }
 
 TEST_F(KeptFailures, AUsersFileCostsNone) {
-  std::filesystem::create_directories(folder_.path("hearsay-failure/3"));
-  folder_.write("hearsay-failure/2", "a file");
-  folder_.write("hearsay-failure/3/scenario.toml", "mine");
+  std::filesystem::create_directories(directory_.path("hearsay-failure/3"));
+  directory_.write("hearsay-failure/2", "a file");
+  directory_.write("hearsay-failure/3/scenario.toml", "mine");
   const Json failures = search()["failures"];
   ASSERT_GE(failures.size(), 2U);
   EXPECT_EQ(failures[1]["folder"], "hearsay-failure/3");
@@ -157,7 +157,7 @@ TEST_F(KeptFailures, KeepTheirScenarioIfThereIsNoRoomForTheRest) {
   const Ended ended = hearsay({"try", "--runs", "0", "it.toml"}, small);
   EXPECT_EQ(ended.exit_code, 1);
   EXPECT_THAT(ended.err, HasSubstr("hearsay-failure has only the scenario"));
-  EXPECT_FALSE(std::filesystem::exists(folder_.path("hearsay-failure/n0.log")));
+  EXPECT_FALSE(std::filesystem::exists(directory_.path("hearsay-failure/n0.log")));
   EXPECT_EQ(here({"run", "hearsay-failure/scenario.toml"}).exit_code, 1);
 }
 

@@ -65,7 +65,7 @@ fault = [{ kind = "power-off", nodes = 1, at = "2s", restart_after = "1s" }])",
 }
 
 TEST_F(OwnError, NoOutputReplacesAModuleOfTheProgram) {
-  folder_.write("module.py", "x = 1\n");
+  directory_.write("module.py", "x = 1\n");
   EXPECT_EQ(run("none", "", {"--json=module.py"}).exit_code, 64);
   EXPECT_EQ(file("module.py"), "x = 1\n");
 }
@@ -73,7 +73,7 @@ TEST_F(OwnError, NoOutputReplacesAModuleOfTheProgram) {
 TEST_F(OwnError, AKeptRunSaysIfAVariableOfItsNodesDiffers) {
   ASSERT_EQ(run("none", "", {"--keep=kept"}).exit_code, 0);
   const auto notice_with = [this](const std::string& variable) {
-    return hearsay({"run", "kept/scenario.toml"}, {.environment = {variable}, .folder = folder_.path("")})
+    return hearsay({"run", "kept/scenario.toml"}, {.environment = {variable}, .directory = directory_.path("")})
         .err;
   };
   EXPECT_THAT(notice_with("PYTHONPATH=/other"), HasSubstr("differs from that of the kept run"));
@@ -84,7 +84,7 @@ TEST_F(OwnError, KeepSavesTheLogsOfAClusterThatDeliversNothing) {
   const Ended ended = run("shy", "", {"--keep=kept"});
   EXPECT_EQ(ended.exit_code, 69);
   EXPECT_THAT(ended.err, HasSubstr("run.age"));
-  EXPECT_TRUE(std::filesystem::exists(folder_.path("kept/n0.log")));
+  EXPECT_TRUE(std::filesystem::exists(directory_.path("kept/n0.log")));
   EXPECT_THAT(file("kept/error.txt"), HasSubstr("nothing was delivered"));
   describe("none", "nodes.read = { log = '^never ([0-9]+)' }");
   EXPECT_EQ(here({"try", "--keep=tried", "it.toml"}).exit_code, 69);
@@ -120,7 +120,7 @@ read = false
 
 TEST_F(OwnError, TryDoesNotShrinkToAClusterThatCannotPass) {
   describe("none");
-  folder_.write("base.toml", R"(cluster.nodes = 3
+  directory_.write("base.toml", R"(cluster.nodes = 3
 [nodes]
 command = "python3 it.py none {address} {port} {peer}"
 port = 7000
@@ -176,7 +176,7 @@ TEST_F(OwnError, MessagesHaveTheNameOfAHighPort) {
 
 TEST_F(OwnError, TheErrorOfAnOldBuildHasNoEscapes) {
   describe("none");
-  folder_.write("old.py", "print('unknown argument')\nprint('usage: old')\nraise SystemExit(2)");
+  directory_.write("old.py", "print('unknown argument')\nprint('usage: old')\nraise SystemExit(2)");
   const Ended ended = here({"compare", "it.toml", "--against=old.py", "--repeat=1"});
   EXPECT_THAT(ended.out + ended.err, AllOf(HasSubstr("unknown argument"), Not(HasSubstr("\\n"))));
 }

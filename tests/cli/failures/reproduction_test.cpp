@@ -30,9 +30,9 @@ TEST_F(FoundFailures, TwoCommandsGiveANodeTheSameSeeds) {
       "due or print(posix.getppid(), posix.kill(posix.getppid(), 0), posix.sysconf('SC_AVPHYS_PAGES'), "
       "open('/proc/sys/kernel/random/uuid').read())");
   for (const std::string name : {"one", "two"}) EXPECT_EQ(command("run", it, {"--keep", name}).exit_code, 0);
-  EXPECT_THAT(text_of(folder_.path("one/n0.log")),
+  EXPECT_THAT(text_of(directory_.path("one/n0.log")),
               ContainsRegex("[0-9a-f]{8}-.{4}-4.{3}-[89ab].{3}-[0-9a-f]{12}"));
-  EXPECT_EQ(text_of(folder_.path("one/n0.log")), text_of(folder_.path("two/n0.log")));
+  EXPECT_EQ(text_of(directory_.path("one/n0.log")), text_of(directory_.path("two/n0.log")));
 }
 
 TEST_F(FoundFailures, ADifferenceDeepInAMessageIsShown) {
@@ -47,14 +47,14 @@ TEST_F(FoundFailures, AReplayThatPassesIsNamed) {
   const std::string it =
       pair("if back and not posix.access('seen', 0): posix.mkdir('seen'); print('BUG once')", kShared);
   EXPECT_THAT(command("try", it, {"--only=partition"}).out, HasSubstr("did not show this failure"));
-  EXPECT_THAT(text_of(folder_.path("hearsay-failure/report.md")),
+  EXPECT_THAT(text_of(directory_.path("hearsay-failure/report.md")),
               AllOf(HasSubstr("did not show this failure"), HasSubstr("BUG once")));
 }
 
 TEST_F(FoundFailures, AReportAcceptsAllThatItShows) {
   const std::string it = pair("if back: status = '-'", kInvariants);
   EXPECT_EQ(command("try", it, {"--only=partition"}).exit_code, 1);
-  const std::string report = text_of(folder_.path("hearsay-failure/report.md"));
+  const std::string report = text_of(directory_.path("hearsay-failure/report.md"));
   std::string entries;
   for (auto at = report.find("[[known]]\n"); at != std::string::npos; at = report.find("[[known]]\n", at + 1))
     entries += report.substr(at, report.find("```", at) - at);
@@ -64,7 +64,7 @@ TEST_F(FoundFailures, AReportAcceptsAllThatItShows) {
 TEST_F(FoundFailures, ShrinkKeepsTheSavedSignature) {
   const std::string it = pair("if not due or back == now: print('BUG', 'late' if back else 'early')", kCut);
   EXPECT_THAT(command("shrink", it).out, Not(HasSubstr("partition")));
-  folder_.write("it.signature", "forbidden-line: BUG late\n");
+  directory_.write("it.signature", "forbidden-line: BUG late\n");
   EXPECT_THAT(command("shrink", it).out, HasSubstr("kind = \"partition\""));
 }
 
@@ -74,8 +74,8 @@ TEST_F(FoundFailures, AnInterruptedShrinkPrintsItsBestRun) {
       "    if not due and posix.access('ran', 0) and not posix.access('again', 0): "
       "posix.mkdir('again'); all(iter(lambda: 1, 0))",
       std::string(kShared) + kCut);
-  Process shrink({"shrink", folder_.write("it.toml", it)}, {.folder = folder_.path("")});
-  ASSERT_TRUE(testing::wait_until([&] { return std::filesystem::exists(folder_.path("again")); }));
+  Process shrink({"shrink", directory_.write("it.toml", it)}, {.directory = directory_.path("")});
+  ASSERT_TRUE(testing::wait_until([&] { return std::filesystem::exists(directory_.path("again")); }));
   shrink.signal(SIGTERM);
   const Ended ended = shrink.wait();
   EXPECT_EQ(ended.exit_code, 130);
@@ -190,10 +190,10 @@ TEST_F(FoundFailures, TheSendBufferReadsAsOnLinux) {
 }
 
 TEST_F(FoundFailures, InitShowsACrash) {
-  folder_.write(
+  directory_.write(
       "falls.py",
       "import _socket\nit = _socket.socket(); it.bind(('', 7000)); it.listen()\nraise KeyError('colour')");
-  EXPECT_THAT(hearsay({"init", "--node", "python3 -S falls.py"}, {.folder = folder_.path("")}).out,
+  EXPECT_THAT(hearsay({"init", "--node", "python3 -S falls.py"}, {.directory = directory_.path("")}).out,
               HasSubstr("KeyError: 'colour'"));
 }
 

@@ -15,7 +15,7 @@ class WhatTryHandsOver : public SingleRuns {
  protected:
   /// One machine that logs a forbidden line after each pause of more than 7 s. `more` continues [nodes].
   std::string sleeper(const std::string& more = "") const {
-    folder_.write("node.sh", R"sh(echo up "$@"
+    directory_.write("node.sh", R"sh(echo up "$@"
 while before=$(date +%s); sleep 4; do test $(($(date +%s) - before)) -le 11 || echo ERROR overslept; done
 )sh");
     return "cluster.nodes = 1\n[nodes]\nport = 1\nready = { log = '^up' }\ncommand = 'sh node.sh'\n"
@@ -25,7 +25,7 @@ while before=$(date +%s); sleep 4; do test $(($(date +%s) - before)) -le 11 || e
 
   /// Runs a command that Hearsay has printed, and returns its JSON.
   Json json_after(const std::string& printed) const {
-    const std::string line = "cd " + folder_.path("") + " && { " + printed + "; } >again.json 2>again.err";
+    const std::string line = "cd " + directory_.path("") + " && { " + printed + "; } >again.json 2>again.err";
     EXPECT_NE(std::system(line.c_str()), -1);  // NOLINT(bugprone-command-processor,concurrency-mt-unsafe)
     EXPECT_TRUE(Json::accept(file("again.json"))) << printed << '\n' << file("again.err");
     return Json::parse(file("again.json"));
@@ -36,7 +36,7 @@ using SlowHandOver = WhatTryHandsOver;
 
 TEST_F(SlowHandOver, ACommandThatRepeatsTheRunOfItsStoryAndAReportWithItsThresholds) {
   const std::string description = sleeper();
-  folder_.write("try.toml", description);
+  directory_.write("try.toml", description);
   const Json failure =
       Json::parse(here({"try", "--only=frozen node", "--json=-", "try.toml"}).out).at("failure");
 
@@ -55,7 +55,7 @@ TEST_F(SlowHandOver, ACommandThatRepeatsTheRunOfItsStoryAndAReportWithItsThresho
 }
 
 TEST_F(SlowHandOver, ACommandThatRepeatsASearchByTheClockWithoutTheClock) {
-  folder_.write("it.toml",
+  directory_.write("it.toml",
                 sleeper("[search]\nwithout = ['pause', 'stall', 'skew', 'drop', 'reset', 'duplicate']\n"));
   const Ended tried = here({"try", "--for=1ms", "--json=first.json", "it.toml"});
   std::smatch runs;
@@ -73,15 +73,15 @@ TEST_F(WhatTryHandsOver, TheExpectationsThatItLeavesOut) {
 }
 
 TEST_F(WhatTryHandsOver, ASettingToTheDescriptionAndLaterWordsToTheServer) {
-  folder_.write("it.toml", sleeper());
+  directory_.write("it.toml", sleeper());
   const Ended tried =
       here({"try", "--only=calm", "--set", "nodes.forbid=^up .*", "--json=-", "it.toml", "--loud"});
   EXPECT_EQ(Json::parse(tried.out)["failure"]["signature"], "forbidden-line: up --loud");
 }
 
 TEST_F(WhatTryHandsOver, AReportWithTheRequestOfTheGroupThatBrokeAnInvariant) {
-  folder_.write("of-all", "true");
-  folder_.write("of-group", "false");
+  directory_.write("of-all", "true");
+  directory_.write("of-group", "false");
   const Ended ran =
       command("run",
               "run.length = '1s'\n" +

@@ -108,8 +108,8 @@ TEST_F(StoryOfAFailure, SplitsALongLineOfALog) {
 // Nodes log the messages that they get. The fault drops all between nodes; without it, or with fewer nodes,
 // the logs would differ.
 TEST(LogsOfNodes, AreThoseOfTheRunAsItIs) {
-  const Folder folder;
-  folder.write("node.py", R"(
+  const Folder directory;
+  directory.write("node.py", R"(
 import json, sys
 have = []
 def say(to, **body): print(json.dumps({"src": got["dest"], "dest": to, "body": body}), flush=True)
@@ -123,14 +123,14 @@ for line in sys.stdin:
     if kind == "broadcast": [say(peer, type="tell", message=body["message"]) for peer in peers]
     if kind != "tell": say(got["src"], type=kind + "_ok", in_reply_to=body["msg_id"], messages=have)
 )");
-  folder.write("it.toml", R"(
+  directory.write("it.toml", R"(
 cluster.nodes = 3
 publish = { versions = 4, interval = "20ms", deadline = "1s" }
 nodes = { command = "python3 -S node.py", logs = "logs" }
 fault = [{ name = "cut", kind = "drop", probability = 1 }])");
   const auto log_after = [&](const std::vector<std::string>& words) {
-    Process(words, {.folder = folder.path("")}).wait();
-    return text_of(folder.path("logs/n0.log"));
+    Process(words, {.directory = directory.path("")}).wait();
+    return text_of(directory.path("logs/n0.log"));
   };
   const std::string log = log_after({"run", "it.toml"});
   EXPECT_THAT(log, HasSubstr("init ['n0', 'n1', 'n2']"));

@@ -11,7 +11,7 @@ using ::testing::HasSubstr;
 using ToldRuns = LoneServer;
 
 TEST_F(ToldRuns, TheTimelineOfAMapNamesItsKey) {
-  folder_.write("it.toml", R"(extends = "lone.toml"
+  directory_.write("it.toml", R"(extends = "lone.toml"
 cluster.nodes = 2
 publish = { versions = 1, keys = 1 }
 [nodes]
@@ -23,7 +23,7 @@ read = { run = "cat {dir}/map; true", match = 'k(\d+)=(\d+)', every = "1s" }
 }
 
 TEST_F(ToldRuns, ALongTimelineTellsKillsFromAJoin) {
-  folder_.write("it.toml", R"(extends = "lone.toml"
+  directory_.write("it.toml", R"(extends = "lone.toml"
 fault = [{ kind = "join", nodes = 2, at = "1s" },
          { kind = "kill", nodes = 2, at = "5s", every = "4s", limit = 9, restart_after = "2s" }]
 nodes.invariants.starts = { run = "test $(wc -l <{dir}/starts) -lt 10" }
@@ -33,7 +33,7 @@ nodes.command = "echo >>{dir}/starts; exec sh lone.sh"
 }
 
 TEST_F(ToldRuns, ASearchMayHaveOnlyJoins) {
-  folder_.write("it.toml", R"(extends = "lone.toml"
+  directory_.write("it.toml", R"(extends = "lone.toml"
 search.without = ["action", "burst", "churn", "corrupt", "delay", "dns", "drop", "duplicate", "hold", "kill",
   "partition", "pause", "power-off", "reorder", "reset", "settle", "skew", "slow", "stale", "stall", "stop",
   "throttle", "upgrade"]
@@ -43,7 +43,7 @@ search.without = ["action", "burst", "churn", "corrupt", "delay", "dns", "drop",
 }
 
 TEST_F(ToldRuns, ShrinkKeepsThePhaseOfARate) {
-  folder_.write("it.toml", R"(world = "sim"
+  directory_.write("it.toml", R"(world = "sim"
 cluster.nodes = 8
 gossip = { fanout = 5, rounds = 4, interval = "100ms" }
 publish = { versions = 40, interval = "1s", deadline = "900ms" }
@@ -56,7 +56,7 @@ expect = [{ that = "commit_rate >= 99%", during = "wifi" }]
 }
 
 TEST_F(ToldRuns, AReportMasksASecretBeforeItCutsALine) {
-  folder_.write("lone.sh",
+  directory_.write("lone.sh",
                 "printf 'up n%s\\n' 0 1 2; sleep 2; printf '%0290d%s\\n' 0 $API_TOKEN; echo end; exit 3\n");
   here({"run", "lone.toml", "--repeat=1", "--keep=k", "--set=nodes.env.API_TOKEN=Tr0ub4dor-3z",
         "--set=run.length=3s"});

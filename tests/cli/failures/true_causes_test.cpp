@@ -22,7 +22,7 @@ class ToldCauses : public WithCatalogues {
   /// Each of two nodes has one thread for each port, and no read has a timeout. The caller "asks" sends
   /// requests to port 8001 of its peer. The caller "dawdles" connects to port 8000, and sends a second later.
   std::string without_timeouts(const std::string& caller) const {
-    folder_.write("blocks.py", R"(import _thread, socket, sys, time
+    directory_.write("blocks.py", R"(import _thread, socket, sys, time
 have = set()
 def serve(port):
     door = socket.create_server(("", port))
@@ -75,7 +75,7 @@ TEST_F(SlowToldCauses, AListenerThatReadsFromADeadPeerIsNamed_AndItsWriteIsNotBl
 }
 
 TEST_F(ToldCauses, NoStallCutsTheReportOfARace) {
-  folder_.write("races.py", R"(import os, sys, time
+  directory_.write("races.py", R"(import os, sys, time
 lines = open(sys.argv[1], "rb").readlines()
 print("up")
 time.sleep(1)
@@ -118,11 +118,11 @@ TEST_F(SlowToldCauses, AReportHasTheTimesOfTheSavedRunThoughItsFirstRoundFails) 
               {"--keep=kept"});
   ASSERT_EQ(result["verdict"], "fail");
   const scenario::Pattern times(R"(\b\d+\.\d+s)");
-  const std::string report = text_of(folder_.path("kept/report.md"));
+  const std::string report = text_of(directory_.path("kept/report.md"));
   const std::string failure = findings_of(result, "mistaken").at(0)["text"];
   ASSERT_FALSE(times.all_in(failure).empty());
   for (const std::string_view time : times.all_in(failure)) EXPECT_THAT(report, HasSubstr(std::string(time)));
-  EXPECT_EQ(nlohmann::json::parse(text_of(folder_.path("kept/result.json")))["trace_digest"],
+  EXPECT_EQ(nlohmann::json::parse(text_of(directory_.path("kept/result.json")))["trace_digest"],
             result["trace_digest"]);
 }
 

@@ -72,23 +72,23 @@ TEST_F(Described, OnlyTheFirstStartOfTheFirstNodeFounds) {
   const Ended ran =
       play(description + fault("restart", "kill", "nodes = 0\nat = '1s'\nrestart_after = '1s'"));
   EXPECT_EQ(ran.exit_code, 0) << ran.out << ran.err;
-  EXPECT_THAT(text_of(folder_.path("kept/n0.log")), ::testing::ContainsRegex("it founds(.|\n)*it joins n0"));
-  EXPECT_THAT(text_of(folder_.path("kept/n1.log")), Not(HasSubstr("founds")));
+  EXPECT_THAT(text_of(directory_.path("kept/n0.log")), ::testing::ContainsRegex("it founds(.|\n)*it joins n0"));
+  EXPECT_THAT(text_of(directory_.path("kept/n1.log")), Not(HasSubstr("founds")));
 }
 
 TEST_F(Described, InitTakesMembersFromTheLogsAndTriesThem) {
   const Ended drafted =
       hearsay({"init", "--node",
                "python3 -S " HEARSAY_SOURCE_DIR "/tests/programs/server.py {address} {peers}", "draft.toml"},
-              {.environment = {"COLUMNS=1000"}, .folder = folder_.path("")});
+              {.environment = {"COLUMNS=1000"}, .directory = directory_.path("")});
   EXPECT_THAT(drafted.out, HasSubstr("\"members\" works"));
-  EXPECT_THAT(text_of(folder_.path("draft.toml")),
+  EXPECT_THAT(text_of(directory_.path("draft.toml")),
               HasSubstr("\nmembers = { log = '(\\S+) is alive', gone = '(\\S+) is dead' }"));
-  EXPECT_EQ(hearsay({"run", "draft.toml", "--repeat", "1"}, {.folder = folder_.path("")}).exit_code, 0);
+  EXPECT_EQ(hearsay({"run", "draft.toml", "--repeat", "1"}, {.directory = directory_.path("")}).exit_code, 0);
 }
 
 TEST_F(Described, InitSaysThatAProgramWhichEndsAtOnceMayBeAServer) {
-  const std::string script = folder_.write("daemon.sh", "echo the option --data is required; exit 3\n");
+  const std::string script = directory_.write("daemon.sh", "echo the option --data is required; exit 3\n");
   EXPECT_THAT(hearsay({"init", "--node", "sh " + script, "-"}, {.environment = {"COLUMNS=1000"}}).err,
               AllOf(HasSubstr("If it is a server"), HasSubstr("--data is required")));
 }

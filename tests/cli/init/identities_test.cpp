@@ -39,7 +39,7 @@ class Identities : public WithServers {
   }
 
   std::string draft_for(const std::string& quirks) const {
-    return hearsay({"init", "--node", json_server(quirks), "-"}, {.folder = folder_.path("")}).out;
+    return hearsay({"init", "--node", json_server(quirks), "-"}, {.directory = directory_.path("")}).out;
   }
 };
 
@@ -49,7 +49,7 @@ TEST_F(Identities, TheEndOfAnEarlierLifeIsNoDeath) {
 
 TEST_F(Identities, AnEarlierLifeThatStaysAliveFailsAndTheReportHasNoToken) {
   EXPECT_EQ(restarted(described("haunted")).exit_code, 1);
-  EXPECT_THAT(text_of(folder_.path("kept/report.md")),
+  EXPECT_THAT(text_of(directory_.path("kept/report.md")),
               AllOf(HasSubstr("--token=***"), Not(HasSubstr("sesame"))));
 }
 

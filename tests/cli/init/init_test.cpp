@@ -16,9 +16,9 @@ using ::testing::Not;
 using InitWith = LoneServer;
 
 TEST_F(InitWith, KeepsTheLinksInAPath) {
-  std::filesystem::create_directories(folder_.path("builds/1"));
-  std::filesystem::create_directory_symlink("builds/1", folder_.path("result"));
-  folder_.write("result/it.toml", file("lone.toml"));
+  std::filesystem::create_directories(directory_.path("builds/1"));
+  std::filesystem::create_directory_symlink("builds/1", directory_.path("result"));
+  directory_.write("result/it.toml", file("lone.toml"));
   here({"init", "--node=./result/it.toml", "--with=calm", "calm.toml"});
   EXPECT_THAT(file("calm.toml"), HasSubstr("extends = \"result/it.toml\""));
   here({"init", "--node=lone.toml", "--with=calm", "result/calm.toml"});
@@ -26,22 +26,22 @@ TEST_F(InitWith, KeepsTheLinksInAPath) {
 }
 
 TEST_F(InitWith, KeepsTheAbsolutePathOfAProgram) {
-  EXPECT_EQ(line_of_extends("/bin/sh", folder_.path("calm.toml")), "extends = \"/bin/sh\"\n");
+  EXPECT_EQ(line_of_extends("/bin/sh", directory_.path("calm.toml")), "extends = \"/bin/sh\"\n");
 }
 
 TEST_F(InitWith, PipesATestThatRunsAnywhere) {
   const std::string test = here({"init", "--node=lone.toml", "--with=calm", "-"}).out;
-  EXPECT_THAT(test, Not(HasSubstr(folder_.path(""))));
+  EXPECT_THAT(test, Not(HasSubstr(directory_.path(""))));
   EXPECT_EQ(here({"run", Folder().write("calm.toml", test), "--dry-run"}).exit_code, 0);
 }
 
 TEST_F(InitWith, StandardWritesAllFilesOrNone) {
   // The node takes the name of a later file, so that one cannot be written.
-  folder_.write("lone.sh", "mkdir -p suite/aged-restart.toml\n" + file("lone.sh"));
-  folder_.write("lone.toml", file("lone.toml") + "shared = '.'\n");
+  directory_.write("lone.sh", "mkdir -p suite/aged-restart.toml\n" + file("lone.sh"));
+  directory_.write("lone.toml", file("lone.toml") + "shared = '.'\n");
   EXPECT_THAT(here({"init", "--node=lone.toml", "--nodes=3", "--with=standard", "suite"}).err,
               HasSubstr("aged-restart.toml: cannot be created"));
-  EXPECT_EQ(std::distance(std::filesystem::directory_iterator(folder_.path("suite")), {}), 1);
+  EXPECT_EQ(std::distance(std::filesystem::directory_iterator(directory_.path("suite")), {}), 1);
 }
 
 }  // namespace

@@ -93,9 +93,9 @@ TEST_F(Recognition, FindsThePortAndThePasswordOfEachNode_AndFaultsAimAtThoseNode
 }
 
 TEST_F(Recognition, SavesThePasswordOfAMountedFileAsAReference) {
-  const cli::Folder folder;
+  const cli::Folder directory;
   keys_ = "command: serve, volumes: ['" +
-          folder.write("it.conf", "# requirepass other\nrequirepass plum-and-pear\n") + ":/it.conf']";
+          directory.write("it.conf", "# requirepass other\nrequirepass plum-and-pear\n") + ":/it.conf']";
   answers_ = [](const Scenario& run, NodeId node, const RequestSpec&) {
     return on(run, node).login.has_value();
   };
@@ -239,8 +239,8 @@ TEST_F(Recognition, AsksOnlyTheNodesOfNatsThatHaveMonitoring) {
 }
 
 TEST_F(Recognition, TakesTheDateAndTheSubnetOfTheProject_ButNotForATestOfRelease07) {
-  const cli::Folder folder;
-  const std::string file = folder.write("cert", "");
+  const cli::Folder directory;
+  const std::string file = directory.write("cert", "");
   const utimbuf issued = {1'800'000'001, 1'800'000'001};
   ASSERT_EQ(utime(file.c_str(), &issued), 0);
   keys_ = "volumes: ['" + file + ":/cert']";

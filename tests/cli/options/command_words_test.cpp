@@ -17,7 +17,7 @@ using ::testing::HasSubstr;
 class CommandWords : public LoneServer {
  protected:
   CommandWords() {
-    folder_.write("five.toml", R"(seed = 5
+    directory_.write("five.toml", R"(seed = 5
 cluster.nodes = 5
 gossip = { protocol = "push", fanout = 3, interval = "50ms" }
 publish = { versions = 10, interval = "20ms" }
@@ -41,7 +41,7 @@ TEST_F(CommandWords, NoCommandTakesASeedThatAFileCannotHold) {
     EXPECT_EQ(ended.exit_code, 64) << command.front();
     EXPECT_THAT(ended.err, HasSubstr("--seed: ")) << command.front();
   }
-  EXPECT_FALSE(std::filesystem::exists(folder_.path("new.toml")));
+  EXPECT_FALSE(std::filesystem::exists(directory_.path("new.toml")));
 }
 
 TEST_F(CommandWords, SeedOneOverridesTheScenarioOfASuite) {
@@ -50,8 +50,8 @@ TEST_F(CommandWords, SeedOneOverridesTheScenarioOfASuite) {
 }
 
 TEST_F(CommandWords, AnEscapedQuoteDoesNotHideTheProgram) {
-  folder_.write("old.sh", file("lone.sh"));
-  folder_.write("it.toml", R"(extends = 'lone.toml'
+  directory_.write("old.sh", file("lone.sh"));
+  directory_.write("it.toml", R"(extends = 'lone.toml'
 nodes.command = 'GREETING="say \"a b\"" sh lone.sh {name}'
 )");
   const Ended ended = here({"check", "it.toml", "--against=old.sh", "--dry-run"});

@@ -21,7 +21,7 @@ using Json = nlohmann::json;
 class OldCommands : public ::testing::Test {
  protected:
   Ended here(const std::vector<std::string>& words) const {
-    return hearsay(words, {.folder = folder_.path(".")});
+    return hearsay(words, {.directory = directory_.path(".")});
   }
 
   Json json_of(std::vector<std::string> words) const {
@@ -33,8 +33,8 @@ class OldCommands : public ::testing::Test {
   static constexpr const char* kRate =
       "world = 'sim'\ncluster.nodes = 10\n[[expect]]\nthat = 'commit_rate >= 90%'\n";
 
-  Folder folder_;
-  std::string file_ = folder_.write("it.toml", kRate);
+  Folder directory_;
+  std::string file_ = directory_.write("it.toml", kRate);
 };
 
 TEST_F(OldCommands, RetiredOptionsAreUnknown) {
@@ -56,7 +56,7 @@ TEST_F(OldCommands, RetiredOptionsAreUnknown) {
 
 TEST_F(OldCommands, RetiredKeysAreUnknown) {
   for (const std::string key : {"confidence", "indifference"}) {
-    const Ended ended = here({"run", folder_.write("old.toml", kRate + key + " = 0.8\n")});
+    const Ended ended = here({"run", directory_.write("old.toml", kRate + key + " = 0.8\n")});
     EXPECT_EQ(ended.exit_code, 64);
     EXPECT_THAT(ended.err, HasSubstr("unknown key \"" + key + '"'));
   }
@@ -70,7 +70,7 @@ TEST_F(OldCommands, RepeatAutoAddsRunsUntilTheRateIsSure) {
 }
 
 TEST_F(OldCommands, RepeatAutoAddsRunsInRealTimeToo) {
-  const std::string live = folder_.write("live.toml", quick("[[expect]]\nthat = 'commit_rate >= 80%'\n"));
+  const std::string live = directory_.write("live.toml", quick("[[expect]]\nthat = 'commit_rate >= 80%'\n"));
   const Json result = json_of({"run", live, "--repeat", "auto"});
   EXPECT_EQ(result["world"], "live");
   EXPECT_GT(result["runs"], 1);
@@ -78,7 +78,7 @@ TEST_F(OldCommands, RepeatAutoAddsRunsInRealTimeToo) {
 
 // The other hearsay is this one with another gossip interval, which it gets after all other settings.
 TEST_F(OldCommands, AModelIsCheckedAgainstAnotherHearsay) {
-  const std::string faster = folder_.write(
+  const std::string faster = directory_.write(
       "faster",
       "#!/bin/sh\n[ $1 = check ] && set -- \"$@\" --set gossip.interval=100ms\nexec " HEARSAY_PROGRAM
       " \"$@\"\n");
@@ -100,7 +100,7 @@ TEST_F(OldCommands, AModelIsCheckedAgainstAnotherHearsay) {
 
 TEST_F(OldCommands, WhatTheOtherHearsayRefusesIsShown) {
   const std::string other =
-      folder_.write("other", "#!/bin/sh\n[ $1 = check ] && echo unknown key && exit 64\necho hearsay 0.0\n");
+      directory_.write("other", "#!/bin/sh\n[ $1 = check ] && echo unknown key && exit 64\necho hearsay 0.0\n");
   std::filesystem::permissions(other, std::filesystem::perms::owner_all);
   const Ended ended = here({"check", file_, "--against", other});
   EXPECT_EQ(ended.exit_code, 64);

@@ -93,16 +93,16 @@ TEST(Promises, ScenarioKeys) {
 }
 
 TEST(Promises, JsonKeys) {
-  const Folder folder;
+  const Folder directory;
   for (const char* name : {"wiped.toml", "short.toml", "program.toml", "wiped-2.json", "store-4.db"})
-    folder.write(name, text_of(std::string(kReleased) + name));
+    directory.write(name, text_of(std::string(kReleased) + name));
   const Json outputs = promised("json");
   for (const auto& output : outputs.items()) {
     std::vector<std::string> words = words_in(output.key());
     if (words[1] == "program.toml")
       words.insert(words.end(),
                    {"--set", "nodes.command=python3 " HEARSAY_SOURCE_DIR "/examples/flawed.py selfish"});
-    const Ended ended = hearsay(words, {.folder = folder.path(".")});
+    const Ended ended = hearsay(words, {.directory = directory.path(".")});
     EXPECT_THAT(key_paths(ended.out), IsSupersetOf(words_in(output.value()))) << output.key() << ended.err;
   }
 }
@@ -110,7 +110,7 @@ TEST(Promises, JsonKeys) {
 TEST(Promises, CsvColumns) {
   const Json outputs = promised("csv");
   for (const auto& output : outputs.items())
-    EXPECT_THAT(hearsay(words_in(output.key()), {.folder = kReleased}).out,
+    EXPECT_THAT(hearsay(words_in(output.key()), {.directory = kReleased}).out,
                 ::testing::StartsWith(output.value().get<std::string>()));
 }
 

@@ -16,7 +16,7 @@ using ::testing::HasSubstr;
 class TypedValue : public LoneServer {
  protected:
   TypedValue() {
-    folder_.write("it.toml",
+    directory_.write("it.toml",
                   "extends = 'lone.toml'\n[nodes]\ncommand = 'sh lone.sh {release}'\nvalues.release = 2.50\n"
                   "forbid = 'has 1\\.1 '\n");
   }

@@ -32,8 +32,8 @@ TEST(UnknownWord, GetsAHintThatFitsTheCommand) {
 }
 
 TEST(UnknownWord, SuggestsOptionsThatWork) {
-  const Folder folder;
-  const std::string file = folder.write("it.toml", "cluster.nodes = 4\n");
+  const Folder directory;
+  const std::string file = directory.write("it.toml", "cluster.nodes = 4\n");
   for (std::vector<std::string> words : std::vector<std::vector<std::string>>{
            {"run", file, "--drop"}, {"compare", file, "--drop"}, {"run", file, "--duration"}}) {
     const std::string hint = hint_after(words);

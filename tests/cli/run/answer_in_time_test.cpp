@@ -24,7 +24,7 @@ using ::testing::Le;
 class AnswerInTime : public ::testing::Test {
  protected:
   AnswerInTime() {
-    folder_.write("node.py", R"(import os, select, socket, sys
+    directory_.write("node.py", R"(import os, select, socket, sys
 mode, own, peer = sys.argv[1:]
 udp, tcp, items = socket.socket(2, 2), socket.create_server((own, 7000)), set()
 udp.bind((own, 7000))
@@ -56,16 +56,16 @@ logs = "{}"
 write = {{ send = "put {{version}}\n", match = '\d' }}
 read = {{ send = "all\n", match = '\d+', every = "200ms" }}
 )",
-                       quiet, folder_.path("node.py"), mode, folder_.path("logs"));
+                       quiet, directory_.path("node.py"), mode, directory_.path("logs"));
   }
 
   std::ptrdiff_t polls_of(const std::string& mode, const std::string& quiet, int exit_code) const {
-    const Ended ended = hearsay({"run", folder_.write("it.toml", describe(mode, quiet)), "--repeat=1"});
+    const Ended ended = hearsay({"run", directory_.write("it.toml", describe(mode, quiet)), "--repeat=1"});
     EXPECT_EQ(ended.exit_code, exit_code) << ended.out << ended.err;
-    return std::ranges::count(text_of(folder_.path("logs/n0.log")), '\n');
+    return std::ranges::count(text_of(directory_.path("logs/n0.log")), '\n');
   }
 
-  Folder folder_;
+  Folder directory_;
 };
 
 /// Its answer may follow its clock.
@@ -93,16 +93,16 @@ TEST_F(AnswerInTime, AFailureIsToldBeforeAnyControlRun) {
 }
 
 TEST_F(AnswerInTime, AFailureStandsThoughNoReadShowsAnything) {
-  const Ended ended = hearsay({"run", folder_.write("it.toml", describe("sleeps", "4s")), "--repeat=1",
+  const Ended ended = hearsay({"run", directory_.write("it.toml", describe("sleeps", "4s")), "--repeat=1",
                                "--set=nodes.read.match='none (.+)'", "--set=nodes.forbid='polled'"});
   EXPECT_EQ(ended.exit_code, 1) << ended.out << ended.err;
   EXPECT_THAT(ended.out, HasSubstr("logged a forbidden line"));
 }
 
 TEST_F(AnswerInTime, ACheckThatDoesNotFitIntoItsTimeIsNoPass) {
-  const std::string file = folder_.write("it.toml", describe("ticks", "60s"));
+  const std::string file = directory_.write("it.toml", describe("ticks", "60s"));
   const Ended ended = hearsay(
-      {"check", file, "--update", "--baseline", folder_.path("it.json"), "--repeat=5000", "--for=0s"});
+      {"check", file, "--update", "--baseline", directory_.path("it.json"), "--repeat=5000", "--for=0s"});
   EXPECT_EQ(ended.exit_code, 2) << ended.out << ended.err;
   EXPECT_THAT(ended.err, HasSubstr("it.json was not written"));
 }

@@ -19,7 +19,7 @@ fault = [{ kind = "slow", nodes = 1, delay = "50ms" }, { kind = "kill", nodes = 
 )";
   EXPECT_LE(command("run", scenario, {"--world=live", "--repeat=1", "--trace=t.jsonl"}).exit_code, 2);
   std::vector<std::int64_t> times;
-  for (const std::string& line : lines_of(text_of(folder_.path("t.jsonl"))))
+  for (const std::string& line : lines_of(text_of(directory_.path("t.jsonl"))))
     if (const auto event = nlohmann::json::parse(line); event["event"] == "deliver" && event["to"] == 1)
       times.push_back(event["t_us"]);
   EXPECT_GE(times.size(), 3);

@@ -22,7 +22,7 @@ class WhatARunSees : public SingleRuns {
 };
 
 TEST_F(WhatARunSees, TheBytesPacketsAndClosesOfTcp) {
-  folder_.write("node.py", R"(import socket, sys, time
+  directory_.write("node.py", R"(import socket, sys, time
 door = socket.create_server((sys.argv[1], 8000))
 while True:
     client = door.accept()[0]
@@ -64,7 +64,7 @@ TEST_F(WhatARunSees, APatternForDeathsIsNotDoubtedIfItFitsAtAnotherNode) {
 }
 
 TEST_F(WhatARunSees, ALineOfAssertionsThatIsTooLongLeavesThemUnjudged) {
-  folder_.write("lines", R"({"antithesis_assert": {"message": "short", "condition": true}})"
+  directory_.write("lines", R"({"antithesis_assert": {"message": "short", "condition": true}})"
                          "\n"
                          R"({"antithesis_assert": {"message": "long", "condition": false, "details": ")" +
                              std::string(1 << 20, 'x') + "\"}}\n");
@@ -83,7 +83,7 @@ TEST_F(WhatARunSees, TheFolderOfANodeIsEmptyInEachRun) {
 }
 
 TEST_F(WhatARunSees, ANodeThatFloodsAServiceIsNamedWithThatService) {
-  folder_.write("node.py", R"(import json, sys, time
+  directory_.write("node.py", R"(import json, sys, time
 def say(to, **body): print(json.dumps({"src": "n0", "dest": to, "body": body}), flush=True)
 for got in map(json.loads, sys.stdin):
     say(got["src"], type=got["body"]["type"] + "_ok", in_reply_to=got["body"]["msg_id"], value=0)

@@ -38,7 +38,7 @@ TEST_F(ExtremeFaults, ARangeOfDowntimesMayLastHours) {
               fault("k", "kill", "nodes = '1..9'\nat = '0s'\nrestart_after = '1h..20h'"),
           {"--repeat=1", "--trace=t.jsonl"});
   double last_hour = 0;
-  for (const std::string& line : lines_of(text_of(folder_.path("t.jsonl"))))
+  for (const std::string& line : lines_of(text_of(directory_.path("t.jsonl"))))
     if (const auto event = nlohmann::json::parse(line); event["event"] == "up")
       last_hour = event["t_us"].get<double>() / 3.6e9;
   EXPECT_GT(last_hour, 10);

@@ -17,8 +17,8 @@ using ::testing::HasSubstr;
 class AsTheFileSays : public ::testing::Test {
  protected:
   Ended command(std::vector<std::string> words, const std::string& text) const {
-    words.push_back(folder_.write("it.toml", text));
-    return hearsay(words, {.environment = {"COLUMNS=400"}, .folder = folder_.path("")});
+    words.push_back(directory_.write("it.toml", text));
+    return hearsay(words, {.environment = {"COLUMNS=400"}, .directory = directory_.path("")});
   }
 
   static std::string six_with(const std::string& faults) {
@@ -29,7 +29,7 @@ class AsTheFileSays : public ::testing::Test {
 
   /// Runs two nodes of Python. `me` and `peer` are their addresses, and `wait` sleeps.
   Ended python(const std::string& code, const std::string& fault) const {
-    folder_.write("node.py",
+    directory_.write("node.py",
                   "import sys\nfrom socket import *\nfrom time import sleep as wait\nme, peer = ((each, "
                   "7000) for each in sys.argv[1:])\nprint('up', peer[0])\n" +
                       code + "\nwait(999)\n");
@@ -43,9 +43,9 @@ ready.log = '^up'
 members = { log = '^up (.+)', gone = '^down (.+)' })");
   }
 
-  std::string log() const { return text_of(folder_.path("logs/n0.log")); }
+  std::string log() const { return text_of(directory_.path("logs/n0.log")); }
 
-  Folder folder_;
+  Folder directory_;
 };
 
 // The option 10 is IP_MTU_DISCOVER, and its value 2 is IP_PMTUDISC_DO.

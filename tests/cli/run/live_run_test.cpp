@@ -20,18 +20,18 @@ class LiveRun : public ::testing::Test {
  protected:
   /// The initiator tells one node, unless nodes write entries.
   void write_scenario(const std::string& toml) const {
-    folder_.write("base.toml",
+    directory_.write("base.toml",
                   "cluster.nodes = 5\ngossip.interval = '20ms'\n"
                   "publish = { versions = 3, interval = '20ms', deadline = '500ms'" +
                       std::string(!toml.contains("entries") ? ", fanout = 1 }" : " }"));
-    folder_.write("it.toml", "extends = 'base.toml'\n" + toml);
+    directory_.write("it.toml", "extends = 'base.toml'\n" + toml);
   }
 
   /// preload/tamper.cpp explains `tampering`.
   Ended command(const std::vector<std::string>& words, const std::string& tampering = "NONE=") const {
     return hearsay(words, {.environment = {"COLUMNS=400", "LD_PRELOAD=" + std::string(HEARSAY_TAMPER),
                                            "TAMPER_" + tampering},
-                           .folder = folder_.path(".")});
+                           .directory = directory_.path(".")});
   }
 
   nlohmann::json result(const std::string& tampering = "NONE=") const {
@@ -40,7 +40,7 @@ class LiveRun : public ::testing::Test {
     return nlohmann::json::parse(ended.out);
   }
 
-  Folder folder_;
+  Folder directory_;
 };
 
 TEST_F(LiveRun, EachProtocolLearnsWhatTheRequestSays) {
@@ -84,14 +84,14 @@ TEST_F(LiveRun, StallsChangeNoResultAndEachFormatTellsOfThem) {
   const Ended ended = command(
       {"run", "it.toml", "--json", "r.json", "--markdown", "r.md", "--junit", "r.xml"}, "STALL=30000");
   EXPECT_EQ(ended.exit_code, 0) << ended.out;
-  const auto stalled = nlohmann::json::parse(text_of(folder_.path("r.json")));
+  const auto stalled = nlohmann::json::parse(text_of(directory_.path("r.json")));
   EXPECT_EQ(stalled["messages"], idle["messages"]);
   EXPECT_NEAR(stalled["commit_latency_ms"]["max"].get<double>(),
               idle["commit_latency_ms"]["max"].get<double>(), 5)
       << "five nodes allow five hops";
   EXPECT_GT(stalled["clock_wait_ms"], 500);
   EXPECT_GE(stalled["lag_ms"]["max"], 30);
-  for (const std::string& text : {ended.out, text_of(folder_.path("r.md")), text_of(folder_.path("r.xml"))})
+  for (const std::string& text : {ended.out, text_of(directory_.path("r.md")), text_of(directory_.path("r.xml"))})
     EXPECT_THAT(text, AllOf(HasSubstr("the clock waited"), HasSubstr("Latencies leave that wait out")));
 }
 

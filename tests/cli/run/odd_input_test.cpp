@@ -12,7 +12,7 @@ using ::testing::HasSubstr;
 using OddInput = LoneServer;
 
 TEST_F(OddInput, ANodeThatItsHelperStopsIsRefused) {
-  folder_.write("lone.sh",
+  directory_.write("lone.sh",
                 "(sleep 1; kill -STOP $$; sleep 8; kill -CONT $$) &\nprintf 'up n%s\\n' 0 1 2\n"
                 "while sleep 0.3; do :; done\n");
   const Ended ended = here({"run", "lone.toml", "--repeat=1", "--set=run.length=5s"});
@@ -21,7 +21,7 @@ TEST_F(OddInput, ANodeThatItsHelperStopsIsRefused) {
 }
 
 TEST_F(OddInput, ATimeoutEndsChurnThatWouldTakeHours) {
-  folder_.write("it.toml",
+  directory_.write("it.toml",
                 "world = 'sim'\ncluster.nodes = 5\nfault = [{ kind = 'churn', rate = '100000000/s' }]\n");
   EXPECT_THAT(here({"run", "it.toml", "--repeat=1", "--timeout=50ms"}).out,
               HasSubstr("verdict: inconclusive"));
@@ -30,7 +30,7 @@ TEST_F(OddInput, ATimeoutEndsChurnThatWouldTakeHours) {
 TEST_F(OddInput, AThrottleNeverShortensADelay) {
   for (const std::string first :
        {"network.latency = '40m'\nfault = [", "fault = [{ kind = 'delay', delay = '40m' }, "}) {
-    folder_.write("it.toml",
+    directory_.write("it.toml",
                   "world = 'sim'\ncluster.nodes = 2\ngossip = { fanout = 2, rounds = 1, interval = '1s' }\n"
                   "publish = { versions = 2, interval = '1s', deadline = '3h', entries = 1, writers = 0 }\n" +
                       first +
@@ -42,7 +42,7 @@ TEST_F(OddInput, AThrottleNeverShortensADelay) {
 }
 
 TEST_F(OddInput, AThrottleKeepsAMessageWhoseDelaysFit) {
-  folder_.write("it.toml", R"(world = "sim"
+  directory_.write("it.toml", R"(world = "sim"
 cluster.nodes = 2
 gossip = { fanout = 2, rounds = 1, interval = "1s" }
 publish = { versions = 2, interval = "1s", deadline = "3h", entries = 1, writers = 0 }
@@ -53,7 +53,7 @@ expect = [{ that = "lost == 0" }]
 }
 
 TEST_F(OddInput, AFilterReadsADateAlikeInEachTimeZone) {
-  folder_.write("it.toml", R"(extends = "lone.toml"
+  directory_.write("it.toml", R"(extends = "lone.toml"
 nodes.invariants.lease = { run = "echo 1782864000", jq = '. == ("2026-07-01T00:00:00Z" | fromdate)' }
 )");
   const Ended ended = here({"run", "it.toml", "--repeat=1"}, {"TZ=CET-1CEST,M3.5.0,M10.5.0/3"});

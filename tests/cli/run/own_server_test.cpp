@@ -39,11 +39,11 @@ TEST_F(OwnServer, GetsTheRunsThatDecideARate_WhateverTheJobs) {
 /// A hundredth of the budget would not pay for the runs of the first scenario.
 TEST_F(OwnServer, ItsBudgetDoesNotDependOnOtherScenarios) {
   std::vector<std::string> words = {"run", "--fail-fast",
-                                    folder_.write("dear.toml", echo("for i in $(seq 500); do echo $i; done; ",
+                                    directory_.write("dear.toml", echo("for i in $(seq 500); do echo $i; done; ",
                                                                     expect("commit_rate >= 90%")))};
   for (int i = 0; i < 99; ++i)
     words.push_back(
-        folder_.write(std::to_string(i) + ".toml", echo("exit 1; ", expect("commit_rate >= 10%"))));
+        directory_.write(std::to_string(i) + ".toml", echo("exit 1; ", expect("commit_rate >= 10%"))));
   EXPECT_THAT(hearsay(words).out, ContainsRegex("4 of 4 expectations passed|1 of 100 scenarios passed"));
 }
 
@@ -73,7 +73,7 @@ TEST_F(OwnServer, LearnsAfterOneRunWhatADecisionWouldCost) {
 
 TEST_F(OwnServer, ASavedRunGetsNoFurtherRuns) {
   command("run", echo("", expect("commit_rate >= 80%")), {"--repeat", "1", "--keep", "saved"});
-  const Ended ended = hearsay({"run", "saved/scenario.toml"}, {.folder = folder_.path("")});
+  const Ended ended = hearsay({"run", "saved/scenario.toml"}, {.directory = directory_.path("")});
   EXPECT_THAT(ended.out, HasSubstr("in 1 run;"));
 }
 
@@ -86,7 +86,7 @@ TEST_F(OwnServer, MakesOneNewWriteOfEachNode_UnlessAFaultHasEndedOrAnExpectation
         "write = { http = 'PUT /items', body = '[{version}]' }\nread.log = 'stored (\\d+)'\n" +
         loss);
     EXPECT_EQ(result["programs"]["figures"]["undelivered"], 0);
-    return text_of(folder_.path("logs/n0.log"));
+    return text_of(directory_.path("logs/n0.log"));
   };
   EXPECT_THAT(log_with(""), ::testing::AllOf(HasSubstr("stored 12"), ::testing::Not(HasSubstr("stored 13"))));
   EXPECT_THAT(log_with("for = '5s'"), HasSubstr("stored 20"));
@@ -109,7 +109,7 @@ TEST_F(OwnServer, AVariableMayBeANumberOrABoolean) {
       command("run", echo("echo got $A $B $C; ", "env = { A = 2, B = true }\nlogs = 'logs'\n"),
               {"--set", "nodes.env.C=0.5"});
   EXPECT_EQ(ended.exit_code, 0) << ended.err;
-  EXPECT_THAT(text_of(folder_.path("logs/n0.log")), HasSubstr("got 2 true 0.5\n"));
+  EXPECT_THAT(text_of(directory_.path("logs/n0.log")), HasSubstr("got 2 true 0.5\n"));
 }
 
 TEST_F(OwnServer, APortAfterAListGetsANotice) {
@@ -133,7 +133,7 @@ TEST_F(OwnServer, InitDoesNotDoubtPeersThatGotTheWrites) {
   const Ended ended =
       hearsay({"init", "--node", HEARSAY_SOURCE_DIR "/examples/http_node.py {address}:{port} {peer}:{port}",
                "it.toml"},
-              {.folder = folder_.path("")});
+              {.directory = directory_.path("")});
   EXPECT_EQ(ended.exit_code, 0);
   EXPECT_THAT(ended.out + ended.err, Not(HasSubstr("may not name their peers")));
 }
@@ -146,9 +146,9 @@ TEST_F(OwnServer, ALateWriteIsNotCalledLost) {
 }
 
 TEST_F(OwnServer, ATerminalGetsTheBarOfTheWholeCommand) {
-  folder_.write("it.toml", echo());
+  directory_.write("it.toml", echo());
   const Ended ended = hearsay({"compare", "it.toml", "--loss", "0,10%", "--repeat", "3"},
-                              {.environment = {"TERM=xterm"}, .folder = folder_.path(""), .terminal = true});
+                              {.environment = {"TERM=xterm"}, .directory = directory_.path(""), .terminal = true});
   EXPECT_THAT(ended.out, HasSubstr("[--------------------]   0%  0 of 6 runs done"));
 }
 

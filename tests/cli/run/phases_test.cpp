@@ -26,8 +26,8 @@ struct Phased {
 
 /// Runs two nodes of tests/programs/quirky.py with five versions.
 Phased run_quirky(const std::string& quirk, const std::vector<std::string>& settings = {}) {
-  const Folder folder;
-  const std::string file = folder.write("it.toml", fmt::format(R"(
+  const Folder directory;
+  const std::string file = directory.write("it.toml", fmt::format(R"(
 cluster.nodes = 2
 network.latency = "100ms"
 publish = {{ versions = 5, interval = "20ms", deadline = "4s" }}
@@ -61,8 +61,8 @@ TEST(RunsOfPrograms, MeasureWhenANodeServesAVersion) {
 }
 
 TEST(RunsOfPrograms, AreInconclusiveIfReadsCannotTellALatency) {
-  const Folder folder;
-  const std::string file = folder.write("it.toml", fmt::format(R"(
+  const Folder directory;
+  const std::string file = directory.write("it.toml", fmt::format(R"(
 cluster.nodes = 2
 publish = {{ versions = 1, deadline = "20s" }}
 clients.timed = false

@@ -35,11 +35,11 @@ TEST_F(StepsOfServers, AStretchKeepsAStepAfterARollingRestart) {
 TEST_F(CommandsOfContainers, AReportHasTheVariablesOfTheDescription) {
   make_image();
   write_compose("(sleep 3; echo ERROR) &");
-  folder_.write("it.toml",
+  directory_.write("it.toml",
                 "extends = 'compose.yaml'\nnodes = { env.SELF = 'is-{name}', forbid = '^ERROR' }\n");
   const Ended ended = hearsay({"try", "--only=calm", "it.toml"}, surroundings());
   ASSERT_EQ(ended.exit_code, 1) << ended.err;
-  EXPECT_THAT(text_of(folder_.path("hearsay-failure/report.md")),
+  EXPECT_THAT(text_of(directory_.path("hearsay-failure/report.md")),
               ::testing::ContainsRegex("--env '?SELF=is-n1"));
 }
 

@@ -76,11 +76,11 @@ TEST_F(Answers, AServerThatTakesNoMoreWritesIsWarnedOfUnderFaultsToo) {
 
 TEST_F(Answers, WhatTheMachineLacksIsNoFailureOfTheProgram) {
   const Ended eats =
-      hearsay({"run", folder_.write("it.toml", server("eats", kFromLog))}, {.most_memory = 100 << 20});
+      hearsay({"run", directory_.write("it.toml", server("eats", kFromLog))}, {.most_memory = 100 << 20});
   EXPECT_EQ(eats.exit_code, 69);
   EXPECT_THAT(eats.err, HasSubstr("uses more than 50 MiB of memory"));
   const Ended full =
-      hearsay({"run", folder_.write("it.toml", server("crashes", kFromLog))}, {.most_bytes = 4'096});
+      hearsay({"run", directory_.write("it.toml", server("crashes", kFromLog))}, {.most_bytes = 4'096});
   EXPECT_EQ(full.exit_code, 69);
   EXPECT_THAT(full.err, HasSubstr("has no room for the files of nodes"));
 }
@@ -125,20 +125,20 @@ TEST_F(Answers, AFloodEndsAtOnceAndNamesItsNode) {
 }
 
 TEST_F(Answers, AFailedStartShowsItsReasonWhole) {
-  folder_.write(
+  directory_.write(
       "fail.py",
       "import sys\nsys.exit('Error: ' + 'x' * 300 + ' the reason\\n' + '    at a frame\\n' * 12)\n");
   EXPECT_THAT(error_of("[nodes]\nport = 80\ncommand = 'python3 -S fail.py'\n"), HasSubstr("x the reason"));
 }
 
 TEST_F(Answers, ALogThatCannotBeWrittenIsAnError) {
-  std::filesystem::create_directory(folder_.path("logs"));
-  std::filesystem::create_symlink("/dev/full", folder_.path("logs/n1.log"));
+  std::filesystem::create_directory(directory_.path("logs"));
+  std::filesystem::create_symlink("/dev/full", directory_.path("logs/n1.log"));
   EXPECT_THAT(error_of(server("", "logs = 'logs'\n")), HasSubstr("the logs cannot be written"));
 }
 
 TEST_F(Answers, OnlyTheUnixSocketsOfAMachineAreInReach) {
-  folder_.write("reach.py", R"(import os, socket, sys
+  directory_.write("reach.py", R"(import os, socket, sys
 def reaches(path):
     return socket.socket(socket.AF_UNIX).connect_ex(path) == 0
 own = socket.socket(socket.AF_UNIX)
@@ -153,7 +153,7 @@ except OSError:
   if (number < 0) FAIL();
   const testing::Descriptor outside(number);
   sockaddr_un address = {.sun_family = AF_UNIX, .sun_path = {}};
-  folder_.path("outside").copy(address.sun_path, sizeof address.sun_path - 1);
+  directory_.path("outside").copy(address.sun_path, sizeof address.sun_path - 1);
   ASSERT_EQ(bind(number, reinterpret_cast<sockaddr*>(&address), sizeof address), 0);
   ASSERT_EQ(listen(number, 1), 0);
   EXPECT_THAT(error_of("cluster.nodes = 1\n[nodes]\nport = 80\ncommand = 'python3 -S reach.py'\n"),
@@ -162,9 +162,9 @@ except OSError:
 
 TEST_F(Answers, AFailureFolderWithoutItsHiddenFilesIsStillOurs) {
   ASSERT_EQ(command("run", server("", kFromLog), {"--keep", "kept"}).exit_code, 0);
-  std::filesystem::remove(folder_.path("kept/.written-by-hearsay"));
+  std::filesystem::remove(directory_.path("kept/.written-by-hearsay"));
   EXPECT_EQ(command("run", server("", kFromLog), {"--keep", "kept"}).exit_code, 0);
-  EXPECT_TRUE(std::filesystem::exists(folder_.path("kept/page.html.1"))) << "nothing is deleted";
+  EXPECT_TRUE(std::filesystem::exists(directory_.path("kept/page.html.1"))) << "nothing is deleted";
 }
 
 }  // namespace

@@ -74,7 +74,7 @@ TEST_F(UnevenRuns, ThePhaseOfAnUpgradeLastsUntilItsLastRestart) {
 TEST_F(UnevenRuns, AnInterruptionKeepsTheFailureOfAFinishedRun) {
   const std::string scenario = "world = 'sim'\ncluster.nodes = 50\ngossip = { fanout = 1, rounds = 1 }\n" +
                                expect("coverage >= 99.9%");
-  Process running({"run", folder_.write("it.toml", scenario), "--repeat=100000", "--timeout=1s"});
+  Process running({"run", directory_.write("it.toml", scenario), "--repeat=100000", "--timeout=1s"});
   EXPECT_EQ(running.wait().exit_code, 1);
 }
 
@@ -103,7 +103,7 @@ TEST_F(UnevenRuns, TheReportOfAPhaseNamesAVersionOfThatPhase) {
               fault("late", "partition", "between = [0, '*']\nat = '8s'\nfor = '4s'") + expect("lost == 0") +
               "during = 'late'\n" + expect("missing == 0") + "severity = 'warn'\n",
           {"--repeat=1", "--keep=k"});
-  EXPECT_THAT(text_of(folder_.path("k/report.md")), HasSubstr("Write 8 reaches"));
+  EXPECT_THAT(text_of(directory_.path("k/report.md")), HasSubstr("Write 8 reaches"));
 }
 
 }  // namespace

@@ -23,7 +23,7 @@ class GivenSecret : public LoneServer {
 
   /// Release 0.9 wrote the value.
   void spell_out(const std::string& name) const {
-    folder_.write(name, scenario::Pattern("<secret:API_TOKEN>").replaced(file(name), "older-Kq80"));
+    directory_.write(name, scenario::Pattern("<secret:API_TOKEN>").replaced(file(name), "older-Kq80"));
   }
 };
 
@@ -41,7 +41,7 @@ TEST_F(GivenSecret, IsSuppliedToAWrittenTest) {
         "--set=nodes.command=sh lone.sh --password {word} db://me:Kq83@host"});
   EXPECT_THAT(file("calm.toml"), has_only_references());
   EXPECT_THAT(here({"run", "calm.toml"}).err, HasSubstr("COMMAND_SECRET is missing"));
-  folder_.write("lone.sh", "echo \"$* $API_TOKEN\" | tr a-z A-Z\n" + file("lone.sh"));  // No mask knows that.
+  directory_.write("lone.sh", "echo \"$* $API_TOKEN\" | tr a-z A-Z\n" + file("lone.sh"));  // No mask knows that.
   here({"run", "calm.toml", "--repeat=1", "--set=nodes.logs=logs", kSet},
        {"WORD=first", "COMMAND_SECRET=second"});
   EXPECT_THAT(file("logs/n0.log"), AllOf(HasSubstr("--PASSWORD FIRST DB://ME:SECOND@HOST MADE-UP-KQ81"),
@@ -95,7 +95,7 @@ TEST_F(GivenSecret, ThatWasASwitchStillContinuesItsNights) {
     return here({"merge", "part" + seed + ".json", "--nights=nights.json"});
   };
   ASSERT_EQ(night("1").exit_code, 0);
-  folder_.write("nights.json", scenario::Pattern("nodes.env.AUTH=optional")
+  directory_.write("nights.json", scenario::Pattern("nodes.env.AUTH=optional")
                                    .replaced(file("nights.json"), "'nodes.env.AUTH=<secret:AUTH>'"));
   const Ended next = night("2");
   EXPECT_EQ(next.exit_code, 0) << next.err;
@@ -111,7 +111,7 @@ TEST_F(GivenSecret, StaysOutOfNights_AlsoIfAnOldPartHasIt) {
 }
 
 TEST_F(GivenSecret, IsMaskedInACommand_ButThePathOfTheScenarioIsNot) {
-  folder_.write("gossip-service.toml", file("lone.toml"));
+  directory_.write("gossip-service.toml", file("lone.toml"));
   here({"run", "gossip-service.toml", "--repeat=1", kSet, "--junit=r.xml"}, {"PROJECT_KEY=gossip-service"});
   EXPECT_THAT(file("r.xml"), AllOf(HasSubstr("run gossip-service.toml"), Not(HasSubstr("Kq8"))));
 }
@@ -127,7 +127,7 @@ TEST_F(GivenSecret, FromAVariableIsNotOnTheTerminal_WhateverItsLength) {
 }
 
 TEST_F(GivenSecret, OfPassEnvIsMaskedWhateverItsName_AlsoInBase64) {
-  folder_.write("lone.sh", "echo \"has $PSK $PORT $(printf me:$PSK | base64)\"\n" + file("lone.sh"));
+  directory_.write("lone.sh", "echo \"has $PSK $PORT $(printf me:$PSK | base64)\"\n" + file("lone.sh"));
   here({"run", "lone.toml", "--repeat=1", "--set=nodes.pass_env=['PSK', 'PORT']", "--keep=out"},
        {"PSK=Kq81xy", "PORT=8080"});
   EXPECT_THAT(file("out/n0.log"), HasSubstr("has *** 8080 bWU6***\n"));
@@ -182,14 +182,14 @@ TEST_F(GivenSecret, ContinuesANightThatSpellsItOut) {
   };
   night("1");
   ASSERT_THAT(file("nights.json"), HasSubstr("has # ***"));
-  folder_.write("nights.json", scenario::Pattern(R"(\*{3})").replaced(file("nights.json"), "made-up-#"));
+  directory_.write("nights.json", scenario::Pattern(R"(\*{3})").replaced(file("nights.json"), "made-up-#"));
   EXPECT_THAT(night("2"), AllOf(HasSubstr("seen again"), Not(HasSubstr("made-up"))));
 }
 
 TEST_F(GivenSecret, MatchesAStoredSignatureThatSpellsItOut) {
-  folder_.write("lone.sh", "echo \"refused $PSK\"\n" + file("lone.sh"));
-  folder_.write("it.toml", "extends = 'lone.toml'\nnodes.pass_env = 'PSK'\nnodes.forbid = 'refused'\n");
-  folder_.write("known.toml",
+  directory_.write("lone.sh", "echo \"refused $PSK\"\n" + file("lone.sh"));
+  directory_.write("it.toml", "extends = 'lone.toml'\nnodes.pass_env = 'PSK'\nnodes.forbid = 'refused'\n");
+  directory_.write("known.toml",
                 "extends = 'it.toml'\n"
                 "known = [{ why = 'later', signature = 'forbidden-line: refused zuquok' }]\n");
   EXPECT_EQ(here({"try", "--only=calm", "known.toml"}, {"PSK=zuquok"}).exit_code, 0);
@@ -197,7 +197,7 @@ TEST_F(GivenSecret, MatchesAStoredSignatureThatSpellsItOut) {
 
   here({"check", "it.toml", "--repeat=2", "--update"}, {"PSK=zuquok"});
   ASSERT_THAT(file("baseline.json"), HasSubstr("refused ***"));
-  folder_.write("baseline.json", scenario::Pattern(R"(\*{3})").replaced(file("baseline.json"), "zuquok"));
+  directory_.write("baseline.json", scenario::Pattern(R"(\*{3})").replaced(file("baseline.json"), "zuquok"));
   EXPECT_THAT(here({"check", "it.toml", "--repeat=2", "--json=-"}, {"PSK=zuquok"}).out,
               AllOf(HasSubstr("refused ***"), Not(HasSubstr("new_bug"))));
 }
@@ -229,7 +229,7 @@ TEST_F(GivenSecret, OfSeveralLinesIsMaskedLineByLine) {
 }
 
 TEST_F(GivenSecret, IsNotInTheErrorOfAProgramThatTestCannotStart) {
-  folder_.write("m.sh", "echo \"refused $API_TOKEN\" >&2; exit 1\n");
+  directory_.write("m.sh", "echo \"refused $API_TOKEN\" >&2; exit 1\n");
   const Ended ended =
       here({"test", "-w", "broadcast", "--bin", "sh", "--", "-c", "API_TOKEN=$API_TOKEN exec sh m.sh"},
            {"API_TOKEN=made-up-Kq81"});
@@ -237,9 +237,9 @@ TEST_F(GivenSecret, IsNotInTheErrorOfAProgramThatTestCannotStart) {
 }
 
 TEST_F(GivenSecret, IsNotInTheFolderThatTestSaves) {
-  folder_.write("m.sh", "#!/bin/sh\necho \"has $2\" >&2\nexec python3 -S " HEARSAY_SOURCE_DIR
+  directory_.write("m.sh", "#!/bin/sh\necho \"has $2\" >&2\nexec python3 -S " HEARSAY_SOURCE_DIR
                         "/examples/flawed.py selfish\n");
-  std::filesystem::permissions(folder_.path("m.sh"), std::filesystem::perms::owner_all);
+  std::filesystem::permissions(directory_.path("m.sh"), std::filesystem::perms::owner_all);
   ASSERT_EQ(here({"test", "-w", "broadcast", "--bin", "./m.sh", "--node-count=2", "--time-limit=1", "--",
                   "--token", "made-up-Kq81"})
                 .exit_code,
@@ -248,15 +248,15 @@ TEST_F(GivenSecret, IsNotInTheFolderThatTestSaves) {
 }
 
 TEST_F(GivenSecret, IsInNoSavedFile_ButTheCheckerGetsIt) {
-  folder_.write("lone.sh", R"(touch "$1/$API_TOKEN"
+  directory_.write("lone.sh", R"(touch "$1/$API_TOKEN"
 bash -c 'printf "\0\377$API_TOKEN" >/dev/udp/n0/7001; printf "$API_TOKEN" >/dev/udp/n0/7001'
 )" + file("lone.sh"));
   const Ended ended =
       here({"run", "lone.toml", "--repeat=1", "--keep=out", "--set=nodes.logs=logs", kSet,
             "--set=nodes.command=sh lone.sh {dir}", "--set=nodes.check=grep Kq8 | grep -q 81"});
   ASSERT_EQ(ended.exit_code, 0) << ended.out << ended.err;
-  for (const char* const folder : {"out", "logs"})
-    for (const auto& each : std::filesystem::directory_iterator(folder_.path(folder)))
+  for (const char* const directory : {"out", "logs"})
+    for (const auto& each : std::filesystem::directory_iterator(directory_.path(directory)))
       EXPECT_FALSE(text_of(each.path()).contains("up-Kq8")) << each.path();
   for (const char* const name : {"out/n1.log", "logs/n1.log", "out/n1.files", "out/history.jsonl"})
     EXPECT_THAT(file(name), HasSubstr("***")) << name;
@@ -266,7 +266,7 @@ bash -c 'printf "\0\377$API_TOKEN" >/dev/udp/n0/7001; printf "$API_TOKEN" >/dev/
 }
 
 TEST_F(GivenSecret, IsNotInTheLogOfAMaelstromProgram) {
-  folder_.write("it.toml", "cluster.nodes = 2\nnodes.command = 'printf \"has $API_TOKEN\" >&2'\n");
+  directory_.write("it.toml", "cluster.nodes = 2\nnodes.command = 'printf \"has $API_TOKEN\" >&2'\n");
   here({"run", "it.toml", "--repeat=1", "--set=nodes.logs=logs", kSet});
   EXPECT_EQ(file("logs/n1.log"), "has ***\n");  // It starts first, and its end ends the run.
 }

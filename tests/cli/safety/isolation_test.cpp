@@ -29,8 +29,8 @@ class Harmless : public WithServers, public ::testing::WithParamInterface<const 
   }
 
   Harmless() {
-    for (const char* name : {"machine/tmp", "machine/real"}) fs::create_directories(folder_.path(name));
-    folder_.write("machine/real/file", "real");
+    for (const char* name : {"machine/tmp", "machine/real"}) fs::create_directories(directory_.path(name));
+    directory_.write("machine/real/file", "real");
   }
 
   void SetUp() override {
@@ -45,15 +45,15 @@ class Harmless : public WithServers, public ::testing::WithParamInterface<const 
 
   /// Runs two nodes with this script, in which $M is the machine. `more` continues [nodes].
   Ended run(const std::string& script, const std::string& more, const std::string& from = "") const {
-    folder_.write("script", script + "\necho up; exec sleep infinity\n");
-    const std::string file = folder_.write(
+    directory_.write("script", script + "\necho up; exec sleep infinity\n");
+    const std::string file = directory_.write(
         "it.toml",
         "cluster.nodes = 2\nrun.length = '4s'\nclients.quiet = '2s'\n[nodes]\nport = 1\npass_env = 'M'\n"
         "ready = { log = '^up' }\ninvariants.up = { run = 'true' }\nlogs = '" +
-            folder_.path("logs") + "'\ncommand = 'sh -eu " + folder_.path("script") + " {id}'\n" + more);
+            directory_.path("logs") + "'\ncommand = 'sh -eu " + directory_.path("script") + " {id}'\n" + more);
     return hearsay({"run", file, "--repeat=1"},
                    {.environment = {"TMPDIR=" + machine_ + "/tmp", "M=" + machine_, "COLUMNS=1000"},
-                    .folder = folder_.path(from),
+                    .directory = directory_.path(from),
                     .without_capabilities = geteuid() == 0 ? GetParam() : ""});
   }
 
@@ -61,10 +61,10 @@ class Harmless : public WithServers, public ::testing::WithParamInterface<const 
   std::string log_of(const std::string& script, const std::string& more, const std::string& from = "") const {
     const Ended ended = run(script, more, from);
     EXPECT_EQ(ended.exit_code, 0) << ended.out << ended.err;
-    return text_of(folder_.path("logs/n0.log"));
+    return text_of(directory_.path("logs/n0.log"));
   }
 
-  std::string machine_ = fs::canonical(folder_.path("")) / "machine";
+  std::string machine_ = fs::canonical(directory_.path("")) / "machine";
 };
 
 TEST_P(Harmless, ARestartWritesThroughNoLink) {
@@ -138,7 +138,7 @@ TEST_P(PrivatePath, ThatHidesTheCurrentFolderIsTheCurrentFolder) {
 }
 
 TEST_P(PrivatePath, ThatIsMissingHidesNothingBesideIt) {
-  folder_.write("machine/old", "old");
+  directory_.write("machine/old", "old");
   for (const std::string shared : {"", "shared = 'machine'\n"})
     EXPECT_THAT(log_of("touch $M/data/new; echo finds $(cat $M/old $M/real/file).", own("data") + shared),
                 HasSubstr("finds oldreal."));
@@ -170,7 +170,7 @@ TEST_P(PrivatePath, LetsRootBecomeAnotherUserAlsoAfterALossOfPower) {
 }
 
 TEST_P(PrivatePath, GivesANodeNoCapabilityThatHearsayLacks) {
-  folder_.write("machine/locked", "");
+  directory_.write("machine/locked", "");
   fs::permissions(machine_ + "/locked", fs::perms::owner_read);
   const std::string script = "if test -w $M/locked; then echo may write; fi";
   const auto may_write = [&](const std::string& more) { return log_of(script, more).contains("may write"); };

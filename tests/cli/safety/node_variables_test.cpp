@@ -19,19 +19,19 @@ class NodeVariables : public ::testing::Test {
  protected:
   /// The node logs its variables. A request and the checker write theirs to the files "asked" and "checked".
   Ended run(const std::string& script, const std::string& more = "") const {
-    folder_.write(
+    directory_.write(
         "it.toml",
         "cluster.nodes = 3\nrun.length = '1s'\nclients.quiet = '1s'\n[nodes]\nport = 1\nshared = '.'\n"
         "ready.log = '^up'\ninvariants.well.run = 'env >asked'\ncheck = 'env >checked'\ncommand = '" +
             script + "; env; echo up; exec sleep infinity'\n" + more);
     return hearsay({"run", "it.toml", "--repeat=1", "--keep=kept"},
                    {.environment = {"JOB_TOKEN=made-up-token", "COLOUR=green", "LC_PAPER=C"},
-                    .folder = folder_.path("")});
+                    .directory = directory_.path("")});
   }
 
-  std::string file(const std::string& name) const { return text_of(folder_.path(name)); }
+  std::string file(const std::string& name) const { return text_of(directory_.path(name)); }
 
-  Folder folder_;
+  Folder directory_;
 };
 
 TEST_F(NodeVariables, ThoseOfTheJobReachNoProgramAndNoSavedFile) {
@@ -40,7 +40,7 @@ TEST_F(NodeVariables, ThoseOfTheJobReachNoProgramAndNoSavedFile) {
     EXPECT_THAT(file(name), AllOf(HasSubstr("PATH="), HasSubstr("LC_PAPER=C"), Not(HasSubstr("JOB_TOKEN")),
                                   Not(HasSubstr("COLOUR"))))
         << name;
-  for (const auto& each : std::filesystem::directory_iterator(folder_.path("kept")))
+  for (const auto& each : std::filesystem::directory_iterator(directory_.path("kept")))
     EXPECT_TRUE(!text_of(each.path()).contains("made-up-token")) << each.path();
 }
 

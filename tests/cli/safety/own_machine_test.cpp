@@ -24,12 +24,12 @@ using ::testing::HasSubstr;
 class OwnMachine : public ::testing::Test {
  protected:
   OwnMachine() {
-    std::filesystem::create_directory(folder_.path("mine"));
-    folder_.write("mine/work", "a year");
+    std::filesystem::create_directory(directory_.path("mine"));
+    directory_.write("mine/work", "a year");
   }
 
   Ended run(const std::string& script, const std::string& more = "", const Surroundings& base = {}) const {
-    folder_.write("node.py", R"(import ctypes, fcntl, mmap, os, sys, time
+    directory_.write("node.py", R"(import ctypes, fcntl, mmap, os, sys, time
 D = os.environ['NODE_DIR']
 def say(*words): print('says', *words)
 def text(path): return open(path).read() if os.path.exists(path) else None
@@ -40,8 +40,8 @@ def save(path, content, syncs=False):
         if syncs: os.fsync(file.fileno())
 )" + script + "\nprint('up n0\\nup n1')\ntime.sleep(100000)\n");
     Surroundings surroundings = base;
-    surroundings.folder = folder_.path("");
-    return hearsay({"run", folder_.write("it.toml", R"(cluster.nodes = 2
+    surroundings.directory = directory_.path("");
+    return hearsay({"run", directory_.write("it.toml", R"(cluster.nodes = 2
 run.length = "10s"
 clients.quiet = "2s"
 [nodes]
@@ -62,7 +62,7 @@ logs = "logs"
 
   std::vector<std::string> said_by(int node) const {
     std::vector<std::string> said;
-    for (const std::string& line : lines_of(text_of(folder_.path(fmt::format("logs/n{}.log", node)))))
+    for (const std::string& line : lines_of(text_of(directory_.path(fmt::format("logs/n{}.log", node)))))
       if (const std::size_t at = line.find("says "); at != line.npos) said.push_back(line.substr(at + 5));
     return said;
   }
@@ -75,11 +75,11 @@ logs = "logs"
   }
 
   void TearDown() override {
-    EXPECT_EQ(text_of(folder_.path("mine/work")), "a year");
-    EXPECT_FALSE(std::filesystem::exists(folder_.path("new")));
+    EXPECT_EQ(text_of(directory_.path("mine/work")), "a year");
+    EXPECT_FALSE(std::filesystem::exists(directory_.path("new")));
   }
 
-  Folder folder_;
+  Folder directory_;
 };
 
 class OwnLayer : public OwnMachine {
@@ -161,7 +161,7 @@ TEST_F(OwnMachine, WithoutNamespacesTheFirstChangeOfARealFileIsRefused) {
 }
 
 TEST_F(OwnMachine, WithoutNamespacesWhatChangesNothingIsNotRefused) {
-  folder_.write("helper.py", "");
+  directory_.write("helper.py", "");
   const Ended ended = run(R"(import helper, tempfile
 os.makedirs('mine', exist_ok=True)
 save('/dev/null', 'x')
@@ -173,21 +173,21 @@ except FileNotFoundError: say('fine'))",
 }
 
 TEST_F(OwnMachine, ASharedFolderIsTheRealOneAndSurvivesAWipe) {
-  std::filesystem::create_directory(folder_.path("peers"));
+  std::filesystem::create_directory(directory_.path("peers"));
   for (const Surroundings& surroundings : {Surroundings(), kWithoutNamespaces}) {
-    std::filesystem::remove(folder_.path("peers/n1"));
+    std::filesystem::remove(directory_.path("peers/n1"));
     run("say(text('peers/' + sys.argv[1])); save('peers/' + sys.argv[1], 'x')",
         "shared = 'peers'\n" + down("kill", "state = 'wipe'"), surroundings);
     EXPECT_THAT(said_by(1), ElementsAre("None", "x"));
-    EXPECT_EQ(text_of(folder_.path("peers/n1")), "x");
+    EXPECT_EQ(text_of(directory_.path("peers/n1")), "x");
   }
   EXPECT_THAT(run("", "shared = 'nowhere'").err, HasSubstr("\"nowhere\": No such file"));
 }
 
 TEST_F(OwnMachine, InitTakesTheAdvisedSettingBeforeThereIsADescription) {
   Surroundings surroundings = kWithoutNamespaces;
-  surroundings.folder = folder_.path("");
-  folder_.write("start", ": >>mine/log && exec " HEARSAY_EXAMPLE_NODE);
+  surroundings.directory = directory_.path("");
+  directory_.write("start", ": >>mine/log && exec " HEARSAY_EXAMPLE_NODE);
   EXPECT_THAT(hearsay({"init", "--node=sh start", "-"}, surroundings).err, HasSubstr("nodes.shared=./mine"));
   const Ended ended = hearsay({"init", "--set=nodes.shared=./mine", "--node=sh start", "-"}, surroundings);
   EXPECT_EQ(ended.exit_code, 0) << ended.err;
@@ -198,21 +198,21 @@ TEST_F(OwnLayer, AMaelstromProgramReachesASocketOfTheRealMachine) {
   const host::Descriptor listener(socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0));
   if (!listener) FAIL() << "there is no socket";
   sockaddr_un address = {AF_UNIX, {}};
-  folder_.path("socket").copy(address.sun_path, sizeof address.sun_path - 1);
+  directory_.path("socket").copy(address.sun_path, sizeof address.sun_path - 1);
   ASSERT_EQ(bind(listener.number(), reinterpret_cast<sockaddr*>(&address), sizeof address), 0);
   ASSERT_EQ(listen(listener.number(), 100), 0);
-  folder_.write(
+  directory_.write(
       "start",
       "python3 -Sc 'import socket; socket.socket(1).connect(\"socket\")' && exec " HEARSAY_EXAMPLE_NODE);
-  folder_.write("real.toml",
+  directory_.write("real.toml",
                 "cluster.nodes = 2\npublish = { versions = 1, interval = '10ms' }\nnodes = { time = 'real', "
                 "command = 'sh start' }");
-  const Ended ended = hearsay({"run", "real.toml", "--repeat=1"}, {.folder = folder_.path("")});
+  const Ended ended = hearsay({"run", "real.toml", "--repeat=1"}, {.directory = directory_.path("")});
   EXPECT_EQ(ended.exit_code, 0) << ended.err;
 }
 
 TEST_F(OwnLayer, AFileMovesBetweenAllAreasAndKeepsItsDescriptors) {
-  std::filesystem::create_directory(folder_.path("peers"));
+  std::filesystem::create_directory(directory_.path("peers"));
   const Ended ended = run(R"(
 log, at = open('mine/work', 'a'), 'mine/work'
 for to in D + '/a', 'new', '/var/tmp/hearsay-moved', 'peers/' + sys.argv[1], 'mine/work':
@@ -299,8 +299,8 @@ while not os.path.exists('mine/n0'): time.sleep(1))");
 TEST_F(OwnLayer, AFailureListsWhatEachNodeHasChanged) {
   run("os.remove('mine/work'); save('new', 'x'); save(D + '/data', 'xy')");
   hearsay({"run", "it.toml", "--repeat=1", "--set=nodes.forbid='up n1'", "--keep=kept"},
-          {.folder = folder_.path("")});
-  EXPECT_EQ(text_of(folder_.path("kept/n0.files")),
+          {.directory = directory_.path("")});
+  EXPECT_EQ(text_of(directory_.path("kept/n0.files")),
             "./mine/work (removed)\n./new (1 byte)\n{dir}/data (2 bytes)\n");
 }
 
@@ -369,25 +369,25 @@ say(round(time.time() - began)))",
 }
 
 TEST_F(OwnMachine, InRealTimeAProgramChangesNoRealFileEither) {
-  const std::string scenario = folder_.write("real.toml", R"(cluster.nodes = 2
+  const std::string scenario = directory_.write("real.toml", R"(cluster.nodes = 2
 publish = { versions = 1, interval = "10ms" }
 [nodes]
 time = "real"
 command = 'rm mine/work; touch "$NODE_DIR/own" && exec )" HEARSAY_EXAMPLE_NODE "'\n");
   for (Surroundings surroundings : {Surroundings(), kWithoutNamespaces}) {
-    surroundings.folder = folder_.path("");
+    surroundings.directory = directory_.path("");
     const Ended ended = hearsay({"run", scenario, "--repeat=1"}, surroundings);
     EXPECT_TRUE(ended.exit_code == 0 || ended.err.contains("Landlock")) << ended.err;
   }
 }
 
 TEST_F(OwnMachine, InRealTimeALossOfPowerGivesNoPass) {
-  const Ended ended = hearsay({"run", folder_.write("real.toml", R"(cluster.nodes = 2
+  const Ended ended = hearsay({"run", directory_.write("real.toml", R"(cluster.nodes = 2
 publish = { versions = 1, interval = "500ms" }
 nodes = { time = "real", command = ')" HEARSAY_EXAMPLE_NODE R"(' }
 fault = [{ kind = "power-off", nodes = 1, at = "10ms", restart_after = "10ms" }])"),
                                "--repeat=1"},
-                              {.folder = folder_.path("")});
+                              {.directory = directory_.path("")});
   EXPECT_EQ(ended.exit_code, 2) << ended.out << ended.err;
   EXPECT_THAT(ended.out, HasSubstr("node 1 has lost power, but kept all"));
 }

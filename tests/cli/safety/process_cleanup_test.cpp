@@ -27,8 +27,8 @@ class Guard : public ::testing::Test {
 
   /// The arguments for a run of one node with this script.
   std::vector<std::string> run_of(const std::string& script, std::vector<std::string> options = {}) const {
-    folder_.write("script", "echo up\n" + script + "\nexec sleep infinity\n");
-    folder_.write("it.toml",
+    directory_.write("script", "echo up\n" + script + "\nexec sleep infinity\n");
+    directory_.write("it.toml",
                   "cluster.nodes = 1\nrun.length = '1h'\n[nodes]\nport = 1\nready = { log = '^up' }\n"
                   "invariants.up = { run = 'true' }\nlogs = 'logs'\nshared = '.'\ncommand = 'sh script'\n");
     options.insert(options.begin(), {"run", "it.toml"});
@@ -36,12 +36,12 @@ class Guard : public ::testing::Test {
   }
 
   Surroundings launched_by(const std::string& script) const {
-    return {.folder = folder_.path(""), .leads_group = true, .launcher = script};
+    return {.directory = directory_.path(""), .leads_group = true, .launcher = script};
   }
 
-  std::string log() const { return text_of(folder_.path("logs/n0.log")); }
+  std::string log() const { return text_of(directory_.path("logs/n0.log")); }
 
-  Folder folder_;
+  Folder directory_;
 };
 
 TEST_F(Guard, LeavesAnInheritedChildAlone) {
@@ -94,7 +94,7 @@ TEST_F(Guard, WritesNoCoreFileOfItsOwn) {
   process.wait_for("running");
   process.signal(SIGQUIT);
   EXPECT_EQ(process.wait().exit_code, -SIGQUIT);
-  EXPECT_FALSE(std::filesystem::exists(folder_.path("core")));
+  EXPECT_FALSE(std::filesystem::exists(directory_.path("core")));
 }
 
 TEST_F(Guard, AnOrphanOfANodeLeavesNoZombie) {
@@ -108,7 +108,7 @@ TEST_F(Guard, AnOrphanOfANodeLeavesNoZombie) {
 using SlowGuard = Guard;
 TEST_F(SlowGuard, ANodeWaitsForAChildWithAReusedId) {
   if (std::stoi(text_of("/proc/sys/kernel/pid_max")) > 32'768) GTEST_SKIP() << "there are too many ids";
-  folder_.write("node.py", R"(import os, threading, time
+  directory_.write("node.py", R"(import os, threading, time
 seen = set()
 while True:
     child = os.fork()

@@ -25,30 +25,30 @@ constexpr const char* kInDocker = "exec '" HEARSAY_HOST_CONFINED "' docker \"$@\
 class RealMachine : public ::testing::Test {
  protected:
   Ended run(const std::string& script, const std::string& more = "", const std::string& launcher = "") const {
-    folder_.write("script", script + "\necho up\nexec sleep infinity\n");
-    folder_.write("it.toml",
+    directory_.write("script", script + "\necho up\nexec sleep infinity\n");
+    directory_.write("it.toml",
                   "cluster.nodes = 2\nrun.length = '5s'\nclients.quiet = '2s'\n[nodes]\nport = 1\n"
                   "ready.log = '^up'\nlogs = 'logs'\ncommand = 'sh script'\n" +
                       (more.contains("invariants") ? more : "invariants.up.run = 'true'\n" + more));
-    return hearsay({"run", "it.toml", "--repeat=1"}, {.folder = folder_.path(""), .launcher = launcher});
+    return hearsay({"run", "it.toml", "--repeat=1"}, {.directory = directory_.path(""), .launcher = launcher});
   }
 
   /// Runs a script before a correct Maelstrom program, in real time.
   Ended run_in_real_time(const std::string& script, const std::string& launcher = "") const {
-    folder_.write("script", "set -e\n" + script + "\nexec " HEARSAY_EXAMPLE_NODE "\n");
-    folder_.write("it.toml",
+    directory_.write("script", "set -e\n" + script + "\nexec " HEARSAY_EXAMPLE_NODE "\n");
+    directory_.write("it.toml",
                   "cluster.nodes = 2\npublish = { versions = 1, interval = '10ms' }\n"
                   "nodes = { time = 'real', command = 'sh script', shared = '/' }");
-    return hearsay({"run", "it.toml", "--repeat=1"}, {.folder = folder_.path(""), .launcher = launcher});
+    return hearsay({"run", "it.toml", "--repeat=1"}, {.directory = directory_.path(""), .launcher = launcher});
   }
 
   std::string python(const std::string& program) const {
-    return "python3 -S " + folder_.write("program.py", program) + " || exit";
+    return "python3 -S " + directory_.write("program.py", program) + " || exit";
   }
 
-  std::string log(int node = 0) const { return text_of(folder_.path(fmt::format("logs/n{}.log", node))); }
+  std::string log(int node = 0) const { return text_of(directory_.path(fmt::format("logs/n{}.log", node))); }
 
-  Folder folder_;
+  Folder directory_;
 };
 
 class RealMachineWithLayer : public RealMachine {
@@ -170,7 +170,7 @@ TEST_F(RealMachine, ARequestDoesNotReadAHalfWrittenFile) {
           "shared = 'marks'",
           "mkdir marks; exec \"$@\"");
   EXPECT_EQ(ended.exit_code, 0) << ended.out << ended.err;
-  EXPECT_TRUE(std::filesystem::is_empty(folder_.path("marks")));
+  EXPECT_TRUE(std::filesystem::is_empty(directory_.path("marks")));
 }
 
 TEST_F(RealMachine, AServerThatDropsRootReachesItsDirectories) {
@@ -184,7 +184,7 @@ print('has written'))"));
 }
 
 TEST_F(RealMachineWithLayer, AStaleMappingIsRefused) {
-  folder_.write("table", "0");
+  directory_.write("table", "0");
   for (const char* const steps : {"view = mapped(); write()", "write(); mapped()"}) {
     const Ended ended = run(python(std::string(R"(import mmap, os
 old = os.open('table', os.O_RDONLY)

@@ -17,17 +17,17 @@ class StartScript : public ::testing::Test {
  protected:
   void expect(const std::string& script, int exit_code, const std::string& words = "",
               const std::string& time = "real") const {
-    folder_.write("start", "set -e\n" + script + "\n" HEARSAY_EXAMPLE_NODE "\nexit\n");
-    folder_.write("it.toml",
+    directory_.write("start", "set -e\n" + script + "\n" HEARSAY_EXAMPLE_NODE "\nexit\n");
+    directory_.write("it.toml",
                   fmt::format("cluster.nodes = 2\npublish = {{ versions = 1, interval = '10ms' }}\n"
                               "nodes = {{ time = '{}', command = 'sh start' }}",
                               time));
-    const Ended ended = hearsay({"run", "it.toml", "--repeat=1"}, {.folder = folder_.path("")});
+    const Ended ended = hearsay({"run", "it.toml", "--repeat=1"}, {.directory = directory_.path("")});
     EXPECT_EQ(ended.exit_code, exit_code) << ended.out << ended.err;
     EXPECT_THAT(ended.out + ended.err, ::testing::HasSubstr(words));
   }
 
-  Folder folder_;
+  Folder directory_;
 };
 
 TEST_F(StartScript, InRealTimeACrashOfAChildFails) {
@@ -54,8 +54,8 @@ until grep -q sane $ANTITHESIS_SDK_LOCAL_OUTPUT; do sleep 0.01; done)",
 
 TEST_F(StartScript, LinksAndRenamesCrossTheEdgeOfTheLayer) {
   if (host::privacy_of_machine() < host::Privacy::layers) GTEST_SKIP() << "this machine allows no layer";
-  folder_.write("old", "a");
-  folder_.write("links.py", R"(import os
+  directory_.write("old", "a");
+  directory_.write("links.py", R"(import os
 own = os.environ['NODE_DIR']
 os.link('old', own + '/out')
 os.link(own + '/out', 'in')
@@ -70,7 +70,7 @@ assert open('named').read() == 'c' and os.listdir(own) == ['moved'])");
   const std::string links = "PATH=/usr/bin:$PATH python3 -S links.py";  // A shim takes long to start.
   expect(links, 0);
   expect(links + "; test back -ef $NODE_DIR/moved", 0, "", "virtual");
-  EXPECT_EQ(text_of(folder_.path("old")), "a");
+  EXPECT_EQ(text_of(directory_.path("old")), "a");
 }
 
 }  // namespace

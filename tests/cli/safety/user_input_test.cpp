@@ -25,28 +25,28 @@ using ::testing::Not;
 class UserInput : public ::testing::Test {
  protected:
   Ended here(const std::vector<std::string>& arguments) {
-    return hearsay(arguments, {.environment = {"COLUMNS=1000"}, .folder = folder_.path("")});
+    return hearsay(arguments, {.environment = {"COLUMNS=1000"}, .directory = directory_.path("")});
   }
 
   /// Writes a script that runs a correct node.
   void write_script(const std::string& name, const std::string& begin = "#!/bin/sh\n") {
     const std::string node = "exec python3 " HEARSAY_SOURCE_DIR "/examples/broadcast.py";
     std::filesystem::permissions(
-        folder_.write(name, begin + node + (begin.ends_with("\r\n") ? "\r\n" : "\n")),
+        directory_.write(name, begin + node + (begin.ends_with("\r\n") ? "\r\n" : "\n")),
         std::filesystem::perms::owner_all);
   }
 
-  Folder folder_;
-  std::string scenario_ = folder_.write("it.toml", "world = 'sim'\n" + quick());
+  Folder directory_;
+  std::string scenario_ = directory_.write("it.toml", "world = 'sim'\n" + quick());
 };
 
 TEST_F(UserInput, NoOutputReplacesAScenarioABaselineOrAStore) {
   ASSERT_EQ(here({"check", "it.toml", "--update", "--repeat", "5", "--baseline", "base"}).exit_code, 0);
   ASSERT_EQ(here({"sweep", "it.toml", "--loss", "0,1%", "--repeat", "1", "--store", "rows"}).exit_code, 0);
-  folder_.write("other", text_of(folder_.path("base")));
-  folder_.write("first.toml", quick());
-  folder_.write("unfinished.toml", "[cluster");
-  folder_.write("plain", quick());
+  directory_.write("other", text_of(directory_.path("base")));
+  directory_.write("first.toml", quick());
+  directory_.write("unfinished.toml", "[cluster");
+  directory_.write("plain", quick());
   const std::vector<std::vector<std::string>> commands = {
       {"run", "it.toml", "--json"},
       {"run", "it.toml", "--trace"},
@@ -56,14 +56,14 @@ TEST_F(UserInput, NoOutputReplacesAScenarioABaselineOrAStore) {
   for (const auto& [file, kind] :
        {std::pair("first.toml", "scenario"), std::pair("unfinished.toml", "scenario"),
         std::pair("plain", "scenario"), std::pair("base", "baseline"), std::pair("rows", "store")}) {
-    const std::string before = text_of(folder_.path(file));
+    const std::string before = text_of(directory_.path(file));
     for (std::vector<std::string> command : commands) {
       command.emplace_back(file);
       const Ended ended = here(command);
       EXPECT_EQ(ended.exit_code, 64) << command[0];
       EXPECT_THAT(ended.err, HasSubstr(fmt::format("{}: is a {}", file, kind))) << command[0];
     }
-    EXPECT_EQ(text_of(folder_.path(file)), before) << file;
+    EXPECT_EQ(text_of(directory_.path(file)), before) << file;
   }
 }
 
@@ -79,10 +79,10 @@ TEST_F(UserInput, OutputsReplaceEarlierOutputs) {
 }
 
 TEST_F(UserInput, AFolderMayHaveHiddenFiles) {
-  folder_.write("._it.toml", std::string("\0\5\26\7", 4));
-  std::filesystem::create_symlink("lock", folder_.path(".#it.toml"));
-  std::filesystem::create_directory(folder_.path("old.toml"));
-  folder_.write("LOUD.TOML", text_of(scenario_));
+  directory_.write("._it.toml", std::string("\0\5\26\7", 4));
+  std::filesystem::create_symlink("lock", directory_.path(".#it.toml"));
+  std::filesystem::create_directory(directory_.path("old.toml"));
+  directory_.write("LOUD.TOML", text_of(scenario_));
   const Ended ended = here({"run", ".", "--json", "-"});
   EXPECT_EQ(ended.exit_code, 0) << ended.err;
   EXPECT_EQ(nlohmann::json::parse(ended.out).size(), 2U);
@@ -104,7 +104,7 @@ TEST_F(UserInput, ADashInPlaceOfTwoHyphensIsNamed) {
 }
 
 TEST_F(UserInput, ABaselineHasTheUsualSpelling) {
-  folder_.write(
+  directory_.write(
       "it.toml",
       quick("[[fault]]\nname = 'x'\nkind = 'KILL'\nnodes = '1'\nat = '20ms'\nrestart_after = '1 msec'"));
   ASSERT_EQ(here({"check", "it.toml", "--update", "--repeat", "20"}).exit_code, 0);
@@ -116,28 +116,28 @@ TEST_F(UserInput, APathOfAProgramMayHaveAnyCharacter) {
     write_script(name);
     const Ended written = here({"init", "--node", "./" + name, "-"});
     ASSERT_EQ(written.exit_code, 0) << written.err;
-    folder_.write("node.toml", written.out);
+    directory_.write("node.toml", written.out);
     EXPECT_EQ(here({"run", "node.toml", "--set", "publish.versions=1", "--set", "cluster.nodes=1", "--set",
                     "fault.loss.probability=0"})
                   .exit_code,
               0)
         << name;
   }
-  folder_.write("node.toml", "cluster.nodes = 1\npublish.versions = 1\nnodes.command = './my node.sh'");
+  directory_.write("node.toml", "cluster.nodes = 1\npublish.versions = 1\nnodes.command = './my node.sh'");
   EXPECT_EQ(here({"run", "node.toml"}).exit_code, 0);
   EXPECT_THAT(here({"try", "my node.sh"}).err, HasSubstr("did you mean ./'my node.sh'?"));
 }
 
 TEST_F(UserInput, WordsBecomeOneCommand) {
   write_script("a=b.sh");
-  EXPECT_EQ(shell_command("./a=b.sh", folder_.path("")), "'./a=b.sh'");
+  EXPECT_EQ(shell_command("./a=b.sh", directory_.path("")), "'./a=b.sh'");
   EXPECT_EQ(joined_command({"python3 node.py"}), "python3 node.py");
   EXPECT_EQ(joined_command({"./my node", "a b", "c=d"}), "'./my node' 'a b' c=d");
   EXPECT_EQ(joined_command({"LEVEL=very loud", "./a=b", "c"}), "LEVEL='very loud' './a=b' c");
 }
 
 TEST_F(UserInput, AScriptThatWindowsSavedIsNamedBeforeItStarts) {
-  folder_.write("node.toml", "cluster.nodes = 1\n[nodes]\ncommand = \"A=1 './a node' b\"");
+  directory_.write("node.toml", "cluster.nodes = 1\n[nodes]\ncommand = \"A=1 './a node' b\"");
   for (const auto& [begin, cause] : {std::pair("#!/bin/sh\r\n", "has Windows line ends"),
                                      std::pair("\uFEFF#!/usr/bin/env python3\n", "has a byte order mark"),
                                      std::pair("\xFF\xFE#", "is saved as UTF-16")}) {
@@ -161,7 +161,7 @@ TEST_F(UserInput, AScriptThatMayRunIsTriedFirst) {
 
 TEST_F(UserInput, NamesOfFilesStayText) {
   const std::string name = "::error::a\x1b[31m\xFF\n::stop-commands::b ##[error]c.toml";
-  folder_.write(name, text_of(scenario_));
+  directory_.write(name, text_of(scenario_));
   for (const std::vector<std::string>& command :
        std::vector<std::vector<std::string>>{{"run", name},
                                              {"run", name, "--markdown", "-"},

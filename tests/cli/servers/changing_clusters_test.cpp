@@ -28,7 +28,7 @@ class ChangingCluster : public WithServers {
   }
 
   std::string log_of(int node) const {
-    std::ifstream file(folder_.path(fmt::format("logs/n{}.log", node)));
+    std::ifstream file(directory_.path(fmt::format("logs/n{}.log", node)));
     return {std::istreambuf_iterator<char>(file), {}};
   }
 
@@ -224,7 +224,7 @@ TEST_F(ChangingCluster, AFaultThatCannotApplyIsRefusedWithTheReason) {
 
 TEST(ShippedChanges, Pass) {
   if (testing::kSanitized) GTEST_SKIP() << "the other tests cover the same code";
-  EXPECT_EQ(hearsay({"run", "scenarios/changes"}, {.folder = HEARSAY_SOURCE_DIR}).exit_code, 0);
+  EXPECT_EQ(hearsay({"run", "scenarios/changes"}, {.directory = HEARSAY_SOURCE_DIR}).exit_code, 0);
 }
 
 }  // namespace

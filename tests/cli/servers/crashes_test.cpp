@@ -39,7 +39,7 @@ TEST_F(EndsOfProcesses, CommandsOfAScriptMayFailOrDieOfHarmlessSignals) {
 }
 
 TEST_F(EndsOfProcesses, ANodeThatAnsweredInitCrashesWhileAnotherOneStillStarts) {
-  folder_.write("node.py", R"(import json, sys, time
+  directory_.write("node.py", R"(import json, sys, time
 for got in map(json.loads, sys.stdin):
     if got["dest"] == "n1": time.sleep(2)
     body = {"type": got["body"]["type"] + "_ok", "in_reply_to": got["body"]["msg_id"]}
@@ -57,9 +57,9 @@ for got in map(json.loads, sys.stdin):
 TEST_F(EndsOfProcesses, APrivateTemporaryFolderIsNoLostDataThatExcusesAFailedStart) {
   if (host::privacy_of_machine() == host::Privacy::none)
     GTEST_SKIP() << "this machine allows no mount namespace";
-  const std::string temporary = std::filesystem::canonical(folder_.path("")) / "tmp";
+  const std::string temporary = std::filesystem::canonical(directory_.path("")) / "tmp";
   std::filesystem::create_directory(temporary);
-  folder_.write("it.toml",
+  directory_.write("it.toml",
                 "cluster.nodes = 1\nclients.quiet = '2s'\n[nodes]\nport = 1\nready = { log = '^up' }\n"
                 "invariants.up = { run = 'true' }\nprivate = ['" +
                     temporary +
@@ -67,7 +67,7 @@ TEST_F(EndsOfProcesses, APrivateTemporaryFolderIsNoLostDataThatExcusesAFailedSta
                     "command = 'mkdir {dir}/old || exit 3; sync; echo up; exec sleep infinity'\n" +
                     fault("off", "power-off", "nodes = 0\nat = '1s'\nrestart_after = '1s'"));
   const Ended ended = hearsay({"run", "it.toml", "--repeat=1", "--json=-"},
-                              {.environment = {"TMPDIR=" + temporary}, .folder = folder_.path("")});
+                              {.environment = {"TMPDIR=" + temporary}, .directory = directory_.path("")});
   EXPECT_EQ(ended.exit_code, 1) << ended.err;
   EXPECT_EQ(figure_of(Json::parse(ended.out), "unsynced"), 0);
 }

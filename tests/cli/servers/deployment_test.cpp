@@ -51,7 +51,7 @@ class Deployment : public WithServers {
     return log(node);
   }
 
-  std::string log(int node) const { return text_of(folder_.path("logs/n" + std::to_string(node) + ".log")); }
+  std::string log(int node) const { return text_of(directory_.path("logs/n" + std::to_string(node) + ".log")); }
 };
 
 TEST_F(Deployment, AServiceOwesNoVersionAndNobodyMissesIt) {
@@ -154,7 +154,7 @@ done)sh";
 
 TEST_F(Deployment, ALookupThatTimesOutIsATemporaryFailureInGlibcMuslAndGo) {
   HEARSAY_NEEDS("go");
-  folder_.write("look.c", R"(#include <arpa/inet.h>
+  directory_.write("look.c", R"(#include <arpa/inet.h>
 #include <netdb.h>
 #include <stdio.h>
 const char* word(int error) { return error == 0 ? "found" : error == EAI_AGAIN ? "temporary" : "missing"; }
@@ -165,13 +165,13 @@ int main(void) {
   printf("%s", word(getaddrinfo("n1", 0, 0, &found)));
   printf(", in reverse %s\n", word(getnameinfo((void*)&address, sizeof address, name, 99, 0, 0, NI_NAMEREQD)));
 })");
-  folder_.write("look.go", R"(package main
+  directory_.write("look.go", R"(package main
 import ("fmt"; "net")
 func main() {
 	_, err := net.LookupHost("n1")
 	fmt.Println(map[bool]string{true: "temporary", false: "missing"}[err.(*net.DNSError).Temporary()])
 })");
-  const std::string build = "cd " + folder_.path("") +
+  const std::string build = "cd " + directory_.path("") +
                             " && cc -o glibc look.c && musl-gcc -static -o musl look.c && "
                             "HOME=$PWD CGO_ENABLED=0 go build -o go look.go";
   ASSERT_EQ(std::system(build.c_str()), 0);  // NOLINT(bugprone-command-processor)
@@ -280,7 +280,7 @@ TEST_F(Deployment, ASupervisorUndoesNoFault) {
 }
 
 TEST_F(Deployment, AFileChangesOneActionOfTheOneThatItExtends) {
-  folder_.write("base.toml",
+  directory_.write("base.toml",
                 machines("true", "actions.a = { run = 'true' }\nactions.b = { run = 'true' }\n"));
   const std::string act = fault("a", "action", "do = 'a'\nnodes = 0\nat = '1s'");
   const std::string own = "extends = 'base.toml'\n[nodes.actions]\nb = { run = 'false' }\n";

@@ -13,11 +13,11 @@ using Descriptions = LoneServer;
 TEST_F(Descriptions, ManyWrongFaultsAreRefused) {
   std::string text = "cluster.nodes = 3\n";
   for (int count = 0; count < 30; ++count) text += "[[fault]]\ntype = 'kill'\n";
-  EXPECT_EQ(here({"run", folder_.write("it.toml", text), "--dry-run"}).exit_code, 64);
+  EXPECT_EQ(here({"run", directory_.write("it.toml", text), "--dry-run"}).exit_code, 64);
 }
 
 TEST_F(Descriptions, AJoinerMayHaveSeveralWordsWithPeers_AndAScriptKeepsItsVariables) {
-  folder_.write("it.toml", R"(extends = "lone.toml"
+  directory_.write("it.toml", R"(extends = "lone.toml"
 nodes.command = "sh {dir}/start.sh {joiner:--join {peer}} end"
 nodes.files."start.sh" = 'name=alice; exec sh lone.sh ${name}${HOST} "$@"'
 nodes.logs = "logs"
@@ -28,26 +28,26 @@ nodes.logs = "logs"
 }
 
 TEST_F(Descriptions, ATextThatOnlyBeginsLikeJsonIsNone) {
-  folder_.write("it.toml",
+  directory_.write("it.toml",
                 "extends = 'lone.toml'\nnodes.invariants.x = { run = 'echo 404 page', jq = '.items[]' }\n");
   const Ended ended = here({"run", "it.toml", "--repeat=1"}, {"COLUMNS=1000"});
   EXPECT_THAT(ended.out + ended.err, HasSubstr("not JSON"));
 }
 
 TEST_F(Descriptions, APatternMayEndItsLineInsideAGroup) {
-  folder_.write("it.toml",
+  directory_.write("it.toml",
                 "extends = 'lone.toml'\nnodes.invariants.x = { run = 'echo ok', match = '^(ok\\n)$' }\n");
   EXPECT_EQ(here({"run", "it.toml", "--repeat=1"}).exit_code, 0);
 }
 
 TEST_F(Descriptions, NodesThatDoNotExistWaiveNoInvariant) {
-  folder_.write("it.toml",
+  directory_.write("it.toml",
                 "extends = 'lone.toml'\nnodes.invariants.x = { run = 'false', needs_quorum = '5..7' }\n");
   EXPECT_EQ(here({"run", "it.toml", "--repeat=1"}).exit_code, 1);
 }
 
 TEST_F(Descriptions, TheWriteOfAGroupNeedsItsOwnVersion) {
-  folder_.write("it.toml", R"(extends = "lone.toml"
+  directory_.write("it.toml", R"(extends = "lone.toml"
 nodes.write = { run = "echo {version}" }
 nodes.read = { log = 'v(\d+)' }
 nodes.group = [{ nodes = 1, write = { run = "echo 1" } }]
@@ -56,14 +56,14 @@ nodes.group = [{ nodes = 1, write = { run = "echo 1" } }]
 }
 
 TEST_F(Descriptions, AnInvariantIsReplacedWhateverItsName) {
-  folder_.write("base.toml", "extends = 'lone.toml'\nnodes.invariants.files = { run = 'true' }\n");
-  folder_.write("it.toml", "extends = 'base.toml'\nnodes.invariants.files = { send = 'x', match = 'ok' }\n");
+  directory_.write("base.toml", "extends = 'lone.toml'\nnodes.invariants.files = { run = 'true' }\n");
+  directory_.write("it.toml", "extends = 'base.toml'\nnodes.invariants.files = { send = 'x', match = 'ok' }\n");
   EXPECT_EQ(here({"run", "it.toml", "--dry-run"}).exit_code, 0);
 }
 
 TEST_F(Descriptions, ErrorsNameTheRealLimit) {
   const auto error_of = [this](const std::string& key) {
-    return here({"run", folder_.write("it.toml", "extends = 'lone.toml'\n" + key), "--dry-run"},
+    return here({"run", directory_.write("it.toml", "extends = 'lone.toml'\n" + key), "--dry-run"},
                 {"COLUMNS=1000"})
         .err;
   };

@@ -14,7 +14,7 @@ class EndsOfAnswers : public WithServers {
   /// One node. It answers LIST in two parts that end with an empty line, and WHO with one long line. At any
   /// other word, it closes the connection in silence.
   Ended run_with(const std::string& requests) const {
-    folder_.write("answers.py", R"(
+    directory_.write("answers.py", R"(
 import socket, time
 server, kept = socket.create_server(("", 8000)), []
 while True:

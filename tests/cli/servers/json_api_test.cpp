@@ -26,7 +26,7 @@ read = { http = 'GET /entries', every = '1s', jq = 'to_entries[] | "\(.key)=\(.v
 
   /// Each node first runs this statement of Python, and ignores its error.
   std::string trying(const std::string& statement, const std::string& scenario) const {
-    folder_.write("first.py", "import os, socket\ntry: " + statement + "\nexcept OSError: pass\n");
+    directory_.write("first.py", "import os, socket\ntry: " + statement + "\nexcept OSError: pass\n");
     return std::string(scenario).insert(scenario.find("exec "), "python3 -S first.py; ");
   }
 };

@@ -33,7 +33,7 @@ class OneMachine : public WithServers {
   std::string log_of(const std::string& script, const std::string& more = "") const {
     const Ended ended = run(script, more);
     EXPECT_EQ(ended.exit_code, 0) << ended.out << ended.err;
-    return text_of(folder_.path("logs/n0.log"));
+    return text_of(directory_.path("logs/n0.log"));
   }
 
   static std::string python(const std::string& code) {
@@ -56,14 +56,14 @@ TEST_F(OneMachine, LacksTheFilesThatAreAbsent) {
 
 TEST_F(OneMachine, InheritsVariablesAndGetsItsOwn) {
   const std::string scenario = description("env; test $NODE_DIR = {dir} && echo its folder", "");
-  hearsay({"run", folder_.write("it.toml", scenario), "--repeat=1", "--set=nodes.pass_env=INHERITED"},
+  hearsay({"run", directory_.write("it.toml", scenario), "--repeat=1", "--set=nodes.pass_env=INHERITED"},
           {.environment = {"INHERITED=yes", "UBSAN_OPTIONS=verbosity=0", "LSAN_OPTIONS=", "RUST_BACKTRACE="},
-           .folder = folder_.path("")});
+           .directory = directory_.path("")});
   for (const char* line :
        {" INHERITED=yes\n", " its folder\n", " no_proxy=*\n", " NO_PROXY=*\n", " PYTHONUNBUFFERED=1\n",
         " LSAN_OPTIONS=:detect_leaks=0 log_path=stderr\n", " RUST_BACKTRACE=1\n", " RUST_LIB_BACKTRACE=0\n",
         " UBSAN_OPTIONS=print_stacktrace=1:verbosity=0 log_path=stderr\n"})
-    EXPECT_THAT(text_of(folder_.path("logs/n0.log")), HasSubstr(line));
+    EXPECT_THAT(text_of(directory_.path("logs/n0.log")), HasSubstr(line));
 }
 
 TEST_F(OneMachine, StartsAtTheBeginningOf2026ByDefault) {
@@ -103,7 +103,7 @@ print("ERROR"))"),
   EXPECT_EQ(ended.exit_code, 1);
   for (const std::string name :
        {"raw", "SCTP", "DCCP", "TUN", "netlink", "IPv6", "urgent", "errors", "MTU", "ptrace"})
-    EXPECT_THAT(text_of(folder_.path("logs/n0.log")), HasSubstr(name + " fails"));
+    EXPECT_THAT(text_of(directory_.path("logs/n0.log")), HasSubstr(name + " fails"));
   for (const char* words : {"raw sockets", "ptrace", "protocols other than UDP and TCP", "SCTP or DCCP",
                             "TUN and TAP", "netlink for anything but routes", "urgent data",
                             "the queue of a socket's errors", "changes of interfaces, addresses or routes"})
@@ -164,7 +164,7 @@ TEST_F(MachinesThatSend, FaultsHitBroadcastAndMulticast) {
     for kind, to in ("all", "127.0.255.255"), ("group", "239.1.2.3"): it.sendto(f"{when} {kind[0]}".encode(), (to, 9))
     time.sleep(4))",
           fault("loss", "drop", "probability = 1\nfor = '4s'"));
-  const std::string log = text_of(folder_.path("logs/n1.log"));
+  const std::string log = text_of(directory_.path("logs/n1.log"));
   EXPECT_THAT(log,
               ::testing::AllOf(HasSubstr("got late a"), HasSubstr("got late g"), Not(HasSubstr("early"))));
 }
@@ -233,11 +233,11 @@ print("later", os.read(timers[0], 8)[0]))"),
 }
 
 TEST_F(OneMachine, ASyncedFileThatCannotBeRestoredIsAnError) {
-  const std::string big = folder_.write("big", std::string(200'000, 'x'));
+  const std::string big = directory_.write("big", std::string(200'000, 'x'));
   // Without mounts, the file moves without a copy.
-  folder_.write("it.toml", description("mv " + big + " .; sync; rm big", "shared = '/'\n" + power_off("1s")));
+  directory_.write("it.toml", description("mv " + big + " .; sync; rm big", "shared = '/'\n" + power_off("1s")));
   const Ended ended =
-      hearsay({"run", "it.toml", "--repeat=1"}, {.folder = folder_.path(""), .most_bytes = 100'000});
+      hearsay({"run", "it.toml", "--repeat=1"}, {.directory = directory_.path(""), .most_bytes = 100'000});
   EXPECT_EQ(ended.exit_code, 69);
   EXPECT_THAT(ended.err, HasSubstr("cannot restore the synced file \"big\""));
 }

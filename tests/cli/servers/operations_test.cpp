@@ -19,7 +19,7 @@ class Operations : public WithServers {
  protected:
   /// Node 0 leads three nodes. `more` goes on in [nodes].
   std::string leaders(const std::string& faults, const std::string& more = "") const {
-    return folder_.write(
+    return directory_.write(
         "leaders.toml",
         "cluster.nodes = 3\nrun.length = \"6s\"\nclients.quiet = \"12s\"\nfault = [" + faults + R"(]
 [nodes]
@@ -36,12 +36,12 @@ invariants.sound = { send = "health\n", match = '^sound' }
   }
 
   Ended play(const std::string& file, const std::vector<std::string>& more = {}) const {
-    std::vector<std::string> words = {"run", file, "--repeat", "1", "--keep", folder_.path("kept")};
+    std::vector<std::string> words = {"run", file, "--repeat", "1", "--keep", directory_.path("kept")};
     words.append_range(more);
     return hearsay(words, {.environment = {"COLUMNS=1000"}});
   }
 
-  std::string kept(const std::string& name) const { return text_of(folder_.path("kept/" + name)); }
+  std::string kept(const std::string& name) const { return text_of(directory_.path("kept/" + name)); }
 };
 
 constexpr const char* kSpoiled =
@@ -152,7 +152,7 @@ TEST_F(Operations, ShrinkTakesOutRolesCuesAndKnobsThatDoNotMatter) {
 
 TEST_F(Operations, TheSearchOfAServerWithoutMembersHasSteps) {
   const Ended written = hearsay({"init", "--node", "examples/udp_node.toml", "--with", "search", "-"},
-                                {.folder = HEARSAY_SOURCE_DIR});
+                                {.directory = HEARSAY_SOURCE_DIR});
   EXPECT_THAT(written.out, HasSubstr("[[fault]]")) << written.err;
 }
 

@@ -17,7 +17,7 @@ using ::testing::Not;
 
 class OrdinaryProgram : public WithServers {
  protected:
-  OrdinaryProgram() { std::filesystem::create_symlink(HEARSAY_TRUTHFUL, folder_.path("truthful")); }
+  OrdinaryProgram() { std::filesystem::create_symlink(HEARSAY_TRUTHFUL, directory_.path("truthful")); }
 
   /// `top` has keys of the scenario, and `more` continues [nodes].
   static std::string with_client(const std::string& peers, const std::string& top = "",
@@ -31,7 +31,7 @@ class OrdinaryProgram : public WithServers {
 
   /// Each node runs this script beside a socket on its port.
   std::string with_script(const std::string& script, const std::string& top = "") const {
-    folder_.write("node.py",
+    directory_.write("node.py",
                   "import socket, sys, time\nname, *peers = sys.argv[1:]\n"
                   "door = socket.socket(type=socket.SOCK_DGRAM)\ndoor.bind(('', 7000))\n"
                   "door.settimeout(0.5)\nprint('up')\n"
@@ -130,12 +130,12 @@ TEST_F(OrdinaryProgram, EachNodeGetsTheAddressesOfANameInAnyOrder) {
 }
 
 TEST_F(OrdinaryProgram, AStaggeredStartUsesUpNoRestarts) {
-  folder_.write("start", "[ $1 = 127.0.1.1 ] && touch up\n[ -e up ] && exec ./truthful set \"$@\"\nexit 1\n");
+  directory_.write("start", "[ $1 = 127.0.1.1 ] && touch up\n[ -e up ] && exec ./truthful set \"$@\"\nexit 1\n");
   std::string scenario =
       with_client("{address} {peer}", "publish.versions = 1", "restart = 'on-failure:1'\nshared = '.'\n");
   scenario.replace(scenario.find("./truthful set"), std::string("./truthful set").size(), "sh start");
   for (const char* seed : {"--seed=1", "--seed=2", "--seed=3"}) {
-    std::filesystem::remove(folder_.path("up"));
+    std::filesystem::remove(directory_.path("up"));
     EXPECT_EQ(command("run", scenario, {seed, "--repeat=1"}).exit_code, 0) << seed;
   }
 }
@@ -143,13 +143,13 @@ TEST_F(OrdinaryProgram, AStaggeredStartUsesUpNoRestarts) {
 TEST_F(OrdinaryProgram, AWordInItsLogMakesNoMaelstromProgram) {
   const Ended ended =
       hearsay({"init", "--node", "echo store init_ok; exec ./truthful set {address} {first}", "draft.toml"},
-              {.folder = folder_.path("")});
+              {.directory = directory_.path("")});
   EXPECT_EQ(ended.exit_code, 0) << ended.err;
-  EXPECT_THAT(text_of(folder_.path("draft.toml")), ::testing::ContainsRegex("port *= *7000"));
+  EXPECT_THAT(text_of(directory_.path("draft.toml")), ::testing::ContainsRegex("port *= *7000"));
 }
 
 TEST_F(OrdinaryProgram, ARequestCanSignalItsNode) {
-  folder_.write("node.sh",
+  directory_.write("node.sh",
                 "echo $$ >$NODE_DIR/pid\ntrap 'echo has $(cat $NODE_DIR/next)' HUP\necho up\n"
                 "while :; do sleep 0.1; done\n");
   const Ended ended =
@@ -163,7 +163,7 @@ TEST_F(OrdinaryProgram, ARequestCanSignalItsNode) {
 
 /// The second node never gets a message.
 TEST_F(OrdinaryProgram, OneLogForAllNodesNamesTheirPorts) {
-  folder_.write("all.py",
+  directory_.write("all.py",
                 "import socket, time\ndoors = [socket.create_server(('', 7000 + i)) for i in range(3)]\n"
                 "for i in range(99):\n  time.sleep(1)\n  print(f'made m{i}')\n"
                 "  for port in 7000, 7002, 80: print(f'[:{port}] got m{i}')\n");
@@ -257,9 +257,9 @@ TEST_F(OrdinaryProgram, TryLetsAFaultOutlastThePausesBetweenMessages) {
 
 /// Three messages would last as long as the test, but they come in one burst, and often before the fault.
 TEST_F(OrdinaryProgram, AWrittenTestCountsMoreThanOneBurst) {
-  folder_.write("bursts.toml", with_script("for i in range(999):\n  listen(20)\n  make(f'{name}/{i}')\n"));
+  directory_.write("bursts.toml", with_script("for i in range(999):\n  listen(20)\n  make(f'{name}/{i}')\n"));
   const Ended written =
-      hearsay({"init", "--node=bursts.toml", "--with=missing-route", "-"}, {.folder = folder_.path("")});
+      hearsay({"init", "--node=bursts.toml", "--with=missing-route", "-"}, {.directory = directory_.path("")});
   EXPECT_THAT(written.out, HasSubstr("versions = 7\n")) << written.err;
 }
 

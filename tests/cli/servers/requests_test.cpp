@@ -96,7 +96,7 @@ TEST_F(Servers, ACrashIsNamedWithItsLastWords) {
 
 TEST_F(Servers, LogsHaveVirtualTimesAndTheEndThatSigtermGives) {
   ASSERT_EQ(command("run", server("phones", "logs = 'logs'\nstop_within = '1s'\n" + crash())).exit_code, 0);
-  EXPECT_THAT(text_of(folder_.path("logs/n2.log")),
+  EXPECT_THAT(text_of(directory_.path("logs/n2.log")),
               ContainsRegex("[0-9]  listening\n.*  1\\.00[0-9]+  got version 1\n.*  2\\.500000  \\(a fault "
                             "kills the server.*goodbye\n"));
 }

@@ -19,9 +19,9 @@ class StartsOfPrograms : public SingleRuns {
 };
 
 TEST_F(StartsOfPrograms, AProgramBehindAWrapperMayChangeItsWorkingDirectory) {
-  folder_.write("node.py", "import os\nos.chdir('/')\nexec(open('" HEARSAY_SOURCE_DIR
+  directory_.write("node.py", "import os\nos.chdir('/')\nexec(open('" HEARSAY_SOURCE_DIR
                            "/examples/broadcast.py').read())\n");
-  folder_.write("it.toml",
+  directory_.write("it.toml",
                 "cluster.nodes = 1\npublish.versions = 1\n"
                 "nodes.command = '/bin/true; exec python3 -S node.py'\n");
   const Ended ended = here({"run", "it.toml", "--repeat=1"});
@@ -30,7 +30,7 @@ TEST_F(StartsOfPrograms, AProgramBehindAWrapperMayChangeItsWorkingDirectory) {
 }
 
 TEST_F(StartsOfPrograms, AnOptionOfPythonDoesNotTurnAnExitIntoAnUncaughtException) {
-  folder_.write("quits.py", R"(import sys, time, traceback
+  directory_.write("quits.py", R"(import sys, time, traceback
 print("up")
 time.sleep(1)
 try: {}["x"]
@@ -44,7 +44,7 @@ except KeyError: traceback.print_exc(), sys.exit(1)
 }
 
 TEST_F(StartsOfPrograms, AnEmptyNameOfTheTemporaryFolderCountsAsNone) {
-  const std::string scenario = folder_.write("it.toml", one_server("echo up; exec sleep infinity"));
+  const std::string scenario = directory_.write("it.toml", one_server("echo up; exec sleep infinity"));
   const Ended ended = hearsay({"run", scenario, "--repeat=1"}, {.environment = {"TMPDIR="}});
   EXPECT_EQ(ended.exit_code, 0) << ended.err;
 }

@@ -20,7 +20,7 @@ class Threads : public WithServers {
   /// Builds tests/host/programs/locks.cpp with these options, and returns its description. `more` continues
   /// [nodes].
   std::string built(const std::string& options, const std::string& more = "") const {
-    const std::string line = "c++ -g -pthread " + options + " -o '" + folder_.path("locks") +
+    const std::string line = "c++ -g -pthread " + options + " -o '" + directory_.path("locks") +
                              "' " HEARSAY_SOURCE_DIR "/tests/host/programs/locks.cpp";
     EXPECT_EQ(std::system(line.c_str()), 0);  // NOLINT(concurrency-mt-unsafe,bugprone-command-processor)
     return R"(cluster.nodes = 2
@@ -39,7 +39,7 @@ actions.overflow = { send = "overflow\n" }
   Ended play(const std::string& scenario) const {
     return command("run", scenario, {"--repeat", "1", "--keep", "kept"});
   }
-  std::string report() const { return text_of(folder_.path("kept/report.md")); }
+  std::string report() const { return text_of(directory_.path("kept/report.md")); }
 };
 
 TEST_F(Threads, EachReportOfASanitizerFailsAlsoUnderARestartPolicy) {
@@ -58,7 +58,7 @@ TEST_F(Threads, TheCheckForLeaksHoldsNoStopUp) {
                          fault("stop", "stop", "nodes = 1\nat = '1s'"));
   EXPECT_EQ(ran.exit_code, 0) << ran.out << ran.err;
   EXPECT_THAT(ran.out, HasSubstr("✓ no sanitizer reports a bug reports == 0"));
-  EXPECT_THAT(text_of(folder_.path("kept/history.jsonl")), HasSubstr("has left"));
+  EXPECT_THAT(text_of(directory_.path("kept/history.jsonl")), HasSubstr("has left"));
 }
 
 TEST_F(Threads, TheCheckForLeaksHoldsNoStopUpIfAScriptTurnsItOn) {
@@ -104,7 +104,7 @@ TEST_F(Threads, ATestOfADeadlockSeesItAlsoIfAllOtherBugsOnlyWarn) {
 }
 
 TEST_F(Threads, AnIdleNodeThatRefusesWritesIsNoDeadlock) {
-  folder_.write("idle.py", R"py(import os, select, socket
+  directory_.write("idle.py", R"py(import os, select, socket
 door = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
 door.bind(("", 7000))
 print("ready")
@@ -126,7 +126,7 @@ read = { log = 'has (\d+)' }
 
 TEST_F(Threads, GoOnAfterASignalHasInterruptedTheirAnswer) {
   const Ended ran = hearsay(
-      {"run", folder_.write("it.toml", "run.length = '2s'\n" + server("", kMembers)), "--repeat", "1"},
+      {"run", directory_.write("it.toml", "run.length = '2s'\n" + server("", kMembers)), "--repeat", "1"},
       {.environment = {"LD_PRELOAD=" + std::string(HEARSAY_TAMPER), "TAMPER_INTERRUPT=1"}});
   EXPECT_EQ(ran.exit_code, 0) << ran.out << ran.err;
 }

@@ -75,7 +75,7 @@ TEST_F(AsItIs, TheContactOfAllStartsFirst) {
     command("run", course("", view() + "env.CONTACT = '{first}'\nlogs = 'logs'"),
             {"--repeat", "1", "--seed", seed});
     const auto start_of = [&](const std::string& name) {
-      return std::stod(text_of(folder_.path("logs/" + name + ".log")));
+      return std::stod(text_of(directory_.path("logs/" + name + ".log")));
     };
     EXPECT_LT(start_of("n0") + 0.4, std::min({start_of("n1"), start_of("n2"), start_of("n3")})) << seed;
   }
@@ -113,7 +113,7 @@ TEST_F(AsItIs, EachNodeMayStartInItsFolderAtADate) {
   const Ended ended = command(
       "run", course("locks", view() + "dir = '{dir}'\ndate = 2031-05-17\nlogs = 'logs'"), {"--repeat", "1"});
   EXPECT_EQ(ended.exit_code, 0) << ended.err;
-  EXPECT_THAT(text_of(folder_.path("logs/n2.log")), HasSubstr("today is 2031-05-17"));
+  EXPECT_THAT(text_of(directory_.path("logs/n2.log")), HasSubstr("today is 2031-05-17"));
 }
 
 TEST_F(AsItIs, TheFolderOfANodeIsTheSameInARepeat) {
@@ -122,7 +122,7 @@ TEST_F(AsItIs, TheFolderOfANodeIsTheSameInARepeat) {
   const auto log = [&] {
     command("run", "publish = { versions = 6, deadline = '1s' }\n" + server("", says_folder),
             {"--repeat", "1"});
-    return text_of(folder_.path("logs/n0.log")) + text_of(folder_.path("logs/n1.log"));
+    return text_of(directory_.path("logs/n0.log")) + text_of(directory_.path("logs/n1.log"));
   };
   const std::string first = log();
   EXPECT_THAT(first, HasSubstr("/hearsay-"));
@@ -132,7 +132,7 @@ TEST_F(AsItIs, TheFolderOfANodeIsTheSameInARepeat) {
 TEST_F(AsItIs, PatternsAndKeptLogsHaveNoColoursUnlessAPatternAsksForThem) {
   const std::string scenario = "run.length = '2s'\n" + server("colours", "logs = 'logs'\n");
   EXPECT_EQ(command("run", scenario + kMembers, {"--repeat", "1"}).exit_code, 0);
-  EXPECT_THAT(text_of(folder_.path("logs/n0.log")), HasSubstr("  127.0.1.2 is alive\n"));
+  EXPECT_THAT(text_of(directory_.path("logs/n0.log")), HasSubstr("  127.0.1.2 is alive\n"));
   const Ended ended = command(
       "run", scenario + R"(members = { log = '32m([\d.]+)\x1b.*alive', gone = 'dead' })", {"--repeat", "1"});
   EXPECT_EQ(ended.exit_code, 0) << ended.err;
@@ -156,7 +156,7 @@ TEST_F(AsItIs, InitWritesWhatItSees) {
 }
 
 TEST_F(AsItIs, InitPrefersATcpPortToARowOfUdpPorts) {
-  const std::string script = folder_.write("ports.py", R"(import _socket, time
+  const std::string script = directory_.write("ports.py", R"(import _socket, time
 held = {7000: _socket.socket(), 7400: _socket.socket(type=_socket.SOCK_DGRAM),
         7401: _socket.socket(type=_socket.SOCK_DGRAM)}
 for port in held: held[port].bind((b"", port))

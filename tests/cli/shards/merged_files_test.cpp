@@ -24,11 +24,11 @@ class MergedFiles : public ::testing::Test {
       "ready = { log = '^up' }\ninvariants.well = { run = 'true' }\n";
 
   Ended here(const std::vector<std::string>& words) const {
-    return hearsay(words, {.folder = folder_.path("")});
+    return hearsay(words, {.directory = directory_.path("")});
   }
 
   nlohmann::json json_in(const std::string& name) const {
-    return nlohmann::json::parse(text_of(folder_.path(name)));
+    return nlohmann::json::parse(text_of(directory_.path(name)));
   }
 
   /// Writes a part with ten runs, and returns its name.
@@ -44,11 +44,11 @@ class MergedFiles : public ::testing::Test {
     }
     search.count_own_runs();
     std::string name = fmt::format("{}-of-{}.json", shard, shards);
-    folder_.write(name, record::to_json(search));
+    directory_.write(name, record::to_json(search));
     return name;
   }
 
-  Folder folder_;
+  Folder directory_;
 };
 
 TEST_F(MergedFiles, EightMergesAtOnceLoseNoPart) {
@@ -58,9 +58,9 @@ TEST_F(MergedFiles, EightMergesAtOnceLoseNoPart) {
     std::deque<Process> merges;
     for (const std::string& part : parts)
       merges.emplace_back(std::vector<std::string>{"merge", part, "--store", store},
-                          Surroundings{.folder = folder_.path("")});
+                          Surroundings{.directory = directory_.path("")});
     for (Process& merge : merges) EXPECT_LE(merge.wait().exit_code, 2);
-    EXPECT_EQ(record::parse_record(text_of(folder_.path(store)), store).parts.size(), 8U);
+    EXPECT_EQ(record::parse_record(text_of(directory_.path(store)), store).parts.size(), 8U);
   }
 }
 
@@ -71,7 +71,7 @@ TEST_F(MergedFiles, PartsMakeOneNightWithTheirFailureTogetherOrOneByOne) {
   EXPECT_EQ(here({"merge", passing, "--nights", "in-turn.json"}).exit_code, 2);
   EXPECT_EQ(here({"merge", failing, "--nights", "in-turn.json"}).exit_code, 1);
   for (const char* file : {"together.json", "in-turn.json"}) {
-    const record::Nights nights = record::parse_nights(text_of(folder_.path(file)), file);
+    const record::Nights nights = record::parse_nights(text_of(directory_.path(file)), file);
     EXPECT_EQ(nights.all.size(), 1U) << file;
     EXPECT_EQ(record::histories_of(nights).at(0).trends.at(0).reproducer.signature, "crash") << file;
   }
@@ -82,18 +82,18 @@ TEST_F(MergedFiles, NightsWithoutBlanksStillGiveTheirScenarios_AndNoOutputReplac
   here({"merge", part, "--store", "all.json", "--nights", "nights.json", "--json", "merged.json"});
   const std::string repeat = json_in("merged.json")["failure"]["repeat"];
   const std::string compact = json_in("nights.json").dump();
-  folder_.write("nights.json", compact);
+  directory_.write("nights.json", compact);
   EXPECT_EQ(here({"run", "nights.json" + repeat.substr(repeat.find('#'), 9), "--dry-run"}).exit_code, 0);
   EXPECT_EQ(here({"merge", part, "--store", "all.json", "--json", "nights.json"}).exit_code, 64);
-  EXPECT_EQ(text_of(folder_.path("nights.json")), compact);
+  EXPECT_EQ(text_of(directory_.path("nights.json")), compact);
 }
 
 /// Only nights with the same conditions speak for the absence of a bug.
 TEST_F(MergedFiles, ACheckIsAmongTheConditionsOfANightButAKnownEntryIsNot) {
   const auto conditions_with = [this](const std::string& more) {
-    folder_.write("it.toml", kIdleServer + more);
+    directory_.write("it.toml", kIdleServer + more);
     EXPECT_EQ(here({"try", "--only", "calm", "--json", "night.json", "it.toml"}).exit_code, 0);
-    return record::parse_record(text_of(folder_.path("night.json")), "night.json").conditions;
+    return record::parse_record(text_of(directory_.path("night.json")), "night.json").conditions;
   };
   const std::string plain = conditions_with("");
   EXPECT_NE(conditions_with("forbid = '^ERROR'"), plain);

@@ -17,12 +17,12 @@ using ::testing::Not;
 class FileOfNights : public WithServers {
  protected:
   Ended here(const std::vector<std::string>& words) const {
-    return hearsay(words, {.folder = folder_.path("")});
+    return hearsay(words, {.directory = directory_.path("")});
   }
 
   /// Searches a build of the server with these quirks, and adds the result to the file of nights.
   Ended night(const std::string& seed, const std::string& quirks) const {
-    folder_.write("it.toml",
+    directory_.write("it.toml",
                   server("{quirks}", std::string(kFromLog) +
                                          "[search]\nwithout = ['stall', 'kill', 'stop', 'join', "
                                          "'power-off', 'upgrade', 'partition', 'pause', 'reset']\n"));
@@ -37,13 +37,13 @@ TEST_F(FileOfNights, ABugComesInTheSecondNightAndIsMendedInTheThird) {
   const Ended second = night("2", "crashes");
   EXPECT_EQ(second.exit_code, 1);
   EXPECT_THAT(second.out, HasSubstr("  new         fails  crash: ValueError"));
-  EXPECT_THAT(text_of(folder_.path("nights.html")), HasSubstr("href=\"./hearsay-failure/report.md\""));
+  EXPECT_THAT(text_of(directory_.path("nights.html")), HasSubstr("href=\"./hearsay-failure/report.md\""));
   const Ended third = night("3", "none");
   EXPECT_EQ(third.exit_code, 0);
   EXPECT_THAT(third.out, AllOf(HasSubstr("in 3 nights"), HasSubstr("  not seen    fails  crash: ValueError"),
                                HasSubstr("runs were made since night 2")));
 
-  const std::string page = text_of(folder_.path("nights.html"));
+  const std::string page = text_of(directory_.path("nights.html"));
   EXPECT_THAT(page, Not(HasSubstr("href=")));
   const std::string name = page.substr(page.find("nights.json#"), sizeof "nights.json#1234567");
   EXPECT_EQ(here({"run", name}).exit_code, 1);
@@ -59,12 +59,12 @@ TEST_F(FileOfNights, ADamagedOrForeignFileStaysAsItIs) {
   for (const std::string& text :
        {whole.substr(0, whole.size() / 2), text_of(search), std::string("hello"),
         with("nights/1", "nights/99"), with("\"runs\":31", "\"runs\":-31"), with("crash:", "other:")}) {
-    const Ended ended = here({"merge", search, "--nights", folder_.write("nights.json", text)});
+    const Ended ended = here({"merge", search, "--nights", directory_.write("nights.json", text)});
     EXPECT_EQ(ended.exit_code, 64);
     EXPECT_THAT(ended.err, HasSubstr("nights.json: is not a file of nights"));
-    EXPECT_EQ(text_of(folder_.path("nights.json")), text);
+    EXPECT_EQ(text_of(directory_.path("nights.json")), text);
   }
-  EXPECT_THAT(here({"merge", search, "--nights", folder_.write("nights.json", whole)}).out,
+  EXPECT_THAT(here({"merge", search, "--nights", directory_.write("nights.json", whole)}).out,
               HasSubstr("in 4 nights"));
   EXPECT_EQ(here({"merge", search, "--store", "all.json", "--json", "nights.json"}).exit_code, 64);
 }

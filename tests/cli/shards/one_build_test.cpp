@@ -18,21 +18,21 @@ class OneBuild : public ::testing::Test {
  protected:
   /// The server takes in lib.sh, which no command names.
   OneBuild() {
-    std::filesystem::create_directories(folder_.path("a/peers"));
-    folder_.write("a/lib.sh", "");
+    std::filesystem::create_directories(directory_.path("a/peers"));
+    directory_.write("a/lib.sh", "");
     describe("");
   }
 
   void describe(const std::string& start, const std::string& more = "") const {
-    folder_.write("a/main.sh", ". ./lib.sh\n" + start + "\necho up; exec sleep infinity\n");
-    folder_.write("a/it.toml",
+    directory_.write("a/main.sh", ". ./lib.sh\n" + start + "\necho up; exec sleep infinity\n");
+    directory_.write("a/it.toml",
                   "cluster.nodes = 1\n[nodes]\ncommand = 'sh main.sh'\nport = 1\nready = { log = '^up' }\n"
                   "invariants.fine = { run = 'true', every = '1h' }\n" +
                       more);
   }
 
   Ended in(const std::string& checkout, const std::vector<std::string>& words) const {
-    return hearsay(words, {.environment = {"COLUMNS=1000"}, .folder = folder_.path(checkout)});
+    return hearsay(words, {.environment = {"COLUMNS=1000"}, .directory = directory_.path(checkout)});
   }
 
   Ended sweep(const std::string& seeds, const std::string& checkout = "a") const {
@@ -40,57 +40,57 @@ class OneBuild : public ::testing::Test {
   }
 
   void copy_checkout() const {
-    std::filesystem::copy(folder_.path("a"), folder_.path("b"), std::filesystem::copy_options::recursive);
+    std::filesystem::copy(directory_.path("a"), directory_.path("b"), std::filesystem::copy_options::recursive);
   }
 
-  Folder folder_;
+  Folder directory_;
 };
 
 TEST_F(OneBuild, ContinuesASweepInAnotherCheckout_ButNotAfterAChange) {
   describe("cat it.db old.log; echo $$ >>old.log; echo $$ >peers/n; mv peers/n peers/m; cat peers/*",
            "shared = ['peers']\n");
-  folder_.write("a/old.log", "");
+  directory_.write("a/old.log", "");
   ASSERT_EQ(sweep("1").exit_code, 0);
   copy_checkout();
-  folder_.write("a/lib.sh", "# changed\n");
+  directory_.write("a/lib.sh", "# changed\n");
   const Ended changed = sweep("1,2");
   EXPECT_EQ(changed.exit_code, 64);
   EXPECT_THAT(changed.err, HasSubstr("it.db is the store of another build: ./lib.sh has changed"));
-  std::filesystem::remove(folder_.path("b/peers/m"));
+  std::filesystem::remove(directory_.path("b/peers/m"));
   const Ended moved = sweep("1,2", "b");
   EXPECT_EQ(moved.exit_code, 0) << moved.err;
 }
 
 TEST_F(OneBuild, HasTheVariablesAndTheNamesThatNodesFind) {
-  std::filesystem::create_directory(folder_.path("a/plugins"));
+  std::filesystem::create_directory(directory_.path("a/plugins"));
   describe("echo plugins/*; cat local.conf", "pass_env = ['FLAVOR_OF_BUILD']\n");
   ASSERT_EQ(sweep("1").exit_code, 0);
   for (const auto& [file, change] : {std::pair("a/plugins/b", "./plugins/ has changed"),
                                      std::pair("a/local.conf", "./local.conf has appeared")}) {
-    folder_.write(file, "");
+    directory_.write(file, "");
     EXPECT_THAT(sweep("1").err, HasSubstr(change));
-    std::filesystem::remove(folder_.path(file));
+    std::filesystem::remove(directory_.path(file));
   }
   EXPECT_THAT(hearsay({"sweep", "it.toml", "--vary=seed=1"},
-                      {.environment = {"COLUMNS=1000", "FLAVOR_OF_BUILD=b"}, .folder = folder_.path("a")})
+                      {.environment = {"COLUMNS=1000", "FLAVOR_OF_BUILD=b"}, .directory = directory_.path("a")})
                   .err,
               HasSubstr("$FLAVOR_OF_BUILD has appeared"));
 }
 
 TEST_F(OneBuild, TakesTheSourceOfAModuleForItsCache) {
-  std::filesystem::create_directory(folder_.path("a/__pycache__"));
-  folder_.write("a/__pycache__/module.cpython-311.pyc", "");
-  folder_.write("a/module.py", "");
+  std::filesystem::create_directory(directory_.path("a/__pycache__"));
+  directory_.write("a/__pycache__/module.cpython-311.pyc", "");
+  directory_.write("a/module.py", "");
   describe("read x <__pycache__/module.cpython-311.pyc");
   ASSERT_EQ(sweep("1").exit_code, 0);
-  std::filesystem::remove_all(folder_.path("a/__pycache__"));
+  std::filesystem::remove_all(directory_.path("a/__pycache__"));
   EXPECT_EQ(sweep("1").exit_code, 0);
-  folder_.write("a/module.py", "# changed\n");
+  directory_.write("a/module.py", "# changed\n");
   EXPECT_THAT(sweep("1").err, HasSubstr("./module.py has changed"));
 }
 
 TEST_F(OneBuild, MergesPartsThatReadOtherFiles_ButNoOtherBytes) {
-  for (const char* file : {"a/x.sh", "a/y %\n.sh"}) folder_.write(file, "");
+  for (const char* file : {"a/x.sh", "a/y %\n.sh"}) directory_.write(file, "");
   describe("case $ROW in x) . ./x.sh;; *) . ./y*.sh;; esac");
   copy_checkout();
   const auto shard = [&](const std::string& checkout, const std::string& which) {
@@ -102,12 +102,12 @@ TEST_F(OneBuild, MergesPartsThatReadOtherFiles_ButNoOtherBytes) {
   shard("a", "1/3");
   shard("b", "2/3");
   shard("a", "3/3");
-  folder_.write("b/y %\n.sh", "# changed\n");
+  directory_.write("b/y %\n.sh", "# changed\n");
   shard("b", "3/3");
   EXPECT_THAT(merge("../b/it.3-of-3.db").err, HasSubstr("its nodes had another ./y %"));
   const Ended merged = merge("it.3-of-3.db");
   EXPECT_EQ(merged.exit_code, 0) << merged.err;
-  folder_.write("a/x.sh", "# changed\n");
+  directory_.write("a/x.sh", "# changed\n");
   EXPECT_THAT(in("a", {"sweep", "it.toml", "--vary=nodes.env.ROW=x,y,z"}).err,
               HasSubstr("./x.sh has changed"));
 }
@@ -131,17 +131,17 @@ TEST_F(OneBuild, EndsACommandAfterAChange) {
 }
 
 TEST_F(OneBuild, IsSeenInRealTime) {
-  folder_.write("a/lib.sh", R"(while read -r line; do
+  directory_.write("a/lib.sh", R"(while read -r line; do
   id=${line##*'"msg_id":'} src=${line##*'"src":"'} type=${line##*'"type":"'}
   echo "{\"src\":\"n0\",\"dest\":\"${src%%\"*}\",\"body\":{\"type\":\"${type%%\"*}_ok\",\"in_reply_to\":${id%%[,\}]*},\"messages\":[]}}"
 done
 )");
-  folder_.write("a/it.toml",
+  directory_.write("a/it.toml",
                 "cluster.nodes = 1\npublish = { versions = 1, deadline = '10ms' }\n"
                 "nodes = { command = 'sh main.sh', time = 'real' }\n");
   const Ended first = sweep("1");
   ASSERT_EQ(first.exit_code, 0) << first.err;
-  folder_.write("a/lib.sh", "");
+  directory_.write("a/lib.sh", "");
   EXPECT_THAT(sweep("1,2").err, HasSubstr("./lib.sh has changed"));
 }
 

@@ -15,12 +15,12 @@ class PartsOfASearch : public SingleRuns {
  protected:
   PartsOfASearch() {
     write_base("fine");
-    folder_.write("it.toml", "extends = 'base.toml'\n");
+    directory_.write("it.toml", "extends = 'base.toml'\n");
   }
 
   /// One machine that logs this word when it starts. "ERROR" is forbidden.
   void write_base(const std::string& word) const {
-    folder_.write("base.toml",
+    directory_.write("base.toml",
                   "cluster.nodes = 1\n[nodes]\nport = 1\nready = { log = '^up' }\nforbid = 'ERROR'\n"
                   "members = { log = '^sees (\\S+)', gone = '^misses (\\S+)' }\ncommand = 'echo " +
                       word + "; echo up; exec sleep infinity'\n");
@@ -30,7 +30,7 @@ class PartsOfASearch : public SingleRuns {
 };
 
 TEST_F(PartsOfASearch, EachCommandOfAMatrixTakesTheOptionsForReports) {
-  folder_.write("model.toml", "cluster.nodes = 5\npublish.versions = 2\n");
+  directory_.write("model.toml", "cluster.nodes = 5\npublish.versions = 2\n");
   const std::vector<std::string> reports = {"--junit=out.xml", "--json=out.json", "--markdown=out.md"};
   for (std::vector<std::string> words : std::vector<std::vector<std::string>>{
            {"sweep", "model.toml", "--loss=0,30%", "--repeat=2", "--shard=1/2"},
@@ -41,7 +41,7 @@ TEST_F(PartsOfASearch, EachCommandOfAMatrixTakesTheOptionsForReports) {
     const Ended ended = here(words);
     EXPECT_EQ(ended.exit_code, 0) << words[0] << ended.err;
     for (const char* name : {"out.xml", "out.json", "out.md"})
-      EXPECT_TRUE(std::filesystem::remove(folder_.path(name))) << words[0] << ' ' << name;
+      EXPECT_TRUE(std::filesystem::remove(directory_.path(name))) << words[0] << ' ' << name;
   }
 }
 
@@ -55,7 +55,7 @@ TEST_F(PartsOfASearch, AShardGivesNoOldPassAfterTheExtendedFileHasChanged) {
 TEST_F(PartsOfASearch, MergeTellsOfAKnownFailure) {
   const std::string signature = "forbidden-line: ERROR of old";
   write_base("ERROR of old");
-  folder_.write("it.toml",
+  directory_.write("it.toml",
                 "extends = 'base.toml'\nknown = [{ signature = '" + signature + "', why = 'later' }]\n");
   ASSERT_EQ(shard().exit_code, 0);
   const Ended merged = here({"merge", "part.json", "--store=all.json", "--json=merged.json"});

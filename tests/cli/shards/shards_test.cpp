@@ -37,7 +37,7 @@ for line in sys.stdin:
 
 class Shards : public ::testing::Test {
  protected:
-  Shards() { folder_.write("it.toml", "cluster.nodes = 20\npublish.versions = 5\n"); }
+  Shards() { directory_.write("it.toml", "cluster.nodes = 20\npublish.versions = 5\n"); }
 
   static ShardWords sweep_with(const ShardWords& options) {
     ShardWords all = {"sweep", "it.toml", "--loss", "0..60%:10%", "--repeat", "2"};
@@ -47,13 +47,13 @@ class Shards : public ::testing::Test {
 
   Ended here(const ShardWords& words) const { return hearsay(words, surroundings_); }
   Ended sweep(const ShardWords& options) const { return here(sweep_with(options)); }
-  std::string text(const std::string& name) const { return text_of(folder_.path(name)); }
-  bool has(const std::string& name) const { return std::filesystem::exists(folder_.path(name)); }
+  std::string text(const std::string& name) const { return text_of(directory_.path(name)); }
+  bool has(const std::string& name) const { return std::filesystem::exists(directory_.path(name)); }
   std::string csv_of_one_machine() const { return sweep({"--store", "one.db", "--csv", "-"}).out; }
 
   void use_a_program() const {
-    folder_.write("node.py", kNodeThatKeepsAll);
-    folder_.write("it.toml",
+    directory_.write("node.py", kNodeThatKeepsAll);
+    directory_.write("it.toml",
                   "cluster.nodes = 1\npublish.versions = 1\nnodes.command = 'python3 -S node.py'\n");
   }
 
@@ -78,11 +78,11 @@ class Shards : public ::testing::Test {
                                    {"maker", maker},
                                    {"shards", 4},
                                    {"parts", nlohmann::json::array({part})}};
-    return folder_.write(fmt::format("{}.json", shard), search.dump());
+    return directory_.write(fmt::format("{}.json", shard), search.dump());
   }
 
-  Folder folder_;
-  Surroundings surroundings_ = {.folder = folder_.path("")};
+  Folder directory_;
+  Surroundings surroundings_ = {.directory = directory_.path("")};
 };
 
 TEST_F(Shards, MergeToTheCsvOfOneMachine) {
@@ -116,7 +116,7 @@ TEST_F(Shards, OfDifferentSweepsAreRefused) {
 TEST_F(Shards, OfDifferentProgramsAreRefused) {
   use_a_program();
   ASSERT_EQ(sweep({"--shard", "1/7"}).exit_code, 0);
-  folder_.write("node.py", std::string(kNodeThatKeepsAll) + "# changed\n");
+  directory_.write("node.py", std::string(kNodeThatKeepsAll) + "# changed\n");
   ASSERT_EQ(sweep({"--shard", "2/7"}).exit_code, 0);
   EXPECT_THAT(here({"merge", "it.1-of-7.db", "it.2-of-7.db", "--store", "it.db"}).err,
               HasSubstr("its nodes had another ./node.py"));
@@ -127,7 +127,7 @@ TEST_F(Shards, KeepNothingOfRealTime) {
   use_a_program();
   const std::uint16_t port = testing::free_ports(1);
   const testing::Descriptor taken = testing::occupy(port);
-  folder_.write("node.py", fmt::format("import socket\nsocket.socket().connect_ex(('127.0.0.1', {}))\n{}",
+  directory_.write("node.py", fmt::format("import socket\nsocket.socket().connect_ex(('127.0.0.1', {}))\n{}",
                                        port, kNodeThatKeepsAll));
   const Ended ended = here({"sweep", "it.toml", "--loss", "0", "--shard", "1/1"});
   EXPECT_EQ(ended.exit_code, 69);
@@ -181,7 +181,7 @@ TEST_F(Shards, OfOtherSearchesAreRefused) {
   EXPECT_EQ(other.exit_code, 64);
   EXPECT_THAT(other.err, HasSubstr("2.json belongs to another search: it was made by that, not by this"));
   for (const std::string& file :
-       {part_of_search(5, ""), folder_.write("cut.json", text("1.json").substr(0, 99))})
+       {part_of_search(5, ""), directory_.write("cut.json", text("1.json").substr(0, 99))})
     EXPECT_THAT(here({"merge", file, "--store", "all.json"}).err, HasSubstr("is damaged")) << file;
   EXPECT_FALSE(has("all.json"));
 }
@@ -215,13 +215,13 @@ class OnSlurm : public Shards {
     command("sbatch", kPlayedSbatch);
     command("squeue", "cat queue");
     command("scancel", ": >queue");
-    folder_.write("queue", "");
-    folder_.write("hook", "");
-    surroundings_.environment = {fmt::format("PATH={}:{}", folder_.path(""), std::getenv("PATH"))};
+    directory_.write("queue", "");
+    directory_.write("hook", "");
+    surroundings_.environment = {fmt::format("PATH={}:{}", directory_.path(""), std::getenv("PATH"))};
   }
 
   void command(const std::string& name, const std::string& script) const {
-    std::filesystem::permissions(folder_.write(name, "#!/bin/sh\n" + script),
+    std::filesystem::permissions(directory_.write(name, "#!/bin/sh\n" + script),
                                  std::filesystem::perms::owner_all);
   }
 
@@ -239,7 +239,7 @@ TEST_F(OnSlurm, ASmallSweepIsOneTaskAndKeepsTheTextOfUsers) {
 }
 
 TEST_F(OnSlurm, ATaskThatIsKilledOrRunsTwiceCountsOnce) {
-  folder_.write("hook",
+  directory_.write("hook",
                 R"([ $task = 2 ] && mkdir killed 2>/dev/null && { echo machine n1; exit; }; sh "$word")");
   const Ended ended = here(in_three_tasks());
   EXPECT_THAT(ended.err, AllOf(HasSubstr("task 2 ended early on n1"), HasSubstr("submitted task 2 of 3")));
@@ -248,8 +248,8 @@ TEST_F(OnSlurm, ATaskThatIsKilledOrRunsTwiceCountsOnce) {
 
 TEST_F(OnSlurm, AMachineWithAnotherProgramIsLeftOut) {
   use_a_program();
-  folder_.write("same.py", kNodeThatKeepsAll);
-  folder_.write("hook", R"([ $node = n2 ] || echo >>node.py; sh "$word"; cp same.py node.py; exit)");
+  directory_.write("same.py", kNodeThatKeepsAll);
+  directory_.write("hook", R"([ $node = n2 ] || echo >>node.py; sh "$word"; cp same.py node.py; exit)");
   const Ended ended =
       here({"sweep", "it.toml", "--loss", "0,1%", "--on", "slurm", "--tasks", "2", "--sbatch=-xn9"});
   EXPECT_EQ(ended.exit_code, 0);
@@ -258,8 +258,8 @@ TEST_F(OnSlurm, AMachineWithAnotherProgramIsLeftOut) {
 }
 
 TEST_F(OnSlurm, APartOfAnotherScenarioIsNotMixedIn) {
-  folder_.write("same.toml", text("it.toml"));
-  folder_.write("hook",
+  directory_.write("same.toml", text("it.toml"));
+  directory_.write("hook",
                 R"([ $node = n2 ] || echo 'seed = 9' >>it.toml; sh "$word"; cp same.toml it.toml; exit)");
   const Ended ended = here(in_three_tasks());
   EXPECT_THAT(ended.err, AllOf(HasSubstr("machine n1 is left out"), HasSubstr("seed = 9")));
@@ -267,10 +267,10 @@ TEST_F(OnSlurm, APartOfAnotherScenarioIsNotMixedIn) {
 }
 
 TEST_F(OnSlurm, NoMachineIsBlamedForAnEditOrForARowThatCannotRun) {
-  folder_.write("hook",
+  directory_.write("hook",
                 R"(echo "machine $node"; echo "cannot run here: a node exited"; echo "exit code 69"; exit)");
   EXPECT_THAT(here(in_three_tasks()).err, HasSubstr("these tasks failed 3 times"));
-  folder_.write("hook", "echo '# more' >>it.toml; [ $task != 1 ] || sed -i '1i seed = 9' it.toml");
+  directory_.write("hook", "echo '# more' >>it.toml; [ $task != 1 ] || sed -i '1i seed = 9' it.toml");
   const Ended edited = here(in_three_tasks());
   EXPECT_EQ(edited.exit_code, 69);
   EXPECT_THAT(edited.err, HasSubstr("it.toml has changed while tasks waited"));
@@ -278,14 +278,14 @@ TEST_F(OnSlurm, NoMachineIsBlamedForAnEditOrForARowThatCannotRun) {
 }
 
 TEST_F(OnSlurm, NoMachineIsBlamedIfAFileOfASearchIsEdited) {
-  folder_.write("base.toml",
+  directory_.write("base.toml",
                 "[nodes]\ncommand = 'sh {dir}/start'\nport = 1\nfiles.start = { file = 'start.sh' }\n");
-  folder_.write("new.toml", "extends = 'base.toml'\n");
-  folder_.write("old.toml", "extends = 'base.toml'\n");
-  folder_.write("start.sh", "sleep infinity\n");
+  directory_.write("new.toml", "extends = 'base.toml'\n");
+  directory_.write("old.toml", "extends = 'base.toml'\n");
+  directory_.write("start.sh", "sleep infinity\n");
   for (const auto& [file, line] :
        {std::pair("start.sh", "true"), {"base.toml", "forbid = 'x'"}, {"old.toml", "nodes.env.A = '1'"}}) {
-    folder_.write("hook", fmt::format("echo \"{}\" >>{}", line, file));
+    directory_.write("hook", fmt::format("echo \"{}\" >>{}", line, file));
     const Ended edited = here({"try", "--on", "slurm", "--tasks", "1", "--from", "old.toml", "new.toml"});
     EXPECT_EQ(edited.exit_code, 69);
     EXPECT_THAT(edited.err, HasSubstr(std::string(file) + " has changed while tasks waited"));
@@ -294,7 +294,7 @@ TEST_F(OnSlurm, NoMachineIsBlamedIfAFileOfASearchIsEdited) {
 }
 
 TEST_F(OnSlurm, ATaskThatAlwaysFailsIsGivenUp) {
-  folder_.write("hook", "[ $task != 2 ] || exit");
+  directory_.write("hook", "[ $task != 2 ] || exit");
   const Ended ended = here(in_three_tasks());
   EXPECT_EQ(ended.exit_code, 69);
   EXPECT_THAT(ended.err,
@@ -302,7 +302,7 @@ TEST_F(OnSlurm, ATaskThatAlwaysFailsIsGivenUp) {
 }
 
 TEST_F(OnSlurm, TheSameCommandFindsItsTasksAndInterruptingCancelsThem) {
-  folder_.write("hold", "");
+  directory_.write("hold", "");
   for (const int signal : {SIGKILL, SIGINT}) {
     Process process(in_three_tasks(), surroundings_);
     process.wait_for(signal == SIGKILL ? "submitted tasks 1-3" : "Slurm still has 3 of the 3 tasks");
@@ -315,7 +315,7 @@ TEST_F(OnSlurm, TheSameCommandFindsItsTasksAndInterruptingCancelsThem) {
 
 TEST_F(OnSlurm, AGrownGridMeasuresOnlyItsNewRows) {
   here({"sweep", "it.toml", "--loss", "0..50%:10%", "--repeat", "2"});
-  folder_.write("hook", R"(cp "${log%/*}/$task.part" begun.db)");
+  directory_.write("hook", R"(cp "${log%/*}/$task.part" begun.db)");
   EXPECT_EQ(here(in_three_tasks()).out, csv_of_one_machine());
   EXPECT_THAT(text("submitted"), HasSubstr("\n--array=1\n"));
   EXPECT_THAT(here({"report", "begun.db"}).out, HasSubstr("2 of 7 rows are finished"));

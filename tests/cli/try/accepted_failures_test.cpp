@@ -25,7 +25,7 @@ class Accepted : public ::testing::Test {
   using Json = nlohmann::json;
 
   Accepted() {
-    folder_.write("node.c", R"c(#include <signal.h>
+    directory_.write("node.c", R"c(#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -52,13 +52,13 @@ int main(int count, char **deeds) {
   return 2;
 }
 )c");
-    const std::string build = fmt::format("cc -g -o {} {}", folder_.path("node"), folder_.path("node.c"));
+    const std::string build = fmt::format("cc -g -o {} {}", directory_.path("node"), directory_.path("node.c"));
     EXPECT_EQ(std::system(build.c_str()), 0);  // NOLINT(concurrency-mt-unsafe,bugprone-command-processor)
   }
 
   /// Runs a command of Hearsay on these nodes, and returns its JSON.
   Json ask(std::vector<std::string> words, const std::string& deeds, const std::string& more = "") {
-    folder_.write("it.toml", fmt::format(R"({}
+    directory_.write("it.toml", fmt::format(R"({}
 cluster.nodes = 3
 [nodes]
 command = "./node {}"
@@ -70,8 +70,8 @@ invariants.fine = {{ run = "true" }}
 )",
                                          more, deeds));
     words.insert(words.end(), {"--json", "result.json", "it.toml"});
-    ended_ = hearsay(words, {.environment = {"COLUMNS=400"}, .folder = folder_.path("")});
-    return Json::parse(text_of(folder_.path("result.json")));
+    ended_ = hearsay(words, {.environment = {"COLUMNS=400"}, .directory = directory_.path("")});
+    return Json::parse(text_of(directory_.path("result.json")));
   }
 
   Json run(const std::string& deeds, const std::string& more) {
@@ -91,7 +91,7 @@ invariants.fine = {{ run = "true" }}
 
   static constexpr const char* kSegfault = "crash: was ended by signal 11 (Segmentation fault)";
 
-  Folder folder_;
+  Folder directory_;
   Ended ended_;
 };
 
@@ -151,10 +151,10 @@ TEST_F(Accepted, NoRunPassesThatEndedBeforeItsLastRound) {
 }
 
 TEST_F(Accepted, ADescriptionNamesFilesOfItsOwnAndTheFolderOfAFailureCarriesThem) {
-  std::filesystem::create_directory(folder_.path("scripts"));
-  folder_.write("scripts/start.sh", "echo up\necho \"ERROR {word} of {name}\"\nexec sleep 999\n");
-  folder_.write("scripts/word", "two\n  lines\n");
-  folder_.write("scripts/it.toml", R"([nodes]
+  std::filesystem::create_directory(directory_.path("scripts"));
+  directory_.write("scripts/start.sh", "echo up\necho \"ERROR {word} of {name}\"\nexec sleep 999\n");
+  directory_.write("scripts/word", "two\n  lines\n");
+  directory_.write("scripts/it.toml", R"([nodes]
 command = "sh {dir}/start"
 port = 1
 ready = { log = "^up" }
@@ -163,9 +163,9 @@ invariants.fine = { run = "true" }
 values.word = { file = "word", one_line = true }
 files.start = { file = "start.sh" }
 )");
-  const Surroundings here = {.environment = {"COLUMNS=400"}, .folder = folder_.path("")};
+  const Surroundings here = {.environment = {"COLUMNS=400"}, .directory = directory_.path("")};
   EXPECT_THAT(hearsay({"try", "scripts/it.toml"}, here).out, HasSubstr("ERROR two lines of n"));
-  std::filesystem::remove(folder_.path("scripts/start.sh"));
+  std::filesystem::remove(directory_.path("scripts/start.sh"));
   EXPECT_EQ(hearsay({"run", "hearsay-failure/scenario.toml"}, here).exit_code, 1);
   EXPECT_THAT(hearsay({"try", "scripts/it.toml"}, here).err,
               HasSubstr("it.toml:8:15: cannot include \"start.sh\": no such file"));

@@ -23,8 +23,8 @@ class KnownFailures : public WithServers {
 
   Ended try_with(const std::string& more, std::vector<std::string> options = {}) const {
     options.insert(options.begin(), {"try", "--runs", "0", "--nodes", "3", "--keep", "kept"});
-    options.push_back(folder_.write("it.toml", flawed_ + more));
-    return hearsay(options, {.folder = folder_.path("")});
+    options.push_back(directory_.write("it.toml", flawed_ + more));
+    return hearsay(options, {.directory = directory_.path("")});
   }
 
   nlohmann::json tried(const std::string& more, std::vector<std::string> options = {}) const {
@@ -43,8 +43,8 @@ TEST_F(KnownFailures, EachSignatureGetsAFolderAndCanBeAccepted) {
   EXPECT_EQ(all["failures"][1]["folder"], "kept/2");
   for (const nlohmann::json& failure : all["failures"]) {
     EXPECT_TRUE(
-        std::filesystem::exists(folder_.path(failure["folder"].get<std::string>() + "/scenario.toml")));
-    EXPECT_THAT(text_of(folder_.path("all.xml")),
+        std::filesystem::exists(directory_.path(failure["folder"].get<std::string>() + "/scenario.toml")));
+    EXPECT_THAT(text_of(directory_.path("all.xml")),
                 HasSubstr("signature: " + failure["signature"].get<std::string>()));
   }
 

@@ -40,14 +40,14 @@ for line in sys.stdin:
     )" + does + R"(
     if kind != "tell": say(got["src"], answer)
 )";
-    std::filesystem::permissions(folder_.write("node", text), std::filesystem::perms::owner_all);
+    std::filesystem::permissions(directory_.write("node", text), std::filesystem::perms::owner_all);
   }
 
   Ended here(const std::string& line) {
     std::istringstream text(line);
     std::vector<std::string> words;
     for (std::string word; text >> word;) words.push_back(word);
-    return Process(words, {.environment = {"COLUMNS=1000"}, .folder = folder_.path("")}).wait();
+    return Process(words, {.environment = {"COLUMNS=1000"}, .directory = directory_.path("")}).wait();
   }
   Ended test(const std::string& options) { return here("test -w broadcast --bin node " + options); }
 
@@ -56,7 +56,7 @@ for line in sys.stdin:
     return std::regex_search(text, match, std::regex(after + " +([0-9.]+)")) ? std::stod(match[1]) : -1;
   }
 
-  Folder folder_;
+  Folder directory_;
 };
 
 // On a line of three nodes each value takes two messages, and at most two hops. Half of the operations write.
@@ -78,7 +78,7 @@ TEST_F(MaelstromCommand, FailsANodeThatNeverRetriesInAScenarioThatRunRepeats) {
   const Ended ended = test(options);
   EXPECT_EQ(ended.exit_code, 1) << ended.err;
   EXPECT_THAT(ended.out, AllOf(HasSubstr("from 0s to"), HasSubstr("\ninvalid\n")));
-  folder_.write("test.toml", test(options + " --print-scenario").out);
+  directory_.write("test.toml", test(options + " --print-scenario").out);
   EXPECT_EQ(here("run test.toml").exit_code, 1);
 }
 

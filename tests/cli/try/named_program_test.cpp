@@ -20,29 +20,29 @@ class NamedProgram : public ::testing::Test {
  protected:
   /// Writes a server that only says that it is up.
   void write_server(const std::string& name, const std::string& release = "") const {
-    const std::string path = folder_.write(name, "#!/bin/sh\necho up " + release + "; exec sleep infinity\n");
+    const std::string path = directory_.write(name, "#!/bin/sh\necho up " + release + "; exec sleep infinity\n");
     std::filesystem::permissions(path, std::filesystem::perms::owner_all);
   }
 
   /// `more` continues [nodes].
   void describe(const std::string& command, const std::string& more = "") const {
-    folder_.write("it.toml",
+    directory_.write("it.toml",
                   "cluster.nodes = 2\n[nodes]\nport = 1\nready = { log = '^up' }\ninvariants.fine = { run = "
                   "'true' }\ncommand = '" +
                       command + "'\n" + more);
   }
 
   Ended here(const std::vector<std::string>& words) const {
-    return hearsay(words, {.environment = {"COLUMNS=1000"}, .folder = folder_.path("")});
+    return hearsay(words, {.environment = {"COLUMNS=1000"}, .directory = directory_.path("")});
   }
 
-  Folder folder_;
+  Folder directory_;
 };
 
 TEST_F(NamedProgram, IsReplacedByTheOldReleaseWhereverItStands) {
   write_server("new.sh");
   write_server("old.sh");
-  const std::string old = std::filesystem::canonical(folder_.path("")) / "./old.sh";
+  const std::string old = std::filesystem::canonical(directory_.path("")) / "./old.sh";
   const auto upgrade = [this](const std::string& command) {
     describe(command);
     return here({"init", "--node", "it.toml", "--from", "./old.sh", "--with", "upgrade", "-"});
@@ -56,10 +56,10 @@ TEST_F(NamedProgram, IsReplacedByTheOldReleaseWhereverItStands) {
 
 TEST_F(NamedProgram, MayBeCalledNode) {
   write_server("node");
-  folder_.write("node.conf", "");
-  folder_.write("app.js", "");
-  EXPECT_EQ(program_started_by("./node --config node.conf", folder_.path(""), {}).script.name, "");
-  EXPECT_EQ(program_started_by("./node app.js node.conf", folder_.path(""), {}).script.name, "app.js");
+  directory_.write("node.conf", "");
+  directory_.write("app.js", "");
+  EXPECT_EQ(program_started_by("./node --config node.conf", directory_.path(""), {}).script.name, "");
+  EXPECT_EQ(program_started_by("./node app.js node.conf", directory_.path(""), {}).script.name, "app.js");
 
   describe("./node --config node.conf");
   ASSERT_EQ(here({"sweep", "it.toml", "--vary", "seed=1", "--store", "it.db"}).exit_code, 0);
@@ -69,7 +69,7 @@ TEST_F(NamedProgram, MayBeCalledNode) {
 }
 
 TEST_F(NamedProgram, KeepsPartsOfASearchApartInAnyFolderAndGroup) {
-  std::filesystem::create_directory(folder_.path("build"));
+  std::filesystem::create_directory(directory_.path("build"));
   write_server("build/first");
   write_server("build/second");
   describe("./first", "dir = 'build'\n[[nodes.group]]\nnodes = 1\ncommand = './second'\n");
@@ -89,19 +89,19 @@ TEST_F(NamedProgram, IsNoOutputOfTry) {
     EXPECT_EQ(ended.exit_code, 64) << command;
     EXPECT_THAT(ended.err, HasSubstr("this command needs this file")) << command;
   }
-  EXPECT_THAT(text_of(folder_.path("new.sh")), HasSubstr("echo up"));
+  EXPECT_THAT(text_of(directory_.path("new.sh")), HasSubstr("echo up"));
 }
 
 TEST_F(NamedProgram, IsLeftOutOfTheAdviceToEnlargeABaseline) {
-  folder_.write("it.toml", "cluster.nodes = 10\npublish.versions = 3\n");
+  directory_.write("it.toml", "cluster.nodes = 10\npublish.versions = 3\n");
   ASSERT_EQ(here({"check", "it.toml", "--update", "--repeat=2"}).exit_code, 0);
   const Ended ended = here({"check", "it.toml", "--baseline=baseline.json", "--against", HEARSAY_PROGRAM});
   EXPECT_THAT(ended.out, ::testing::ContainsRegex("--baseline baseline.json --repeat [0-9]+ --update"));
 }
 
 TEST(PipeBehindDevStdout, GetsOnlyTheResult) {
-  const Folder folder;
-  const Ended ended = hearsay({"run", folder.write("it.toml", quick()), "--world=sim", "--json=/dev/stdout"});
+  const Folder directory;
+  const Ended ended = hearsay({"run", directory.write("it.toml", quick()), "--world=sim", "--json=/dev/stdout"});
   EXPECT_TRUE(nlohmann::json::accept(ended.out)) << ended.out;
   EXPECT_THAT(ended.err, HasSubstr("published"));
 }

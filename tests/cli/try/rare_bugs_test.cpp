@@ -16,7 +16,7 @@ class HiddenByAPass : public ::testing::Test {
  protected:
   /// Nodes run `step` every two seconds. It sets `heard` if the peer is alive.
   void describe(const std::string& step, const std::string& more = "") const {
-    folder_.write("node.py", R"(import sys, time
+    directory_.write("node.py", R"(import sys, time
 from _socket import *
 me, peer = ((each, 7000) for each in sys.argv[1:])
 udp, tcp = socket(type=SOCK_DGRAM), socket()
@@ -37,7 +37,7 @@ while 1:
     time.sleep(2)
     gap = time.time() - now
 )");
-    folder_.write("it.toml", more + R"(
+    directory_.write("it.toml", more + R"(
 cluster.nodes = 2
 [nodes]
 command = 'python3 -Su node.py {address} {peer}'
@@ -48,13 +48,13 @@ members = { log = '^up (.+)', gone = '^down (.+)' })");
   }
 
   Ended here(const std::vector<std::string>& words) const {
-    return hearsay(words, {.environment = {"COLUMNS=400"}, .folder = folder_.path("")});
+    return hearsay(words, {.environment = {"COLUMNS=400"}, .directory = directory_.path("")});
   }
   std::string tried(const std::string& test) const {
     return here({"try", "--only", test, "--json=-", "it.toml"}).out;
   }
 
-  Folder folder_;
+  Folder directory_;
 };
 
 TEST_F(HiddenByAPass, ACounterThatRestartsAtZeroWarns) {
@@ -92,7 +92,7 @@ TEST_F(HiddenByAPass, OnlyItsOwnBugFailsTheUnshrunkScenarioOfAKeptTest) {
   EXPECT_THAT(
       here({"run", "kept_unshrunk.toml"}).out,
       AllOf(HasSubstr("another crash or hang has ended the run"), HasSubstr("verdict: inconclusive")));
-  folder_.write("small.toml", here({"shrink", "kept_unshrunk.toml"}).out);
+  directory_.write("small.toml", here({"shrink", "kept_unshrunk.toml"}).out);
   EXPECT_EQ(here({"run", "small.toml"}).exit_code, 1);
   describe("beat(now)");
   EXPECT_EQ(here({"run", "small.toml"}).exit_code, 0);
@@ -131,13 +131,13 @@ TEST_F(HiddenByAPass, ARequestWithoutATimeoutFails) {
   std::string node = text_of(HEARSAY_SOURCE_DIR "/examples/http_node.py");
   const std::string closes = "timeout = 30";  // A connection that closes would end the wait.
   node.replace(node.find(closes), closes.size(), "protocol_version = 'HTTP/1.1'");
-  folder_.write("it.toml", "extends = '" HEARSAY_SOURCE_DIR
+  directory_.write("it.toml", "extends = '" HEARSAY_SOURCE_DIR
                            "/scenarios/servers/http.toml'\ncluster.nodes = 2\n"
                            "nodes.command = 'python3 node.py {address}:{port} {peer}:{port}'");
-  folder_.write("node.py", node);
+  directory_.write("node.py", node);
   EXPECT_EQ(here({"try", "--only=lost answers", "it.toml"}).exit_code, 0);
   const std::string timeout = ", timeout=3";
-  folder_.write("node.py", node.erase(node.find(timeout), timeout.size()));
+  directory_.write("node.py", node.erase(node.find(timeout), timeout.size()));
   EXPECT_EQ(here({"try", "--only=lost answers", "it.toml"}).exit_code, 1);
 }
 

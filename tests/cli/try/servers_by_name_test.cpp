@@ -20,7 +20,7 @@ TEST_F(ServersByName, TryKnowsTheProgramBehindEachCommonName) {
   for (const auto& [name, program] : {std::pair("redis", "redis-server"), std::pair("nats", "nats-server"),
                                       std::pair("alertmanager", "prometheus-alertmanager")}) {
     const Ended ended =
-        hearsay({"try", name}, {.environment = {"PATH=" + folder_.path("")}, .folder = folder_.path("")});
+        hearsay({"try", name}, {.environment = {"PATH=" + directory_.path("")}, .directory = directory_.path("")});
     EXPECT_EQ(ended.exit_code, 69) << name;
     EXPECT_THAT(ended.err, ::testing::HasSubstr(program));
   }
@@ -28,19 +28,19 @@ TEST_F(ServersByName, TryKnowsTheProgramBehindEachCommonName) {
 
 TEST_F(ServersByName, ANameMeansTheServer_UnlessTheCommandIsComplete) {
   const auto install = [&](const char* name) {
-    std::filesystem::permissions(folder_.write(name, "#!/bin/sh\n"), std::filesystem::perms::owner_all);
+    std::filesystem::permissions(directory_.write(name, "#!/bin/sh\n"), std::filesystem::perms::owner_all);
   };
   const auto described = [&](const char* node) {
     return hearsay({"init", "--node", node, "-"},
-                   {.environment = {"PATH=" + folder_.path(""), "COLUMNS=1000"}, .folder = folder_.path("")});
+                   {.environment = {"PATH=" + directory_.path(""), "COLUMNS=1000"}, .directory = directory_.path("")});
   };
   for (const char* name : {"nats", "nats-server", "alertmanager"}) install(name);
   EXPECT_THAT(described("nats").out, ::testing::HasSubstr("\"nats-server "));
   EXPECT_THAT(described("nats").err,
-              ::testing::AllOf(::testing::HasSubstr(folder_.path("nats-server.")),
-                               ::testing::HasSubstr(folder_.path("nats {port} {peers}"))));
+              ::testing::AllOf(::testing::HasSubstr(directory_.path("nats-server.")),
+                               ::testing::HasSubstr(directory_.path("nats {port} {peers}"))));
   EXPECT_THAT(
-      hearsay({"run", "nats", "--dry-run"}, {.environment = {"PATH=" + folder_.path(""), "COLUMNS=1000"}})
+      hearsay({"run", "nats", "--dry-run"}, {.environment = {"PATH=" + directory_.path(""), "COLUMNS=1000"}})
           .err,
       ::testing::HasSubstr("nats means the known server nats-server"));
   EXPECT_EQ(described("nats-server").err.find("means the known server"), std::string::npos);

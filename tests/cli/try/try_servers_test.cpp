@@ -20,7 +20,7 @@ class TryWithServers : public WithServers {
  protected:
   /// In the repository, so that descriptions find the examples.
   static Ended at_home(const std::vector<std::string>& words, const std::string& variable = "COLUMNS=1000") {
-    return hearsay(words, {.environment = {variable}, .folder = HEARSAY_SOURCE_DIR});
+    return hearsay(words, {.environment = {variable}, .directory = HEARSAY_SOURCE_DIR});
   }
 
   /// Runs one row of `try` with three nodes.
@@ -30,7 +30,7 @@ class TryWithServers : public WithServers {
     words.append_range(options);
     const Ended written = at_home(words);
     EXPECT_EQ(written.exit_code, 0) << written.err;
-    return at_home({"run", folder_.write("row.toml", written.out), "--repeat", "1", "--json", "-"});
+    return at_home({"run", directory_.write("row.toml", written.out), "--repeat", "1", "--json", "-"});
   }
 };
 
@@ -57,8 +57,8 @@ TEST_F(TryWithServers, TheExamplesOfUdpAndHttpSurviveCrashesAndLoss) {
 }
 
 TEST_F(TryWithServers, AKnownServerTakesAPathAndFurtherArguments) {
-  std::filesystem::create_directory(folder_.path("my bin"));
-  const std::string serf = folder_.write("my bin/serf", "#!/bin/sh\n");
+  std::filesystem::create_directory(directory_.path("my bin"));
+  const std::string serf = directory_.write("my bin/serf", "#!/bin/sh\n");
   std::filesystem::permissions(serf, std::filesystem::perms::owner_all);
   const std::string text = at_home({"init", "--node", "'" + serf + "' agent -profile=wan", "-"}).out;
   EXPECT_THAT(text, HasSubstr("'" + serf + "' agent -node={name}"));
@@ -74,7 +74,7 @@ TEST_F(TryWithServers, RedisRunsFromItsShippedDescription) {
 }
 
 TEST_F(TryWithServers, SaysWhatIsMissing) {
-  const Ended missing = at_home({"try", "serf"}, "PATH=" + folder_.path(""));
+  const Ended missing = at_home({"try", "serf"}, "PATH=" + directory_.path(""));
   EXPECT_EQ(missing.exit_code, 69);
   EXPECT_THAT(missing.err, HasSubstr("apt install serf"));
   EXPECT_THAT(at_home({"try", "scenarios/loss-30.toml"}).err, HasSubstr("has no [nodes]"));
@@ -91,7 +91,7 @@ TEST_F(TryWithServers, AnUnknownServerGetsADescriptionWithThePortThatItOpened) {
   const std::string text = at_home({"init", "--node", command, "-"}).out;
   EXPECT_THAT(text, HasSubstr("port = 4711"));
   EXPECT_THAT(text, HasSubstr("only on localhost"));
-  const std::string file = folder_.path("server.toml");
+  const std::string file = directory_.path("server.toml");
   at_home({"init", "--node", "examples/http_node.py {address}:{port} {peer}:{port}", file});
   EXPECT_THAT(text_of(file), Not(HasSubstr("only on localhost")));
   EXPECT_EQ(at_home({"run", file, "--repeat", "1", "--set", "cluster.nodes=2"}).exit_code, 0);
@@ -112,8 +112,8 @@ TEST_F(TryWithServers, AnUpgradeStartsServersWithTheOtherCommandAndGoesBack) {
                   fault("back", "upgrade", "at = '6s'\ngap = '1s'"),
               {"--repeat", "1"});
   EXPECT_EQ(ran.exit_code, 0) << ran.out << ran.err;
-  EXPECT_THAT(text_of(folder_.path("logs/n0.log")), HasSubstr("lives: old new old\n"));
-  EXPECT_THAT(text_of(folder_.path("logs/n1.log")), HasSubstr("lives: older new older\n"));
+  EXPECT_THAT(text_of(directory_.path("logs/n0.log")), HasSubstr("lives: old new old\n"));
+  EXPECT_THAT(text_of(directory_.path("logs/n1.log")), HasSubstr("lives: older new older\n"));
 }
 
 }  // namespace

@@ -41,9 +41,9 @@ while True:
 )";
 
 TEST(TryCommand, PrintsACommandThatRepeatsAFailureOfTheSearch) {
-  const Folder folder;
-  const std::string node = "python3 -S " + folder.write("node.py", kFourPeers);
-  const std::string kept = folder.path("kept");
+  const Folder directory;
+  const std::string node = "python3 -S " + directory.write("node.py", kFourPeers);
+  const std::string kept = directory.path("kept");
   const Ended tried = hearsay({"try", "--workload", "broadcast", "--only", "search", "--keep", kept, node});
   EXPECT_EQ(tried.exit_code, 1) << tried.out << tried.err;
   EXPECT_THAT(tried.out, HasSubstr("✗  search"));
@@ -52,8 +52,8 @@ TEST(TryCommand, PrintsACommandThatRepeatsAFailureOfTheSearch) {
 }
 
 TEST(TryCommand, KeepsAFailureThatItHasToldAfterAnInterruption) {
-  const Folder folder;
-  const std::string kept = folder.path("kept");
+  const Folder directory;
+  const std::string kept = directory.path("kept");
   const std::string flawed = HEARSAY_SOURCE_DIR "/examples/flawed.py";
   Process process({"try", "--jobs", "1", "--keep", kept, "python3", "-S", flawed, "never-again"});
   process.wait_for("✗");
@@ -65,8 +65,8 @@ TEST(TryCommand, KeepsAFailureThatItHasToldAfterAnInterruption) {
 }
 
 TEST(TryCommand, RunsOneTestByItsName) {
-  const Folder folder;
-  const std::string node = "python3 -S " + folder.write("node.py", kFourPeers);
+  const Folder directory;
+  const std::string node = "python3 -S " + directory.write("node.py", kFourPeers);
   const Ended tried = hearsay({"try", "--workload", "broadcast", "--only", "slow links", node});
   EXPECT_THAT(hearsay({"try", "--workload", "broadcast", "--only", "slow links", "--junit", "-", node}).out,
               HasSubstr("message=\"not run: --only leaves it out\""));
@@ -94,13 +94,13 @@ class AHungProgram : public ::testing::TestWithParam<int> {};
 
 // The node never answers. Without the signal, each command would wait ten seconds, and then complain.
 TEST_P(AHungProgram, EndsWithEveryCommand) {
-  const Folder folder;
+  const Folder directory;
   const std::string node =
-      "sh " + folder.write(
+      "sh " + directory.write(
                   "node.sh",
                   "trap '' TERM INT; exec env LC_HEARSAY_LOOPS=$LC_HEARSAY_HUNG sh -c 'while :; do :; done'");
   const std::string file =
-      folder.write("it.toml", fmt::format("cluster.nodes = 2\nnodes.command = '{}'\n", node));
+      directory.write("it.toml", fmt::format("cluster.nodes = 2\nnodes.command = '{}'\n", node));
   const std::vector<std::vector<std::string>> commands = {
       {"try", node},
       {"init", "--node", node, "-"},
@@ -109,7 +109,7 @@ TEST_P(AHungProgram, EndsWithEveryCommand) {
       {"shrink", file},
       {"limit", file},
       {"compare", file, "--loss", "0,10%"},
-      {"sweep", file, "--loss", "0,10%", "--store", folder.path("it.db")},
+      {"sweep", file, "--loss", "0,10%", "--store", directory.path("it.db")},
       {"check", file, "--against", node + " older"}};
   const std::string mark = fmt::format("LC_HEARSAY_HUNG={}", getpid());  // Nodes inherit the locale.
   for (const std::vector<std::string>& command : commands) {

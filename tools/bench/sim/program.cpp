@@ -14,8 +14,8 @@ namespace {
 
 /// The path of `hearsay` from the same build as this program.
 std::string path_of_hearsay() {
-  const std::filesystem::path folder = std::filesystem::read_symlink("/proc/self/exe").parent_path();
-  return (folder / "hearsay").string();
+  const std::filesystem::path directory = std::filesystem::read_symlink("/proc/self/exe").parent_path();
+  return (directory / "hearsay").string();
 }
 
 std::string command_of(const Work& work) {

@@ -100,10 +100,10 @@ std::optional<SyscallResult> mind_opening(const Syscall& call, const std::string
                                           const OpenRequest& opening) {
   constexpr std::array kOfSystem = {"/usr/", "/lib", "/proc/", "/sys/", "/dev/"};
   const bool reads = (opening.flags & O_ACCMODE) == O_RDONLY;
-  const auto has_it = [&](const char* folder) { return path.starts_with(folder); };
+  const auto has_it = [&](const char* directory) { return path.starts_with(directory); };
   if (reads && (call.machine.container || std::ranges::any_of(kOfSystem, has_it))) return {};
   net::Stack& stack = *call.machine.network;
-  const std::string whole = absolute_path(call, {opening.folder, path}).lexically_normal();
+  const std::string whole = absolute_path(call, {opening.directory, path}).lexically_normal();
   if (reads) {
     net::Remarks::add(stack.remarks.read, whole, net::Remarks::kMaxPaths);
     return {};

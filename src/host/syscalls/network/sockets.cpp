@@ -59,7 +59,7 @@ SyscallResult on_new_socket(Syscall& call) {
 
 SyscallResult bind_socket(Syscall& call, File& file) {
   if (call.machine.disk != nullptr && notes_all_files())
-    note_server(call.machine.disk->folder(), call.process.id());
+    note_server(call.machine.disk->directory(), call.process.id());
   net::Address address;
   const int error = read_address(call, socket_of(file), call.argument(1), call.argument(2), address);
   return SyscallResult::give(error != 0 ? error : socket_of(file).bind(address));

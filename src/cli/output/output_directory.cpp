@@ -1,4 +1,4 @@
-#include "cli/output/own_folder.hpp"
+#include "cli/output/output_directory.hpp"
 
 #include <fcntl.h>
 #include <fmt/format.h>
@@ -16,7 +16,7 @@
 #include "base/digest.hpp"
 #include "base/errors.hpp"
 #include "base/file_status.hpp"
-#include "base/own_folder_mark.hpp"
+#include "base/output_directory_mark.hpp"
 #include "base/read_file.hpp"
 #include "base/replace_file.hpp"
 #include "cli/print.hpp"
@@ -35,21 +35,21 @@ bool has_hash(const std::filesystem::path& file, const std::string& hash) {
   return hash_of_text(read_file(file, error)) == hash && !error;
 }
 
-void remove_own_files(const std::filesystem::path& folder) {
+void remove_output_files(const std::filesystem::path& directory) {
   std::error_code error;
-  std::ifstream list(folder / kListOfFiles);
+  std::ifstream list(directory / kListOfFiles);
   for (std::string hash, name; list >> hash >> name;)
-    if (!name.contains('/') && has_hash(folder / name, hash)) std::filesystem::remove(folder / name, error);
+    if (!name.contains('/') && has_hash(directory / name, hash)) std::filesystem::remove(directory / name, error);
 }
 
 /// The subfolders that Hearsay has named and written.
-std::vector<std::filesystem::path> own_subfolders(const std::filesystem::path& folder) {
+std::vector<std::filesystem::path> output_subdirectories(const std::filesystem::path& directory) {
   std::vector<std::filesystem::path> all;
   std::error_code error;
-  for (const auto& entry : std::filesystem::directory_iterator(folder, error))
+  for (const auto& entry : std::filesystem::directory_iterator(directory, error))
     if ((entry.path().filename().string().find_first_not_of("0123456789") == std::string::npos ||
          entry.path().extension() == kEndingOfRun) &&
-        is_real_folder(entry.path()) && is_taken(entry.path() / kListOfFiles))
+        is_real_directory(entry.path()) && is_taken(entry.path() / kListOfFiles))
       all.push_back(entry.path());
   return all;
 }
@@ -71,13 +71,13 @@ host::Descriptor locked(const std::string& path) {
 /// stays.
 class StandIn {
  public:
-  explicit StandIn(const std::filesystem::path& folder)
-      : folder_(folder), aside_(folder.parent_path() / (".hearsay-writes-" + folder.filename().string())) {
+  explicit StandIn(const std::filesystem::path& directory)
+      : directory_(directory), aside_(directory.parent_path() / (".hearsay-writes-" + directory.filename().string())) {
     using Copy = std::filesystem::copy_options;
     std::error_code error;
     std::filesystem::remove_all(aside_, error);
-    trust_ = host::entrust_folder(aside_);
-    std::filesystem::copy(folder_, aside_, Copy::recursive | Copy::copy_symlinks | Copy::create_hard_links,
+    trust_ = host::register_directory_for_cleanup(aside_);
+    std::filesystem::copy(directory_, aside_, Copy::recursive | Copy::copy_symlinks | Copy::create_hard_links,
                           error);
     lock_ = locked(aside_);
     stands_ = !error && exchange();
@@ -92,14 +92,14 @@ class StandIn {
   StandIn& operator=(const StandIn&) = delete;
 
   /// Where the folder itself is now.
-  const std::filesystem::path& place() const { return stands_ ? aside_ : folder_; }
+  const std::filesystem::path& place() const { return stands_ ? aside_ : directory_; }
 
  private:
   bool exchange() const {
-    return renameat2(AT_FDCWD, folder_.c_str(), AT_FDCWD, aside_.c_str(), RENAME_EXCHANGE) == 0;
+    return renameat2(AT_FDCWD, directory_.c_str(), AT_FDCWD, aside_.c_str(), RENAME_EXCHANGE) == 0;
   }
 
-  std::filesystem::path folder_;
+  std::filesystem::path directory_;
   std::filesystem::path aside_;
   std::string trust_;
   host::Descriptor lock_;
@@ -109,11 +109,11 @@ class StandIn {
 /// New files that wait in a hidden subfolder until all are written. Moving them then needs no more room.
 class StagedFiles {
  public:
-  explicit StagedFiles(const std::filesystem::path& folder)
-      : folder_(folder), stage_(folder / ".hearsay-stages") {
+  explicit StagedFiles(const std::filesystem::path& directory)
+      : directory_(directory), stage_(directory / ".hearsay-stages") {
     std::error_code error;
     std::filesystem::remove_all(stage_, error);
-    trust_ = host::entrust_folder(stage_);
+    trust_ = host::register_directory_for_cleanup(stage_);
     std::filesystem::create_directory(stage_, error);
     if (error) why_not_ = error.message();
   }
@@ -131,67 +131,67 @@ class StagedFiles {
   }
   std::expected<void, std::string> move_in(const std::string& name) const {
     std::error_code error;
-    std::filesystem::rename(stage_ / name, folder_ / name, error);
+    std::filesystem::rename(stage_ / name, directory_ / name, error);
     if (error) return std::unexpected(error.message());
     return {};
   }
 
  private:
-  std::filesystem::path folder_;
+  std::filesystem::path directory_;
   std::filesystem::path stage_;
   std::string trust_;
   std::string why_not_;
 };
 
 /// Users know the folder as `path`.
-void move_aside(const std::filesystem::path& folder, const std::string& name, const std::string& path) {
+void move_aside(const std::filesystem::path& directory, const std::string& name, const std::string& path) {
   std::string aside = name;
-  for (int number = 1; is_taken(folder / aside); ++number) aside = fmt::format("{}.{}", name, number);
+  for (int number = 1; is_taken(directory / aside); ++number) aside = fmt::format("{}.{}", name, number);
   std::error_code error;
-  std::filesystem::rename(folder / name, folder / aside, error);
+  std::filesystem::rename(directory / name, directory / aside, error);
   if (error) throw CannotRun(fmt::format("cannot rename {}/{}: {}", path, name, error.message()));
   print_notice(fmt::format("your {0}/{1} is now {0}/{2}\n", path, name, aside));
 }
 
 }  // namespace
 
-bool lies_in_own_folder(const std::string& file) {
+bool is_in_output_directory(const std::string& file) {
   std::error_code error;
-  return is_own_folder(std::filesystem::absolute(file, error).parent_path());
+  return is_output_directory(std::filesystem::absolute(file, error).parent_path());
 }
 
-std::optional<std::string> why_no_own_folder(const std::string& path) {
+std::optional<std::string> output_directory_error(const std::string& path) {
   std::error_code error;
   std::filesystem::path nearest = std::filesystem::absolute(path, error);
   while (!is_taken(nearest) && nearest.has_relative_path()) nearest = nearest.parent_path();
   if (!std::filesystem::is_directory(nearest, error)) return fmt::format("{} is no folder", nearest.string());
   if (access(nearest.c_str(), W_OK) != 0) return fmt::format("{} cannot be written", nearest.string());
-  if (is_taken(path) && !std::filesystem::is_empty(path, error) && !is_own_folder(path))
+  if (is_taken(path) && !std::filesystem::is_empty(path, error) && !is_output_directory(path))
     return "it has files that Hearsay did not write; name a new or an empty folder";
   return std::nullopt;
 }
 
-std::string free_subfolder(const std::string& path, const std::set<std::string>& taken) {
+std::string free_subdirectory(const std::string& path, const std::set<std::string>& taken) {
   for (int number = 2;; ++number)
-    if (std::string subfolder = fmt::format("{}/{}", path, number);
-        !taken.contains(subfolder) && (!is_taken(subfolder) || is_real_folder(subfolder)))
-      return subfolder;
+    if (std::string subdirectory = fmt::format("{}/{}", path, number);
+        !taken.contains(subdirectory) && (!is_taken(subdirectory) || is_real_directory(subdirectory)))
+      return subdirectory;
 }
 
-std::string subfolder_of_run(const std::string& path, const std::string& name) {
+std::string subdirectory_of_run(const std::string& path, const std::string& name) {
   return std::filesystem::path(path) / (name + kEndingOfRun);
 }
 
-std::string folder_for_run_of(const std::string& file, const std::string& path) {
+std::string directory_for_run_of(const std::string& file, const std::string& path) {
   std::error_code error;
-  for (const std::filesystem::path& subfolder : own_subfolders(path))
-    if (std::filesystem::equivalent(subfolder, std::filesystem::absolute(file, error).parent_path(), error))
-      return subfolder;
+  for (const std::filesystem::path& subdirectory : output_subdirectories(path))
+    if (std::filesystem::equivalent(subdirectory, std::filesystem::absolute(file, error).parent_path(), error))
+      return subdirectory;
   return path;
 }
 
-void fill_own_folder(const std::string& path, std::map<std::string, std::string> files,
-                     Subfolders subfolders) {
+void fill_output_directory(const std::string& path, std::map<std::string, std::string> files,
+                     Subdirectories subdirectories) {
   for (auto& [name, text] : files)
     text = report::masked_file(name.substr(name.rfind('.') + 1), std::move(text));
   std::error_code error;
@@ -199,11 +199,11 @@ void fill_own_folder(const std::string& path, std::map<std::string, std::string>
   if (error) throw CannotRun(fmt::format("cannot make the folder {}: {}", path, error.message()));
   const host::Descriptor lock = locked(path);
   const StandIn stand_in(std::filesystem::canonical(path));
-  const std::filesystem::path& folder = stand_in.place();
+  const std::filesystem::path& directory = stand_in.place();
 
   constexpr const char* kIgnoreFile = ".gitignore";
   constexpr const char* kIgnoreAll = "*\n";
-  if (!is_taken(folder / kIgnoreFile) || has_hash(folder / kIgnoreFile, hash_of_text(kIgnoreAll)))
+  if (!is_taken(directory / kIgnoreFile) || has_hash(directory / kIgnoreFile, hash_of_text(kIgnoreAll)))
     files[kIgnoreFile] = kIgnoreAll;
   std::string list;
   for (const auto& [name, text] : files) list += fmt::format("{} {}\n", hash_of_text(text), name);
@@ -211,42 +211,42 @@ void fill_own_folder(const std::string& path, std::map<std::string, std::string>
   const auto check = [&](const std::string& name, const std::expected<void, std::string>& result) {
     if (!result) throw CannotRun(fmt::format("cannot write {}/{}: {}", path, name, result.error()));
   };
-  const StagedFiles staged(folder);
+  const StagedFiles staged(directory);
   for (const auto& [name, text] : files) check(name, staged.write(name, text));
 
-  if (subfolders == Subfolders::replace)
-    for (const std::filesystem::path& subfolder : own_subfolders(folder)) remove_own_folder(subfolder);
-  remove_own_files(folder);
+  if (subdirectories == Subdirectories::replace)
+    for (const std::filesystem::path& subdirectory : output_subdirectories(directory)) remove_output_directory(subdirectory);
+  remove_output_files(directory);
   for (const auto& [name, text] : files) {
-    if (name != kListOfFiles && name != kIgnoreFile && is_taken(folder / name))
-      move_aside(folder, name, path);
+    if (name != kListOfFiles && name != kIgnoreFile && is_taken(directory / name))
+      move_aside(directory, name, path);
     check(name, staged.move_in(name));
   }
 }
 
-void add_to_own_file(const std::string& path, const std::string& name, const std::string& text) {
-  const std::filesystem::path folder = path;
+void append_to_output_file(const std::string& path, const std::string& name, const std::string& text) {
+  const std::filesystem::path directory = path;
   const host::Descriptor lock = locked(path);
   std::error_code error;
-  std::string list = read_file(folder / kListOfFiles, error);
-  std::string whole = read_file(folder / name, error);
+  std::string list = read_file(directory / kListOfFiles, error);
+  std::string whole = read_file(directory / name, error);
   const std::string hash = hash_of_text(whole);
   const std::size_t place = list.find(fmt::format("{} {}\n", hash, name));
   if (place == std::string::npos || whole.contains(text)) return;
   whole += report::masked_file(name.substr(name.rfind('.') + 1), text);
   list.replace(place, hash.size(), hash_of_text(whole));
-  for (const auto& [file, bytes] : {std::pair(folder / name, &whole), {folder / kListOfFiles, &list}})
+  for (const auto& [file, bytes] : {std::pair(directory / name, &whole), {directory / kListOfFiles, &list}})
     if (const auto written = replace_file(file, *bytes); !written)
       throw CannotRun(fmt::format("cannot write {}: {}", file.string(), written.error()));
 }
 
-void remove_own_folder(const std::string& path) {
+void remove_output_directory(const std::string& path) {
   std::error_code error;
-  remove_own_files(path);
+  remove_output_files(path);
   // A file that the user has changed stays. So the folder stays Hearsay's, and hidden from Git.
   if (is_taken(path + '/' + kListOfFiles) &&
       std::distance(std::filesystem::directory_iterator(path, error), {}) > 1)
-    return fill_own_folder(path, {}, Subfolders::keep);
+    return fill_output_directory(path, {}, Subdirectories::keep);
   if (std::filesystem::remove(std::filesystem::path(path) / kListOfFiles, error)) rmdir(path.c_str());
 }
 

@@ -1,4 +1,4 @@
-#include "host/folder.hpp"
+#include "host/temp_directory.hpp"
 
 #include <fcntl.h>
 #include <fmt/format.h>
@@ -23,28 +23,28 @@ namespace {
 /// it.
 bool try_to_lock(const std::string& path, Descriptor& lock) {
   if (mkdir(path.c_str(), 0700) != 0 && errno != EEXIST) return false;
-  Descriptor folder(open(path.c_str(), O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
+  Descriptor directory(open(path.c_str(), O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
   struct stat about = {};
-  if (!folder) return errno == ENOENT;
-  if (fstat(folder.number(), &about) != 0 || about.st_uid != geteuid() || (about.st_mode & 066) != 0)
+  if (!directory) return errno == ENOENT;
+  if (fstat(directory.number(), &about) != 0 || about.st_uid != geteuid() || (about.st_mode & 066) != 0)
     return false;
-  if (flock(folder.number(), LOCK_EX | LOCK_NB) != 0) return errno == EWOULDBLOCK;
+  if (flock(directory.number(), LOCK_EX | LOCK_NB) != 0) return errno == EWOULDBLOCK;
   struct stat named = {};
-  if (lstat(path.c_str(), &named) == 0 && named.st_ino == about.st_ino) lock = std::move(folder);
+  if (lstat(path.c_str(), &named) == 0 && named.st_ino == about.st_ino) lock = std::move(directory);
   return true;
 }
 
 }  // namespace
 
-Folder::Folder(const std::string& prefix)
-    : path_(make_folder(prefix)),
-      trust_(entrust_folder(path_)),
+TempDirectory::TempDirectory(const std::string& prefix)
+    : path_(make_directory(prefix)),
+      trust_(register_directory_for_cleanup(path_)),
       lock_(open(path_.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)) {
   flock(lock_.number(), LOCK_SH);
 }
 
-Folder::Folder(std::string_view identity, const std::function<bool()>& is_abandoned, bool is_hidden)
-    : path_(temporary_folder() / ((is_hidden ? ".hearsay-" : "hearsay-") + hash_of_text(identity))) {
+TempDirectory::TempDirectory(std::string_view identity, const std::function<bool()>& is_abandoned, bool is_hidden)
+    : path_(temporary_directory() / ((is_hidden ? ".hearsay-" : "hearsay-") + hash_of_text(identity))) {
   constexpr int kTriesInSilence = 3'000;
   for (int tries = 0; try_to_lock(path_, lock_) && !lock_; ++tries) {
     if (is_abandoned && is_abandoned()) break;
@@ -53,26 +53,26 @@ Folder::Folder(std::string_view identity, const std::function<bool()>& is_abando
     usleep(10'000);
   }
   if (!lock_) {
-    path_ = make_folder();
+    path_ = make_directory();
     return;
   }
   fchmod(lock_.number(), S_IRWXU);  // An earlier run may have admitted other users.
-  trust_ = entrust_folder(path_);
+  trust_ = register_directory_for_cleanup(path_);
   std::error_code error;
   for (const auto& left : std::filesystem::directory_iterator(path_, error)) remove_tree(left);
 }
 
 /// A child of another thread may hold a copy of the descriptor for a moment.
-Folder::~Folder() {
+TempDirectory::~TempDirectory() {
   remove_tree(path_);
   if (!trust_.empty()) unlink(trust_.c_str());
   if (lock_) flock(lock_.number(), LOCK_UN);
 }
 
 /// A quota shows only when a write fails.
-std::optional<std::string> why_no_space(const std::string& folder) {
+std::optional<std::string> why_no_space(const std::string& directory) {
   constexpr std::size_t kSmall = 65'536;
-  std::string path = folder + "/.room-XXXXXX";
+  std::string path = directory + "/.room-XXXXXX";
   const Descriptor file(mkostemp(path.data(), O_CLOEXEC));
   if (!file) return std::generic_category().message(errno);
   unlink(path.c_str());

@@ -12,7 +12,7 @@ namespace hearsay::cli {
 
 /// Returns the .toml files of a folder that are not hidden, in the order of their names. Throws InputError if
 /// it has none, or cannot be read.
-std::vector<std::filesystem::path> scenarios_in(const std::string& folder);
+std::vector<std::filesystem::path> scenarios_in(const std::string& directory);
 
 /// The scenarios and folders that a command was given.
 struct SuiteOptions {
@@ -27,7 +27,7 @@ struct SuiteOptions {
 
   /// Returns a sentence that names the subfolders with scenarios that do not run. It is empty if there is
   /// none.
-  std::string note_on_subfolders() const;
+  std::string note_on_subdirectories() const;
 };
 
 }  // namespace hearsay::cli

@@ -12,9 +12,9 @@ namespace hearsay {
 inline constexpr const char* kListOfFiles = ".written-by-hearsay";
 
 /// An artifact of a CI job may lack hidden files, so two other files count as the mark, too.
-inline bool is_own_folder(const std::filesystem::path& folder) {
-  return is_taken(folder / kListOfFiles) ||
-         (is_taken(folder / "messages.jsonl") && is_taken(folder / "result.json"));
+inline bool is_output_directory(const std::filesystem::path& directory) {
+  return is_taken(directory / kListOfFiles) ||
+         (is_taken(directory / "messages.jsonl") && is_taken(directory / "result.json"));
 }
 
 }  // namespace hearsay

@@ -1,4 +1,4 @@
-#include "host/node_folder.hpp"
+#include "host/node_directory.hpp"
 
 #include <fcntl.h>
 #include <fmt/format.h>
@@ -18,9 +18,9 @@ namespace hearsay::host {
 
 namespace fs = std::filesystem;
 
-bool is_within(const fs::path& path, const fs::path& folder) {
+bool is_within(const fs::path& path, const fs::path& directory) {
   const std::string& text = path.native();
-  const std::string& start = folder.native();
+  const std::string& start = directory.native();
   return text.starts_with(start) &&
          (text.size() == start.size() || start.ends_with('/') || text[start.size()] == '/');
 }
@@ -39,9 +39,9 @@ std::string short_name_of(const fs::path& seen) {
   return "." + seen.native().substr(working.native().size());
 }
 
-NodeFolder::NodeFolder(Path path, const std::vector<std::string>& private_paths, Path root, Areas areas)
+NodeDirectory::NodeDirectory(Path path, const std::vector<std::string>& private_paths, Path root, Areas areas)
     : path_(std::move(path)),
-      temporary_(temporary_folder_of(path_)),
+      temporary_(temporary_directory_of(path_)),
       root_(std::move(root)),
       areas_(std::move(areas)) {
   std::set<Path> all;
@@ -56,17 +56,17 @@ NodeFolder::NodeFolder(Path path, const std::vector<std::string>& private_paths,
   std::erase_if(areas_, [this](const auto& each) {
     return private_above(each.first) || is_within(each.first, of_run());
   });
-  for (const auto& [folder, area] : areas_)
-    if (area == Area::layer) covered_.push_back(folder);
+  for (const auto& [directory, area] : areas_)
+    if (area == Area::layer) covered_.push_back(directory);
 }
 
-std::optional<fs::path> NodeFolder::private_above(const Path& seen) const {
+std::optional<fs::path> NodeDirectory::private_above(const Path& seen) const {
   const auto found =
       std::ranges::find_if(private_paths_, [&](const Path& each) { return is_within(seen, each); });
   return found == private_paths_.end() ? std::nullopt : std::optional(*found);
 }
 
-Area NodeFolder::area_of(const Path& seen) const {
+Area NodeDirectory::area_of(const Path& seen) const {
   if (place_of(seen)) return Area::own;
   const auto above = area_above(areas_, seen);
   const Area area = above == areas_.end() ? Area::real : above->second;
@@ -74,18 +74,18 @@ Area NodeFolder::area_of(const Path& seen) const {
   return area == Area::shared || is_for_hearsay(seen) ? Area::shared : Area::real;
 }
 
-bool NodeFolder::is_for_hearsay(const Path& seen) const {
+bool NodeDirectory::is_for_hearsay(const Path& seen) const {
   return is_within(seen, counters_in(of_run())) || is_within(seen, Path(assertions_of(path_)).parent_path());
 }
 
 /// No private path hides the folder of the run.
-std::optional<fs::path> NodeFolder::place_of(const Path& seen) const {
+std::optional<fs::path> NodeDirectory::place_of(const Path& seen) const {
   if (is_within(seen, path_) || is_within(seen, temporary_)) return seen;
   if (!private_above(seen) || is_within(seen, of_run())) return {};
   return inside(seen);
 }
 
-std::optional<fs::path> NodeFolder::place_on_disk(const Path& seen) const {
+std::optional<fs::path> NodeDirectory::place_on_disk(const Path& seen) const {
   if (area_of(seen) != Area::layer) return place_of(seen);
   const Path& covered = area_above(areas_, seen)->first;
   const Path changes =
@@ -93,16 +93,16 @@ std::optional<fs::path> NodeFolder::place_on_disk(const Path& seen) const {
   return seen == covered ? changes : changes / seen.lexically_relative(covered);
 }
 
-fs::path NodeFolder::changed_in_layer() const { return layer_of(path_) / "changes"; }
+fs::path NodeDirectory::changed_in_layer() const { return layer_of(path_) / "changes"; }
 
-std::vector<fs::path> NodeFolder::folders_on_disk() const {
+std::vector<fs::path> NodeDirectory::directories_on_disk() const {
   std::vector<Path> all = {path_};
   if (!is_in_image()) all.push_back(temporary_);
   if (!covered_.empty()) all.push_back(changed_in_layer());
   return all;
 }
 
-fs::path NodeFolder::seen_at(const Path& place) const {
+fs::path NodeDirectory::seen_at(const Path& place) const {
   for (std::size_t i = 0; i < covered_.size(); ++i)
     if (const Path changes = changed_in_layer() / std::to_string(i); is_within(place, changes))
       return place == changes ? covered_[i] : covered_[i] / place.lexically_relative(changes);
@@ -110,7 +110,7 @@ fs::path NodeFolder::seen_at(const Path& place) const {
   return is_within(place, path_) && private_above(seen) ? seen : place;
 }
 
-std::string NodeFolder::name_of(const Path& place) const {
+std::string NodeDirectory::name_of(const Path& place) const {
   if (is_within(place, temporary_)) return "$TMPDIR" / place.lexically_relative(temporary_);
   const Path seen = seen_at(place);
   if (seen == place) return place.lexically_relative(path_);
@@ -119,18 +119,18 @@ std::string NodeFolder::name_of(const Path& place) const {
 
 /// The canonical form of an absolute path, as programs see it. Its end may be missing. Nothing if its links
 /// form a loop.
-std::optional<fs::path> NodeFolder::resolved(const Path& seen) const {
+std::optional<fs::path> NodeDirectory::resolved(const Path& seen) const {
   return resolved_path(seen,
                        [this](const Path& at) { return place_of(at).value_or(root_ / at.relative_path()); });
 }
 
 /// A new place is as open as the real folder, such as /tmp. If it hides the folder of the run, it gets the
 /// folder on which that is mounted.
-std::vector<fs::path> NodeFolder::make() const {
-  std::vector<Path> made = make_folders(of_run(), path_);
-  if (!is_in_image()) made.append_range(make_folders(of_run(), temporary_));
+std::vector<fs::path> NodeDirectory::make() const {
+  std::vector<Path> made = make_directories(of_run(), path_);
+  if (!is_in_image()) made.append_range(make_directories(of_run(), temporary_));
   const auto make_inside = [&](const Path& seen) {
-    const std::vector<Path> more = make_folders(of_run(), inside(seen));
+    const std::vector<Path> more = make_directories(of_run(), inside(seen));
     made.append_range(more);
     return !more.empty();
   };
@@ -142,14 +142,14 @@ std::vector<fs::path> NodeFolder::make() const {
   return made;
 }
 
-bool NodeFolder::has(const std::string& name) const {
+bool NodeDirectory::has(const std::string& name) const {
   const std::optional<Path> seen = resolved(path_ / name);
   std::error_code error;
   return seen && fs::exists(place_of(*seen).value_or(*seen), error);
 }
 
 /// Only the node can have made a link among its own files. Links above them belong to the real machine.
-fs::path NodeFolder::place_to_write(const std::string& name) const {
+fs::path NodeDirectory::place_to_write(const std::string& name) const {
   Path at;
   bool is_replaced = false;
   for (const Path& part : path_ / name) {
@@ -164,10 +164,10 @@ fs::path NodeFolder::place_to_write(const std::string& name) const {
   return *place;
 }
 
-std::vector<fs::path> NodeFolder::write(const std::string& name, std::string_view text) const {
+std::vector<fs::path> NodeDirectory::write(const std::string& name, std::string_view text) const {
   const Path place = place_to_write(name);
-  std::vector<Path> made = make_folders(of_run(), place.parent_path());
-  const WriteAccess folder(place.parent_path());
+  std::vector<Path> made = make_directories(of_run(), place.parent_path());
+  const WriteAccess directory(place.parent_path());
   const WriteAccess old(place);
   const Descriptor file = open_to_write(place, O_TRUNC);
   for (ssize_t count = 0; file && !text.empty(); text.remove_prefix(static_cast<std::size_t>(count)))

@@ -1,4 +1,4 @@
-#include "host/cache_folder.hpp"
+#include "host/cache_directory.hpp"
 
 #include <fmt/format.h>
 #include <sys/stat.h>
@@ -8,18 +8,18 @@
 #include <system_error>
 
 #include "base/errors.hpp"
-#include "host/folder.hpp"
+#include "host/temp_directory.hpp"
 
 namespace hearsay::host {
 
-std::filesystem::path cache_folder(std::string_view name) {
+std::filesystem::path cache_directory(std::string_view name) {
   namespace fs = std::filesystem;
   const char* const cache = std::getenv("XDG_CACHE_HOME");
   const char* const home = std::getenv("HOME");
   const fs::path path =
       (cache != nullptr && *cache == '/' ? fs::path(cache)
        : home != nullptr && *home == '/' ? fs::path(home) / ".cache"
-                                         : temporary_folder() / fmt::format("cache-{}", geteuid())) /
+                                         : temporary_directory() / fmt::format("cache-{}", geteuid())) /
       "hearsay" / name;
   std::error_code error;
   if (fs::create_directories(path, error)) fs::permissions(path, fs::perms::owner_all, error);

@@ -27,13 +27,13 @@ enum class Area : std::uint8_t {
 /// Each canonical path has the area of the nearest key at or above it. Without one, it is real.
 using Areas = std::map<std::filesystem::path, Area>;
 
-class NodeFolder {
+class NodeDirectory {
  public:
   using Path = std::filesystem::path;
 
   /// `path` is canonical, and lies in the folder of the run. Throws CannotRun if a private path has a loop of
   /// links. Programs find all other files below `root`, which is that of an image or of the real machine.
-  explicit NodeFolder(Path path, const std::vector<std::string>& private_paths = {}, Path root = "/",
+  explicit NodeDirectory(Path path, const std::vector<std::string>& private_paths = {}, Path root = "/",
                       Areas areas = {});
 
   const Path& root() const { return root_; }
@@ -62,7 +62,7 @@ class NodeFolder {
   std::optional<Path> place_on_disk(const Path& seen) const;
 
   /// The folders that have all these places, and the one of them that has those of the layer.
-  std::vector<Path> folders_on_disk() const;
+  std::vector<Path> directories_on_disk() const;
   Path changed_in_layer() const;
 
   /// The place of a canonical path, if it were private.
@@ -97,19 +97,19 @@ class NodeFolder {
 };
 
 /// These folders lie beside that of a node. TMPDIR names the first. The second has the parts of its layer.
-inline std::string temporary_folder_of(const std::string& node_folder) { return node_folder + ".tmp"; }
-inline std::filesystem::path layer_of(const std::string& node_folder) { return node_folder + ".layer"; }
+inline std::string temporary_directory_of(const std::string& node_directory) { return node_directory + ".tmp"; }
+inline std::filesystem::path layer_of(const std::string& node_directory) { return node_directory + ".layer"; }
 
 /// The file for the assertions of the node that has this folder. No fault hits it.
-inline std::string assertions_of(const std::string& node_folder) { return node_folder + ".assert/all"; }
+inline std::string assertions_of(const std::string& node_directory) { return node_directory + ".assert/all"; }
 
 /// Returns the folder in which the nodes of a run leave their counters of coverage.
-inline std::filesystem::path counters_in(const std::filesystem::path& folder_of_run) {
-  return folder_of_run / ".coverage";
+inline std::filesystem::path counters_in(const std::filesystem::path& directory_of_run) {
+  return directory_of_run / ".coverage";
 }
 
 /// Whether a canonical path is this folder, or lies below it.
-bool is_within(const std::filesystem::path& path, const std::filesystem::path& folder);
+bool is_within(const std::filesystem::path& path, const std::filesystem::path& directory);
 
 /// Returns the entry that decides the area of a canonical path, or the end.
 Areas::const_iterator area_above(const Areas& areas, const std::filesystem::path& seen);

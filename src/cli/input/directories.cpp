@@ -1,4 +1,4 @@
-#include "cli/input/folders.hpp"
+#include "cli/input/directories.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -14,37 +14,37 @@ namespace {
 
 struct Listing {
   std::vector<std::filesystem::path> scenarios = {};
-  std::vector<std::filesystem::path> folders = {};
+  std::vector<std::filesystem::path> directories = {};
   std::error_code error = {};
 };
 
-Listing listing_of(const std::filesystem::path& folder) {
+Listing listing_of(const std::filesystem::path& directory) {
   Listing all;
   std::error_code ignored;
   for (const std::filesystem::directory_entry& entry :
-       std::filesystem::directory_iterator(folder, all.error)) {
+       std::filesystem::directory_iterator(directory, all.error)) {
     const std::string name = lower_case(entry.path().filename().string());
     if (name.starts_with('.')) continue;
     if (entry.is_directory(ignored))
-      all.folders.push_back(entry.path());
+      all.directories.push_back(entry.path());
     else if (name.ends_with(".toml"))
       all.scenarios.push_back(entry.path());
   }
   std::ranges::sort(all.scenarios);
-  std::ranges::sort(all.folders);
+  std::ranges::sort(all.directories);
   return all;
 }
 
 /// Finds the folders that have scenarios, or cannot be read. It visits each only once, even through links.
-class FolderWalk {
+class DirectoryWalk {
  public:
-  bool is_new(const std::filesystem::path& folder) {
+  bool is_new(const std::filesystem::path& directory) {
     std::error_code error;
-    return seen_.insert(std::filesystem::canonical(folder, error)).second;
+    return seen_.insert(std::filesystem::canonical(directory, error)).second;
   }
 
-  void add_below(const std::filesystem::path& folder, std::vector<std::string>& all) {
-    for (const std::filesystem::path& inner : listing_of(folder).folders) {
+  void add_below(const std::filesystem::path& directory, std::vector<std::string>& all) {
+    for (const std::filesystem::path& inner : listing_of(directory).directories) {
       if (!is_new(inner)) continue;
       if (const Listing listing = listing_of(inner); !listing.scenarios.empty() || listing.error)
         all.push_back(inner);
@@ -57,8 +57,8 @@ class FolderWalk {
 };
 
 /// Returns the subfolders with scenarios that are not among the paths themselves.
-std::vector<std::string> subfolders_of(const std::vector<std::string>& paths) {
-  FolderWalk walk;
+std::vector<std::string> subdirectories_of(const std::vector<std::string>& paths) {
+  DirectoryWalk walk;
   for (const std::string& path : paths) walk.is_new(path);
   std::vector<std::string> all;
   for (const std::string& path : paths) walk.add_below(path, all);
@@ -67,13 +67,13 @@ std::vector<std::string> subfolders_of(const std::vector<std::string>& paths) {
 
 }  // namespace
 
-std::vector<std::filesystem::path> scenarios_in(const std::string& folder) {
-  const Listing listing = listing_of(folder);
-  if (listing.error) throw InputError(fmt::format("{}: cannot be read: {}", folder, listing.error.message()));
+std::vector<std::filesystem::path> scenarios_in(const std::string& directory) {
+  const Listing listing = listing_of(directory);
+  if (listing.error) throw InputError(fmt::format("{}: cannot be read: {}", directory, listing.error.message()));
   if (!listing.scenarios.empty()) return listing.scenarios;
-  const std::vector<std::string> inner = subfolders_of({folder});
+  const std::vector<std::string> inner = subdirectories_of({directory});
   throw InputError(fmt::format(
-      "{}: there is no .toml file in this folder{}", folder,
+      "{}: there is no .toml file in this folder{}", directory,
       inner.empty()
           ? ""
           : fmt::format(", but in {}; run and check take subfolders with --recursive", inner.front())));
@@ -90,15 +90,15 @@ std::vector<std::string> SuiteOptions::suite() const {
   if (!is_recursive) return paths;
   std::vector<std::string> all = paths;
   std::erase_if(all, [](const std::string& path) {
-    return listing_of(path).scenarios.empty() && !subfolders_of({path}).empty();
+    return listing_of(path).scenarios.empty() && !subdirectories_of({path}).empty();
   });
-  for (const std::string& inner : subfolders_of(paths)) all.push_back(inner);
+  for (const std::string& inner : subdirectories_of(paths)) all.push_back(inner);
   return all;
 }
 
-std::string SuiteOptions::note_on_subfolders() const {
+std::string SuiteOptions::note_on_subdirectories() const {
   constexpr std::size_t kMaxNamed = 10;
-  std::vector<std::string> left_out = is_recursive ? std::vector<std::string>() : subfolders_of(paths);
+  std::vector<std::string> left_out = is_recursive ? std::vector<std::string>() : subdirectories_of(paths);
   if (left_out.empty()) return "";
   if (const std::size_t all = left_out.size(); all > kMaxNamed) {
     left_out.resize(kMaxNamed);
