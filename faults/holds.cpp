@@ -4,26 +4,26 @@ namespace hearsay::faults {
 
 HeldMessages::Number HeldMessages::hold(MessageBatch& batch, std::size_t i, Tick until) {
   batch.mark(i, kHeldBack);
-  judged_.push_back({i, ++last_, until});
+  pending_holds_.push_back({i, ++last_, until});
   return last_;
 }
 
-void HeldMessages::keep(const MessageBatch& judged) {
-  for (const auto& [i, number, until] : judged_) {
-    if (judged.dropped_by()[i] != kNoFault) continue;
-    waiting_.emplace(number, Held{.what = judged.content(),
-                                  .version = judged.version(),
-                                  .round = judged.round(),
-                                  .copy = judged.copy(),
-                                  .from = judged.from()[i],
-                                  .incarnation = judged.incarnation()[i],
-                                  .to = judged.to()[i],
-                                  .delay = judged.delay()[i],
-                                  .marks = judged.marks(i),
-                                  .garbled_by = judged.corrupted_by(i)});
+void HeldMessages::keep(const MessageBatch& filtered) {
+  for (const auto& [i, number, until] : pending_holds_) {
+    if (filtered.dropped_by()[i] != kNoFault) continue;
+    waiting_.emplace(number, Held{.what = filtered.content(),
+                                  .version = filtered.version(),
+                                  .round = filtered.round(),
+                                  .copy = filtered.copy(),
+                                  .from = filtered.from()[i],
+                                  .incarnation = filtered.incarnation()[i],
+                                  .to = filtered.to()[i],
+                                  .delay = filtered.delay()[i],
+                                  .marks = filtered.marks(i),
+                                  .garbled_by = filtered.corrupted_by(i)});
     untils_.emplace(until, number);
   }
-  judged_.clear();
+  pending_holds_.clear();
 }
 
 void HeldMessages::pass(Tick now) {

@@ -28,7 +28,7 @@ class HeldMessages {
   void let_go(Number number, Tick at) { released_.emplace_back(number, at); }
 
   /// For senders: stores the held messages of a batch. Call this after all faults have judged the batch.
-  void keep(const MessageBatch& judged);
+  void keep(const MessageBatch& filtered);
 
   /// When the next held message times out; kNever: no message is held.
   Tick next() const { return untils_.empty() ? kNever : untils_.top().first; }
@@ -44,7 +44,7 @@ class HeldMessages {
   std::size_t size() const { return waiting_.size(); }
 
  private:
-  struct Judged {
+  struct PendingHold {
     std::size_t i;
     Number number;
     Tick until;
@@ -66,7 +66,7 @@ class HeldMessages {
   void forget_gone();
 
   Number last_ = 0;
-  std::vector<Judged> judged_;                // of the batch that is being judged
+  std::vector<PendingHold> pending_holds_;                // of the batch that is being judged
   std::unordered_map<Number, Held> waiting_;  // looked up only, never iterated
   std::priority_queue<Until, std::vector<Until>, std::greater<>> untils_;  // the top one is still held
   std::vector<std::pair<Number, Tick>> released_;                          // in order of release

@@ -48,13 +48,13 @@ class Actions final : public Check {
     const std::string notes = fmt::format("node {} ran {} at {}", action->node, quoted_output(action->name),
                                           format_time(action->at));
     const std::string bound = bound_of_action(action->name);
-    if (action->is == Status::not_judged)
+    if (action->is == Status::not_evaluated)
       bounds_.miss(bound, fmt::format("{}, but {}", notes, action->why));
     else if (action->overlaps &&
-             (action->is != Status::in_time || !context_.scenario.plan.limits.judges_overlaps))
+             (action->is != Status::in_time || !context_.scenario.plan.limits.checks_overlapping_actions))
       bounds_.miss(bound, notes + ", but another action overlapped it");
     else
-      bounds_.judge(bound);
+      bounds_.mark_evaluated(bound);
     if (action->is != Status::late && action->is != Status::without_effect) return;
 
     const bool is_late = action->is == Status::late;
@@ -83,7 +83,7 @@ class Actions final : public Check {
   static constexpr std::string_view kMetric = kWarns ? kSlowActions : kLateActions;
 
   std::set<std::pair<std::string, NodeId>> marks_;
-  JudgedBounds bounds_;
+  EvaluatedBounds bounds_;
 };
 
 }  // namespace

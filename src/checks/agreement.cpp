@@ -16,7 +16,7 @@
 #include "base/text.hpp"
 #include "checks/check.hpp"
 #include "checks/finding_kinds.hpp"
-#include "checks/judging/signature.hpp"
+#include "checks/evaluation/signature.hpp"
 #include "checks/time_to_hold.hpp"
 #include "scenario/pattern.hpp"
 
@@ -188,9 +188,9 @@ class Agreement final : public Check {
 
   void conclude(metrics::ProgramResult& found) const override {
     if (std::ranges::none_of(circles_, &Circle::has_answers))
-      found.cannot_judge(kDisagreements, "no node that is up answered \"agree\"");
+      found.cannot_evaluate(kDisagreements, "no node that is up answered \"agree\"");
     if (std::ranges::any_of(circles_, &Circle::are_all_empty))
-      found.cannot_judge(kDisagreements, "all answers to \"agree\" are empty");
+      found.cannot_evaluate(kDisagreements, "all answers to \"agree\" are empty");
     for (const Circle& circle : circles_) circle.conclude(found);
     time_.measure(kAgreementTime, found);
   }

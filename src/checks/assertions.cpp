@@ -16,7 +16,7 @@
 #include "base/unicode.hpp"
 #include "checks/check.hpp"
 #include "checks/finding_kinds.hpp"
-#include "checks/judging/signature.hpp"
+#include "checks/evaluation/signature.hpp"
 #include "checks/unseen.hpp"
 #include "scenario/pattern.hpp"
 
@@ -71,7 +71,7 @@ class Assertions final : public Check {
 
   void finish(metrics::ProgramResult& found) const override {
     if (!has_any_ && !guards_an_assertion(scenario_))
-      found.cannot_judge(kViolations, "no node wrote an assertion");
+      found.cannot_evaluate(kViolations, "no node wrote an assertion");
     found.sometimes = sometimes_;
   }
 

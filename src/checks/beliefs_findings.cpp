@@ -309,7 +309,7 @@ void Beliefs::conclude(const history::Outages& outages, const std::vector<NodeId
   const bool is_unseen = merge_ && merge_->until != kNever && has_unknown_belief();
   if (merge_ && !is_unseen) add(*merge_, false, waits.merges, waits.merge);
   if (is_unseen && waits.merges.count == 0)
-    found.cannot_judge(kMerge, "a restarted node has not logged whether it sees the others");
+    found.cannot_evaluate(kMerge, "a restarted node has not logged whether it sees the others");
   found.measure(kDetection) = waits.detections;
   found.measure(kMerge) = waits.merges;
   found.measure(kFalseDeaths).add(false_deaths_);

@@ -9,14 +9,14 @@ namespace hearsay::checks {
 std::string bound_of_action(std::string_view name) { return "the time of the action " + quote(name); }
 std::string bound_of_invariant(std::string_view name) { return "the time of the invariant " + quote(name); }
 
-void JudgedBounds::miss(const std::string& bound, const std::string& why) {
+void EvaluatedBounds::miss(const std::string& bound, const std::string& why) {
   if (std::string& own = why_not_.try_emplace(bound, why).first->second; !own.empty()) own = why;
 }
 
-void JudgedBounds::report(std::string_view metric, metrics::ProgramResult& found) const {
+void EvaluatedBounds::report(std::string_view metric, metrics::ProgramResult& found) const {
   found.bounds.insert_range(why_not_);
   if (std::ranges::none_of(why_not_, [](const auto& each) { return each.second.empty(); }))
-    for (const auto& [bound, why] : why_not_) found.cannot_judge(metric, why);
+    for (const auto& [bound, why] : why_not_) found.cannot_evaluate(metric, why);
 }
 
 }  // namespace hearsay::checks

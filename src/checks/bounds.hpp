@@ -15,9 +15,9 @@ namespace hearsay::checks {
 std::string bound_of_action(std::string_view name);
 std::string bound_of_invariant(std::string_view name);
 
-class JudgedBounds {
+class EvaluatedBounds {
  public:
-  void judge(const std::string& bound) { why_not_[bound].clear(); }
+  void mark_evaluated(const std::string& bound) { why_not_[bound].clear(); }
 
   /// The last reason stays, unless the bound is judged at some other time.
   void miss(const std::string& bound, const std::string& why);

@@ -39,9 +39,9 @@ class Bystanders final : public Check {
 
   void finish(metrics::ProgramResult& found) const override {
     if (!first_ && troubled_.empty())
-      found.cannot_judge(kBystanders, "the links that were cut have no node in common");
+      found.cannot_evaluate(kBystanders, "the links that were cut have no node in common");
     else if (!first_ && !was_half_cut_)
-      found.cannot_judge(kBystanders, "no node reached only a part of the cluster");
+      found.cannot_evaluate(kBystanders, "no node reached only a part of the cluster");
     if (!first_) return;
     const auto& [death, cause] = *first_;
     found.add(

@@ -37,7 +37,7 @@ class Changes final : public Check {
   }
 
   void finish(metrics::ProgramResult& found) const override {
-    if (asked_.empty()) found.cannot_judge(kOverdue, "no node was asked to leave");
+    if (asked_.empty()) found.cannot_evaluate(kOverdue, "no node was asked to leave");
     using Cause = history::Excuse::Cause;
     if (!history_.excuses().has(Cause::damage))
       found.inapplicable.emplace(kDamaged, "no damaged datagram arrived");

@@ -6,10 +6,10 @@
 
 #include "base/formatting.hpp"
 #include "checks/finding_kinds.hpp"
-#include "checks/judging/excusing.hpp"
-#include "checks/judging/flood.hpp"
-#include "checks/judging/same_failure.hpp"
-#include "checks/judging/signature.hpp"
+#include "checks/evaluation/excusing.hpp"
+#include "checks/evaluation/flood.hpp"
+#include "checks/evaluation/same_failure.hpp"
+#include "checks/evaluation/signature.hpp"
 #include "checks/unseen.hpp"
 
 namespace hearsay::checks {
@@ -72,7 +72,7 @@ Tick Checks::content_since() const {
 bool Checks::is_blinded(const Kind& kind, metrics::ProgramResult& found) const {
   const std::optional<std::string> error = history_.filter_errors().open_error(kind.request);
   if (!error) return false;
-  for (const MetricSpec& metric : kind.metrics) found.cannot_judge(metric.name, *error);
+  for (const MetricSpec& metric : kind.metrics) found.cannot_evaluate(metric.name, *error);
   note_unseen(found, *error);
   return true;
 }
@@ -103,7 +103,7 @@ void Checks::conclude() {
   }
   std::set<std::string> failing;
   for (const metrics::Finding& failure :
-       judge(scenario_, found_.findings, history_.excuses().all()).failures())
+       evaluate(scenario_, found_.findings, history_.excuses().all()).failures())
     failing.insert(failure.metric);
   found_.findings.erase(
       std::remove_if(found_.findings.begin() + earlier, found_.findings.end(),
@@ -122,7 +122,7 @@ OpenProblems Checks::open() const {
   std::set<std::string> kept;
   for (const metrics::Finding& finding : kept_) kept.insert(signature_of(finding));
   OpenProblems open;
-  for (JudgedFinding& each : judge_now().all) {
+  for (EvaluatedFinding& each : evaluate_now().all) {
     open.has_lasting_failure |= each.status == FindingStatus::fails && !each.spec->may_mend;
     if (each.status <= FindingStatus::known && each.spec->may_mend &&
         (kept.empty() || !kept.contains(signature_of(each.finding))))
@@ -149,18 +149,18 @@ bool Checks::needs_full_ending() const {
 }
 
 void Checks::keep_open_failures() {
-  for (JudgedFinding& failure : open().failures) {
+  for (EvaluatedFinding& failure : open().failures) {
     failure.finding.text +=
         fmt::format(". This was seen when a round ended, at {}", format_time(history_.phase().at));
     kept_.push_back(std::move(failure.finding));
   }
 }
 
-JudgedFindings Checks::judge_now() const {
+EvaluatedFindings Checks::evaluate_now() const {
   metrics::ProgramResult found = {found_.findings};
   if (settles() == kNever) conclude(found);
   if (!kept_.empty()) add_kept(found.findings);
-  return judge(scenario_, found.findings, history_.excuses().all());
+  return evaluate(scenario_, found.findings, history_.excuses().all());
 }
 
 Tick Checks::watch_until() const {
@@ -177,9 +177,9 @@ bool Checks::need_reference() const {
   return std::ranges::any_of(all_, [](const Entry& entry) { return entry.check->needs_reference(); });
 }
 
-void Checks::judge_nothing(const Kind& kind, const std::string& why) {
+void Checks::mark_unevaluated(const Kind& kind, const std::string& why) {
   for (const MetricSpec& metric : kind.metrics)
-    if (metric.counts_findings() || !has_concluded_) found_.cannot_judge(metric.name, why);
+    if (metric.counts_findings() || !has_concluded_) found_.cannot_evaluate(metric.name, why);
 }
 
 /// While a jq filter failed, no answer could show a change. So the times of a check may be far too long.
@@ -188,16 +188,16 @@ void Checks::drop_blind_times(const Kind& kind) {
   for (const MetricSpec& metric : kind.metrics)
     if (error && metric.unit == MetricSpec::Unit::time) {
       found_.stats.front().erase(std::string(metric.name));
-      found_.cannot_judge(metric.name, *error);
+      found_.cannot_evaluate(metric.name, *error);
     }
 }
 
 void Checks::finish(const std::optional<std::string>& why_broken_off) {
   add_kept(found_.findings);
   for (const Entry& entry : all_) {
-    if (!has_concluded_) judge_nothing(*entry.kind, why_broken_off.value_or(""));
+    if (!has_concluded_) mark_unevaluated(*entry.kind, why_broken_off.value_or(""));
     if (entry.check->is_in_doubt())
-      judge_nothing(*entry.kind,
+      mark_unevaluated(*entry.kind,
                     why_broken_off.value_or("this run was not compared with one without faults"));
     if (!is_blinded(*entry.kind, found_)) entry.check->finish(found_);
     drop_blind_times(*entry.kind);
@@ -214,7 +214,7 @@ void Checks::warn_of_open_mistakes() {
   metrics::ProgramResult open;
   conclude(open);
   std::set<std::string> kinds;
-  for (metrics::Finding& mistake : judge(scenario_, open.findings, history_.excuses().all()).failures()) {
+  for (metrics::Finding& mistake : evaluate(scenario_, open.findings, history_.excuses().all()).failures()) {
     if (!kinds.insert(mistake.kind.name).second) continue;
     mistake.text = fmt::format("when the flood ended the run, {} after the faults, this was still wrong: {}",
                                format_time(history_.phase().at - fault_free_since),
@@ -230,8 +230,8 @@ void Checks::count() {
     const bool is_declared = std::ranges::any_of(all_, [&](const Entry& entry) {
       return std::ranges::contains(entry.kind->metrics, metric->name, &MetricSpec::name);
     });
-    if (count > 0) found_.unjudged.erase(std::string(metric->name));
-    if (count > 0 || (metric->counts_findings() && is_declared && !found_.unjudged.contains(metric->name)))
+    if (count > 0) found_.unevaluated.erase(std::string(metric->name));
+    if (count > 0 || (metric->counts_findings() && is_declared && !found_.unevaluated.contains(metric->name)))
       found_.measure(metric->name).add(static_cast<std::int64_t>(count));
   }
   std::set<std::pair<std::string, std::string>> notes;

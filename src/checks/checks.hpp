@@ -7,14 +7,14 @@
 #include <optional>
 #include <vector>
 
-#include "checks/judging/judge.hpp"
+#include "checks/evaluation/evaluate.hpp"
 #include "checks/kinds.hpp"
 
 namespace hearsay::checks {
 
 /// What is wrong with a cluster while a run waits for it.
 struct OpenProblems {
-  std::vector<JudgedFinding> failures =
+  std::vector<EvaluatedFinding> failures =
       {};  ///< new or known, that time may mend. Those of earlier rounds are left out
   bool has_lasting_failure = false;  ///< a new one that no time mends
 };
@@ -51,7 +51,7 @@ class Checks {
   bool has_fresh_complaint(Tick now, Duration stretch) const;
 
   /// Judges all that would be wrong if the run ended now.
-  JudgedFindings judge_now() const;
+  EvaluatedFindings evaluate_now() const;
 
   // ---- Rounds.
 
@@ -98,7 +98,7 @@ class Checks {
   bool is_blinded(const Kind& kind, metrics::ProgramResult& found) const;
   void drop_blind_times(const Kind& kind);
   void warn_of_open_mistakes();
-  void judge_nothing(const Kind& kind, const std::string& why);
+  void mark_unevaluated(const Kind& kind, const std::string& why);
 
   const scenario::Scenario& scenario_;
   const history::History& history_;

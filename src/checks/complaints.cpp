@@ -13,8 +13,8 @@
 #include "base/formatting.hpp"
 #include "base/secret_mask.hpp"
 #include "base/text.hpp"
-#include "checks/judging/judge.hpp"
-#include "checks/judging/signature.hpp"
+#include "checks/evaluation/evaluate.hpp"
+#include "checks/evaluation/signature.hpp"
 #include "checks/traces/printed.hpp"
 #include "scenario/pattern.hpp"
 
@@ -287,7 +287,7 @@ void add_quotes(const scenario::Scenario& scenario, const Logged& logged,
   std::set<std::string> metrics;
   std::set<NodeId> failing;
   bool has_log = false;
-  for (const Finding& failure : judge(scenario, findings).failures()) {
+  for (const Finding& failure : evaluate(scenario, findings).failures()) {
     has_log |= !failure.log.empty();
     metrics.insert(failure.metric);
     failing.insert_range(Contrast::nodes_of(failure, logged.nodes));

@@ -12,7 +12,7 @@
 #include <unordered_map>
 #include <vector>
 
-#include "checks/judging/same_failure.hpp"
+#include "checks/evaluation/same_failure.hpp"
 #include "history/history.hpp"
 #include "metrics/finding.hpp"
 #include "scenario/scenario.hpp"

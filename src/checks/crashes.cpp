@@ -15,7 +15,7 @@
 #include "checks/check.hpp"
 #include "checks/crashes.hpp"
 #include "checks/finding_kinds.hpp"
-#include "checks/judging/signature.hpp"
+#include "checks/evaluation/signature.hpp"
 #include "checks/traces/causes.hpp"
 #include "checks/traces/crash_report.hpp"
 #include "checks/traces/printed.hpp"

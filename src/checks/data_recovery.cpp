@@ -10,7 +10,7 @@
 #include "base/formatting.hpp"
 #include "checks/check.hpp"
 #include "checks/finding_kinds.hpp"
-#include "checks/judging/blame.hpp"
+#include "checks/evaluation/blame.hpp"
 #include "checks/returning_values.hpp"
 
 namespace hearsay::checks {
@@ -43,10 +43,10 @@ class DataRecovery final : public Check {
 
   void conclude(metrics::ProgramResult& found) const override {
     if (fault_free_since() == kNever)
-      return found.cannot_judge(kDataRecovery, history_.disturbances().why_never_fault_free());
+      return found.cannot_evaluate(kDataRecovery, history_.disturbances().why_never_fault_free());
     measure_refills(found);
     if (observed_.acknowledged() == 0 || observed_.write(0).asked >= fault_free_since())
-      return found.cannot_judge(kDataRecovery, "no node acknowledged a write before the faults ended");
+      return found.cannot_evaluate(kDataRecovery, "no node acknowledged a write before the faults ended");
     const auto wrong = std::ranges::find_if(found.findings, [](const metrics::Finding& each) {
       return (each.metric == kGone || each.metric == kMissing || each.metric == kOrphans ||
               each.metric == kDiverged || each.metric == kUndone) &&
@@ -54,7 +54,7 @@ class DataRecovery final : public Check {
     });
     const bool stays_wrong = wrong != found.findings.end();
     if (std::ranges::any_of(found.findings, [this](const auto& each) { return is_lasting_relapse(each); }))
-      found.cannot_judge(kSlowData, "some data is still wrong at the end");
+      found.cannot_evaluate(kSlowData, "some data is still wrong at the end");
     found.measure(kDataRecovery).add(stays_wrong ? kNever : longest_recovery());
     if (const std::string text = stays_wrong ? wrong->text : last_repair_in_words(); !text.empty())
       found.worst_cases.push_back({std::string(kDataRecovery), text});
@@ -64,7 +64,7 @@ class DataRecovery final : public Check {
 
   /// A program that spreads news slowly may also repair slowly.
   void finish(metrics::ProgramResult& found) const override {
-    if (!has_whole_reads_) found.cannot_judge(kSlowData, R"(this needs a fault, and a "read" with "every")");
+    if (!has_whole_reads_) found.cannot_evaluate(kSlowData, R"(this needs a fault, and a "read" with "every")");
     if (const auto& back = returning_.back_after_a_fault()) found.add(kSlowData, *back);
     if (gone_ && fault_free_ && fault_free_->spread <= longest_gap_ / 3) found.add(kSlowData, *gone_);
     if (!fault_free_ || fault_free_->loses_writes) return;

@@ -11,9 +11,9 @@
 #include "checks/check.hpp"
 #include "checks/delivery_gaps.hpp"
 #include "checks/finding_kinds.hpp"
-#include "checks/judging/blame.hpp"
-#include "checks/judging/excusing.hpp"
-#include "checks/judging/judge.hpp"
+#include "checks/evaluation/blame.hpp"
+#include "checks/evaluation/excusing.hpp"
+#include "checks/evaluation/evaluate.hpp"
 #include "checks/kinds.hpp"
 #include "checks/unseen.hpp"
 #include "workload/kinds.hpp"
@@ -43,15 +43,15 @@ class Delivery final : public Check {
     const std::vector<NodeId> witnesses = context_.history.witnesses();
     std::map<NodeId, std::vector<VersionIndex>> older;  // by the newcomer
     DeliveryGaps gaps(context_);
-    bool has_judged = false;
+    bool has_evaluated = false;
     for (VersionIndex index = 0; index < observed_.versions(); ++index) {
       if (!observed_.is_acknowledged(index)) continue;
       const history::LackingNodes lack = required_writes.of(index, witnesses);
       const std::vector<NodeId>& lacking = lack.sure.empty() && !is_sum ? lack.to_refill : lack.sure;
       gaps.add(index, !lacking.empty());
-      has_judged |=
+      has_evaluated |=
           (!lacking.empty() && lack.is_counted) || (!lack.unsure && shows_delivery(index, lack, witnesses));
-      has_judged |= !lack.is_counted && required_writes.bound_among(index, witnesses).size() > 1;
+      has_evaluated |= !lack.is_counted && required_writes.bound_among(index, witnesses).size() > 1;
       if (!lack.behind.empty() && !is_sum) older[lack.newcomer].push_back(index);
       if (lacking.empty() || is_sum) continue;
       metrics::Finding finding = lack.is_held ? blame.why_missing(index, lacking) : blame.why_gone(index);
@@ -63,12 +63,12 @@ class Delivery final : public Check {
     gaps.report(found);
     for (const auto& [node, indices] : older) add_behind(node, indices, found);
     if (!context_.history.ambiguity().empty()) return note_ambiguity(found);
-    if (note_unshown(found) || has_judged) return;
+    if (note_unshown(found) || has_evaluated) return;
     const char* const why = observed_.acknowledged() == 0 ? (scenario::makes_messages(context_.scenario)
                                                                  ? "the program made no message"
                                                                  : "no node acknowledged a write")
                                                           : "no node is required to keep any write";
-    for (const std::string_view metric : {kGone, kMissing}) found.cannot_judge(metric, why);
+    for (const std::string_view metric : {kGone, kMissing}) found.cannot_evaluate(metric, why);
   }
 
   /// Often only the new writes show that a node has rejoined, and therefore needs the older ones.
@@ -137,14 +137,14 @@ class Delivery final : public Check {
             format_count(versions, "older write"), versions == 1 ? "it" : "them",
             started > 0 ? ". If it keeps its data in memory, set durable = false in [nodes]" : ""));
     for (const std::string_view metric : {kGone, kMissing})
-      found.cannot_judge(metric, "a node has not shown its older writes");
+      found.cannot_evaluate(metric, "a node has not shown its older writes");
     return true;
   }
 
   void note_ambiguity(metrics::ProgramResult& found) const {
     note_unseen(found, context_.history.ambiguity());
     for (const std::string_view metric : {kGone, kMissing})
-      found.cannot_judge(metric, "the description may hide a lost write");
+      found.cannot_evaluate(metric, "the description may hide a lost write");
   }
 
   bool has_only_restarted(NodeId node) const {

@@ -10,7 +10,7 @@
 #include "base/formatting.hpp"
 #include "checks/check.hpp"
 #include "checks/finding_kinds.hpp"
-#include "checks/judging/signature.hpp"
+#include "checks/evaluation/signature.hpp"
 #include "checks/traces/detector_report.hpp"
 #include "checks/traces/prefix.hpp"
 #include "checks/traces/printed.hpp"
@@ -42,7 +42,7 @@ class Detectors final : public Check {
   void finish(metrics::ProgramResult& found) const override {
     for (const auto& [writer, open] : open_) add(writer.first, open);
     if (!found.builds.contains(SanitizerBuild::with_detector))
-      found.cannot_judge(kReports, "no node is known to be built with a sanitizer or race detector");
+      found.cannot_evaluate(kReports, "no node is known to be built with a sanitizer or race detector");
   }
 
  private:

@@ -52,11 +52,11 @@ class Duplicates final : public Check {
   void conclude(metrics::ProgramResult& found) const override {
     constexpr std::uint64_t kOften = 3;
     if (whole_states_ >= kOften)
-      return found.cannot_judge(kDuplicates, "\"read\" shows all writes of a node again and again");
+      return found.cannot_evaluate(kDuplicates, "\"read\" shows all writes of a node again and again");
     std::array<Range, 2> ranges = ranges_;
     for (const auto& of_node : shown_) add(of_node, ranges);
     if (takes_any_number_ && has_strays_)
-      return found.cannot_judge(kDuplicates, "\"read\" also finds numbers that are not writes");
+      return found.cannot_evaluate(kDuplicates, "\"read\" also finds numbers that are not writes");
     for (const auto& [min, max] : ranges) {
       if (max.times <= min || (takes_any_number_ && !has_several())) continue;
       const std::string often = max.times / min == 2 ? "twice" : "more than once";

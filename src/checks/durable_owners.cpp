@@ -29,11 +29,11 @@ class DurableOwners final : public Check {
   }
 
   void conclude(metrics::ProgramResult& found) const override {
-    bool has_judged = false;
+    bool has_evaluated = false;
     for (VersionIndex index = 0; index < observed_.versions(); ++index) {
-      has_judged |= has_survived(index);
+      has_evaluated |= has_survived(index);
       if (!must_survive(index)) continue;
-      has_judged = true;
+      has_evaluated = true;
       if (!is_forgotten(index)) continue;
       const history::ObservedVersions::Write& write = observed_.write(index);
       found.add(
@@ -49,7 +49,7 @@ class DurableOwners final : public Check {
            .at = history_.lifecycles().last_end(write.node).at,
            .scope = {{metrics::Symptom::lack}}});
     }
-    if (!has_judged) found.cannot_judge(kForgotten, "no owner of a write restarted with its data");
+    if (!has_evaluated) found.cannot_evaluate(kForgotten, "no owner of a write restarted with its data");
   }
 
  private:

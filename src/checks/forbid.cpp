@@ -14,7 +14,7 @@
 #include "base/formatting.hpp"
 #include "checks/check.hpp"
 #include "checks/finding_kinds.hpp"
-#include "checks/judging/signature.hpp"
+#include "checks/evaluation/signature.hpp"
 #include "checks/unseen.hpp"
 #include "history/json_log.hpp"
 #include "scenario/pattern.hpp"

@@ -71,12 +71,12 @@ class Growth final : public Check {
   bool is_in_doubt() const override { return !grown_.empty() && fault_free_.empty(); }
 
   void finish(metrics::ProgramResult& found) const override {
-    if (fault_ == nullptr) found.cannot_judge(kLeaks, kNoRepeats);
+    if (fault_ == nullptr) found.cannot_evaluate(kLeaks, kNoRepeats);
     if (fault_ == nullptr || context_.history.observed_versions().versions() > 0)
-      found.cannot_judge(kBloat, kNoRepeatsWithoutWrites);
+      found.cannot_evaluate(kBloat, kNoRepeatsWithoutWrites);
     if (!has_steady_node_)
       for (const std::string_view metric_name : {kLeaks, kBloat})
-        found.cannot_judge(metric_name, "no node stayed up while the fault repeated");
+        found.cannot_evaluate(metric_name, "no node stayed up while the fault repeated");
     if (fault_free_.empty()) return;
     for (const Grown& grown : grown_) {
       const bool is_by_fault = is_beyond_fault_free(grown);

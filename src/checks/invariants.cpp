@@ -12,8 +12,8 @@
 #include "base/formatting.hpp"
 #include "checks/finding_kinds.hpp"
 #include "checks/invariants.hpp"
-#include "checks/judging/judge.hpp"
-#include "checks/judging/signature.hpp"
+#include "checks/evaluation/evaluate.hpp"
+#include "checks/evaluation/signature.hpp"
 #include "checks/time_to_hold.hpp"
 #include "checks/unseen.hpp"
 
@@ -96,10 +96,10 @@ class Settled final : public Check {
   Tick settles() const override { return !history_.needs_state() || all_hold() ? 0 : kNever; }
 
   void conclude(metrics::ProgramResult& found) const override {
-    if (last_.empty()) found.cannot_judge(kBroken, "no node was up to answer the invariants");
+    if (last_.empty()) found.cannot_evaluate(kBroken, "no node was up to answer the invariants");
     time_.measure(kInvariantTime, found);
     for (const auto& [key, last] : last_) {
-      if (!last.why_not.empty()) found.cannot_judge(kBroken, last.why_not);
+      if (!last.why_not.empty()) found.cannot_evaluate(kBroken, last.why_not);
       if (!last.broken) continue;
       metrics::Finding finding = *last.broken;
       finding.at = history_.phase().at;
@@ -180,7 +180,7 @@ class Always final : public Check {
     for (NodeId node = 0; node < context.scenario.cluster.nodes; ++node)
       for (const auto& [name, ask] : invariants_of(context.scenario, node))
         if (must_always_hold<kWarns>(ask))
-          unjudged_[name] = fmt::format("no node could be asked for the invariant {}", quote(name));
+          unevaluated_[name] = fmt::format("no node could be asked for the invariant {}", quote(name));
   }
 
   void observe(const history::HistoryEvent& record) override {
@@ -206,7 +206,7 @@ class Always final : public Check {
       return;
     }
     if (reply->has_filter_error && !reply->is_excepted && context_.history.has_begun()) {
-      context_.found.cannot_judge(kMetric, why_unanswered(*reply));
+      context_.found.cannot_evaluate(kMetric, why_unanswered(*reply));
       if (kWarns) note_doubt(context_.found, name, why_unanswered(*reply));
     }
     if (!kWarns && !reply->holds && history_.has_begun() && history_.is_up(reply->node) &&
@@ -215,9 +215,9 @@ class Always final : public Check {
           found_, scenario_, kMetric,
           fmt::format("at {}, without any fault, {}", format_time(reply->at), why_unanswered(*reply)));
     if (reply->holds)
-      unjudged_.erase(name);
-    else if (unjudged_.contains(name))
-      unjudged_[name] = why_unanswered(*reply);
+      unevaluated_.erase(name);
+    else if (unevaluated_.contains(name))
+      unevaluated_[name] = why_unanswered(*reply);
     silent_[{name, reply->node}] = reply->holds ? "" : why_unanswered(*reply);
     if (reply->holds != false) return;
     const bool has_begun = context_.history.has_begun();
@@ -243,14 +243,14 @@ class Always final : public Check {
     }
     for (const auto& [key, why] : silent_)
       if (!why.empty() && context_.history.is_up(key.second)) {
-        found.cannot_judge(kMetric, why);
+        found.cannot_evaluate(kMetric, why);
         if (kWarns && !excepted_.contains(key)) note_doubt(found, key.first, why);
       }
   }
 
   void finish(metrics::ProgramResult& found) const override {
-    for (const auto& [name, why] : unjudged_) {
-      found.cannot_judge(kMetric, why);
+    for (const auto& [name, why] : unevaluated_) {
+      found.cannot_evaluate(kMetric, why);
       if (kWarns) note_doubt(found, name, why);
     }
   }
@@ -264,7 +264,7 @@ class Always final : public Check {
     found.bounds.try_emplace("the invariant " + quote(name), why);
   }
 
-  std::map<std::string_view, std::string> unjudged_;                   // why, by name
+  std::map<std::string_view, std::string> unevaluated_;                   // why, by name
   std::map<std::pair<std::string_view, NodeId>, std::string> silent_;  // why the last request got no answer
   std::set<std::pair<std::string, NodeId>> have_broken_;               // by mark
   std::map<std::pair<std::string_view, NodeId>, metrics::Finding>

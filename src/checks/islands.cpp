@@ -45,7 +45,7 @@ class Islands final : public Check {
 
   void finish(metrics::ProgramResult& found) const override {
     if (apart_.empty() || is_in_doubt()) return;
-    if (const std::optional<std::string> why = why_not()) return found.cannot_judge(kIslands, *why);
+    if (const std::optional<std::string> why = why_not()) return found.cannot_evaluate(kIslands, *why);
     found.add(kIslands,
               {.text = fmt::format("the cluster is split into islands: from {} to {}, after the faults, no "
                                    "packet passed between {} "

@@ -43,17 +43,17 @@ class Maps final : public Check {
 
   void conclude(metrics::ProgramResult& found) const override {
     const std::vector<NodeId> nodes = history_.witnesses();
-    bool has_judged = false;
+    bool has_evaluated = false;
     GapCount differing(kDiverged, GapCount::Kind::tolerated);
     GapCount undoing(kUndone, GapCount::Kind::tolerated);
     GapCount maybe_undoing(kUndone, GapCount::Kind::unchecked);
     for (const auto& [name, key] : entries_.keys()) {
-      has_judged |= context_.scenario.programs.expires && required_.has_reached(key.writes.back(), nodes);
+      has_evaluated |= context_.scenario.programs.expires && required_.has_reached(key.writes.back(), nodes);
       std::string_view broken;
       if (const std::optional<VersionIndex> last = last_write(key, nodes)) {
         const std::vector<NodeId> bound = bound_to(*last, nodes);
-        has_judged |= bound.size() > (required_.predates_end(*last) ? 1U : 0U);
-        if (!bound.empty()) broken = judge(name, *last, bound, found);
+        has_evaluated |= bound.size() > (required_.predates_end(*last) ? 1U : 0U);
+        if (!bound.empty()) broken = check_key(name, *last, bound, found);
       }
       if (const auto back = returning_.findings().find(name);
           back != returning_.findings().end() && broken.empty()) {
@@ -71,9 +71,9 @@ class Maps final : public Check {
         undoing.add([name = name] { return fmt::format("key {} lacks its last write", name); });
     }
     for (const GapCount* each : {&differing, &undoing, &maybe_undoing}) each->report(found);
-    if (has_judged) return;
+    if (has_evaluated) return;
     for (const std::string_view metric : {kDiverged, kUndone, kMisordered})
-      found.cannot_judge(metric, observed_.acknowledged() == 0 ? "no node acknowledged a write"
+      found.cannot_evaluate(metric, observed_.acknowledged() == 0 ? "no node acknowledged a write"
                                                                : "no node is required to keep any key");
   }
 
@@ -91,7 +91,7 @@ class Maps final : public Check {
   };
 
   /// Adds what is wrong with a key among these nodes. Returns the metric that fails, or "".
-  std::string_view judge(std::uint32_t name, VersionIndex last, const std::vector<NodeId>& nodes,
+  std::string_view check_key(std::uint32_t name, VersionIndex last, const std::vector<NodeId>& nodes,
                          metrics::ProgramResult& found) const {
     const Key& key = entries_.keys().at(name);
     const KeyHistory key_history(history_, name);

@@ -68,7 +68,7 @@ class Membership final : public Check {
     beliefs_.conclude(context_.history.outages(), mute_, end.at, found, end.fault_free_since);
     add_ghosts(end.at, found);
     if (!found.too_many_nodes_crashed && are_all_members_down())
-      found.cannot_judge(kMistaken, "no node is up at the end");
+      found.cannot_evaluate(kMistaken, "no node is up at the end");
     found.measure(kWatched).add(std::min(end.at, scenario::last_deadline(context_.scenario)));
   }
 

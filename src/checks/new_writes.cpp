@@ -8,8 +8,8 @@
 #include "base/formatting.hpp"
 #include "base/units.hpp"
 #include "checks/finding_kinds.hpp"
-#include "checks/judging/judge.hpp"
-#include "checks/judging/shortfall.hpp"
+#include "checks/evaluation/evaluate.hpp"
+#include "checks/evaluation/shortfall.hpp"
 #include "checks/kinds.hpp"
 #include "checks/unseen.hpp"
 
@@ -33,12 +33,12 @@ class NewWrites final : public Check {
   }
 
   void finish(metrics::ProgramResult& found) const override {
-    if (found.cut_short) return found.cannot_judge(kUndelivered, why_cut_short(found));
-    if (!scenario_.programs.server) return judge_versions(found);
-    if (!arrivals_.wait()) return found.cannot_judge(kUndelivered, "clients did not wait for new writes");
+    if (found.cut_short) return found.cannot_evaluate(kUndelivered, why_cut_short(found));
+    if (!scenario_.programs.server) return evaluate_versions(found);
+    if (!arrivals_.wait()) return found.cannot_evaluate(kUndelivered, "clients did not wait for new writes");
     const Shortfall shortfall = shortfall_of(scenario_, arrivals_, fault_free_);
     if (!shortfall.wrong.empty() && !scenario_.faults.empty() && !fault_free_)
-      return found.cannot_judge(kUndelivered, "this run was not compared with one without faults");
+      return found.cannot_evaluate(kUndelivered, "this run was not compared with one without faults");
     std::map<NodeId, std::vector<NodeId>> readers;
     for (const auto& [writer, reader] : shortfall.wrong) readers[writer].push_back(reader);
     for (const auto& [writer, its_readers] : readers)
@@ -47,7 +47,7 @@ class NewWrites final : public Check {
       found.add(kWarning, warning_of(*shortfall.lower));
     if (!readers.empty()) warn_beside_known_loss(found);
     for (const NodeId node : shortfall.cut_off)
-      found.cannot_judge(
+      found.cannot_evaluate(
           kUndelivered,
           fmt::format("node {} is cut off from new writes, but few of them arrive even without faults",
                       node));
@@ -66,7 +66,7 @@ class NewWrites final : public Check {
     const std::string why = fmt::format(
         "node {} showed {} of {} of node {} after the faults, and some are also lost without faults", reader,
         arrivals_.shown(writer, reader), format_count(arrivals_.taken(writer), "new write"), writer);
-    found.cannot_judge(kUndelivered, why);
+    found.cannot_evaluate(kUndelivered, why);
     note_unseen(
         found,
         why +
@@ -76,21 +76,21 @@ class NewWrites final : public Check {
   void note_gaps(metrics::ProgramResult& found) const {
     for (NodeId node = 0; node < history_.nodes(); ++node)
       if (history_.is_up(node) && !arrivals_.wait().value().nodes.contains(node))
-        found.cannot_judge(kUndelivered,
+        found.cannot_evaluate(kUndelivered,
                            fmt::format("node {} has a tolerated failure or another finding", node));
       else if (arrivals_.misses_from(node) && !arrivals_.has_share(node))
-        found.cannot_judge(kUndelivered, fmt::format("node {} took too few new writes", node));
+        found.cannot_evaluate(kUndelivered, fmt::format("node {} took too few new writes", node));
     if (arrivals_.shares().received.empty())
-      found.cannot_judge(kUndelivered, "no node showed a new write of another one");
+      found.cannot_evaluate(kUndelivered, "no node showed a new write of another one");
   }
 
   /// An entry of [[known]] for a lost version accepts our findings, but must not hide them.
   void warn_beside_known_loss(metrics::ProgramResult& found) const {
-    const JudgedFindings judged_findings = judge(scenario_, found.findings, history_.excuses().all());
-    const auto hidden = std::ranges::find_if(judged_findings.all, [](const JudgedFinding& each) {
+    const EvaluatedFindings evaluated_findings = evaluate(scenario_, found.findings, history_.excuses().all());
+    const auto hidden = std::ranges::find_if(evaluated_findings.all, [](const EvaluatedFinding& each) {
       return each.spec->name == kUndelivered && each.status == FindingStatus::follows && each.entry.empty();
     });
-    if (hidden != judged_findings.all.end() && !judged_findings.has_new_failure())
+    if (hidden != evaluated_findings.all.end() && !evaluated_findings.has_new_failure())
       found.add(kWarning, hidden->finding);
   }
 
@@ -143,10 +143,10 @@ class NewWrites final : public Check {
 
   /// Nobody reads a Maelstrom program after its last read. So only a run without faults is judged, by its
   /// versions.
-  void judge_versions(metrics::ProgramResult& found) const {
+  void evaluate_versions(metrics::ProgramResult& found) const {
     constexpr std::uint32_t kSeveral = 5;
     if (!scenario_.faults.empty() || history_.witnesses().size() < 2)
-      return found.cannot_judge(kUndelivered,
+      return found.cannot_evaluate(kUndelivered,
                                 "for a Maelstrom program, this needs several nodes and no faults");
     std::map<NodeId, std::uint32_t> taken;
     std::set<NodeId> heard;
@@ -158,7 +158,7 @@ class NewWrites final : public Check {
     }
     for (const auto& [writer, count] : taken)
       if (count < kSeveral && !heard.contains(writer))
-        found.cannot_judge(kUndelivered, fmt::format("node {} took too few writes", writer));
+        found.cannot_evaluate(kUndelivered, fmt::format("node {} took too few writes", writer));
       else if (!heard.contains(writer))
         found.add(kUndelivered,
                   {.text = fmt::format("node {} acknowledged {}, and no other node shows any of them", writer,

@@ -1,6 +1,6 @@
 #pragma once
 
-// New writes arrive: after the faults, clients repeat the workload. judging/shortfall.hpp has the rule.
+// New writes arrive: after the faults, clients repeat the workload. evaluation/shortfall.hpp has the rule.
 
 #include <set>
 

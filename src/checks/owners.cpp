@@ -23,7 +23,7 @@ class Owners final : public Check {
   }
 
   void conclude(metrics::ProgramResult& found) const override {
-    if (observed_.acknowledged() == 0) found.cannot_judge(kOrphans, "no node acknowledged a write");
+    if (observed_.acknowledged() == 0) found.cannot_evaluate(kOrphans, "no node acknowledged a write");
     for (VersionIndex index = 0; index < observed_.versions(); ++index)
       if (const std::vector<NodeId> keepers = keepers_of(index); !keepers.empty())
         found.add(kOrphans, finding_of(index, keepers));

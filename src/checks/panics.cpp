@@ -10,7 +10,7 @@
 #include "base/formatting.hpp"
 #include "base/unicode.hpp"
 #include "checks/check.hpp"
-#include "checks/judging/signature.hpp"
+#include "checks/evaluation/signature.hpp"
 #include "checks/traces/causes.hpp"
 #include "checks/traces/printed.hpp"
 #include "checks/traces/trace.hpp"

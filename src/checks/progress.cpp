@@ -46,9 +46,9 @@ class Progress final : public Check {
   /// Slow is not wrong.
   void finish(metrics::ProgramResult& found) const override {
     if (std::ranges::none_of(pauses_, [](const Pause& each) { return each.until - each.from >= kLong; }))
-      return found.cannot_judge(kStalled, "no pause lasted 15s");
+      return found.cannot_evaluate(kStalled, "no pause lasted 15s");
     if (!has_news_to_wait_for_)
-      return found.cannot_judge(kStalled,
+      return found.cannot_evaluate(kStalled,
                                 "no healthy node took a write 15s or more before the end of a pause");
     if (longest_.length < kLong || !spread_ || *spread_ > longest_.length / 2) return;
     found.add(

@@ -23,7 +23,7 @@
 #include "base/formatting.hpp"
 #include "checks/check.hpp"
 #include "checks/finding_kinds.hpp"
-#include "checks/judging/judge.hpp"
+#include "checks/evaluation/evaluate.hpp"
 
 namespace hearsay::checks {
 namespace {
@@ -73,9 +73,9 @@ class Rest final : public Check {
   /// A run that fails or spends its budget is not watched for minutes. It still names two nodes that alone
   /// send more than the whole cluster does without faults.
   void finish(metrics::ProgramResult& found) const override {
-    if (why_not_) found.cannot_judge(kRestless, *why_not_);
+    if (why_not_) found.cannot_evaluate(kRestless, *why_not_);
     if (outsider_)
-      found.cannot_judge(
+      found.cannot_evaluate(
           kRestless,
           fmt::format("node {} has moved or stays outside, so others may keep contacting it", *outsider_));
     if (storm_) found.add(kRestless, *storm_);
@@ -113,7 +113,7 @@ class Rest final : public Check {
       changed_ += is_down || lifecycle.may_stay_outside ? 1U : 0U;
     }
     counted_ = static_cast<std::size_t>(std::ranges::count_if(sent_, std::bind_front(&Rest::counts, this)));
-    why_not_ = why_not_judged();
+    why_not_ = why_not_evaluated();
     has_rested_ =
         counted_ <= before_ + before_ / 2 && expectation_on(kRestless, context_.scenario) == nullptr;
     if (is_in_doubt()) exchange_ = busiest_exchange();
@@ -124,7 +124,7 @@ class Rest final : public Check {
   }
 
   /// Returns why the traffic cannot be compared, or nothing if it can.
-  std::optional<std::string> why_not_judged() const {
+  std::optional<std::string> why_not_evaluated() const {
     const std::vector<scenario::Fault>& faults = context_.scenario.faults;
     if (faults.empty()) return "the run has no faults";
     if (std::ranges::any_of(faults,

@@ -16,7 +16,7 @@
 #include "base/formatting.hpp"
 #include "checks/check.hpp"
 #include "checks/finding_kinds.hpp"
-#include "checks/judging/judge.hpp"
+#include "checks/evaluation/evaluate.hpp"
 
 namespace hearsay::checks {
 namespace {
@@ -44,7 +44,7 @@ class Retries final : public Check {
   void conclude(metrics::ProgramResult& found) const override {
     const auto link =
         std::ranges::find_if(links_, [](const auto& each) { return each.second.repeated >= kMany; });
-    if (link == links_.end() || judge(context_.scenario, found.findings).has_new_failure()) return;
+    if (link == links_.end() || evaluate(context_.scenario, found.findings).has_new_failure()) return;
     const auto [from, to] = link->first;
     found.add(kWarning,
               {.text = fmt::format("retries do not end: after {} without faults and clients, node {} still "

@@ -18,7 +18,7 @@
 #include "checks/check.hpp"
 #include "checks/finding_kinds.hpp"
 #include "checks/gaps.hpp"
-#include "checks/judging/shortfall.hpp"
+#include "checks/evaluation/shortfall.hpp"
 #include "workload/kinds.hpp"
 #include "workload/sums.hpp"
 

@@ -48,8 +48,8 @@ class TimedInvariants final : public Check {
   void finish(metrics::ProgramResult& found) const override {
     bounds_.report(kMetric, found);
     if (!kWarns && !unknown_.empty()) note_unseen(found, unknown_.begin()->second);
-    if (!why_unsure_.empty()) found.cannot_judge(kMetric, why_unsure_);
-    for (const auto& [asked, finding] : silences_) found.cannot_judge(kMetric, why_silent(asked));
+    if (!why_unsure_.empty()) found.cannot_evaluate(kMetric, why_unsure_);
+    for (const auto& [asked, finding] : silences_) found.cannot_evaluate(kMetric, why_silent(asked));
   }
 
  private:
@@ -112,7 +112,7 @@ class TimedInvariants final : public Check {
 
   /// Notes which bounds the wait of a round, or the last one, has judged on all nodes that are up.
   void end_wait() {
-    std::set<std::string> judged;
+    std::set<std::string> evaluated;
     std::map<std::string, std::string> misses;
     for (const auto& [asked, at] : decided_) {
       const std::string bound = bound_of_invariant(asked.first);
@@ -128,11 +128,11 @@ class TimedInvariants final : public Check {
       } else if (silences_.contains(asked)) {
         misses[bound] = why_silent(asked);
       } else {
-        judged.insert(bound);
+        evaluated.insert(bound);
       }
     }
-    for (const std::string& bound : judged)
-      if (!misses.contains(bound)) bounds_.judge(bound);
+    for (const std::string& bound : evaluated)
+      if (!misses.contains(bound)) bounds_.mark_evaluated(bound);
     for (const auto& [bound, why] : misses) bounds_.miss(bound, why);
     has_new_death_ = false;
   }
@@ -142,7 +142,7 @@ class TimedInvariants final : public Check {
   std::map<Asked, Tick> broken_;           // The last question that found it broken came at this time.
   Findings silences_;
   std::map<Asked, std::string> unknown_;  // A jq filter has failed at the bound.
-  JudgedBounds bounds_;
+  EvaluatedBounds bounds_;
   std::string why_unsure_;
   bool has_new_death_ = false;  // A node has died for good in this round.
 };

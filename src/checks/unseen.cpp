@@ -7,7 +7,7 @@
 
 #include "base/formatting.hpp"
 #include "checks/finding_kinds.hpp"
-#include "checks/judging/judge.hpp"
+#include "checks/evaluation/evaluate.hpp"
 #include "checks/kinds.hpp"
 
 namespace hearsay::checks {
@@ -18,7 +18,7 @@ void note_unseen(metrics::ProgramResult& found, const std::string& why) {
 
 void note_unseen(metrics::ProgramResult& found, const scenario::Scenario& scenario, std::string_view metric,
                  const std::string& why) {
-  found.cannot_judge(metric, why);
+  found.cannot_evaluate(metric, why);
   if (status_of_count(1, *metric_named(metric), scenario) == FindingStatus::fails)
     note_unseen(
         found, fmt::format(

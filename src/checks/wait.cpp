@@ -3,13 +3,13 @@
 #include <algorithm>
 #include <utility>
 
-#include "checks/judging/same_failure.hpp"
-#include "checks/judging/signature.hpp"
+#include "checks/evaluation/same_failure.hpp"
+#include "checks/evaluation/signature.hpp"
 
 namespace hearsay::checks {
 
-bool has_what_it_wants(const scenario::RunLimits& limits, const JudgedFindings& judged_findings) {
-  return limits.ends_at_failure && std::ranges::any_of(judged_findings.all, [&](const JudgedFinding& each) {
+bool has_what_it_wants(const scenario::RunLimits& limits, const EvaluatedFindings& evaluated_findings) {
+  return limits.ends_at_failure && std::ranges::any_of(evaluated_findings.all, [&](const EvaluatedFinding& each) {
            return limits.wanted.empty()
                       ? each.status == FindingStatus::fails &&
                             !limits.seen.contains(signature_of(each.finding))
@@ -33,11 +33,11 @@ void RecoveryWait::look(Duration waited, const OpenProblems& open, bool is_busy,
 }
 
 /// Notes how long each failure lasts.
-void RecoveryWait::follow(const std::vector<JudgedFinding>& failures) {
+void RecoveryWait::follow(const std::vector<EvaluatedFinding>& failures) {
   std::map<std::string, Duration> since;
   std::size_t repeated = 0;
   repeats_wanted_ = false;
-  for (const JudgedFinding& each : failures) {
+  for (const EvaluatedFinding& each : failures) {
     const auto [own, is_first] = since.try_emplace(stem_of(each.finding), waited_);
     if (!is_first) continue;
     if (const auto earlier = open_since_.extract(own->first)) own->second = earlier.mapped();
@@ -53,7 +53,7 @@ void RecoveryWait::follow(const std::vector<JudgedFinding>& failures) {
 /// Waits longer for new failures, unless the run has one that no time mends.
 void RecoveryWait::extend(const OpenProblems& open, std::uint64_t work) {
   WaitExtension::State state = {quiet_, work, 0};
-  for (const JudgedFinding& each : open.failures)
+  for (const EvaluatedFinding& each : open.failures)
     if (each.status == FindingStatus::fails && !limits_.seen.contains(signature_of(each.finding)))
       state.mistakes += std::max<std::uint64_t>(each.finding.lacking, 1);
   if (extension_)

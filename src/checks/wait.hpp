@@ -15,7 +15,7 @@
 namespace hearsay::checks {
 
 /// Whether a run with `ends_at_failure` has shown the failure that it was made for.
-bool has_what_it_wants(const scenario::RunLimits& limits, const JudgedFindings& judged_findings);
+bool has_what_it_wants(const scenario::RunLimits& limits, const EvaluatedFindings& evaluated_findings);
 
 class RecoveryWait {
  public:
@@ -52,7 +52,7 @@ class RecoveryWait {
   void report(metrics::RecoveryWaits& waits) const;
 
  private:
-  void follow(const std::vector<JudgedFinding>& failures);
+  void follow(const std::vector<EvaluatedFinding>& failures);
   void extend(const OpenProblems& open, std::uint64_t work);
 
   const scenario::RunLimits& limits_;

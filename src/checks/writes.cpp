@@ -82,7 +82,7 @@ class Writes final : public Check {
     if (history_.phase().phase != history::Phase::after || errors_.empty() || found.cut_short ||
         context_.scenario.faults.empty()) {
       for (const std::string_view metric : {kStaysReadOnly, kFewerWriters})
-        found.cannot_judge(metric, found.cut_short                    ? why_cut_short(found)
+        found.cannot_evaluate(metric, found.cut_short                    ? why_cut_short(found)
                                    : context_.scenario.faults.empty() ? "the run has no faults"
                                                                       : "clients did not write again");
       return;

@@ -21,7 +21,7 @@ using regression::Change;
 enum class Suspicion : std::uint8_t { hint, undecided, lacks_runs, hint_in_few_runs, clearly_worse };
 
 /// Few runs that differ from the older build's are held against all its first runs.
-std::uint32_t older_runs_to_judge(const CheckedRuns& runs) {
+std::uint32_t older_runs_to_evaluate(const CheckedRuns& runs) {
   return runs.equal_traces() < runs.outcome().runs ? runs.work().runs : 0;
 }
 
@@ -47,16 +47,16 @@ class SuiteCheck {
       return runs.work().fills_cache ? runs.work().runs : scouting_runs(runs.work());
     });
     begin();
-    if (!is_red()) run_older(begun_, older_runs_to_judge);
+    if (!is_red()) run_older(begun_, older_runs_to_evaluate);
     suspect_rare_differences();
-    for (const auto& [i, runs] : begun_) judge(i);
+    for (const auto& [i, runs] : begun_) evaluate(i);
     pool_failures();
     for (std::optional<std::size_t> next; !runner_.interrupted() && (next = most_urgent());)
       if (!complete_together(*next)) extend(*next, {});
     for (const auto& [i, runs] : begun_)
       if ((is_open(i) && (looks_worse(check_of(i)) || runs.lacks_first_runs())) ||
-          (runner_.interrupted() && all_[i].stops_early && runs.older_runs() < older_runs_to_judge(runs)))
-        judge(i, runner_.is_out_of_time() ? "the time of --for ran out"
+          (runner_.interrupted() && all_[i].stops_early && runs.older_runs() < older_runs_to_evaluate(runs)))
+        evaluate(i, runner_.is_out_of_time() ? "the time of --for ran out"
                  : runner_.interrupted()  ? "the command was interrupted"
                                           : "another scenario has regressed");
     return std::move(checked_);
@@ -157,7 +157,7 @@ class SuiteCheck {
   /// The other scenarios would be as dear. If this one has regressed, each of them gets only one run.
   void decide_at_once(std::size_t i) {
     const std::size_t parts = std::exchange(parts_, regression::kPartsOfProgram * all_.size());
-    for (judge(i); begun_.contains(i) && is_open(i) && !runner_.interrupted();) extend(i, {});
+    for (evaluate(i); begun_.contains(i) && is_open(i) && !runner_.interrupted();) extend(i, {});
     parts_ = parts;
     if (!is_red()) storming_.erase(program_of(i));
   }
@@ -223,7 +223,7 @@ class SuiteCheck {
         plan_.set_estimate(runner::EstimateKind::unknown);
       runs.supply(std::move(made));
       runs.go_on(check_of(i), all_.size(), is_red() ? all_[i].runs : 0);
-      judge(i);
+      evaluate(i);
     } catch (...) {
       checked_[i] = {.thrown = std::current_exception()};
       begun_.erase(i);
@@ -231,10 +231,10 @@ class SuiteCheck {
     pool_failures();
   }
 
-  void judge(std::size_t i, const std::string& why_cut_short = "") {
+  void evaluate(std::size_t i, const std::string& why_cut_short = "") {
     const CheckedRuns& runs = begun_.at(i);
     report::CheckResult& check = checked_[i].check.emplace(
-        judged_check(runs.work(), runs.outcome(), terms_,
+        evaluated_check(runs.work(), runs.outcome(), terms_,
                      {regression::kFalseAlarm / static_cast<double>(parts_), runs.max_runs(all_.size()),
                       why_cut_short, new_in_suite_[i]}));
     check.result.spent = runs.spent();
@@ -256,7 +256,7 @@ class SuiteCheck {
         if (program_of(other) == program_of(i) && all_[other].against == all_[i].against)
           suite.push_back(&check_of(other).changes);
       const std::set<std::string> proved = regression::new_failures_of_suite(suite);
-      if (std::exchange(new_in_suite_[i], proved) != proved) judge(i);
+      if (std::exchange(new_in_suite_[i], proved) != proved) evaluate(i);
     }
   }
 

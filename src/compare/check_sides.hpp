@@ -32,7 +32,7 @@ struct PlaceInSuite {
 };
 
 /// Judges the runs so far.
-report::CheckResult judged_check(const CheckJob& work, metrics::Outcome outcome, const CheckTerms& terms,
+report::CheckResult evaluated_check(const CheckJob& work, metrics::Outcome outcome, const CheckTerms& terms,
                                  const PlaceInSuite& place);
 
 }  // namespace hearsay::compare

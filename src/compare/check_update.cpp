@@ -16,11 +16,11 @@
 namespace hearsay::compare {
 
 std::vector<std::string> why_no_baseline(const report::Result& result) {
-  const verdict::ScenarioResult& judgement = result.judgement;
+  const verdict::ScenarioResult& evaluation = result.evaluation;
   const metrics::Outcome& outcome = result.outcome;
-  std::vector<std::string> why = judgement.reasons;
-  why.append_range(judgement.unjudged);
-  why.append_range(judgement.bugs);
+  std::vector<std::string> why = evaluation.reasons;
+  why.append_range(evaluation.unevaluated);
+  why.append_range(evaluation.bugs);
   if (const std::optional<std::string> outsiders = verdict::interference(outcome)) why.push_back(*outsiders);
   const auto learned = [](const metrics::VersionRecord& version) { return version.learnings > 0; };
   if (result.scenario.publish.versions > 0 && std::ranges::none_of(outcome.versions, learned))
@@ -43,7 +43,7 @@ report::CheckResult against_old(const CheckedRuns& runs, const baseline::Baselin
                                 const CheckTerms& terms, double error) {
   const scenario::Scenario& scenario = runs.work().scenario;
   const metrics::Outcome& outcome = runs.outcome();
-  report::CheckResult check = {.result = {scenario, outcome, verdict::judge(scenario, outcome)},
+  report::CheckResult check = {.result = {scenario, outcome, verdict::evaluate(scenario, outcome)},
                                .against = terms.baseline};
   const auto block = old.find(scenario.name);
   if (block == old.end()) return check;
@@ -55,7 +55,7 @@ report::CheckResult against_old(const CheckedRuns& runs, const baseline::Baselin
   CheckJob work = runs.work();
   work.before = block->second;
   compare_keys(*work.before, terms, work);
-  check = judged_check(work, outcome, terms, {error, outcome.runs});
+  check = evaluated_check(work, outcome, terms, {error, outcome.runs});
   check.gaps.clear();  // They advise an update.
   return check;
 }

@@ -68,7 +68,7 @@ void add_doubts(const CheckJob& work, std::uint64_t min, std::uint32_t max, repo
 
 }  // namespace
 
-report::CheckResult judged_check(const CheckJob& work, metrics::Outcome outcome, const CheckTerms& terms,
+report::CheckResult evaluated_check(const CheckJob& work, metrics::Outcome outcome, const CheckTerms& terms,
                                  const PlaceInSuite& place) {
   const auto& [error, max, why_cut_short, new_in_suite] = place;
   const bool is_cut_short = !why_cut_short.empty();
@@ -77,9 +77,9 @@ report::CheckResult judged_check(const CheckJob& work, metrics::Outcome outcome,
                             .notes = work.notes,
                             .gaps = work.gaps,
                             .is_against_build = work.against};
-  check.result.judgement = verdict::judge(work.scenario, check.result.outcome);
-  check.reasons = check.result.judgement.reasons;
-  check.reasons.append_range(check.result.judgement.unjudged);
+  check.result.evaluation = verdict::evaluate(work.scenario, check.result.outcome);
+  check.reasons = check.result.evaluation.reasons;
+  check.reasons.append_range(check.result.evaluation.unevaluated);
   const regression::Samples& before = work.before->samples;
   const metrics::Outcome& now = check.result.outcome;
   if (const std::optional<std::string> outsiders = verdict::interference(now)) {
@@ -91,7 +91,7 @@ report::CheckResult judged_check(const CheckJob& work, metrics::Outcome outcome,
       now.runs >= work.runs && regression::asks_the_same(work.before->keys, work.keys);
   const std::size_t stops_before = work.stops_early ? work.runs : 0;
   check.changes =
-      regression::compare(before, {work.scenario, now, check.result.judgement},
+      regression::compare(before, {work.scenario, now, check.result.evaluation},
                           {error, work.before->keys, needs_all_metrics, is_cut_short, work.unchanged_nodes,
                            new_in_suite, work.before->has_other_method, stops_before});
   if (!work.against && std::ranges::any_of(check.changes, [&](const regression::Change& each) {

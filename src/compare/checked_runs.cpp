@@ -8,7 +8,7 @@
 
 #include "base/errors.hpp"
 #include "checks/finding_kinds.hpp"
-#include "checks/judging/signature.hpp"
+#include "checks/evaluation/signature.hpp"
 #include "checks/kinds.hpp"
 #include "compare/check_sides.hpp"
 #include "regression/alarms.hpp"
@@ -38,7 +38,7 @@ bool may_have_stem(const regression::Samples& before, const std::string& stem) {
 
 /// Whether the mean of the new runs is several times the most of any old one.
 bool has_multiplied(const regression::Samples::PerRun& before, const regression::Samples::PerRun& now) {
-  if (before.empty() || now.empty() || std::ranges::contains(now, regression::kNotJudged)) return false;
+  if (before.empty() || now.empty() || std::ranges::contains(now, regression::kNotEvaluated)) return false;
   return std::ranges::fold_left(now, std::uint64_t{0}, std::plus()) / now.size() / regression::kSeveralTimes >
          std::ranges::max(before);
 }
@@ -266,7 +266,7 @@ bool CheckedRuns::lacks_a_metric(const report::CheckResult& check) const {
   const auto& rows = work_.before.value().samples.named;
   return std::ranges::any_of(check.changes, [&](const regression::Change& each) {
     return each.reason == regression::Reason::no_value_now && rows.contains(each.name) &&
-           !std::ranges::contains(rows.at(each.name), regression::kNotJudged);
+           !std::ranges::contains(rows.at(each.name), regression::kNotEvaluated);
   });
 }
 
@@ -314,7 +314,7 @@ void expect_first_runs(const std::vector<CheckJob>& all, runner::WorkPlan& plan)
 
 bool looks_worse(const report::CheckResult& check) {
   return std::ranges::any_of(check.changes, &regression::Change::wants_more_runs) ||
-         !check.result.judgement.missed_faults.empty();
+         !check.result.evaluation.missed_faults.empty();
 }
 
 }  // namespace hearsay::compare

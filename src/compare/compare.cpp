@@ -15,10 +15,10 @@ namespace hearsay::compare {
 namespace {
 
 /// Whether more runs may show if a setting meets its bounds.
-bool has_open_bound(const Variant& variant, const verdict::ScenarioResult& judgement) {
+bool has_open_bound(const Variant& variant, const verdict::ScenarioResult& evaluation) {
   return std::ranges::any_of(variant.settings, scenario::is_of_program, &Setting::key) &&
-         judgement.verdict == verdict::Verdict::inconclusive &&
-         std::ranges::any_of(judgement.expectations, [](const verdict::ExpectationResult& each) {
+         evaluation.verdict == verdict::Verdict::inconclusive &&
+         std::ranges::any_of(evaluation.expectations, [](const verdict::ExpectationResult& each) {
            return each.severity == scenario::Severity::fail && each.runs_to_decide > 0;
          });
 }
@@ -151,7 +151,7 @@ class ComparedRows {
       const metrics::Outcome& outcome = merged.outcome.value();
       comparison.rows.push_back(
           {.settings = variant.settings,
-           .result = {variant.scenario, outcome, verdict::judge(variant.scenario, outcome)}});
+           .result = {variant.scenario, outcome, verdict::evaluate(variant.scenario, outcome)}});
     }
     set_against(comparison, plan.reference, plan.error);
     std::vector<std::pair<std::size_t, std::size_t>> open;
@@ -159,7 +159,7 @@ class ComparedRows {
       const report::VariantResult& row = comparison.rows[i];
       const report::VariantResult& reference = *report::reference_for(comparison, row);
       if (needs_more_runs(comparison, row, reference) ||
-          (!plan.has_gate && has_open_bound(variants_[i], row.result.judgement)))
+          (!plan.has_gate && has_open_bound(variants_[i], row.result.evaluation)))
         open.emplace_back(i, static_cast<std::size_t>(&reference - comparison.rows.data()));
     }
     return open;

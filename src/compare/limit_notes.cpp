@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "checks/judging/judge.hpp"
-#include "checks/judging/signature.hpp"
+#include "checks/evaluation/evaluate.hpp"
+#include "checks/evaluation/signature.hpp"
 
 namespace hearsay::compare {
 namespace {
@@ -15,9 +15,9 @@ namespace {
 report::Notes notes_of_batch(const scenario::Scenario& scenario, const metrics::Outcome& batch) {
   report::Result result = {scenario, batch, {}};
   result.scenario.expectations.clear();
-  result.judgement = verdict::judge(result.scenario, batch);
+  result.evaluation = verdict::evaluate(result.scenario, batch);
   report::Notes notes = report::notes_of(result);
-  for (const checks::JudgedFinding& each : checks::judge(scenario, batch).all)
+  for (const checks::EvaluatedFinding& each : checks::evaluate(scenario, batch).all)
     if (each.status <= checks::FindingStatus::known && !each.spec->is_loss)
       notes.push_back({.text = fmt::format("{} does not hold with seed {}: {}", each.spec->expectation(),
                                            batch.seed + each.finding.run, each.finding.text),

@@ -101,7 +101,7 @@ class SearchOfRuns {
       tried.verdict = verdict::Verdict::pass;
     else if (tried_.empty())
       throw InputError(fmt::format("--until: no run shows that metric: {}",
-                                   verdict::judge(scenario, *outcome).expectations.front().why));
+                                   verdict::evaluate(scenario, *outcome).expectations.front().why));
     tried_.insert_or_assign(row, tried);
     return true;
   }

@@ -21,7 +21,7 @@ std::vector<regression::Change> changes_between(const report::VariantResult& one
   const regression::Samples before = samples_of_row(one);
   const report::Result& now = other.result;
   return regression::compare(
-      before, {now.scenario, now.outcome, now.judgement},
+      before, {now.scenario, now.outcome, now.evaluation},
       {.error = error / static_cast<double>(regression::parts_of_error(before, now.outcome)),
        .old_keys = regression::rules_of(one.result.scenario),
        .has_other_method = one.method != other.method || one.has_signatures != other.has_signatures});

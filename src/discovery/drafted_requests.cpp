@@ -136,7 +136,7 @@ DraftedRequests guessed_requests(const drafting::FirstLook& seen, std::uint16_t 
 }
 
 DraftedRequests tried_requests(const scenario::ProgramConfig& programs, const drafting::FirstLook& seen,
-                               std::uint16_t port, const TryRequests& why_not, bool is_judged_anyway) {
+                               std::uint16_t port, const TryRequests& why_not, bool is_evaluated_anyway) {
   const drafting::Suggestions suggested =
       seen.talks ? drafting::suggest_requests(programs, seen, runner::interrupted) : drafting::Suggestions();
   if (runner::interrupted()) throw runner::Interrupted();
@@ -199,7 +199,7 @@ DraftedRequests tried_requests(const scenario::ProgramConfig& programs, const dr
       works                   ? "\"write\" and \"read\" work: without faults, every write reached every node"
       : why_cut_short.empty() ? "\"write\" and \"read\" are guesses, and did not work: " + result.trouble.why
                               : "\"write\" and \"read\" are untested: " + why_cut_short);
-  const bool has_more = has_members || is_judged_anyway;
+  const bool has_more = has_members || is_evaluated_anyway;
   if (!works && !has_more) said += remark("nothing is checked yet: fix them, or write \"members\"");
   requests.versions = said + (works ? result.lines : as_comments(result.lines));
   constexpr std::string_view kRestartOfAll =

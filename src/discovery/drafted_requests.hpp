@@ -30,6 +30,6 @@ using TryRequests = std::function<RunTrouble(const DraftedRequests& requests, st
 
 /// Finds requests in a run of three nodes, and tries each. A guess that does not work becomes a comment.
 DraftedRequests tried_requests(const scenario::ProgramConfig& programs, const drafting::FirstLook& seen,
-                               std::uint16_t port, const TryRequests& why_not, bool is_judged_anyway);
+                               std::uint16_t port, const TryRequests& why_not, bool is_evaluated_anyway);
 
 }  // namespace hearsay::discovery

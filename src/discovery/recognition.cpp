@@ -61,7 +61,7 @@ class Recognition {
   /// A scenario has one list of members, and one kind of writes. A second cluster gets only its invariants.
   void add_invariants() {
     add_access();
-    take_if_it_judges({"invariants"});
+    take_if_evaluable({"invariants"});
     if (!has("invariants")) return;
     done_.notices.push_back(
         fmt::format("Other containers run {}, so Hearsay checks its invariants there", server_.program));
@@ -143,7 +143,7 @@ class Recognition {
   }
 
   /// A check is left out only if its run could not judge it, as when the log lacks its lines.
-  RunTrouble take_if_it_judges(const Keys& keys) {
+  RunTrouble take_if_evaluable(const Keys& keys) {
     if (nodes_with(keys.front()) == 0) return {};
     RunTrouble trouble = trouble_with(keys);
     if (trouble.has_run() || trouble.writes_fail)
@@ -158,7 +158,7 @@ class Recognition {
   /// If the cluster does not form, "members" stays, and the command's own run tells which node is missing.
   /// Hearsay does not finish the work of a job.
   void take_one_by_one() {
-    if (nodes_with("members") > 0 && take_if_it_judges({"identity"}).has_run()) {
+    if (nodes_with("members") > 0 && take_if_evaluable({"identity"}).has_run()) {
       take({"members"});
       has_formed_ =
           trouble_with({}).has_run() || (!has_job() && form_cluster() && trouble_with({}).has_run());
@@ -172,13 +172,13 @@ class Recognition {
         return;
       }
     }
-    take_if_it_judges({"agree"});
-    const RunTrouble trouble = take_if_it_judges({"invariants"});
+    take_if_evaluable({"agree"});
+    const RunTrouble trouble = take_if_evaluable({"invariants"});
     if (const auto name = server_.shipped.find_text("formed_by");
         name != nullptr && trouble.requests.contains(name->text))
       throw CannotRun("the nodes know each other, but form no cluster that serves. Without any fault, " +
                       trouble.why);
-    loses_without_faults_ = take_if_it_judges({"write", "read"}).bug.has_value() && !trouble.bug;
+    loses_without_faults_ = take_if_evaluable({"write", "read"}).bug.has_value() && !trouble.bug;
   }
 
   void add_expectations() {

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "checks/complaints.hpp"
-#include "checks/judging/same_failure.hpp"
+#include "checks/evaluation/same_failure.hpp"
 #include "harness/one_run.hpp"
 #include "history/excuses.hpp"
 

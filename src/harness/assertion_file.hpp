@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "checks/judging/same_failure.hpp"
+#include "checks/evaluation/same_failure.hpp"
 
 namespace hearsay::harness {
 

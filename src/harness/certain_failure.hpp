@@ -6,7 +6,7 @@
 
 #include <string>
 
-#include "checks/judging/verify.hpp"
+#include "checks/evaluation/verify.hpp"
 #include "checks/kinds.hpp"
 #include "gossip/engine/observer.hpp"
 

@@ -21,7 +21,7 @@
 #include "base/read_file.hpp"
 #include "base/text.hpp"
 #include "checks/finding_kinds.hpp"
-#include "checks/judging/signature.hpp"
+#include "checks/evaluation/signature.hpp"
 #include "host/command.hpp"
 #include "host/descriptor.hpp"
 #include "host/errors.hpp"

@@ -8,7 +8,7 @@
 //  and
 //     counts the findings of each metric.
 //
-// Follow-up runs may then add stacks and causes (one_seed.cpp). `verdict::judge` compares the counts with the
+// Follow-up runs may then add stacks and causes (one_seed.cpp). `verdict::evaluate` compares the counts with the
 // expectations, and that is the verdict.
 
 #include <fmt/format.h>
@@ -19,7 +19,7 @@
 
 #include "checks/finding_kinds.hpp"
 #include "checks/gaps.hpp"
-#include "checks/judging/judge.hpp"
+#include "checks/evaluation/evaluate.hpp"
 #include "checks/unseen.hpp"
 #include "harness/checker.hpp"
 #include "harness/learnings.hpp"
@@ -31,8 +31,8 @@ namespace hearsay::harness {
 using history::Phase;
 using history::PhaseChange;
 
-checks::JudgedFindings ProgramRun::evaluate_so_far() const {
-  return checks::judge(scenario_, found_.findings, history_.excuses().all());
+checks::EvaluatedFindings ProgramRun::evaluate_so_far() const {
+  return checks::evaluate(scenario_, found_.findings, history_.excuses().all());
 }
 
 void ProgramRun::ask_checker(bool& interrupted) try {
@@ -54,7 +54,7 @@ metrics::Outcome ProgramRun::conclude(bool interrupted, bool is_whole, Tick faul
   found_.too_many_nodes_crashed = too_many_nodes_crashed();
   found_.has_changed_files = !cluster_.changed_files().empty();
   if (is_whole) checks_.conclude();
-  found_.unjudged_steps =
+  found_.unevaluated_steps =
       static_cast<std::size_t>(std::ranges::count_if(ahead_, [&](const scenario::Fault& each) {
         return each.effect != scenario::Effect::settles &&
                (fell_at_ ? each.window.at > *fell_at_ : control_.is_settling());
@@ -97,7 +97,7 @@ void ProgramRun::take_stacks(NodeId node) {
 void ProgramRun::count_writes(metrics::Outcome& outcome) {
   apply_findings(found_.findings, is_unseen_, outcome.versions);
   // A write has not reached all nodes if a node may have lost it since.
-  if (found_.unjudged.contains(checks::kMissing))
+  if (found_.unevaluated.contains(checks::kMissing))
     std::erase_if(
         outcome.versions, [&, witnesses = history_.witnesses()](const metrics::VersionRecord& each) {
           const auto index = static_cast<VersionIndex>(each.version - 1);
@@ -121,7 +121,7 @@ void ProgramRun::finish(metrics::Outcome& outcome, const std::optional<std::stri
                         const checks::RunWithout& run_without) {
   cluster_.flush_logs(*this);
   for (NodeId node = 0; !why_broken_off && node < cluster_.nodes(); ++node) note_cut_log(node);
-  if (const auto why = log_visibility_.why_unseen()) found_.cannot_judge(checks::kForbidden, *why);
+  if (const auto why = log_visibility_.why_unseen()) found_.cannot_evaluate(checks::kForbidden, *why);
   checks_.finish(why_broken_off);
   checks::apply_excuses(scenario_, history_.excuses().all(), run_without, found_);
   checks::note_power_failure_damage(scenario_, found_);

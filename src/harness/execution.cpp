@@ -7,7 +7,7 @@
 
 #include "base/errors.hpp"
 #include "checks/finding_kinds.hpp"
-#include "checks/judging/judge.hpp"
+#include "checks/evaluation/evaluate.hpp"
 #include "checks/kinds.hpp"
 #include "harness/questions.hpp"
 #include "host/errors.hpp"
@@ -78,7 +78,7 @@ void Execution::start(Duration idle) try {
   if (world_.cluster().is_virtual() || scenario_.run.age) stepper_.idle_until(now() + idle);
   if (stepper_.is_running()) world_.begin();
 } catch (const CannotRun&) {
-  if (std::ranges::none_of(world_.evaluate_so_far().all, [](const checks::JudgedFinding& each) {
+  if (std::ranges::none_of(world_.evaluate_so_far().all, [](const checks::EvaluatedFinding& each) {
         return each.status == checks::FindingStatus::fails ||
                (each.status <= checks::FindingStatus::follows && each.spec->name == checks::kCrashes);
       }))
@@ -147,7 +147,7 @@ std::optional<history::FaultFreeReference> Execution::traffic_without_faults(boo
 /// containers that do not serve explain that, too.
 bool Execution::explains_blind_clients() {
   const metrics::ProgramResult& found = world_.found();
-  const auto is_safety_violation = [](const checks::JudgedFinding& each) {
+  const auto is_safety_violation = [](const checks::EvaluatedFinding& each) {
     return each.status == checks::FindingStatus::fails && !each.spec->may_mend;
   };
   return found.count_of(checks::kCrashes) > 0 ||

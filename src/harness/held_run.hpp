@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "checks/judging/judge.hpp"
+#include "checks/evaluation/evaluate.hpp"
 #include "harness/one_run.hpp"
 
 namespace hearsay::harness {
@@ -20,7 +20,7 @@ class HeldRun final : public OneRun, private engine::Observer, private metrics::
   }
 
   /// Returns the status of each finding of the finished run.
-  checks::JudgedFindings evaluate() const { return checks::judge(scenario, outcome); }
+  checks::EvaluatedFindings evaluate() const { return checks::evaluate(scenario, outcome); }
 
   /// Tells the observer what happened.
   void release() const {

@@ -4,8 +4,8 @@
 
 #include "base/errors.hpp"
 #include "checks/finding_kinds.hpp"
-#include "checks/judging/judge.hpp"
-#include "checks/judging/shortfall.hpp"
+#include "checks/evaluation/evaluate.hpp"
+#include "checks/evaluation/shortfall.hpp"
 #include "checks/new_writes.hpp"
 #include "faults/heal.hpp"
 #include "harness/questions.hpp"

@@ -19,9 +19,9 @@
 #include "checks/complaints.hpp"
 #include "checks/crashes.hpp"
 #include "checks/finding_kinds.hpp"
-#include "checks/judging/judge.hpp"
-#include "checks/judging/signature.hpp"
-#include "checks/judging/verify.hpp"
+#include "checks/evaluation/evaluate.hpp"
+#include "checks/evaluation/signature.hpp"
+#include "checks/evaluation/verify.hpp"
 #include "checks/kinds.hpp"
 #include "harness/answers.hpp"
 #include "harness/certain_failure.hpp"
@@ -94,7 +94,7 @@ Finding* loss_by_restart(HeldRun& run) {
   if (!run.scenario.programs.is_durable_by_default || !is_whole(run) ||
       run.forgetting == checks::Forgetting::none)
     return nullptr;
-  for (const checks::JudgedFinding& each : run.evaluate().all)
+  for (const checks::EvaluatedFinding& each : run.evaluate().all)
     if (each.status == FindingStatus::fails && may_need_a_disk(*each.spec))
       for (Finding& finding : run.found().findings)
         if (finding.metric == each.spec->name) return &finding;

@@ -270,7 +270,7 @@ bool ProgramRun::misses_a_node() const {
 bool ProgramRun::is_right() const {
   constexpr Duration kToSpread = 10 * kSecond;
   return !misses_a_node() &&
-         std::ranges::all_of(checks_.open().failures, [this](const checks::JudgedFinding& each) {
+         std::ranges::all_of(checks_.open().failures, [this](const checks::EvaluatedFinding& each) {
            const Version version = each.finding.version;
            return version > 0 &&
                   history_.observed_versions().write(static_cast<VersionIndex>(version - 1)).asked >

@@ -14,9 +14,9 @@
 
 #include "checks/checks.hpp"
 #include "checks/complaints.hpp"
-#include "checks/judging/deadlock.hpp"
-#include "checks/judging/excusing.hpp"
-#include "checks/judging/judge.hpp"
+#include "checks/evaluation/deadlock.hpp"
+#include "checks/evaluation/excusing.hpp"
+#include "checks/evaluation/evaluate.hpp"
 #include "faults/cuts.hpp"
 #include "gossip/engine/observer.hpp"
 #include "harness/control.hpp"
@@ -119,7 +119,7 @@ class ProgramRun final : private Cluster::Listener, private history::Observer {
   // ---- The result: see evaluation.cpp.
 
   /// Returns the status of each finding, with the tolerances that may apply to it.
-  checks::JudgedFindings evaluate_so_far() const;
+  checks::EvaluatedFindings evaluate_so_far() const;
 
   /// Takes the metrics and the findings of the run. Unless it `is_whole`, nobody judges what nodes lack. The
   /// windows of faults have been closed since `fault_free_since`.

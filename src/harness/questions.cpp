@@ -60,7 +60,7 @@ Duration next_minute(Duration time) { return (time / kMinute + 1) * kMinute; }
 Scenario in_minimizer(Scenario scenario, RunLimits limits, std::string_view name, Asks asks) {
   limits.asks = asks;
   limits.writes_after_loss = false;
-  limits.judges_overlaps = true;
+  limits.checks_overlapping_actions = true;
   scenario.plan.limits = std::move(limits);
   return named(std::move(scenario), name);
 }
@@ -144,7 +144,7 @@ Scenario without_excuse(const Scenario& asking, const std::set<FaultId>& gone,
                                   .longest_wait = own.longest_wait,
                                   .open_until = own.open_until,
                                   .has_short_hangs = own.has_short_hangs,
-                                  .judges_overlaps = own.judges_overlaps});
+                                  .checks_overlapping_actions = own.checks_overlapping_actions});
   made.run = {.length = length_with_faults(asking), .age = asking.run.age};
   std::erase_if(made.expectations,
                 [](const auto& each) { return each.condition.metric == scenario::MetricId::recovery; });

@@ -5,8 +5,8 @@
 #include <vector>
 
 #include "checks/finding_kinds.hpp"
-#include "checks/judging/judge.hpp"
-#include "checks/judging/signature.hpp"
+#include "checks/evaluation/evaluate.hpp"
+#include "checks/evaluation/signature.hpp"
 
 namespace hearsay::harness {
 
@@ -44,7 +44,7 @@ bool Recovery::settle() {
   wait.report(world_.found().waits);
   if (wait.is_right_for(0)) return true;
   world_.give_up_round();
-  return !stepper_.has_what_it_wants(world_.checks().judge_now());
+  return !stepper_.has_what_it_wants(world_.checks().evaluate_now());
 }
 
 void Recovery::look(checks::RecoveryWait& wait, Tick began) {
@@ -130,9 +130,9 @@ void Recovery::watch_until_right(Duration quiet) {
 bool Recovery::shortens_wait(Duration waited) {
   const std::optional<scenario::ShortWait>& brief = scenario_.plan.short_wait;
   if (!brief || waited < brief->length || !stepper_.is_running()) return false;
-  std::vector<checks::JudgedFinding> open = world_.checks().judge_now().all;
-  std::erase_if(open, [](const checks::JudgedFinding& each) { return !each.spec->may_mend; });
-  if (open.empty() || !std::ranges::all_of(open, [&](const checks::JudgedFinding& each) {
+  std::vector<checks::EvaluatedFinding> open = world_.checks().evaluate_now().all;
+  std::erase_if(open, [](const checks::EvaluatedFinding& each) { return !each.spec->may_mend; });
+  if (open.empty() || !std::ranges::all_of(open, [&](const checks::EvaluatedFinding& each) {
         return brief->stems.contains(checks::stem_of(each.finding));
       }))
     return false;

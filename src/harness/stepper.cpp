@@ -53,7 +53,7 @@ void Stepper::after_step() {
   }
   if (const std::size_t count = world_.found().findings.size();
       std::exchange(findings_seen_, count) != count) {
-    const checks::JudgedFindings findings = world_.evaluate_so_far();
+    const checks::EvaluatedFindings findings = world_.evaluate_so_far();
     has_failed_ |= has_what_it_wants(findings);
     announce_failure(findings, false);
   }
@@ -94,8 +94,8 @@ void Stepper::report_progress() {
 }
 
 /// A further run may still show that the description is wrong, or that a Maelstrom program is only slow.
-void Stepper::announce_failure(const checks::JudgedFindings& findings, bool has_waited) {
-  const auto failure = std::ranges::find_if(findings.all, [&](const checks::JudgedFinding& each) {
+void Stepper::announce_failure(const checks::EvaluatedFindings& findings, bool has_waited) {
+  const auto failure = std::ranges::find_if(findings.all, [&](const checks::EvaluatedFinding& each) {
     if (each.status != checks::FindingStatus::fails) return false;
     const bool may_be_in_memory = may_need_a_disk(*each.spec) && scenario_.programs.is_durable_by_default &&
                                   world_.history().has_any_gone_down();
@@ -141,10 +141,10 @@ void Stepper::check_traffic_limit(const scenario::TrafficLimit& limit) {
        .at = is_idle ? 0 : now()});
 }
 
-bool Stepper::has_what_it_wants(const checks::JudgedFindings& findings) const {
+bool Stepper::has_what_it_wants(const checks::EvaluatedFindings& findings) const {
   if (!scenario_.plan.traced.empty())
     return std::ranges::count_if(findings.all,
-                                 [](const checks::JudgedFinding& each) {
+                                 [](const checks::EvaluatedFinding& each) {
                                    return each.finding.exit.has_value();
                                  }) >= std::ssize(scenario_.plan.traced) &&
            std::ranges::all_of(scenario_.plan.traced, [this](const auto& each) { return each.at <= now(); });

@@ -9,7 +9,7 @@
 #include <cstdint>
 #include <optional>
 
-#include "checks/judging/flood.hpp"
+#include "checks/evaluation/flood.hpp"
 #include "harness/answers.hpp"
 #include "harness/program_run.hpp"
 #include "harness/timeout.hpp"
@@ -66,10 +66,10 @@ class Stepper {
 
   /// Reports a failure to the observer if no follow-up run can retract it. A liveness failure counts only if
   /// the run `has_waited` for recovery.
-  void announce_failure(const checks::JudgedFindings& findings, bool has_waited);
+  void announce_failure(const checks::EvaluatedFindings& findings, bool has_waited);
 
   /// Whether a run that may end early has shown what it was started for.
-  bool has_what_it_wants(const checks::JudgedFindings& findings) const;
+  bool has_what_it_wants(const checks::EvaluatedFindings& findings) const;
 
  private:
   void after_step();

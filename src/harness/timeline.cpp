@@ -5,7 +5,7 @@
 #include <variant>
 
 #include "checks/finding_kinds.hpp"
-#include "checks/judging/excusing.hpp"
+#include "checks/evaluation/excusing.hpp"
 #include "workload/kinds.hpp"
 
 namespace hearsay::harness {
@@ -93,7 +93,7 @@ void Timeline::take(const history::NodeChange& change) {
 }
 
 /// The commit rate leaves out a version that no node lacks without a reason.
-bool Timeline::is_judged(VersionIndex index, const std::vector<NodeId>& witnesses) const {
+bool Timeline::is_evaluated(VersionIndex index, const std::vector<NodeId>& witnesses) const {
   const history::LackingNodes lack = history_.required_writes().of(index, witnesses);
   if (!lack.is_counted || uncounted_.contains(index)) return false;
   if (lack.sure.empty()) return !lack.unsure && lack.behind.empty();
@@ -116,7 +116,7 @@ VersionHistory Timeline::spread(std::span<const metrics::Finding> findings) cons
   for (VersionIndex index = 0; index < observed.versions(); ++index) {
     spread.acknowledged.push_back(observed.is_acknowledged(index));
     spread.is_unseen.push_back(scenario::is_map(scenario_) ? !history_.required_writes().is_counted(index)
-                                                           : !is_judged(index, witnesses));
+                                                           : !is_evaluated(index, witnesses));
     spread.entries.push_back(observed.write(index).node);
   }
   for (const metrics::Finding& finding : findings)

@@ -1,7 +1,7 @@
 #pragma once
 
 // The excuses of a run. After some faults, even a correct program may show certain findings. An excuse says
-// which ones, on which nodes, and for how long. checks/judging/excusing.hpp applies them.
+// which ones, on which nodes, and for how long. checks/evaluation/excusing.hpp applies them.
 
 #include <algorithm>
 #include <optional>

@@ -118,7 +118,7 @@ struct SelfBelief {
 
 /// What came of an action that has a bound. Its name is valid only while the record is told.
 struct BoundAction {
-  enum class Status : std::uint8_t { in_time, late, without_effect, not_judged };
+  enum class Status : std::uint8_t { in_time, late, without_effect, not_evaluated };
 
   Tick at;  ///< when it was asked for
   NodeId node;

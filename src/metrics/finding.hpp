@@ -99,7 +99,7 @@ struct Finding {
   std::string request = {};         ///< It names the invariant that is broken, or the late action.
   std::optional<ProcessExit> exit = {};  ///< of the process that crashed or hung
 
-  // The parts of its signature: see checks/judging/signature.hpp.
+  // The parts of its signature: see checks/evaluation/signature.hpp.
   std::string mark = {};  ///< what tells it from other bugs of its kind
 
   /// The function that crashed or is blocked. Empty if the mark already names the place.

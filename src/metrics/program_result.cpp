@@ -24,14 +24,14 @@ void merge(ProgramResult& into, ProgramResult&& next, std::uint32_t run) {
   into.cut_short |= next.cut_short;
   into.too_many_nodes_crashed |= next.too_many_nodes_crashed;
   if (into.description_error.empty()) into.description_error = next.description_error;
-  into.unjudged_steps = std::max(into.unjudged_steps, next.unjudged_steps);
+  into.unevaluated_steps = std::max(into.unevaluated_steps, next.unevaluated_steps);
   into.work += next.work;
   into.effort += next.effort;
   into.service_messages += next.service_messages;
   into.precision = std::max(into.precision, next.precision);
   add_run(into.maelstrom, next.maelstrom);
   for (const auto& [message, has_held] : next.sometimes) into.sometimes[message] |= has_held;
-  into.unjudged.merge(next.unjudged);
+  into.unevaluated.merge(next.unevaluated);
   std::erase_if(into.inapplicable,
                 [&others = next.inapplicable](const auto& each) { return !others.contains(each.first); });
   for (const auto& [bound, why] : next.bounds)

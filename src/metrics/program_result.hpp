@@ -79,7 +79,7 @@ struct ProgramResult {
   MaelstromMetrics maelstrom = {};
 
   /// Why some run did not judge a metric, by its name.
-  std::map<std::string, std::string, std::less<>> unjudged = {};
+  std::map<std::string, std::string, std::less<>> unevaluated = {};
 
   /// Why nothing in any run could have raised a metric, by its name.
   std::map<std::string, std::string, std::less<>> inapplicable = {};
@@ -121,7 +121,7 @@ struct ProgramResult {
 
   /// How many steps of the scenario did not meet a working cluster, since nodes had crashed or the run had
   /// failed before.
-  std::size_t unjudged_steps = 0;
+  std::size_t unevaluated_steps = 0;
 
   /// A mistake of the description that has kept a check from judging the end of a run, such as the error of a
   /// jq filter. It is empty if there is none.
@@ -174,8 +174,8 @@ struct ProgramResult {
   MetricStats& measure(std::string_view metric_name);
 
   /// Says why the run cannot judge a metric. The first reason stays.
-  void cannot_judge(std::string_view metric_name, std::string why) {
-    unjudged.emplace(metric_name, std::move(why));
+  void cannot_evaluate(std::string_view metric_name, std::string why) {
+    unevaluated.emplace(metric_name, std::move(why));
   }
 };
 

@@ -4,8 +4,8 @@
 
 #include "checks/finding_kinds.hpp"
 #include "checks/invariants.hpp"
-#include "checks/judging/judge.hpp"
-#include "checks/judging/signature.hpp"
+#include "checks/evaluation/evaluate.hpp"
+#include "checks/evaluation/signature.hpp"
 #include "checks/kinds.hpp"
 #include "regression/amounts.hpp"
 #include "verdict/demand.hpp"
@@ -39,7 +39,7 @@ class Alarms {
   void add_expectation(std::size_t index) {
     const Expectation& expectation = now_.scenario.expectations[index];
     const std::string text = text_of(expectation.that, expectation.during);
-    const bool fails = now_.judgement.expectations.at(index).verdict == verdict::Verdict::fail;
+    const bool fails = now_.evaluation.expectations.at(index).verdict == verdict::Verdict::fail;
     ComparedMetric& metric = metric_of(expectation, text);
     metric.of_check = expectation.condition.spec;
     metric.holds = expectation.condition.is_rate() && !fails && held(samples_, expectation);
@@ -74,19 +74,19 @@ class Alarms {
       for (const auto& [signature, runs] : *before_.signatures) earlier.known[signature] = "";
     if (before_.findings)
       for (const auto& [signature, row] : *before_.findings) earlier.known[signature] = "";
-    for (const checks::JudgedFinding& judged_finding : checks::judge(now_.scenario, now_.outcome).all) {
-      const metrics::Finding& finding = judged_finding.finding;
+    for (const checks::EvaluatedFinding& evaluated_finding : checks::evaluate(now_.scenario, now_.outcome).all) {
+      const metrics::Finding& finding = evaluated_finding.finding;
       ComparedMetric* const metric = find(Kind::signature, checks::signature_of(finding));
       if (metric == nullptr) continue;
-      metric->of_check = judged_finding.spec;
-      if (judged_finding.status > checks::FindingStatus::known) continue;
+      metric->of_check = evaluated_finding.spec;
+      if (evaluated_finding.status > checks::FindingStatus::known) continue;
       const bool is_new = checks::entry_for(finding, earlier).empty();
       if (is_new && needs_no_statistics(finding))
         metric->alarm = Reason::new_bug;
       else if (is_new && !metric->gap && !metric->alarm)
         metric->alarm =
             terms_.new_in_suite.contains(metric->name) ? Reason::new_in_suite : Reason::new_failure;
-      else if (!metric->alarm && judged_finding.status == checks::FindingStatus::fails &&
+      else if (!metric->alarm && evaluated_finding.status == checks::FindingStatus::fails &&
                terms_.unchanged_nodes.contains(finding.node))
         metric->alarm = Reason::same_program;
     }
@@ -137,7 +137,7 @@ class Alarms {
       if (metric.is_amount() && metric.of_check != nullptr && is_never_measured(*metric.of_check) &&
           metric.name != checks::kNotRefilled && !only_warns(*metric.of_check) &&
           !checks::why_not(*metric.of_check, now_.scenario) &&
-          !std::ranges::contains(before_.named.at(metric.name), kNotJudged) &&
+          !std::ranges::contains(before_.named.at(metric.name), kNotEvaluated) &&
           (metric.of_check->counts_findings() || !had_crashes(before_)))
         metric.alarm = Reason::no_longer_measured;
   }
@@ -203,7 +203,7 @@ std::optional<scenario::TrafficLimit> traffic_limit(const Samples& before,
           before.named.find(std::string(checks::metric_named(checks::kPacketsSinceFault)->per));
       times != before.named.end())
     if (const std::uint64_t time = times->second[static_cast<std::size_t>(busiest - before.sent.begin())];
-        time != kNotJudged)
+        time != kNotEvaluated)
       length = std::max(length, static_cast<Duration>(time));
   const auto limit_for = [](std::uint64_t sent) {
     return static_cast<std::uint64_t>(kTimesOfStorm * at_least_small(static_cast<double>(sent)));

@@ -7,7 +7,7 @@
 
 #include "base/check.hpp"
 #include "base/secret_mask.hpp"
-#include "checks/judging/signature.hpp"
+#include "checks/evaluation/signature.hpp"
 #include "regression/alarms.hpp"
 #include "regression/amounts.hpp"
 #include "regression/differences.hpp"

@@ -16,7 +16,7 @@ namespace hearsay::regression {
 struct NewRuns {
   const scenario::Scenario& scenario;
   const metrics::Outcome& outcome;
-  const verdict::ScenarioResult& judgement;
+  const verdict::ScenarioResult& evaluation;
 };
 
 struct ComparisonTerms {

@@ -35,7 +35,7 @@ RunValues values_in(const PerRun* row) {
   if (row == nullptr) return {};
   RunValues values(row->size());
   std::ranges::transform(*row, values.begin(), [](std::uint64_t each) {
-    return each == kNotJudged ? NAN : static_cast<double>(each);
+    return each == kNotEvaluated ? NAN : static_cast<double>(each);
   });
   return values;
 }

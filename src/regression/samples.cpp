@@ -8,7 +8,7 @@
 
 #include "base/check.hpp"
 #include "checks/finding_kinds.hpp"
-#include "checks/judging/signature.hpp"
+#include "checks/evaluation/signature.hpp"
 #include "checks/kinds.hpp"
 #include "checks/traffic_parts.hpp"
 #include "metrics/loss.hpp"
@@ -24,7 +24,7 @@ using verdict::Verdict;
 using PerRun = Samples::PerRun;
 
 /// The times within which expectations demand commits, as in `commit_latency.pNN <= …`.
-std::vector<Duration> judged_bounds(const scenario::Scenario& scenario) {
+std::vector<Duration> evaluated_bounds(const scenario::Scenario& scenario) {
   std::vector<Duration> bounds;
   for (const scenario::Expectation& expectation : scenario.expectations) {
     const verdict::Condition& condition = expectation.condition;
@@ -85,7 +85,7 @@ PerRun sent_by_run(const metrics::Outcome& outcome) {
 /// in full. A metric that no run has observed gets no row, unless it `is_needed`.
 void add_row_of(const checks::MetricSpec& metric, const metrics::ProgramResult& programs, Samples& samples,
                 bool is_needed = false) {
-  PerRun row(samples.runs(), kNotJudged);
+  PerRun row(samples.runs(), kNotEvaluated);
   bool is_observed = false;
   std::size_t lower_bounds = 0;
   for (std::size_t run = 0; run < std::min(row.size(), programs.stats.size()); ++run) {
@@ -157,7 +157,7 @@ void add_rate(const scenario::Expectation& rate, const scenario::Scenario& scena
     return (version.latency() <= goal.within) == goal.at_least ? kWholeRate : 0;
   });
   for (std::size_t run = 0; run < all.size(); ++run)
-    good[run] = all[run] == 0 ? kNotJudged : (good[run] + all[run] - 1) / all[run];
+    good[run] = all[run] == 0 ? kNotEvaluated : (good[run] + all[run] - 1) / all[run];
   samples.rates[text_of(rate.that, rate.during)] = std::move(good);
 }
 
@@ -176,7 +176,7 @@ Samples all_but_pace(const scenario::Scenario& scenario, const metrics::Outcome&
   add_results(outcome, samples);
   for (const scenario::Expectation& each : scenario.expectations)
     if (each.condition.is_rate()) add_rate(each, scenario, outcome, samples);
-  for (const Duration bound : judged_bounds(scenario))
+  for (const Duration bound : evaluated_bounds(scenario))
     samples.within[bound] = committed_by(scenario, outcome, bound);
   for (std::size_t i = 0; i < scenario.expectations.size(); ++i) {
     const scenario::Expectation& each = scenario.expectations[i];

@@ -23,7 +23,7 @@ inline constexpr double kMessagesThatMatter = 1.01;
 inline constexpr std::pair<const char*, double> kPace[] = {{"p50", 0.5}, {"p90", 0.9}, {"p99", 0.99}};
 
 /// The value of a metric in a run that has not judged it.
-inline constexpr std::uint64_t kNotJudged = std::numeric_limits<std::uint64_t>::max();
+inline constexpr std::uint64_t kNotEvaluated = std::numeric_limits<std::uint64_t>::max();
 
 inline constexpr std::uint64_t kWholeRate = 1'000'000;
 
@@ -53,10 +53,10 @@ struct Samples {
   std::map<std::string, PerRun> held_bounds = {};  ///< by `text_of` the expectation: 1 if it held
 
   /// For each bound on a rate that the rows above do not tell, by `text_of`: the versions on its good side,
-  /// in parts of kWholeRate. A run without a version in the phase has kNotJudged.
+  /// in parts of kWholeRate. A run without a version in the phase has kNotEvaluated.
   std::map<std::string, PerRun> rates = {};
 
-  /// The metrics of checks, by name. A time is in microseconds, or kNever. A run may have kNotJudged.
+  /// The metrics of checks, by name. A time is in microseconds, or kNever. A run may have kNotEvaluated.
   std::map<std::string, PerRun> named = {};
 
   /// In how many runs each crash, hang, detector's report, forbidden line and assertion came, by signature.

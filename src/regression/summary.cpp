@@ -31,7 +31,7 @@ std::vector<std::string> summary_of(const Samples& samples) {
     const auto row = samples.named.find(std::string(metric->name));
     if (row == samples.named.end() || metric->counts_findings()) continue;
     Samples::PerRun values = row->second;
-    std::erase(values, kNotJudged);
+    std::erase(values, kNotEvaluated);
     if (values.empty() || std::ranges::max(values) == 0) continue;
     const auto median = static_cast<Duration>(upper_median(values));
     lines.push_back(metric->unit != checks::MetricSpec::Unit::time

@@ -28,7 +28,7 @@ class Concluding {
  public:
   void add(std::string name, const Result& result, Verdict verdict, Notes notes) {
     verdict_ = std::min(verdict_, verdict);
-    has_bug_ |= !result.judgement.bugs.empty();
+    has_bug_ |= !result.evaluation.bugs.empty();
     parts_.push_back({std::move(name), std::move(notes)});
   }
 
@@ -102,7 +102,7 @@ Notes notes_of_row(const VariantResult& row, bool has_gate) {
                        [](const Note& note) { return note.topic != kTopicOfModel; });
   add_command(row, notes);
   if (has_gate)
-    for (const std::string& why : unjudged_in(row)) notes.push_back({Level::inconclusive, why});
+    for (const std::string& why : unevaluated_in(row)) notes.push_back({Level::inconclusive, why});
   if (has_gate && lacks_traffic_after_load(row.result))
     notes.push_back({Level::not_checked,
                      "these runs are too short to compare the traffic after the load. To get it, sweep again "
@@ -122,7 +122,7 @@ Conclusion conclude(const Results& results) {
   for (const Result& result : results.results) {
     Notes notes = notes_of(result);
     for (Note& note : notes) note.topic.clear();  // Scenarios are unrelated, so each keeps its own text.
-    all.add(result.scenario.file, result, result.judgement.verdict, std::move(notes));
+    all.add(result.scenario.file, result, result.evaluation.verdict, std::move(notes));
   }
   const bool is_single = !results.several && results.results.size() == 1;
   return all.finish(results.missing,

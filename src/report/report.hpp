@@ -20,7 +20,7 @@ namespace hearsay::report {
 struct Result {
   scenario::Scenario scenario;
   metrics::Outcome outcome;
-  verdict::ScenarioResult judgement;
+  verdict::ScenarioResult evaluation;
   std::string command = {};  ///< the command that repeats it; empty: not known
   std::vector<Duration> spread =
       {};  ///< how long until each eighth of the nodes held a typical version; empty: not shown

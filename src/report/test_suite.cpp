@@ -17,11 +17,11 @@ std::string to_repeat(const std::string& command) {
   return command.empty() ? "" : "to reproduce: " + command + "\n";
 }
 
-End end_of(const verdict::ExpectationResult& judged) {
-  if (judged.is_waived) return End::skipped;
-  if (judged.verdict == Verdict::pass) return End::pass;
-  if (judged.severity == scenario::Severity::warn) return End::warned;
-  return judged.verdict == Verdict::fail ? End::fail : End::error;
+End end_of(const verdict::ExpectationResult& evaluated) {
+  if (evaluated.is_waived) return End::skipped;
+  if (evaluated.verdict == Verdict::pass) return End::pass;
+  if (evaluated.severity == scenario::Severity::warn) return End::warned;
+  return evaluated.verdict == Verdict::fail ? End::fail : End::error;
 }
 
 std::vector<std::pair<std::string, std::string>> properties(const Result& result) {
@@ -32,7 +32,7 @@ std::vector<std::pair<std::string, std::string>> properties(const Result& result
       {"world", outcome.world},
       {"runs", fmt::to_string(outcome.runs)},
       {"nodes", fmt::to_string(outcome.nodes)},
-      {"verdict", std::string(verdict::to_string(result.judgement.verdict))},
+      {"verdict", std::string(verdict::to_string(result.evaluation.verdict))},
   };
   if (result.command.empty()) all.erase(all.begin() + 1);
   if (const std::vector<std::string> faults = dropping_faults(result); !faults.empty())
@@ -51,30 +51,30 @@ Location place(const scenario::Scenario& scenario, std::size_t i) {
 /// The test case of an expectation. It fails if the expectation fails, and is an error if that is
 /// inconclusive. If the expectation is only a warning, the case is never worse than `warned`. A check that
 /// does not apply is skipped.
-TestCase test_case(const verdict::ExpectationResult& judged, const Location& where,
+TestCase test_case(const verdict::ExpectationResult& evaluated, const Location& where,
                    const std::string& command) {
-  TestCase shown = {.name = in_full(judged), .end = end_of(judged), .where = where};
-  const std::string verdict(judged.is_waived ? "skipped" : verdict::to_string(judged.verdict));
-  shown.details = fmt::format("{}: {}\n{}\n", verdict, shown.name, judged.why);
+  TestCase shown = {.name = in_full(evaluated), .end = end_of(evaluated), .where = where};
+  const std::string verdict(evaluated.is_waived ? "skipped" : verdict::to_string(evaluated.verdict));
+  shown.details = fmt::format("{}: {}\n{}\n", verdict, shown.name, evaluated.why);
   if (shown.end == End::pass) return shown;
   shown.type = verdict;
-  shown.message = judged.why;
+  shown.message = evaluated.why;
   shown.details += to_repeat(command);
   return shown;
 }
 
 /// The test case for everything else that decides a verdict: faults that never hit, a late machine, an
 /// interruption, a bug. Every suite has one, so no suite is empty.
-TestCase evidence_case(const verdict::ScenarioResult& judgement, const Location& where,
+TestCase evidence_case(const verdict::ScenarioResult& evaluation, const Location& where,
                        const std::string& command) {
   TestCase shown = {.name = "evidence", .where = where};
-  const bool bug = !judgement.bugs.empty();
-  if (!bug && judgement.reasons.empty()) return shown;
+  const bool bug = !evaluation.bugs.empty();
+  if (!bug && evaluation.reasons.empty()) return shown;
   shown.end = End::error;
   shown.type = bug ? "bug" : "inconclusive";
-  shown.message = bug ? judgement.bugs.front() : judgement.reasons.front();
-  for (const std::string& reason : judgement.reasons) shown.details += reason + '\n';
-  for (const std::string& found : judgement.bugs) shown.details += bug_report(found) + '\n';
+  shown.message = bug ? evaluation.bugs.front() : evaluation.reasons.front();
+  for (const std::string& reason : evaluation.reasons) shown.details += reason + '\n';
+  for (const std::string& found : evaluation.bugs) shown.details += bug_report(found) + '\n';
   shown.details += to_repeat(command);
   return shown;
 }
@@ -89,10 +89,10 @@ TestSuite test_suite(const Result& result) {
         static_cast<double>(result.spent.value_or(result.outcome.duration + result.outcome.waited())) /
         kSecond;
   suite.properties = properties(result);
-  suite.cases.push_back(evidence_case(result.judgement, {.file = suite.file}, result.command));
-  const std::vector<verdict::ExpectationResult>& judged = result.judgement.expectations;
-  for (std::size_t i = 0; i < judged.size(); ++i)
-    suite.cases.push_back(test_case(judged[i], place(result.scenario, i), result.command));
+  suite.cases.push_back(evidence_case(result.evaluation, {.file = suite.file}, result.command));
+  const std::vector<verdict::ExpectationResult>& evaluated = result.evaluation.expectations;
+  for (std::size_t i = 0; i < evaluated.size(); ++i)
+    suite.cases.push_back(test_case(evaluated[i], place(result.scenario, i), result.command));
   suite.out = to_text(result, {.has_details = true}, false);
   return suite;
 }

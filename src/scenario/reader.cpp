@@ -177,7 +177,7 @@ class ScenarioReader {
     if (fields.read(keys.age, run.age) && !has_servers_)
       fields.refuse(*fields.find("age"), "is only for servers");
     fields.read(keys.repeat, run.repeat);
-    if (std::string bounds; fields.read(keys.bounds, bounds)) run.judges_measured = bounds == "measured";
+    if (std::string bounds; fields.read(keys.bounds, bounds)) run.uses_measured_rate = bounds == "measured";
     if (fields.read(keys.first_runs, run.first_runs) && scenario_.programs.command.empty())
       fields.refuse(*fields.find("first_runs"),
                     "needs [nodes]: built-in nodes make all runs of a check at once");

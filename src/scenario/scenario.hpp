@@ -106,7 +106,7 @@ struct RunConfig {
   std::optional<std::uint32_t> first_runs = {};      ///< `hearsay check` begins with so many runs.
   std::optional<DurationModel> age =
       {};                        ///< The formed cluster idles for a time in this range before the run begins.
-  bool judges_measured = false;  ///< A bound on a rate holds if the measured rate meets it.
+  bool uses_measured_rate = false;  ///< A bound on a rate holds if the measured rate meets it.
 };
 
 /// When a fault is open: [at, at + length), again every `every`.

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "checks/judging/same_failure.hpp"
-#include "checks/judging/signature.hpp"
+#include "checks/evaluation/same_failure.hpp"
+#include "checks/evaluation/signature.hpp"
 #include "checks/wait_extension.hpp"
 #include "harness/questions.hpp"
 
@@ -93,7 +93,7 @@ scenario::RunLimits Confirmer::limits_for(const Test& test, std::optional<RunEnd
                                 .ending = early.value_or(RunEnding::full),
                                 .ends_at_failure = early.has_value(),
                                 .writes_after_loss = false,
-                                .judges_overlaps = true};
+                                .checks_overlapping_actions = true};
   if (early == RunEnding::brief_unless_news) limits.concluded = learned_.concluded;
   if (early) limits.seen = learned_.seen;
   if (!test.is_fixed()) limits.upheld = learned_.upheld;

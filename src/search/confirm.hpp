@@ -19,7 +19,7 @@
 #include <set>
 #include <string>
 
-#include "checks/judging/fault_kinds.hpp"
+#include "checks/evaluation/fault_kinds.hpp"
 #include "runner/runner.hpp"
 #include "search/suite/test.hpp"
 #include "triage/shrink.hpp"

@@ -77,8 +77,8 @@ void note_checks(const TestResult& result, const ProgramUnderTest& program, Reco
         *std::ranges::find_if(kind.metrics, &checks::MetricSpec::counts_findings);
     const record::CoverageItem check = {Category::check, std::string(kind.subject)};
     const bool lacks_nodes = found.too_many_nodes_crashed && metric.state != checks::MetricSpec::State::none;
-    const auto unjudged = found.unjudged.find(metric.name);
-    const std::string why_not = unjudged != found.unjudged.end() ? unjudged->second
+    const auto unevaluated = found.unevaluated.find(metric.name);
+    const std::string why_not = unevaluated != found.unevaluated.end() ? unevaluated->second
                                 : lacks_nodes                    ? "a crash left no cluster"
                                                                  : "";
     if (found.stats_of(metric.name) && !lacks_nodes) recorder.facts().counts[check] = 1;
@@ -100,15 +100,15 @@ void note_promise(const std::string& what, bool is_tested, const std::string& ne
 /// Some run must evaluate each expectation that the user has asked for, unless it only warns. A few chosen
 /// tests may not have the fault that a written one is about.
 void note_expectations(const TestResult& result, const TryPlan& plan, Recorder& recorder) {
-  for (const auto& [own, judged] :
-       std::views::zip(result.scenario.expectations, result.judgement.expectations))
+  for (const auto& [own, evaluated] :
+       std::views::zip(result.scenario.expectations, result.evaluation.expectations))
     if (std::ranges::any_of(plan.program.file.expectations, [&](const scenario::Expectation& each) {
           return scenario::is_requested(each) && each.severity == scenario::Severity::fail &&
                  each.that == own.that &&
                  (plan.has(kSearch) || each.source != scenario::Expectation::Source::written);
         }))
-      note_promise(own.that, !judged.is_unseen || judged.verdict != verdict::Verdict::inconclusive,
-                   R"(a run that can check it, or severity = "warn"; here )" + judged.obstacle, recorder);
+      note_promise(own.that, !evaluated.is_unseen || evaluated.verdict != verdict::Verdict::inconclusive,
+                   R"(a run that can check it, or severity = "warn"; here )" + evaluated.obstacle, recorder);
 }
 
 /// A request that has failed must succeed in some run. A join and a setup also run while the cluster forms,
@@ -225,7 +225,7 @@ void note_coverage(const Test& test, const TestResult& result, const TryPlan& pl
   }
   for (const auto& [bound, why_not] : result.found().bounds)
     if (why_not.empty()) counts.counts[{Category::feature, bound}] = 1;
-  if (!result.has_judged_a_cluster()) return;
+  if (!result.has_evaluated_a_cluster()) return;
 
   counts.passed = result.fails() ? 0 : 1;
   counts.clean = result.bugs.empty() ? 1 : 0;

@@ -16,7 +16,7 @@
 #include "checks/beliefs.hpp"
 #include "checks/bounds.hpp"
 #include "checks/finding_kinds.hpp"
-#include "checks/judging/signature.hpp"
+#include "checks/evaluation/signature.hpp"
 #include "checks/request_results.hpp"
 #include "checks/writes_under_faults.hpp"
 #include "faults/kinds.hpp"
@@ -222,7 +222,7 @@ std::optional<metrics::Outcome> FixedTests::run_fault_free(const Test& entry) {
     recorder_.leave_uncounted(entry.name);
     return outcome;
   }
-  const record::TestRecord test = judge(*confirmed);
+  const record::TestRecord test = evaluate(*confirmed);
   if (const std::string waste = waste_in(entry, outcome);
       !waste.empty() && !program_.server() && trial_.first_new() == nullptr)
     tester_.warn("many-messages", *confirmed, waste);
@@ -265,7 +265,7 @@ void FixedTests::take(const Test& test, runner::Runs run) {
     std::optional<Confirmation> confirmed =
         tester_.confirmer.confirm(test, TestResult(test, program_, std::move(run.outcome).value()));
     end(test.name, confirmed
-                       ? judge(*std::move(confirmed))
+                       ? evaluate(*std::move(confirmed))
                        : record::TestRecord{TestEnd::undecided, "not tested: its cluster could not run"});
   } else if (test.has_late_nodes() && runner::outcome_unless_refused(run) == nullptr) {
     end(test.name,
@@ -273,7 +273,7 @@ void FixedTests::take(const Test& test, runner::Runs run) {
   } else if (recorder_.has_new_failure()) {
     end(test.name, {TestEnd::untested, "not tested: its cluster could not run"});
   } else {
-    judge_refused(test, run.thrown);
+    evaluate_refused(test, run.thrown);
   }
 }
 
@@ -289,7 +289,7 @@ bool FixedTests::passes_if_listed(const Test& test) {
 }
 
 /// Two releases that run alone, but form no cluster together, fail. Every other refusal ends the trial.
-void FixedTests::judge_refused(const Test& test, const std::exception_ptr& thrown) {
+void FixedTests::evaluate_refused(const Test& test, const std::exception_ptr& thrown) {
   try {
     std::rethrow_exception(thrown);
   } catch (const CannotRun& error) {
@@ -310,7 +310,7 @@ void FixedTests::judge_refused(const Test& test, const std::exception_ptr& throw
   }
 }
 
-record::TestRecord FixedTests::judge(Confirmation run) {
+record::TestRecord FixedTests::evaluate(Confirmation run) {
   work_ += run.before_wait.found().work;
   if (run.test.name == kDeadNode) note_detection(run.before_wait);
   if (trial_.has_virtual_time && !run.result.fails() && needs_longer_fault(run, tester_))
@@ -326,7 +326,7 @@ record::TestRecord FixedTests::judge(Confirmation run) {
   note_coverage(entry, last, tester_.plan, recorder_);
   record::TestRecord test = {TestEnd::flawed};
   if (!last.fails()) {
-    test = judge_held(run);
+    test = evaluate_passed(run);
   } else if (run.end == Confirmation::End::still_mending) {
     test = {entry.only_warns() ? TestEnd::untested : TestEnd::undecided,
             fmt::format("not tested: after {} without faults, nodes were still catching up",
@@ -357,7 +357,7 @@ record::TestRecord FixedTests::judge(Confirmation run) {
 }
 
 /// A row whose fault has nothing to break is no pass, but it leaves the verdict alone.
-record::TestRecord FixedTests::judge_held(const Confirmation& run) {
+record::TestRecord FixedTests::evaluate_passed(const Confirmation& run) {
   const Test& test = run.test;
   const TestResult& result = run.result;
   const bool is_late = run.waited.has_value();
@@ -368,11 +368,11 @@ record::TestRecord FixedTests::judge_held(const Confirmation& run) {
            (faults.size() != 2 || faults::kind_named(fault.kind).known.effect != scenario::Effect::joins);
   });
   tester_.note_bugs(run);
-  if (!result.is_judged() || result.found().busy) {
+  if (!result.is_evaluated() || result.found().busy) {
     const bool decides =
         !test.only_warns() && (result.lacks_verdict() || (test.name != kMixed && !test.may_not_apply));
     return {decides ? TestEnd::undecided : TestEnd::untested,
-            "not tested: " + why_untested(result.judgement) + refusals_in(result)};
+            "not tested: " + why_untested(result.evaluation) + refusals_in(result)};
   }
   if (result.found().too_many_nodes_crashed)
     return {TestEnd::untested, "not tested: a known crash left no cluster to check"};

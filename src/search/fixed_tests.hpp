@@ -42,9 +42,9 @@ class FixedTests {
   void give_up(const Test& fault_free, const metrics::Outcome& outcome);
   void tell_time(Duration fault_free, std::uint64_t fault_free_size, const std::vector<Test>& tests);
   bool passes_if_listed(const Test& entry);
-  void judge_refused(const Test& entry, const std::exception_ptr& thrown);
-  record::TestRecord judge(Confirmation run);
-  record::TestRecord judge_held(const Confirmation& run);
+  void evaluate_refused(const Test& entry, const std::exception_ptr& thrown);
+  record::TestRecord evaluate(Confirmation run);
+  record::TestRecord evaluate_passed(const Confirmation& run);
   std::string how_it_held_late(const Confirmation& run) const;
 
   Tester& tester_;

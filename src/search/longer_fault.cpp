@@ -21,7 +21,7 @@ bool is_quiet(const TestResult& result) {
 /// later. The extra rows are long, and their faults may repeat: they cannot be aimed.
 bool misses(const Test& test, const TestResult& result) {
   const std::vector<metrics::FaultHits>& faults = result.outcome.faults;
-  return !test.is_extra && !test.test.steps.empty() && result.is_judged() &&
+  return !test.is_extra && !test.test.steps.empty() && result.is_evaluated() &&
          (result.outcome.messages.sent > 0 || (result.scenario.programs.server && test.test.nodes > 1)) &&
          std::ranges::none_of(faults, [](const metrics::FaultHits& fault) { return fault.hit > 0; });
 }
@@ -30,7 +30,7 @@ bool misses(const Test& test, const TestResult& result) {
 /// A quick restart among writes is meant to go unnoticed.
 bool is_too_short(const Test& test, const TestResult& result) {
   constexpr Duration kQuick = 10 * kSecond;
-  return !test.is_extra && test.test.steps.size() == 1 && test.test.steps[0].length() && result.is_judged() &&
+  return !test.is_extra && test.test.steps.size() == 1 && test.test.steps[0].length() && result.is_evaluated() &&
          (result.outcome.versions.empty() || test.test.steps[0].length() > kQuick) &&
          goes_unnoticed(test, result);
 }

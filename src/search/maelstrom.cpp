@@ -12,7 +12,7 @@
 #include "base/random.hpp"
 #include "base/units.hpp"
 #include "checks/finding_kinds.hpp"
-#include "checks/judging/judge.hpp"
+#include "checks/evaluation/evaluate.hpp"
 #include "scenario/written.hpp"
 #include "workload/kinds.hpp"
 

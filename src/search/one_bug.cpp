@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "checks/finding_kinds.hpp"
-#include "checks/judging/signature.hpp"
+#include "checks/evaluation/signature.hpp"
 
 namespace hearsay::search {
 namespace {

@@ -18,7 +18,7 @@ std::optional<std::string> trouble_in(const Test& test, const Tester& tester) {
   const TestResult& result = run->result;
   if (const auto bug = std::ranges::find_if(result.bugs, &verdict::Failure::is_new); bug != result.bugs.end())
     return failure_in_brief(*bug, result);
-  if (!result.has_judged_a_cluster()) return why_untested(result.judgement);
+  if (!result.has_evaluated_a_cluster()) return why_untested(result.evaluation);
   return {};
 }
 

@@ -94,7 +94,7 @@ std::string how_each_does_alone(runner::Runner& runner, const ProgramUnderTest& 
     // What the search has learned of the mixed cluster does not apply.
     const std::optional<Confirmation> run = Confirmer(runner, program, runner::nobody(), false).test(alone);
     if (run && run->result.fails()) return "fails";
-    return run && run->result.is_judged() ? "passes" : "has no verdict";
+    return run && run->result.is_evaluated() ? "passes" : "has no verdict";
   };
   const std::string before = does(program.from);
   const std::string after = does(program.command);

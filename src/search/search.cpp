@@ -156,7 +156,7 @@ std::optional<Confirmation> Search::result_of(const Turn& turn, runner::Runs run
     if (tester_.recorder.reproducer_of(warning) == nullptr)
       tester_.recorder.explain(warning, test, {.text = text});
     tester_.recorder.see(warning, text, false);
-    tester_.recorder.facts().unjudged = 1;
+    tester_.recorder.facts().unevaluated = 1;
   }
   if (!run.outcome) return {};
   std::optional<Confirmation> confirmed = tester_.confirmer.confirm(
@@ -210,7 +210,7 @@ void Search::note(const Confirmation& run) {
   const TestResult& result = run.result;
   record::RunCounts& counts = tester_.recorder.facts();
   const bool has_failed = tester_.note_bugs(run);
-  if (!has_failed && !result.fails() && result.has_judged_a_cluster()) {
+  if (!has_failed && !result.fails() && result.has_evaluated_a_cluster()) {
     counts.reach = reach_of(run);
     note_survival(run.result, tester_.recorder.facts());
     tester_.warn(run);
@@ -218,7 +218,7 @@ void Search::note(const Confirmation& run) {
     if (const std::string& why = result.found().description_error; !why.empty())
       tester_.recorder.leave_undecided(std::string(record::kGenerated),
                                        fmt::format("a run ({}) has no verdict: {}", in_short(test), why));
-    counts.unjudged = result.fails() || !test.may_not_apply || result.lacks_verdict() ||
+    counts.unevaluated = result.fails() || !test.may_not_apply || result.lacks_verdict() ||
                               result.found().too_many_nodes_crashed
                           ? 1
                           : 0;

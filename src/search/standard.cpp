@@ -206,8 +206,8 @@ class SuiteFitter {
     for (const verdict::Failure& bug : result.bugs) test.failures.push_back(bug.signature());
     if (!entry.if_idle.empty() && result.outcome.faults.front().eligible == 0)
       entry.why_not = "nodes sent each other " + entry.if_idle;
-    else if (!result.judgement.reasons.empty())
-      entry.why_not = result.judgement.reasons.front();
+    else if (!result.evaluation.reasons.empty())
+      entry.why_not = result.evaluation.reasons.front();
     if (!result.bugs.empty()) return;
     const bool ends_early = result.outcome.duration < entry.busy_until() + made->test.quiet();
     entry.test.quiet = (ends_early ? 4 : 1) * made->test.quiet();

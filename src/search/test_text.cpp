@@ -14,7 +14,7 @@
 #include "checks/beliefs.hpp"
 #include "checks/finding_kinds.hpp"
 #include "checks/gaps.hpp"
-#include "checks/judging/signature.hpp"
+#include "checks/evaluation/signature.hpp"
 #include "checks/kinds.hpp"
 #include "scenario/groups.hpp"
 
@@ -111,7 +111,7 @@ std::string refusals_in(const TestResult& result) {
 
 std::string what_held(const Test& test, const TestResult& result) {
   std::vector<std::string> parts;
-  if (!result.outcome.versions.empty() && (result.scenario.programs.durable || result.has_judged_versions()))
+  if (!result.outcome.versions.empty() && (result.scenario.programs.durable || result.has_evaluated_versions()))
     parts.push_back(of_versions(test, result.outcome));
   parts.push_back(of_late_median(test, result));
   for (const checks::MetricSpec* metric : checks::metric_specs())
@@ -152,7 +152,7 @@ std::string in_brief(const Test& test, const TestResult& result,
         stats && stats->sum > 0)
       parts.push_back(of_metric(*metric, test, found));
   if (goes_unnoticed(test, result)) parts.emplace_back("no node was marked dead");
-  if (!result.outcome.versions.empty() && (result.scenario.programs.durable || result.has_judged_versions()))
+  if (!result.outcome.versions.empty() && (result.scenario.programs.durable || result.has_evaluated_versions()))
     parts.push_back(of_versions(test, result.outcome));
   std::string text;
   for (const std::string& part : parts)
@@ -191,13 +191,13 @@ std::string failure_in_brief(const verdict::Failure& failure, const TestResult& 
   return title;
 }
 
-std::string why_untested(const verdict::ScenarioResult& judgement) {
-  for (const bool must_fail : {true, !judgement.reasons.empty()})
-    for (const verdict::ExpectationResult& judged : judgement.expectations)
-      if (judged.verdict == verdict::Verdict::inconclusive &&
-          (judged.severity == scenario::Severity::fail || !must_fail))
-        return judged.obstacle.empty() ? judged.why : judged.obstacle;
-  return judgement.reasons.empty() ? "" : judgement.reasons.front();
+std::string why_untested(const verdict::ScenarioResult& evaluation) {
+  for (const bool must_fail : {true, !evaluation.reasons.empty()})
+    for (const verdict::ExpectationResult& evaluated : evaluation.expectations)
+      if (evaluated.verdict == verdict::Verdict::inconclusive &&
+          (evaluated.severity == scenario::Severity::fail || !must_fail))
+        return evaluated.obstacle.empty() ? evaluated.why : evaluated.obstacle;
+  return evaluation.reasons.empty() ? "" : evaluation.reasons.front();
 }
 
 std::string waste_in(const Test& fault_free, const metrics::Outcome& outcome) {

@@ -37,7 +37,7 @@ std::string what_failed(const verdict::Failure& failure, const TestResult& resul
 /// Returns the same in a few words, without evidence and advice.
 std::string failure_in_brief(const verdict::Failure& failure, const TestResult& result);
 
-std::string why_untested(const verdict::ScenarioResult& judgement);
+std::string why_untested(const verdict::ScenarioResult& evaluation);
 
 /// A warning if a run without faults sent far more messages than its nodes need. Else empty.
 std::string waste_in(const Test& fault_free, const metrics::Outcome& outcome);

@@ -7,9 +7,9 @@
 
 #include "base/units.hpp"
 #include "checks/finding_kinds.hpp"
-#include "checks/judging/flood.hpp"
-#include "checks/judging/same_failure.hpp"
-#include "checks/judging/signature.hpp"
+#include "checks/evaluation/flood.hpp"
+#include "checks/evaluation/same_failure.hpp"
+#include "checks/evaluation/signature.hpp"
 #include "scenario/written.hpp"
 #include "search/coverage.hpp"
 #include "search/releases.hpp"

@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "base/shard.hpp"
-#include "checks/judging/fault_kinds.hpp"
+#include "checks/evaluation/fault_kinds.hpp"
 #include "runner/progress.hpp"
 #include "runner/runner.hpp"
 #include "search/suite/test.hpp"

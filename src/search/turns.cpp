@@ -11,8 +11,8 @@
 #include <utility>
 #include <vector>
 
-#include "checks/judging/judge.hpp"
-#include "checks/judging/verify.hpp"
+#include "checks/evaluation/evaluate.hpp"
+#include "checks/evaluation/verify.hpp"
 #include "search/examine.hpp"
 #include "search/fixed_tests.hpp"
 #include "search/search.hpp"
@@ -141,8 +141,8 @@ class Turns final : private runner::RunWatcher {
 
   static std::string first_failure(const scenario::Scenario& scenario, const runner::Runs& run) {
     if (!run.outcome || !run.outcome->programs) return "";
-    const checks::JudgedFindings judged = checks::judge(scenario, run.outcome->programs->findings);
-    return judged.has_new_failure() ? checks::without_blame(judged.failures().front()) : "";
+    const checks::EvaluatedFindings evaluated = checks::evaluate(scenario, run.outcome->programs->findings);
+    return evaluated.has_new_failure() ? checks::without_blame(evaluated.failures().front()) : "";
   }
 
   /// A failure must not vanish because the time has ended before its run or its confirmation.

@@ -83,9 +83,9 @@ struct Declared<metrics::Finding> {
 template <>
 struct Declared<metrics::ProgramResult> {
   using T = metrics::ProgramResult;
-  static constexpr std::tuple kFields = {store::detail("unjudged", &T::unjudged),
+  static constexpr std::tuple kFields = {store::detail("unjudged", &T::unevaluated),
                                          store::detail("inapplicable", &T::inapplicable),
-                                         store::detail("unjudged_steps", &T::unjudged_steps),
+                                         store::detail("unjudged_steps", &T::unevaluated_steps),
                                          store::detail("filter_error", &T::description_error),
                                          store::detail("healed", &T::healed),
                                          store::detail("has_fallen", &T::too_many_nodes_crashed),

@@ -4,7 +4,7 @@
 #include <map>
 #include <utility>
 
-#include "checks/judging/judge.hpp"
+#include "checks/evaluation/evaluate.hpp"
 #include "triage/failure_timeline.hpp"
 #include "triage/remedies.hpp"
 #include "triage/shrink.hpp"
@@ -132,7 +132,7 @@ FailureCause cause_of(runner::Runner& runner, const Scenario& scenario, const ve
     const metrics::Outcome* const outcome = runner::outcome_unless_refused(run);
     if (outcome == nullptr) return true;
     const bool fails =
-        verdict::judge(fewer[i], *outcome).expectations.front().verdict == verdict::Verdict::fail;
+        verdict::evaluate(fewer[i], *outcome).expectations.front().verdict == verdict::Verdict::fail;
     (fails ? cause.spares : cause.needs).push_back(left_out[i]);
     return true;
   };

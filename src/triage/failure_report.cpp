@@ -7,8 +7,8 @@
 #include <optional>
 #include <utility>
 
-#include "checks/judging/fault_kinds.hpp"
-#include "checks/judging/signature.hpp"
+#include "checks/evaluation/fault_kinds.hpp"
+#include "checks/evaluation/signature.hpp"
 #include "report/markdown.hpp"
 #include "scenario/written.hpp"
 #include "triage/bug_report.hpp"
@@ -56,10 +56,10 @@ bool is_not_reproduced(const scenario::Scenario& scenario, const metrics::Outcom
   return shrinking.has_failed && !verdict::failure_with(reproducer.signature, scenario, run);
 }
 
-std::string report_of_run(runner::Runner& runner, const report::Result& judged, const metrics::Outcome& run,
+std::string report_of_run(runner::Runner& runner, const report::Result& evaluated, const metrics::Outcome& run,
                           const record::Reproducer& reproducer, const ShrinkReport& shrinking,
                           const ReportContext& context) {
-  const scenario::Scenario& scenario = judged.scenario;
+  const scenario::Scenario& scenario = evaluated.scenario;
   if (is_not_reproduced(scenario, run, reproducer, shrinking))
     return fmt::format("# A failure that did not reproduce\n{}\n{}\n{}",
                        report::markdown_block(reproducer.text), kNotReproduced,
@@ -73,8 +73,8 @@ std::string report_of_run(runner::Runner& runner, const report::Result& judged, 
       shrinking.races};
   const report::Result result = {.scenario = scenario,
                                  .outcome = run,
-                                 .judgement = {},
-                                 .command = judged.command,
+                                 .evaluation = {},
+                                 .command = evaluated.command,
                                  .program = context.describe_programs(bug->finding.node)};
   return report_on(result, *bug, examined, context.release) +
          how_to_accept(bug->warns()                                                   ? ""

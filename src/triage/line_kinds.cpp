@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "checks/judging/signature.hpp"
+#include "checks/evaluation/signature.hpp"
 #include "history/json_log.hpp"
 
 namespace hearsay::triage {

@@ -9,8 +9,8 @@
 
 #include "base/text.hpp"
 #include "base/units.hpp"
-#include "checks/judging/same_failure.hpp"
-#include "checks/judging/signature.hpp"
+#include "checks/evaluation/same_failure.hpp"
+#include "checks/evaluation/signature.hpp"
 #include "harness/questions.hpp"
 #include "triage/shrink.hpp"
 
@@ -120,8 +120,8 @@ class MilderRuns {
     const auto fails = [&](const verdict::Failure& each) {
       return !each.warns() || each.signature() == signature;
     };
-    return !found.cut_short && found.unjudged_steps == 0 &&
-           !found.unjudged.contains(failure_.finding.metric) &&
+    return !found.cut_short && found.unevaluated_steps == 0 &&
+           !found.unevaluated.contains(failure_.finding.metric) &&
            std::ranges::none_of(found.findings, is_same) &&
            std::ranges::none_of(verdict::failures_of(scenario, outcome), fails);
   }

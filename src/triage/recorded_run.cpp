@@ -21,7 +21,7 @@ metrics::Outcome run_and_record(scenario::Scenario scenario, engine::Observer& o
 WorstRecording::Severity WorstRecording::severity_of(const scenario::Scenario& scenario,
                                                      const metrics::Outcome& run) {
   const verdict::Verdict verdict =
-      run.interrupted ? verdict::Verdict::pass : verdict::judge(scenario, run).verdict;
+      run.interrupted ? verdict::Verdict::pass : verdict::evaluate(scenario, run).verdict;
   if (verdict != verdict::Verdict::inconclusive)
     return verdict == verdict::Verdict::fail ? Severity::failure : Severity::pass;
   return lost_in(run).empty() ? Severity::inconclusive : Severity::undecided_loss;
@@ -48,7 +48,7 @@ RecordedRun WorstRecording::take() {
 
 std::uint64_t worst_seed(const report::Result& result) {
   const std::uint64_t first = result.scenario.seed;
-  if (result.judgement.verdict == verdict::Verdict::pass) return first;
+  if (result.evaluation.verdict == verdict::Verdict::pass) return first;
   const std::vector<scenario::Expectation>& expectations = result.scenario.expectations;
   for (std::size_t i = 0; i < expectations.size(); ++i) {
     if (expectations[i].severity == scenario::Severity::warn) continue;

@@ -32,7 +32,7 @@ void add_demands_of(const scenario::Scenario& description, const GuardedBug& bug
   for (const scenario::Expectation& each : description.expectations)
     if (const checks::MetricSpec* const metric = each.condition.spec;
         metric != nullptr && metric->zero == checks::MetricSpec::Zero::wished &&
-        std::ranges::contains(bug.judged, metric) &&
+        std::ranges::contains(bug.evaluated, metric) &&
         std::ranges::none_of(test.expectations,
                              [&](const auto& own) { return own.condition.spec == metric; }))
       test.expectations.push_back(each);
@@ -66,7 +66,7 @@ GuardedBug guarded_bug(const scenario::Scenario& failure, const metrics::Outcome
     bug.shown = bugs.front();
   if (bug.shown) bug.signature = bug.shown->signature();
   for (const checks::MetricSpec* metric : checks::metric_specs())
-    if (run.programs && run.programs->stats_of(metric->name)) bug.judged.push_back(metric);
+    if (run.programs && run.programs->stats_of(metric->name)) bug.evaluated.push_back(metric);
   bug.longest_fault = failure.programs.server ? kMinute : kSecond;
   for (const testgen::TestStep& step : testgen::TestCase::of(original != nullptr ? *original : failure).steps)
     bug.longest_fault = std::max(bug.longest_fault, step.length().value_or(0));

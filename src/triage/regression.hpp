@@ -21,7 +21,7 @@ struct GuardedBug {
   std::string signature = {};  ///< It is empty if it is not known.
   std::optional<verdict::Failure> shown =
       {};  ///< It is empty if the run of the failure no longer shows the bug.
-  std::vector<const scenario::MetricSpec*> judged = {};  ///< That run has judged these metrics.
+  std::vector<const scenario::MetricSpec*> evaluated = {};  ///< That run has judged these metrics.
   Duration longest_fault = 0;  ///< The longest fault of the run that found the bug, before it was shrunk.
 };
 

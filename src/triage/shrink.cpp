@@ -9,9 +9,9 @@
 
 #include "base/errors.hpp"
 #include "base/formatting.hpp"
-#include "checks/judging/fault_kinds.hpp"
-#include "checks/judging/same_failure.hpp"
-#include "checks/judging/signature.hpp"
+#include "checks/evaluation/fault_kinds.hpp"
+#include "checks/evaluation/same_failure.hpp"
+#include "checks/evaluation/signature.hpp"
 #include "harness/questions.hpp"
 #include "runner/load.hpp"
 #include "runner/progress.hpp"
@@ -144,7 +144,7 @@ class Runs final : public testgen::Oracle, private runner::RunWatcher {
                                 format_count(scenarios[i].faults.size(), "step")));
       const metrics::Outcome* const outcome = runner::outcome_unless_refused(run);  // it may need real time
       std::uint64_t work = kWorkOfStart * scenarios[i].cluster.nodes;
-      if (outcome != nullptr) results[indices[i]] = judge(scenarios[i], *outcome);
+      if (outcome != nullptr) results[indices[i]] = evaluate(scenarios[i], *outcome);
       if (outcome != nullptr && outcome->programs) {
         const std::vector<verdict::Failure> bugs = verdict::bugs_of(scenarios[i], *outcome);
         note_others(tests[indices[i]], bugs, limits_.wanted, results[indices[i]] == Result::fails);
@@ -192,7 +192,7 @@ class Runs final : public testgen::Oracle, private runner::RunWatcher {
            same.finding.kind.name != target_.finding.kind.name;
   }
 
-  Result judge(const scenario::Scenario& scenario, const metrics::Outcome& outcome) {
+  Result evaluate(const scenario::Scenario& scenario, const metrics::Outcome& outcome) {
     if (const std::optional<verdict::Failure> same = same_in(scenario, outcome)) {
       if (has_another_cause(*same)) return Result::unknown;
       target_ = *same;
@@ -203,15 +203,15 @@ class Runs final : public testgen::Oracle, private runner::RunWatcher {
 
   /// Whether a run has judged the expectation of the target, and shows neither that bug nor a new one.
   bool passes_in(const scenario::Scenario& scenario, const metrics::Outcome& outcome) const {
-    const verdict::ScenarioResult judgement = verdict::judge(scenario, outcome);
+    const verdict::ScenarioResult evaluation = verdict::evaluate(scenario, outcome);
     const std::vector<verdict::Failure> bugs =
-        verdict::bugs_among(verdict::failures_in(judgement, scenario, outcome), scenario, outcome);
-    const auto own = std::ranges::find(judgement.expectations, target_.expectation.that,
+        verdict::bugs_among(verdict::failures_in(evaluation, scenario, outcome), scenario, outcome);
+    const auto own = std::ranges::find(evaluation.expectations, target_.expectation.that,
                                        &verdict::ExpectationResult::that);
-    const bool is_judged = own != judgement.expectations.end() &&
+    const bool is_evaluated = own != evaluation.expectations.end() &&
                            own->verdict != verdict::Verdict::inconclusive &&
-                           (!outcome.programs || outcome.programs->unjudged_steps == 0);
-    return is_judged && std::ranges::none_of(bugs, &verdict::Failure::is_new) && !same_in(scenario, outcome);
+                           (!outcome.programs || outcome.programs->unevaluated_steps == 0);
+    return is_evaluated && std::ranges::none_of(bugs, &verdict::Failure::is_new) && !same_in(scenario, outcome);
   }
 
   runner::Runner& runner_;

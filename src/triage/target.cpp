@@ -3,8 +3,8 @@
 #include <ranges>
 
 #include "base/units.hpp"
-#include "checks/judging/fault_kinds.hpp"
-#include "checks/judging/judge.hpp"
+#include "checks/evaluation/fault_kinds.hpp"
+#include "checks/evaluation/evaluate.hpp"
 #include "checks/kinds.hpp"
 
 namespace hearsay::triage {
@@ -34,8 +34,8 @@ void add_as_per_run_bounds(Expectation expectation, std::vector<Expectation>& al
 
 std::optional<verdict::Failure> target_of(const scenario::Scenario& scenario, const metrics::Outcome& outcome,
                                           const std::string& signature) {
-  const verdict::ScenarioResult judgement = verdict::judge(scenario, outcome);
-  const std::vector<verdict::Failure> failures = verdict::failures_in(judgement, scenario, outcome);
+  const verdict::ScenarioResult evaluation = verdict::evaluate(scenario, outcome);
+  const std::vector<verdict::Failure> failures = verdict::failures_in(evaluation, scenario, outcome);
   const std::vector<verdict::Failure> bugs = verdict::bugs_among(failures, scenario, outcome);
   for (const verdict::Failure& bug : bugs)
     if (checks::is_signature(signature, bug.signature())) return bug;
@@ -47,8 +47,8 @@ std::optional<verdict::Failure> target_of(const scenario::Scenario& scenario, co
       candidates.push_back(scenario::expectation_of_none(*checks::metric_named(finding.metric)));
   else
     candidates.push_back(scenario::expectation_that("lost == 0"));
-  for (auto [expectation, judged] : std::views::zip(scenario.expectations, judgement.expectations))
-    if (expectation.condition.is_rate() && judged.verdict != verdict::Verdict::pass)
+  for (auto [expectation, evaluated] : std::views::zip(scenario.expectations, evaluation.expectations))
+    if (expectation.condition.is_rate() && evaluated.verdict != verdict::Verdict::pass)
       add_as_per_run_bounds(expectation, candidates);
 
   scenario::Scenario single = scenario;

@@ -17,7 +17,7 @@ std::string in_time(const RateGoal& goal) {
                         : " within " + format_duration(goal.within);
 }
 
-Verdict judge(const CommitRate& rate, const RateGoal& goal, double wrong_fail) {
+Verdict evaluate(const CommitRate& rate, const RateGoal& goal, double wrong_fail) {
   const bool at_least = goal.at_least;
   if (goal.is_measured && rate.versions() > 0)
     return goal.looks_high(rate) == at_least ? Verdict::pass : Verdict::fail;
@@ -76,16 +76,16 @@ RateEvidence demand(const Condition& condition, const metrics::Outcome& outcome)
   return {rate, CommitRate(at_worst(outcome), goal.within), CommitRate(at_best(outcome), goal.within), goal};
 }
 
-Verdict judge(const RateEvidence& demand, double wrong_fail) {
-  const Verdict at_worst = judge(demand.at_worst, demand.goal, wrong_fail);
-  const Verdict at_best = judge(demand.at_best, demand.goal, wrong_fail);
+Verdict evaluate(const RateEvidence& demand, double wrong_fail) {
+  const Verdict at_worst = evaluate(demand.at_worst, demand.goal, wrong_fail);
+  const Verdict at_best = evaluate(demand.at_best, demand.goal, wrong_fail);
   return at_worst == at_best ? at_worst : Verdict::inconclusive;
 }
 
 std::uint64_t runs_to_decide(const RateEvidence& demand, double wrong_fail, std::uint32_t runs) {
   constexpr std::uint64_t kMax = 1'000'000;
   const auto decided = [&](std::uint64_t factor) {
-    return judge(demand.rate.times(factor), demand.goal, wrong_fail) != Verdict::inconclusive;
+    return evaluate(demand.rate.times(factor), demand.goal, wrong_fail) != Verdict::inconclusive;
   };
   std::uint64_t enough = 1;
   while (enough * runs <= kMax && !decided(enough)) enough *= 2;
@@ -121,7 +121,7 @@ std::string explain(const RateEvidence& demand, double wrong_fail, const scenari
   if (lost > 0) seen += fmt::format("; {} reached no node", lost);
   if (verdict != Verdict::inconclusive) return seen;
   const bool is_in_doubt =
-      judge(demand.at_worst, demand.goal, wrong_fail) != judge(demand.at_best, demand.goal, wrong_fail);
+      evaluate(demand.at_worst, demand.goal, wrong_fail) != evaluate(demand.at_best, demand.goal, wrong_fail);
   if (is_in_doubt) return seen + "; " + why_unsure(scenario, outcome);
   return fmt::format("{}; {}. To judge the measured value, add --set run.bounds=measured", seen,
                      how_to_decide(demand, wrong_fail, outcome));

@@ -46,7 +46,7 @@ RateEvidence demand(const Condition& condition, const metrics::Outcome& outcome)
 
 /// A good rate fails with probability at most `wrong_fail`, a bad one passes with probability at most
 /// kWrongPass. Inconclusive if the doubts decide it.
-Verdict judge(const RateEvidence& demand, double wrong_fail);
+Verdict evaluate(const RateEvidence& demand, double wrong_fail);
 
 /// How many runs in all would decide it, if further runs are like these `runs`. 0: no number would.
 std::uint64_t runs_to_decide(const RateEvidence& demand, double wrong_fail, std::uint32_t runs);

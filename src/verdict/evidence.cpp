@@ -49,18 +49,18 @@ std::string cause(const FaultHits& fault, const scenario::Fault& rule, Duration 
 }  // namespace
 
 void add_faults_without_hit(const scenario::Scenario& scenario, const metrics::Outcome& outcome,
-                            ScenarioResult& judgement) {
+                            ScenarioResult& evaluation) {
   HEARSAY_CHECK(scenario.faults.size() == outcome.faults.size(), "an outcome has evidence of every fault");
   for (auto [fault, rule] : std::views::zip(outcome.faults, scenario.faults)) {
     if (fault.off || rule.is_optional || fault.hit > 0) continue;
-    judgement.missed_faults[judgement.reasons.size()] = fault.name;
-    judgement.reasons.push_back(fmt::format("fault {} never hit: {}", quote(fault.name),
+    evaluation.missed_faults[evaluation.reasons.size()] = fault.name;
+    evaluation.reasons.push_back(fmt::format("fault {} never hit: {}", quote(fault.name),
                                             cause(fault, rule, scenario.publish.time_of(1))));
   }
   if (std::optional<std::string> why =
           outcome.programs ? checks::why_no_write_met(*outcome.programs, scenario) : std::nullopt;
-      why && judgement.missed_faults.empty())
-    judgement.reasons.push_back(std::move(*why));
+      why && evaluation.missed_faults.empty())
+    evaluation.reasons.push_back(std::move(*why));
 }
 
 std::vector<std::string> faults_off_their_chance(const metrics::Outcome& outcome) {

@@ -13,7 +13,7 @@ namespace hearsay::verdict {
 
 /// Adds a reason for each fault that never hit, unless it is off or optional.
 void add_faults_without_hit(const scenario::Scenario& scenario, const metrics::Outcome& outcome,
-                            ScenarioResult& judgement);
+                            ScenarioResult& evaluation);
 
 /// One sentence for each fault with independent draws whose number of hits cannot be chance: it has a
 /// probability below 10^-9. Only a bug explains that.

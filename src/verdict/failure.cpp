@@ -9,10 +9,10 @@
 #include <tuple>
 
 #include "checks/finding_kinds.hpp"
-#include "checks/judging/fault_kinds.hpp"
-#include "checks/judging/judge.hpp"
-#include "checks/judging/same_failure.hpp"
-#include "checks/judging/signature.hpp"
+#include "checks/evaluation/fault_kinds.hpp"
+#include "checks/evaluation/evaluate.hpp"
+#include "checks/evaluation/same_failure.hpp"
+#include "checks/evaluation/signature.hpp"
 #include "verdict/during.hpp"
 
 namespace hearsay::verdict {
@@ -82,13 +82,13 @@ std::string Failure::text() const {
   return is_mistake() ? finding.text : fmt::format("{} fails: {}", expectation.that, why);
 }
 
-std::vector<Failure> failures_in(const ScenarioResult& judgement, const scenario::Scenario& scenario,
+std::vector<Failure> failures_in(const ScenarioResult& evaluation, const scenario::Scenario& scenario,
                                  const metrics::Outcome& outcome) {
   std::vector<Failure> all;
-  for (auto [expectation, judged] : std::views::zip(scenario.expectations, judgement.expectations))
-    if (judged.verdict == Verdict::fail)
+  for (auto [expectation, evaluated] : std::views::zip(scenario.expectations, evaluation.expectations))
+    if (evaluated.verdict == Verdict::fail)
       all.push_back({expectation, outcome.programs ? expectation.condition.spec : nullptr,
-                     is_about_loss(expectation.condition), judged.why,
+                     is_about_loss(expectation.condition), evaluated.why,
                      finding_for(expectation, scenario, outcome)});
   std::ranges::stable_sort(all, {}, [](const Failure& each) {
     return std::tuple(each.warns(), each.spec == nullptr ? 0 : -each.spec->gravity, !each.is_loss);
@@ -99,8 +99,8 @@ std::vector<Failure> failures_in(const ScenarioResult& judgement, const scenario
 /// A bound on lost versions adds nothing to a finding that tells of one.
 std::vector<Failure> bugs_among(const std::vector<Failure>& failures, const scenario::Scenario& scenario,
                                 const metrics::Outcome& outcome) {
-  const checks::JudgedFindings judged_findings = checks::judge(scenario, outcome);
-  const bool has_loss = std::ranges::any_of(judged_findings.all, [](const checks::JudgedFinding& each) {
+  const checks::EvaluatedFindings evaluated_findings = checks::evaluate(scenario, outcome);
+  const bool has_loss = std::ranges::any_of(evaluated_findings.all, [](const checks::EvaluatedFinding& each) {
     return each.spec->is_loss && each.status <= checks::FindingStatus::follows;
   });
   std::vector<Failure> bugs;
@@ -108,15 +108,15 @@ std::vector<Failure> bugs_among(const std::vector<Failure>& failures, const scen
   for (Failure failure : failures) {
     if (failure.warns() || (failure.spec == nullptr && failure.is_loss && has_loss)) continue;
     bool has_findings = false;
-    for (const checks::JudgedFinding& judged_finding : judged_findings.all) {
-      if (judged_finding.spec != failure.spec || judged_finding.status > checks::FindingStatus::follows)
+    for (const checks::EvaluatedFinding& evaluated_finding : evaluated_findings.all) {
+      if (evaluated_finding.spec != failure.spec || evaluated_finding.status > checks::FindingStatus::follows)
         continue;
       has_findings = true;
-      if (judged_finding.status == checks::FindingStatus::follows ||
-          !signatures.insert(checks::signature_of(judged_finding.finding)).second)
+      if (evaluated_finding.status == checks::FindingStatus::follows ||
+          !signatures.insert(checks::signature_of(evaluated_finding.finding)).second)
         continue;
-      failure.finding = judged_finding.finding;
-      failure.entry = judged_finding.entry;
+      failure.finding = evaluated_finding.finding;
+      failure.entry = evaluated_finding.entry;
       bugs.push_back(failure);
     }
     if (has_findings || !signatures.insert(failure.signature()).second) continue;
@@ -132,7 +132,7 @@ std::vector<Failure> bugs_of(const scenario::Scenario& scenario, const metrics::
 }
 
 std::vector<Failure> failures_of(const scenario::Scenario& scenario, const metrics::Outcome& outcome) {
-  return failures_in(judge(scenario, outcome), scenario, outcome);
+  return failures_in(evaluate(scenario, outcome), scenario, outcome);
 }
 
 std::optional<Failure> failure_with(const std::string& signature, const scenario::Scenario& scenario,

@@ -35,7 +35,7 @@ struct Failure {
   /// Whether the finding is a mistake by itself, and not only a metric beyond a bound.
   bool is_mistake() const;
 
-  /// Names the bug: see checks/judging/signature.hpp. A metric beyond its bound has the expectation as its
+  /// Names the bug: see checks/evaluation/signature.hpp. A metric beyond its bound has the expectation as its
   /// name.
   std::string signature() const;
 
@@ -44,7 +44,7 @@ struct Failure {
 };
 
 /// The failures in a judgement, the gravest first. Those that only warn come last.
-std::vector<Failure> failures_in(const ScenarioResult& judgement, const scenario::Scenario& scenario,
+std::vector<Failure> failures_in(const ScenarioResult& evaluation, const scenario::Scenario& scenario,
                                  const metrics::Outcome& outcome);
 
 /// The bugs that these failures show, once for each signature. New ones come first, and the gravest of them

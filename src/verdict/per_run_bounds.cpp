@@ -17,8 +17,8 @@
 #include "checks/finding_kinds.hpp"
 #include "checks/gaps.hpp"
 #include "checks/invariants.hpp"
-#include "checks/judging/same_failure.hpp"
-#include "checks/judging/signature.hpp"
+#include "checks/evaluation/same_failure.hpp"
+#include "checks/evaluation/signature.hpp"
 #include "checks/kinds.hpp"
 #include "verdict/doubt.hpp"
 #include "verdict/during.hpp"
@@ -67,7 +67,7 @@ bool may_turn(const Condition& condition, double observed) {
 std::string why_no_metric(const checks::MetricSpec& metric, const Outcome& outcome) {
   if (!outcome.programs) return "only programs in [nodes] have this metric";
   const std::optional<metrics::MetricStats> stats = outcome.programs->stats_of(metric.name);
-  if (const auto why = outcome.programs->unjudged.find(metric.name); why != outcome.programs->unjudged.end())
+  if (const auto why = outcome.programs->unevaluated.find(metric.name); why != outcome.programs->unevaluated.end())
     return why->second;
   if (stats)
     return fmt::format("{}{}", outcome.runs > 1 ? "in some runs, " : "",
@@ -95,7 +95,7 @@ std::string why_unobserved(const Condition& condition, const Outcome& outcome) {
 }
 
 /// The verdict on one run. If there is doubt, the true metric lies between `value.min` and `value.max`.
-Verdict judge(const Condition& condition, const RunValue& value) {
+Verdict evaluate(const Condition& condition, const RunValue& value) {
   if (std::isnan(value.min) || std::isnan(value.max)) return Verdict::inconclusive;
   const bool min = condition.holds(value.min);
   const bool max = condition.holds(value.max);
@@ -128,7 +128,7 @@ bool is_worse(const Condition& condition, double value, double than) {
 Worst worst_of(const Condition& condition, std::span<const RunValue> runs) {
   Worst worst;
   for (std::size_t run = 0; run < runs.size(); ++run) {
-    const Verdict verdict = judge(condition, runs[run]);
+    const Verdict verdict = evaluate(condition, runs[run]);
     const bool as_bad = verdict == worst.verdict;
     const bool is_less = as_bad && !is_worse(condition, runs[run].seen, worst.value.seen);
     if (run == 0 || (verdict <= worst.verdict && !is_less)) worst = {verdict, run, runs[run]};
@@ -313,7 +313,7 @@ std::optional<std::vector<std::uint64_t>> runs_that_hold(const Scenario& scenari
   std::vector<std::uint64_t> held;
   for (const RunValue& value : by_run(scenario, expectation, outcome))
     held.push_back(
-        judge(condition, value) >= min || (is_optional(scenario, expectation) && std::isnan(value.seen)) ? 1
+        evaluate(condition, value) >= min || (is_optional(scenario, expectation) && std::isnan(value.seen)) ? 1
                                                                                                          : 0);
   return held;
 }
@@ -346,53 +346,53 @@ std::string nothing_during(const std::string& phase) {
   return fmt::format("no version was published during {}", quote(phase));
 }
 
-void judge_per_run_bound(const Scenario& scenario, std::size_t expectation, const Outcome& outcome,
-                         ExpectationResult& judged) {
+void evaluate_per_run_bound(const Scenario& scenario, std::size_t expectation, const Outcome& outcome,
+                         ExpectationResult& evaluated) {
   const Condition& condition = scenario.expectations[expectation].condition;
   const std::vector<RunValue> runs = by_run(scenario, expectation, outcome);
   const Worst worst = worst_of(condition, runs);
   const double value = worst.value.seen;
   if (std::isnan(value)) {
-    judged.obstacle = judged.during.empty()
+    evaluated.obstacle = evaluated.during.empty()
                           ? why_unobserved(condition, outcome)
-                          : nothing_during(judged.during) +
+                          : nothing_during(evaluated.during) +
                                 (runs.size() > 1 ? fmt::format(" in seed {}", outcome.seed + worst.run) : "");
-    judged.why = (condition.spec != nullptr && outcome.programs ? "not checked: " : "") + judged.obstacle;
-    judged.is_unseen = std::ranges::all_of(runs, [](const RunValue& each) { return std::isnan(each.seen); });
-    if (is_optional(scenario, expectation)) judged.verdict = Verdict::pass;
-    judged.is_waived = judged.verdict == Verdict::pass;
+    evaluated.why = (condition.spec != nullptr && outcome.programs ? "not checked: " : "") + evaluated.obstacle;
+    evaluated.is_unseen = std::ranges::all_of(runs, [](const RunValue& each) { return std::isnan(each.seen); });
+    if (is_optional(scenario, expectation)) evaluated.verdict = Verdict::pass;
+    evaluated.is_waived = evaluated.verdict == Verdict::pass;
     return;
   }
-  judged.verdict = worst.verdict;
+  evaluated.verdict = worst.verdict;
   if (condition.spec != nullptr && outcome.programs && value == 0 && worst.verdict == Verdict::pass)
     if (std::optional<std::string> why = why_zero_says_nothing(*condition.spec, *outcome.programs)) {
-      judged.why = std::move(*why);
-      judged.is_waived = true;
+      evaluated.why = std::move(*why);
+      evaluated.is_waived = true;
       return;
     }
-  judged.observed = shown(condition, value);
-  judged.is_infinite = !judged.observed;
-  judged.why = condition.metric == MetricId::converged ? apart(outcome, worst.run, value)
+  evaluated.observed = shown(condition, value);
+  evaluated.is_infinite = !evaluated.observed;
+  evaluated.why = condition.metric == MetricId::converged ? apart(outcome, worst.run, value)
                                                        : seen(condition, worst, outcome);
   if (worst.verdict == Verdict::fail)
-    judged.why = with_story(condition, value, judged.why, story_of(condition, outcome, worst.run));
+    evaluated.why = with_story(condition, value, evaluated.why, story_of(condition, outcome, worst.run));
   std::vector<std::string> which;
   if (outcome.runs > 1 && knows_each_run(outcome))
     which.push_back(fmt::format("seed {}", outcome.seed + worst.run));
   const auto failed =
-      std::ranges::count(runs, Verdict::fail, [&](const RunValue& each) { return judge(condition, each); });
+      std::ranges::count(runs, Verdict::fail, [&](const RunValue& each) { return evaluate(condition, each); });
   if (runs.size() > 1)
     which.push_back(failed > 0 ? fmt::format("the worst; {} of {} runs failed", failed, runs.size())
                                : fmt::format("the worst of {} runs", runs.size()));
-  if (!which.empty()) judged.why += fmt::format(" ({})", fmt::join(which, ", "));
-  if (worst.verdict == Verdict::inconclusive) judged.why += "; " + why_unsure(scenario, outcome);
-  if (condition.metric == MetricId::lost && judged.verdict == Verdict::pass)
-    judged.why += other_lost_versions(condition, outcome, judged.during);
+  if (!which.empty()) evaluated.why += fmt::format(" ({})", fmt::join(which, ", "));
+  if (worst.verdict == Verdict::inconclusive) evaluated.why += "; " + why_unsure(scenario, outcome);
+  if (condition.metric == MetricId::lost && evaluated.verdict == Verdict::pass)
+    evaluated.why += other_lost_versions(condition, outcome, evaluated.during);
   if (worst.verdict != Verdict::fail || !outcome.interrupted || !may_turn(condition, value)) return;
   // Only the last run was interrupted.
   if (worst_of(condition, std::span(runs).first(runs.size() - 1)).verdict == Verdict::fail) return;
-  judged.verdict = Verdict::inconclusive;
-  judged.why += " so far";
+  evaluated.verdict = Verdict::inconclusive;
+  evaluated.why += " so far";
 }
 
 }  // namespace hearsay::verdict

@@ -22,8 +22,8 @@ std::string nothing_during(const std::string& phase);
 std::optional<std::size_t> worst_run(const scenario::Scenario& scenario, std::size_t expectation,
                                      const metrics::Outcome& outcome);
 
-/// Judges an expectation that is not on a rate, and fills in `judged`.
-void judge_per_run_bound(const scenario::Scenario& scenario, std::size_t expectation,
-                         const metrics::Outcome& outcome, ExpectationResult& judged);
+/// Judges an expectation that is not on a rate, and fills in `evaluated`.
+void evaluate_per_run_bound(const scenario::Scenario& scenario, std::size_t expectation,
+                         const metrics::Outcome& outcome, ExpectationResult& evaluated);
 
 }  // namespace hearsay::verdict

@@ -5,16 +5,16 @@
 #include <algorithm>
 #include <vector>
 
-#include "checks/judging/judge.hpp"
+#include "checks/evaluation/evaluate.hpp"
 #include "scenario/stretch.hpp"
 
 namespace hearsay::verdict {
 
 bool accept_known_failures(const scenario::Scenario& scenario, const metrics::Outcome& outcome,
-                           ScenarioResult& judgement) {
+                           ScenarioResult& evaluation) {
   if (!outcome.programs) return false;
-  const checks::JudgedFindings judged_findings = checks::judge(scenario, outcome);
-  if (judged_findings.has_new_failure()) return false;
+  const checks::EvaluatedFindings evaluated_findings = checks::evaluate(scenario, outcome);
+  if (evaluated_findings.has_new_failure()) return false;
   std::vector<std::vector<metrics::Finding>> by_run(outcome.runs);
   for (const metrics::Finding& finding : outcome.programs->findings)
     by_run.at(finding.run).push_back(finding);
@@ -22,7 +22,7 @@ bool accept_known_failures(const scenario::Scenario& scenario, const metrics::Ou
   std::uint32_t long_runs = 0;
   std::uint32_t whole_long_runs = 0;
   for (std::uint32_t run = 0; run < outcome.runs; ++run) {
-    const checks::JudgedFindings own = checks::judge(scenario, by_run[run]);
+    const checks::EvaluatedFindings own = checks::evaluate(scenario, by_run[run]);
     fallen += own.fell_at ? 1 : 0;
     if (!scenario::is_fully_stretched(scenario.run, outcome.seed + run)) continue;
     ++long_runs;
@@ -31,22 +31,22 @@ bool accept_known_failures(const scenario::Scenario& scenario, const metrics::Ou
 
   for (std::size_t i = 0; i < scenario.expectations.size(); ++i) {
     const scenario::Expectation& expectation = scenario.expectations[i];
-    ExpectationResult& judged = judgement.expectations[i];
-    const auto is_accepted = [&](const checks::JudgedFinding& each) {
+    ExpectationResult& evaluated = evaluation.expectations[i];
+    const auto is_accepted = [&](const checks::EvaluatedFinding& each) {
       return each.spec == expectation.condition.spec && each.status <= checks::FindingStatus::follows;
     };
-    if (judged.verdict == Verdict::fail && (std::ranges::any_of(judged_findings.all, is_accepted) ||
+    if (evaluated.verdict == Verdict::fail && (std::ranges::any_of(evaluated_findings.all, is_accepted) ||
                                             scenario.search.known.contains(expectation.that))) {
-      judged.severity = scenario::Severity::warn;
-      judged.why.insert(0, "accepted by [[known]]: ");
-    } else if (judged.verdict == Verdict::inconclusive && fallen > 0) {
-      judged.severity = scenario::Severity::warn;
+      evaluated.severity = scenario::Severity::warn;
+      evaluated.why.insert(0, "accepted by [[known]]: ");
+    } else if (evaluated.verdict == Verdict::inconclusive && fallen > 0) {
+      evaluated.severity = scenario::Severity::warn;
     } else if (expectation.condition.metric == MetricId::signature && fallen > 0) {
-      judged.why += fmt::format("; a known failure has ended {} of the runs, and may hide it there", fallen);
+      evaluated.why += fmt::format("; a known failure has ended {} of the runs, and may hide it there", fallen);
     }
   }
   if (fallen < outcome.runs && (long_runs == 0 || whole_long_runs > 0)) return true;
-  judgement.reasons.push_back(
+  evaluation.reasons.push_back(
       fmt::format("a known failure has ended every run{}, so it may hide the bug of this test",
                   fallen < outcome.runs ? " with long faults" : ""));
   return false;

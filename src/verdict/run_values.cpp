@@ -2,7 +2,7 @@
 
 #include <limits>
 
-#include "checks/judging/same_failure.hpp"
+#include "checks/evaluation/same_failure.hpp"
 #include "checks/kinds.hpp"
 
 namespace hearsay::verdict {

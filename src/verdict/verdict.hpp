@@ -62,7 +62,7 @@ struct ScenarioResult {
 
   /// A sentence for each written expectation that may fail the result, and that no run has judged. A
   /// comparison passes an undecided expectation, but not these.
-  std::vector<std::string> unjudged = {};
+  std::vector<std::string> unevaluated = {};
 };
 
 /// The probability that a command fails although all rates are good.
@@ -89,7 +89,7 @@ struct ShownInterval {
 
 /// If a bound on a rate has passed, this is the interval that proves it. Otherwise it is a two-sided one.
 ShownInterval interval_of_commit_rate(const scenario::Scenario& scenario, const metrics::Outcome& outcome,
-                                      const ScenarioResult& judgement);
+                                      const ScenarioResult& evaluation);
 
 /// What one run shows for each expectation that is not on a rate. Call it for each run before runs are
 /// merged.
@@ -104,7 +104,7 @@ std::optional<std::vector<std::uint64_t>> runs_that_hold(const scenario::Scenari
 
 /// Judges `outcome` by the expectations of `scenario` and its faults' evidence. `rates`: how many rates the
 /// command judges in all.
-ScenarioResult judge(const scenario::Scenario& scenario, const metrics::Outcome& outcome,
+ScenarioResult evaluate(const scenario::Scenario& scenario, const metrics::Outcome& outcome,
                      std::size_t rates = 1);
 
 }  // namespace hearsay::verdict

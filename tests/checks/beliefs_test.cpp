@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "checks/finding_kinds.hpp"
-#include "checks/judging/judge.hpp"
+#include "checks/evaluation/evaluate.hpp"
 #include "checks/kinds.hpp"
 #include "tests/checks/written.hpp"
 
@@ -251,7 +251,7 @@ TEST_F(BeliefsOfThree, WhatARestartedNodeDoesNotTellIsUnknown) {
   beliefs_.look(11 * kSecond);
   believes(2, 0, true, 14);
   EXPECT_EQ(figure(kMerge).count, 0U) << "node 2 has not shown that it sees node 1";
-  EXPECT_TRUE(found_.unjudged.contains(kMerge));
+  EXPECT_TRUE(found_.unevaluated.contains(kMerge));
   EXPECT_EQ(found_.count_of(kMistaken), 0U);
   believes(2, 1, false, 15);
   figure(kMistaken);

@@ -1,4 +1,4 @@
-#include "checks/judging/deadlock.hpp"
+#include "checks/evaluation/deadlock.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "checks/judging/signature.hpp"
+#include "checks/evaluation/signature.hpp"
 #include "tests/checks/written.hpp"
 
 namespace hearsay::checks {
@@ -70,7 +70,7 @@ std::vector<std::string> with_blocked_node(NodeId lacking, FindingStatus standin
   metrics::ProgramResult found = run.end();
   name_deadlocks(scenario, {silent_with(threads)}, found);
   std::vector<std::string> signatures;
-  for (const JudgedFinding& ruling : judge(scenario, found.findings).all)
+  for (const EvaluatedFinding& ruling : evaluate(scenario, found.findings).all)
     if (ruling.status == standing) signatures.push_back(signature_of(ruling.finding));
   return signatures;
 }

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "checks/judging/signature.hpp"
+#include "checks/evaluation/signature.hpp"
 #include "tests/checks/written.hpp"
 
 namespace hearsay::checks {
@@ -65,7 +65,7 @@ void exit_with(Written& run, NodeId node, int status) {
 std::vector<std::string> signatures(const scenario::Scenario& scenario, const metrics::ProgramResult& found,
                                     FindingStatus standing = FindingStatus::fails) {
   std::vector<std::string> all;
-  for (const JudgedFinding& ruling : judge(scenario, found.findings).all)
+  for (const EvaluatedFinding& ruling : evaluate(scenario, found.findings).all)
     if (ruling.status == standing) all.push_back(signature_of(ruling.finding));
   return all;
 }

@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "checks/judging/judge.hpp"
-#include "checks/judging/signature.hpp"
+#include "checks/evaluation/evaluate.hpp"
+#include "checks/evaluation/signature.hpp"
 #include "tests/checks/written.hpp"
 
 namespace hearsay::checks {
@@ -26,7 +26,7 @@ class DistinctBugs : public ::testing::Test {
     Written run(scenario_);
     for (const Bug& bug : bugs) bug(run);
     std::vector<std::string> all;
-    for (const JudgedFinding& ruling : judge(scenario_, run.end().findings).all)
+    for (const EvaluatedFinding& ruling : evaluate(scenario_, run.end().findings).all)
       if (ruling.status == FindingStatus::fails) all.push_back(signature_of(ruling.finding));
     return all;
   }

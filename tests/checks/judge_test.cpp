@@ -1,4 +1,4 @@
-#include "checks/judging/judge.hpp"
+#include "checks/evaluation/evaluate.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -12,8 +12,8 @@
 #include <tuple>
 #include <vector>
 
-#include "checks/judging/signature.hpp"
-#include "checks/judging/verify.hpp"
+#include "checks/evaluation/signature.hpp"
+#include "checks/evaluation/verify.hpp"
 #include "tests/checks/written.hpp"
 
 namespace hearsay::checks {
@@ -85,7 +85,7 @@ using Ruled = std::tuple<std::string, NodeId, FindingStatus, std::set<FaultId>>;
 std::vector<Ruled> ruled(const scenario::Scenario& scenario, const std::vector<Finding>& findings,
                          std::string_view without = "") {
   std::vector<Ruled> all;
-  for (const JudgedFinding& each : judge(scenario, findings).all)
+  for (const EvaluatedFinding& each : evaluate(scenario, findings).all)
     if (const std::string signature = signature_of(each.finding);
         without.empty() || !signature.starts_with(without))
       all.emplace_back(signature, each.finding.node, each.status, each.finding.blamed);
@@ -95,7 +95,7 @@ std::vector<Ruled> ruled(const scenario::Scenario& scenario, const std::vector<F
 std::vector<FindingStatus> standings(const scenario::Scenario& scenario,
                                      const metrics::ProgramResult& found) {
   std::vector<FindingStatus> all;
-  for (const JudgedFinding& each : judge(scenario, found.findings).all) all.push_back(each.status);
+  for (const EvaluatedFinding& each : evaluate(scenario, found.findings).all) all.push_back(each.status);
   return all;
 }
 
@@ -117,7 +117,7 @@ RC_GTEST_PROP(Judge, AFindingThatIsAllowedOrWarnsChangesNoOtherFigure, ()) {
   const metrics::ProgramResult with = troubles.run(scenario, {0, 1, 2});
   const metrics::ProgramResult without = troubles.run(scenario);
   RC_ASSERT(ruled(scenario, with.findings, "forbidden") == ruled(scenario, without.findings, "forbidden"));
-  RC_ASSERT(judge(scenario, with.findings).has_new_failure() ==
+  RC_ASSERT(evaluate(scenario, with.findings).has_new_failure() ==
             !(troubles.crashers.empty() && troubles.lackers.empty()));
   for (const MetricSpec* figure : metric_specs())
     RC_ASSERT(figure->name == kForbidden || with.stats_of(figure->name) == without.stats_of(figure->name));
@@ -222,14 +222,14 @@ TEST(Judge, ABoundCountsNodesButARunKeepsEachLine) {
 TEST(Judge, AKnownFindingHidesNoOther) {
   scenario::Scenario scenario = five_servers();
   const metrics::ProgramResult found = Troubles{.loggers = {1}}.run(scenario, {2});
-  const JudgedFindings before = judge(scenario, found.findings);
+  const EvaluatedFindings before = evaluate(scenario, found.findings);
   ASSERT_EQ(before.failures().size(), 2U);
   scenario.search.known[signature_of(before.failures()[0])] = "reported";
-  const JudgedFindings after = judge(scenario, found.findings);
-  EXPECT_EQ(std::ranges::count(after.all, FindingStatus::known, &JudgedFinding::status), 1);
+  const EvaluatedFindings after = evaluate(scenario, found.findings);
+  EXPECT_EQ(std::ranges::count(after.all, FindingStatus::known, &EvaluatedFinding::status), 1);
   EXPECT_TRUE(after.has_new_failure());
   scenario.search.known[signature_of(before.failures()[1])] = "reported";
-  EXPECT_EQ(judge(scenario, found.findings).gravest(), FindingStatus::known);
+  EXPECT_EQ(evaluate(scenario, found.findings).gravest(), FindingStatus::known);
 }
 
 TEST(Judge, ACrashExplainsOnlyWhatItsNodeTookWithIt) {
@@ -245,10 +245,10 @@ TEST(Judge, ACrashExplainsOnlyWhatItsNodeTookWithIt) {
 
 TEST(Judge, AClusterCannotGoOnWithoutAMajority) {
   const scenario::Scenario scenario = five_servers();
-  EXPECT_EQ(judge(scenario, Troubles{.crashers = {1, 2}}.run(scenario).findings).fell_at, std::nullopt);
-  EXPECT_EQ(judge(scenario, Troubles{.crashers = {1, 2, 3}}.run(scenario).findings).fell_at, 9 * kSecond);
+  EXPECT_EQ(evaluate(scenario, Troubles{.crashers = {1, 2}}.run(scenario).findings).fell_at, std::nullopt);
+  EXPECT_EQ(evaluate(scenario, Troubles{.crashers = {1, 2, 3}}.run(scenario).findings).fell_at, 9 * kSecond);
   const scenario::Scenario allowing = five_servers({"crashes <= 3"});
-  EXPECT_EQ(judge(allowing, Troubles{.crashers = {1, 2, 3}}.run(allowing).findings).fell_at, std::nullopt);
+  EXPECT_EQ(evaluate(allowing, Troubles{.crashers = {1, 2, 3}}.run(allowing).findings).fell_at, std::nullopt);
 }
 
 TEST(Judge, TheReportOfACrashIsNoFailureOfItsOwn) {

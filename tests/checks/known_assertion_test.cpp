@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "checks/judging/judge.hpp"
-#include "checks/judging/signature.hpp"
+#include "checks/evaluation/evaluate.hpp"
+#include "checks/evaluation/signature.hpp"
 #include "tests/checks/written.hpp"
 
 namespace hearsay::checks {
@@ -32,7 +32,7 @@ TEST(KnownAssertion, HidesNoAbortInTheSameInstant) {
     }
     const metrics::ProgramResult found = run.end();
     std::vector<std::string> failures;
-    for (const JudgedFinding& ruling : judge(scenario, found.findings).all)
+    for (const EvaluatedFinding& ruling : evaluate(scenario, found.findings).all)
       if (ruling.status == FindingStatus::fails) failures.push_back(signature_of(ruling.finding));
     EXPECT_EQ(failures.size(), aborts ? 1U : 0U);
     EXPECT_THAT(failures, ::testing::Each(::testing::StartsWith("crash")));

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "checks/judging/signature.hpp"
+#include "checks/evaluation/signature.hpp"
 #include "tests/checks/written.hpp"
 
 namespace hearsay::checks {

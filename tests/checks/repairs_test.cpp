@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "checks/judging/judge.hpp"
-#include "checks/judging/signature.hpp"
+#include "checks/evaluation/evaluate.hpp"
+#include "checks/evaluation/signature.hpp"
 #include "checks/kinds.hpp"
 #include "tests/checks/written.hpp"
 
@@ -209,7 +209,7 @@ class Registry : public Repairs {
     run_.read(50 * kSecond, 2, at_owner);
     for (const NodeId node : {0U, 1U}) run_.read(50 * kSecond, node, at_peers);
     std::vector<std::string> all;
-    for (const metrics::Finding& each : judge(owned(), run_.end().findings).failures())
+    for (const metrics::Finding& each : evaluate(owned(), run_.end().findings).failures())
       all.push_back(stem_of(each));
     return all;
   }

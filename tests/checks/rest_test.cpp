@@ -8,7 +8,7 @@
 #include <functional>
 #include <vector>
 
-#include "checks/judging/flood.hpp"
+#include "checks/evaluation/flood.hpp"
 #include "tests/checks/written.hpp"
 
 namespace hearsay::checks {
@@ -124,7 +124,7 @@ TEST(Rest, ANodeWithAnEmptyDiskCountsOnceItHasRejoined) {
       run.add(Change{2 * kSecond, 2, what});
     const VersionIndex write = run.write(3 * kSecond, 0);
     if (rejoins) run.read(4 * kSecond, 2, {write});
-    EXPECT_EQ(run.end().unjudged.contains(kRestless), !rejoins);
+    EXPECT_EQ(run.end().unevaluated.contains(kRestless), !rejoins);
   }
 }
 

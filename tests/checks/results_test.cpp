@@ -144,7 +144,7 @@ TEST(Results, ARunThatIsBrokenOffJudgesNothingAndSaysWhy) {
     for (const Kind& kind : kinds())
       for (const MetricSpec& figure : kind.metrics) {
         EXPECT_FALSE(found.stats_of(figure.name)) << figure.name;
-        EXPECT_EQ(found.unjudged.contains(figure.name), applies(kind, scenario)) << figure.name;
+        EXPECT_EQ(found.unevaluated.contains(figure.name), applies(kind, scenario)) << figure.name;
       }
   }
 }
@@ -162,7 +162,7 @@ TEST(Results, ACheckWithNothingToLookAtIsNotJudged) {
   for (const char* figure :
        {"gone", "missing", "disagreements", "violations", "read_only", "leaks", "bloat", "stalled"}) {
     EXPECT_FALSE(found.stats_of(figure)) << figure;
-    EXPECT_TRUE(found.unjudged.contains(figure)) << figure;
+    EXPECT_TRUE(found.unevaluated.contains(figure)) << figure;
   }
 }
 

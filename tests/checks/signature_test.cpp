@@ -1,4 +1,4 @@
-#include "checks/judging/signature.hpp"
+#include "checks/evaluation/signature.hpp"
 
 #include <gtest/gtest.h>
 

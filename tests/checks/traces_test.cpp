@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "checks/crashes.hpp"
-#include "checks/judging/signature.hpp"
+#include "checks/evaluation/signature.hpp"
 #include "checks/traces/crash_report.hpp"
 #include "tests/checks/written.hpp"
 

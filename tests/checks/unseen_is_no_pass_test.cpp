@@ -37,7 +37,7 @@ TEST_F(UnseenIsNoPass, TheTrafficOfALoneSurvivorIsNotJudged) {
     if (is_alone) run.add(history::NodeChange{kSecond, 1, What::killed, 1, true});
     const metrics::ProgramResult found = run.end();
     EXPECT_EQ(found.stats_of(kRestless).has_value(), !is_alone);
-    EXPECT_EQ(found.unjudged.contains(kRestless), is_alone);
+    EXPECT_EQ(found.unevaluated.contains(kRestless), is_alone);
   }
 }
 

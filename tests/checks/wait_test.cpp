@@ -7,7 +7,7 @@
 
 #include <functional>
 
-#include "checks/judging/signature.hpp"
+#include "checks/evaluation/signature.hpp"
 #include "tests/checks/written.hpp"
 
 namespace hearsay::checks {

@@ -10,7 +10,7 @@
 
 #include "checks/checks.hpp"
 #include "checks/finding_kinds.hpp"
-#include "checks/judging/excusing.hpp"
+#include "checks/evaluation/excusing.hpp"
 
 namespace hearsay::checks {
 

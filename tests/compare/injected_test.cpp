@@ -32,7 +32,7 @@ scenario::Scenario six_nodes_with(const std::string& faults, const std::vector<s
 Result simulated(const scenario::Scenario& scenario, metrics::EventSink* events = nullptr) {
   runner::LocalRunner local(1);
   const metrics::Outcome outcome = runner::run_once(local, scenario, events);
-  return {scenario, outcome, verdict::judge(scenario, outcome)};
+  return {scenario, outcome, verdict::evaluate(scenario, outcome)};
 }
 
 TEST(Injected, EachFaultIsToldAsItWasUnderstood) {
@@ -110,7 +110,7 @@ TEST(Injected, AVersionNamesOnlyTheKillThatHasCostIt) {
 TEST(Injected, AWipeBetweenTwoVersionsGetsAdvice) {
   const Result result =
       simulated(six_nodes_with("{ kind = 'kill', nodes = 3, at = '2500ms', restart_after = '1ms' }"));
-  EXPECT_THAT(result.judgement.reasons,
+  EXPECT_THAT(result.evaluation.reasons,
               ::testing::ElementsAre(HasSubstr("the commit rate cannot show its effect")));
 }
 
@@ -118,8 +118,8 @@ TEST(Injected, ABoundOnLostVersionsThatHoldsSaysWhyOthersDoNotCount) {
   const Result result = simulated(six_nodes_with(
       "{ kind = 'delay', delay = '1ms', for = '3s' }, { kind = 'kill', nodes = 1, at = '8500ms' }",
       {"expect=[{ that = 'lost == 0', during = 'delay' }]"}));
-  EXPECT_EQ(result.judgement.verdict, verdict::Verdict::pass);
-  EXPECT_THAT(result.judgement.expectations.at(0).why, HasSubstr("2 versions were lost in all, but only"));
+  EXPECT_EQ(result.evaluation.verdict, verdict::Verdict::pass);
+  EXPECT_THAT(result.evaluation.expectations.at(0).why, HasSubstr("2 versions were lost in all, but only"));
 }
 
 struct SendCounter final : metrics::EventSink {

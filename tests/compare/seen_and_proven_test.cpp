@@ -45,7 +45,7 @@ read = { log = 'has (.+)' })",
       ScriptedRunner runner(script);
       const metrics::Outcome outcome = runner::run_merged(runner, scenario, runs).value();
       comparison.rows.push_back({.settings = {{"nodes.values.row", comparison.rows.empty() ? "a" : "b"}},
-                                 .result = {scenario, outcome, verdict::judge(scenario, outcome)},
+                                 .result = {scenario, outcome, verdict::evaluate(scenario, outcome)},
                                  .run = "hearsay run it.toml",
                                  .program = "keeper"});
     }

@@ -98,7 +98,7 @@ members = { log = 'up (.+)', gone = 'down (.+)' })",
                                   std::uint32_t runs) {
     ScriptedRunner runner(release);
     const metrics::Outcome outcome = runner::run_merged(runner, scenario, runs).value();
-    return {scenario, outcome, verdict::judge(scenario, outcome)};
+    return {scenario, outcome, verdict::evaluate(scenario, outcome)};
   }
 
   static report::ComparisonResult compared(const Release& first, const Release& second) {
@@ -176,7 +176,7 @@ TEST_F(ServerReleases, AnExpectationThatNoRunHasJudgedPassesNoComparison) {
   EXPECT_EQ(checked({}, {}, {unseen}).verdict, Verdict::inconclusive);
   for (const char* other : {"expect=[{ that = 'violations == 0', severity = 'warn' }]",
                             "expect=[{ that = 'commit_rate >= 99.9%' }]"})
-    EXPECT_THAT(result_of(described({other}), {}, 2).judgement.unjudged, ::testing::IsEmpty()) << other;
+    EXPECT_THAT(result_of(described({other}), {}, 2).evaluation.unevaluated, ::testing::IsEmpty()) << other;
 }
 
 TEST_F(ServerReleases, AComparisonShowsBytesDetectionAndFalseDeaths) {
@@ -193,7 +193,7 @@ TEST_F(ServerReleases, AComparisonShowsBytesDetectionAndFalseDeaths) {
 TEST_F(ServerReleases, ABoundOnMessagesOrBytesHoldsAtItsVeryNumber) {
   const auto verdict_of = [](const std::string& that) {
     return result_of(described({"expect=[{ that = '" + that + "' }]"}), {}, 1)
-        .judgement.expectations.at(0)
+        .evaluation.expectations.at(0)
         .verdict;
   };
   EXPECT_EQ(verdict_of("messages.bytes <= 4321"), Verdict::pass);

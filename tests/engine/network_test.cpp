@@ -28,7 +28,7 @@ MessageBatch judged(Network& network, Version version = 1) {
   std::vector<testing::Sender> senders;
   for (NodeId node = 0; node < kNodes; ++node) senders.push_back({.from = node});
   MessageBatch batch = testing::batch_of(senders, {.fanout = 4, .version = version});
-  network.judge(batch);
+  network.apply_faults(batch);
   return batch;
 }
 
@@ -100,7 +100,7 @@ MessageBatch to_the_first(Network& network, std::uint32_t fanout) {
   senders.push_back({.from = kInitiator});
   MessageBatch batch = testing::batch_of(senders, {.fanout = fanout});
   for (std::size_t i = 0; i < batch.size(); ++i) batch.to()[i] = batch.index(i);
-  network.judge(batch);
+  network.apply_faults(batch);
   return batch;
 }
 

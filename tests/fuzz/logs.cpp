@@ -4,7 +4,7 @@
 #include <cstdlib>
 #include <span>
 
-#include "checks/judging/signature.hpp"
+#include "checks/evaluation/signature.hpp"
 #include "checks/traces/detector_report.hpp"
 #include "discovery/drafting/member_lines.hpp"
 #include "scenario/pattern.hpp"

@@ -12,7 +12,7 @@
 
 #include "checks/checks.hpp"
 #include "checks/finding_kinds.hpp"
-#include "checks/judging/judge.hpp"
+#include "checks/evaluation/evaluate.hpp"
 #include "harness/maelstrom/client.hpp"
 #include "harness/maelstrom/hints.hpp"
 #include "harness/maelstrom/protocol.hpp"

@@ -42,7 +42,7 @@ struct Shown {
     engine::Observer nobody;
     Recorder recorder(nobody, scenario);
     outcome = sim::run(scenario, recorder);
-    const report::Result result = {scenario, outcome, verdict::judge(scenario, outcome, 1)};
+    const report::Result result = {scenario, outcome, verdict::evaluate(scenario, outcome, 1)};
     recording = Json::parse(recording_of(result, outcome, recorder, {}));
   }
 

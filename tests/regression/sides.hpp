@@ -16,7 +16,7 @@ using verdict::Verdict;
 /// Compares two sides of one scenario.
 inline std::vector<Change> changes(const Samples& before, const scenario::Scenario& scenario,
                                    const metrics::Outcome& now, double error) {
-  return compare(before, {scenario, now, verdict::judge(scenario, now)}, {error, rules_of(scenario)});
+  return compare(before, {scenario, now, verdict::evaluate(scenario, now)}, {error, rules_of(scenario)});
 }
 
 }  // namespace hearsay::regression

@@ -31,7 +31,7 @@ class MeanTraffic : public ::testing::Test {
     const scenario::Scenario scenario = expecting({});
     const metrics::Outcome outcome = runs_of(now);
     const std::vector<Change> all =
-        compare(samples_of(scenario, runs_of(before)), {scenario, outcome, verdict::judge(scenario, outcome)},
+        compare(samples_of(scenario, runs_of(before)), {scenario, outcome, verdict::evaluate(scenario, outcome)},
                 {.error = 1e-5});
     return *std::ranges::find(all, "packets", &Change::name);
   }

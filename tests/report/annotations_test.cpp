@@ -30,7 +30,7 @@ TEST(Annotations, PointAtWhatDidNotPass) {
 
 TEST(Annotations, AWarningIsOne) {
   Result result = lossy_at_line(30);
-  result.judgement.expectations[1].severity = scenario::Severity::warn;
+  result.evaluation.expectations[1].severity = scenario::Severity::warn;
   EXPECT_THAT(as_annotations(Results{.results = {result}}),
               HasSubstr("::warning file=a.toml,line=31,col=9,title=thirty percent loss::"
                         "commit_latency.max <= 8s (warn): fail: "));
@@ -40,9 +40,9 @@ TEST(Annotations, NoNameEndsACommandOrStartsAnother) {
   Result result = lossy_at_line(30);
   result.scenario.name = "a,b: c\n::error::d";
   result.scenario.expectations[1].where.file = "x,line=1:%0A.toml";
-  result.judgement.expectations = {result.judgement.expectations[1]};
-  result.judgement.expectations[0].why = "100%\r\n::stop-commands::x";
-  result.judgement.reasons.clear();
+  result.evaluation.expectations = {result.evaluation.expectations[1]};
+  result.evaluation.expectations[0].why = "100%\r\n::stop-commands::x";
+  result.evaluation.reasons.clear();
   result.scenario.expectations[0].where.file = "x,line=1:%0A.toml";
   EXPECT_EQ(as_annotations(Results{.results = {result}}),
             "::error file=x%2Cline=1%3A%250A.toml,line=30,col=9,title=a%2Cb%3A c%0A%3A%3Aerror%3A%3Ad::"
@@ -59,7 +59,7 @@ TEST(Annotations, OfABadScenarioHaveItsPlaces) {
 
 TEST(Annotations, WhatPassesOrWasLeftOutHasNone) {
   Result result = lossy();
-  result.judgement = {};
+  result.evaluation = {};
   EXPECT_THAT(as_annotations(Results{.results = {result}, .missing = {MissingResult{}}}), IsEmpty());
 }
 

@@ -26,7 +26,7 @@ using ::testing::Not;
 /// Of ten versions, the first ones commit after 1 ms, 2 ms and so on. The late ones arrive after 40 s.
 VariantResult row_of_ten(std::vector<Setting> settings, std::size_t in_time, std::size_t late = 0) {
   VariantResult row{.settings = std::move(settings), .result = lossy()};
-  row.result.judgement = {};
+  row.result.evaluation = {};
   row.result.scenario.publish.deadline = 30 * kSecond;
   std::vector<metrics::VersionRecord>& versions = row.result.outcome.versions;
   versions.assign(10, {.end = metrics::VersionEnd::lost, .required = 2, .holding = 1});

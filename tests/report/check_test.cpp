@@ -60,7 +60,7 @@ TEST(CheckText, HasWhatIsToldThenALineAChangeThenHowToSeeIt) {
 
 TEST(CheckText, AnUnchangedScenarioTakesOneLineAndHasNoRules) {
   CheckResults checks = {{{.result = lossy(), .against = "it.json", .verdict = verdict::Verdict::pass}}};
-  checks.all[0].result.judgement = {};
+  checks.all[0].result.evaluation = {};
   checks.all[0].changes = {{.name = "commit_rate", .before = 0.95, .now = 0.95}};
   EXPECT_EQ(on_terminal(checks, {}), "\n  ✓  thirty percent loss: no regression in 1 run\n\n");
   EXPECT_THAT(on_terminal(checks, {.has_details = true}),
@@ -70,7 +70,7 @@ TEST(CheckText, AnUnchangedScenarioTakesOneLineAndHasNoRules) {
 
 TEST(CheckText, APercentileOfMoreRunsIsShownOnlyIfItIsWorse) {
   CheckResults checks = {{{.result = lossy(), .against = "it.json", .verdict = verdict::Verdict::pass}}};
-  checks.all[0].result.judgement = {};
+  checks.all[0].result.evaluation = {};
   checks.all[0].changes = {{.name = "commit_latency.p99",
                             .kind = regression::Kind::latency,
                             .before = 3e6,
@@ -85,7 +85,7 @@ TEST(CheckText, APercentileOfMoreRunsIsShownOnlyIfItIsWorse) {
 
 TEST(CheckText, NamesCountsAndTheSlowestCommitInPlainWords) {
   CheckResults checks = {{{.result = lossy(), .against = "it.json", .verdict = verdict::Verdict::pass}}};
-  checks.all[0].result.judgement = {};
+  checks.all[0].result.evaluation = {};
   checks.all[0].changes = {
       {.name = "commit_latency.max", .kind = regression::Kind::latency, .before = 3e6, .now = 2e6},
       {.name = "missing", .kind = regression::Kind::count, .before = 2, .now = 1}};

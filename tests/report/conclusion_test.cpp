@@ -26,17 +26,17 @@ class PlantedNote : public ::testing::TestWithParam<Level> {
   static constexpr const char* kSecret = "made_up<4711>&";
 
   Result result() const {
-    Result one = {.scenario = {}, .outcome = {}, .judgement = {}};
+    Result one = {.scenario = {}, .outcome = {}, .evaluation = {}};
     one.scenario.name = one.scenario.file = "it";
     one.outcome.versions = {committed(1, kSecond)};
     one.command = std::string("run --password ") + kSecret;
     metrics::ProgramResult& programs = one.outcome.programs.emplace();
     switch (GetParam()) {
       case Level::failure:
-        one.judgement.expectations = {{"crashes == 0", 1, {}, verdict::Verdict::fail, text_}};
+        one.evaluation.expectations = {{"crashes == 0", 1, {}, verdict::Verdict::fail, text_}};
         break;
       case Level::inconclusive:
-        one.judgement.reasons = {text_};
+        one.evaluation.reasons = {text_};
         break;
       case Level::warning:
         programs.findings = {{.text = text_, .kind = {"slow", ""}, .log = {text_}}};
@@ -101,9 +101,9 @@ TEST_P(PlantedNote, OfARun) {
 }
 
 TEST_P(PlantedNote, OfACheck) {
-  CheckResult check = {.result = result(), .against = "baseline.json", .reasons = result().judgement.reasons};
+  CheckResult check = {.result = result(), .against = "baseline.json", .reasons = result().evaluation.reasons};
   if (GetParam() == Level::failure) {
-    check.result.judgement = {};
+    check.result.evaluation = {};
     check.changes = {{.name = "planted",
                       .kind = regression::Kind::signature,
                       .now = 1,

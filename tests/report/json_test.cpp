@@ -146,8 +146,8 @@ TEST(JsonReport, Expectations) {
   EXPECT_EQ(expectations[1].contains("low"), false);
   EXPECT_EQ(expectations[2]["verdict"], "pass");
   Result result = lossy();
-  result.judgement.expectations[1].during = "bad wifi";
-  result.judgement.expectations[1].severity = scenario::Severity::warn;
+  result.evaluation.expectations[1].during = "bad wifi";
+  result.evaluation.expectations[1].severity = scenario::Severity::warn;
   EXPECT_EQ(shown(result)["expectations"][1]["during"], "bad wifi");
   EXPECT_EQ(shown(result)["expectations"][1]["severity"], "warn");
 }

@@ -77,9 +77,9 @@ TEST(Junit, FailIsAFailureInconclusiveAnErrorAndPassNone) {
 
 TEST(Junit, AWarningIsNoFailureButIsTold) {
   Result result = lossy();
-  for (verdict::ExpectationResult& judged : result.judgement.expectations)
+  for (verdict::ExpectationResult& judged : result.evaluation.expectations)
     judged.severity = scenario::Severity::warn;
-  result.judgement.reasons.clear();
+  result.evaluation.reasons.clear();
   const Xml xml({.results = {result}});
   EXPECT_EQ(xml.suites().at(0).attribute("failures").as_int(), 0);
   EXPECT_EQ(xml.suites().at(0).attribute("errors").as_int(), 0);
@@ -89,7 +89,7 @@ TEST(Junit, AWarningIsNoFailureButIsTold) {
 
 TEST(Junit, ACheckThatDoesNotApplyIsSkipped) {
   Result result = lossy();
-  result.judgement.expectations.back().is_waived = true;
+  result.evaluation.expectations.back().is_waived = true;
   const Xml xml({.results = {result}});
   EXPECT_EQ(xml.suites().at(0).attribute("skipped").as_int(), 1);
   EXPECT_TRUE(xml.test("lost <= 1").child("skipped"));
@@ -107,7 +107,7 @@ TEST(Junit, SeedAndCommandAreProperties) {
 
 TEST(Junit, NoProblemIsInvisibleWithoutExpectations) {
   Result result = lossy();
-  result.judgement.expectations.clear();
+  result.evaluation.expectations.clear();
   const Xml xml({.results = {result}});
   EXPECT_THAT(text_of(xml.test("evidence").child("error")), HasSubstr("its window never opened"));
   EXPECT_EQ(xml.suites().at(0).attribute("errors").as_int(), 1);
@@ -115,7 +115,7 @@ TEST(Junit, NoProblemIsInvisibleWithoutExpectations) {
 
 TEST(Junit, ABugIsAnError) {
   Result result = lossy();
-  result.judgement.bugs = {"fault \"bad wifi\" hit too often"};
+  result.evaluation.bugs = {"fault \"bad wifi\" hit too often"};
   const Xml xml({.results = {result}});
   EXPECT_STREQ(xml.test("evidence").child("error").attribute("type").value(), "bug");
   EXPECT_THAT(text_of(xml.test("evidence").child("error")), HasSubstr("hit too often"));
@@ -123,7 +123,7 @@ TEST(Junit, ABugIsAnError) {
 
 TEST(Junit, ACleanResultWithoutExpectationsIsOneCaseThatPasses) {
   Result result = lossy();
-  result.judgement = {};
+  result.evaluation = {};
   const Xml xml({.results = {result}});
   EXPECT_EQ(xml.suites().at(0).attribute("tests").as_int(), 1);
   EXPECT_TRUE(xml.test("evidence").first_child().empty());
@@ -150,7 +150,7 @@ TEST(Junit, TimeIsThatOfRealRuns) {
 
 TEST(Junit, SuitesAndCasesOfOneNameAreToldApart) {
   Result result = lossy();
-  result.judgement.expectations.push_back(result.judgement.expectations.front());
+  result.evaluation.expectations.push_back(result.evaluation.expectations.front());
   Result third = lossy();
   third.scenario.name = "thirty percent loss (2)";
   const Xml xml({.results = {result, lossy(), third}});
@@ -165,8 +165,8 @@ TEST(Junit, HostileNamesComeBackAsTheyWere) {
   result.scenario.name = hostile;
   result.scenario.file = hostile;
   result.command = hostile;
-  result.judgement.expectations[0].that = hostile;
-  result.judgement.expectations[0].why = hostile + "\nsecond line";
+  result.evaluation.expectations[0].that = hostile;
+  result.evaluation.expectations[0].why = hostile + "\nsecond line";
   const Xml xml({.results = {result}});
   EXPECT_EQ(xml.suites().at(0).attribute("name").value(), hostile);
   EXPECT_EQ(xml.property("command"), hostile);

@@ -54,8 +54,8 @@ hearsay run scenarios/loss-30.toml --world live --seed 7
 TEST(Markdown, HostileNamesBreakNothing) {
   Result result = lossy();
   result.scenario.name = "a|b `c`\n# d <img src=x> [e](f) $g$ \\ \x1b[31m";
-  result.judgement.expectations[0].that = "x | y";
-  result.judgement.expectations[0].why = "one\r\ntwo | three";
+  result.evaluation.expectations[0].that = "x | y";
+  result.evaluation.expectations[0].why = "one\r\ntwo | three";
   result.outcome.faults[0].name = "*|*";
   result.command = "hearsay run '```\n| a |'";
   const std::string text = as_markdown(Results{.results = {result}});

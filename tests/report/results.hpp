@@ -62,15 +62,15 @@ inline Result lossy() {
   };
   outcome.learned_digest = Digest{0x00000000000000ffULL, 0x0123456789abcdefULL};
   outcome.lag = metrics::DurationQuantiles{120, 1'500, 20'000};
-  result.judgement.verdict = verdict::Verdict::fail;
-  result.judgement.expectations = {
+  result.evaluation.verdict = verdict::Verdict::fail;
+  result.evaluation.expectations = {
       {"commit_rate >= 99%", 0.95, verdict::Interval{0.75, 0.998}, verdict::Verdict::inconclusive,
        "19 of 20 versions committed"},
       {"commit_latency.max <= 8s", std::nullopt, std::nullopt, verdict::Verdict::fail,
        "it is infinite, since a version was lost"},
       {"lost <= 1", 1, std::nullopt, verdict::Verdict::pass, "it is 1"},
   };
-  result.judgement.reasons = {"fault \"late\" never hit: its window never opened"};
+  result.evaluation.reasons = {"fault \"late\" never hit: its window never opened"};
   return result;
 }
 
@@ -85,7 +85,7 @@ inline Result unsettled() {
   result.outcome.versions.resize(1);
   result.outcome.versions[0].version = 1;
   result.outcome.trace_digest = Digest{1, 0};
-  result.judgement.verdict = verdict::Verdict::inconclusive;
+  result.evaluation.verdict = verdict::Verdict::inconclusive;
   return result;
 }
 

@@ -110,8 +110,8 @@ Result named(const std::string& name) {
   Result result = lossy();
   result.scenario.name = name;
   for (metrics::FaultHits& fault : result.outcome.faults) fault.name = name;
-  result.judgement.expectations[0].during = name;
-  result.judgement.reasons = {"fault \"" + name + "\" never hit: its window never opened"};
+  result.evaluation.expectations[0].during = name;
+  result.evaluation.reasons = {"fault \"" + name + "\" never hit: its window never opened"};
   return result;
 }
 

@@ -118,10 +118,10 @@ TEST(Text, SaysOfALiveRunWhichLostVersionsAFasterMachineMayHaveCommitted) {
 
 TEST(Text, SaysThatAScenarioWhichExpectsNothingPassesForThatReason) {
   Result result = unsettled();
-  result.judgement = {};
-  result.judgement.verdict = verdict::Verdict::pass;
+  result.evaluation = {};
+  result.evaluation.verdict = verdict::Verdict::pass;
   EXPECT_EQ(counts_in_words(result), "No expectations were checked in 1 run");
-  result.judgement.expectations.emplace_back().verdict = verdict::Verdict::pass;
+  result.evaluation.expectations.emplace_back().verdict = verdict::Verdict::pass;
   EXPECT_EQ(counts_in_words(result), "1 of 1 expectation passed in 1 run");
 }
 
@@ -136,8 +136,8 @@ TEST(Text, ShowsTenLostVersionsAndCountsTheRest) {
 
 TEST(Text, ShowsOfWhichPhaseAnExpectationIsAndThatItOnlyWarns) {
   Result result = lossy();
-  result.judgement.expectations[0].during = "bad wifi";
-  result.judgement.expectations[1].severity = scenario::Severity::warn;
+  result.evaluation.expectations[0].during = "bad wifi";
+  result.evaluation.expectations[1].severity = scenario::Severity::warn;
   const std::string text = to_text(result, {.width = 200});
   EXPECT_THAT(text, HasSubstr("  ?  commit_rate >= 99% during \"bad wifi\"  19 of 20"));
   EXPECT_THAT(text, HasSubstr("  !  commit_latency.max <= 8s (warn)       it is infinite"));
@@ -145,7 +145,7 @@ TEST(Text, ShowsOfWhichPhaseAnExpectationIsAndThatItOnlyWarns) {
 
 TEST(Text, CountsEachExpectationThatOnlyWarns) {
   Result result = lossy();
-  for (verdict::ExpectationResult& judged : result.judgement.expectations)
+  for (verdict::ExpectationResult& judged : result.evaluation.expectations)
     judged.severity = scenario::Severity::warn;
   EXPECT_EQ(counts_in_words(result), "1 of 3 expectations passed in 1 run; 2 warned");
 }
@@ -176,7 +176,7 @@ TEST(Text, CountsAcknowledgedWritesThatWereNotChecked) {
 
 TEST(Text, ABugIsShownAsOne) {
   Result result = lossy();
-  result.judgement.bugs = {"fault \"bad wifi\" hit too much"};
+  result.evaluation.bugs = {"fault \"bad wifi\" hit too much"};
   EXPECT_THAT(to_text(result, {.width = 200}),
               HasSubstr("  ✗  a bug in hearsay, please report it: fault \"bad wifi\" hit too much\n"));
 }

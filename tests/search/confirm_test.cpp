@@ -9,8 +9,8 @@
 #include <random>
 #include <set>
 
-#include "checks/judging/excusing.hpp"
-#include "checks/judging/signature.hpp"
+#include "checks/evaluation/excusing.hpp"
+#include "checks/evaluation/signature.hpp"
 #include "checks/wait.hpp"
 #include "harness/answers.hpp"
 #include "runner/load.hpp"
@@ -44,7 +44,7 @@ struct RepairingServer {
                                    .metric = "missing",
                                    .scope = {{metrics::Symptom::lack}}};
     checks::OpenProblems open;
-    if (excuses.empty()) open.failures = checks::judge(scenario, std::vector{lack}).all;
+    if (excuses.empty()) open.failures = checks::evaluate(scenario, std::vector{lack}).all;
     checks::RecoveryWait wait(scenario.plan.limits, scenario.clients.quiet.value(), kMinute);
     Duration waited = 0;
     while (waited < wait.quiet()) {
@@ -125,7 +125,7 @@ TEST_F(Confirming, PlainRunOfTheSavedScenarioGivesTheSameResult) {
       const scenario::Scenario saved = runner::load_text(toml_of(run.test, subject_), "saved", {});
       const metrics::Outcome plain = server(saved);
       EXPECT_EQ(signatures_in(plain), signatures_in(run.result.outcome)) << toml_of(run.test, subject_);
-      EXPECT_EQ(checks::judge(saved, plain).has_new_failure(), run.end == Confirmation::End::fails);
+      EXPECT_EQ(checks::evaluate(saved, plain).has_new_failure(), run.end == Confirmation::End::fails);
       seen.insert(signatures_in(plain));
     }
   }

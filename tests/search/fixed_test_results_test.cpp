@@ -135,7 +135,7 @@ TEST_F(FixedTestResults, ATestWhoseInvariantGetsNoAnswerIsUndecidedAndNoOtherIs)
   describe("invariants.whole = { run = 'look' }");
   const Searched searched = tried_with([](const scenario::Scenario& scenario, metrics::Outcome& outcome) {
     if (has(scenario, "kill"))
-      outcome.programs.value().cannot_judge("broken", "no answer");
+      outcome.programs.value().cannot_evaluate("broken", "no answer");
     else
       outcome.programs.value().measure("broken").add(0);
   });

@@ -36,12 +36,12 @@ metrics::Outcome any_outcome_of(const scenario::Scenario& scenario) {
     add_finding(outcome, one_among<const char*>({"", "crashes", "reports", "mistaken"}), any_finding());
   metrics::ProgramResult& programs = outcome.programs.value();
   programs.description_error = one_among<std::string>({"", "the filter failed"});
-  programs.unjudged_steps = one_among<std::size_t>({0, 2});
+  programs.unevaluated_steps = one_among<std::size_t>({0, 2});
   programs.bounds["the time"] = one_among<std::string>({"", "it never began"});
   programs.inapplicable[one_among<std::string>({"reports", "violations"})] = "nothing reports";
   if (*rc::gen::arbitrary<bool>()) {
     programs.stats.at(0).erase("mistaken");
-    programs.cannot_judge("mistaken", "no node answered");
+    programs.cannot_evaluate("mistaken", "no node answered");
   }
   return outcome;
 }
@@ -58,8 +58,8 @@ RC_GTEST_PROP(StoredRows, GiveTheSameConclusion, ()) {
     const metrics::Outcome outcome = any_outcome_of(scenario);
     store.keep(row, {outcome});
     const metrics::Outcome stored = store.load({&row, 1}).front().outcome;
-    measured.rows.push_back({.result = {scenario, outcome, verdict::judge(scenario, outcome)}});
-    loaded.rows.push_back({.result = {scenario, stored, verdict::judge(scenario, stored)}});
+    measured.rows.push_back({.result = {scenario, outcome, verdict::evaluate(scenario, outcome)}});
+    loaded.rows.push_back({.result = {scenario, stored, verdict::evaluate(scenario, stored)}});
   }
   compare::set_against(measured, 0);
   compare::set_against(loaded, 0);

@@ -149,12 +149,12 @@ TEST_F(TrueConclusions, ATestThatKeepsAWarningFailsUntilTheWarningIsGone) {
   };
   const Scenario warned =
       server_and("[[fault]]\nkind = 'partition'\nbetween = [0, '*']\nat = '1s'\nfor = '9s'");
-  ASSERT_EQ(verdict::judge(warned, with_islands(warned, true)).verdict, verdict::Verdict::pass);
+  ASSERT_EQ(verdict::evaluate(warned, with_islands(warned, true)).verdict, verdict::Verdict::pass);
 
   const triage::GuardedBug bug = triage::guarded_bug(warned, with_islands(warned, true), "islands", nullptr);
   const Scenario test = runner::load_text(triage::regression_test(warned, bug, nullptr, 1), "test.toml", {});
-  EXPECT_EQ(verdict::judge(test, with_islands(test, true)).verdict, verdict::Verdict::fail);
-  EXPECT_EQ(verdict::judge(test, with_islands(test, false)).verdict, verdict::Verdict::pass);
+  EXPECT_EQ(verdict::evaluate(test, with_islands(test, true)).verdict, verdict::Verdict::fail);
+  EXPECT_EQ(verdict::evaluate(test, with_islands(test, false)).verdict, verdict::Verdict::pass);
 }
 
 }  // namespace

@@ -9,8 +9,8 @@ namespace {
 
 Verdict as_measured(const std::string& that, std::uint64_t committed, std::uint64_t missing) {
   scenario::Scenario scenario = expecting({that});
-  scenario.run.judges_measured = true;
-  return judge(scenario, outcome_of(committed, missing)).verdict;
+  scenario.run.uses_measured_rate = true;
+  return evaluate(scenario, outcome_of(committed, missing)).verdict;
 }
 
 TEST(MeasuredBounds, HoldExactlyAsTheyAreWritten) {
@@ -27,7 +27,7 @@ TEST(MeasuredBounds, HoldExactlyAsTheyAreWritten) {
 
 ShownInterval shown_for(const std::vector<std::string>& bounds, const metrics::Outcome& outcome) {
   const scenario::Scenario scenario = expecting(bounds);
-  return interval_of_commit_rate(scenario, outcome, judge(scenario, outcome));
+  return interval_of_commit_rate(scenario, outcome, evaluate(scenario, outcome));
 }
 
 // If all of n versions commit, the lower limit is 0.05^(1/n) on one side, and 0.025^(1/n) on two sides.

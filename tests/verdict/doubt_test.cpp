@@ -20,15 +20,15 @@ TEST(Doubt, OpenVersionsMayStillBeLost) {
   Outcome outcome = outcome_of(299, 0);
   outcome.versions.emplace_back();
   outcome.interrupted = true;
-  const ScenarioResult judgement =
-      judge(expecting({"commit_rate >= 99%", "lost == 0", "commit_rate >= 90%"}), outcome);
+  const ScenarioResult evaluation =
+      evaluate(expecting({"commit_rate >= 99%", "lost == 0", "commit_rate >= 90%"}), outcome);
   EXPECT_EQ(
-      judgement.expectations[0].why,
+      evaluation.expectations[0].why,
       "299 of 299 versions committed: 100%; interrupted before the result was statistically significant");
-  EXPECT_EQ(judgement.expectations[1].why,
+  EXPECT_EQ(evaluation.expectations[1].why,
             "it is between 0 and 1; interrupted before the result was statistically significant");
-  EXPECT_EQ(judgement.expectations[2].verdict, Verdict::pass);
-  EXPECT_LT(judgement.expectations[0].interval->low, 0.985) << "as of 299 in 300";
+  EXPECT_EQ(evaluation.expectations[2].verdict, Verdict::pass);
+  EXPECT_LT(evaluation.expectations[0].interval->low, 0.985) << "as of 299 in 300";
 }
 
 /// In real time: on a machine that is never late, the last of these versions may have committed by 900 ms.
@@ -104,7 +104,7 @@ Outcome in_real_time() {
 ExpectationResult judge_split(const std::string& that, const Outcome& outcome) {
   scenario::Scenario scenario = with_fault({.name = "split", .kind = "partition"}).first;
   scenario.expectations = expecting({that}).expectations;
-  return judge(scenario, outcome).expectations.at(0);
+  return evaluate(scenario, outcome).expectations.at(0);
 }
 
 TEST(Doubt, MessagesThatALateMachineSentAfterTheWindowMayHaveBeenHit) {

@@ -43,7 +43,7 @@ metrics::Outcome thirty() {
 }
 
 ExpectationResult judged_during(const std::string& that) {
-  return judge(during_wifi(that), thirty()).expectations.at(0);
+  return evaluate(during_wifi(that), thirty()).expectations.at(0);
 }
 
 TEST(During, RatesAreOfTheVersionsPublishedInThePhase) {
@@ -81,12 +81,12 @@ TEST(During, APhaseThatNoVersionFellIntoDecidesNothing) {
   for (metrics::VersionRecord& version : outcome.versions) version.published = 20 * kSecond;
   for (const std::string that :
        {"commit_rate >= 1%", "lost == 0", "coverage >= 1%", "messages.per_version <= 1"}) {
-    const ExpectationResult judged = judge(during_wifi(that), outcome).expectations.at(0);
+    const ExpectationResult judged = evaluate(during_wifi(that), outcome).expectations.at(0);
     EXPECT_EQ(judged.verdict, Verdict::inconclusive) << that;
     EXPECT_EQ(judged.observed, std::nullopt) << that;
     EXPECT_EQ(judged.why, "no version was published during \"wifi\"");
   }
-  EXPECT_EQ(judge(during_wifi("messages.sent > 0"), outcome).expectations.at(0).verdict, Verdict::pass);
+  EXPECT_EQ(evaluate(during_wifi("messages.sent > 0"), outcome).expectations.at(0).verdict, Verdict::pass);
 }
 
 std::string refusal(const std::string& that) {

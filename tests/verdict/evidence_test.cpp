@@ -13,9 +13,9 @@ namespace {
 
 std::string reason(const metrics::FaultHits& evidence, Tick at = 0) {
   const auto [scenario, outcome] = with_fault(evidence, at);
-  const ScenarioResult judgement = judge(scenario, outcome);
-  EXPECT_EQ(judgement.verdict, judgement.reasons.empty() ? Verdict::pass : Verdict::inconclusive);
-  return judgement.reasons.empty() ? "none" : judgement.reasons[0];
+  const ScenarioResult evaluation = evaluate(scenario, outcome);
+  EXPECT_EQ(evaluation.verdict, evaluation.reasons.empty() ? Verdict::pass : Verdict::inconclusive);
+  return evaluation.reasons.empty() ? "none" : evaluation.reasons[0];
 }
 
 TEST(Judge, AFaultThatCouldHaveHitAndDidNotIsInconclusive) {
@@ -47,12 +47,12 @@ TEST(Judge, AnyRunShowsThatAFaultHit) {
   metrics::merge(
       outcome,
       with_fault({.name = "hiccup", .kind = "drop", .eligible = 12, .hit = 3, .opened = true}).second);
-  EXPECT_TRUE(judge(scenario, outcome).reasons.empty());
+  EXPECT_TRUE(evaluate(scenario, outcome).reasons.empty());
 }
 
 ScenarioResult judged(const metrics::FaultHits& evidence) {
   const auto [scenario, outcome] = with_fault(evidence);
-  return judge(scenario, outcome);
+  return evaluate(scenario, outcome);
 }
 
 metrics::FaultHits dropping(std::uint64_t eligible, std::uint64_t hit) {
@@ -68,11 +68,11 @@ metrics::FaultHits dropping(std::uint64_t eligible, std::uint64_t hit) {
 
 // 400 of 1,000 at 20 % are 15.8 standard deviations too many.
 TEST(Judge, AFaultFarOffItsChanceIsABug) {
-  const ScenarioResult judgement = judged(dropping(1'000, 400));
-  EXPECT_EQ(judgement.verdict, Verdict::inconclusive);
-  ASSERT_EQ(judgement.bugs.size(), 1U);
+  const ScenarioResult evaluation = judged(dropping(1'000, 400));
+  EXPECT_EQ(evaluation.verdict, Verdict::inconclusive);
+  ASSERT_EQ(evaluation.bugs.size(), 1U);
   EXPECT_EQ(
-      judgement.bugs[0],
+      evaluation.bugs[0],
       "fault \"wifi\" hit 400 of 1000 eligible messages (40%), but 200 were expected at its probability of "
       "20%; such a difference has a probability of 2.9e-47");
   EXPECT_EQ(judged(dropping(1'000, 80)).bugs.size(), 1U) << "too few are as odd as too many";
@@ -90,12 +90,12 @@ TEST(Judge, OnlyWhatIsRarerThanOneInTenToTheNinthIsABug) {
 // A single odd run is not a bug. All runs of a result are judged together, once.
 TEST(Judge, AMismatchIsJudgedOverAllRunsOfAResult) {
   auto [scenario, outcome] = with_fault(dropping(100, 40));
-  EXPECT_TRUE(judge(scenario, outcome).bugs.empty());
+  EXPECT_TRUE(evaluate(scenario, outcome).bugs.empty());
   for (int run = 1; run < 10; ++run) {
     auto next = with_fault(dropping(100, 40)).second;
     metrics::merge(outcome, std::move(next));
   }
-  EXPECT_EQ(judge(scenario, outcome).bugs.size(), 1U);
+  EXPECT_EQ(evaluate(scenario, outcome).bugs.size(), 1U);
 }
 
 TEST(Judge, FaultsWithoutIndependentDrawsAreHeldToNoChance) {
@@ -107,7 +107,7 @@ TEST(Judge, FaultsWithoutIndependentDrawsAreHeldToNoChance) {
 TEST(Judge, AFailureOutranksAFaultWithoutAHit) {
   auto [scenario, outcome] = with_fault({.name = "wifi", .kind = "drop"});
   scenario.expectations = expecting({"lost > 0"}).expectations;
-  EXPECT_EQ(judge(scenario, outcome).verdict, Verdict::fail);
+  EXPECT_EQ(evaluate(scenario, outcome).verdict, Verdict::fail);
 }
 
 }  // namespace

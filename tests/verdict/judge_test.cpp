@@ -12,16 +12,16 @@ using ::testing::ElementsAre;
 using ::testing::IsEmpty;
 
 TEST(Judge, WithoutExpectationsPasses) {
-  const ScenarioResult judgement = judge(expecting({}), outcome_of(0, 20));
-  EXPECT_EQ(judgement.verdict, Verdict::pass);
-  EXPECT_THAT(judgement.reasons, IsEmpty());
+  const ScenarioResult evaluation = evaluate(expecting({}), outcome_of(0, 20));
+  EXPECT_EQ(evaluation.verdict, Verdict::pass);
+  EXPECT_THAT(evaluation.reasons, IsEmpty());
 }
 
 TEST(Judge, TheWorstExpectationDecides) {
-  EXPECT_EQ(judge(expecting({"lost == 0", "lost <= 5"}), outcome_of(19, 1)).verdict, Verdict::fail);
-  EXPECT_EQ(judge(expecting({"lost <= 5", "commit_rate >= 99%"}), outcome_of(19, 1)).verdict,
+  EXPECT_EQ(evaluate(expecting({"lost == 0", "lost <= 5"}), outcome_of(19, 1)).verdict, Verdict::fail);
+  EXPECT_EQ(evaluate(expecting({"lost <= 5", "commit_rate >= 99%"}), outcome_of(19, 1)).verdict,
             Verdict::inconclusive);
-  EXPECT_EQ(judge(expecting({"lost <= 5", "commit_rate >= 50%"}), outcome_of(19, 1)).verdict, Verdict::pass);
+  EXPECT_EQ(evaluate(expecting({"lost <= 5", "commit_rate >= 50%"}), outcome_of(19, 1)).verdict, Verdict::pass);
 }
 
 Outcome serving(metrics::ServedValues served) {
@@ -94,9 +94,9 @@ TEST(Judge, Rates) {
 TEST(Judge, ManyRatesFailNoMoreOftenThanOne) {
   const Outcome outcome = outcome_of(17, 3);  // 1.0e-3 if 99 % commit
   const scenario::Scenario scenario = expecting({"commit_rate >= 99%"});
-  EXPECT_EQ(judge(scenario, outcome, 1).verdict, Verdict::inconclusive);
-  EXPECT_EQ(judge(scenario, outcome_of(16, 4), 10).verdict, Verdict::fail);
-  EXPECT_EQ(judge(scenario, outcome_of(16, 4), 100).verdict, Verdict::inconclusive);
+  EXPECT_EQ(evaluate(scenario, outcome, 1).verdict, Verdict::inconclusive);
+  EXPECT_EQ(evaluate(scenario, outcome_of(16, 4), 10).verdict, Verdict::fail);
+  EXPECT_EQ(evaluate(scenario, outcome_of(16, 4), 100).verdict, Verdict::inconclusive);
 }
 
 TEST(Judge, SaysWhatWasSeenAndHowMuchMoreItTakes) {
@@ -182,27 +182,27 @@ TEST(Judge, FaultsByTheirEvidence) {
   auto [scenario, outcome] = with_fault({.name = "bad wifi", .kind = "drop", .eligible = 100, .hit = 30});
   scenario.expectations =
       expecting({"fault.bad wifi.hit >= 31", "fault.bad wifi.eligible == 100"}).expectations;
-  const ScenarioResult judgement = judge(scenario, outcome);
-  EXPECT_EQ(judgement.expectations[0].verdict, Verdict::fail);
-  EXPECT_EQ(judgement.expectations[1].verdict, Verdict::pass);
+  const ScenarioResult evaluation = evaluate(scenario, outcome);
+  EXPECT_EQ(evaluation.expectations[0].verdict, Verdict::fail);
+  EXPECT_EQ(evaluation.expectations[1].verdict, Verdict::pass);
 }
 
 TEST(Judge, AnInterruptionIsInconclusiveAtBest) {
   Outcome outcome = outcome_of(299, 0);
   outcome.versions.emplace_back();
   outcome.interrupted = true;
-  const ScenarioResult judgement = judge(expecting({"lost == 0"}), outcome);
-  EXPECT_EQ(judgement.verdict, Verdict::inconclusive);
-  EXPECT_THAT(judgement.reasons,
+  const ScenarioResult evaluation = evaluate(expecting({"lost == 0"}), outcome);
+  EXPECT_EQ(evaluation.verdict, Verdict::inconclusive);
+  EXPECT_THAT(evaluation.reasons,
               ElementsAre("interrupted: 1 of 300 published versions could not be checked"));
-  EXPECT_EQ(judge(expecting({"lost < 0"}), outcome).verdict, Verdict::fail);
+  EXPECT_EQ(evaluate(expecting({"lost < 0"}), outcome).verdict, Verdict::fail);
 }
 
 TEST(Judge, ARunWithoutVersionsIsInconclusive) {
   for (const auto& texts : std::vector<std::vector<std::string>>{{}, {"messages.sent >= 0"}}) {
-    const ScenarioResult judgement = judge(expecting(texts), outcome_of(0, 0));
-    EXPECT_EQ(judgement.verdict, Verdict::inconclusive);
-    EXPECT_THAT(judgement.reasons, ElementsAre("nothing was checked: no version was published"));
+    const ScenarioResult evaluation = evaluate(expecting(texts), outcome_of(0, 0));
+    EXPECT_EQ(evaluation.verdict, Verdict::inconclusive);
+    EXPECT_THAT(evaluation.reasons, ElementsAre("nothing was checked: no version was published"));
   }
 }
 
@@ -211,14 +211,14 @@ TEST(Judge, AProgramThatAcknowledgedNothingDoesNotPassButMayFail) {
   outcome.programs = metrics::ProgramResult{.unanswered = 5};
   outcome.programs->measure("crashes").add(0);
   const scenario::Scenario scenario = expecting({"gone == 0", "missing == 0", "crashes == 0"});
-  const ScenarioResult judgement = judge(scenario, outcome);
-  EXPECT_EQ(judgement.verdict, Verdict::inconclusive);
-  EXPECT_THAT(judgement.reasons, ElementsAre("nothing was checked: no node acknowledged a write"));
-  EXPECT_EQ(judgement.expectations[0].verdict, Verdict::inconclusive);
-  EXPECT_EQ(judgement.expectations[1].why, "not checked: no node acknowledged a write");
+  const ScenarioResult evaluation = evaluate(scenario, outcome);
+  EXPECT_EQ(evaluation.verdict, Verdict::inconclusive);
+  EXPECT_THAT(evaluation.reasons, ElementsAre("nothing was checked: no node acknowledged a write"));
+  EXPECT_EQ(evaluation.expectations[0].verdict, Verdict::inconclusive);
+  EXPECT_EQ(evaluation.expectations[1].why, "not checked: no node acknowledged a write");
   outcome.programs->add("crashes", {});
   outcome.programs->measure("crashes").add(1);
-  EXPECT_EQ(judge(scenario, outcome).verdict, Verdict::fail);
+  EXPECT_EQ(evaluate(scenario, outcome).verdict, Verdict::fail);
 }
 
 TEST(Judge, WithNothingSettledNothingIsJudged) {
@@ -264,15 +264,15 @@ Outcome runs_that_lost(const std::vector<std::uint64_t>& lost, const scenario::S
 TEST(Judge, CountsAreThoseOfTheWorstRun) {
   const scenario::Scenario scenario =
       expecting({"lost <= 2", "messages.sent >= 1800", "lost == 0", "lost <= 1"});
-  const ScenarioResult judgement = judge(scenario, runs_that_lost({0, 2, 0, 1}, scenario));
-  EXPECT_EQ(judgement.expectations[0].verdict, Verdict::pass)
+  const ScenarioResult evaluation = evaluate(scenario, runs_that_lost({0, 2, 0, 1}, scenario));
+  EXPECT_EQ(evaluation.expectations[0].verdict, Verdict::pass)
       << "three are lost in all, but no more than two in a run";
-  EXPECT_EQ(judgement.expectations[0].why,
+  EXPECT_EQ(evaluation.expectations[0].why,
             "it is 2 (seed 8, the worst of 4 runs); 3 versions were lost in all, but the bound is for each "
             "run alone");
-  EXPECT_EQ(judgement.expectations[1].why, "it is 1800 (seed 8, the worst of 4 runs)");
-  EXPECT_EQ(judgement.expectations[2].verdict, Verdict::fail);
-  EXPECT_EQ(judgement.expectations[3].verdict, Verdict::fail);
+  EXPECT_EQ(evaluation.expectations[1].why, "it is 1800 (seed 8, the worst of 4 runs)");
+  EXPECT_EQ(evaluation.expectations[2].verdict, Verdict::fail);
+  EXPECT_EQ(evaluation.expectations[3].verdict, Verdict::fail);
 }
 
 TEST(Judge, EachRunCounts_OfBuiltInNodesAsOfAProgram) {
@@ -280,7 +280,7 @@ TEST(Judge, EachRunCounts_OfBuiltInNodesAsOfAProgram) {
   for (const bool is_program : {false, true}) {
     Outcome outcome = runs_that_lost({0, 3, 0}, scenario);
     if (is_program) outcome.programs.emplace();
-    const ExpectationResult judged = judge(scenario, outcome).expectations.at(0);
+    const ExpectationResult judged = evaluate(scenario, outcome).expectations.at(0);
     EXPECT_EQ(judged.verdict, Verdict::fail);
     EXPECT_EQ(judged.why, "it is 3 (seed 8, the worst; 1 of 3 runs failed)");
   }
@@ -321,11 +321,11 @@ TEST(Judge, AFailingFactOfAnInterruptedRunFailsOnlyIfNothingCouldTurnIt) {
            {"commit_latency.min <= 500ms", Verdict::inconclusive},
            {"commit_latency.min >= 2s", Verdict::fail},
        })
-    EXPECT_EQ(judge(expecting({that}), outcome).expectations[0].verdict, verdict) << that;
+    EXPECT_EQ(evaluate(expecting({that}), outcome).expectations[0].verdict, verdict) << that;
 }
 
 TEST(Judge, AnUnreadableExpectationIsAnInputError) {
-  EXPECT_THROW(judge(expecting({"lost"}), outcome_of(1, 0)), InputError);
+  EXPECT_THROW(evaluate(expecting({"lost"}), outcome_of(1, 0)), InputError);
 }
 
 RC_GTEST_PROP(Judge, OneMoreCommitNeverWorsensALowerBound, ()) {
@@ -374,7 +374,7 @@ TEST(Judge, TheLeastOfSeveralInterruptedTimesIsALowerBoundToo) {
   };
   Outcome outcome = interrupted_after(5 * kSecond);
   metrics::merge(outcome, interrupted_after(2 * kSecond));
-  EXPECT_THAT(judge(scenario, outcome).expectations.at(0).why, ::testing::StartsWith("it is more than 2s"));
+  EXPECT_THAT(evaluate(scenario, outcome).expectations.at(0).why, ::testing::StartsWith("it is more than 2s"));
 }
 
 }  // namespace

@@ -11,7 +11,7 @@ ExpectationResult judged_recovery(const metrics::Recovery& recovery,
                                   const std::string& that = "recovery <= 10s") {
   metrics::Outcome outcome = outcome_of(20, 0);
   outcome.recovery = recovery;
-  return judge(expecting({that}), outcome).expectations.at(0);
+  return evaluate(expecting({that}), outcome).expectations.at(0);
 }
 
 TEST(JudgeRecovery, IsAFactInMilliseconds) {
@@ -43,7 +43,7 @@ TEST(JudgeRecovery, OfAnInterruptedRunMayYetCome) {
   metrics::Outcome outcome = outcome_of(20, 0);
   outcome.interrupted = true;
   outcome.recovery = metrics::Recovery{.longest = kNever};
-  EXPECT_EQ(judge(expecting({"recovery <= 10s"}), outcome).expectations.at(0).verdict, Verdict::inconclusive);
+  EXPECT_EQ(evaluate(expecting({"recovery <= 10s"}), outcome).expectations.at(0).verdict, Verdict::inconclusive);
 }
 
 }  // namespace

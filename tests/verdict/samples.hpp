@@ -59,7 +59,7 @@ inline metrics::Outcome outcome_of(std::uint64_t committed, std::uint64_t missin
 }
 
 inline ExpectationResult judge_one(const std::string& that, const metrics::Outcome& outcome) {
-  return judge(expecting({that}), outcome).expectations.at(0);
+  return evaluate(expecting({that}), outcome).expectations.at(0);
 }
 
 /// A result with one fault, whose scenario and evidence agree.

@@ -125,7 +125,7 @@ std::vector<std::string> worse(const scenario::Scenario& before, const metrics::
   const regression::Samples figures = regression::samples_of(before, then);
   std::vector<std::string> all;
   for (const regression::Change& change :
-       regression::compare(figures, {now, today, verdict::judge(now, today)},
+       regression::compare(figures, {now, today, verdict::evaluate(now, today)},
                            {error / static_cast<double>(regression::parts_of_error(figures, today)),
                             regression::rules_of(now)}))
     if (change.is_worse()) all.push_back(change.name);
@@ -168,7 +168,7 @@ bool errs_no_more_with_looks(std::uint32_t comparisons) {
     report::ComparisonResult comparison = {.rows = {}, .looks = compare::kLooks};
     for (const runner::Runs& row : compare::run_until_decided(local, rows, {.error = kError}))
       comparison.rows.push_back(
-          {.result = {scenario, row.outcome.value(), verdict::judge(scenario, row.outcome.value())}});
+          {.result = {scenario, row.outcome.value(), verdict::evaluate(scenario, row.outcome.value())}});
     compare::set_against(comparison, 0, kError);
     const auto is_worse = [](const report::VariantResult& row) {
       return row.relative && row.relative->is == report::RelativeResult::Status::worse;

@@ -42,7 +42,7 @@ Verdict command(double chance, bool shared, std::mt19937_64& random) {
     add_run(outcome, chance, shared, random);
     if (outcome.runs < next) continue;
     next = outcome.runs + std::max(1U, outcome.runs / 20);
-    const Verdict found = judge(verdict::demand(condition, outcome), verdict::kWrongFail);
+    const Verdict found = evaluate(verdict::demand(condition, outcome), verdict::kWrongFail);
     if (found != Verdict::inconclusive) return found;
   }
   return Verdict::inconclusive;

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "checks/judging/signature.hpp"
+#include "checks/evaluation/signature.hpp"
 #include "scenario/pattern.hpp"
 #include "scenario/secrets.hpp"
 

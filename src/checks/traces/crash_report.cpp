@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <csignal>
 
-#include "checks/judging/signature.hpp"
+#include "checks/evaluation/signature.hpp"
 #include "checks/traces/frames.hpp"
 #include "scenario/pattern.hpp"
 

@@ -4,7 +4,7 @@
 
 #include "base/text.hpp"
 #include "checks/finding_kinds.hpp"
-#include "checks/judging/signature.hpp"
+#include "checks/evaluation/signature.hpp"
 #include "checks/traces/frames.hpp"
 #include "scenario/pattern.hpp"
 

@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "checks/judging/signature.hpp"
+#include "checks/evaluation/signature.hpp"
 #include "checks/traces/causes.hpp"
 #include "checks/traces/readers.hpp"
 #include "scenario/pattern.hpp"

@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "base/text.hpp"
-#include "checks/judging/signature.hpp"
+#include "checks/evaluation/signature.hpp"
 #include "checks/traces/causes.hpp"
 #include "checks/traces/frames.hpp"
 #include "scenario/pattern.hpp"

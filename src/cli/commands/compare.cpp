@@ -60,7 +60,7 @@ std::string command_of(const CompareOptions& options) {
   std::string command = program_name() + " compare";
   for (const std::string& path : options.paths) command += " " + shell_file(path);
   if (!options.against.empty()) command += " --against " + shell_word(options.against);
-  return command + scenario::concealed_options(options.rows.judging() + options.measuring());
+  return command + scenario::concealed_options(options.rows.evaluation_options() + options.measuring());
 }
 
 /// Whether runs are added until the rows are decided. Simulations are cheap, and use their whole budget at

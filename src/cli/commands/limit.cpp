@@ -86,7 +86,7 @@ int search(const LimitOptions& options) {
   options.outputs.check(files_needed_by(rows.front().scenario));
   compare::validate_search(rows, options.search);
   print_notices(rows.front().scenario);
-  if (rows.front().scenario.run.judges_measured)
+  if (rows.front().scenario.run.uses_measured_rate)
     complain(
         "notice: `limit` proves the rate of each row, so run.bounds = \"measured\" has no effect on its "
         "search\n");

@@ -59,7 +59,7 @@ std::string text_of_sweep(const std::string& path, const Overrides& overrides) {
 
 /// The command that continues this sweep, from any folder.
 std::string command_of(const SweepOptions& options) {
-  return to_this_directory() + program_name() + " sweep " + shell_file(options.path) + options.rows.judging() +
+  return to_this_directory() + program_name() + " sweep " + shell_file(options.path) + options.rows.evaluation_options() +
          options.measuring() + options.shards.options() + " --store " + shell_file(options.store);
 }
 
@@ -245,7 +245,7 @@ void refuse_other_setting(const store::SweepPlan& stored, const store::SweepPlan
 }
 
 int sweep(const SweepOptions& options) {
-  if (options.shards.shard && !options.rows.judging().empty())
+  if (options.shards.shard && !options.rows.evaluation_options().empty())
     throw InputError("a shard has only some of the rows; give --gate and --reference to `hearsay merge`");
   host::watch_build();
   std::vector<Variant> variants = read_rows(options);

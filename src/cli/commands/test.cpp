@@ -15,8 +15,8 @@
 #include "base/text.hpp"
 #include "base/units.hpp"
 #include "checks/finding_kinds.hpp"
-#include "checks/judging/judge.hpp"
-#include "checks/judging/signature.hpp"
+#include "checks/evaluation/evaluate.hpp"
+#include "checks/evaluation/signature.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/exit_code.hpp"
 #include "cli/heartbeat.hpp"
@@ -177,11 +177,11 @@ class Tests {
     outputs_.say("\n");
     const std::optional<metrics::Outcome> outcome = runner::run_merged(local_, scenario, 1, progress_line());
     print_logs(logs.path(), test_.nodes);
-    if (outcome) judge(*outcome);
+    if (outcome) evaluate(*outcome);
     return outcome.has_value();
   }
 
-  void judge(const metrics::Outcome& outcome) {
+  void evaluate(const metrics::Outcome& outcome) {
     const metrics::ProgramResult& found = outcome.programs.value();
     if (found.cut_short && checks::mistakes_in(found).empty())
       return give_up(

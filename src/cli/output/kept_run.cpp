@@ -15,7 +15,7 @@
 #include "base/secret_mask.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
-#include "checks/judging/signature.hpp"
+#include "checks/evaluation/signature.hpp"
 #include "cli/exit_code.hpp"
 #include "cli/input/arguments.hpp"
 #include "cli/output/annotate.hpp"
@@ -82,7 +82,7 @@ std::optional<KeptRun> run_and_keep(const record::Reproducer& reproducer, triage
   if (!recorded.outcome || recorded.outcome->interrupted) return {};
   const metrics::Outcome& outcome = *recorded.outcome;
   effort +=
-      keep_run(directory, toml, {scenario, outcome, verdict::judge(scenario, outcome), command_to_run(file)},
+      keep_run(directory, toml, {scenario, outcome, verdict::evaluate(scenario, outcome), command_to_run(file)},
                recorded, reproducer, shrinking);
   return KeptRun{verdict::failures_of(scenario, outcome), outcome.lag.has_value(),
                  triage::is_not_reproduced(scenario, outcome, reproducer, shrinking), effort};

@@ -94,11 +94,11 @@ void AddedRuns::settle(const scenario::Scenario& scenario, metrics::Outcome& mer
 std::string cost_of_decision(const report::Result& result, Duration spent) {
   const metrics::Outcome& outcome = result.outcome;
   if (!outcome.programs || outcome.lag || outcome.interrupted ||
-      result.judgement.verdict != verdict::Verdict::inconclusive)
+      result.evaluation.verdict != verdict::Verdict::inconclusive)
     return "";
   std::uint64_t runs = 0;
-  for (const verdict::ExpectationResult& judged : result.judgement.expectations)
-    if (judged.severity == scenario::Severity::fail) runs = std::max(runs, judged.runs_to_decide);
+  for (const verdict::ExpectationResult& evaluated : result.evaluation.expectations)
+    if (evaluated.severity == scenario::Severity::fail) runs = std::max(runs, evaluated.runs_to_decide);
   if (runs == 0) return "";
   const metrics::SearchEffort& effort = outcome.programs->effort;
   const double share_of_run = static_cast<double>(effort.unshared().calls) /

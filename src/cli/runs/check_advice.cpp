@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "base/text.hpp"
-#include "checks/judging/judge.hpp"
+#include "checks/evaluation/evaluate.hpp"
 #include "checks/kinds.hpp"
 #include "cli/input/variants.hpp"
 #include "regression/decide.hpp"
@@ -113,7 +113,7 @@ std::vector<report::NextStep> next_steps(const std::vector<CheckJob>& all, const
         std::ranges::contains(check.changes, regression::Status::better, &regression::Change::status);
     looks_worse |= regression::verdict_of(check.changes) != verdict::Verdict::pass;
     for (const metrics::Finding& failure :
-         checks::judge(check.result.scenario, check.result.outcome).failures())
+         checks::evaluate(check.result.scenario, check.result.outcome).failures())
       if (failure.run >= regression::kFirstRuns && !options.repeat)
         to_accept = std::max<std::uint64_t>({to_accept, check.result.outcome.runs, regression::kMaxRuns});
   }

@@ -63,7 +63,7 @@ void ComparisonOptions::add_to(CLI::App& command) {
                          "Also print the rules of the statistics, and write all columns in Markdown");
 }
 
-std::string ComparisonOptions::judging() const {
+std::string ComparisonOptions::evaluation_options() const {
   std::string options;
   for (const std::string& row : reference) options += " --reference " + shell_file(row);
   return options + (gate ? " --gate" : "");
@@ -102,9 +102,9 @@ report::VariantResult row_of(const Variant& variant, metrics::Outcome outcome, s
   if (const std::size_t facts = outcome.run_values.size() / std::max(outcome.runs, 1U);
       facts > 0 && facts < scenario.expectations.size())
     scenario.expectations.resize(facts);  // the release that stored the row lacked the later checks
-  verdict::ScenarioResult judgement = verdict::judge(scenario, outcome);
+  verdict::ScenarioResult evaluation = verdict::evaluate(scenario, outcome);
   return {.settings = variant.settings,
-          .result = {std::move(scenario), std::move(outcome), std::move(judgement), command},
+          .result = {std::move(scenario), std::move(outcome), std::move(evaluation), command},
           .theory = theory,
           .program = short_name_of_programs(variant.scenario)};
 }

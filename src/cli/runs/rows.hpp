@@ -43,7 +43,7 @@ struct ComparisonOptions {
   void add_to(CLI::App& command);
 
   /// --reference and --gate as text: " --reference gossip.fanout=3 --gate".
-  std::string judging() const;
+  std::string evaluation_options() const;
 };
 
 /// The index of the row that matches all of `asked`: names of files, scenarios or settings. The first row if

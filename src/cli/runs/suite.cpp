@@ -10,7 +10,7 @@
 #include <utility>
 
 #include "base/units.hpp"
-#include "checks/judging/judge.hpp"
+#include "checks/evaluation/evaluate.hpp"
 #include "cli/exit_code.hpp"
 #include "cli/output/annotate.hpp"
 #include "cli/output/output_directory.hpp"
@@ -52,7 +52,7 @@ std::string command_to_repeat(const scenario::Scenario& scenario, const RunOptio
 
 /// Whether an expectation on single runs, such as `converged`, passed in the only simulated run.
 bool may_be_luck(const report::Result& result) {
-  return result.judgement.verdict == verdict::Verdict::pass && result.outcome.runs == 1 &&
+  return result.evaluation.verdict == verdict::Verdict::pass && result.outcome.runs == 1 &&
          runner::world_named(result.scenario.world).deterministic &&
          verdict::count_rates(result.scenario) < result.scenario.expectations.size();
 }
@@ -148,7 +148,7 @@ class Suite {
       if (const auto& found = all_.results.back().outcome.programs;
           found && scenario.programs.server && !checks::mistakes_in(*found).empty())
         all_.results.back().program = programs_in_words(scenario);
-      judge_and_print(all_.results.back());
+      evaluate_and_print(all_.results.back());
       if (const std::string cost = cost_of_decision(all_.results.back(), computed); !cost.empty())
         progress_line().notice(cost);
       evidence_.add(all_.results.size() - 1, all_.results.back());
@@ -222,9 +222,9 @@ class Suite {
     return merged;
   }
 
-  void judge_and_print(report::Result& result) {
-    result.judgement =
-        verdict::judge(result.scenario, result.outcome, std::max<std::size_t>(added_.rates(), 1));
+  void evaluate_and_print(report::Result& result) {
+    result.evaluation =
+        verdict::evaluate(result.scenario, result.outcome, std::max<std::size_t>(added_.rates(), 1));
     if (result.outcome.runs == 1) result.spread = median_spread(result.outcome, spreading_);
     const report::TextStyle style = options_.outputs.style();
     if (!options_.quiet) options_.outputs.say(report::to_text(result, style));
@@ -233,9 +233,9 @@ class Suite {
     if (!options_.quiet && all_.several)
       options_.outputs.say('\n' +
                            report::line_of_counts(report::counts_in_words(result), result.spent, style) +
-                           report::line_of_verdict(result.judgement.verdict, style));
+                           report::line_of_verdict(result.evaluation.verdict, style));
     const bool stopped = runner::interrupted() && result.outcome.interrupted;
-    if (!stopped && result.judgement.verdict != verdict::Verdict::pass) to_repeat_.push_back(result.command);
+    if (!stopped && result.evaluation.verdict != verdict::Verdict::pass) to_repeat_.push_back(result.command);
   }
 
   void leave_out(const scenario::Scenario& scenario, const std::string& why) {

@@ -31,7 +31,7 @@ report::Result result_of_one(const report::Result& all, const metrics::Outcome& 
   scenario::Table tree = *all.scenario.written;
   tree.set("seed", static_cast<std::int64_t>(run.seed)).table_at("run").erase("repeat");
   one.scenario.written = std::make_shared<const scenario::Table>(std::move(tree));
-  one.judgement = verdict::judge(one.scenario, run);
+  one.evaluation = verdict::evaluate(one.scenario, run);
   return one;
 }
 
@@ -116,7 +116,7 @@ void SuiteEvidence::add(std::size_t index, const report::Result& result) {
     linked_pages_.emplace(index, fmt::format("{}/{}.html", directory_of_pages(), name));
   }
   if (options_.keep.empty() || !runs_programs(result.scenario) ||
-      (is_suite_ && result.judgement.verdict == verdict::Verdict::pass))
+      (is_suite_ && result.evaluation.verdict == verdict::Verdict::pass))
     return;
   const std::string directory = is_suite_ ? subdirectory_of_run(options_.keep, name)
                                        : directory_for_run_of(result.scenario.file, options_.keep);

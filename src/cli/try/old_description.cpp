@@ -23,7 +23,7 @@ using scenario::KeyRole;
 KeyRole role_in_nodes(std::string_view key) { return scenario::role_of(fmt::format("nodes.{}", key)); }
 
 /// A search takes these parts of a description, besides [nodes].
-constexpr std::array<std::string_view, 3> kPartsThatJudge = {"expect", "known", "search"};
+constexpr std::array<std::string_view, 3> kVerdictSections = {"expect", "known", "search"};
 
 const scenario::Table& written_description(const search::ProgramUnderTest& program) {
   static const scenario::Table none;
@@ -129,7 +129,7 @@ std::vector<std::string_view> keys_that_do_not_count(const search::ProgramUnderT
   std::vector<std::string_view> keys;
   for (const std::string_view key : differing_keys_of_nodes(old, program))
     if (role_in_nodes(key) != KeyRole::setting && role_in_nodes(key) != KeyRole::start) keys.push_back(key);
-  for (const std::string_view key : kPartsThatJudge)
+  for (const std::string_view key : kVerdictSections)
     if (meaning_of_key(written_description(old), key, old) !=
         meaning_of_key(written_description(program), key, program))
       keys.push_back(key);

@@ -10,7 +10,7 @@
 #include "base/formatting.hpp"
 #include "base/text.hpp"
 #include "base/units.hpp"
-#include "checks/judging/fault_kinds.hpp"
+#include "checks/evaluation/fault_kinds.hpp"
 #include "cli/exit_code.hpp"
 #include "cli/input/arguments.hpp"
 #include "cli/input/shell_command.hpp"

@@ -50,9 +50,9 @@ Network::Network(const scenario::Scenario& scenario, const WorldTraits& world)
   }
 }
 
-void Network::judge(MessageBatch& batch) { leave(batch, faults_.apply(batch)); }
+void Network::apply_faults(MessageBatch& batch) { leave(batch, faults_.apply(batch)); }
 
-void Network::judge_apart(MessageBatch& batch) {
+void Network::apply_faults_separately(MessageBatch& batch) {
   faults_.apply(batch);
   if (batch.dropped_by()[0] != kNoFault) count_by_phase(batch);
 }

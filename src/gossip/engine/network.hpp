@@ -37,16 +37,16 @@ class Network {
   Network(const scenario::Scenario& scenario, const WorldTraits& world);
 
   /// Decides which addressed messages are dropped, and sets the delay of each message that is not dropped.
-  void judge(MessageBatch& batch);
+  void apply_faults(MessageBatch& batch);
 
   /// Applies the faults to a single message that travels inside of others, like a request in its packets. It
   /// gets no latency, and counts only if it is dropped.
-  void judge_apart(MessageBatch& batch);
+  void apply_faults_separately(MessageBatch& batch);
 
   /// Adds the latency of its link to each message. No fault sees them.
   void add_latency(MessageBatch& batch);
 
-  /// Returns the next batch of copies that faults made in the last `judge`, or null if none is left. The
+  /// Returns the next batch of copies that faults made in the last `apply_faults`, or null if none is left. The
   /// later faults have already seen the copies. Valid until the next call.
   MessageBatch* next_copies();
 
@@ -54,7 +54,7 @@ class Network {
   /// batch, and then with each batch of copies. Then calls `release`.
   template <typename Sent, typename Released>
   void send(MessageBatch& batch, Sent sent, Released released) {
-    judge(batch);
+    apply_faults(batch);
     for (MessageBatch* each = &batch; each != nullptr; each = next_copies()) {
       if (each->has_marks()) faults_.holds().keep(*each);
       sent(*each);

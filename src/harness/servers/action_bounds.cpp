@@ -39,7 +39,7 @@ void ActionBounds::observe(const history::HistoryEvent& record) {
 }
 
 void ActionBounds::give_up(const std::string& why) {
-  while (!timed_.empty()) end(timed_.begin()->first, Verdict::not_judged, why);
+  while (!timed_.empty()) end(timed_.begin()->first, Verdict::not_evaluated, why);
 }
 
 /// Looking costs time, so this looks twice a second, and only between steps.
@@ -51,7 +51,7 @@ void ActionBounds::observe_fault_free_time() {
 
 /// Returns an empty text if an action that is told now can be judged. The beginning of a round counts as a
 /// step.
-std::optional<std::string> ActionBounds::why_not_judged(const scenario::RequestSpec& request) const {
+std::optional<std::string> ActionBounds::why_not_evaluated(const scenario::RequestSpec& request) const {
   const history::Disturbances& steps = history_.disturbances();
   const Duration calm = request.calm.value_or(scenario::kCalmBeforeAction);
   const Tick last =
@@ -73,9 +73,9 @@ Requests::Done ActionBounds::begin(NodeId node, std::string_view name, const sce
     timed.overlaps = std::ranges::any_of(timed_, [](const auto& each) { return each.second.overlaps; });
     timed_.emplace(number, timed);
     if (details.target && name != scenario::kRemove && !history_.is_up(*details.target))
-      end(number, Verdict::not_judged, "its target was down");
-    else if (std::optional<std::string> why = timed.overlaps ? std::nullopt : why_not_judged(request))
-      end(number, Verdict::not_judged, std::move(*why));
+      end(number, Verdict::not_evaluated, "its target was down");
+    else if (std::optional<std::string> why = timed.overlaps ? std::nullopt : why_not_evaluated(request))
+      end(number, Verdict::not_evaluated, std::move(*why));
   }
   return [this, number](const std::string& failure) { take_answer(number, failure); };
 }
@@ -125,7 +125,7 @@ void ActionBounds::end(std::uint64_t number, Verdict is, std::string why) {
   if (is != Verdict::in_time &&
       history_.filter_errors().has(timed.mapped().has_succeeded ? "effect" : timed.mapped().name,
                                    timed.mapped().node))
-    is = Verdict::not_judged;
+    is = Verdict::not_evaluated;
   history_.add(history::BoundAction{timed.mapped().asked, timed.mapped().node, timed.mapped().name, is,
                                     std::move(why), timed.mapped().overlaps});
 }

@@ -49,7 +49,7 @@ class ActionBounds {
   };
 
   Tick now() const { return cluster_.run_time(); }
-  std::optional<std::string> why_not_judged(const scenario::RequestSpec& request) const;
+  std::optional<std::string> why_not_evaluated(const scenario::RequestSpec& request) const;
   void give_up(const std::string& why);
   void observe_fault_free_time();
   void take_answer(std::uint64_t number, const std::string& failure);

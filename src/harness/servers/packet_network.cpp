@@ -115,14 +115,14 @@ void PacketNetwork::send(Packet packet, Tick now) {
   const Link link = between.value_or(Link{kInitiator, 0});
   ++sent_by_[link.from == kInitiator ? link.to : link.from];
   senders_[link.to].insert(link.from);
-  const bool is_judged = between && now >= began_;
+  const bool is_evaluated = between && now >= began_;
   Traffic traffic = {Traffic::Unit::datagram, packet.from.port, packet.to.port};
   metrics::Connection connection;
   if (run_log_.is_on()) run_log_.capture(packet, hooks_.date + now);
   if (packet.protocol == host::net::Protocol::tcp) {
     const std::string whole = run_log_.is_on() ? packet.bytes : "";
     const Streams::Reading reading = streams_.read(
-        packet, [&] { return is_judged ? judge_request(packet, link, now) : Streams::Verdict::goes_on; },
+        packet, [&] { return is_evaluated ? apply_faults_to_request(packet, link, now) : Streams::Verdict::goes_on; },
         now);
     if (run_log_.is_on() && (reading.is_cut || packet.vanished > 0))
       run_log_.add_taken(packet, whole.substr(reading.is_cut ? 0 : packet.bytes.size()),
@@ -132,9 +132,9 @@ void PacketNetwork::send(Packet packet, Tick now) {
     if (reading.is_of_opener) traffic.opener = *reading.is_of_opener ? link.from : link.to;
     traffic.unit = reading.is_http ? Traffic::Unit::http_packet : Traffic::Unit::packet;
   }
-  if (!is_judged) return send_unjudged(std::move(packet), link, now, connection);
+  if (!is_evaluated) return send_without_faults(std::move(packet), link, now, connection);
   const FaultId lost_by = traffic.unit == Traffic::Unit::datagram
-                              ? judge_fragments(packet.bytes.size(), traffic, link, now)
+                              ? apply_faults_to_fragments(packet.bytes.size(), traffic, link, now)
                               : kNoFault;
 
   const ContentId what = carried_.keep({std::move(packet), link});
@@ -170,7 +170,7 @@ void PacketNetwork::address(ContentId what, const Link& link, Series series, Tic
 
 /// Linux splits a large datagram, and loses it with any fragment. Returns the fault that has dropped one.
 /// If all but one have passed, the datagram itself stands for that last fragment.
-FaultId PacketNetwork::judge_fragments(std::size_t bytes, Traffic traffic, const Link& link, Tick now) {
+FaultId PacketNetwork::apply_faults_to_fragments(std::size_t bytes, Traffic traffic, const Link& link, Tick now) {
   constexpr std::size_t kHeaderOfUdp = 8;
   constexpr std::size_t kPayloadOfIp = 1'480;
   const std::size_t further = (bytes + kHeaderOfUdp - 1) / kPayloadOfIp;
@@ -194,12 +194,12 @@ FaultId PacketNetwork::judge_fragments(std::size_t bytes, Traffic traffic, const
 }
 
 /// A request that goes on is not counted, since its packets are.
-Streams::Verdict PacketNetwork::judge_request(const Packet& packet, const Link& link, Tick now) {
+Streams::Verdict PacketNetwork::apply_faults_to_request(const Packet& packet, const Link& link, Tick now) {
   ++requests_;
   address(0, link, Series::requests, now);
   batch_.set_traffic({Traffic::Unit::request, packet.from.port, packet.to.port, link.from});
   batch_.set_bytes(0);
-  network_.judge_apart(batch_);
+  network_.apply_faults_separately(batch_);
   if (batch_.dropped_by()[0] != kNoFault) {
     note_sent(batch_);
     if (run_log_.is_on()) run_log_.takes(packet, batch_.dropped_by()[0]);
@@ -212,10 +212,10 @@ Streams::Verdict PacketNetwork::judge_request(const Packet& packet, const Link& 
   return Streams::Verdict::is_unanswered;
 }
 
-void PacketNetwork::send_unjudged(Packet packet, const Link& link, Tick now,
+void PacketNetwork::send_without_faults(Packet packet, const Link& link, Tick now,
                                   const metrics::Connection& connection) {
   const ContentId what = carried_.keep({std::move(packet), link});
-  address(what, link, Series::unjudged, now);
+  address(what, link, Series::exempt, now);
   network_.add_latency(batch_);
   const std::uint64_t number = run_log_.is_on()
                                    ? run_log_.add(carried_[what].packet, {link.from, link.to, run_time(now)},
@@ -230,8 +230,8 @@ void PacketNetwork::cut(const Packet& packet, const Link& link, Tick now) {
   Packet onward = host::net::reset_in_place_of(packet);
   metrics::Connection connection = streams_.read(onward, {}, now).connection;
   if (connection.is_event()) connection.what = metrics::Connection::Type::loses;
-  send_unjudged(std::move(onward), link, now, connection);
-  send_unjudged(host::net::reset_in_answer_to(packet), link.back(), now);
+  send_without_faults(std::move(onward), link, now, connection);
+  send_without_faults(host::net::reset_in_answer_to(packet), link.back(), now);
 }
 
 void PacketNetwork::note_sent(const MessageBatch& batch, const metrics::Connection& connection) {

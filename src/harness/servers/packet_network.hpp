@@ -123,14 +123,14 @@ class PacketNetwork {
   };
 
   /// Each has its own numbers on a link, so that the draws of one do not depend on the others.
-  enum class Series : std::uint8_t { unjudged, datagrams, packets, requests, fragments };
+  enum class Series : std::uint8_t { exempt, datagrams, packets, requests, fragments };
 
   std::optional<Link> link_of(const Packet& packet) const;
   void send(Packet packet, Tick now);
-  Streams::Verdict judge_request(const Packet& packet, const Link& link, Tick now);
+  Streams::Verdict apply_faults_to_request(const Packet& packet, const Link& link, Tick now);
   void address(ContentId what, const Link& link, Series series, Tick now);
-  FaultId judge_fragments(std::size_t bytes, Traffic traffic, const Link& link, Tick now);
-  void send_unjudged(Packet packet, const Link& link, Tick now, const metrics::Connection& connection = {});
+  FaultId apply_faults_to_fragments(std::size_t bytes, Traffic traffic, const Link& link, Tick now);
+  void send_without_faults(Packet packet, const Link& link, Tick now, const metrics::Connection& connection = {});
   void cut(const Packet& packet, const Link& link, Tick now);
   void note_sent(const MessageBatch& batch, const metrics::Connection& connection = {});
   void leave(const MessageBatch& batch, Tick now);

@@ -104,7 +104,7 @@ std::uint16_t Streams::folded(std::uint16_t port) const {
   return port >= options_.port && port - options_.port < options_.ports ? options_.port : port;
 }
 
-Streams::Reading Streams::read(host::net::Packet& packet, const std::function<Verdict()>& judge, Tick now) {
+Streams::Reading Streams::read(host::net::Packet& packet, const std::function<Verdict()>& decide_fate, Tick now) {
   bool opens = false;
   if (packet.syn && packet.acknowledged == 0) {
     std::unique_ptr<Connection>& known = connections_[{packet.from, packet.to}];
@@ -135,7 +135,7 @@ Streams::Reading Streams::read(host::net::Packet& packet, const std::function<Ve
       .connection = {what, is_up, connection.port, connection.number, now - connection.opened}};
   if (!packet.is_resent && !packet.bytes.empty()) {
     if (is_up)
-      reading.is_cut = !read_requests(connection, packet, judge);
+      reading.is_cut = !read_requests(connection, packet, decide_fate);
     else if (connection.speaks == Connection::Speaks::unknown)
       give_up(connection);  // a server of HTTP does not speak first
   }
@@ -170,7 +170,7 @@ void Streams::give_up(Connection& connection) {
 
 /// Returns false if a request is cut.
 bool Streams::read_requests(Connection& connection, const host::net::Packet& packet,
-                            const std::function<Verdict()>& judge) {
+                            const std::function<Verdict()>& decide_fate) {
   std::string_view left = packet.bytes;
   const auto place = [&] { return packet.sequence + packet.bytes.size() - left.size(); };
   while (!left.empty() && connection.speaks != Connection::Speaks::other &&
@@ -186,7 +186,7 @@ bool Streams::read_requests(Connection& connection, const host::net::Packet& pac
     if (request.has_head() && !had_head) {
       connection.speaks = Connection::Speaks::http;
       http_ports_.insert(folded(connection.port));
-      const Verdict verdict = judge();
+      const Verdict verdict = decide_fate();
       if (verdict == Verdict::is_cut) return false;
       if (verdict == Verdict::vanishes) connection.up.vanishes_from = begin;
       if (verdict == Verdict::is_unanswered)

@@ -46,9 +46,9 @@ class Streams {
   Streams(const Streams&) = delete;
   Streams& operator=(const Streams&) = delete;
 
-  /// Call this for each packet of TCP, in order. Calls `judge` for each request whose head ends in the
+  /// Call this for each packet of TCP, in order. Calls `decide_fate` for each request whose head ends in the
   /// packet. Lets bytes of the packet vanish, also when it is sent again.
-  Reading read(host::net::Packet& packet, const std::function<Verdict()>& judge, Tick now = 0);
+  Reading read(host::net::Packet& packet, const std::function<Verdict()>& decide_fate, Tick now = 0);
 
   /// Call this when a packet has arrived, and its receiver has all bytes before `received`. Returns the
   /// bodies of the requests that are whole now.
@@ -62,7 +62,7 @@ class Streams {
   bool spoke_http(std::uint16_t port) const { return http_ports_.contains(folded(port)); }
   void give_up(Connection& connection);
   bool read_requests(Connection& connection, const host::net::Packet& packet,
-                     const std::function<Verdict()>& judge);
+                     const std::function<Verdict()>& decide_fate);
 
   Options options_;
   std::set<std::uint16_t> http_ports_;

@@ -93,7 +93,7 @@ bool TcpRecovery::acknowledge(const Packet& packet, Tick now) {
     round_trip_.measure(now - (news.sent != kNever ? news.sent : packet.echo), ends_round);
     if (ends_round) round_end_ = end_;
   }
-  judge_probe(packet, news);
+  process_probe_ack(packet, news);
   end_episode(packet, news);
 
   const Tick reordering = timer_ == Timer::reordering ? next_ : kNever;
@@ -153,7 +153,7 @@ void TcpRecovery::note_arrival(const Segment& segment, Tick now) {
 }
 
 /// A probe has mended a loss, unless the other side has got it twice.
-void TcpRecovery::judge_probe(const Packet& packet, const News& news) {
+void TcpRecovery::process_probe_ack(const Packet& packet, const News& news) {
   if (probe_end_ == 0 || packet.acknowledged < probe_end_) return;
   const bool is_repeated = !news.advances && packet.bytes.empty() && packet.selected.empty();
   if (!has_probed_by_resending_ || packet.reports_duplicate || is_repeated) {

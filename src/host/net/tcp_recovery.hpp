@@ -71,7 +71,7 @@ class TcpRecovery {
   News take_acknowledged(const Packet& packet, Tick now);
   void take_selected(const Packet& packet, Tick now, News& news);
   void note_arrival(const Segment& segment, Tick now);
-  void judge_probe(const Packet& packet, const News& news);
+  void process_probe_ack(const Packet& packet, const News& news);
   void end_episode(const Packet& packet, const News& news);
   bool find_losses(Tick now);
   void begin_episode(State state);

@@ -33,22 +33,22 @@ std::string key_of_curves(const ComparisonResult& comparison) {
 
 /// Adds the mark of a row that fails, or that lacks the evidence for a pass.
 void add_mark(const ComparisonResult& comparison, const VariantResult& row, RowName& name) {
-  const verdict::ScenarioResult& judgement = row.result.judgement;
+  const verdict::ScenarioResult& evaluation = row.result.evaluation;
   std::vector<std::string> failures;
-  std::vector<std::string> doubts = judgement.bugs;
-  doubts.append_range(judgement.reasons);
-  for (std::size_t i = 0; i < judgement.expectations.size(); ++i) {
-    const verdict::ExpectationResult& judged = judgement.expectations[i];
-    if (judged.severity != scenario::Severity::fail || judged.verdict == verdict::Verdict::pass ||
-        judged.is_waived)
+  std::vector<std::string> doubts = evaluation.bugs;
+  doubts.append_range(evaluation.reasons);
+  for (std::size_t i = 0; i < evaluation.expectations.size(); ++i) {
+    const verdict::ExpectationResult& evaluated = evaluation.expectations[i];
+    if (evaluated.severity != scenario::Severity::fail || evaluated.verdict == verdict::Verdict::pass ||
+        evaluated.is_waived)
       continue;
     const scenario::MetricSpec* const metric = metric_of(row.result, i);
-    const std::string text = metric != nullptr && judged.that == metric->expectation()
+    const std::string text = metric != nullptr && evaluated.that == metric->expectation()
                                  ? quote(metric->plain)
-                                 : regression::text_of(judged.that, judged.during);
-    if (judged.verdict == verdict::Verdict::fail)
+                                 : regression::text_of(evaluated.that, evaluated.during);
+    if (evaluated.verdict == verdict::Verdict::fail)
       failures.push_back("fails " + text);
-    else if (const std::optional<double> value = judged_value(row.result, i);
+    else if (const std::optional<double> value = evaluated_value(row.result, i);
              !value || !row.result.scenario.expectations[i].condition.holds(*value))
       doubts.push_back(value ? "likely fails " + text : text + " was not checked");
   }

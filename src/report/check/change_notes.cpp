@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "checks/judging/signature.hpp"
+#include "checks/evaluation/signature.hpp"
 #include "checks/kinds.hpp"
 #include "regression/decide.hpp"
 #include "regression/samples.hpp"

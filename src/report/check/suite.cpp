@@ -27,9 +27,9 @@ std::vector<TestSuite> test_suites(const CheckResults& checks) {
   std::vector<TestSuite> suites;
   for (const CheckResult& check : checks.all) {
     Result result = check.result;  // it was compared with another one, so its expectations have no cases
-    result.judgement.verdict = check.verdict;
-    result.judgement.expectations.clear();
-    result.judgement.reasons = check.reasons;
+    result.evaluation.verdict = check.verdict;
+    result.evaluation.expectations.clear();
+    result.evaluation.reasons = check.reasons;
     TestSuite suite = test_suite(result);
     suite.properties.emplace_back("against", printable(check.against));
     for (const regression::Change& change : check.changes)

@@ -13,7 +13,7 @@
 #include "base/rounded.hpp"
 #include "base/text.hpp"
 #include "checks/finding_kinds.hpp"
-#include "checks/judging/signature.hpp"
+#include "checks/evaluation/signature.hpp"
 #include "regression/amounts.hpp"
 #include "regression/samples.hpp"
 
@@ -90,9 +90,9 @@ std::string worst_case_in_words(const CheckResult& check, const Change& change) 
   const std::size_t run = change.seeds.front() - outcome.seed;
   if (change.is_any_traffic()) return moved_traffic_in_words(change, check.result.scenario);
   if (change.kind == regression::Kind::bound && change.spec == nullptr)
-    for (const verdict::ExpectationResult& judged : check.result.judgement.expectations)
-      if (regression::same_expectation(regression::text_of(judged.that, judged.during), change.name))
-        return judged.why;
+    for (const verdict::ExpectationResult& evaluated : check.result.evaluation.expectations)
+      if (regression::same_expectation(regression::text_of(evaluated.that, evaluated.during), change.name))
+        return evaluated.why;
   if (!outcome.programs) return slowest_version_in(outcome, run);
   const metrics::ProgramResult& found = *outcome.programs;
   if (change.kind == regression::Kind::signature) {
@@ -101,8 +101,8 @@ std::string worst_case_in_words(const CheckResult& check, const Change& change) 
     });
     return own == found.findings.end() ? change.name : own->text;
   }
-  if (change.reason == Reason::no_longer_measured && found.unjudged.contains(change.name))
-    return found.unjudged.at(change.name);
+  if (change.reason == Reason::no_longer_measured && found.unevaluated.contains(change.name))
+    return found.unevaluated.at(change.name);
   if (change.spec != nullptr) return found.worst_case_of(change.spec->name, run);
   if (change.name == checks::kUnseenWrite) return found.worst_case_of(change.name, run);
   return found.worst_case_of(change.name == "acknowledged" ? checks::kRefused : checks::kSlowestWrite, run);

@@ -66,12 +66,12 @@ bool is_stated_bound(const scenario::Expectation& expectation) {
          expectation.condition.metric != scenario::MetricId::signature;
 }
 
-std::optional<double> judged_value(const Result& result, std::size_t expectation) {
+std::optional<double> evaluated_value(const Result& result, std::size_t expectation) {
   const scenario::Condition& condition = result.scenario.expectations[expectation].condition;
-  const verdict::ExpectationResult& judged = result.judgement.expectations[expectation];
-  if (judged.observed)
-    return *judged.observed * (condition.is_time() ? static_cast<double>(kMillisecond) : 1);
-  return judged.is_infinite ? std::optional<double>(INFINITY) : std::nullopt;
+  const verdict::ExpectationResult& evaluated = result.evaluation.expectations[expectation];
+  if (evaluated.observed)
+    return *evaluated.observed * (condition.is_time() ? static_cast<double>(kMillisecond) : 1);
+  return evaluated.is_infinite ? std::optional<double>(INFINITY) : std::nullopt;
 }
 
 std::vector<BoundedMetric> bounded_metrics(const ComparisonResult& comparison) {
@@ -79,7 +79,7 @@ std::vector<BoundedMetric> bounded_metrics(const ComparisonResult& comparison) {
   for (std::size_t row = 0; row < comparison.rows.size(); ++row) {
     const Result& result = comparison.rows[row].result;
     for (std::size_t i = 0;
-         i < std::min(result.scenario.expectations.size(), result.judgement.expectations.size()); ++i) {
+         i < std::min(result.scenario.expectations.size(), result.evaluation.expectations.size()); ++i) {
       const scenario::Expectation& expectation = result.scenario.expectations[i];
       if (!is_stated_bound(expectation)) continue;
       const std::string name = metric_name_in(expectation.condition);
@@ -89,8 +89,8 @@ std::vector<BoundedMetric> bounded_metrics(const ComparisonResult& comparison) {
       if (metric == all.end()) metric = all.insert(metric, {name, expectation.during, expectation.condition});
       metric->values.resize(comparison.rows.size());
       // Bounds from above and from below have different worst runs. A missed bound shows its own.
-      if (!metric->values[row] || result.judgement.expectations[i].verdict == verdict::Verdict::fail)
-        metric->values[row] = judged_value(result, i);
+      if (!metric->values[row] || result.evaluation.expectations[i].verdict == verdict::Verdict::fail)
+        metric->values[row] = evaluated_value(result, i);
     }
   }
   return all;

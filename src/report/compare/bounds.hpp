@@ -35,6 +35,6 @@ bool is_stated_bound(const scenario::Expectation& expectation);
 std::vector<BoundedMetric> bounded_metrics(const ComparisonResult& comparison);
 
 /// Returns the value that was judged, in the unit of the bound. Returns nothing if no run has shown it.
-std::optional<double> judged_value(const Result& result, std::size_t expectation);
+std::optional<double> evaluated_value(const Result& result, std::size_t expectation);
 
 }  // namespace hearsay::report

@@ -46,14 +46,14 @@ double writes_per_run(const metrics::Outcome& outcome) {
 }
 
 BoundsFit fit_of(const Result& result) {
-  const verdict::ScenarioResult& judgement = result.judgement;
-  BoundsFit fit = judgement.reasons.empty() && judgement.bugs.empty() ? BoundsFit::met : BoundsFit::unknown;
-  for (std::size_t i = 0; i < judgement.expectations.size(); ++i) {
-    const verdict::ExpectationResult& judged = judgement.expectations[i];
-    if (judged.severity != scenario::Severity::fail || judged.verdict == verdict::Verdict::pass) continue;
-    if (judged.verdict == verdict::Verdict::fail) return BoundsFit::missed;
+  const verdict::ScenarioResult& evaluation = result.evaluation;
+  BoundsFit fit = evaluation.reasons.empty() && evaluation.bugs.empty() ? BoundsFit::met : BoundsFit::unknown;
+  for (std::size_t i = 0; i < evaluation.expectations.size(); ++i) {
+    const verdict::ExpectationResult& evaluated = evaluation.expectations[i];
+    if (evaluated.severity != scenario::Severity::fail || evaluated.verdict == verdict::Verdict::pass) continue;
+    if (evaluated.verdict == verdict::Verdict::fail) return BoundsFit::missed;
     const scenario::Condition& condition = result.scenario.expectations[i].condition;
-    const std::optional<double> value = judged_value(result, i);
+    const std::optional<double> value = evaluated_value(result, i);
     fit = std::min(fit, !value                    ? BoundsFit::unknown
                         : condition.holds(*value) ? BoundsFit::likely_met
                                                   : BoundsFit::likely_missed);
@@ -133,8 +133,8 @@ class Chooser {
 
   std::string advice_on_runs(std::size_t row) const {
     std::uint64_t runs = lacks_runs(rows_[row].result) ? kRunsToMeet : 0;
-    for (const verdict::ExpectationResult& judged : rows_[row].result.judgement.expectations)
-      runs = std::max(runs, judged.runs_to_decide);
+    for (const verdict::ExpectationResult& evaluated : rows_[row].result.evaluation.expectations)
+      runs = std::max(runs, evaluated.runs_to_decide);
     return runs == 0 ? "These runs do not prove that."
                      : fmt::format("To prove that, give --repeat {} or more.", runs);
   }
@@ -155,12 +155,12 @@ class Chooser {
     std::string text = fmt::format("No setting {} all bounds{}.",
                                    fit(best) == BoundsFit::missed ? "meets" : "was seen to meet", location);
     if (fit(best) != BoundsFit::unknown) return text;
-    const verdict::ScenarioResult& judgement = rows_[best].result.judgement;
-    for (const verdict::ExpectationResult& judged : judgement.expectations)
-      if (judged.verdict == verdict::Verdict::inconclusive && !judged.obstacle.empty())
-        return fmt::format("{} {} was not checked: {}.", text, printable(judged.that), judged.obstacle);
-    return judgement.reasons.empty() ? text
-                                     : fmt::format("{} {}.", text, capitalized(judgement.reasons.front()));
+    const verdict::ScenarioResult& evaluation = rows_[best].result.evaluation;
+    for (const verdict::ExpectationResult& evaluated : evaluation.expectations)
+      if (evaluated.verdict == verdict::Verdict::inconclusive && !evaluated.obstacle.empty())
+        return fmt::format("{} {} was not checked: {}.", text, printable(evaluated.that), evaluated.obstacle);
+    return evaluation.reasons.empty() ? text
+                                     : fmt::format("{} {}.", text, capitalized(evaluation.reasons.front()));
   }
 
   /// Takes out the rows that meet the bounds only for a part of the work, and says so.

@@ -62,7 +62,7 @@ bool fails_an_expectation(const VariantResult& row);
 verdict::Verdict verdict_on(const VariantResult& row);
 
 /// Says which expectations stop the gate since no run has judged them. Those of the old build never do.
-std::vector<std::string> unjudged_in(const VariantResult& row);
+std::vector<std::string> unevaluated_in(const VariantResult& row);
 
 struct ComparisonResult {
   std::vector<VariantResult> rows;

@@ -26,42 +26,42 @@ TestCase difference_case(const VariantResult& row) {
   return shown;
 }
 
-bool fails_the_gate(const verdict::ExpectationResult& judged) {
-  return judged.verdict == verdict::Verdict::fail && judged.severity == scenario::Severity::fail;
+bool fails_the_gate(const verdict::ExpectationResult& evaluated) {
+  return evaluated.verdict == verdict::Verdict::fail && evaluated.severity == scenario::Severity::fail;
 }
 
 /// The case of an inconclusive expectation only warns. If no run has judged it, a reason stops the gate.
 TestSuite suite_of_row(const VariantResult& row, const ComparisonResult& comparison) {
   Result result = row.result;
-  result.judgement.verdict = verdict_on(row);
-  result.judgement.reasons.append_range(unjudged_in(row));
+  result.evaluation.verdict = verdict_on(row);
+  result.evaluation.reasons.append_range(unevaluated_in(row));
   if (comparison.has_gate && !comparison.advice.empty() && row.relative &&
       row.relative->is == RelativeResult::Status::alike) {
-    result.judgement.verdict = std::min(result.judgement.verdict, verdict::Verdict::inconclusive);
-    result.judgement.reasons.push_back(comparison.advice);
+    result.evaluation.verdict = std::min(result.evaluation.verdict, verdict::Verdict::inconclusive);
+    result.evaluation.reasons.push_back(comparison.advice);
   }
-  for (verdict::ExpectationResult& judged : result.judgement.expectations)
-    if (judged.verdict == verdict::Verdict::inconclusive || build_in(row.settings) == kOldBuild)
-      judged.severity = scenario::Severity::warn;
+  for (verdict::ExpectationResult& evaluated : result.evaluation.expectations)
+    if (evaluated.verdict == verdict::Verdict::inconclusive || build_in(row.settings) == kOldBuild)
+      evaluated.severity = scenario::Severity::warn;
   return test_suite(result);
 }
 
 }  // namespace
 
-std::vector<std::string> unjudged_in(const VariantResult& row) {
-  return build_in(row.settings) == kOldBuild ? std::vector<std::string>() : row.result.judgement.unjudged;
+std::vector<std::string> unevaluated_in(const VariantResult& row) {
+  return build_in(row.settings) == kOldBuild ? std::vector<std::string>() : row.result.evaluation.unevaluated;
 }
 
 bool fails_an_expectation(const VariantResult& row) {
   return build_in(row.settings) != kOldBuild &&
-         std::ranges::any_of(row.result.judgement.expectations, fails_the_gate);
+         std::ranges::any_of(row.result.evaluation.expectations, fails_the_gate);
 }
 
 verdict::Verdict verdict_on(const VariantResult& row) {
   if (row.relative && row.relative->is == RelativeResult::Status::worse) return verdict::Verdict::fail;
-  const verdict::ScenarioResult& judgement = row.result.judgement;
+  const verdict::ScenarioResult& evaluation = row.result.evaluation;
   if (fails_an_expectation(row)) return verdict::Verdict::fail;
-  const bool sound = judgement.reasons.empty() && judgement.bugs.empty() && unjudged_in(row).empty();
+  const bool sound = evaluation.reasons.empty() && evaluation.bugs.empty() && unevaluated_in(row).empty();
   return sound ? verdict::Verdict::pass : verdict::Verdict::inconclusive;
 }
 

@@ -73,11 +73,11 @@ Json latency_object(const metrics::Summary& summary) {
   return all;
 }
 
-Json judged_object(const verdict::ExpectationResult& judged) {
-  return {{"that", judged.that},
-          {"verdict", verdict::to_string(judged.verdict)},
-          {"why", judged.why},
-          {"warns", judged.severity == scenario::Severity::warn}};
+Json evaluated_object(const verdict::ExpectationResult& evaluated) {
+  return {{"that", evaluated.that},
+          {"verdict", verdict::to_string(evaluated.verdict)},
+          {"why", evaluated.why},
+          {"warns", evaluated.severity == scenario::Severity::warn}};
 }
 
 Json remedy_object(const Remedy& remedy) {
@@ -89,11 +89,11 @@ Json remedy_object(const Remedy& remedy) {
 }
 
 /// Rounds and cues move the faults of programs, so the run log has their windows.
-void add_steps(Json& recording, const report::Result& judged, const Outcome& run) {
+void add_steps(Json& recording, const report::Result& evaluated, const Outcome& run) {
   const metrics::RunLog& run_log = *run.programs.value().run_log;
   for (Json& fault : recording["faults"]) fault["windows"] = Json::array();
   for (const metrics::RunLog::Step& step : run_log.steps) {
-    const Json played = fault_objects({{faults::rule_of(step, judged.scenario)}},
+    const Json played = fault_objects({{faults::rule_of(step, evaluated.scenario)}},
                                       {run.faults.at(step.fault - 1U)}, run.seed, run.nodes, run.duration)
                             .front();
     Json& fault = recording["faults"][step.fault - 1U];
@@ -101,31 +101,31 @@ void add_steps(Json& recording, const report::Result& judged, const Outcome& run
     for (const Json& window : played["windows"]) fault["windows"].push_back(window);
   }
   Json steps = Json::array();
-  for (const auto& [at, name, text] : faults::instructions_for(run_log, judged.scenario, run.duration))
+  for (const auto& [at, name, text] : faults::instructions_for(run_log, evaluated.scenario, run.duration))
     steps.push_back({at, text});
   Json commands = Json::array();
   for (const metrics::RunLog::Start& start : run_log.starts) commands.push_back({start.node, start.command});
   recording["recipe"] = {
-      {"program", judged.program}, {"commands", commands}, {"steps", steps}, {"repeat", judged.command}};
+      {"program", evaluated.program}, {"commands", commands}, {"steps", steps}, {"repeat", evaluated.command}};
 }
 
 }  // namespace
 
-std::string recording_of(const report::Result& judged, const Outcome& run, const Recorder& recorder,
+std::string recording_of(const report::Result& evaluated, const Outcome& run, const Recorder& recorder,
                          const Remedies& remedies) {
-  const scenario::Scenario& scenario = judged.scenario;
+  const scenario::Scenario& scenario = evaluated.scenario;
   const Scale scale = scale_of(run, recorder);
   std::vector<ShownFault> faults;
   faults.reserve(scenario.faults.size());
   for (const scenario::Fault& fault : scenario.faults) faults.push_back({fault});
   Json recording = about(scenario, run.world, run.duration, scale.tick);
-  recording["verdict"] = verdict::to_string(judged.judgement.verdict);
-  recording["runs"] = judged.outcome.runs;
-  recording["commit_latency_us"] = latency_object(metrics::summarize(judged.outcome));
+  recording["verdict"] = verdict::to_string(evaluated.evaluation.verdict);
+  recording["runs"] = evaluated.outcome.runs;
+  recording["commit_latency_us"] = latency_object(metrics::summarize(evaluated.outcome));
   recording["interrupted"] = run.interrupted;
-  recording["expectations"] = report::array_of(judged.judgement.expectations, judged_object);
-  recording["reasons"] = judged.judgement.reasons;
-  report::Notes notes = report::notes_of(judged);
+  recording["expectations"] = report::array_of(evaluated.evaluation.expectations, evaluated_object);
+  recording["reasons"] = evaluated.evaluation.reasons;
+  report::Notes notes = report::notes_of(evaluated);
   notes.push_back({report::Level::not_checked, remedies.left_out});
   recording["notes"] = report::array_of(
       report::merge_notes({}, std::move(notes)),
@@ -138,7 +138,7 @@ std::string recording_of(const report::Result& judged, const Outcome& run, const
   recording["controls"] = false;
   recording["virtual"] = run.programs && !run.lag;
   recording["traffic"] = nullptr;
-  if (run_log != nullptr) add_steps(recording, judged, run);
+  if (run_log != nullptr) add_steps(recording, evaluated, run);
   recording["versions"] = version_objects(run, recorder, scale);
   // This is large, so it comes last: an object copies its values when it grows.
   recording["traffic"] = traffic_of(scenario, run, recorder);

@@ -26,15 +26,15 @@ std::string index_page(const Results& results, const std::multimap<std::size_t, 
                        const WriteContext& context) {
   std::multimap<verdict::Verdict, std::string> rows;
   for (std::size_t i = 0; i < results.results.size(); ++i) {
-    const verdict::ScenarioResult& judgement = results.results[i].judgement;
+    const verdict::ScenarioResult& evaluation = results.results[i].evaluation;
 
     std::string links;
     for (auto [each, end] = files.equal_range(i); each != end; ++each) {
       const std::filesystem::path file = each->second;
       links += link_to(file.parent_path(), file.filename().c_str(), context.path);
     }
-    rows.emplace(judgement.verdict,
-                 row_of_index(judgement.verdict, verdict::to_string(judgement.verdict),
+    rows.emplace(evaluation.verdict,
+                 row_of_index(evaluation.verdict, verdict::to_string(evaluation.verdict),
                               results.results[i].scenario.file, context.conclusion.notes_on(i), links));
   }
   for (std::size_t part = results.results.size(); const MissingResult& missing : results.missing)

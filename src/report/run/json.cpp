@@ -34,7 +34,7 @@ Json versions_object(const Outcome& outcome, const Summary& summary) {
 
 Json commit_rate_object(const Result& result) {
   const verdict::ShownInterval interval =
-      verdict::interval_of_commit_rate(result.scenario, result.outcome, result.judgement);
+      verdict::interval_of_commit_rate(result.scenario, result.outcome, result.evaluation);
   return {{"value", or_null(verdict::CommitRate(result.outcome).value())},
           {"low", interval.limits.low},
           {"high", interval.limits.high},
@@ -90,19 +90,19 @@ Json fault_object(const metrics::FaultHits& fault, const Result& result) {
   return object;
 }
 
-Json expectation_object(const verdict::ExpectationResult& judged) {
-  Json shown = {{"that", judged.that},
-                {"observed", or_null(judged.observed)},
-                {"verdict", verdict::to_string(judged.verdict)}};
-  if (judged.interval) {
-    shown["low"] = judged.interval->low;
-    shown["high"] = judged.interval->high;
+Json expectation_object(const verdict::ExpectationResult& evaluated) {
+  Json shown = {{"that", evaluated.that},
+                {"observed", or_null(evaluated.observed)},
+                {"verdict", verdict::to_string(evaluated.verdict)}};
+  if (evaluated.interval) {
+    shown["low"] = evaluated.interval->low;
+    shown["high"] = evaluated.interval->high;
   }
-  shown["confidence"] = judged.interval ? Json(kConfidence) : Json();
-  shown["during"] = judged.during.empty() ? Json() : Json(judged.during);
-  shown["severity"] = judged.severity == scenario::Severity::warn ? "warn" : "fail";
-  shown["why"] = judged.why;
-  shown["in_full"] = judged.verdict == verdict::Verdict::pass && !judged.is_waived && !judged.has_gaps;
+  shown["confidence"] = evaluated.interval ? Json(kConfidence) : Json();
+  shown["during"] = evaluated.during.empty() ? Json() : Json(evaluated.during);
+  shown["severity"] = evaluated.severity == scenario::Severity::warn ? "warn" : "fail";
+  shown["why"] = evaluated.why;
+  shown["in_full"] = evaluated.verdict == verdict::Verdict::pass && !evaluated.is_waived && !evaluated.has_gaps;
   return shown;
 }
 
@@ -186,16 +186,16 @@ Json result_object(const Result& result) {
           {"dropping_faults", dropping_faults(result)},
           {"faults",
            array_of(result.outcome.faults, [&](const auto& fault) { return fault_object(fault, result); })},
-          {"expectations", array_of(result.judgement.expectations, expectation_object)},
-          {"verdict", verdict::to_string(result.judgement.verdict)},
+          {"expectations", array_of(result.evaluation.expectations, expectation_object)},
+          {"verdict", verdict::to_string(result.evaluation.verdict)},
           {"trace_digest", outcome.trace_digest ? Json(to_string(*outcome.trace_digest)) : Json()},
           {"learned_digest", to_string(outcome.learned_digest)},
           {"lag_ms", lag_object(outcome.lag)},
           {"clock_wait_ms", milliseconds(outcome.waited())},
           {"served", served_object(outcome.served)},
           {"programs", outcome.programs ? programs_object(*outcome.programs, result.scenario) : Json()},
-          {"reasons", result.judgement.reasons},
-          {"bugs", result.judgement.bugs},
+          {"reasons", result.evaluation.reasons},
+          {"bugs", result.evaluation.bugs},
           {"lost_versions", lost_version_objects(outcome)},
           {"unchecked", verdict::unchecked(result.scenario).reasons},
           {"caveats", verdict::caveats_of_nodes(result.scenario)}};

@@ -30,9 +30,9 @@ Table descriptions_of(const Result& result) {
 }
 
 std::string section(const Result& result) {
-  const verdict::ScenarioResult& judgement = result.judgement;
-  std::string text = heading(result.scenario, verdict::to_string(judgement.verdict));
-  if (!judgement.expectations.empty()) text += '\n' + expectations_of(result).markdown();
+  const verdict::ScenarioResult& evaluation = result.evaluation;
+  std::string text = heading(result.scenario, verdict::to_string(evaluation.verdict));
+  if (!evaluation.expectations.empty()) text += '\n' + expectations_of(result).markdown();
   if (!result.scenario.faults.empty()) text += '\n' + descriptions_of(result).markdown();
   if (!result.outcome.faults.empty()) text += '\n' + faults_of(result.outcome).markdown();
   return text + list(lost_versions(result.outcome)) + how_to_repeat(result.command);

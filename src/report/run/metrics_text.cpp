@@ -65,11 +65,11 @@ std::string commit_rate(const Result& result) {
   const Outcome& outcome = result.outcome;
   const std::optional<double> rate = verdict::CommitRate(outcome).value();
   if (!rate) return std::string(kNothingSettled);
-  if (result.scenario.run.judges_measured) return rounded_share(*rate) + ", as measured";
+  if (result.scenario.run.uses_measured_rate) return rounded_share(*rate) + ", as measured";
   if (outcome.unit == metrics::SamplingUnit::run && outcome.runs == 1)
     return rounded_share(*rate) + " in this run; only more runs (--repeat) show the true rate";
   const auto [limits, confidence, is_one_sided] =
-      verdict::interval_of_commit_rate(result.scenario, outcome, result.judgement);
+      verdict::interval_of_commit_rate(result.scenario, outcome, result.evaluation);
   return fmt::format("{} ({}{} confidence interval: {}..{})", rounded_share(*rate),
                      is_one_sided ? "one-sided " : "", rounded_share(confidence), rounded_share(limits.low),
                      rounded_share(limits.high));

@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-#include "checks/judging/signature.hpp"
+#include "checks/evaluation/signature.hpp"
 #include "checks/kinds.hpp"
 #include "report/result_object.hpp"
 
@@ -75,7 +75,7 @@ Json programs_object(const metrics::ProgramResult& programs, const scenario::Sce
   std::map<std::string, std::string> bounds = programs.bounds;
   std::erase_if(bounds, [](const auto& each) { return each.second.empty(); });
   return {{"figures", all_metrics(programs, scenario)},
-          {"not_judged", programs.unjudged},
+          {"not_judged", programs.unevaluated},
           {"not_applicable", programs.inapplicable},
           {"bounds_not_judged", bounds},
           {"findings", all_findings(programs)},

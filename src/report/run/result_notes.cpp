@@ -10,7 +10,7 @@
 #include "base/rounded.hpp"
 #include "checks/beliefs.hpp"
 #include "checks/finding_kinds.hpp"
-#include "checks/judging/signature.hpp"
+#include "checks/evaluation/signature.hpp"
 #include "regression/samples.hpp"
 #include "report/report.hpp"
 #include "report/run/result_tables.hpp"
@@ -32,25 +32,25 @@ std::vector<std::string> signatures_of(const scenario::MetricSpec* metric, const
 Notes notes_of_expectations(const Result& result) {
   Notes all;
   std::map<std::pair<Level, std::string>, std::vector<std::string>> by_obstacle;
-  for (std::size_t i = 0; i < result.judgement.expectations.size(); ++i) {
-    const verdict::ExpectationResult& judged = result.judgement.expectations[i];
+  for (std::size_t i = 0; i < result.evaluation.expectations.size(); ++i) {
+    const verdict::ExpectationResult& evaluated = result.evaluation.expectations[i];
     const scenario::MetricSpec* const metric = metric_of(result, i);
-    if (judged.verdict == verdict::Verdict::pass) continue;
-    const bool fails = judged.verdict == verdict::Verdict::fail;
-    const Level level = judged.severity == scenario::Severity::warn ? Level::warning
+    if (evaluated.verdict == verdict::Verdict::pass) continue;
+    const bool fails = evaluated.verdict == verdict::Verdict::fail;
+    const Level level = evaluated.severity == scenario::Severity::warn ? Level::warning
                         : fails                                     ? Level::failure
                                                                     : Level::inconclusive;
-    if (!fails && !judged.obstacle.empty() && metric != nullptr && metric->counts_findings()) {
-      by_obstacle[{level, judged.obstacle}].push_back(in_full(judged));
+    if (!fails && !evaluated.obstacle.empty() && metric != nullptr && metric->counts_findings()) {
+      by_obstacle[{level, evaluated.obstacle}].push_back(in_full(evaluated));
       continue;
     }
     std::vector<std::string> metrics =
         fails ? signatures_of(metric, result.outcome) : std::vector<std::string>();
-    if (fails) metrics.push_back(regression::text_of(judged.that, judged.during));
+    if (fails) metrics.push_back(regression::text_of(evaluated.that, evaluated.during));
     all.push_back({.level = level,
-                   .text = fmt::format("{} {}: {}", in_full(judged), fails ? "does not hold" : "is undecided",
-                                       judged.why),
-                   .topic = in_full(judged) + (fails ? fmt::format("{}", fmt::join(metrics, "\n")) : "?"),
+                   .text = fmt::format("{} {}: {}", in_full(evaluated), fails ? "does not hold" : "is undecided",
+                                       evaluated.why),
+                   .topic = in_full(evaluated) + (fails ? fmt::format("{}", fmt::join(metrics, "\n")) : "?"),
                    .gravity = metric != nullptr ? metric->gravity : 0,
                    .has_case = true,
                    .metrics = metrics});
@@ -112,7 +112,7 @@ void add_clock_wait(const metrics::Outcome& outcome, Notes& all) {
 
 void add_measured_bounds(const scenario::Scenario& scenario, Notes& all) {
   const auto is_on_rate = [](const scenario::Expectation& each) { return each.condition.is_rate(); };
-  if (scenario.run.judges_measured && std::ranges::any_of(scenario.expectations, is_on_rate))
+  if (scenario.run.uses_measured_rate && std::ranges::any_of(scenario.expectations, is_on_rate))
     all.push_back(
         {Level::not_checked,
          R"(with run.bounds = "measured", the bounds apply to these runs only. Other seeds may give )"
@@ -123,13 +123,13 @@ void add_measured_bounds(const scenario::Scenario& scenario, Notes& all) {
 
 Notes notes_of(const Result& result) {
   Notes all = notes_of_expectations(result);
-  const verdict::ScenarioResult& judgement = result.judgement;
-  for (std::size_t i = 0; i < judgement.reasons.size(); ++i)
+  const verdict::ScenarioResult& evaluation = result.evaluation;
+  for (std::size_t i = 0; i < evaluation.reasons.size(); ++i)
     all.push_back(
         {.level = Level::inconclusive,
-         .text = judgement.reasons[i],
-         .topic = judgement.missed_faults.contains(i) ? topic_of_missed(judgement.missed_faults.at(i)) : ""});
-  for (const std::string& bug : result.judgement.bugs) all.push_back({Level::failure, bug_report(bug)});
+         .text = evaluation.reasons[i],
+         .topic = evaluation.missed_faults.contains(i) ? topic_of_missed(evaluation.missed_faults.at(i)) : ""});
+  for (const std::string& bug : result.evaluation.bugs) all.push_back({Level::failure, bug_report(bug)});
   add_notes_of_programs(result.outcome, all);
   if (scenario::makes_messages(result.scenario) && !result.scenario.faults.empty())
     all.push_back(

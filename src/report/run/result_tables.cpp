@@ -98,18 +98,18 @@ std::string lost_version(const Outcome& outcome, const VersionRecord& version) {
 }  // namespace
 
 /// A warning does not fail, whatever it finds.
-std::string mark_of(const verdict::ExpectationResult& judged, const TextStyle& style) {
-  if (judged.is_waived) return "–";
-  if (judged.has_gaps) return coloured(judged.verdict, "(✓)", style);
-  const bool warns = judged.severity == scenario::Severity::warn && judged.verdict == verdict::Verdict::fail;
+std::string mark_of(const verdict::ExpectationResult& evaluated, const TextStyle& style) {
+  if (evaluated.is_waived) return "–";
+  if (evaluated.has_gaps) return coloured(evaluated.verdict, "(✓)", style);
+  const bool warns = evaluated.severity == scenario::Severity::warn && evaluated.verdict == verdict::Verdict::fail;
   return warns ? coloured(verdict::Verdict::inconclusive, "!", style)
-               : coloured(judged.verdict, word_for(judged.verdict, "✓", "✗", "?"), style);
+               : coloured(evaluated.verdict, word_for(evaluated.verdict, "✓", "✗", "?"), style);
 }
 
-std::string in_full(const verdict::ExpectationResult& judged) {
-  std::string text = printable(judged.that);
-  if (!judged.during.empty()) text += " during " + quote(judged.during);
-  if (judged.severity == scenario::Severity::warn) text += " (warn)";
+std::string in_full(const verdict::ExpectationResult& evaluated) {
+  std::string text = printable(evaluated.that);
+  if (!evaluated.during.empty()) text += " during " + quote(evaluated.during);
+  if (evaluated.severity == scenario::Severity::warn) text += " (warn)";
   return text;
 }
 
@@ -128,11 +128,11 @@ std::string_view plain_name_of(const Result& result, std::size_t expectation) {
 
 Table expectations_of(const Result& result) {
   Table table({{"", Align::left}, {"", Align::left}, {"", Align::left}});
-  for (std::size_t i = 0; i < result.judgement.expectations.size(); ++i) {
-    const verdict::ExpectationResult& judged = result.judgement.expectations[i];
+  for (std::size_t i = 0; i < result.evaluation.expectations.size(); ++i) {
+    const verdict::ExpectationResult& evaluated = result.evaluation.expectations[i];
     const std::string_view name = plain_name_of(result, i);
-    table.add({mark_of(judged, {}),
-               name.empty() ? in_full(judged) : fmt::format("{}: {}", name, in_full(judged)), judged.why});
+    table.add({mark_of(evaluated, {}),
+               name.empty() ? in_full(evaluated) : fmt::format("{}: {}", name, in_full(evaluated)), evaluated.why});
   }
   return table;
 }

@@ -37,10 +37,10 @@ const scenario::MetricSpec* metric_of(const Result& result, std::size_t expectat
 /// Returns what such an expectation means, in plain words. It is empty if the expectation says that itself.
 std::string_view plain_name_of(const Result& result, std::size_t expectation);
 
-std::string mark_of(const verdict::ExpectationResult& judged, const TextStyle& style);
+std::string mark_of(const verdict::ExpectationResult& evaluated, const TextStyle& style);
 
 /// An expectation with its phase, and with a mark if it is only a warning.
-std::string in_full(const verdict::ExpectationResult& judged);
+std::string in_full(const verdict::ExpectationResult& evaluated);
 
 /// How many acknowledged writes the rates leave out, for example since a fault excuses their loss.
 std::uint64_t unchecked_writes(const metrics::Outcome& outcome);

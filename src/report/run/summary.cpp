@@ -17,7 +17,7 @@ namespace {
 std::vector<std::string> row(const Result& result, const std::string& name, const TextStyle& style) {
   const metrics::Outcome& outcome = result.outcome;
   const metrics::Summary summary = metrics::summarize(outcome);
-  const verdict::Verdict verdict = result.judgement.verdict;
+  const verdict::Verdict verdict = result.evaluation.verdict;
   return {coloured(verdict, verdict::to_string(verdict), style),
           name,
           outcome.world,
@@ -63,7 +63,7 @@ std::string summary_table(const std::vector<Result>& results, const TextStyle& s
 std::string counts_in_words(const Results& results) {
   const auto count = [&](verdict::Verdict wanted) {
     return std::ranges::count_if(results.results,
-                                 [wanted](const Result& each) { return each.judgement.verdict == wanted; });
+                                 [wanted](const Result& each) { return each.evaluation.verdict == wanted; });
   };
   const auto failed = count(verdict::Verdict::fail);
   std::string text = fmt::format("{} of {} {}", failed > 0 ? failed : count(verdict::Verdict::pass),

@@ -10,7 +10,7 @@
 #include "base/unicode.hpp"
 #include "checks/complaints.hpp"
 #include "checks/finding_kinds.hpp"
-#include "checks/judging/judge.hpp"
+#include "checks/evaluation/evaluate.hpp"
 #include "checks/kinds.hpp"
 #include "faults/wording.hpp"
 #include "history/json_log.hpp"
@@ -39,7 +39,7 @@ bool spares_initiator(const scenario::Fault& fault, const scenario::Scenario& sc
 
 /// A failure must fit on one screen.
 bool is_brief(const Result& result, const TextStyle& style) {
-  return result.judgement.verdict == Verdict::fail && !style.has_details;
+  return result.evaluation.verdict == Verdict::fail && !style.has_details;
 }
 
 std::string more_in_details(std::size_t count, std::string_view noun) {
@@ -84,12 +84,12 @@ std::string repeats(const Outcome& outcome, const TextStyle& style) {
 /// The log of a crash says more than a hint does.
 std::string what_the_program_said(const Result& result, const TextStyle& style) {
   if (!result.outcome.programs) return "";
-  std::vector<metrics::Finding> failures = checks::judge(result.scenario, result.outcome).failures();
+  std::vector<metrics::Finding> failures = checks::evaluate(result.scenario, result.outcome).failures();
   failures.append_range(checks::mistakes_in(*result.outcome.programs));
   const auto best = std::ranges::min_element(failures, {}, [](const metrics::Finding& each) {
     return std::pair(each.log.empty(), !each.heading_of_log.empty());
   });
-  if (best == failures.end() || (!best->heading_of_log.empty() && result.judgement.verdict == Verdict::pass))
+  if (best == failures.end() || (!best->heading_of_log.empty() && result.evaluation.verdict == Verdict::pass))
     return "";
   return end_of_log(*best, style.has_details,
                     result.outcome.runs > 1 ? std::optional(result.outcome.seed + best->run) : std::nullopt);
@@ -97,16 +97,16 @@ std::string what_the_program_said(const Result& result, const TextStyle& style) 
 
 /// An expectation that only counts findings needs no value while it holds.
 bool is_plain_pass(const Result& result, std::size_t index) {
-  const verdict::ExpectationResult& judged = result.judgement.expectations[index];
+  const verdict::ExpectationResult& evaluated = result.evaluation.expectations[index];
   const checks::MetricSpec* const metric = metric_of(result, index);
-  return metric != nullptr && metric->counts_findings() && judged.verdict == Verdict::pass &&
-         judged.observed == 0 && !judged.has_gaps;
+  return metric != nullptr && metric->counts_findings() && evaluated.verdict == Verdict::pass &&
+         evaluated.observed == 0 && !evaluated.has_gaps;
 }
 
 /// Each line has a mark, a plain name, the expectation, and what was measured. A long text gets lines of its
 /// own.
 std::string expectations(const Result& result, const TextStyle& style) {
-  const std::vector<verdict::ExpectationResult>& all = result.judgement.expectations;
+  const std::vector<verdict::ExpectationResult>& all = result.evaluation.expectations;
   std::vector<std::size_t> listed;
   std::size_t width_of_names = 0;
   for (std::size_t i = 0; i < all.size(); ++i) {
@@ -179,7 +179,7 @@ std::string to_text(const Result& result, const TextStyle& style, bool has_notes
   const std::string faults = faults_in(result, style);
   const std::string checks = checks_in(result, style, has_notes);
   return what_the_program_said(result, style) +
-         (result.judgement.verdict == Verdict::fail ? checks + faults : faults + checks) + '\n' +
+         (result.evaluation.verdict == Verdict::fail ? checks + faults : faults + checks) + '\n' +
          metrics_of(result, style.has_details).text("", style.width) + program + lost(result.outcome, style) +
          repeats(result.outcome, style);
 }
@@ -189,12 +189,12 @@ std::string counts_in_words(const Result& result) {
   std::uint64_t failed = 0;
   std::uint64_t warned = 0;
   std::uint64_t undecided = 0;
-  for (const verdict::ExpectationResult& judged : result.judgement.expectations) {
-    if (judged.is_waived) continue;
+  for (const verdict::ExpectationResult& evaluated : result.evaluation.expectations) {
+    if (evaluated.is_waived) continue;
     ++all;
-    if (judged.verdict == Verdict::pass) continue;
-    ++(judged.severity == scenario::Severity::warn ? warned
-       : judged.verdict == Verdict::fail           ? failed
+    if (evaluated.verdict == Verdict::pass) continue;
+    ++(evaluated.severity == scenario::Severity::warn ? warned
+       : evaluated.verdict == Verdict::fail           ? failed
                                                    : undecided);
   }
   const std::string runs = format_count(result.outcome.runs, "run");

@@ -120,8 +120,8 @@ scenario::Scenario scenario_of(const Test& test, const ProgramUnderTest& program
 
 TestResult::TestResult(const Test& test, const ProgramUnderTest& program, metrics::Outcome of_run)
     : scenario(scenario_of(test, program)), outcome(std::move(of_run)) {
-  judgement = verdict::judge(scenario, outcome);
-  failures = verdict::failures_in(judgement, scenario, outcome);
+  evaluation = verdict::evaluate(scenario, outcome);
+  failures = verdict::failures_in(evaluation, scenario, outcome);
   bugs = verdict::bugs_among(failures, scenario, outcome);
 }
 
@@ -134,15 +134,15 @@ bool is_grave(const verdict::Failure& bug) {
 bool TestResult::is_grave() const { return std::ranges::any_of(bugs, search::is_grave); }
 
 bool TestResult::lacks_verdict() const {
-  return found().cut_short || found().unjudged_steps > 0 || !found().description_error.empty() ||
+  return found().cut_short || found().unevaluated_steps > 0 || !found().description_error.empty() ||
          std::ranges::any_of(checks::metric_specs(), [this](const checks::MetricSpec* metric) {
            return metric->state == checks::MetricSpec::State::asked &&
-                  found().unjudged.contains(metric->name);
+                  found().unevaluated.contains(metric->name);
          });
 }
 
 /// Containers are judged even without any request.
-bool TestResult::is_judged() const {
+bool TestResult::is_evaluated() const {
   const auto has_seen_a_state = [this](const checks::MetricSpec* metric) {
     return metric->state != checks::MetricSpec::State::none && found().stats_of(metric->name);
   };
@@ -155,7 +155,7 @@ std::optional<Duration> TestResult::longest(std::string_view metric) const {
   return times && times->count > 0 && times->max != kNever ? std::optional(times->max) : std::nullopt;
 }
 
-bool TestResult::has_judged_versions() const {
+bool TestResult::has_evaluated_versions() const {
   return found().stats_of(checks::kMissing) || found().stats_of(checks::kDiverged);
 }
 

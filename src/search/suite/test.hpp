@@ -123,11 +123,11 @@ struct TestResult {
   bool is_grave() const;
 
   /// Whether the run has judged the state of the cluster, and all that the description asks for.
-  bool is_judged() const;
-  bool has_judged_versions() const;
+  bool is_evaluated() const;
+  bool has_evaluated_versions() const;
 
   /// Whether the run is judged, and most of its nodes were still there for that.
-  bool has_judged_a_cluster() const { return is_judged() && !found().too_many_nodes_crashed; }
+  bool has_evaluated_a_cluster() const { return is_evaluated() && !found().too_many_nodes_crashed; }
 
   /// Whether the run should have judged more: it was cut short, or nodes that were up gave no answers.
   bool lacks_verdict() const;
@@ -144,7 +144,7 @@ struct TestResult {
   hearsay::scenario::Scenario scenario;
   metrics::Outcome outcome;
 
-  verdict::ScenarioResult judgement;
+  verdict::ScenarioResult evaluation;
   std::vector<verdict::Failure> failures;  ///< one for each expectation that is broken
   std::vector<verdict::Failure> bugs;
 };

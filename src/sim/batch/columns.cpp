@@ -309,7 +309,7 @@ class Columns final : private faults::NodeControl {
 
   void send_batch(std::size_t senders) {
     targets_.address(batch_, senders);
-    network_.judge(batch_);
+    network_.apply_faults(batch_);
     if (batch_.from()[0] == kInitiator) await_answers(batch_);
     leave(batch_);
     while (const MessageBatch* copies = network_.next_copies()) leave(*copies);

@@ -51,7 +51,7 @@ std::string coded(const std::vector<std::uint64_t>& values, bool may_have_gaps) 
     while (at != values.end() && *at == *first) ++at;
     if (!line.empty()) line += ' ';
     if (at - first > 1) fmt::format_to(std::back_inserter(line), "{}*", at - first);
-    line += may_have_gaps && *first == regression::kNotJudged ? "-" : fmt::to_string(*first);
+    line += may_have_gaps && *first == regression::kNotEvaluated ? "-" : fmt::to_string(*first);
   }
   return line;
 }
@@ -61,7 +61,7 @@ std::optional<std::vector<std::uint64_t>> decoded(std::string_view text, std::ui
   std::vector<std::uint64_t> values;
   values.reserve(count);
   Line line(text);
-  const auto next = [&] { return may_have_gaps && line.take('-') ? regression::kNotJudged : line.number(); };
+  const auto next = [&] { return may_have_gaps && line.take('-') ? regression::kNotEvaluated : line.number(); };
   while (!line.at_end()) {
     std::optional<std::uint64_t> value = next();
     std::uint64_t times = 1;

@@ -61,7 +61,7 @@ template <>
 struct Declared<RunCounts> {
   static constexpr std::tuple kFields = {
       Field{"runs", &RunCounts::runs},   Field{"passed", &RunCounts::passed},
-      Field{"clean", &RunCounts::clean}, Field{"unjudged", &RunCounts::unjudged},
+      Field{"clean", &RunCounts::clean}, Field{"unjudged", &RunCounts::unevaluated},
       Field{"bugs", &RunCounts::bugs},   Field{"counts", &RunCounts::counts},
       Field{"reach", &RunCounts::reach}, Field{"fallen", &RunCounts::fallen}};
 };

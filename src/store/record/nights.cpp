@@ -135,11 +135,11 @@ void weigh(const Reproducer& bug, const std::string& test, std::span<const Count
     own.sightings = std::max(own.sightings, seen.runs);
     too_early = std::min(too_early, seen.drawn_before);
     const CoverageItem check = {CoverageItem::Category::check, bug.check};
-    const std::uint64_t judged = bug.check.empty()                ? counts->runs
+    const std::uint64_t evaluated = bug.check.empty()                ? counts->runs
                                  : counts->counts.contains(check) ? counts->counts.at(check)
                                                                   : 0;
     if (i > last && !may_hide(bug.signature, nights[last], nights[i]))
-      own.since = std::max(own.since, std::min({counts->clean, counts->runs, judged}));
+      own.since = std::max(own.since, std::min({counts->clean, counts->runs, evaluated}));
     if (i <= last && (has_come || nights[i].record->identity.maker_and_build() ==
                                       first->record->identity.maker_and_build()))
       own.before = std::max(own.before, counts->runs);

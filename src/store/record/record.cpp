@@ -45,7 +45,7 @@ void combine(SearchReach& own, const SearchReach& other, Combine counts) {
 
 void combine(RunCounts& own, const RunCounts& other, Combine counts) {
   for (const auto count :
-       {&RunCounts::runs, &RunCounts::passed, &RunCounts::clean, &RunCounts::unjudged, &RunCounts::fallen})
+       {&RunCounts::runs, &RunCounts::passed, &RunCounts::clean, &RunCounts::unevaluated, &RunCounts::fallen})
     own.*count = counts(own.*count, other.*count);
   unite(own.counts, other.counts, [&](std::uint64_t& one, std::uint64_t two) { one = counts(one, two); });
   unite(own.bugs, other.bugs, [&](Occurrences& one, const Occurrences& two) {

@@ -96,7 +96,7 @@ struct RunCounts {
   std::uint64_t runs = 0;
   std::uint64_t passed = 0;    ///< These judged a living cluster to the end, and had no new failure.
   std::uint64_t clean = 0;     ///< These passed, and had no known failure either.
-  std::uint64_t unjudged = 0;  ///< These generated runs should have judged a cluster, and did not.
+  std::uint64_t unevaluated = 0;  ///< These generated runs should have judged a cluster, and did not.
   std::map<CoverageItem, Occurrences> bugs = {};
   std::map<CoverageItem, std::uint64_t> counts =
       {};  ///< It says how many runs really tested or met each item.

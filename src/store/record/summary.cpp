@@ -106,10 +106,10 @@ class Conclusions {
 
   void list_generated_runs() {
     const std::string test(kGenerated);
-    const std::uint64_t unjudged = generated_.unjudged;
+    const std::uint64_t unevaluated = generated_.unevaluated;
     const std::string runs = format_count(generated_.passed, "run");
     const std::optional<SearchReach>& reach = generated_.reach;
-    if (summary_.has_stopped && generated_.runs + unjudged > 0) {
+    if (summary_.has_stopped && generated_.runs + unevaluated > 0) {
       if (std::ranges::none_of(generated_.bugs,
                                [](const auto& each) { return each.first.of == Category::failure; }))
         add_line({TestSummary::End::not_run, test,
@@ -117,11 +117,11 @@ class Conclusions {
     } else if (generated_.passed > 0) {
       add_line({TestSummary::End::passed, test,
                 runs + (reach ? text_of_reach(*reach) : " passed") +
-                    (unjudged == 0 ? "" : fmt::format("; {} more ended without a verdict", unjudged)),
+                    (unevaluated == 0 ? "" : fmt::format("; {} more ended without a verdict", unevaluated)),
                 "",
                 runs + (reach ? " with up to " + format_count(reach->max_nodes, "node") : " passed") +
-                    (unjudged == 0 ? "" : fmt::format("; {} more had no verdict", unjudged))});
-    } else if (unjudged > 0) {
+                    (unevaluated == 0 ? "" : fmt::format("; {} more had no verdict", unevaluated))});
+    } else if (unevaluated > 0) {
       const bool could_not_start = std::ranges::any_of(
           generated_.bugs, [](const auto& each) { return each.first.name == kCannotRun; });
       add_line({TestSummary::End::untested, test,
@@ -135,7 +135,7 @@ class Conclusions {
   /// Lists the tests that never ran, and those that have no verdict. If known crashes have left no cluster to
   /// judge after any fault, the tests with such crashes have none.
   void list_open_tests() {
-    const bool has_judged_nothing = summary_.first_new() == nullptr &&
+    const bool has_evaluated_nothing = summary_.first_new() == nullptr &&
                                     (total_.passed == 0 || counts_of(total_.counts, Category::fault).empty());
     const char* const why = count_parts(&ShardRecord::has_stopped) > 0 ? "not run, because of a failure"
                             : is_finished() ? "not run: the search left it out"
@@ -150,10 +150,10 @@ class Conclusions {
       const bool lacks_all_runs =
           name == kGenerated && total_.runs == 0 && is_finished() && summary_.undecided.empty();
       if ((test.end == TestRecord::End::undecided && !is_covered) || lacks_all_runs ||
-          (has_judged_nothing && (name == kGenerated ? generated_ : test.counts).fallen > 0))
+          (has_evaluated_nothing && (name == kGenerated ? generated_ : test.counts).fallen > 0))
         summary_.undecided.push_back(name);
       if (test.end == TestRecord::End::not_run &&
-          (name != kGenerated || generated_.runs + generated_.unjudged == 0))
+          (name != kGenerated || generated_.runs + generated_.unevaluated == 0))
         add_line({TestSummary::End::not_run, name, test.text.empty() ? why : test.text});
     }
   }

@@ -78,12 +78,12 @@ TEST_F(BoundsAndExceptions, AnExceptionCoversOnlyTheKindsOfFaultThatItNames) {
 }
 
 TEST_F(BoundsAndExceptions, AnActionThatWasJudgedDoesNotStandForAnother) {
-  const nlohmann::json unjudged =
+  const nlohmann::json unevaluated =
       found_in(server("", kMembers + std::string("actions.first = { send = 'STATUS', within = '1s' }\n"
                                                  "actions.second = { send = 'STATUS', within = '1s' }\n")) +
                action("first", "1s") + action("second", "6s"))["bounds_not_judged"];
-  ASSERT_EQ(unjudged.size(), 1U);
-  EXPECT_THAT(unjudged.begin().key(), ::testing::HasSubstr("second"));
+  ASSERT_EQ(unevaluated.size(), 1U);
+  EXPECT_THAT(unevaluated.begin().key(), ::testing::HasSubstr("second"));
 }
 
 TEST_F(SlowBoundsInTry, ALongerWaitDoesNotMendALateInvariant) {

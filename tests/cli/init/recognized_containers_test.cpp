@@ -60,7 +60,7 @@ class Recognition : public ::testing::Test {
 
   static const Server& on(const Scenario& it, NodeId node) { return scenario::server_of(it.programs, node); }
   static verdict::Verdict verdict_of(const Scenario& it) {
-    return verdict::judge(it, outcome_with(it)).verdict;
+    return verdict::evaluate(it, outcome_with(it)).verdict;
   }
 
   std::string keys_ = "command: serve";
@@ -172,13 +172,13 @@ TEST_F(Recognition, KeepsACheckWithAWrongAnswer_ButNoneThatSeesNothing) {
 TEST_F(Recognition, AServerThatAnswersNothingIsNoPass_AndAnUnknownOneNeedsAHealthcheck) {
   answers_ = [](const Scenario&, NodeId, const RequestSpec&) { return false; };
   const Scenario known = completed("redis-server");
-  EXPECT_EQ(verdict::judge(known, outcome_with(known)).reasons.size(), 1U);
+  EXPECT_EQ(verdict::evaluate(known, outcome_with(known)).reasons.size(), 1U);
   EXPECT_EQ(verdict_of(known), verdict::Verdict::inconclusive);
   EXPECT_EQ(verdict_of(completed("mine")), verdict::Verdict::inconclusive);
   keys_ = "healthcheck: { test: [CMD, 'true'] }";
   EXPECT_NE(verdict::why_nothing_is_checked(completed("redis-server")), std::nullopt);
   const Scenario unknown = completed("mine");
-  EXPECT_TRUE(verdict::judge(unknown, outcome_with(unknown)).reasons.empty());
+  EXPECT_TRUE(verdict::evaluate(unknown, outcome_with(unknown)).reasons.empty());
   EXPECT_EQ(verdict::caveats_of_nodes(unknown).size(), 1U);
 }
 

@@ -1,4 +1,4 @@
-#include "checks/judging/verify.hpp"
+#include "checks/evaluation/verify.hpp"
 
 #include <fmt/format.h>
 
@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "base/unicode.hpp"
-#include "checks/judging/judge.hpp"
-#include "checks/judging/signature.hpp"
+#include "checks/evaluation/evaluate.hpp"
+#include "checks/evaluation/signature.hpp"
 #include "checks/kinds.hpp"
 
 namespace hearsay::checks {
@@ -109,18 +109,18 @@ void verify_causes(const scenario::Scenario& scenario, const RunWithoutFaults& r
   for (std::size_t i = 0; i < scenario.faults.size(); ++i) all.insert(static_cast<FaultId>(i + 1));
   const scenario::RunLimits& limits = scenario.plan.limits;
   std::set<std::string> verified;
-  for (const JudgedFinding& judged_finding : judge(scenario, found.findings).all) {
-    const Finding& finding = judged_finding.finding;
+  for (const EvaluatedFinding& evaluated_finding : evaluate(scenario, found.findings).all) {
+    const Finding& finding = evaluated_finding.finding;
     if (!limits.wanted.empty() && !has_signature(finding, limits.wanted)) continue;
     const std::string stem = stem_of(finding);
     // The test may give a failure another kind. Only the signature of a loss does not have the kind.
-    const bool is_failure = judged_finding.status <= FindingStatus::known;
-    const bool tests_blame = !judged_finding.spec->is_loss ||
+    const bool is_failure = evaluated_finding.status <= FindingStatus::known;
+    const bool tests_blame = !evaluated_finding.spec->is_loss ||
                              limits.asks >= (is_failure ? scenario::Asks::causes : scenario::Asks::all);
     if (is_failure) {  // A result tells the first one of each metric.
       if (!limits.seen.contains(signature_of(finding)) && verified.insert(finding.metric + stem).second)
         verify_cause(finding, all, tests_blame, run_without, found.findings);
-    } else if (judged_finding.status == FindingStatus::warns && !finding.excused && !finding.blamed.empty() &&
+    } else if (evaluated_finding.status == FindingStatus::warns && !finding.excused && !finding.blamed.empty() &&
                verified.insert(stem).second) {
       if (!tests_blame)
         leave_untested(finding, found.findings);

@@ -9,7 +9,7 @@
 #include "base/units.hpp"
 #include "checks/finding_kinds.hpp"
 #include "checks/gaps.hpp"
-#include "checks/judging/judge.hpp"
+#include "checks/evaluation/evaluate.hpp"
 #include "checks/request_results.hpp"
 #include "verdict/caveats.hpp"
 #include "verdict/demand.hpp"
@@ -27,41 +27,41 @@ using metrics::Summary;
 using scenario::Expectation;
 using scenario::Scenario;
 
-void judge_rate(const Scenario& scenario, const Condition& condition, const Outcome& outcome,
-                double wrong_fail, ExpectationResult& judged) {
+void evaluate_rate(const Scenario& scenario, const Condition& condition, const Outcome& outcome,
+                double wrong_fail, ExpectationResult& evaluated) {
   RateEvidence demanded = demand(condition, outcome);
-  demanded.goal.is_measured = scenario.run.judges_measured;
-  judged.verdict = judge(demanded, wrong_fail);
+  demanded.goal.is_measured = scenario.run.uses_measured_rate;
+  evaluated.verdict = evaluate(demanded, wrong_fail);
   if (condition.quantile > 0) {
     const Summary summary = metrics::summarize(outcome);
     if (const auto latency = metrics::measured_latency(summary, condition.quantile)) {
-      judged.observed = milliseconds(*latency);
-      judged.why =
+      evaluated.observed = milliseconds(*latency);
+      evaluated.why =
           fmt::format("it is {}{}; ", rounded_beside(static_cast<Duration>(condition.bound), *latency),
                       falls_on_late_write(summary, condition.quantile)
                           ? ", beyond the deadline of " + format_duration(scenario.publish.deadline)
                           : "");
     } else if (demanded.rate.versions() > 0) {
-      judged.is_infinite = true;
-      judged.why = falls_on_late_write(summary, condition.quantile)
+      evaluated.is_infinite = true;
+      evaluated.why = falls_on_late_write(summary, condition.quantile)
                        ? "it is beyond the deadline; "
                        : fmt::format("it is infinite, since too many {} were lost; ",
                                      outcome.programs ? "writes" : "versions");
     }
   } else {
-    judged.observed = demanded.rate.value();
+    evaluated.observed = demanded.rate.value();
     if (!demanded.goal.is_measured)
-      judged.interval = judged.verdict == Verdict::pass
+      evaluated.interval = evaluated.verdict == Verdict::pass
                             ? interval_of_pass(demanded.rate, demanded.goal.at_least)
                             : demanded.rate.interval();
   }
-  if (judged.verdict == Verdict::inconclusive)
-    judged.runs_to_decide = runs_to_decide(demanded, wrong_fail, outcome.runs);
-  judged.why += explain(demanded, wrong_fail, scenario, outcome, judged.verdict);
+  if (evaluated.verdict == Verdict::inconclusive)
+    evaluated.runs_to_decide = runs_to_decide(demanded, wrong_fail, outcome.runs);
+  evaluated.why += explain(demanded, wrong_fail, scenario, outcome, evaluated.verdict);
 }
 
 /// Says how much a pass has tolerated or has not checked.
-void add_gaps(const Condition& condition, const metrics::ProgramResult& found, ExpectationResult& judged) {
+void add_gaps(const Condition& condition, const metrics::ProgramResult& found, ExpectationResult& evaluated) {
   const bool counts_findings = condition.spec != nullptr && condition.spec->counts_findings();
   const bool counts_writes = condition.metric == MetricId::commit_rate ||
                              condition.metric == MetricId::commit_latency ||
@@ -76,15 +76,15 @@ void add_gaps(const Condition& condition, const metrics::ProgramResult& found, E
                                              format_count(uncounted, "write"))
                                : "";
   if (gaps.empty()) return;
-  judged.has_gaps = true;
-  judged.why = counts_findings && judged.observed == 0 ? gaps : fmt::format("{}; {}", judged.why, gaps);
+  evaluated.has_gaps = true;
+  evaluated.why = counts_findings && evaluated.observed == 0 ? gaps : fmt::format("{}; {}", evaluated.why, gaps);
 }
 
-ExpectationResult judge_one(const Scenario& scenario, std::size_t index, const Outcome& outcome,
+ExpectationResult evaluate_one(const Scenario& scenario, std::size_t index, const Outcome& outcome,
                             std::size_t rates) {
   const Expectation& expectation = scenario.expectations[index];
   const Condition& condition = expectation.condition;
-  ExpectationResult judged{.that = expectation.that,
+  ExpectationResult evaluated{.that = expectation.that,
                            .observed = {},
                            .interval = {},
                            .why = {},
@@ -92,19 +92,19 @@ ExpectationResult judge_one(const Scenario& scenario, std::size_t index, const O
                            .severity = expectation.severity};
   const double wrong_fail = kWrongFail / static_cast<double>(rates);
   if (!condition.is_rate())
-    judge_per_run_bound(scenario, index, outcome, judged);
+    evaluate_per_run_bound(scenario, index, outcome, evaluated);
   else if (expectation.during.empty())
-    judge_rate(scenario, condition, outcome, wrong_fail, judged);
+    evaluate_rate(scenario, condition, outcome, wrong_fail, evaluated);
   else if (const Outcome part = part_during(expectation.during, scenario, outcome).outcome;
            !part.versions.empty())
-    judge_rate(scenario, condition, part, wrong_fail, judged);
+    evaluate_rate(scenario, condition, part, wrong_fail, evaluated);
   else {
-    judged.why = nothing_during(judged.during);
-    judged.is_unseen = true;
+    evaluated.why = nothing_during(evaluated.during);
+    evaluated.is_unseen = true;
   }
-  if (outcome.programs && judged.verdict == Verdict::pass && !judged.is_waived)
-    add_gaps(condition, *outcome.programs, judged);
-  return judged;
+  if (outcome.programs && evaluated.verdict == Verdict::pass && !evaluated.is_waived)
+    add_gaps(condition, *outcome.programs, evaluated);
+  return evaluated;
 }
 
 std::string interruption(const Summary& summary) {
@@ -119,28 +119,28 @@ bool has_checked_uncounted_writes(const Outcome& outcome) {
          (outcome.programs->stats_of(checks::kMissing) || outcome.programs->stats_of(checks::kDiverged));
 }
 
-std::vector<std::string> unjudged_in(const Scenario& scenario, const ScenarioResult& judgement) {
+std::vector<std::string> unevaluated_in(const Scenario& scenario, const ScenarioResult& evaluation) {
   std::vector<std::string> all;
-  for (const auto& [written, judged] : std::views::zip(scenario.expectations, judgement.expectations))
-    if (scenario::is_requested(written) && judged.severity == scenario::Severity::fail &&
-        judged.verdict == Verdict::inconclusive && judged.is_unseen)
+  for (const auto& [written, evaluated] : std::views::zip(scenario.expectations, evaluation.expectations))
+    if (scenario::is_requested(written) && evaluated.severity == scenario::Severity::fail &&
+        evaluated.verdict == Verdict::inconclusive && evaluated.is_unseen)
       all.push_back(
           fmt::format(R"(no run has checked {}: {}. Let a run check it, or give it severity = "warn")",
-                      quote(judged.that), judged.obstacle.empty() ? judged.why : judged.obstacle));
+                      quote(evaluated.that), evaluated.obstacle.empty() ? evaluated.why : evaluated.obstacle));
   return all;
 }
 
 bool has_lost_a_node(const Scenario& scenario, const Outcome& outcome) {
-  return std::ranges::any_of(checks::judge(scenario, outcome).failures(), [](const metrics::Finding& each) {
+  return std::ranges::any_of(checks::evaluate(scenario, outcome).failures(), [](const metrics::Finding& each) {
     return each.takes_out && each.metric == checks::kCrashes;
   });
 }
 
-Verdict worst(const ScenarioResult& judgement) {
-  const bool sound = judgement.reasons.empty() && judgement.bugs.empty();
+Verdict worst(const ScenarioResult& evaluation) {
+  const bool sound = evaluation.reasons.empty() && evaluation.bugs.empty();
   Verdict verdict = sound ? Verdict::pass : Verdict::inconclusive;
-  for (const ExpectationResult& judged : judgement.expectations)
-    if (judged.severity == scenario::Severity::fail) verdict = std::min(verdict, judged.verdict);
+  for (const ExpectationResult& evaluated : evaluation.expectations)
+    if (evaluated.severity == scenario::Severity::fail) verdict = std::min(verdict, evaluated.verdict);
   return verdict;
 }
 
@@ -149,7 +149,7 @@ Verdict worst(const ScenarioResult& judgement) {
 std::string_view to_string(Verdict verdict) { return word_for(verdict, "pass", "fail", "inconclusive"); }
 
 std::size_t count_rates(const Scenario& scenario) {
-  if (scenario.run.judges_measured) return 0;
+  if (scenario.run.uses_measured_rate) return 0;
   return static_cast<std::size_t>(
       std::ranges::count_if(scenario.expectations, &Condition::is_rate, &Expectation::condition));
 }
@@ -157,54 +157,54 @@ std::size_t count_rates(const Scenario& scenario) {
 bool rates_decided(const Scenario& scenario, const Outcome& outcome, std::size_t rates) {
   for (std::size_t i = 0; i < scenario.expectations.size(); ++i)
     if (scenario.expectations[i].condition.is_rate() &&
-        judge_one(scenario, i, outcome, rates).verdict == Verdict::inconclusive)
+        evaluate_one(scenario, i, outcome, rates).verdict == Verdict::inconclusive)
       return false;
   return true;
 }
 
-ScenarioResult judge(const Scenario& scenario, const Outcome& outcome, std::size_t rates) {
-  ScenarioResult judgement;
+ScenarioResult evaluate(const Scenario& scenario, const Outcome& outcome, std::size_t rates) {
+  ScenarioResult evaluation;
   for (std::size_t i = 0; i < scenario.expectations.size(); ++i)
-    judgement.expectations.push_back(judge_one(scenario, i, outcome, rates));
+    evaluation.expectations.push_back(evaluate_one(scenario, i, outcome, rates));
   const bool fits_description = !outcome.programs || outcome.programs->description_error.empty();
   if (outcome.interrupted)
-    judgement.reasons.push_back(interruption(metrics::summarize(outcome)));
+    evaluation.reasons.push_back(interruption(metrics::summarize(outcome)));
   else if (fits_description && outcome.versions.empty() && !has_checked_uncounted_writes(outcome) &&
            (scenario.publish.versions > 0 || !outcome.programs || outcome.programs->cut_short))
-    judgement.reasons.push_back("nothing was checked: " + why_no_version(outcome));
+    evaluation.reasons.push_back("nothing was checked: " + why_no_version(outcome));
   else if (outcome.programs && outcome.programs->cut_short)
-    judgement.reasons.push_back("not everything was checked: " + why_no_version(outcome));
+    evaluation.reasons.push_back("not everything was checked: " + why_no_version(outcome));
   if (!fits_description)
-    judgement.reasons.push_back("not everything was checked: " + outcome.programs->description_error);
+    evaluation.reasons.push_back("not everything was checked: " + outcome.programs->description_error);
   if (outcome.programs)
     for (const auto& [key, why] : checks::broken_requests(*outcome.programs))
-      judgement.reasons.push_back("not everything was checked: " + why);
+      evaluation.reasons.push_back("not everything was checked: " + why);
   if (std::optional<std::string> why = why_nothing_is_checked(scenario))
-    judgement.reasons.push_back(std::move(*why));
+    evaluation.reasons.push_back(std::move(*why));
   const bool do_others_warn = std::ranges::any_of(scenario.expectations, &Expectation::others_warn);
   const bool has_whole_run = scenario::is_regression_test(scenario) && !do_others_warn &&
-                             accept_known_failures(scenario, outcome, judgement);
-  if (outcome.programs && outcome.programs->unjudged_steps > 0 && !has_whole_run)
-    judgement.reasons.push_back(
+                             accept_known_failures(scenario, outcome, evaluation);
+  if (outcome.programs && outcome.programs->unevaluated_steps > 0 && !has_whole_run)
+    evaluation.reasons.push_back(
         fmt::format("not everything was checked: the cluster could not go on, and {} came after that",
-                    format_count(outcome.programs->unjudged_steps, "step")));
+                    format_count(outcome.programs->unevaluated_steps, "step")));
   // A scenario that was never shrunk has faults that its bug does not need.
   if (!do_others_warn)
-    add_faults_without_hit(scenario, outcome, judgement);
-  else if (worst(judgement) == Verdict::pass && has_lost_a_node(scenario, outcome))
-    judgement.reasons.emplace_back(
+    add_faults_without_hit(scenario, outcome, evaluation);
+  else if (worst(evaluation) == Verdict::pass && has_lost_a_node(scenario, outcome))
+    evaluation.reasons.emplace_back(
         "another crash or hang has ended a node, so it may hide the bug of this test");
-  judgement.bugs = faults_off_their_chance(outcome);
+  evaluation.bugs = faults_off_their_chance(outcome);
   // A reason, such as an interruption, already says why nothing was seen.
-  if (judgement.reasons.empty()) judgement.unjudged = unjudged_in(scenario, judgement);
-  judgement.verdict = worst(judgement);
-  return judgement;
+  if (evaluation.reasons.empty()) evaluation.unevaluated = unevaluated_in(scenario, evaluation);
+  evaluation.verdict = worst(evaluation);
+  return evaluation;
 }
 
 std::uint64_t runs_for_verdict(const Scenario& scenario, const Outcome& outcome, std::size_t rates,
                                std::uint64_t max) {
-  const ScenarioResult judgement = judge(scenario, outcome, rates);
-  if (max <= outcome.runs || judgement.verdict != Verdict::inconclusive || !judgement.reasons.empty())
+  const ScenarioResult evaluation = evaluate(scenario, outcome, rates);
+  if (max <= outcome.runs || evaluation.verdict != Verdict::inconclusive || !evaluation.reasons.empty())
     return 0;
   // An estimate is a multiple of the runs so far.
   const auto fits = [&](std::uint64_t runs) { return runs > 0 && runs < max + outcome.runs; };
@@ -213,12 +213,12 @@ std::uint64_t runs_for_verdict(const Scenario& scenario, const Outcome& outcome,
   for (std::size_t i = 0; i < scenario.expectations.size(); ++i) {
     const Expectation& each = scenario.expectations[i];
     if (each.severity != scenario::Severity::fail ||
-        judgement.expectations[i].verdict != Verdict::inconclusive)
+        evaluation.expectations[i].verdict != Verdict::inconclusive)
       continue;
     may_pass &= each.condition.is_rate();
     if (!each.condition.is_rate()) continue;
     const Outcome part = each.during.empty() ? outcome : part_during(each.during, scenario, outcome).outcome;
-    std::uint64_t runs = judgement.expectations[i].runs_to_decide;
+    std::uint64_t runs = evaluation.expectations[i].runs_to_decide;
     const RateEvidence seen = demand(each.condition, part);
     if (fits(runs) && seen.goal.looks_high(seen.rate) != seen.goal.at_least) return std::min(runs, max);
     // The runs so far may have been unlucky.
@@ -233,13 +233,13 @@ std::uint64_t runs_for_verdict(const Scenario& scenario, const Outcome& outcome,
 
 /// A bound on the commits within a time also bounds all commits from below, but not from above.
 ShownInterval interval_of_commit_rate(const Scenario& scenario, const Outcome& outcome,
-                                      const ScenarioResult& judgement) {
+                                      const ScenarioResult& evaluation) {
   bool has_lower = false;
   bool has_upper = false;
-  for (std::size_t i = 0; i < std::min(scenario.expectations.size(), judgement.expectations.size()); ++i) {
+  for (std::size_t i = 0; i < std::min(scenario.expectations.size(), evaluation.expectations.size()); ++i) {
     const Expectation& each = scenario.expectations[i];
-    if (!each.condition.is_rate() || !each.during.empty() || scenario.run.judges_measured ||
-        judgement.expectations[i].verdict != Verdict::pass)
+    if (!each.condition.is_rate() || !each.during.empty() || scenario.run.uses_measured_rate ||
+        evaluation.expectations[i].verdict != Verdict::pass)
       continue;
     const RateGoal goal = goal_of(each.condition);
     has_lower |= goal.at_least;

@@ -1,4 +1,4 @@
-#include "checks/judging/deadlock.hpp"
+#include "checks/evaluation/deadlock.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -10,8 +10,8 @@
 #include "base/formatting.hpp"
 #include "base/unicode.hpp"
 #include "checks/finding_kinds.hpp"
-#include "checks/judging/excusing.hpp"
-#include "checks/judging/judge.hpp"
+#include "checks/evaluation/excusing.hpp"
+#include "checks/evaluation/evaluate.hpp"
 #include "checks/traces/frames.hpp"
 #include "checks/traces/trace.hpp"
 #include "scenario/pattern.hpp"
@@ -144,8 +144,8 @@ void name_deadlocks(const scenario::Scenario& scenario, const std::vector<Silent
   if (blocked.empty()) return;
 
   std::set<std::string_view> failing;
-  for (const JudgedFinding& judged_finding : judge(scenario, found.findings).all)
-    if (judged_finding.status <= FindingStatus::follows) failing.insert(judged_finding.spec->name);
+  for (const EvaluatedFinding& evaluated_finding : evaluate(scenario, found.findings).all)
+    if (evaluated_finding.status <= FindingStatus::follows) failing.insert(evaluated_finding.spec->name);
   std::set<std::size_t> with_symptoms;
   for (metrics::Finding& symptom : found.findings) {
     if (!failing.contains(symptom.metric) || symptom.exit) continue;

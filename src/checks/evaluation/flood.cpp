@@ -1,4 +1,4 @@
-#include "checks/judging/flood.hpp"
+#include "checks/evaluation/flood.hpp"
 
 #include <fmt/format.h>
 

@@ -6,7 +6,7 @@
 #include <span>
 #include <vector>
 
-#include "checks/judging/same_failure.hpp"
+#include "checks/evaluation/same_failure.hpp"
 #include "history/excuses.hpp"
 #include "scenario/scenario.hpp"
 

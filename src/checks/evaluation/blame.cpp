@@ -1,4 +1,4 @@
-#include "checks/judging/blame.hpp"
+#include "checks/evaluation/blame.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

@@ -1,10 +1,10 @@
-#include "checks/judging/same_failure.hpp"
+#include "checks/evaluation/same_failure.hpp"
 
 #include <algorithm>
 
 #include "checks/finding_kinds.hpp"
-#include "checks/judging/fault_kinds.hpp"
-#include "checks/judging/signature.hpp"
+#include "checks/evaluation/fault_kinds.hpp"
+#include "checks/evaluation/signature.hpp"
 #include "checks/kinds.hpp"
 
 namespace hearsay::checks {

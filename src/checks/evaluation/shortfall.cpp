@@ -1,10 +1,10 @@
-#include "checks/judging/shortfall.hpp"
+#include "checks/evaluation/shortfall.hpp"
 
 #include <algorithm>
 #include <cmath>
 
 #include "checks/finding_kinds.hpp"
-#include "checks/judging/judge.hpp"
+#include "checks/evaluation/evaluate.hpp"
 #include "checks/kinds.hpp"
 
 namespace hearsay::checks {

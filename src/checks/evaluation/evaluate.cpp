@@ -1,4 +1,4 @@
-#include "checks/judging/judge.hpp"
+#include "checks/evaluation/evaluate.hpp"
 
 #include <algorithm>
 #include <map>
@@ -7,10 +7,10 @@
 #include <utility>
 
 #include "checks/finding_kinds.hpp"
-#include "checks/judging/excusing.hpp"
-#include "checks/judging/fault_kinds.hpp"
-#include "checks/judging/same_failure.hpp"
-#include "checks/judging/signature.hpp"
+#include "checks/evaluation/excusing.hpp"
+#include "checks/evaluation/fault_kinds.hpp"
+#include "checks/evaluation/same_failure.hpp"
+#include "checks/evaluation/signature.hpp"
 #include "checks/kinds.hpp"
 
 namespace hearsay::checks {
@@ -19,19 +19,19 @@ namespace {
 using history::Excuse;
 using metrics::Finding;
 
-/// `judged_findings` are those of one metric in one run, without the excused ones.
-void apply_bounds(const std::vector<JudgedFinding*>& judged_findings, const scenario::Scenario& scenario) {
+/// `evaluated_findings` are those of one metric in one run, without the excused ones.
+void apply_bounds(const std::vector<EvaluatedFinding*>& evaluated_findings, const scenario::Scenario& scenario) {
   metrics::FindingCount all;
   metrics::FindingCount unknown;
-  for (JudgedFinding* judged_finding : judged_findings) {
-    judged_finding->entry = entry_for(judged_finding->finding, scenario.search, scenario.faults);
-    all.add(judged_finding->finding);
-    if (judged_finding->entry.empty()) unknown.add(judged_finding->finding);
+  for (EvaluatedFinding* evaluated_finding : evaluated_findings) {
+    evaluated_finding->entry = entry_for(evaluated_finding->finding, scenario.search, scenario.faults);
+    all.add(evaluated_finding->finding);
+    if (evaluated_finding->entry.empty()) unknown.add(evaluated_finding->finding);
   }
-  const FindingStatus of_all = status_of_count(all.value(), *judged_findings.front()->spec, scenario);
-  const FindingStatus of_unknown = status_of_count(unknown.value(), *judged_findings.front()->spec, scenario);
-  for (JudgedFinding* judged_finding : judged_findings)
-    judged_finding->status = judged_finding->entry.empty()    ? of_unknown
+  const FindingStatus of_all = status_of_count(all.value(), *evaluated_findings.front()->spec, scenario);
+  const FindingStatus of_unknown = status_of_count(unknown.value(), *evaluated_findings.front()->spec, scenario);
+  for (EvaluatedFinding* evaluated_finding : evaluated_findings)
+    evaluated_finding->status = evaluated_finding->entry.empty()    ? of_unknown
                              : of_all == FindingStatus::fails ? FindingStatus::known
                                                               : of_all;
 }
@@ -45,15 +45,15 @@ bool cannot_go_on(const scenario::Scenario& scenario, const std::set<NodeId>& cr
 }
 
 /// A failure explains what a node lacks or withholds that it has taken out of the cluster. Once the cluster
-/// cannot go on, it explains that of all nodes. `judged_findings` are those of one run. Returns when that
+/// cannot go on, it explains that of all nodes. `evaluated_findings` are those of one run. Returns when that
 /// was.
-std::optional<Tick> find_consequences(const std::vector<JudgedFinding*>& judged_findings,
+std::optional<Tick> find_consequences(const std::vector<EvaluatedFinding*>& evaluated_findings,
                                       const scenario::Scenario& scenario) {
   std::set<std::pair<std::string_view, NodeId>> causes;
   std::vector<Excuse> absences;
   std::set<NodeId> crashed;
   std::optional<Tick> fell_at;
-  for (const JudgedFinding* cause : judged_findings) {
+  for (const EvaluatedFinding* cause : evaluated_findings) {
     if (cause->status > FindingStatus::known) continue;
     causes.emplace(cause->spec->name, cause->finding.node);
     std::optional<NodeId> node = cause->finding.takes_out;
@@ -65,13 +65,13 @@ std::optional<Tick> find_consequences(const std::vector<JudgedFinding*>& judged_
     }
     absences.push_back({Excuse::Cause::failure, {}, node, "", is_end ? cause->finding.at : 0});
   }
-  for (JudgedFinding* judged_finding : judged_findings)
-    if (const Finding& finding = judged_finding->finding;
-        judged_finding->status <= FindingStatus::known &&
+  for (EvaluatedFinding* evaluated_finding : evaluated_findings)
+    if (const Finding& finding = evaluated_finding->finding;
+        evaluated_finding->status <= FindingStatus::known &&
         ((finding.part_of && causes.contains(*finding.part_of)) ||
-         (judged_finding->spec->may_mend && fell_at && *fell_at <= finding.scope.until) ||
+         (evaluated_finding->spec->may_mend && fell_at && *fell_at <= finding.scope.until) ||
          (!finding.takes_out && !excuses_for(finding, absences).empty())))
-      judged_finding->status = FindingStatus::follows;
+      evaluated_finding->status = FindingStatus::follows;
   return fell_at;
 }
 
@@ -93,49 +93,49 @@ FindingStatus status_of_count(std::uint64_t count, const MetricSpec& metric,
   return status.value_or(FindingStatus::allowed);
 }
 
-FindingStatus JudgedFindings::gravest() const {
+FindingStatus EvaluatedFindings::gravest() const {
   return all.empty() ? FindingStatus::warns
-                     : std::ranges::min_element(all, {}, &JudgedFinding::status)->status;
+                     : std::ranges::min_element(all, {}, &EvaluatedFinding::status)->status;
 }
 
-std::vector<Finding> JudgedFindings::failures() const {
+std::vector<Finding> EvaluatedFindings::failures() const {
   std::vector<Finding> failures;
   for (const FindingStatus status : {FindingStatus::fails, FindingStatus::known, FindingStatus::follows})
-    for (const JudgedFinding& judged_finding : all)
-      if (judged_finding.status == status) failures.push_back(judged_finding.finding);
+    for (const EvaluatedFinding& evaluated_finding : all)
+      if (evaluated_finding.status == status) failures.push_back(evaluated_finding.finding);
   return failures;
 }
 
-JudgedFindings judge(const scenario::Scenario& scenario, std::span<const Finding> findings,
+EvaluatedFindings evaluate(const scenario::Scenario& scenario, std::span<const Finding> findings,
                      std::span<const Excuse> excuses) {
-  JudgedFindings judged_findings;
+  EvaluatedFindings evaluated_findings;
   for (const Finding& finding : findings)
     if (const MetricSpec* const metric = metric_named(finding.metric);
         metric != nullptr && metric->counts_findings())
-      judged_findings.all.push_back({finding, metric, FindingStatus::excused});
-  std::ranges::stable_sort(judged_findings.all, {},
-                           [](const JudgedFinding& each) { return -each.spec->gravity; });
+      evaluated_findings.all.push_back({finding, metric, FindingStatus::excused});
+  std::ranges::stable_sort(evaluated_findings.all, {},
+                           [](const EvaluatedFinding& each) { return -each.spec->gravity; });
 
-  std::map<std::uint32_t, std::vector<JudgedFinding*>> of_run;
-  std::map<std::pair<std::uint32_t, std::string_view>, std::vector<JudgedFinding*>> of_metric;
-  for (JudgedFinding& judged_finding : judged_findings.all)
-    if (excuses_for(judged_finding.finding, excuses).empty()) {
-      of_run[judged_finding.finding.run].push_back(&judged_finding);
-      of_metric[{judged_finding.finding.run, judged_finding.spec->name}].push_back(&judged_finding);
+  std::map<std::uint32_t, std::vector<EvaluatedFinding*>> of_run;
+  std::map<std::pair<std::uint32_t, std::string_view>, std::vector<EvaluatedFinding*>> of_metric;
+  for (EvaluatedFinding& evaluated_finding : evaluated_findings.all)
+    if (excuses_for(evaluated_finding.finding, excuses).empty()) {
+      of_run[evaluated_finding.finding.run].push_back(&evaluated_finding);
+      of_metric[{evaluated_finding.finding.run, evaluated_finding.spec->name}].push_back(&evaluated_finding);
     }
   for (const auto& [key, own] : of_metric) apply_bounds(own, scenario);
   for (const auto& [run, own] : of_run)
     if (const std::optional<Tick> at = find_consequences(own, scenario))
-      judged_findings.fell_at = std::min(judged_findings.fell_at.value_or(kNever), *at);
-  return judged_findings;
+      evaluated_findings.fell_at = std::min(evaluated_findings.fell_at.value_or(kNever), *at);
+  return evaluated_findings;
 }
 
-JudgedFindings judge(const scenario::Scenario& scenario, const metrics::Outcome& outcome) {
-  return outcome.programs ? judge(scenario, outcome.programs->findings) : JudgedFindings();
+EvaluatedFindings evaluate(const scenario::Scenario& scenario, const metrics::Outcome& outcome) {
+  return outcome.programs ? evaluate(scenario, outcome.programs->findings) : EvaluatedFindings();
 }
 
 std::vector<Finding> mistakes_in(const metrics::ProgramResult& found) {
-  return judge(scenario::Scenario(), found.findings).failures();
+  return evaluate(scenario::Scenario(), found.findings).failures();
 }
 
 std::string entry_for(const Finding& finding, const scenario::SearchConfig& search,

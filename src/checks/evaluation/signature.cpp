@@ -1,4 +1,4 @@
-#include "checks/judging/signature.hpp"
+#include "checks/evaluation/signature.hpp"
 
 #include <fmt/format.h>
 #include <xxhash.h>
@@ -14,7 +14,7 @@
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "checks/finding_kinds.hpp"
-#include "checks/judging/same_failure.hpp"
+#include "checks/evaluation/same_failure.hpp"
 #include "checks/kinds.hpp"
 #include "scenario/pattern.hpp"
 

@@ -1,4 +1,4 @@
-#include "checks/judging/fault_kinds.hpp"
+#include "checks/evaluation/fault_kinds.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

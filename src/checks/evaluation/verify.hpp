@@ -6,7 +6,7 @@
 #include <set>
 #include <string>
 
-#include "checks/judging/same_failure.hpp"
+#include "checks/evaluation/same_failure.hpp"
 #include "metrics/outcome.hpp"
 #include "scenario/scenario.hpp"
 

@@ -1,4 +1,4 @@
-#include "checks/judging/excusing.hpp"
+#include "checks/evaluation/excusing.hpp"
 
 #include <fmt/format.h>
 
@@ -8,9 +8,9 @@
 
 #include "base/formatting.hpp"
 #include "checks/finding_kinds.hpp"
-#include "checks/judging/judge.hpp"
-#include "checks/judging/shortfall.hpp"
-#include "checks/judging/signature.hpp"
+#include "checks/evaluation/evaluate.hpp"
+#include "checks/evaluation/shortfall.hpp"
+#include "checks/evaluation/signature.hpp"
 #include "checks/kinds.hpp"
 
 namespace hearsay::checks {
@@ -170,8 +170,8 @@ void apply_excuses(const scenario::Scenario& scenario, std::span<const Excuse> e
                    const RunWithout& run_without, metrics::ProgramResult& found) {
   if (excuses.empty()) return;
   std::set<std::string_view> failing;  // the metrics that would fail without any excuse
-  for (const JudgedFinding& judged_finding : judge(scenario, found.findings).all)
-    if (judged_finding.status <= FindingStatus::follows) failing.insert(judged_finding.spec->name);
+  for (const EvaluatedFinding& evaluated_finding : evaluate(scenario, found.findings).all)
+    if (evaluated_finding.status <= FindingStatus::follows) failing.insert(evaluated_finding.spec->name);
   for (Finding& finding : found.findings) {
     // Whoever writes an expectation on the writers means it also beside a dead node.
     const scenario::Expectation* const expectation = expectation_on(finding.metric, scenario);

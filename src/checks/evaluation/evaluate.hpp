@@ -25,15 +25,15 @@ enum class FindingStatus : std::uint8_t {
   warns,
 };
 
-struct JudgedFinding {
+struct EvaluatedFinding {
   metrics::Finding finding;
   const scenario::MetricSpec* spec;  ///< that counts it
   FindingStatus status;
   std::string entry = {};  ///< the signature of the entry that accepts it
 };
 
-struct JudgedFindings {
-  std::vector<JudgedFinding>
+struct EvaluatedFindings {
+  std::vector<EvaluatedFinding>
       all;  ///< by the gravity of their metrics, and then in the order in which they came
 
   /// When failures had ended so many nodes that the cluster could not go on, if they did. It is kNever if
@@ -51,7 +51,7 @@ struct JudgedFindings {
 
 /// Judges each finding that a metric counts. It takes the excused and the known ones out before it applies a
 /// bound. A metric without an expectation gets its default. Findings of several runs are judged run by run.
-JudgedFindings judge(const scenario::Scenario& scenario, std::span<const metrics::Finding> findings,
+EvaluatedFindings evaluate(const scenario::Scenario& scenario, std::span<const metrics::Finding> findings,
                      std::span<const history::Excuse> excuses = {});
 
 /// What so many findings of a metric are, by the expectations of the scenario.
@@ -59,7 +59,7 @@ FindingStatus status_of_count(std::uint64_t count, const scenario::MetricSpec& m
                               const scenario::Scenario& scenario);
 
 /// Judges all findings of an outcome; none if it is that of a model.
-JudgedFindings judge(const scenario::Scenario& scenario, const metrics::Outcome& outcome);
+EvaluatedFindings evaluate(const scenario::Scenario& scenario, const metrics::Outcome& outcome);
 
 /// The findings that are failures by default, whatever a scenario allows or accepts.
 std::vector<metrics::Finding> mistakes_in(const metrics::ProgramResult& found);
