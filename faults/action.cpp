@@ -48,16 +48,16 @@ std::vector<std::string_view> plain_actions(const GeneratorContext& generator_co
   return names;
 }
 
-/// An action with a role is told to a node with that role, unless `may_lack_role`.
+/// An action with a role is told to a node with that role, unless `is_role_optional`.
 std::string keys_of_action(const std::string& name, const RandomSource& random,
-                           const GeneratorContext& context, bool may_lack_role) {
+                           const GeneratorContext& context, bool is_role_optional) {
   const scenario::RequestSpec& action = context.program.server.value().actions.at(name);
   GeneratorContext able = context;  // about a node that has the action
   for (const NodeId node : context.order(random))
     if (!scenario::server_of(context.program, able.focus).actions.contains(name)) able.focus = node;
   std::string keys =
       fmt::format("do = \"{}\"\n{}", name,
-                  action.role.empty() || may_lack_role ? able.one() : able.with_role(random, action.role));
+                  action.role.empty() || is_role_optional ? able.one() : able.with_role(random, action.role));
   if (scenario::has_target(action, context.program.values))
     keys += fmt::format("\ntarget = {}", able.order(random).at(1 % context.nodes));
   return keys;

@@ -67,7 +67,7 @@ class Circle {
     for (const auto& [word, topic] : topics) {
       metrics::Finding finding = difference(topic);
       finding.counts_as = std::to_string(first_);
-      if (const std::optional<NodeId> node = newcomer_that_lacks(topic)) {
+      if (const std::optional<NodeId> node = joiner_missing_data(topic)) {
         finding.text = fmt::format("node {} {}, and lacks what is older: {}", *node,
                                    history_.lifecycles().of(*node).novelty, finding.text);
         finding.kind = kNoCatchUp;
@@ -141,13 +141,13 @@ class Circle {
             .kind = {"disagrees", "all nodes should eventually give the same answer to \"agree\""},
             .node = odd,
             .at = history_.phase().at,
-            .scope = {{metrics::Symptom::lack}, sides(givers)},
+            .scope = {{metrics::Symptom::missing_data}, sides(givers)},
             .mark = mark_of(givers)};
   }
 
   /// A newcomer, if only newcomers lack anything, and an older member gives each of those matches.
-  std::optional<NodeId> newcomer_that_lacks(const Givers& givers) const {
-    const auto is_new = [this](NodeId node) { return history_.lifecycles().of(node).lacks_past; };
+  std::optional<NodeId> joiner_missing_data(const Givers& givers) const {
+    const auto is_new = [this](NodeId node) { return history_.lifecycles().of(node).may_miss_earlier_writes; };
     for (const auto& [match, nodes] : givers)
       for (const NodeId node : all_but(nodes)) {
         const auto is_older = [&](NodeId giver) {

@@ -147,13 +147,13 @@ void Beliefs::believes(NodeId node, NodeId about, bool is_alive, Tick now) {
   const bool was_known = std::exchange(between.is_known, true);
   if (node == about || (std::exchange(between.is_alive, is_alive) == is_alive && was_known)) return;
   has_new_belief_ = nodes_[about].is_stale = true;
-  const bool lacked_new_incarnation = std::exchange(between.lacks_new_incarnation, false);
+  const bool missed_new_incarnation = std::exchange(between.misses_new_incarnation, false);
   if (!has_begun_ || (are_partial_ && !is_alive && nodes_[about].runs)) return;
   if (is_alive) {
     // A peer that had marked a live node as dead may learn only just after its death that it was alive.
     constexpr Duration kToSpread = 2 * kSecond;
     const bool is_late_news =
-        lacked_new_incarnation || now - poll_period_ - kToSpread <= nodes_[about].killed;
+        missed_new_incarnation || now - poll_period_ - kToSpread <= nodes_[about].killed;
     if (const bool is_early = between.declared < nodes_[about].left;
         !are_partial_ && !nodes_[about].runs && between.declared != kNever && !(is_early && is_late_news)) {
       between.returns.push_back(now);
@@ -177,10 +177,10 @@ void Beliefs::believes(NodeId node, NodeId about, bool is_alive, Tick now) {
     death_after_step_ = {node, about, step, now};
 }
 
-void Beliefs::lacks_new_incarnation(NodeId node, NodeId about, Tick now) {
+void Beliefs::misses_new_incarnation(NodeId node, NodeId about, Tick now) {
   Pair& between = pair(node, about);
   between.is_alive = false;
-  between.is_known = between.lacks_new_incarnation = has_changed_ = true;
+  between.is_known = between.misses_new_incarnation = has_changed_ = true;
   if (has_begun_ && !are_partial_) between.declared = now;
 }
 

@@ -82,7 +82,7 @@ class Beliefs {
   void believes(NodeId node, NodeId about, bool is_alive, Tick now);
 
   /// The node believes an earlier life of the other alive, and does not know the new one. That is no death.
-  void lacks_new_incarnation(NodeId node, NodeId about, Tick now);
+  void misses_new_incarnation(NodeId node, NodeId about, Tick now);
   void believes_itself(NodeId node, bool is_alive, Tick now);
 
   /// Call this when all changes of an instant are told.
@@ -144,7 +144,7 @@ class Beliefs {
     Tick healed = kLongAgo;
     Tick passed = kLongAgo;
     bool is_known = true;
-    bool lacks_new_incarnation = false;  // If so, `declared` is the time at which that began.
+    bool misses_new_incarnation = false;  // If so, `declared` is the time at which that began.
     std::vector<Tick> returns = {};      // when it took the dead node for alive again
     bool was_early = false;              // It had marked that node as dead before it died, and then as alive.
   };

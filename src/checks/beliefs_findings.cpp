@@ -105,7 +105,7 @@ metrics::Finding Beliefs::mistake_about(NodeId about, const std::vector<NodeId>&
   if (std::optional<metrics::Finding> unknown = stranger(about, node, outages, end))
     return *std::move(unknown);
   const Pair& between = pair(node, about);
-  if (!between.lacks_new_incarnation && between.declared != kNever &&
+  if (!between.misses_new_incarnation && between.declared != kNever &&
       between.declared > std::max(end - kGrace, fault_free_since))
     return {.text = fmt::format("a live node is declared dead: node {} declared node {} dead at {}, when no "
                                 "fault had acted for {}{}",
@@ -119,11 +119,11 @@ metrics::Finding Beliefs::mistake_about(NodeId about, const std::vector<NodeId>&
   const bool talks = between.passed > since + (end - since) / 2;
   const bool is_young = end - since < kGrace;
   std::string text = !talks                          ? "the cluster never merges: "
-                     : between.lacks_new_incarnation ? "a restarted node stays unknown: "
+                     : between.misses_new_incarnation ? "a restarted node stays unknown: "
                      : between.declared == kNever    ? "a live node stays unknown: "
                      : is_young                      ? "a live node is still believed dead: "
                                                      : "a live node stays marked as dead: ";
-  if (between.lacks_new_incarnation)
+  if (between.misses_new_incarnation)
     text +=
         fmt::format("at {} node {} still does not know the restarted node {}{}", format_time(end), node,
                     about, nodes.size() == 1 ? "" : ", like " + format_count(nodes.size() - 1, "other node"));
@@ -157,7 +157,7 @@ metrics::Finding Beliefs::mistake_about(NodeId about, const std::vector<NodeId>&
                                     : fmt::format(". No packet has passed between the two nodes since {}",
                                                   format_time(between.passed));
   metrics::FindingKind kind = talks ? kStaysDead : kNeverMerges;
-  if (talks && between.lacks_new_incarnation)
+  if (talks && between.misses_new_incarnation)
     kind.should = "a node should accept the new incarnation of a restarted peer";
   else if (between.declared == kNever)
     kind.should = "a node that starts should introduce itself until it and its peers know each other";

@@ -219,7 +219,7 @@ void Checks::warn_of_open_mistakes() {
     mistake.text = fmt::format("when the flood ended the run, {} after the faults, this was still wrong: {}",
                                format_time(history_.phase().at - fault_free_since),
                                mistake.observed.empty() ? mistake.text : mistake.observed);
-    mistake.lacking = 0;
+    mistake.missing = 0;
     found_.add(kWarning, std::move(mistake));
   }
 }
@@ -240,7 +240,7 @@ void Checks::count() {
   };
   for (const metrics::Finding& warning : found_.findings_of(kWarning)) is_news(warning);
   for (const metrics::Finding& finding : std::vector(found_.findings)) {
-    if (!finding.excused) found_.lacking += finding.lacking;
+    if (!finding.excused) found_.missing += finding.missing;
     if (const MetricSpec* metric = metric_named(finding.metric);
         metric != nullptr && metric->zero == MetricSpec::Zero::wished &&
         expectation_on(metric->name, scenario_) == nullptr && is_news(finding))

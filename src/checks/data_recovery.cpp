@@ -91,7 +91,7 @@ class DataRecovery final : public Check {
         .kind = {"slow-writes", "a node should send new writes as fast as it did before the faults"},
         .node = delay.writer,
         .at = delay.until,
-        .scope = {{metrics::Symptom::lack}, {{kInitiator}}, delay.from, delay.until}};
+        .scope = {{metrics::Symptom::missing_data}, {{kInitiator}}, delay.from, delay.until}};
   }
 
   /// A node that restarts with its files need not log their data again.
@@ -108,23 +108,23 @@ class DataRecovery final : public Check {
     for (const NodeId node : history_.witnesses()) {
       if (observed_.holder(node).killed == kNever || may_hide_its_data(node)) continue;
       const Tick started = history_.lifecycles().of(node).started;
-      std::vector<VersionIndex> lacking;
+      std::vector<VersionIndex> missing;
       for (VersionIndex version_index = 0;
            version_index < observed_.versions() && observed_.write(version_index).asked < started;
            ++version_index)
         if (!observed_.is_shown_since_kill(version_index, node) &&
             !required_writes.sources_of(version_index).empty())
-          lacking.push_back(version_index);
-      found.measure(kNotRefilled).add(lacking.empty() ? 0 : 1);
-      if (!lacking.empty())
+          missing.push_back(version_index);
+      found.measure(kNotRefilled).add(missing.empty() ? 0 : 1);
+      if (!missing.empty())
         found.worst_cases.push_back(
             {std::string(kNotRefilled),
              fmt::format(
                  "node {} restarted at {}, and at {} it has not shown {} again, such as write {}, which "
                  "node {} has",
                  node, format_time(started), format_time(history_.phase().at),
-                 format_count(lacking.size(), "older write"), lacking.front() + 1,
-                 required_writes.sources_of(lacking.front()).front())});
+                 format_count(missing.size(), "older write"), missing.front() + 1,
+                 required_writes.sources_of(missing.front()).front())});
     }
   }
 
@@ -205,16 +205,16 @@ class DataRecovery final : public Check {
   void take(const history::Sample& sample) {
     has_whole_reads_ = true;
     if (scenario::is_map(scenario_) && fault_free_since() != kNever) follow_keys(sample.at);
-    for (const auto& [index, lacked] : observed_.change().regained)
-      if (lacked >= history_.lifecycles().of(sample.node).started && returning_.deleted_at(index) == kNever)
-        note_gap(index, lacked, sample);
+    for (const auto& [index, missing_at] : observed_.change().regained)
+      if (missing_at >= history_.lifecycles().of(sample.node).started && returning_.deleted_at(index) == kNever)
+        note_gap(index, missing_at, sample);
   }
 
   /// Only the time after the faults counts, and only as far as reads have shown the gap.
-  void note_gap(VersionIndex index, Tick lacked, const history::Sample& sample) {
+  void note_gap(VersionIndex index, Tick missing_at, const history::Sample& sample) {
     if (fault_free_since() == kNever) return;
     const Duration of_members = std::max<Duration>(last_belief_ - fault_free_since(), 0);
-    const Duration gap = sample.unchanged_until - std::max(lacked, fault_free_since());
+    const Duration gap = sample.unchanged_until - std::max(missing_at, fault_free_since());
     if (gap < kLong + 2 * of_members || gap <= longest_gap_) return;
     longest_gap_ = gap;
     gone_ = metrics::Finding{
@@ -224,11 +224,11 @@ class DataRecovery final : public Check {
         .node = sample.node,
         .at = sample.at,
         .scope = {
-            {metrics::Symptom::lack}, {{observed_.write(index).node}, {sample.node}}, lacked, sample.at}};
+            {metrics::Symptom::missing_data}, {{observed_.write(index).node}, {sample.node}}, missing_at, sample.at}};
     gone_->text = fmt::format(
         "data recovers slowly: node {} had served write {}, but lacked it from {} to {}. The "
         "faults ended at {}{}",
-        sample.node, index + 1, format_time(lacked), format_time(sample.at), format_time(fault_free_since()),
+        sample.node, index + 1, format_time(missing_at), format_time(sample.at), format_time(fault_free_since()),
         scenario::has_members(scenario_) && has_full_views()
             ? ", and membership took " + format_time(of_members)
             : "");

@@ -31,7 +31,7 @@ class Delivery final : public Check {
     const Tick first = history_.awaits_earlier_writes() ? 0 : history_.lifecycles().last_gap();
     for (NodeId node = 0; node < history_.nodes(); ++node)
       if (history_.serves_versions(node) &&
-          (observed_.holder(node).blind_until == kNever || history_.required_writes().lacks_any(node, first)))
+          (observed_.holder(node).blind_until == kNever || history_.required_writes().is_missing_any(node, first)))
         return kNever;
     return 0;
   }
@@ -46,19 +46,19 @@ class Delivery final : public Check {
     bool has_evaluated = false;
     for (VersionIndex index = 0; index < observed_.versions(); ++index) {
       if (!observed_.is_acknowledged(index)) continue;
-      const history::LackingNodes lack = required_writes.of(index, witnesses);
-      const std::vector<NodeId>& lacking = lack.sure.empty() && !is_sum ? lack.to_refill : lack.sure;
-      gaps.add(index, !lacking.empty());
+      const history::NodesMissingWrite missing_nodes = required_writes.of(index, witnesses);
+      const std::vector<NodeId>& missing = missing_nodes.sure.empty() && !is_sum ? missing_nodes.to_refill : missing_nodes.sure;
+      gaps.add(index, !missing.empty());
       has_evaluated |=
-          (!lacking.empty() && lack.is_counted) || (!lack.unsure && shows_delivery(index, lack, witnesses));
-      has_evaluated |= !lack.is_counted && required_writes.bound_among(index, witnesses).size() > 1;
-      if (!lack.behind.empty() && !is_sum) older[lack.newcomer].push_back(index);
-      if (lacking.empty() || is_sum) continue;
-      metrics::Finding finding = lack.is_held ? blame.why_missing(index, lacking) : blame.why_gone(index);
-      finding.scope = required_writes.scope_of(index, lacking);
-      finding.lacking = lacking.size();
+          (!missing.empty() && missing_nodes.is_counted) || (!missing_nodes.unsure && shows_delivery(index, missing_nodes, witnesses));
+      has_evaluated |= !missing_nodes.is_counted && required_writes.bound_among(index, witnesses).size() > 1;
+      if (!missing_nodes.behind.empty() && !is_sum) older[missing_nodes.newcomer].push_back(index);
+      if (missing.empty() || is_sum) continue;
+      metrics::Finding finding = missing_nodes.is_held ? blame.why_missing(index, missing) : blame.why_gone(index);
+      finding.scope = required_writes.scope_of(index, missing);
+      finding.missing = missing.size();
       finding.ends_of_copies = ends_of_copies(index);
-      found.add(lack.is_held ? kMissing : kGone, std::move(finding));
+      found.add(missing_nodes.is_held ? kMissing : kGone, std::move(finding));
     }
     gaps.report(found);
     for (const auto& [node, indices] : older) add_behind(node, indices, found);
@@ -83,7 +83,7 @@ class Delivery final : public Check {
     for (NodeId node = 0; node < observed_.nodes(); ++node) {
       const history::ObservedVersions::Trail& own = observed_.trail(index, node);
       if (own.had == kNever) continue;
-      if (own.killed == kNever || own.lacked < own.killed || (own.kept != kNever && own.kept > own.killed))
+      if (own.killed == kNever || own.missing_at < own.killed || (own.kept != kNever && own.kept > own.killed))
         return {};
       ends.emplace_back(node, own.killed);
     }
@@ -91,18 +91,18 @@ class Delivery final : public Check {
   }
 
   /// Whether a version without a finding shows that delivery works, since all nodes had to get it.
-  bool shows_delivery(VersionIndex index, const history::LackingNodes& lack,
+  bool shows_delivery(VersionIndex index, const history::NodesMissingWrite& missing_nodes,
                       const std::vector<NodeId>& witnesses) const {
     const history::RequiredWrites required_writes = context_.history.required_writes();
-    return lack.is_counted || required_writes.is_orphan(index) ||
+    return missing_nodes.is_counted || required_writes.is_orphan(index) ||
            (context_.scenario.programs.expires && required_writes.has_reached(index, witnesses));
   }
 
   /// Whether the run would fail if the nodes that have not shown the version lacked it.
-  bool must_be_shown(VersionIndex index, const history::LackingNodes& lack) const {
-    if (lack.unshown.empty()) return false;
+  bool must_be_shown(VersionIndex index, const history::NodesMissingWrite& missing_nodes) const {
+    if (missing_nodes.unshown.empty()) return false;
     const metrics::Finding finding = {.at = history_.phase().at,
-                                      .scope = history_.required_writes().scope_of(index, lack.unshown)};
+                                      .scope = history_.required_writes().scope_of(index, missing_nodes.unshown)};
     const MetricSpec& metric = *metric_named(finding.scope.is_repairable ? kMissing : kGone);
     std::vector<history::Excuse> excuses;
     std::ranges::remove_copy_if(
@@ -121,9 +121,9 @@ class Delivery final : public Check {
     std::map<NodeId, std::size_t> unshown;  // the number of such writes, by node
     for (VersionIndex index = 0; index < observed_.versions(); ++index) {
       if (!observed_.is_acknowledged(index)) continue;
-      const history::LackingNodes lack = history_.required_writes().of(index, witnesses);
-      if (lack.sure.empty() && lack.to_refill.empty() && must_be_shown(index, lack))
-        for (const NodeId node : lack.unshown) ++unshown[node];
+      const history::NodesMissingWrite missing_nodes = history_.required_writes().of(index, witnesses);
+      if (missing_nodes.sure.empty() && missing_nodes.to_refill.empty() && must_be_shown(index, missing_nodes))
+        for (const NodeId node : missing_nodes.unshown) ++unshown[node];
     }
     if (unshown.empty()) return false;
     const auto [node, versions] = *unshown.begin();
@@ -157,7 +157,7 @@ class Delivery final : public Check {
                   metrics::ProgramResult& found) const {
     if (has_only_restarted(node) && scenario::has_members(context_.scenario)) return;
     const history::NodeLifecycles::Lifecycle& lifecycle = context_.history.lifecycles().of(node);
-    const history::LackingNodes first =
+    const history::NodesMissingWrite first =
         context_.history.required_writes().of(indices.front(), context_.history.witnesses());
     const std::string_view who = first.behind.back() == node ? "it still lacks" : "others still lack";
     metrics::Finding finding = {

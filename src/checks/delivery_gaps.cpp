@@ -11,7 +11,7 @@ namespace hearsay::checks {
 void DeliveryGaps::add(VersionIndex index, bool has_finding) {
   const history::ObservedVersions& observed = history_.observed_versions();
   bool is_shown = false;
-  std::optional<NodeId> lacking;
+  std::optional<NodeId> missing;
   std::optional<NodeId> unseen;
   for (NodeId node = 0; node < history_.nodes(); ++node) {
     if (!history_.serves_versions(node)) continue;
@@ -21,18 +21,18 @@ void DeliveryGaps::add(VersionIndex index, bool has_finding) {
     else if (observed.trail(index, node).held || observed.write(index).asked < blind_until)
       unseen = unseen.value_or(node);
     else
-      lacking = lacking.value_or(node);
+      missing = missing.value_or(node);
   }
   if (!is_shown && !unseen) {
     if (!has_finding) lost_.add([&] { return fmt::format("no running node has write {}", index + 1); });
-    return maybe_lacking_.add([&] { return fmt::format("write {} counts as gone", index + 1); });
+    return maybe_missing_.add([&] { return fmt::format("write {} counts as gone", index + 1); });
   }
   if (!is_shown) maybe_lost_.add([&] { return why_unseen(*unseen); });
   if (has_finding) return;
-  if (lacking)
-    lacking_.add([&] { return fmt::format("node {} lacks write {}", *lacking, index + 1); });
+  if (missing)
+    missing_.add([&] { return fmt::format("node {} lacks write {}", *missing, index + 1); });
   else if (unseen)
-    maybe_lacking_.add([&] { return why_unseen(*unseen); });
+    maybe_missing_.add([&] { return why_unseen(*unseen); });
 }
 
 std::string DeliveryGaps::why_unseen(NodeId node) const {
@@ -45,7 +45,7 @@ std::string DeliveryGaps::why_unseen(NodeId node) const {
 }
 
 void DeliveryGaps::report(metrics::ProgramResult& found) const {
-  for (const GapCount* each : {&lost_, &maybe_lost_, &lacking_, &maybe_lacking_}) each->report(found);
+  for (const GapCount* each : {&lost_, &maybe_lost_, &missing_, &maybe_missing_}) each->report(found);
 }
 
 }  // namespace hearsay::checks

@@ -23,8 +23,8 @@ class DeliveryGaps {
   const history::History& history_;
   GapCount lost_{kGone, GapCount::Kind::tolerated};
   GapCount maybe_lost_{kGone, GapCount::Kind::unchecked};
-  GapCount lacking_{kMissing, GapCount::Kind::tolerated};
-  GapCount maybe_lacking_{kMissing, GapCount::Kind::unchecked};
+  GapCount missing_{kMissing, GapCount::Kind::tolerated};
+  GapCount maybe_missing_{kMissing, GapCount::Kind::unchecked};
 };
 
 }  // namespace hearsay::checks

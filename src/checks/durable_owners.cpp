@@ -47,7 +47,7 @@ class DurableOwners final : public Check {
            .version = Version{index} + 1,
            .node = write.node,
            .at = history_.lifecycles().last_end(write.node).at,
-           .scope = {{metrics::Symptom::lack}}});
+           .scope = {{metrics::Symptom::missing_data}}});
     }
     if (!has_evaluated) found.cannot_evaluate(kForgotten, "no owner of a write restarted with its data");
   }

@@ -48,7 +48,7 @@ metrics::Finding finding_of(const history::InvariantReply& reply, const scenario
                                 : "the invariant should hold on each node once the cluster has converged"},
       .node = reply.node,
       .at = reply.at,
-      .scope = {{metrics::Symptom::lack}},
+      .scope = {{metrics::Symptom::missing_data}},
       .counts_as = fmt::format("{} {}", reply.node, reply.invariant),
       .request = std::string(reply.invariant),
       .mark = std::string(reply.invariant) +

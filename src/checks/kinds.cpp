@@ -95,9 +95,9 @@ std::string title_of(const metrics::Finding& finding) {
   if (finding.kind.name == kCrash.name) return fmt::format("Node {} crashes", finding.node);
   if (finding.kind.name == kHang.name) return fmt::format("Node {} hangs", finding.node);
   if (finding.kind.name == kFlood.name && finding.node == kInitiator) return "The nodes flood each other";
-  const bool lacks_version = metric->timeline == MetricSpec::TimelineKind::version && finding.version == 0;
+  const bool is_missing_version = metric->timeline == MetricSpec::TimelineKind::version && finding.version == 0;
   const std::string title =
-      fmt::format(fmt::runtime(lacks_version ? "Node {node} ends with a wrong result" : metric->title),
+      fmt::format(fmt::runtime(is_missing_version ? "Node {node} ends with a wrong result" : metric->title),
                   fmt::arg("node", finding.node), fmt::arg("version", finding.version));
   const std::string nobody = fmt::format("Node {}", kInitiator);
   return title.starts_with(nobody) ? "The cluster" + title.substr(nobody.size()) : title;

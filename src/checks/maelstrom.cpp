@@ -80,7 +80,7 @@ class MaelstromMetrics final : public Check {
       if (!observed_.is_acknowledged(index)) continue;
       const Value value = index < values_.size() ? values_[index] : Value();
       const Tick known = std::min(value.shown, observed_.write(index).acknowledged);
-      if (observed_.lack_of(index, nodes).sure.empty())
+      if (observed_.missing_replicas_of(index, nodes).sure.empty())
         latencies.push_back(std::max<Duration>(value.missed - known, 0) / kMillisecond * kMillisecond);
       else
         ++metrics.lost;

@@ -228,7 +228,7 @@ class Maps final : public Check {
     std::vector<NodeId> others;
     for (const auto& [values, nodes] : served)
       if (!std::ranges::contains(nodes, owner_of(key))) others.append_range(nodes);
-    finding.scope = {.symptoms = {metrics::Symptom::lack},
+    finding.scope = {.symptoms = {metrics::Symptom::missing_data},
                      .sides = {{owner_of(key)}, others},
                      .is_repairable = true,
                      .predates = required_.predates(key.writes.back(), others)};
@@ -244,7 +244,7 @@ class Maps final : public Check {
                  served, [&](const auto& each) { return std::ranges::any_of(each.second, is_among); }) > 1;
     };
     const auto must_have = [&](NodeId node) { return required_.duty_of(last, node) == Duty::have; };
-    finding.scope = {.symptoms = {metrics::Symptom::lack},
+    finding.scope = {.symptoms = {metrics::Symptom::missing_data},
                      .predates = required_.predates(last, emptied_in(last, served))};
     for (const auto& [values, nodes] : served) finding.scope.sides.push_back(nodes);
     if (differ_among(must_have)) {

@@ -117,7 +117,7 @@ class Membership final : public Check {
   }
 
   void note(const history::Belief& belief) {
-    if (belief.is_outdated) return beliefs_.lacks_new_incarnation(belief.node, belief.about, belief.at);
+    if (belief.is_outdated) return beliefs_.misses_new_incarnation(belief.node, belief.about, belief.at);
     const std::int64_t before = beliefs_.false_deaths();
     beliefs_.believes(belief.node, belief.about, belief.is_alive, belief.at);
     if (beliefs_.false_deaths() > before &&

@@ -29,7 +29,7 @@ class Monotonic final : public Check {
           fmt::format("served the value {} at {}, but not at {}", observed_.write(*lost).value,
                       format_time(observed_.trail(*lost, sample->node).kept), format_time(sample->at)));
     if (!scenario_.programs.server || history_.phase().phase >= history::Phase::end) return;
-    for (const auto& [index, lacked] : observed_.change().regained) take_lapse(index, lacked, *sample);
+    for (const auto& [index, missing_at] : observed_.change().regained) take_lapse(index, missing_at, *sample);
   }
 
   void conclude(metrics::ProgramResult& found) const override {
@@ -42,12 +42,12 @@ class Monotonic final : public Check {
  private:
   /// A fault may make a correct node load its data anew, and an owned write goes while its owner seems dead.
   /// A write that never comes back belongs to the check "delivery".
-  void take_lapse(VersionIndex index, Tick lacked, const history::Sample& sample) {
-    if (lacked < history_.lifecycles().of(sample.node).started || !observed_.is_acknowledged(index) ||
+  void take_lapse(VersionIndex index, Tick missing_at, const history::Sample& sample) {
+    if (missing_at < history_.lifecycles().of(sample.node).started || !observed_.is_acknowledged(index) ||
         !history_.required_writes().is_counted(index) || history_.lifecycles().are_owners())
       return;
     const auto words = [&] {
-      return fmt::format("had served write {}, but lacked it from {} to {}", index + 1, format_time(lacked),
+      return fmt::format("had served write {}, but lacked it from {} to {}", index + 1, format_time(missing_at),
                          format_time(sample.at));
     };
     if (history_.disturbances().has_any()) {

@@ -18,8 +18,8 @@ namespace {
 
 /// In a map, a write may also lose against an older one.
 std::vector<metrics::Symptom> symptoms_of_a_miss(const scenario::Scenario& scenario) {
-  if (scenario::is_map(scenario)) return {metrics::Symptom::lack, metrics::Symptom::order};
-  return {metrics::Symptom::lack};
+  if (scenario::is_map(scenario)) return {metrics::Symptom::missing_data, metrics::Symptom::order};
+  return {metrics::Symptom::missing_data};
 }
 
 class NewWrites final : public Check {

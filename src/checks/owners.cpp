@@ -55,7 +55,7 @@ class Owners final : public Check {
         .version = Version{index} + 1,
         .node = keepers.front(),
         .at = went_down,
-        .scope = {.symptoms = {metrics::Symptom::lack}, .sides = {{owner}, keepers}, .is_repairable = true},
+        .scope = {.symptoms = {metrics::Symptom::missing_data}, .sides = {{owner}, keepers}, .is_repairable = true},
         .mark = is_back ? "of an earlier life" : "of a dead owner"};
   }
 };

@@ -48,8 +48,8 @@ Tick ReturningValues::deleted_at(VersionIndex value) const {
 
 void ReturningValues::follow_deleted(const history::Sample& sample) {
   const history::ObservedVersions& observed = history_.observed_versions();
-  for (const auto& [value, lacked] : observed.change().regained)
-    if (lacked >= history_.lifecycles().of(sample.node).started && deleted_at(value) <= lacked)
+  for (const auto& [value, missing_at] : observed.change().regained)
+    if (missing_at >= history_.lifecycles().of(sample.node).started && deleted_at(value) <= missing_at)
       back_since_[{value, sample.node}] = sample.at;
   std::erase_if(back_since_, [&](const auto& each) {
     const auto [value, node] = each.first;
@@ -71,12 +71,12 @@ void ReturningValues::note_dropped_again(VersionIndex value, NodeId node, Tick f
           "from {} to {}",
           value + 1,
           history_.required_writes().is_orphan(value) ? "its owner went down" : "a client deleted it",
-          format_time(deleted_at(value)), node, format_time(from), format_time(trail.lacked)),
+          format_time(deleted_at(value)), node, format_time(from), format_time(trail.missing_at)),
       .kind = {"back-for-a-while", "a node should remember what it has dropped, and not take it again"},
       .version = Version{value} + 1,
       .node = node,
-      .at = trail.lacked,
-      .scope = {{metrics::Symptom::lack}, {{observed.write(value).node}, {node}}, from, trail.lacked}};
+      .at = trail.missing_at,
+      .scope = {{metrics::Symptom::missing_data}, {{observed.write(value).node}, {node}}, from, trail.missing_at}};
 }
 
 /// Whether `write` surely came after `value`, and no node was allowed to forget it. The acknowledged writes

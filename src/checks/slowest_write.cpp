@@ -51,10 +51,10 @@ class SlowestWrite final : public Check {
   /// Returns the last arrival that the commit had to wait for. It is empty if the write does not count.
   std::optional<Arrival> commit_of(VersionIndex index, std::vector<NodeId> nodes, bool is_map) const {
     const history::RequiredWrites required = context_.history.required_writes();
-    const history::LackingNodes lack = required.of(index, nodes);
-    if (is_map ? !required.is_counted(index) : !lack.is_counted) return {};
+    const history::NodesMissingWrite missing_nodes = required.of(index, nodes);
+    if (is_map ? !required.is_counted(index) : !missing_nodes.is_counted) return {};
     std::erase_if(nodes, [&](NodeId node) {
-      return seen({index, node}) == kNever && (is_map || !std::ranges::contains(lack.sure, node));
+      return seen({index, node}) == kNever && (is_map || !std::ranges::contains(missing_nodes.sure, node));
     });
     std::ranges::stable_sort(nodes, {}, [&](NodeId node) { return seen({index, node}); });
     for (auto last = nodes.begin(); last != nodes.end(); ++last) {

@@ -47,7 +47,7 @@ class Sums final : public Check {
     std::map<NodeId, metrics::Finding> wrong;
     bool is_unchecked = false;
     for (const NodeId node : nodes) {
-      if (!history_.required_writes().lacks_any(node, 0)) continue;
+      if (!history_.required_writes().is_missing_any(node, 0)) continue;
       if (!is_distinct_ && !is_all_owed()) {
         if (std::exchange(is_unchecked, true)) continue;
         GapCount unchecked(kMissing, GapCount::Kind::unchecked);
@@ -60,8 +60,8 @@ class Sums final : public Check {
       const double distance = std::abs(sums_.at(node).value - static_cast<double>(all.acknowledged));
       wrong[node] = wrong_sum(node, all);
       wrong[node].mark = kMarkOfSums;
-      wrong[node].lacking = static_cast<std::uint64_t>(std::min(distance, kMaxCounted));
-      wrong[node].scope = {{metrics::Symptom::lack}, {{kInitiator}}};  // the adds of any node may be lacking
+      wrong[node].missing = static_cast<std::uint64_t>(std::min(distance, kMaxCounted));
+      wrong[node].scope = {{metrics::Symptom::missing_data}, {{kInitiator}}};  // the adds of any node may be lacking
     }
     // If the node still has such a sum in the end, the finding on that says more.
     if (impossible_ && !(wrong.contains(impossible_->node) && demands_delivery(scenario_) &&
@@ -73,14 +73,14 @@ class Sums final : public Check {
       return;
     }
     for (VersionIndex index = 0; index < observed_.versions(); ++index) {
-      const history::LackingNodes lack = history_.required_writes().of(index, nodes);
-      if (!observed_.is_acknowledged(index) || lack.sure.empty() || !wrong.contains(lack.sure.front()))
+      const history::NodesMissingWrite missing_data = history_.required_writes().of(index, nodes);
+      if (!observed_.is_acknowledged(index) || missing_data.sure.empty() || !wrong.contains(missing_data.sure.front()))
         continue;
-      metrics::Finding finding = wrong.at(lack.sure.front());
+      metrics::Finding finding = wrong.at(missing_data.sure.front());
       finding.version = Version{index} + 1;
-      finding.scope = history_.required_writes().scope_of(index, lack.sure);
-      finding.lacking = lack.sure.size();
-      found.add(lack.is_held ? kMissing : kGone, std::move(finding));
+      finding.scope = history_.required_writes().scope_of(index, missing_data.sure);
+      finding.missing = missing_data.sure.size();
+      found.add(missing_data.is_held ? kMissing : kGone, std::move(finding));
     }
   }
 

@@ -55,7 +55,7 @@ void RecoveryWait::extend(const OpenProblems& open, std::uint64_t work) {
   WaitExtension::State state = {quiet_, work, 0};
   for (const EvaluatedFinding& each : open.failures)
     if (each.status == FindingStatus::fails && !limits_.seen.contains(signature_of(each.finding)))
-      state.mistakes += std::max<std::uint64_t>(each.finding.lacking, 1);
+      state.mistakes += std::max<std::uint64_t>(each.finding.missing, 1);
   if (extension_)
     extension_->note(state);
   else if (state.mistakes > 0 && !open.has_lasting_failure)

@@ -94,10 +94,10 @@ class Writes final : public Check {
                                      why(errors_.begin()->second)),
                  .kind = kWritesRefused});
     const std::size_t expected = std::min<std::size_t>(before, errors_.size());
-    std::size_t lacking = expected - std::min(expected, takers_.size());
+    std::size_t missing = expected - std::min(expected, takers_.size());
     for (const auto& [node, error] : errors_) {
-      if (lacking == 0 || takers_.contains(node)) continue;
-      --lacking;
+      if (missing == 0 || takers_.contains(node)) continue;
+      --missing;
       found.add(kStaysReadOnly, {.text = fmt::format("node {} still accepts no write at {}: {}. Writes now "
                                                      "succeed at {}; without faults, they succeed at {}",
                                                      node, format_time(last_), why(error),

@@ -18,7 +18,7 @@ namespace {
 using regression::Change;
 
 /// How soon a scenario gets more runs.
-enum class Suspicion : std::uint8_t { hint, undecided, lacks_runs, hint_in_few_runs, clearly_worse };
+enum class Suspicion : std::uint8_t { hint, undecided, insufficient_runs, hint_in_few_runs, clearly_worse };
 
 /// Few runs that differ from the older build's are held against all its first runs.
 std::uint32_t older_runs_to_evaluate(const CheckedRuns& runs) {
@@ -54,7 +54,7 @@ class SuiteCheck {
     for (std::optional<std::size_t> next; !runner_.interrupted() && (next = most_urgent());)
       if (!complete_together(*next)) extend(*next, {});
     for (const auto& [i, runs] : begun_)
-      if ((is_open(i) && (looks_worse(check_of(i)) || runs.lacks_first_runs())) ||
+      if ((is_open(i) && (looks_worse(check_of(i)) || runs.needs_first_runs())) ||
           (runner_.interrupted() && all_[i].stops_early && runs.older_runs() < older_runs_to_evaluate(runs)))
         evaluate(i, runner_.is_out_of_time() ? "the time of --for ran out"
                  : runner_.interrupted()  ? "the command was interrupted"
@@ -77,7 +77,7 @@ class SuiteCheck {
   void plan_first_runs() {
     expect_first_runs(all_, plan_);
     for (std::size_t i = 0; i < all_.size(); ++i)
-      if (all_[i].lacks_baseline()) plan_.finish(i);
+      if (all_[i].is_missing_baseline()) plan_.finish(i);
     if (std::ranges::any_of(all_, &CheckJob::adds_runs))
       plan_.set_estimate(runner::EstimateKind::if_unchanged);
   }
@@ -165,7 +165,7 @@ class SuiteCheck {
   /// A storm costs as much as 30 runs, and the command fails anyway. So its program gets no further scenario.
   void begin(std::size_t i, std::vector<runner::Runs> made) {
     const std::string& program = program_of(i);
-    if (all_[i].lacks_baseline() || !waiting_.contains(i) || storming_.contains(program))
+    if (all_[i].is_missing_baseline() || !waiting_.contains(i) || storming_.contains(program))
       return plan_.finish(i);
     try {
       CheckedRuns& runs = waiting_.at(i);
@@ -197,7 +197,7 @@ class SuiteCheck {
   /// their ranks. Returns false if the runs of `urgent` cannot be made ahead.
   bool complete_together(std::size_t urgent) {
     const auto is_ready = [this](std::size_t i) {
-      return scouts(i) && !all_[i].stops_early && begun_.at(i).lacks_first_runs() &&
+      return scouts(i) && !all_[i].stops_early && begun_.at(i).needs_first_runs() &&
              begun_.at(i).waits_in_full();
     };
     if (!is_ready(urgent) || is_red()) return false;
@@ -218,8 +218,8 @@ class SuiteCheck {
   void extend(std::size_t i, std::vector<runner::Runs> made) {
     try {
       CheckedRuns& runs = begun_.at(i);
-      if (is_red() && runs.lacks_first_runs()) --suspects_left_;
-      if (is_red() || !runs.lacks_first_runs() || all_[i].stops_early)
+      if (is_red() && runs.needs_first_runs()) --suspects_left_;
+      if (is_red() || !runs.needs_first_runs() || all_[i].stops_early)
         plan_.set_estimate(runner::EstimateKind::unknown);
       runs.supply(std::move(made));
       runs.go_on(check_of(i), all_.size(), is_red() ? all_[i].runs : 0);
@@ -272,10 +272,10 @@ class SuiteCheck {
     };
     if (has_change(i, loses(regression::Strength::likely))) return Suspicion::clearly_worse;
     const bool is_undecided = regression::verdict_of(check_of(i).changes) != verdict::Verdict::pass;
-    if (!begun_.at(i).lacks_first_runs() && !all_[i].stops_early)
+    if (!begun_.at(i).needs_first_runs() && !all_[i].stops_early)
       return is_undecided ? Suspicion::undecided : Suspicion::hint;
     return is_undecided || has_change(i, loses(regression::Strength::hint)) ? Suspicion::hint_in_few_runs
-                                                                            : Suspicion::lacks_runs;
+                                                                            : Suspicion::insufficient_runs;
   }
 
   /// Of scenarios that look alike, the one with the cheapest runs comes first. Few runs often hint at one
@@ -311,7 +311,7 @@ class SuiteCheck {
     });
     if (begun_.at(i).older_may_fail_alike(check_of(i))) return !has_proved_failure;
     if (costly_.contains(program_of(i))) return false;  // The runs are slow, and the traffic explains enough.
-    if (begun_.at(i).lacks_first_runs()) return suspects_left_ > 0 && has_news_beside_traffic(i);
+    if (begun_.at(i).needs_first_runs()) return suspects_left_ > 0 && has_news_beside_traffic(i);
     return !has_proved_failure && has_change(i, [](const Change& each) {
       return each.reason == regression::Reason::new_failure &&
              each.statistics.loss == regression::Strength::likely;

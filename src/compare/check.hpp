@@ -68,7 +68,7 @@ struct CheckJob {
   bool stops_early = false;  ///< Without a hint, `older` and `scenario` end before their first runs.
   bool fills_cache = false;  ///< `older` gets all its first runs anyway.
 
-  bool lacks_baseline() const { return !against && !before; }
+  bool is_missing_baseline() const { return !against && !before; }
 };
 
 /// Gives each scenario its baseline, if there is one. Throws InputError if the two cannot be compared. Notes

@@ -52,12 +52,12 @@ void add_doubts(const CheckJob& work, std::uint64_t min, std::uint32_t max, repo
   if (now.programs && now.runs < there && there >= min) runs = std::min<std::uint64_t>(runs, there);
   check.advised_runs = runs;
   check.needs_larger_baseline = runs > there && !work.against;
-  const bool lacks_old_runs = std::ranges::any_of(check.changes, [](const regression::Change& each) {
-    return each.is_undecided() && each.statistics.lacks_old_runs;
+  const bool needs_more_old_runs = std::ranges::any_of(check.changes, [](const regression::Change& each) {
+    return each.is_undecided() && each.statistics.needs_more_old_runs;
   });
   const std::string what =
       has_too_few      ? format_count(std::min<std::size_t>(there, max), "run") + " cannot show a change"
-      : lacks_old_runs ? "more new runs cannot decide this"
+      : needs_more_old_runs ? "more new runs cannot decide this"
                        : "not statistically significant yet";
   check.reasons.push_back(check.needs_larger_baseline
                               ? fmt::format("{}, and the baseline has only {}: go back to before the change, "

@@ -262,7 +262,7 @@ bool CheckedRuns::older_may_fail_alike(const report::CheckResult& check) const {
 }
 
 /// Whether each old run has measured something, and no new one has.
-bool CheckedRuns::lacks_a_metric(const report::CheckResult& check) const {
+bool CheckedRuns::is_missing_metric(const report::CheckResult& check) const {
   const auto& rows = work_.before.value().samples.named;
   return std::ranges::any_of(check.changes, [&](const regression::Change& each) {
     return each.reason == regression::Reason::no_value_now && rows.contains(each.name) &&
@@ -273,12 +273,12 @@ bool CheckedRuns::lacks_a_metric(const report::CheckResult& check) const {
 /// A look ends with the baseline's seeds.
 std::uint32_t CheckedRuns::next_look(const report::CheckResult& check, std::size_t scenarios) const {
   const std::uint32_t made = outcome().runs;
-  if (lacks_first_runs() && !work_.stops_early) return work_.runs;
+  if (needs_first_runs() && !work_.stops_early) return work_.runs;
   if (check.verdict == verdict::Verdict::fail) return older_may_fail_alike(check) ? made : 0;
-  if (lacks_first_runs() && (is_suspect_ || outcome().lag || lacks_a_metric(check))) return work_.runs;
+  if (needs_first_runs() && (is_suspect_ || outcome().lag || is_missing_metric(check))) return work_.runs;
   const bool is_open = looks_worse(check) ||
                        std::ranges::any_of(check.changes, &regression::Change::may_be_fixed) ||
-                       (lacks_first_runs() && (made < scouting_runs(work_) || !check.reasons.empty()));
+                       (needs_first_runs() && (made < scouting_runs(work_) || !check.reasons.empty()));
   const auto seeds = static_cast<std::uint32_t>(work_.before.value().samples.runs());
   const std::uint32_t wanted = work_.stops_early ? regression::runs_after_hint(made) : 2 * made;
   const std::uint32_t next = std::min({wanted, max_runs(scenarios), made < seeds ? seeds : wanted});

@@ -60,7 +60,7 @@ class CheckedRuns {
   const CheckJob& work() const { return work_; }
   bool has_both_sides() const { return now_.merged && work_.before; }
   bool has_storm() const;
-  bool lacks_first_runs() const { return outcome().runs < work_.runs && !has_storm(); }
+  bool needs_first_runs() const { return outcome().runs < work_.runs && !has_storm(); }
 
   std::uint32_t older_runs() const { return older_.runs(); }
   std::uint64_t older_work() const { return older_.merged.value().programs.value().work; }
@@ -89,7 +89,7 @@ class CheckedRuns {
     MadeRuns* made;
   };
 
-  bool lacks_a_metric(const report::CheckResult& check) const;
+  bool is_missing_metric(const report::CheckResult& check) const;
   std::uint32_t older_runs_as_dear_as(std::uint32_t runs) const;
   void run_older(std::uint32_t runs);
   void note_older_runs();

@@ -438,10 +438,10 @@ void explain_faults(const std::vector<Variant>& variants, report::LimitResult& l
   // The answer may claim only those faults that hit wherever the condition holds.
   const bool ever_holds = std::ranges::contains(limit.rows, Verdict::pass, &report::LimitRow::verdict);
   for (const scenario::Fault& fault : variants.front().scenario.faults) {
-    const auto lacks_it = [&](const report::LimitRow& row) {
+    const auto is_missing_it = [&](const report::LimitRow& row) {
       return (row.verdict == Verdict::pass || !ever_holds) && !row.faults_that_hit.contains(fault.name);
     };
-    if (!limit.key.starts_with("fault." + fault.name + ".") && std::ranges::none_of(limit.rows, lacks_it))
+    if (!limit.key.starts_with("fault." + fault.name + ".") && std::ranges::none_of(limit.rows, is_missing_it))
       limit.beside.push_back(quote(fault.name));
   }
 }

@@ -95,7 +95,7 @@ TriedLines first_that_works(std::vector<TriedLines> all,
 }
 
 std::string headers_line(const drafting::Suggestions& suggested) {
-  if (suggested.lacks_credentials)
+  if (suggested.needs_credentials)
     return "# headers = { Authorization = \"Bearer …\" }   # it answers requests with 401 or 403\n";
   std::string text;
   for (const auto& [name, value] : suggested.headers)
@@ -146,7 +146,7 @@ DraftedRequests tried_requests(const scenario::ProgramConfig& programs, const dr
     requests.remarks += sentence + '\n';
     return "# " + capitalized(sentence) + ".\n";
   };
-  if (suggested.lacks_credentials) remark("the server asks for credentials; give them in \"headers\"");
+  if (suggested.needs_credentials) remark("the server asks for credentials; give them in \"headers\"");
 
   std::vector<TriedLines> all;
   all.reserve(suggested.members.size());

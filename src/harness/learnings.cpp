@@ -202,7 +202,7 @@ void apply_findings(std::span<const metrics::Finding> findings, const std::vecto
       each.end = metrics::VersionEnd::lost;
       each.committed = each.earliest = kNever;
       each.holding -=
-          static_cast<std::uint32_t>(std::min<std::uint64_t>(each.holding, loss->second->lacking));
+          static_cast<std::uint32_t>(std::min<std::uint64_t>(each.holding, loss->second->missing));
     }
 }
 

@@ -165,7 +165,7 @@ class SeedRunner {
 
   /// Slow is not wrong, unless the scenario sets the quiet time.
   void wait_longer(HeldRun& run, Rows earlier) {
-    if (transport_of(run.scenario).pace(run.scenario).is_watched || run.found().lacking == 0 ||
+    if (transport_of(run.scenario).pace(run.scenario).is_watched || run.found().missing == 0 ||
         run.found().count_of(checks::kCrashes) > 0 || run.scenario.clients.quiet)
       return;
     Scenario question = questions::longer_quiet(run.scenario);
@@ -174,7 +174,7 @@ class SeedRunner {
     const metrics::MaelstromMetrics maelstrom = run.found().maelstrom;
     run = decided(std::move(question), earlier);
     run.found().maelstrom = maelstrom;
-    if (is_whole(run) && run.found().lacking == 0)
+    if (is_whole(run) && run.found().missing == 0)
       run.found().add(
           checks::kWarning,
           {.text = fmt::format(
@@ -293,7 +293,7 @@ class SeedRunner {
   /// Crashes inside a wrapper may then turn out to be the same. Only the first of those stays.
   void add_stacks(HeldRun& run, Rows /*earlier*/) {
     const auto needs_stack = [&run](const Finding& each) {
-      return each.lacks_frame() || (each.exit && run.scenario.plan.keeps_run_log);
+      return each.is_missing_frame() || (each.exit && run.scenario.plan.keeps_run_log);
     };
     std::vector<scenario::TracedExit> ends;
     bool has_hang = false;

@@ -94,11 +94,11 @@ void Timeline::take(const history::NodeChange& change) {
 
 /// The commit rate leaves out a version that no node lacks without a reason.
 bool Timeline::is_evaluated(VersionIndex index, const std::vector<NodeId>& witnesses) const {
-  const history::LackingNodes lack = history_.required_writes().of(index, witnesses);
-  if (!lack.is_counted || uncounted_.contains(index)) return false;
-  if (lack.sure.empty()) return !lack.unsure && lack.behind.empty();
+  const history::NodesMissingWrite missing_nodes = history_.required_writes().of(index, witnesses);
+  if (!missing_nodes.is_counted || uncounted_.contains(index)) return false;
+  if (missing_nodes.sure.empty()) return !missing_nodes.unsure && missing_nodes.behind.empty();
   metrics::Finding finding = {.at = history_.phase().at,
-                              .scope = history_.required_writes().scope_of(index, lack.sure)};
+                              .scope = history_.required_writes().scope_of(index, missing_nodes.sure)};
   // The finding tells these two.
   finding.scope.is_repairable = false;
   finding.scope.predates = metrics::FindingScope::Predates::nothing;

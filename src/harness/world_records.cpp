@@ -89,7 +89,7 @@ void ProgramRun::crashed_inside(NodeId node, const ProcessExit& exit) {
   const bool is_new = inner_signatures_.insert(checks::signature_of(finding)).second;
   if (++crashes_inside_[node] <= kMaxKept || is_new)
     history_.add(finding);
-  else if (finding.lacks_frame() && !scenario_.search.known.empty())
+  else if (finding.is_missing_frame() && !scenario_.search.known.empty())
     checks::note_unseen(found_,
                         fmt::format("processes of node {} crashed more than {} times, and Hearsay has taken "
                                     "no stack of the later crashes, so [[known]] cannot accept them",

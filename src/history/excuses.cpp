@@ -26,10 +26,10 @@ bool Excuse::explains(metrics::Symptom symptom) const {
   };
   switch (cause) {
     case Cause::lost_data:
-      return is_among({failed_start, lack, order, belief, refusal, silence});
+      return is_among({failed_start, missing_data, order, belief, refusal, silence});
     case Cause::outsider:
     case Cause::dead_seed:
-      return is_among({exit, lack, order, belief, refusal, silence});
+      return is_among({exit, missing_data, order, belief, refusal, silence});
     case Cause::failed_join:
       return symptom == exit;
     case Cause::damage:
@@ -37,11 +37,11 @@ bool Excuse::explains(metrics::Symptom symptom) const {
     case Cause::wrong_clock:
       return symptom == order;
     case Cause::lost_memory:
-      return is_among({lack, order});
+      return is_among({missing_data, order});
     case Cause::failure:
-      return is_among({lack, order, refusal, silence});
+      return is_among({missing_data, order, refusal, silence});
     case Cause::deadlock:
-      return is_among({lack, order, belief, refusal, silence});
+      return is_among({missing_data, order, belief, refusal, silence});
     case Cause::no_quorum:
       return is_among({not_ready, refusal});
     case Cause::death:

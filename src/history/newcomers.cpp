@@ -38,7 +38,7 @@ bool Newcomers::is_recent(NodeId node, VersionIndex index) const {
   const NodeLifecycles::Lifecycle& lifecycle = lifecycles_.of(node);
   const Tick asked = observed_.write(index).asked;
   return lifecycle.entered != kNever && asked < lifecycle.entered + kToBeTakenIn &&
-         (lifecycle.lacks_past || asked >= lifecycle.started);
+         (lifecycle.may_miss_earlier_writes || asked >= lifecycle.started);
 }
 
 bool Newcomers::is_by_recent_node(VersionIndex index) const {
@@ -53,7 +53,7 @@ bool Newcomers::is_older(VersionIndex index, NodeId reader, NodeId newcomer) con
   const NodeLifecycles::Lifecycle& lifecycle = lifecycles_.of(newcomer);
   if (lifecycle.entered == kNever) return false;
   if (write.asked < lifecycle.entered)
-    return newcomer == reader ? lifecycle.lacks_past : write.asked >= lifecycle.started;
+    return newcomer == reader ? lifecycle.may_miss_earlier_writes : write.asked >= lifecycle.started;
   if (reader == write.node || lifecycles_.knows_since(write.node, reader) <= write.asked ||
       shows_any_of(reader, write.node, lifecycle.entered, write.asked))
     return false;

@@ -152,7 +152,7 @@ void NodeLifecycles::start(NodeId node, Tick now) {
   const bool is_new_member = is_late || was_removed || !is_durable_;
   lifecycle.owes_past = !is_new_member && (lifecycle.owes_past || is_emptied);
   if (is_new_member) lifecycle.member_since = now;
-  lifecycle.lacks_past |= is_new_member || is_emptied;
+  lifecycle.may_miss_earlier_writes |= is_new_member || is_emptied;
   lifecycle.may_stay_outside |= end.moves || is_emptied;
   has_changes_ = true;
 }

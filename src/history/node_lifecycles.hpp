@@ -33,7 +33,7 @@ class NodeLifecycles {
     // Of a newcomer: a node that the others must take in anew.
     Tick entered = kNever;      ///< when it was ready, and its join was done; kNever: it is no newcomer
     std::string novelty = {};   ///< "joined at 5s"
-    bool lacks_past = false;    ///< it need not have what was written before
+    bool may_miss_earlier_writes = false;    ///< it need not have what was written before
     bool owes_past = false;     ///< It is durable, and has lost its disk since it became a member.
     Tick member_since = 0;      ///< It last joined late, or after its removal, at this time.
     bool has_rejoined = false;  ///< Since it started, it has been in touch with a node that kept its place.

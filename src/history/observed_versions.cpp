@@ -61,10 +61,10 @@ void ObservedVersions::show(VersionIndex index, const Sample& sample) {
   }
   change_.is_news |= !own.held;
   if (!is_shown_since_kill(index, sample.node)) own.changed = sample.at;
-  if (own.lacked != kNever) change_.regained[index] = own.lacked;
+  if (own.missing_at != kNever) change_.regained[index] = own.missing_at;
   own.had = std::min(own.had, sample.at);
   own.kept = std::max(sample.asked, own.seen);
-  own.lacked = kNever;
+  own.missing_at = kNever;
   set_held(index, sample.node, true);
 }
 
@@ -81,7 +81,7 @@ void ObservedVersions::take(const Sample& sample) {
   for (const VersionIndex index : std::exchange(held_[sample.node], sample.versions)) {
     if (shown_in_[index] == samples_ || !trail(index, sample.node).held) continue;
     change_.lost = std::min(change_.lost.value_or(index), index);
-    at(index, sample.node).lacked = at(index, sample.node).changed = sample.at;
+    at(index, sample.node).missing_at = at(index, sample.node).changed = sample.at;
     set_held(index, sample.node, false);
   }
 }
@@ -131,7 +131,7 @@ void ObservedVersions::take(const Message& message) {
   }
 }
 
-bool ObservedVersions::lacks_any(NodeId node, Tick since) const {
+bool ObservedVersions::is_missing_any(NodeId node, Tick since) const {
   if (holders_[node].acknowledged == acknowledged_) return false;
   if (since <= 0) return true;
   for (VersionIndex index = versions(); index > 0 && writes_[index - 1].asked >= since; --index)
@@ -139,14 +139,14 @@ bool ObservedVersions::lacks_any(NodeId node, Tick since) const {
   return false;
 }
 
-ObservedVersions::Lack ObservedVersions::lack_of(VersionIndex index, const std::vector<NodeId>& among) const {
-  Lack lack;
+ObservedVersions::MissingReplicas ObservedVersions::missing_replicas_of(VersionIndex index, const std::vector<NodeId>& among) const {
+  MissingReplicas missing_nodes;
   for (const NodeId node : among)
     if (trail(index, node).held)
-      lack.is_held = true;
+      missing_nodes.is_held = true;
     else if (writes_[index].asked >= holders_[node].blind_until)
-      lack.sure.push_back(node);
-  return lack;
+      missing_nodes.sure.push_back(node);
+  return missing_nodes;
 }
 
 bool ObservedVersions::hints_fit() const {

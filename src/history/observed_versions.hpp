@@ -38,7 +38,7 @@ class ObservedVersions {
     Tick seen = kNever;    ///< when a read showed it first
     Tick unseen = 0;       ///< the node did not serve it before this
     Tick kept = kNever;    ///< when the node last showed it
-    Tick lacked = kNever;  ///< when a read first lacked it after that, though the node had stayed up
+    Tick missing_at = kNever;  ///< when a read first lacked it after that, though the node had stayed up
     Tick had = kNever;     ///< when the node first showed or acknowledged it
     Tick killed = kNever;  ///< when a fault first killed the node after that
     Tick changed = 0;      ///< A read last changed `held` at this time, or showed it anew after a kill.
@@ -102,14 +102,14 @@ class ObservedVersions {
   }
 
   /// Whether the node has not shown some acknowledged version that was written at `since` or later.
-  bool lacks_any(NodeId node, Tick since) const;
+  bool is_missing_any(NodeId node, Tick since) const;
 
   /// Which of some nodes lack a version.
-  struct Lack {
+  struct MissingReplicas {
     std::vector<NodeId> sure = {};  ///< These lack it, though they would show it.
     bool is_held = false;           ///< by one of them
   };
-  Lack lack_of(VersionIndex index, const std::vector<NodeId>& among) const;
+  MissingReplicas missing_replicas_of(VersionIndex index, const std::vector<NodeId>& among) const;
 
   /// Whether one answer or line has had the same number twice.
   bool has_repeats() const { return has_repeats_; }

@@ -7,7 +7,7 @@
 
 namespace hearsay::history {
 
-bool RequiredWrites::lacks_any(NodeId node, Tick since) const {
+bool RequiredWrites::is_missing_any(NodeId node, Tick since) const {
   const ObservedVersions::Holder& holder = observed_.holder(node);
   if (holder.acknowledged == observed_.acknowledged() &&
       (holder.shows_all || lifecycles_.of(node).started == 0))
@@ -20,25 +20,25 @@ bool RequiredWrites::lacks_any(NodeId node, Tick since) const {
   return false;
 }
 
-LackingNodes RequiredWrites::of(VersionIndex index, const std::vector<NodeId>& among) const {
+NodesMissingWrite RequiredWrites::of(VersionIndex index, const std::vector<NodeId>& among) const {
   const Newcomers newcomers(observed_, lifecycles_);
-  LackingNodes lack;
+  NodesMissingWrite missing_data;
   for (const NodeId node : among) {
     const bool is_held = observed_.trail(index, node).held;
-    lack.is_held |= is_held || observed_.write(index).asked < observed_.holder(node).blind_until;
+    missing_data.is_held |= is_held || observed_.write(index).asked < observed_.holder(node).blind_until;
     if (facts_of(index).is_shown(node)) continue;
     const Duty duty = duty_of(index, node);
-    if (duty == Duty::show) lack.unshown.push_back(node);
+    if (duty == Duty::show) missing_data.unshown.push_back(node);
     if (is_held) continue;
-    lack.is_counted = is_counted(index);
-    if (duty == Duty::have) lack.sure.push_back(node);
-    if (duty == Duty::unknown || duty == Duty::show) lack.unsure = node;
-    if (duty == Duty::refill) lack.to_refill.push_back(node);
+    missing_data.is_counted = is_counted(index);
+    if (duty == Duty::have) missing_data.sure.push_back(node);
+    if (duty == Duty::unknown || duty == Duty::show) missing_data.unsure = node;
+    if (duty == Duty::refill) missing_data.to_refill.push_back(node);
     if (duty != Duty::refill && duty != Duty::catch_up) continue;
-    lack.behind.push_back(node);
-    lack.newcomer = newcomers.is_new_reader(index, node) ? node : observed_.write(index).node;
+    missing_data.behind.push_back(node);
+    missing_data.newcomer = newcomers.is_new_reader(index, node) ? node : observed_.write(index).node;
   }
-  return lack;
+  return missing_data;
 }
 
 std::vector<NodeId> RequiredWrites::bound_among(VersionIndex index, std::vector<NodeId> nodes) const {
@@ -57,23 +57,23 @@ std::vector<NodeId> RequiredWrites::sources_of(VersionIndex index) const {
   return sources;
 }
 
-metrics::FindingScope RequiredWrites::scope_of(VersionIndex index, std::vector<NodeId> lacking) const {
+metrics::FindingScope RequiredWrites::scope_of(VersionIndex index, std::vector<NodeId> missing) const {
   std::vector<NodeId> holders;
   for (NodeId node = 0; node < observed_.nodes(); ++node)
     if (node == observed_.write(index).node || observed_.trail(index, node).had != kNever)
       holders.push_back(node);
-  const metrics::FindingScope::Predates later = predates(index, lacking);
-  return {.symptoms = {metrics::Symptom::lack},
-          .sides = {std::move(holders), std::move(lacking)},
+  const metrics::FindingScope::Predates later = predates(index, missing);
+  return {.symptoms = {metrics::Symptom::missing_data},
+          .sides = {std::move(holders), std::move(missing)},
           .is_repairable = !sources_of(index).empty(),
           .predates = later};
 }
 
 metrics::FindingScope::Predates RequiredWrites::predates(VersionIndex index,
-                                                         const std::vector<NodeId>& lacking) const {
+                                                         const std::vector<NodeId>& missing) const {
   using enum metrics::FindingScope::Predates;
   std::optional<metrics::FindingScope::Predates> common;
-  for (const NodeId node : lacking)
+  for (const NodeId node : missing)
     if (const WriteRule& rule = rule_for(facts_of(index), node); rule.duty != Duty::none)
       common = common.value_or(rule.predates) == rule.predates ? rule.predates : nothing;
   return common.value_or(predates_end(index) ? end : nothing);

@@ -12,7 +12,7 @@
 namespace hearsay::history {
 
 /// Which of some nodes lack a version. `sure` has only those that must have it.
-struct LackingNodes {
+struct NodesMissingWrite {
   std::vector<NodeId> sure = {};
   std::optional<NodeId> unsure = {};  ///< No read can show whether this one has it.
   std::vector<NodeId> unshown =
@@ -52,9 +52,9 @@ class RequiredWrites {
 
   /// Whether the node has not shown an acknowledged version that it should get, and that was written at
   /// `since` or later.
-  bool lacks_any(NodeId node, Tick since) const;
+  bool is_missing_any(NodeId node, Tick since) const;
 
-  LackingNodes of(VersionIndex index, const std::vector<NodeId>& among) const;
+  NodesMissingWrite of(VersionIndex index, const std::vector<NodeId>& among) const;
 
   /// Returns those of the nodes that have some duty for the version.
   std::vector<NodeId> bound_among(VersionIndex index, std::vector<NodeId> nodes) const;
@@ -66,10 +66,10 @@ class RequiredWrites {
   std::vector<NodeId> sources_of(VersionIndex index) const;
 
   /// The scope of the finding that some nodes lack a version. The other side are those that have had it.
-  metrics::FindingScope scope_of(VersionIndex index, std::vector<NodeId> lacking) const;
+  metrics::FindingScope scope_of(VersionIndex index, std::vector<NodeId> missing) const;
 
   /// Returns what a finding predates if these nodes lack the version.
-  metrics::FindingScope::Predates predates(VersionIndex index, const std::vector<NodeId>& lacking) const;
+  metrics::FindingScope::Predates predates(VersionIndex index, const std::vector<NodeId>& missing) const;
 
  private:
   WriteFacts facts_of(VersionIndex index) const { return {observed_, lifecycles_, index}; }

@@ -84,7 +84,7 @@ bool joined_later(const WriteFacts& facts, NodeId node) {
 /// A new or emptied node has not rejoined, and its log or subscription began too late to show the write.
 bool not_followed_yet(const WriteFacts& facts, NodeId node) {
   const NodeLifecycles::Lifecycle& lifecycle = facts.lifecycles.of(node);
-  return is_hidden(facts, node) && lifecycle.lacks_past && lifecycle.entered >= lifecycle.started &&
+  return is_hidden(facts, node) && lifecycle.may_miss_earlier_writes && lifecycle.entered >= lifecycle.started &&
          !must_get_past(lifecycle);
 }
 

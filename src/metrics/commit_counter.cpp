@@ -36,7 +36,7 @@ VersionIndex CommitCounter::open(Version version, Tick published, std::shared_pt
   entry.record.version = version;
   entry.record.published = published;
   entry.held = BitSet(nodes_);
-  entry.lacking = required_nodes();
+  entry.missing = required_nodes();
   unsettled_.push_back(index);
   entry.position = unreleased_.size();
   unreleased_.push_back(index);
@@ -60,22 +60,22 @@ bool CommitCounter::record_learning(VersionIndex index, NodeId node, Tick at, No
   Entry& entry = entries_[index];
   HEARSAY_CHECK(!entry.held.empty(), "a node learned a version that was released");
   HEARSAY_CHECK(!entry.held.test(node) && is_up(node), "a node learned what it held, or while down");
-  const bool lacked = entry.lacked_by(node);
+  const bool was_missing = entry.is_missing_at(node);
   if (state_.empty()) {
     entry.held.set(node);
   } else {
     const std::vector<VersionIndex> older = state_.learn(index, node, at, holds_function());
     entry.held.set(node);
-    if (!lacked) entry.overtaken.clear(node);
+    if (!was_missing) entry.overtaken.clear(node);
     for (const VersionIndex each : older) overtake(each, node, at);
   }
   learned_.add(static_cast<std::uint64_t>(entry.record.version),
                std::uint64_t{incarnations_[node]} << 32 | node);
   ++entry.holders;
-  entry.lacking -= lacked ? 1 : 0;
+  entry.missing -= was_missing ? 1 : 0;
   ++entry.record.learnings;
   entry.record.last_learned = at;
-  if (lacked && recovery_.counts(index)) {
+  if (was_missing && recovery_.counts(index)) {
     recovery_.hold(1);
     recovery_.look(at);
   }
@@ -96,17 +96,17 @@ void CommitCounter::overtake(VersionIndex index, NodeId node, Tick at) {
   const auto holds_published = [this](VersionIndex other, NodeId holder) {
     return holds(other, holder) && !entries_[other].unpublished;
   };
-  if (entry.held.empty() || !entry.lacked_by(node) || !state_.overtook(index, node, holds_published)) return;
+  if (entry.held.empty() || !entry.is_missing_at(node) || !state_.overtook(index, node, holds_published)) return;
   if (entry.overtaken.empty()) entry.overtaken = BitSet(nodes_);
   entry.overtaken.set(node);
-  if (must_hold(node) && --entry.lacking == 0) overtaken_.push_back(index);
+  if (must_hold(node) && --entry.missing == 0) overtaken_.push_back(index);
   if (!is_up(node) || !recovery_.counts(index)) return;
   recovery_.hold(1);
   recovery_.look(at);
 }
 
 bool CommitCounter::commit(Entry& entry, Tick at) {
-  if (entry.lacking != 0 || required_nodes() == 0) return false;
+  if (entry.missing != 0 || required_nodes() == 0) return false;
   entry.complete = std::min(entry.complete, at);
   if (entry.settled) return false;
   if (entry.record.committed != kNever || at > entry.record.published + deadline_) return false;
@@ -125,9 +125,9 @@ void CommitCounter::record_down(NodeId node, Tick at, FaultId by) {
   downtimes_.down(node, at, by);
   if (required_ == RequiredNodes::nodes_up)
     for (const VersionIndex index : unreleased_)
-      if (Entry& entry = entries_[index]; entry.lacked_by(node) && --entry.lacking == 0 && entry.settled)
+      if (Entry& entry = entries_[index]; entry.is_missing_at(node) && --entry.missing == 0 && entry.settled)
         entry.complete = std::min(entry.complete, at);
-  recovery_.hold(count_lacked(node));
+  recovery_.hold(count_missing(node));
   down_.set(node);
   --up_;
 }
@@ -137,8 +137,8 @@ void CommitCounter::record_up(NodeId node, Tick at) {
   downtimes_.up(node, at);
   if (required_ == RequiredNodes::nodes_up)
     for (const VersionIndex index : unreleased_)
-      if (entries_[index].lacked_by(node)) ++entries_[index].lacking;
-  recovery_.lack(count_lacked(node));
+      if (entries_[index].is_missing_at(node)) ++entries_[index].missing;
+  recovery_.add_missing(count_missing(node));
   down_.clear(node);
   ++up_;
 }
@@ -152,30 +152,30 @@ void CommitCounter::record_wipe(NodeId node) {
 
 void CommitCounter::record_forgetting(VersionIndex index, NodeId node) {
   Entry& entry = entries_[index];
-  if (entry.lacked_by(node)) return;
+  if (entry.is_missing_at(node)) return;
   const bool has_counted = recovery_.counts(index);
   is_up(node) ? recovery_.dropped(index) : recovery_.wiped(index);
   entry.holders -= entry.held.test(node) ? 1 : 0;
   entry.held.clear(node);
   if (!entry.overtaken.empty()) entry.overtaken.clear(node);
-  if (must_hold(node)) ++entry.lacking;
-  if (recovery_.counts(index)) recovery_.lack(has_counted ? NodeId{is_up(node)} : lacking_nodes(entry));
+  if (must_hold(node)) ++entry.missing;
+  if (recovery_.counts(index)) recovery_.add_missing(has_counted ? NodeId{is_up(node)} : count_missing_nodes(entry));
 }
 
 /// How many of the versions that count for recovery a node lacks.
-std::uint64_t CommitCounter::count_lacked(NodeId node) const {
-  std::uint64_t lacked = 0;
+std::uint64_t CommitCounter::count_missing(NodeId node) const {
+  std::uint64_t was_missing = 0;
   for (const VersionIndex index : unreleased_)
-    if (recovery_.counts(index)) lacked += entries_[index].lacked_by(node) ? 1 : 0;
-  return lacked;
+    if (recovery_.counts(index)) was_missing += entries_[index].is_missing_at(node) ? 1 : 0;
+  return was_missing;
 }
 
 /// How many nodes that are up lack a version.
-NodeId CommitCounter::lacking_nodes(const Entry& entry) const {
+NodeId CommitCounter::count_missing_nodes(const Entry& entry) const {
   if (up_ == nodes_ && entry.overtaken.empty()) return nodes_ - entry.holders;
-  NodeId lacking = 0;
-  for (NodeId node = 0; node < nodes_; ++node) lacking += is_up(node) && entry.lacked_by(node) ? 1 : 0;
-  return lacking;
+  NodeId missing = 0;
+  for (NodeId node = 0; node < nodes_; ++node) missing += is_up(node) && entry.is_missing_at(node) ? 1 : 0;
+  return missing;
 }
 
 std::optional<CommitCounter::Gap> CommitCounter::find_gap(Gap from) const {
@@ -187,9 +187,9 @@ std::optional<CommitCounter::Gap> CommitCounter::find_gap(Gap from) const {
   };
   for (Gap gap = from; gap.version < count_opened(); gap = {gap.version + 1, 0}) {
     const Entry& entry = entries_[gap.version];
-    if (entry.lacking == 0 || entry.record.foreign || entry.held.empty() || !has_source(entry)) continue;
+    if (entry.missing == 0 || entry.record.foreign || entry.held.empty() || !has_source(entry)) continue;
     for (; gap.node < nodes_; ++gap.node)
-      if (is_up(gap.node) && entry.lacked_by(gap.node)) return gap;
+      if (is_up(gap.node) && entry.is_missing_at(gap.node)) return gap;
   }
   return std::nullopt;
 }
@@ -197,7 +197,7 @@ std::optional<CommitCounter::Gap> CommitCounter::find_gap(Gap from) const {
 void CommitCounter::record_healing(Tick at, std::optional<VersionIndex> before) {
   recovery_.heal(at, before.value_or(count_opened()));
   for (const VersionIndex index : unreleased_)
-    if (recovery_.counts(index)) recovery_.lack(lacking_nodes(entries_[index]));
+    if (recovery_.counts(index)) recovery_.add_missing(count_missing_nodes(entries_[index]));
   if (up_ > 0) recovery_.look(at);
 }
 
@@ -233,7 +233,7 @@ void CommitCounter::record_sent(const MessageBatch& batch, std::span<const Versi
 void CommitCounter::record_misses(Entry& entry, const MessageBatch& batch) {
   for_each_nonzero(batch.dropped_by(), [&](std::size_t i) {
     const NodeId to = batch.to()[i];
-    if (entry.lacked_by(to)) entry.misses.add(to, incarnations_[to], batch.dropped_by()[i]);
+    if (entry.is_missing_at(to)) entry.misses.add(to, incarnations_[to], batch.dropped_by()[i]);
   });
 }
 
@@ -249,7 +249,7 @@ void CommitCounter::record_failed(std::span<const VersionIndex> carried, NodeId 
 
 void CommitCounter::record_refused(std::span<const VersionIndex> carried, NodeId to) {
   for (const VersionIndex index : carried)
-    if (Entry& entry = entries_[index]; entry.collects_misses() && entry.lacked_by(to))
+    if (Entry& entry = entries_[index]; entry.collects_misses() && entry.is_missing_at(to))
       entry.misses.add(to, incarnations_[to], kRefused);
 }
 
@@ -269,8 +269,8 @@ void CommitCounter::settle(VersionIndex index, Tick at) {
   VersionRecord& record = entry.record;
   record.end = record.committed == kNever ? VersionEnd::lost : VersionEnd::committed;
   record.required = required_nodes();
-  record.holding = record.required - entry.lacking;
-  if (entry.lacking > 0 && (up_ < nodes_ || downtimes_.has_restarts())) note_absent_nodes(entry);
+  record.holding = record.required - entry.missing;
+  if (entry.missing > 0 && (up_ < nodes_ || downtimes_.has_restarts())) note_absent_nodes(entry);
   if (record.end == VersionEnd::lost) attribute_loss(entry);
   entry.misses.clear();
   entry.settled = true;
@@ -282,7 +282,7 @@ void CommitCounter::settle(VersionIndex index, Tick at) {
 void CommitCounter::note_absent_nodes(Entry& entry) const {
   VersionRecord& record = entry.record;
   for (NodeId node = 0; node < nodes_; ++node) {
-    if (!must_hold(node) || !entry.lacked_by(node) || (is_up(node) && record.end != VersionEnd::lost))
+    if (!must_hold(node) || !entry.is_missing_at(node) || (is_up(node) && record.end != VersionEnd::lost))
       continue;
     if (is_up(node) && !state_.serves(node)) continue;  // A paused node lacks it without any downtime, too.
     const bool is_named = record.down_nodes.size() < VersionRecord::kMaxDownNodes;
@@ -303,13 +303,13 @@ void CommitCounter::note_absent_nodes(Entry& entry) const {
 }
 
 bool CommitCounter::still_holds(const Entry& entry, NodeId node) const {
-  if (!entry.held.empty()) return !entry.lacked_by(node);
+  if (!entry.held.empty()) return !entry.is_missing_at(node);
   return entry.last_held.test(node) && released_at_wipe_[node] <= entry.released_before;
 }
 
 /// Call this once for each version, when it is final which nodes hold it.
 void CommitCounter::count_shortfalls(const Entry& entry) {
-  if (!downtimes_.has_restarts() || entry.record.foreign || (!entry.held.empty() && entry.lacking == 0))
+  if (!downtimes_.has_restarts() || entry.record.foreign || (!entry.held.empty() && entry.missing == 0))
     return;
   for (NodeId node = 0; node < nodes_; ++node)
     if (downtimes_.was_down_after(node, entry.record.published) && is_up(node) && !still_holds(entry, node))
@@ -340,7 +340,7 @@ void CommitCounter::release(VersionIndex index, bool nodes_may_go_down) {
 void CommitCounter::attribute_loss(Entry& entry) const {
   std::map<FaultId, std::uint64_t> by;
   entry.misses.for_each([&](NodeId to, Incarnation incarnation, FaultId dropped_by) {
-    if (must_hold(to) && entry.lacked_by(to) && incarnation == incarnations_[to]) ++by[dropped_by];
+    if (must_hold(to) && entry.is_missing_at(to) && incarnation == incarnations_[to]) ++by[dropped_by];
   });
   for (const auto& [fate, messages] : by) {
     if (fate == kRefused)
@@ -354,7 +354,7 @@ void CommitCounter::attribute_loss(Entry& entry) const {
 double CommitCounter::coverage(const Entry& entry) const {
   const bool none_required = required_nodes() == 0;
   const double nodes = none_required ? nodes_ : required_nodes();
-  if (entry.last_held.empty() && !none_required) return (nodes - entry.lacking) / nodes;
+  if (entry.last_held.empty() && !none_required) return (nodes - entry.missing) / nodes;
 
   NodeId holding = 0;
   for (NodeId node = 0; node < nodes_; ++node)

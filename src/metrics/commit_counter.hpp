@@ -68,7 +68,7 @@ class CommitCounter {
   void record_forgetting(VersionIndex index, NodeId node);
 
   /// A node that is down begins or ceases to start. The cluster has not recovered meanwhile.
-  void set_starting(bool is_starting) { is_starting ? recovery_.lack(1) : recovery_.hold(1); }
+  void set_starting(bool is_starting) { is_starting ? recovery_.add_missing(1) : recovery_.hold(1); }
 
   /// Call this when all changes of an instant are recorded. Returns the versions that this commits: the last
   /// node that lacked one may have gone down, or may have learned versions that overwrote it.
@@ -201,8 +201,8 @@ class CommitCounter {
     BitSet last_held = {};  // `held` at the release, if nodes may change afterwards
     VersionIndex released_before = 0;  // how many versions were released before it
     NodeId holders = 0;
-    NodeId lacking = 0;        // how many required nodes lack it
-    Tick complete = kNever;    // when `lacking` was first 0
+    NodeId missing = 0;        // how many required nodes lack it
+    Tick complete = kNever;    // when `missing` was first 0
     std::size_t position = 0;  // in `unreleased_`
     MissedMessages misses = {};
     bool settled = false;
@@ -210,7 +210,7 @@ class CommitCounter {
     bool unpublished = false;
 
     bool collects_misses() const { return !settled && record.committed == kNever; }
-    bool lacked_by(NodeId node) const {
+    bool is_missing_at(NodeId node) const {
       return !held.test(node) && (overtaken.empty() || !overtaken.test(node));
     }
   };
@@ -223,8 +223,8 @@ class CommitCounter {
   }
   bool commit(Entry& entry, Tick at);
   void overtake(VersionIndex index, NodeId node, Tick at);
-  std::uint64_t count_lacked(NodeId node) const;
-  NodeId lacking_nodes(const Entry& entry) const;
+  std::uint64_t count_missing(NodeId node) const;
+  NodeId count_missing_nodes(const Entry& entry) const;
   double coverage(const Entry& entry) const;
   void record_misses(Entry& entry, const MessageBatch& batch);
   void record_refused(std::span<const VersionIndex> carried, NodeId to);

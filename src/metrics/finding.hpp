@@ -25,7 +25,7 @@ struct FindingKind {
 /// What kind of trouble a finding shows. An excuse explains only some kinds.
 enum class Symptom : std::uint8_t {
   other,
-  lack,          ///< nodes lack data of each other
+  missing_data,          ///< nodes lack data of each other
   order,         ///< a write lost against an older one
   belief,        ///< nodes are wrong about who is alive
   refusal,       ///< nodes take no writes
@@ -91,7 +91,7 @@ struct Finding {
 
   // Of the following, stores keep what store/details.cpp declares.
   FindingScope scope = {};
-  std::uint64_t lacking = 0;        ///< its part of ProgramResult::lacking
+  std::uint64_t missing = 0;        ///< its part of ProgramResult::lacking
   std::set<FaultId> blamed = {};    ///< the faults that its text names
   bool has_untested_blame = false;  ///< Its kind may name faults that it does not need. Its text names none.
   bool has_new_kind = false;        ///< The test of its blame has changed its kind.
@@ -129,7 +129,7 @@ struct Finding {
   std::set<std::string> places =
       {};  ///< Each pair of lines between which a race with this signature happened.
 
-  bool lacks_frame() const { return exit && !frame; }
+  bool is_missing_frame() const { return exit && !frame; }
 };
 
 /// Counts findings as their metric does.

@@ -20,7 +20,7 @@ void add_run(MaelstromMetrics& into, const MaelstromMetrics& next) {
 void merge(ProgramResult& into, ProgramResult&& next, std::uint32_t run) {
   into.unanswered += next.unanswered;
   into.busy |= next.busy;
-  into.lacking += next.lacking;
+  into.missing += next.missing;
   into.cut_short |= next.cut_short;
   into.too_many_nodes_crashed |= next.too_many_nodes_crashed;
   if (into.description_error.empty()) into.description_error = next.description_error;

@@ -70,7 +70,7 @@ struct ProgramResult {
   std::uint64_t unanswered = 0;  ///< versions that no node acknowledged: nobody judges them
   bool busy = false;             ///< nodes were still reading at the end: missing versions may be in flight
   std::string repeats = {};      ///< whether a second run was the same, as a sentence; empty: there was none
-  std::uint64_t lacking =
+  std::uint64_t missing =
       0;                   ///< versions that last reads lack; for counters, by how much their sums are wrong
   bool cut_short = false;  ///< the budget of work ended a run, so its versions are not judged
   std::uint64_t work = 0;  ///< steps: a node woke, wrote a line or 1000 bytes, or polled in a loop

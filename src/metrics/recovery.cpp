@@ -23,7 +23,7 @@ void RecoveryMeter::heal(Tick at, VersionIndex before) {
 }
 
 void RecoveryMeter::look(Tick at) {
-  if (healed() && recovered_ == kNever && lacking_ == 0) recovered_ = at;
+  if (healed() && recovered_ == kNever && missing_ == 0) recovered_ = at;
 }
 
 std::optional<Recovery> RecoveryMeter::result() const {

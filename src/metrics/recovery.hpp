@@ -36,18 +36,18 @@ class RecoveryMeter {
   /// Recovery never waits for this version.
   void excuse(VersionIndex index) { excused_.insert(index); }
 
-  /// The faults healed at `at`; `before` versions were opened by then. Next, call `lack` with how many of
+  /// The faults healed at `at`; `before` versions were opened by then. Next, call `add_missing` with how many of
   /// these versions the nodes lack.
   void heal(Tick at, VersionIndex before);
 
-  /// `lack` raises the count of versions that nodes that are up lack. `hold` lowers it.
-  void lack(std::uint64_t more) { lacking_ += more; }
-  void hold(std::uint64_t more) { lacking_ -= more; }
+  /// `add_missing` raises the count of versions that nodes that are up lack. `hold` lowers it.
+  void add_missing(std::uint64_t more) { missing_ += more; }
+  void hold(std::uint64_t more) { missing_ -= more; }
 
   /// Checks whether the cluster has recovered, after all changes of the instant `at`. Some node must be up.
   void look(Tick at);
 
-  /// Whether recovery waits for this version. If so, report its changes with `lack` and `hold`.
+  /// Whether recovery waits for this version. If so, report its changes with `add_missing` and `hold`.
   bool counts(VersionIndex index) const {
     return index < before_ && !over_before(index) && !excused_.contains(index);
   }
@@ -67,7 +67,7 @@ class RecoveryMeter {
   std::vector<bool> over_before_;  // by version: it was over before the faults began
   std::set<VersionIndex> excused_;
   VersionIndex before_ = 0;
-  std::uint64_t lacking_ = 0;
+  std::uint64_t missing_ = 0;
   Tick healed_ = kNever;
   Tick recovered_ = kNever;
 };

@@ -162,7 +162,7 @@ std::vector<std::uint64_t> worst_seeds(const Weighed& weighed, std::uint64_t fir
   }
   std::ranges::sort(runs);
   std::vector<std::uint64_t> seeds;
-  for (const auto& [lacks_bound, gain, seed] : runs | std::views::take(kMaxSeeds)) seeds.push_back(seed);
+  for (const auto& [is_missing_bound, gain, seed] : runs | std::views::take(kMaxSeeds)) seeds.push_back(seed);
   return seeds.empty() ? std::vector{first_seed} : seeds;
 }
 

@@ -33,8 +33,8 @@ std::size_t count_outliers(const RunValues& before, const RunValues& now, double
 /// again.
 RunValues raised_to(double mean, RunValues values, std::uint64_t versions) {
   const auto writes = static_cast<double>(versions);
-  const double lack = std::floor(writes * std::max(0.0, mean - mean_of_runs(values))) / writes;
-  for (double& each : values) each += lack;
+  const double shortfall = std::floor(writes * std::max(0.0, mean - mean_of_runs(values))) / writes;
+  for (double& each : values) each += shortfall;
   return values;
 }
 
@@ -155,7 +155,7 @@ Strength UnpairedTest::loss_in(double score, const RunValues& before, const RunV
 /// With twice as many new runs, most of the doubt lies in the old ones. More new runs then help only if a
 /// limit is near: between today's score and that of the same runs four times over, give or take 30% of the
 /// logarithm. An alarm is undecided anyway, so only a failure can change its status.
-bool UnpairedTest::lacks_old_runs(const RunValues& before, const RunValues& now, double margin,
+bool UnpairedTest::needs_more_old_runs(const RunValues& before, const RunValues& now, double margin,
                                   bool has_alarm) const {
   constexpr double kLeeway = 1.3;
   if (before.empty() || now.size() < 2 * before.size()) return false;
@@ -196,10 +196,10 @@ TestStatistics UnpairedTest::weigh(const ComparedMetric& metric) const {
   if (metric.is_traffic() && statistics.loss > Strength::hint)
     statistics.loss = std::min(statistics.loss, growth_of_mean(before, now));
   if (statistics.loss != Strength::significant && (statistics.loss > Strength::none || metric.alarm))
-    statistics.lacks_old_runs = (!before.empty() && now.size() >= kMaxPerOldRun * before.size()) ||
+    statistics.needs_more_old_runs = (!before.empty() && now.size() >= kMaxPerOldRun * before.size()) ||
                                 // A stop at a mere hint would be a pass.
                                 ((statistics.loss == Strength::likely || metric.alarm) &&
-                                 lacks_old_runs(before, now, margin, metric.alarm.has_value()));
+                                 needs_more_old_runs(before, now, margin, metric.alarm.has_value()));
   // A signature has only one threshold, so its score is a true p-value.
   if (const double score = score_of_gain(metric, before, now); score <= kScoreOfGain)
     statistics.gain = score <= doubts_ || metric.kind == Kind::signature ? Strength::likely : Strength::hint;

@@ -62,7 +62,7 @@ void add_reach_of_pass(double visible_share, Conclusion& conclusion) {
 }
 
 /// A gate watches servers for longer, but a store may have been filled without one.
-bool lacks_traffic_after_load(const Result& result) {
+bool has_no_traffic_after_load(const Result& result) {
   if (!result.outcome.programs || !result.scenario.programs.server ||
       result.scenario.clients.quiet.value_or(kNever) / 2 >= checks::kTimeAfterLoad)
     return false;
@@ -103,7 +103,7 @@ Notes notes_of_row(const VariantResult& row, bool has_gate) {
   add_command(row, notes);
   if (has_gate)
     for (const std::string& why : unevaluated_in(row)) notes.push_back({Level::inconclusive, why});
-  if (has_gate && lacks_traffic_after_load(row.result))
+  if (has_gate && has_no_traffic_after_load(row.result))
     notes.push_back({Level::not_checked,
                      "these runs are too short to compare the traffic after the load. To get it, sweep again "
                      "with --set clients.watch=30s"});

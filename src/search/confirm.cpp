@@ -21,7 +21,7 @@ bool has_lasting_failure(const TestResult& result) {
 
 /// Returns the longer wait that a run has made by itself.
 std::optional<metrics::ExtendedWait> overtime_in(const TestResult& result) {
-  return result.lacking() == 0 ? result.found().waits.needed : result.found().waits.outlasted;
+  return result.missing() == 0 ? result.found().waits.needed : result.found().waits.outlasted;
 }
 
 /// Plain `run` has no patience, so the row gets the longest wait of its rounds and of its control runs.
@@ -59,7 +59,7 @@ std::optional<Confirmation> Confirmer::confirm(const Test& test, TestResult firs
   if (needs_longer_wait(confirmed)) {
     wait_longer(confirmed);
     learn(confirmed.result);
-    if (confirmed.waited && confirmed.result.lacking() == 0) learn_slowness(confirmed.waited->quiet);
+    if (confirmed.waited && confirmed.result.missing() == 0) learn_slowness(confirmed.waited->quiet);
   }
   confirmed.end = end_of(confirmed);
   give_needed_quiet(confirmed);
@@ -69,7 +69,7 @@ std::optional<Confirmation> Confirmer::confirm(const Test& test, TestResult firs
 Confirmation::End Confirmer::end_of(const Confirmation& run) const {
   using End = Confirmation::End;
   if (!run.result.fails()) return End::passes;
-  if (run.result.lacking() == 0 || run.result.outcome.lag)
+  if (run.result.missing() == 0 || run.result.outcome.lag)
     return End::fails;  // Real time has no longer wait.
   if (run.waited && !run.waited->is_progressing && !runner_.interrupted()) return End::fails;
   if (has_lasting_failure(run.result)) return End::not_awaited;
@@ -148,7 +148,7 @@ bool Confirmer::has_news(const TestResult& result) const {
 }
 
 bool Confirmer::needs_longer_wait(const Confirmation& run) const {
-  return !run.waited && run.result.lacking() > 0 && !run.result.outcome.lag &&
+  return !run.waited && run.result.missing() > 0 && !run.result.outcome.lag &&
          (keeps_going_ || !has_lasting_failure(run.result)) && (run.test.is_fixed() || has_news(run.result));
 }
 
@@ -158,7 +158,7 @@ void Confirmer::wait_longer(Confirmation& confirmed) {
   line.say(confirmed.test.name + ": waiting longer");
   Test test = confirmed.test;
   checks::WaitExtension extension(test.busy_until(),
-                                  {test.quiet(), confirmed.result.found().work, confirmed.result.lacking()},
+                                  {test.quiet(), confirmed.result.found().work, confirmed.result.missing()},
                                   learned_.longest_wait);
   if (!program_.server()) test.test.is_timed = false;
   test.test.budget = extension.budget();
@@ -173,7 +173,7 @@ void Confirmer::wait_longer(Confirmation& confirmed) {
   while (const std::optional<Duration> quiet = extension.next()) {
     std::optional<TestResult> result = run_with(*quiet);
     if (!result) break;
-    extension.note({*quiet, result->found().work, result->lacking()});
+    extension.note({*quiet, result->found().work, result->missing()});
     confirmed.result = *std::move(result);
     confirmed.waited = extension.overtime();
   }
@@ -184,7 +184,7 @@ void Confirmer::wait_longer(Confirmation& confirmed) {
     const Duration quiet = 2 * waited.too_short;
     const std::optional<TestResult> result = run_with(quiet);
     if (!result) break;
-    (result->lacking() > 0 ? waited.too_short : waited.quiet) = quiet;
+    (result->missing() > 0 ? waited.too_short : waited.quiet) = quiet;
   }
 }
 

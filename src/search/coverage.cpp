@@ -76,12 +76,12 @@ void note_checks(const TestResult& result, const ProgramUnderTest& program, Reco
     const checks::MetricSpec& metric =
         *std::ranges::find_if(kind.metrics, &checks::MetricSpec::counts_findings);
     const record::CoverageItem check = {Category::check, std::string(kind.subject)};
-    const bool lacks_nodes = found.too_many_nodes_crashed && metric.state != checks::MetricSpec::State::none;
+    const bool has_too_few_nodes = found.too_many_nodes_crashed && metric.state != checks::MetricSpec::State::none;
     const auto unevaluated = found.unevaluated.find(metric.name);
     const std::string why_not = unevaluated != found.unevaluated.end() ? unevaluated->second
-                                : lacks_nodes                    ? "a crash left no cluster"
+                                : has_too_few_nodes                    ? "a crash left no cluster"
                                                                  : "";
-    if (found.stats_of(metric.name) && !lacks_nodes) recorder.facts().counts[check] = 1;
+    if (found.stats_of(metric.name) && !has_too_few_nodes) recorder.facts().counts[check] = 1;
     recorder.want(check,
                   {check.name + (metric.is_loss && !program.promises_delivery() ? ", which only warn" : ""),
                    why_not.empty() || metric.is_optional ? "" : "a run that can check it; here " + why_not,

@@ -370,7 +370,7 @@ record::TestRecord FixedTests::evaluate_passed(const Confirmation& run) {
   tester_.note_bugs(run);
   if (!result.is_evaluated() || result.found().busy) {
     const bool decides =
-        !test.only_warns() && (result.lacks_verdict() || (test.name != kMixed && !test.may_not_apply));
+        !test.only_warns() && (result.is_missing_verdict() || (test.name != kMixed && !test.may_not_apply));
     return {decides ? TestEnd::undecided : TestEnd::untested,
             "not tested: " + why_untested(result.evaluation) + refusals_in(result)};
   }
@@ -388,10 +388,10 @@ record::TestRecord FixedTests::evaluate_passed(const Confirmation& run) {
   if (const std::optional<std::string> why = why_no_bound(test, result))
     return {TestEnd::untested, "not tested: " + *why};
   if (!test.test.steps.empty() && !has_hit && !result.loses_versions()) {
-    const bool lacks_traffic = !test.if_idle.empty() && faults.size() == 1 && faults[0].eligible == 0;
+    const bool has_no_traffic = !test.if_idle.empty() && faults.size() == 1 && faults[0].eligible == 0;
     return {TestEnd::untested,
             result.outcome.messages.sent == 0 ? "does not apply: nodes sent each other no messages"
-            : lacks_traffic
+            : has_no_traffic
                 ? fmt::format("does not apply: nodes sent each other {} in {}", test.if_idle,
                               format_duration(test.test.steps[0].length().value_or(result.outcome.duration)))
                 : "no node noticed the fault: it hit no message"};

@@ -218,7 +218,7 @@ void Search::note(const Confirmation& run) {
     if (const std::string& why = result.found().description_error; !why.empty())
       tester_.recorder.leave_undecided(std::string(record::kGenerated),
                                        fmt::format("a run ({}) has no verdict: {}", in_short(test), why));
-    counts.unevaluated = result.fails() || !test.may_not_apply || result.lacks_verdict() ||
+    counts.unevaluated = result.fails() || !test.may_not_apply || result.is_missing_verdict() ||
                               result.found().too_many_nodes_crashed
                           ? 1
                           : 0;

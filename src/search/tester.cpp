@@ -39,7 +39,7 @@ std::string advice_on_entry(const verdict::Failure& bug, const Test& test) {
     return fmt::format("{}; a narrower one is: signature = {}", lead, scenario::toml_string(signature));
   };
   if (checks::without_kinds(bug.entry) != own && bug.entry != own)
-    return bug.finding.lacks_frame() ? "" : narrower(own);
+    return bug.finding.is_missing_frame() ? "" : narrower(own);
   if (bug.entry != own || !checks::names_only_a_symptom(bug.finding) || test.test.steps.empty() ||
       bug.finding.needs_a_fault == false)
     return "";

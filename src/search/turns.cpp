@@ -76,12 +76,12 @@ class Turns final : private runner::RunWatcher {
   /// The smallest run of a failure decides its signature, or the runs after it. Any other failure waits while
   /// shrinking has had more work than the tests.
   bool is_time_to_shrink() {
-    const auto lacks_kinds = [](const Counterexample& each) {
+    const auto is_missing_kinds = [](const Counterexample& each) {
       return each.is_new() && each.names_a_symptom && !each.is_examined;
     };
     return next_to_examine(tester_) != nullptr &&
            (!tester_.plan.keeps_going || tester_.work_of_shrinking <= work_ ||
-            std::ranges::any_of(tester_.trial.failures, lacks_kinds));
+            std::ranges::any_of(tester_.trial.failures, is_missing_kinds));
   }
 
   void run_all(std::vector<Turn> turns) {

@@ -95,7 +95,7 @@ void each_column(Record& totals, Each&& each, Schema schema = Schema::present) {
   if (schema < Schema::third) return;
   auto& programs = totals.programs;
   for_all(each, totals.program, totals.method, totals.has_programs, programs.unanswered, programs.busy,
-          programs.repeats, programs.lacking, programs.cut_short, programs.work, programs.service_messages,
+          programs.repeats, programs.missing, programs.cut_short, programs.work, programs.service_messages,
           programs.precision);
   auto& metrics = programs.maelstrom;
   for_all(each, metrics.operations, metrics.answered, metrics.messages, metrics.stable, metrics.stale,

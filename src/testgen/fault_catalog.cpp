@@ -26,10 +26,10 @@ bool is_allowed(const StepGenerator& generator, const FaultCatalog& catalog,
                 const FaultFreeTraffic& traffic) {
   const scenario::SearchConfig& search = catalog.program.search;
   const FaultGenerator::Position place = generator.generator->place;
-  const bool lacks_datagrams = traffic.udp.empty() && !traffic.tcp.empty() &&
+  const bool has_no_datagrams = traffic.udp.empty() && !traffic.tcp.empty() &&
                                generator.kind->target == faults::TargetTraffic::datagrams;
   if (generator.kind->known.effect == scenario::Effect::misleads && !traffic.most_named) return false;
-  return !std::ranges::contains(search.without, generator.kind->known.declaration.name) && !lacks_datagrams &&
+  return !std::ranges::contains(search.without, generator.kind->known.declaration.name) && !has_no_datagrams &&
          (place == FaultGenerator::Position::anywhere || catalog.program.programs.server) &&
          catalog.nodes.value_or(kMaxNodes) >= generator.generator->min_nodes;
 }

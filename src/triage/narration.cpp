@@ -50,7 +50,7 @@ class Narration {
     const checks::MetricSpec* const metric = checks::metric_named(finding.metric);
     const bool lasts = metric != nullptr && metric->timeline == checks::MetricSpec::TimelineKind::members;
     if (version_ == 0 && !lasts) end_ = finding.at;
-    if (scenario.programs.command.empty()) find_who_lacks();
+    if (scenario.programs.command.empty()) find_missing_nodes();
     for (const Event& event : events) {
       if (event.kind == Event::Kind::down || event.kind == Event::Kind::up)
         changes_[event.to].push_back(&event);
@@ -86,7 +86,7 @@ class Narration {
  private:
   /// The finding of a model names no node. The timeline is about the first version that a node never
   /// learned.
-  void find_who_lacks() {
+  void find_missing_nodes() {
     std::map<Version, std::set<NodeId>> holders;
     for (const Event& event : events_)
       if (event.kind == Event::Kind::learn) holders[event.version].insert(event.to);

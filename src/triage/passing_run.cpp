@@ -63,14 +63,14 @@ class MilderRuns {
   }
 
   std::optional<PassingRun> without_several_steps() {
-    Names lacking(faults_.begin(), faults_.end());
-    std::optional<PassingRun> best = without(lacking);
+    Names missing_parts(faults_.begin(), faults_.end());
+    std::optional<PassingRun> best = without(missing_parts);
     for (std::size_t i = 0; best && i < faults_.size() && work_left_ > 0; ++i) {
-      lacking.erase(faults_[i]);
-      if (std::optional<PassingRun> passing = without(lacking))
+      missing_parts.erase(faults_[i]);
+      if (std::optional<PassingRun> passing = without(missing_parts))
         best = std::move(passing);
       else
-        lacking.insert(faults_[i]);
+        missing_parts.insert(faults_[i]);
     }
     return best;
   }
@@ -79,12 +79,12 @@ class MilderRuns {
   using Names = std::set<std::string>;
 
   /// The ends of rounds stay, since the writes wait for them. No set of steps is tried twice.
-  std::optional<PassingRun> without(const Names& lacking) {
-    if (lacking.empty() || !tried_.insert(lacking).second) return {};
+  std::optional<PassingRun> without(const Names& missing_parts) {
+    if (missing_parts.empty() || !tried_.insert(missing_parts).second) return {};
     testgen::TestCase fewer = test_;
-    std::erase_if(fewer.steps, [&](const testgen::TestStep& step) { return lacking.contains(step.name); });
+    std::erase_if(fewer.steps, [&](const testgen::TestStep& step) { return missing_parts.contains(step.name); });
     std::vector<std::string_view> names(faults_.begin(), faults_.end());
-    std::erase_if(names, [&](std::string_view name) { return !lacking.contains(std::string(name)); });
+    std::erase_if(names, [&](std::string_view name) { return !missing_parts.contains(std::string(name)); });
     return run(fewer,
                names.size() == faults_.size()
                    ? "without any fault"

@@ -11,7 +11,7 @@ namespace {
 constexpr std::string_view kOnPublishedWrites =
     "A write to Redis is a published message, and no key. So a lost write does not mean a lost key";
 
-bool lacks_members_and_data(const scenario::ProgramConfig& programs) {
+bool has_no_members_or_data(const scenario::ProgramConfig& programs) {
   return programs.server && programs.server->container && !programs.server->members &&
          !programs.server->read && !programs.server->agree;
 }
@@ -27,7 +27,7 @@ std::vector<std::string> caveats_of_nodes(const scenario::Scenario& scenario) {
   // A stored row of an earlier release may have this caveat already.
   if (writes_by_publishing(scenario.programs) && !std::ranges::contains(all, kOnPublishedWrites))
     all.emplace_back(kOnPublishedWrites);
-  if (lacks_members_and_data(scenario.programs) && !why_nothing_is_checked(scenario))
+  if (has_no_members_or_data(scenario.programs) && !why_nothing_is_checked(scenario))
     all.emplace_back(
         "Hearsay checked only crashes, hangs, healthchecks or invariants, and traffic. It did not check "
         "members or data");
@@ -35,7 +35,7 @@ std::vector<std::string> caveats_of_nodes(const scenario::Scenario& scenario) {
 }
 
 std::optional<std::string> why_nothing_is_checked(const scenario::Scenario& scenario) {
-  if (!lacks_members_and_data(scenario.programs)) return std::nullopt;
+  if (!has_no_members_or_data(scenario.programs)) return std::nullopt;
   for (const scenario::Server* server : scenario::servers_in(scenario.programs))
     if (scenario::is_recognized(*server))
       return fmt::format(

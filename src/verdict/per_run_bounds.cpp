@@ -203,7 +203,7 @@ std::optional<double> observed(const Scenario& scenario, const Expectation& expe
 }
 
 /// "node 3 lacks", or "nodes 3, 7 and 12 more lack".
-std::string who_lacks(const std::vector<NodeId>& nodes) {
+std::string describe_missing_nodes(const std::vector<NodeId>& nodes) {
   constexpr std::size_t kMax = 5;
   if (nodes.size() == 1) return fmt::format("node {} lacks", nodes[0]);
   const std::span<const NodeId> named = std::span(nodes).first(std::min(nodes.size(), kMax));
@@ -221,7 +221,7 @@ std::string apart(const Outcome& outcome, std::size_t run, double keys) {
   int shown = 0;
   for (const metrics::DivergentKey& apart : outcome.served->apart)
     if (apart.run == run && ++shown <= kMaxKeys)
-      text += fmt::format("; {} the newest value of {} (version {}),{} since {}", who_lacks(apart.behind),
+      text += fmt::format("; {} the newest value of {} (version {}),{} since {}", describe_missing_nodes(apart.behind),
                           quote(apart.key), apart.newest, apart.behind.size() > 1 ? " the first" : "",
                           format_duration(apart.since));
   return text;

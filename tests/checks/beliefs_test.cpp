@@ -65,7 +65,7 @@ TEST_F(BeliefsOfThree, APollJustAfterTheDeathShowsNoReturn) {
 }
 
 TEST_F(BeliefsOfThree, LateNewsOfAnUnknownLifeIsNoReturn) {
-  beliefs_.lacks_new_incarnation(0, 2, 10 * kSecond);
+  beliefs_.misses_new_incarnation(0, 2, 10 * kSecond);
   beliefs_.went_down(2, 11 * kSecond);
   believes(0, 2, true, 12);
   EXPECT_EQ(figure(kReturns).sum, 0);

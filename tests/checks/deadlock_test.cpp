@@ -58,7 +58,7 @@ TEST(Deadlocks, AreNotSeenInAProgramThatWaitsForInput) {
 }
 
 /// The signatures of this standing in a run in which node 1 is blocked, and one node lacks a version.
-std::vector<std::string> with_blocked_node(NodeId lacking, FindingStatus standing,
+std::vector<std::string> with_blocked_node(NodeId missing, FindingStatus standing,
                                            const std::string& entry = "",
                                            const std::vector<ThreadStack>& threads = {
                                                waiting_in("pthread_mutex_lock", {"compact"}, 0)}) {
@@ -66,7 +66,7 @@ std::vector<std::string> with_blocked_node(NodeId lacking, FindingStatus standin
   if (!entry.empty()) scenario.search.known = {{entry, "reported"}};
   Written run(scenario);
   run.read_all(4 * kSecond, {run.write(3 * kSecond, 0)});
-  run.read(5 * kSecond, lacking, {});
+  run.read(5 * kSecond, missing, {});
   metrics::ProgramResult found = run.end();
   name_deadlocks(scenario, {silent_with(threads)}, found);
   std::vector<std::string> signatures;

@@ -106,7 +106,7 @@ TEST_F(Debts, AProgramThatIsNotDurableOwesWhatIsWrittenAfterwards) {
 }
 
 TEST_F(Debts, AnEarlierWriteFailsOnlyIfTheSameNodeLacksItWithoutTheKill) {
-  const auto figure_beside = [this](Version version, NodeId lacking) {
+  const auto figure_beside = [this](Version version, NodeId missing) {
     run_ = std::make_unique<Written>(changing(false));
     versions_ = 0;
     write(1);
@@ -115,7 +115,7 @@ TEST_F(Debts, AnEarlierWriteFailsOnlyIfTheSameNodeLacksItWithoutTheKill) {
     run_->read(50 * kSecond, 1, {});
     run_->conclude();
     const metrics::Finding control = {
-        .version = version, .metric = "missing", .scope = {.sides = {{0}, {lacking}}}};
+        .version = version, .metric = "missing", .scope = {.sides = {{0}, {missing}}}};
     return run_->finish("", {control}).findings.at(0).metric;
   };
   EXPECT_EQ(figure_beside(1, 1), "missing");

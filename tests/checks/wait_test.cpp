@@ -17,18 +17,18 @@ using scenario::RunLimits;
 
 constexpr Duration kQuietOfWait = 90 * kSecond;
 
-/// Looks as a run does, until the wait is over. `lacking` says how many versions nodes lack after some time.
+/// Looks as a run does, until the wait is over. `missing` says how many versions nodes lack after some time.
 /// A second takes 100 steps of work.
 std::pair<Duration, metrics::RecoveryWaits> waited(const RunLimits& limits,
-                                                   const std::function<std::uint64_t(Duration)>& lacking,
+                                                   const std::function<std::uint64_t(Duration)>& missing,
                                                    FindingStatus standing = FindingStatus::fails) {
   RecoveryWait wait(limits, kQuietOfWait, 10 * kSecond);
   Duration time = 0;
   while (time < wait.quiet() && !wait.repeats() && !wait.is_right_for(RecoveryWait::kShortStretch)) {
     if (time += kSecond; !wait.is_due(time)) continue;
     OpenProblems open;
-    if (const std::uint64_t left = lacking(time); left > 0)
-      open.failures.push_back({{.kind = {"lacks"}, .lacking = left}, metric_named(kMissing), standing});
+    if (const std::uint64_t left = missing(time); left > 0)
+      open.failures.push_back({{.kind = {"lacks"}, .missing = left}, metric_named(kMissing), standing});
     wait.look(time, open, false, static_cast<std::uint64_t>(100 * time / kSecond));
   }
   metrics::RecoveryWaits waits;
@@ -106,7 +106,7 @@ TEST(AShortEnding, NeitherWarnsOfALossNorCountsIt) {
     run.found().waits.is_short = is_short;
     const metrics::ProgramResult found = with_a_loss(run).end();
     EXPECT_EQ(found.count_of(kMissing), is_short ? 0U : 1U);
-    EXPECT_EQ(found.lacking, is_short ? 0U : 1U);
+    EXPECT_EQ(found.missing, is_short ? 0U : 1U);
     EXPECT_EQ(found.concluded.empty(), is_short);
   }
 }

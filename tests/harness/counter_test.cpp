@@ -36,7 +36,7 @@ TEST(Counters, SayByHowMuchASumIsWrong) {
   EXPECT_THAT(less.findings_of("missing")[0].text,
               AllOf(HasSubstr("node 2 has the sum"), HasSubstr(": 1 too low")));
   const metrics::ProgramResult more = found_with(3);
-  EXPECT_EQ(more.lacking, 3U);
+  EXPECT_EQ(more.missing, 3U);
   EXPECT_THAT(kinds_of(more.findings_of("missing")), ElementsAre("counts-twice"));
 }
 

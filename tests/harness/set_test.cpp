@@ -75,7 +75,7 @@ TEST(Sets, SayWhenANodeStillServedWhatItLost) {
   cluster.serves = [&](NodeId, const Played::Written&) { return cluster.now() < 10 * kSecond; };
   const metrics::ProgramResult found = cluster.finish();
   EXPECT_EQ(found.findings_of("gone").size(), 20U);
-  EXPECT_EQ(found.lacking, 60U);
+  EXPECT_EQ(found.missing, 60U);
   EXPECT_THAT(found.findings_of("gone")[0].text,
               AllOf(HasSubstr("still served the write at"), HasSubstr("no longer at 1m")));
 }

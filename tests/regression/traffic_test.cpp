@@ -69,7 +69,7 @@ TEST(SmallBaseline, GetsMoreRunsOnlyIfTheyCanDecide) {
     ComparedMetric metric = {.name = "failure", .kind = Kind::signature, .old_runs = RunValues(24)};
     metric.alarm = Reason::new_failure;
     for (std::size_t run = 0; run < runs; ++run) metric.new_runs.push_back(run % period == 0 ? 1 : 0);
-    return !UnpairedTest(kFalseAlarm / kPartsOfProgram, 24).weigh(metric).lacks_old_runs;
+    return !UnpairedTest(kFalseAlarm / kPartsOfProgram, 24).weigh(metric).needs_more_old_runs;
   };
   EXPECT_TRUE(wants_more_runs(24, 12));
   EXPECT_FALSE(wants_more_runs(48, 12));

@@ -36,15 +36,15 @@ struct RepairingServer {
             {history::Excuse::Cause::damage, {static_cast<FaultId>(i + 1)}, {}, "after damage, ", 0});
       right_after = std::max(right_after, damages || fault.window.length >= gives_up_after ? kNever : repair);
     }
-    const metrics::Finding lack = {.text = "node 0 lacks a version",
+    const metrics::Finding missing_data = {.text = "node 0 lacks a version",
                                    .kind = {"lacks", ""},
                                    .version = 1,
                                    .node = 0,
                                    .at = kSecond,
                                    .metric = "missing",
-                                   .scope = {{metrics::Symptom::lack}}};
+                                   .scope = {{metrics::Symptom::missing_data}}};
     checks::OpenProblems open;
-    if (excuses.empty()) open.failures = checks::evaluate(scenario, std::vector{lack}).all;
+    if (excuses.empty()) open.failures = checks::evaluate(scenario, std::vector{missing_data}).all;
     checks::RecoveryWait wait(scenario.plan.limits, scenario.clients.quiet.value(), kMinute);
     Duration waited = 0;
     while (waited < wait.quiet()) {
@@ -56,14 +56,14 @@ struct RepairingServer {
     metrics::Outcome outcome = outcome_with(scenario);
     metrics::ProgramResult& found = outcome.programs.value();
     wait.report(found.waits);
-    if (waited < right_after) found.findings.push_back(lack);
+    if (waited < right_after) found.findings.push_back(missing_data);
     harness::Answers answers(
         [&](const scenario::Scenario& control) { return harness::OneRun{(*this)(control)}; });
     checks::apply_excuses(scenario, excuses,
                           std::bind_front(&harness::Answers::without_excuses, &answers, scenario), found);
     answers.report(found);
-    found.lacking = found.count_of("missing");
-    found.measure("missing").add(static_cast<std::int64_t>(found.lacking));
+    found.missing = found.count_of("missing");
+    found.measure("missing").add(static_cast<std::int64_t>(found.missing));
     return outcome;
   }
 };

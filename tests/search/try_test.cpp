@@ -175,7 +175,7 @@ TEST_F(Try, WaitsLongerThanFiveMinutesWhileThatShowsProgress) {
 TEST_F(Try, DoesNotWaitForANodeThatCrashed) {
   const Searched trial = tried([](const Scenario& scenario) {
     Outcome outcome = outcome_with(scenario, quiet_of(scenario) > kUsualQuiet ? 0 : 1);
-    if (outcome.programs->lacking > 0) add_finding(outcome, "crashes", {.text = "node 1 exited"});
+    if (outcome.programs->missing > 0) add_finding(outcome, "crashes", {.text = "node 1 exited"});
     return outcome;
   });
   EXPECT_FALSE(trial.failures.empty());

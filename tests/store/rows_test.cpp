@@ -99,14 +99,14 @@ auto parts(const std::optional<metrics::ServedValues>& served) {
 }
 
 auto parts(const std::optional<metrics::ProgramResult>& programs) {
-  const auto& [findings, figures, unanswered, busy, repeats, lacking, cut_short, work, service_messages,
+  const auto& [findings, figures, unanswered, busy, repeats, missing, cut_short, work, service_messages,
                precision, maelstrom, unevaluated, inapplicable, worst_cases, traffic, builds, phrases, stack,
                description_error, healed, too_many_nodes_crashed, has_changed_files, seems_in_memory, effort,
                waits, upheld, concluded, sometimes, journal, bounds, requests] =
       programs.value_or(metrics::ProgramResult{});
   static_cast<void>(std::tie(unevaluated, traffic, sometimes, journal));
   const auto& [operations, answered, messages, stable, stale, lost, median, p95, p99, max] = maelstrom;
-  return std::tuple(programs.has_value(), parts(findings), figures, unanswered, busy, repeats, lacking,
+  return std::tuple(programs.has_value(), parts(findings), figures, unanswered, busy, repeats, missing,
                     cut_short, work, service_messages, precision,
                     std::tuple(operations, answered, messages, stable, stale, lost, median, p95, p99, max));
 }

@@ -85,7 +85,7 @@ inline metrics::Outcome outcome_with(const scenario::Scenario& scenario, std::ui
                                 .holding = outcome.nodes - (is_lost ? 1 : 0),
                                 .learnings = 1});
     if (!is_lost) continue;
-    ++programs.lacking;
+    ++programs.missing;
     programs.add("missing",
                  {.text = "node 0 lacks a version", .kind = {"lacks", ""}, .version = version, .node = 0});
   }

@@ -54,13 +54,13 @@ metrics::Finding Blame::why_gone(VersionIndex index) const {
   const std::vector<NodeId> witnesses = history_.witnesses();
   const NodeId node = history_.duties(write.node).holds_versions || witnesses.empty()
                           ? write.node
-                          : first_to_lack(index, witnesses);
+                          : first_missing_node(index, witnesses);
   Seen seen = what_was_seen(index, node);
   if (node != write.node)
     return finding(
         fmt::format("at the end no node has {}. Node {} lacks it: {}", name_of(index), node, seen.text), seen,
         index, write.node);
-  if (observed_.trail(index, write.node).lacked != kNever && has_spread(index) && !programs_.expires)
+  if (observed_.trail(index, write.node).missing_at != kNever && has_spread(index) && !programs_.expires)
     seen.text += ". If writes expire by design, set \"expires\" in [nodes]";
   if (may_be_owned(index))
     seen.text +=
@@ -71,13 +71,13 @@ metrics::Finding Blame::why_gone(VersionIndex index) const {
                  seen, index, write.node);
 }
 
-metrics::Finding Blame::why_missing(VersionIndex index, const std::vector<NodeId>& lacking) const {
-  const NodeId node = first_to_lack(index, lacking);
+metrics::Finding Blame::why_missing(VersionIndex index, const std::vector<NodeId>& missing) const {
+  const NodeId node = first_missing_node(index, missing);
   const Seen seen = what_was_seen(index, node);
   std::string text =
       fmt::format("node {} lacks {} at the end: {}", node, name_of(index, "version"), seen.text);
-  if (lacking.size() == 2) text += ". Another node lacks it, too";
-  if (lacking.size() > 2) text += fmt::format(". {} other nodes lack it, too", lacking.size() - 1);
+  if (missing.size() == 2) text += ". Another node lacks it, too";
+  if (missing.size() > 2) text += fmt::format(". {} other nodes lack it, too", missing.size() - 1);
   if (const std::vector<NodeId> sources = history_.required_writes().sources_of(index);
       !sources.empty() && observed_.holder(node).killed != kNever)
     text +=
@@ -94,15 +94,15 @@ metrics::Finding Blame::finding(const std::string& text, const Seen& seen, Versi
           .node = node,
           .at = seen.at,
           .blamed = seen.blamed,
-          .mark = own.lacked != kNever   ? "a node that stays up forgets it"
+          .mark = own.missing_at != kNever   ? "a node that stays up forgets it"
                   : own.killed != kNever ? "a restart takes it"
                                          : "it never arrives"};
 }
 
 /// A node that had the version, or was told it, may be why others never got it. Next comes a node to which
 /// messages were lost.
-NodeId Blame::first_to_lack(VersionIndex index, const std::vector<NodeId>& lacking) const {
-  return *std::ranges::min_element(lacking, {}, [&](NodeId node) {
+NodeId Blame::first_missing_node(VersionIndex index, const std::vector<NodeId>& missing) const {
+  return *std::ranges::min_element(missing, {}, [&](NodeId node) {
     const ObservedVersions::Trail& own = observed_.trail(index, node);
     return std::tuple(own.had == kNever, !hints_fit_ || own.told == kNever,
                       !hints_fit_ || own.missed == kNever);
@@ -126,10 +126,10 @@ bool Blame::forgets_all() const {
 
 Blame::Seen Blame::what_was_seen(VersionIndex index, NodeId node) const {
   const ObservedVersions::Trail& own = observed_.trail(index, node);
-  if (own.lacked != kNever)
+  if (own.missing_at != kNever)
     return {fmt::format("it still served the write at {}, and no longer at {}", format_time(own.kept),
-                        format_time(own.lacked)),
-            kNotKept, own.lacked};
+                        format_time(own.missing_at)),
+            kNotKept, own.missing_at};
   if (own.killed != kNever) return forgotten(index, node);
   const ObservedVersions::Write& write = observed_.write(index);
   if (const history::Hint* suspicion = history_.hint(node, history::Hint::About::versions))
@@ -169,7 +169,7 @@ Blame::Seen Blame::forgotten(VersionIndex index, NodeId node) const {
     seen.text += ". It came back without that write";
     if (took_write) seen.kind = kAnswersEarly;
   }
-  if (seen.kind.name == kNotRecovered.name && !observed_.lack_of(index, history_.witnesses()).is_held)
+  if (seen.kind.name == kNotRecovered.name && !observed_.missing_replicas_of(index, history_.witnesses()).is_held)
     seen.kind = kNotReached;
   return seen;
 }
@@ -228,7 +228,7 @@ Blame::Seen Blame::unexplained(VersionIndex index, NodeId node) const {
   } else if (absent != nullptr && (losses.empty() || absent->from <= write.acknowledged)) {
     seen.text += ", and " + outages_.text_of(*absent, fmt::format("node {}", node), seen.blamed);
     if (absent->why != history::NodeChange::Type::paused &&
-        observed_.lack_of(index, history_.witnesses()).is_held)
+        observed_.missing_replicas_of(index, history_.witnesses()).is_held)
       seen.kind = kNotRecovered;
   } else {
     seen.text +=
@@ -242,7 +242,7 @@ Blame::Seen Blame::unexplained(VersionIndex index, NodeId node) const {
 bool Blame::may_be_owned(VersionIndex index) const {
   const Tick killed = observed_.trail(index, observed_.write(index).node).killed;
   for (NodeId node = 0; programs_.server && !programs_.owned && node < observed_.nodes(); ++node)
-    if (const Tick lacked = observed_.trail(index, node).lacked; lacked != kNever && lacked >= killed)
+    if (const Tick missing_at = observed_.trail(index, node).missing_at; missing_at != kNever && missing_at >= killed)
       return true;
   return false;
 }

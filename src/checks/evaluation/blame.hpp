@@ -21,7 +21,7 @@ class Blame {
   metrics::Finding why_gone(VersionIndex index) const;
 
   /// For a version that these nodes lack, though others hold it.
-  metrics::Finding why_missing(VersionIndex index, const std::vector<NodeId>& lacking) const;
+  metrics::Finding why_missing(VersionIndex index, const std::vector<NodeId>& missing) const;
 
  private:
   /// What was seen, as a clause, and the moment that matters.
@@ -32,7 +32,7 @@ class Blame {
     std::set<FaultId> blamed = {};
   };
 
-  NodeId first_to_lack(VersionIndex index, const std::vector<NodeId>& lacking) const;
+  NodeId first_missing_node(VersionIndex index, const std::vector<NodeId>& missing) const;
   bool forgets_all() const;
   Seen what_was_seen(VersionIndex index, NodeId node) const;
   Seen forgotten(VersionIndex index, NodeId node) const;

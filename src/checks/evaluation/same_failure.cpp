@@ -12,7 +12,7 @@ namespace {
 
 /// Best-effort gossip loses some write in any run. So a run without the ends of nodes must lose the same
 /// write at the same node, and must have no end of its own that explains it.
-bool is_same_lack(const metrics::Finding& finding, const metrics::Finding& other) {
+bool is_same_missing_data(const metrics::Finding& finding, const metrics::Finding& other) {
   if (!is_same_symptom(finding, other) || other.version != finding.version || other.scope.may_need_an_end())
     return false;
   return !metric_named(finding.metric)->is_loss ||
@@ -31,7 +31,7 @@ bool is_same_event(const metrics::Finding& one, const metrics::Finding& other) {
 bool has_signature(const metrics::Finding& finding, std::string_view signature) {
   const std::string own = signature_of(finding);
   return is_signature(signature, own) ||
-         (finding.lacks_frame() && signature.starts_with(own + std::string(kBeforeFrame)));
+         (finding.is_missing_frame() && signature.starts_with(own + std::string(kBeforeFrame)));
 }
 
 const metrics::Finding* finding_with(std::string_view signature, std::span<const metrics::Finding> findings,
@@ -61,7 +61,7 @@ const metrics::Finding* ControlResult::counterpart_of(const metrics::Finding& fi
 ControlResult::Answer ControlResult::answer_on(const metrics::Finding& finding) const {
   const bool is_repeated =
       finding.scope.may_need_an_end()
-          ? std::ranges::any_of(findings, [&](const auto& other) { return is_same_lack(finding, other); })
+          ? std::ranges::any_of(findings, [&](const auto& other) { return is_same_missing_data(finding, other); })
           : counterpart_of(finding) != nullptr;
   if (is_repeated) return Answer::same_failure;
   return has_run ? Answer::failure_gone : Answer::unknown;

@@ -96,7 +96,7 @@ std::vector<CheckJob> work_of(const std::vector<std::string>& paths, const Overr
 void report_or_refuse_added(const std::vector<CheckJob>& all, const CheckOptions& options) {
   std::vector<InputProblem> problems;
   for (const CheckJob& work : all)
-    if (work.lacks_baseline()) problems.push_back({{work.scenario.file}, why_not_in_baseline(work, options)});
+    if (work.is_missing_baseline()) problems.push_back({{work.scenario.file}, why_not_in_baseline(work, options)});
   if (problems.empty()) return;
   if (options.dry_run || problems.size() == all.size()) throw InputError(std::move(problems));
   complain(std::string(InputError(std::move(problems)).what()) + '\n');

@@ -99,10 +99,10 @@ class Printer final : public engine::Observer, private metrics::EventSink {
       case Kind::down:
         say(fmt::format("Node {} goes down\n", event.to));
         down_.insert(event.to);
-        for (auto& [version, lacking] : lacking_) {
+        for (auto& [version, missing] : missing_) {
           if (event.incarnation != lives_[event.to])
-            lacking.insert(event.to);  // the node forgot all versions
-          if (lacking.contains(event.to)) print_if_waits(version, lacking);
+            missing.insert(event.to);  // the node forgot all versions
+          if (missing.contains(event.to)) print_if_waits(version, missing);
         }
         lives_[event.to] = event.incarnation;
         return;
@@ -110,14 +110,14 @@ class Printer final : public engine::Observer, private metrics::EventSink {
         if (down_.erase(event.to) > 0) say(fmt::format("Node {} comes up\n", event.to));
         return;
       case Kind::publish:
-        lacking_[event.version] = all_;
-        if (lacking_.size() > kMaxWatched) lacking_.erase(lacking_.begin());
+        missing_[event.version] = all_;
+        if (missing_.size() > kMaxWatched) missing_.erase(missing_.begin());
         return;
       case Kind::commit:
-        lacking_.erase(event.version);
+        missing_.erase(event.version);
         return;
       case Kind::learn:
-        if (const auto found = lacking_.find(event.version); found != lacking_.end()) {
+        if (const auto found = missing_.find(event.version); found != missing_.end()) {
           found->second.erase(event.to);
           print_if_waits(event.version, found->second);
         }
@@ -139,13 +139,13 @@ class Printer final : public engine::Observer, private metrics::EventSink {
   }
 
   /// Prints a line if only nodes that are down still lack the version.
-  void print_if_waits(Version version, const std::set<NodeId>& lacking) const {
+  void print_if_waits(Version version, const std::set<NodeId>& missing) const {
     const auto is_down = [this](NodeId node) { return down_.contains(node); };
-    if (!every_node_ || lacking.empty() || lacking.size() > down_.size()) return;
-    if (!std::ranges::all_of(lacking, is_down)) return;
-    say(lacking.size() == 1
-            ? fmt::format("Version {} waits for node {}, which is down\n", version, *lacking.begin())
-            : fmt::format("Version {} waits for {} nodes, which are down\n", version, lacking.size()));
+    if (!every_node_ || missing.empty() || missing.size() > down_.size()) return;
+    if (!std::ranges::all_of(missing, is_down)) return;
+    say(missing.size() == 1
+            ? fmt::format("Version {} waits for node {}, which is down\n", version, *missing.begin())
+            : fmt::format("Version {} waits for {} nodes, which are down\n", version, missing.size()));
   }
 
   static constexpr std::size_t kMaxWatched = 1'000;  // versions; the oldest ones are forgotten
@@ -158,7 +158,7 @@ class Printer final : public engine::Observer, private metrics::EventSink {
   bool every_node_;
   std::set<NodeId> down_;
   std::map<NodeId, Incarnation> lives_;
-  std::map<Version, std::set<NodeId>> lacking_;  // for each uncommitted version
+  std::map<Version, std::set<NodeId>> missing_;  // for each uncommitted version
 };
 
 /// An environment variable of the original program: a whole number from `min` to `max`. Nothing if it is

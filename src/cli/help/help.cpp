@@ -133,14 +133,14 @@ std::string too_short(const CLI::App& app) {
   const CLI::App* const command = app.get_subcommands().empty() ? nullptr : app.get_subcommands().back();
   const std::string name = command == nullptr ? "hearsay" : command->get_name();
   const auto example = std::ranges::find(kExamples, name, name_of);
-  std::string lacking = "more arguments";
+  std::string missing_parts = "more arguments";
   if (command != nullptr && command->count_all() > 1)
     for (const CLI::Option* option : command->get_options())
       if (option->get_required() && option->empty() && option->nonpositional())
-        lacking = fmt::format("{} {}", option->get_name(),
+        missing_parts = fmt::format("{} {}", option->get_name(),
                               option->get_type_name().substr(0, option->get_type_name().find(':')));
-  if (example == kExamples.end()) return fmt::format("{} needs {}; --help lists all options", name, lacking);
-  return fmt::format("{} needs {}, for example: {} {}", name, lacking, program_name(), example->command);
+  if (example == kExamples.end()) return fmt::format("{} needs {}; --help lists all options", name, missing_parts);
+  return fmt::format("{} needs {}, for example: {} {}", name, missing_parts, program_name(), example->command);
 }
 
 std::string fitted(const std::string& help) {

@@ -126,7 +126,7 @@ std::vector<report::NextStep> next_steps(const std::vector<CheckJob>& all, const
             ? report::NextStep{"Decide",
                                command_of(
                                    as_in_baseline(undecided,
-                                                  *std::ranges::find(all, false, &CheckJob::lacks_baseline)),
+                                                  *std::ranges::find(all, false, &CheckJob::is_missing_baseline)),
                                    advised) +
                                    " --update",
                                "Run it with the code and the settings from before the change. Then check "
@@ -138,7 +138,7 @@ std::vector<report::NextStep> next_steps(const std::vector<CheckJob>& all, const
     steps.push_back({"Lock in", command_of(options, to_accept) + " --update",
                      "Commit the new baseline. Until then, losing this improvement would pass."});
   for (const CheckJob& work : all)
-    if (work.lacks_baseline()) steps.push_back({"Add", command_to_add(work, options)});
+    if (work.is_missing_baseline()) steps.push_back({"Add", command_to_add(work, options)});
   return steps;
 }
 

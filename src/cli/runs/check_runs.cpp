@@ -50,7 +50,7 @@ int add_to_report(const CheckJob& work, compare::CheckJobResult checked, const C
   }
   Failure failed = {kPass,
                     runner::interrupted() && !runner::was_signalled() ? "the time of --for ran out" : ""};
-  if (!options.update && work.lacks_baseline()) failed.why = why_not_in_baseline(work, options);
+  if (!options.update && work.is_missing_baseline()) failed.why = why_not_in_baseline(work, options);
   if (checked.thrown) failed = complained(work, checked.thrown);
   checks.missing.push_back({work.scenario, command, failed.why});
   return failed.exit_code;
@@ -83,7 +83,7 @@ int run_check(const std::vector<CheckJob>& all, const CheckOptions& options) {
     exit_code = worse(exit_code, add_to_report(job, std::move(result), options, checks));
   const report::Conclusion conclusion = report::conclude(checks);
   exit_code = worse(exit_code, exit_code_of(conclusion));
-  if (exit_code != kFailed && std::ranges::any_of(all, &CheckJob::lacks_baseline))
+  if (exit_code != kFailed && std::ranges::any_of(all, &CheckJob::is_missing_baseline))
     exit_code = worse(exit_code, kBadUsage);
   if (exit_code != kInterrupted) checks.steps = next_steps(all, checks, conclusion, options);
   say_checks(checks, conclusion, options.outputs);

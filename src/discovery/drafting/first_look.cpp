@@ -116,7 +116,7 @@ class Look final : ServerTrial {
     seen_.talks = have_talked();
     seen_.watched = cluster().now();
     seen_.causes =
-        causes.lacking().empty() || seen_.talks ? causes.unshared_file(seen_.talks) : causes.lacking();
+        causes.unsupported().empty() || seen_.talks ? causes.unshared_file(seen_.talks) : causes.unsupported();
     seen_.unknown_names = causes.unknown_names();
     return seen_;
   }

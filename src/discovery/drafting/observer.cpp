@@ -56,7 +56,7 @@ class Observer final : ServerTrial {
           return word.size() > 1 || has_ids ? harness::node_named(word, "", cluster()) : std::nullopt;
         }});
     all.headers = headers_;
-    all.lacks_credentials = is_refused_ && headers_.empty();
+    all.needs_credentials = is_refused_ && headers_.empty();
     return all;
   }
 

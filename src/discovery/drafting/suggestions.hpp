@@ -26,7 +26,7 @@ struct Suggestions {
   std::vector<SuggestedMembers> members = {};
   std::vector<SuggestedVersions> versions = {};
   std::map<std::string, std::string> headers = {};  ///< The server accepts requests only with these.
-  bool lacks_credentials = false;  ///< It asks for credentials that its command does not have.
+  bool needs_credentials = false;  ///< It asks for credentials that its command does not have.
   std::vector<std::string> after_kill =
       {};  ///< The survivors logged these lines. New kinds of line come first.
 };

@@ -24,7 +24,7 @@ class PayloadTable {
   static bool is_text(ContentId what) { return what >= kTexts; }
 
   /// The answer to a message that carried this version, and nothing else.
-  static ContentId answer(VersionIndex version, bool held) { return (held ? kHeld : kLacked) + version; }
+  static ContentId answer(VersionIndex version, bool held) { return (held ? kHeld : kNotHeld) + version; }
 
   /// Keeps a text for one user, and returns its number. The text of an answer also keeps its request.
   ContentId keep(protocol::Payload text, ContentId request = kNothing) {
@@ -70,7 +70,7 @@ class PayloadTable {
   protocol::Payload read(ContentId what) const {
     if (is_version(what)) return {.carries = Versions(what)};
     if (what >= kTexts) return text(what).text;
-    if (what >= kHeld && what < kLacked) return {.holds = Versions(request(what))};
+    if (what >= kHeld && what < kNotHeld) return {.holds = Versions(request(what))};
     return {};
   }
 
@@ -85,14 +85,14 @@ class PayloadTable {
   ContentId request(ContentId answer) const {
     if (answer == kNothing) return kNothing;
     if (answer >= kTexts) return text(answer).request;
-    return answer - (answer >= kLacked ? kLacked : kHeld);
+    return answer - (answer >= kNotHeld ? kNotHeld : kHeld);
   }
 
  private:
   static constexpr ContentId kNothing = kMaxVersions;
   static constexpr ContentId kHeld = kMaxVersions + 1;
-  static constexpr ContentId kLacked = kHeld + kMaxVersions;
-  static constexpr ContentId kTexts = kLacked + kMaxVersions;
+  static constexpr ContentId kNotHeld = kHeld + kMaxVersions;
+  static constexpr ContentId kTexts = kNotHeld + kMaxVersions;
 
   struct Text {
     protocol::Payload text = {};

@@ -32,9 +32,9 @@ void FailureCauses::hear(std::string_view line) {
   doubts_certificate_ = doubts_certificate_ || is_about_dates(line);
 }
 
-std::string FailureCauses::lacking() const {
+std::string FailureCauses::unsupported() const {
   std::set<std::string> all;
-  for (const host::net::Stack* stack : cluster_.stacks()) all.insert_range(stack->remarks.lacking);
+  for (const host::net::Stack* stack : cluster_.stacks()) all.insert_range(stack->remarks.unsupported);
   return all.empty() ? ""
                      : fmt::format("the program uses what Hearsay's machines lack: {}", fmt::join(all, "; "));
 }
@@ -201,12 +201,12 @@ std::string FailureCauses::wrong_date(const std::string& error) const {
 std::string FailureCauses::explained(const std::string& error, bool have_talked, bool has_any_packet) const {
   std::string text;
   for (const std::string& cause :
-       {have_talked ? "" : lacking(), wrong_date(error), unshared_file(have_talked), foreign_address(),
+       {have_talked ? "" : unsupported(), wrong_date(error), unshared_file(have_talked), foreign_address(),
         other_localhost(has_any_packet), address_of_host().empty() ? missing_name() : address_of_host(),
         no_private_address(error), busy_mount(error), refused_connection()})
     if (!cause.empty()) text += cause + ".\n";
   text = text.empty() ? error : text + "That may be why " + error;
-  return have_talked && !lacking().empty() ? fmt::format("{}\nThis may be unrelated: {}.", text, lacking())
+  return have_talked && !unsupported().empty() ? fmt::format("{}\nThis may be unrelated: {}.", text, unsupported())
                                            : text;
 }
 

@@ -30,7 +30,7 @@ class FailureCauses {
   std::optional<std::int64_t> later_date() const;
 
   /// Each of these is a sentence without its full stop, or empty.
-  std::string lacking() const;
+  std::string unsupported() const;
   std::string unshared_file(bool have_talked) const;
   std::string only_localhost() const;
   std::string other_localhost(bool has_any_packet) const;

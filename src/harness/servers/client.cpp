@@ -169,7 +169,7 @@ VersionIndex ServerClient::lost_at_first() const {
       return 0;
   for (VersionIndex index = 0; index < observed.versions(); ++index) {
     if (!observed.is_acknowledged(index)) continue;
-    const bool is_lost = !observed.lack_of(index, witnesses).sure.empty();
+    const bool is_lost = !observed.missing_replicas_of(index, witnesses).sure.empty();
     if (is_lost && arrived > 0) return 0;
     ++(is_lost ? lost : arrived);
   }
@@ -278,14 +278,14 @@ void ServerClient::conclude(metrics::ProgramResult& found) const {
   if (members_ && std::ranges::any_of(found.findings, is_never_seen))
     if (const std::optional<std::string> doubt = members_->watcher().doubt_of_gone())
       found.add(checks::kWarning, {.text = *doubt, .kind = checks::kUnseenDeath});
-  if (const VersionIndex lost = found.lacking == 0 ? 0 : lost_at_first(); lost > 0)
+  if (const VersionIndex lost = found.missing == 0 ? 0 : lost_at_first(); lost > 0)
     found.add(
         checks::kWarning,
         {.text = fmt::format("only the first {} lost, and no fault dropped anything. The cluster may not "
                              "have formed yet: \"ready\" or \"setup\" in [nodes] can make clients wait",
                              lost == 1 ? "write is" : fmt::format("{} writes are", lost)),
          .kind = checks::kNotFormed});
-  if (found.lacking > 0 && server_.read.value().every == 0 && !scenario::makes_messages(scenario_) &&
+  if (found.missing > 0 && server_.read.value().every == 0 && !scenario::makes_messages(scenario_) &&
       !shows_own_writes())
     found.add(checks::kWarning,
               {.text = "no node shows the writes that it took itself. If the program reports only those that "
@@ -301,7 +301,7 @@ void ServerClient::conclude(metrics::ProgramResult& found) const {
 /// No packet passes while the servers stop. So a version that shows up in a log then has waited in a buffer.
 /// A buffer that is written when it is full cuts a line in two.
 void ServerClient::stop_servers(const metrics::ProgramResult& found) {
-  if (found.lacking == 0 || server_.read.value().form != scenario::RequestSpec::Form::log)
+  if (found.missing == 0 || server_.read.value().form != scenario::RequestSpec::Form::log)
     return cluster_.stop(programs_.stop_within);
   const auto refuse = [](NodeId node, std::string_view how) {
     throw CannotRun(fmt::format(
@@ -313,7 +313,7 @@ void ServerClient::stop_servers(const metrics::ProgramResult& found) {
   std::map<NodeId, VersionIndex> held;
   for (const NodeId node : history_.witnesses()) {
     held[node] = observed.holder(node).held;
-    if (cluster_.ends_within_a_line(node) && observed.lacks_any(node, observed.holder(node).blind_until))
+    if (cluster_.ends_within_a_line(node) && observed.is_missing_any(node, observed.holder(node).blind_until))
       refuse(node, "it ends in the middle of a line");
   }
   struct LastLines final : Cluster::Listener {

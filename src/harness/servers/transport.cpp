@@ -117,7 +117,7 @@ class Packets final : public Transport {
     if (has_no_faults_) found.traffic.seeds = seeds_of(cluster_);
     if (checks::mistakes_in(found).empty()) return;
     for (const std::string& cause :
-         {causes_.lacking(), causes_.unshared_file(have_talked()), causes_.only_localhost()})
+         {causes_.unsupported(), causes_.unshared_file(have_talked()), causes_.only_localhost()})
       if (!cause.empty()) found.add(checks::kWarning, {.text = cause, .kind = checks::kOfMachine});
     if (const std::string cause = causes_.other_localhost(has_any_packet()); !cause.empty())
       found.add(checks::kWarning, {.text = cause, .kind = checks::kSeeksLocalhost});

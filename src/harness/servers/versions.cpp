@@ -48,10 +48,10 @@ bool Versions::wants_read(NodeId node) const {
   const bool is_watched = may_lose_ || history_.is_waiting() || history_.excuses().may_end() ||
                           history_.disturbances().fault_free_since() != kNever;
   return (is_watched && observed.versions() > 0 && history_.phase().phase < history::Phase::end) ||
-         lacks_any(node) || answered_[node] < last_from_ || needs_first_read(node);
+         is_missing_any(node) || answered_[node] < last_from_ || needs_first_read(node);
 }
 
-bool Versions::lacks_any(NodeId node) const {
+bool Versions::is_missing_any(NodeId node) const {
   const history::ObservedVersions& observed = history_.observed_versions();
   return observed.holder(node).held < observed.versions() || history_.arrivals().misses_at(node);
 }
@@ -64,7 +64,7 @@ bool Versions::is_any_overdue() const {
          std::ranges::any_of(
              std::views::iota(NodeId{0}, cluster_.nodes()),
              [this](NodeId node) {
-               return history_.is_up(node) && watcher_.watches(node) && lacks_any(node);
+               return history_.is_up(node) && watcher_.watches(node) && is_missing_any(node);
              });
 }
 

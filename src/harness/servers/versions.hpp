@@ -70,7 +70,7 @@ class Versions {
   void note_stray(NodeId node, Version value, const std::string& number);
   Duration gap_of_reads(Duration age) const;
   bool needs_first_read(NodeId node) const;
-  bool lacks_any(NodeId node) const;
+  bool is_missing_any(NodeId node) const;
   bool is_any_overdue() const;
   bool wants_read(NodeId node) const;
   Tick followed_from(NodeId node) const;

@@ -170,7 +170,7 @@ int Socket::connect(Address to) {
   to = stack_.meant(protocol_, to);
   if (protocol_ == Protocol::tcp) return connect_stream(to);
   if (to.is_broadcast() && !options_.may_broadcast) return -EACCES;
-  if (stack_.lacks_route(to)) return -ENETUNREACH;
+  if (stack_.has_no_route(to)) return -ENETUNREACH;
   if (!is_bound_) bind(local_);
   const std::optional<Address> source = source_for(to);
   if (!source || source->is_any()) return source ? -ENETUNREACH : -EINVAL;
@@ -207,7 +207,7 @@ int Socket::connect_stream(const Address& to) {
   };
   for (int tries = 0; !is_bound_ && tries < kTries && is_busy(); ++tries) source->port = stack_.free_port();
   if (is_busy()) return -EADDRNOTAVAIL;
-  if (stack_.lacks_route(to)) {
+  if (stack_.has_no_route(to)) {
     stack_.send(
         {.protocol = Protocol::tcp, .from = *source, .to = to, .syn = true, .is_of_client = is_of_client_});
     return -ENETUNREACH;
@@ -257,7 +257,7 @@ std::int64_t Socket::send_datagram(std::string_view bytes, const std::optional<A
   if (target.is_any()) target = Address::localhost(target.port);
   target = stack_.meant(protocol_, target);
   if (target.is_broadcast() && !options_.may_broadcast) return -EACCES;
-  if (target.is_multicast() && !target.is_v4()) stack_.lacks("multicast over IPv6");
+  if (target.is_multicast() && !target.is_v4()) stack_.note_unsupported("multicast over IPv6");
   if (target.is_for_many() ? !target.is_v4() : !stack_.can_reach(target)) return -ENETUNREACH;
   if (!is_bound_) bind(local_);
   const std::optional<Address> source = source_for(target);
@@ -284,7 +284,7 @@ std::int64_t Socket::send_datagram(std::string_view bytes, const std::optional<A
     stack_.send(std::move(packet));
   }
   stack_.loop_back();
-  return stack_.lacks_route(target) ? -ENETUNREACH : std::ssize(bytes);
+  return stack_.has_no_route(target) ? -ENETUNREACH : std::ssize(bytes);
 }
 
 int Socket::set_member(const Membership& membership, bool is_member) {

@@ -118,7 +118,7 @@ bool Stack::can_reach(const Address& to) {
   return false;
 }
 
-bool Stack::lacks_route(const Address& to) const {
+bool Stack::has_no_route(const Address& to) const {
   const std::optional<std::size_t> machine = has_route ? address_book_.machine_at(to) : std::nullopt;
   return machine && *machine != machine_ && !has_route(*machine);
 }

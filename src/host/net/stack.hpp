@@ -158,7 +158,7 @@ class Stack {
   std::optional<std::uint64_t> hidden_work;
 
   Remarks remarks;
-  void lacks(std::string what) { Remarks::add(remarks.lacking, std::move(what)); }
+  void note_unsupported(std::string what) { Remarks::add(remarks.unsupported, std::move(what)); }
 
   /// From now on it shares its localhost with the other machines of `host`, which must outlive it.
   void share(OneHost& host) {
@@ -186,7 +186,7 @@ class Stack {
   bool is_taken_here(const Socket& by, const Address& address) const;
   void send_to_all(Packet packet, bool loops, bool leaves_machine);
   bool can_reach(const Address& to);
-  bool lacks_route(const Address& to) const;
+  bool has_no_route(const Address& to) const;
   Address source_for(const Address& to) const;
   std::uint16_t free_port();
   bool is_taken(const Socket& by, const Address& address) const;

@@ -271,19 +271,19 @@ Tick Tcp::next_probe() const {
 void Tcp::probe(Tick now) {
   send_what_is_due(now, true);
   if (!recovery_.is_empty()) return;
-  const bool lacks_room = sender_.unsent() > 0;
-  if (lacks_room && is_orphan_ &&  // It gives up even if the other side answers.
+  const bool is_window_full = sender_.unsent() > 0;
+  if (is_window_full && is_orphan_ &&  // It gives up even if the other side answers.
       backed_off(recovery_.round_trip().timeout(), window_probes_) == RoundTrip::kMaxTimeout)
     return fail(ETIMEDOUT);
   const bool is_overdue = options_.user_timeout <= 0
-                              ? probes_ >= (lacks_room ? kRetries : options_.probes)
-                              : !lacks_room && probes_ > 0 && now - heard_ >= options_.user_timeout;
+                              ? probes_ >= (is_window_full ? kRetries : options_.probes)
+                              : !is_window_full && probes_ > 0 && now - heard_ >= options_.user_timeout;
   if (is_overdue) {
     abort();
     return fail(ETIMEDOUT);
   }
   ++probes_;
-  window_probes_ += lacks_room ? 1 : 0;
+  window_probes_ += is_window_full ? 1 : 0;
   probed_ = now;
   send({.sequence = sender_.next() - 1}, now);
 }

@@ -57,7 +57,7 @@ SyscallResult on_thread_exit(Syscall& call) {
 /// leaks of the sanitizers is such a tracer. Containers refuse the call in the same way.
 SyscallResult on_ptrace(Syscall& call) {
   if (call.machine.network != nullptr)
-    call.machine.network->lacks("ptrace, as the sanitizers' check for leaks needs it");
+    call.machine.network->note_unsupported("ptrace, as the sanitizers' check for leaks needs it");
   return SyscallResult::give(-EPERM);
 }
 

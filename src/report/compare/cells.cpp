@@ -218,8 +218,8 @@ LossLegend loss_legend(const ComparisonResult& comparison) {
       break;
     }
   for (const VariantResult& row : comparison.rows)
-    if (const std::string lacks = lacks_of_restarted_nodes(row.result.outcome); !lacks.empty()) {
-      legend.notes.push_back(fmt::format("With {}, {}.", place(row), lacks));
+    if (const std::string missing_text = describe_missing_after_restart(row.result.outcome); !missing_text.empty()) {
+      legend.notes.push_back(fmt::format("With {}, {}.", place(row), missing_text));
       break;
     }
   return legend;

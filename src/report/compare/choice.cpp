@@ -37,7 +37,7 @@ bool has_bound_on_runs(const Result& result) {
   });
 }
 
-bool lacks_runs(const Result& result) {
+bool insufficient_runs(const Result& result) {
   return result.outcome.runs < kRunsToMeet && has_bound_on_runs(result);
 }
 
@@ -58,7 +58,7 @@ BoundsFit fit_of(const Result& result) {
                         : condition.holds(*value) ? BoundsFit::likely_met
                                                   : BoundsFit::likely_missed);
   }
-  return lacks_runs(result) ? std::min(fit, BoundsFit::likely_met) : fit;
+  return insufficient_runs(result) ? std::min(fit, BoundsFit::likely_met) : fit;
 }
 
 std::vector<Setting> values_of_row(const VariantResult& row, bool are_settings) {
@@ -132,7 +132,7 @@ class Chooser {
   }
 
   std::string advice_on_runs(std::size_t row) const {
-    std::uint64_t runs = lacks_runs(rows_[row].result) ? kRunsToMeet : 0;
+    std::uint64_t runs = insufficient_runs(rows_[row].result) ? kRunsToMeet : 0;
     for (const verdict::ExpectationResult& evaluated : rows_[row].result.evaluation.expectations)
       runs = std::max(runs, evaluated.runs_to_decide);
     return runs == 0 ? "These runs do not prove that."

@@ -63,7 +63,7 @@ void Recorder::note(const Event& event, Version version) {
   const auto found = spreads_.find(version);
   if (found == spreads_.end()) return;
   VersionSpread& spread = found->second;
-  const auto lacks = [&] { return spread.learnings[event.to].at == kNever; };
+  const auto is_missing = [&] { return spread.learnings[event.to].at == kNever; };
   note_fate(event, spread);
   switch (event.kind) {
     case Event::Kind::learn:
@@ -72,7 +72,7 @@ void Recorder::note(const Event& event, Version version) {
         spread.has_in_time[event.to] = true;
       else if (!spread.has_in_time[event.to])
         spread.late.insert(event.to);
-      if (lacks()) {
+      if (is_missing()) {
         spread.learnings[event.to] = {event.at, event.left, event.from};
         return;
       }
@@ -81,11 +81,11 @@ void Recorder::note(const Event& event, Version version) {
       return;
     case Event::Kind::send:
       ++spread.sent;
-      if (event.fault != kNoFault && lacks())
+      if (event.fault != kNoFault && is_missing())
         spread.losses.push_back({event.at, event.from, event.to, event.fault});
       return;
     case Event::Kind::fail:
-      if (lacks()) spread.losses.push_back({event.at, event.from, event.to, kNoFault});
+      if (is_missing()) spread.losses.push_back({event.at, event.from, event.to, kNoFault});
       return;
     default:
       return;

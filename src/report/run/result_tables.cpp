@@ -176,7 +176,7 @@ std::uint64_t count_lost_to_down_nodes(const Outcome& outcome) {
       outcome.versions, [&](const VersionRecord& each) { return missed_only_down_nodes(outcome, each); }));
 }
 
-std::string lacks_of_restarted_nodes(const Outcome& outcome) {
+std::string describe_missing_after_restart(const Outcome& outcome) {
   if (outcome.programs || outcome.restarted.named.empty()) return "";
   std::vector<std::string> parts;
   parts.reserve(outcome.restarted.named.size() + 1);
@@ -191,8 +191,8 @@ std::string lacks_of_restarted_nodes(const Outcome& outcome) {
 
 std::vector<std::string> lost_versions(const Outcome& outcome) {
   std::vector<std::string> sentences = lost_to_down_nodes(outcome);
-  if (std::string lacks = lacks_of_restarted_nodes(outcome); !lacks.empty())
-    sentences.insert(sentences.begin(), std::move(lacks));
+  if (std::string missing_text = describe_missing_after_restart(outcome); !missing_text.empty())
+    sentences.insert(sentences.begin(), std::move(missing_text));
   std::size_t all_lost = 0;
   std::size_t lost = 0;
   std::size_t perhaps_late = 0;

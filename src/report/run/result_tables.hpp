@@ -50,7 +50,7 @@ std::vector<std::string> lost_to_down_nodes(const metrics::Outcome& outcome);
 std::uint64_t count_lost_to_down_nodes(const metrics::Outcome& outcome);
 
 /// Says which restarted nodes lack how many versions at the end. Empty for programs, whose checks tell that.
-std::string lacks_of_restarted_nodes(const metrics::Outcome& outcome);
+std::string describe_missing_after_restart(const metrics::Outcome& outcome);
 
 /// Those sentences, and one on each other lost version: how far it got, and which faults dropped the messages
 /// to nodes that lack it. If there are many, the last sentence says how many more there are.

@@ -133,7 +133,7 @@ bool is_grave(const verdict::Failure& bug) {
 
 bool TestResult::is_grave() const { return std::ranges::any_of(bugs, search::is_grave); }
 
-bool TestResult::lacks_verdict() const {
+bool TestResult::is_missing_verdict() const {
   return found().cut_short || found().unevaluated_steps > 0 || !found().description_error.empty() ||
          std::ranges::any_of(checks::metric_specs(), [this](const checks::MetricSpec* metric) {
            return metric->state == checks::MetricSpec::State::asked &&
@@ -146,7 +146,7 @@ bool TestResult::is_evaluated() const {
   const auto has_seen_a_state = [this](const checks::MetricSpec* metric) {
     return metric->state != checks::MetricSpec::State::none && found().stats_of(metric->name);
   };
-  return !lacks_verdict() &&
+  return !is_missing_verdict() &&
          (!found().traffic.services.empty() || std::ranges::any_of(checks::metric_specs(), has_seen_a_state));
 }
 
@@ -161,13 +161,13 @@ bool TestResult::has_evaluated_versions() const {
 
 bool TestResult::loses_versions() const { return checks::losses_in(found()) > 0; }
 
-std::uint64_t TestResult::lacking() const {
+std::uint64_t TestResult::missing() const {
   std::uint64_t versions = 0;
   std::set<const checks::MetricSpec*> others;
   for (const verdict::Failure& bug : bugs) {
     if (!bug.is_new() || !bug.may_mend()) continue;
     if (bug.is_loss)
-      versions = std::max<std::uint64_t>(found().lacking, 1);
+      versions = std::max<std::uint64_t>(found().missing, 1);
     else
       others.insert(bug.spec);
   }

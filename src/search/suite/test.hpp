@@ -130,7 +130,7 @@ struct TestResult {
   bool has_evaluated_a_cluster() const { return is_evaluated() && !found().too_many_nodes_crashed; }
 
   /// Whether the run should have judged more: it was cut short, or nodes that were up gave no answers.
-  bool lacks_verdict() const;
+  bool is_missing_verdict() const;
 
   /// The longest time of such a metric. It is empty if the run shows none, or if one has no end.
   std::optional<Duration> longest(std::string_view metric) const;
@@ -139,7 +139,7 @@ struct TestResult {
   bool loses_versions() const;
 
   /// How many of the mistakes that make the run fail more time might mend.
-  std::uint64_t lacking() const;
+  std::uint64_t missing() const;
 
   hearsay::scenario::Scenario scenario;
   metrics::Outcome outcome;

@@ -47,7 +47,7 @@ struct Field {
   const char* key;
   Value Struct::* member;
   std::uint64_t max = kMaxCount;
-  bool may_lack = false;  ///< An older schema lacks the key, and the member keeps its default.
+  bool may_be_absent = false;  ///< An older schema lacks the key, and the member keeps its default.
 
   constexpr Field optional() const { return {key, member, max, true}; }
 };
@@ -164,7 +164,7 @@ Value field_in(const Json& object, std::string_view key, std::uint64_t max = kMa
 template <typename Struct>
 void read_fields(const Json& json, Struct& value) {
   const auto read = [&]<typename Member>(const Field<Struct, Member>& field) {
-    if (!field.may_lack || json.contains(field.key))
+    if (!field.may_be_absent || json.contains(field.key))
       value.*field.member = field_in<Member>(json, field.key, field.max);
   };
   std::apply([&](const auto&... field) { (read(field), ...); }, Declared<Struct>::kFields);

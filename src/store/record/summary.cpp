@@ -147,9 +147,9 @@ class Conclusions {
       const bool is_covered =
           !test.stands_for.empty() &&
           std::ranges::all_of(test.stands_for, [this](auto& each) { return count_of(each) > 0; });
-      const bool lacks_all_runs =
+      const bool has_no_runs =
           name == kGenerated && total_.runs == 0 && is_finished() && summary_.undecided.empty();
-      if ((test.end == TestRecord::End::undecided && !is_covered) || lacks_all_runs ||
+      if ((test.end == TestRecord::End::undecided && !is_covered) || has_no_runs ||
           (has_evaluated_nothing && (name == kGenerated ? generated_ : test.counts).fallen > 0))
         summary_.undecided.push_back(name);
       if (test.end == TestRecord::End::not_run &&

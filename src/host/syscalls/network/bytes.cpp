@@ -69,7 +69,7 @@ bool for_each_piece(const Transfer& transfer, std::uint64_t from, std::uint64_t 
 /// Sends what fits of a message, from its byte `from` on.
 std::int64_t send_part(Syscall& call, File& file, const Transfer& transfer, std::uint64_t from) {
   net::Socket& socket = socket_of(file);
-  if ((flags_of_transfer(call) & MSG_OOB) != 0) call.machine.network->lacks("urgent data of TCP");
+  if ((flags_of_transfer(call) & MSG_OOB) != 0) call.machine.network->note_unsupported("urgent data of TCP");
   const bool is_datagram = socket.protocol() == net::Protocol::udp;
   if (from > 0 && socket.tcp() != nullptr && socket.tcp()->error() != 0) return 0;  // The next call gets it.
   std::optional<net::Address> to;
@@ -91,7 +91,7 @@ std::int64_t receive_part(Syscall& call, File& file, const Transfer& transfer, s
   net::Socket& socket = socket_of(file);
   const int flags = flags_of_transfer(call);
   const bool is_datagram = socket.protocol() == net::Protocol::udp;
-  if ((flags & MSG_ERRQUEUE) != 0) call.machine.network->lacks("the queue of a socket's errors");
+  if ((flags & MSG_ERRQUEUE) != 0) call.machine.network->note_unsupported("the queue of a socket's errors");
   if ((flags & (MSG_ERRQUEUE | MSG_OOB)) != 0) return (flags & MSG_OOB) != 0 ? -EINVAL : -EAGAIN;
   const net::Socket::Received received = socket.receive(transfer.size() - from, (flags & MSG_PEEK) != 0);
   if (received.error == -EAGAIN && !is_datagram && (flags & MSG_DONTWAIT) == 0 &&

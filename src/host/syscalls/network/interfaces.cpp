@@ -101,7 +101,7 @@ SyscallResult ask_about_interfaces(Syscall& call) {
     constexpr std::array kChanges = {SIOCADDRT,      SIOCDELRT,  SIOCSIFFLAGS, SIOCSIFADDR,
                                      SIOCSIFNETMASK, SIOCSIFMTU, SIOCSIFHWADDR};
     if (!std::ranges::contains(kChanges, request)) return SyscallResult::give(-EOPNOTSUPP);
-    call.machine.network->lacks("changes of interfaces, addresses or routes");
+    call.machine.network->note_unsupported("changes of interfaces, addresses or routes");
     return SyscallResult::give(-EPERM);
   }
   if (found == all.end()) return SyscallResult::give(-ENODEV);

@@ -109,11 +109,11 @@ std::optional<SyscallResult> mind_opening(const Syscall& call, const std::string
     return {};
   }
   if (whole == "/dev/net/tun") {
-    stack.lacks("TUN and TAP devices");
+    stack.note_unsupported("TUN and TAP devices");
     return SyscallResult::give(-EPERM);
   }
   if (whole.starts_with("/proc/sys") || whole.starts_with("/sys/")) {
-    stack.lacks(fmt::format("settings of the kernel that can be changed ({})", printable(whole)));
+    stack.note_unsupported(fmt::format("settings of the kernel that can be changed ({})", printable(whole)));
     return SyscallResult::give(-EROFS);
   }
   return {};

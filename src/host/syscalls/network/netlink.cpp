@@ -108,7 +108,7 @@ std::string answer_netlink(net::Stack& stack, const nlmsghdr& request, const std
     return reply.end(request.nlmsg_type == RTM_GETLINK    ? ENODEV
                      : request.nlmsg_type == RTM_GETROUTE ? ENETUNREACH
                                                           : EOPNOTSUPP);
-  stack.lacks("changes of interfaces, addresses or routes");
+  stack.note_unsupported("changes of interfaces, addresses or routes");
   return reply.end(EPERM);
 }
 
@@ -169,7 +169,7 @@ std::optional<SyscallResult> receive_netlink(Syscall& call) {
 SyscallResult open_netlink(Syscall& call) {
   if (call.integer(2) != NETLINK_ROUTE) {
     if (call.integer(2) != NETLINK_AUDIT)
-      call.machine.network->lacks("netlink for anything but routes");  // sudo asks that
+      call.machine.network->note_unsupported("netlink for anything but routes");  // sudo asks that
     return SyscallResult::give(-EPROTONOSUPPORT);
   }
   std::array<int, 2> pair = {};

@@ -153,8 +153,8 @@ int interface_to_join(const net::Stack& stack, Option option, std::string value)
 }
 
 /// Options that read back, but lack their effect.
-void note_lacking(const Syscall& call, const File& file, Option option) {
-  const std::map<Option, const char*> lacking = {
+void note_unsupported_option(const Syscall& call, const File& file, Option option) {
+  const std::map<Option, const char*> unsupported = {
       {{SOL_SOCKET, SO_RCVLOWAT}, "SO_RCVLOWAT"},
       {{SOL_SOCKET, SO_TIMESTAMPING}, "SO_TIMESTAMPING"},
       {{SOL_SOCKET, SO_ATTACH_FILTER}, "filters on sockets"},
@@ -164,10 +164,10 @@ void note_lacking(const Syscall& call, const File& file, Option option) {
       {{SOL_IP, MCAST_BLOCK_SOURCE}, "multicast from chosen sources"},
       {{SOL_IP, IP_ADD_SOURCE_MEMBERSHIP}, "multicast from chosen sources"},
       {{SOL_IP, MCAST_JOIN_SOURCE_GROUP}, "multicast from chosen sources"}};
-  const auto found = lacking.find(option);
-  if (found != lacking.end() &&
+  const auto found = unsupported.find(option);
+  if (found != unsupported.end() &&
       (option != Option{SOL_SOCKET, SO_RCVLOWAT} || option_of<int>(file, option) > 1))
-    call.machine.network->lacks(found->second);
+    call.machine.network->note_unsupported(found->second);
 }
 
 SyscallResult set_option(Syscall& call, File& file) {
@@ -188,7 +188,7 @@ SyscallResult set_option(Syscall& call, File& file) {
     return SyscallResult::give(-EADDRNOTAVAIL);
 
   file.as<VirtualSocket>().options[option] = std::move(value);
-  note_lacking(call, file, option);
+  note_unsupported_option(call, file, option);
   socket_of(file).set(effects_of(stack, file));
   const bool is_on = option_of<int>(file, option) != 0;
   if (option == Option{SOL_TCP, is_on ? TCP_NODELAY : TCP_CORK}) socket_of(file).flush();

@@ -22,7 +22,7 @@ namespace {
 SyscallResult give_socket(Syscall& call, std::shared_ptr<net::Socket> made, int flags,
                           VirtualSocket::Options options = {}) {
   if (!made) {
-    call.machine.network->lacks(fmt::format("room for more than {} sockets", net::Stack::kMaxSockets));
+    call.machine.network->note_unsupported(fmt::format("room for more than {} sockets", net::Stack::kMaxSockets));
     return SyscallResult::give(-ENFILE);
   }
   made->report_to(call.machine.has_news);
@@ -35,22 +35,22 @@ SyscallResult give_socket(Syscall& call, std::shared_ptr<net::Socket> made, int 
 /// Other families and raw sockets could reach the real network.
 SyscallResult on_new_socket(Syscall& call) {
   const int family = call.integer(0);
-  const auto lacks = [&](std::string what, int error) {
-    call.machine.network->lacks(std::move(what));
+  const auto note_unsupported = [&](std::string what, int error) {
+    call.machine.network->note_unsupported(std::move(what));
     return SyscallResult::give(-error);
   };
   if (family == AF_UNIX) return handle_without_network(call);
   if (family == AF_NETLINK) return open_netlink(call);
   if (family != AF_INET && family != AF_INET6)
-    return lacks(family == AF_PACKET ? "raw sockets" : fmt::format("sockets of the family {}", family),
+    return note_unsupported(family == AF_PACKET ? "raw sockets" : fmt::format("sockets of the family {}", family),
                  EAFNOSUPPORT);
   const int type = call.integer(1) & ~(SOCK_NONBLOCK | SOCK_CLOEXEC);
   if (type != SOCK_STREAM && type != SOCK_DGRAM)
-    return type == SOCK_RAW ? lacks("raw sockets", EPERM) : lacks("SCTP or DCCP", ESOCKTNOSUPPORT);
+    return type == SOCK_RAW ? note_unsupported("raw sockets", EPERM) : note_unsupported("SCTP or DCCP", ESOCKTNOSUPPORT);
   const bool is_tcp = type == SOCK_STREAM;
   if (call.integer(2) != 0 && call.integer(2) != (is_tcp ? IPPROTO_TCP : IPPROTO_UDP))
     return call.integer(2) == IPPROTO_MPTCP ? SyscallResult::give(-EPROTONOSUPPORT)
-                                            : lacks("protocols other than UDP and TCP", EPROTONOSUPPORT);
+                                            : note_unsupported("protocols other than UDP and TCP", EPROTONOSUPPORT);
   return give_socket(call,
                      call.machine.network->open(is_tcp ? net::Protocol::tcp : net::Protocol::udp,
                                                 family == AF_INET6, call.machine.is_client),
