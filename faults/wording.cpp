@@ -139,14 +139,14 @@ std::string FaultWording::in(std::string text) {
            : has_servers_ && !rule_.spares_a_protocol() && rule_.protocol != "any" ? "packets"
                                                                                    : "messages";
   });
-  if (!rule_.spares_a_protocol() || rule_.traits().drops_responses) told_keys_.emplace("protocol");
+  if (!rule_.spares_a_protocol() || rule_.traits().drops_responses) described_keys_.emplace("protocol");
   for (const Parameter& parameter : kind_.known.declaration.parameters)
     fill(parameter.name, [&] { return take(parameter.name); });
   const std::string repeats =
       rule_.limit && !is_lasting(rule_) ? ", for at most " + format_count(*rule_.limit, "hit") : "";
-  if (!repeats.empty()) told_keys_.emplace("limit");
+  if (!repeats.empty()) described_keys_.emplace("limit");
   for (const auto& [key, form] : kPhrases)
-    if (rule_.written.find(key) != nullptr && !told_keys_.contains(key))
+    if (rule_.written.find(key) != nullptr && !described_keys_.contains(key))
       text += fmt::format(fmt::runtime(form), take(key));
   if (says("direction", "one-way")) text += ", only in this direction";
   if (is_lasting(rule_) && rule_.window.length != kNever)
@@ -158,7 +158,7 @@ std::string FaultWording::in(std::string text) {
 
   std::vector<std::string> others;
   for (const scenario::Member& each : rule_.written.members)
-    if (!told_keys_.contains(each.key))
+    if (!described_keys_.contains(each.key))
       others.push_back(is_of_type(each.key, ParameterType::rate)
                            ? each.key + " = " + take(each.key)
                            : std::string(trimmed(scenario::toml_lines({{each}}))));
@@ -171,7 +171,7 @@ bool FaultWording::is_of_type(std::string_view key, ParameterType type) const {
 }
 
 bool FaultWording::says(std::string_view key, std::string_view word) {
-  told_keys_.emplace(key);
+  described_keys_.emplace(key);
   return rule_.has(key) && rule_.is(key, word);
 }
 
@@ -218,7 +218,7 @@ std::string FaultWording::words_for(const Selector& selector, std::string_view f
 }
 
 std::string FaultWording::take(std::string_view key) {
-  told_keys_.emplace(key);
+  described_keys_.emplace(key);
   if ((key == "from" || key == "to") && !rule_.has(key))
     return words_for(key == "to" ? rule_.to : rule_.from, key);
   if (key == "opened_by") return words_for(rule_.opened_by, "opener");
@@ -236,7 +236,7 @@ std::string FaultWording::take(std::string_view key) {
 
 /// "0% (changing to 60% within 10s)".
 std::string FaultWording::ramp() {
-  told_keys_.emplace("ramp");
+  described_keys_.emplace("ramp");
   const scenario::Ramp& ramp = rule_.ramp.value();
   const bool is_share = is_of_type(ramp.parameter, ParameterType::share);
   const auto amount = [is_share](double value) {

@@ -45,7 +45,7 @@ class FaultWording {
   bool has_servers_;
   bool has_initiator_;
   bool is_one_run_;
-  std::set<std::string, std::less<>> told_keys_ = {"name",  "kind",  "at",       "for",
+  std::set<std::string, std::less<>> described_keys_ = {"name",  "kind",  "at",       "for",
                                                    "until", "every", "optional", "when"};
 };
 

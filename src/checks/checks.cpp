@@ -20,7 +20,7 @@ Checks::Checks(const scenario::Scenario& scenario, history::History& history, me
   for (const Kind& kind : kinds())
     if (applies(kind, scenario)) {
       all_.push_back({&kind, kind.make({scenario, history, found})});
-      history.tell(*all_.back().check);
+      history.add_observer(*all_.back().check);
     }
 }
 

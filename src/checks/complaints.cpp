@@ -93,10 +93,10 @@ class Contrast {
     }
     for (std::set<NodeId> asked; const NodeId node : nodes) {
       if (!asked.insert(node).second) continue;
-      const auto is_telling = [&](const std::string& line) { return tells(line, node, failure); };
+      const auto is_relevant_line = [&](const std::string& line) { return is_relevant(line, node, failure); };
       if (const auto own = logged_.traces.find(node);
           own != logged_.traces.end() && has_frames(own->second.caught) && own->second.caught.at <= seen &&
-          std::ranges::any_of(until_end_of_trace(own->second.caught.lines), is_telling))
+          std::ranges::any_of(until_end_of_trace(own->second.caught.lines), is_relevant_line))
         return quote_trace(node, own->second.caught, failure);
       if (quote_messages(node, seen, failure)) return;
     }
@@ -132,7 +132,7 @@ class Contrast {
 
   /// Whether the message of a line comes with the failure: each control run that has the failure has it, too,
   /// and no other control run does, nor any other node that is well.
-  bool tells(const std::string& line, NodeId node, const Finding& failure) {
+  bool is_relevant(const std::string& line, NodeId node, const Finding& failure) {
     const std::string& message = message_of(line);
     const Printers& printers = printers_in(logged_);
     if (const auto all = printers.find(message);
@@ -175,7 +175,7 @@ class Contrast {
       const Logged::Message& message = own->second;
       const bool is_trouble = is_error(message.lines.front());
       if (!has_passed(failure, message.first) && !(is_trouble && message.count >= min)) continue;
-      if (!tells(message.lines.front(), node, failure)) continue;
+      if (!is_relevant(message.lines.front(), node, failure)) continue;
       const Tick at = std::min(failure.at, logged_.until);
       const Duration distance = std::abs(at - std::clamp(at, message.first, message.last));
       ranked.emplace(std::tuple(!is_trouble, distance, message.order), &message);
@@ -187,7 +187,7 @@ class Contrast {
     for (const Logged::Message* message : ranked | std::views::values) {
       if (quoted.size() == kMaxMessages || shown.contains(message_of(message->lines.front()))) continue;
       for (const std::string& line : message->lines)
-        if (!trimmed(line).empty() && (continues_log_line(line) || tells(line, node, failure)) &&
+        if (!trimmed(line).empty() && (continues_log_line(line) || is_relevant(line, node, failure)) &&
             shown.insert(message_of(line)).second)
           quoted[message->order].push_back(line);
     }

@@ -50,7 +50,7 @@ struct Logged {
 class Complaints final : public history::Observer {
  public:
   /// The history must outlive this object.
-  explicit Complaints(history::History& history) : history_(history) { history.tell(*this); }
+  explicit Complaints(history::History& history) : history_(history) { history.add_observer(*this); }
 
   void observe(const history::HistoryEvent& record) override;
 

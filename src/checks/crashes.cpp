@@ -117,7 +117,7 @@ class Crashes final : public Check {
     Last& last = last_[message.to];
     const bool is_again =
         !message.carried.empty() &&
-        history_.observed_versions().trail(message.carried.back(), message.to).is_told_again;
+        history_.observed_versions().trail(message.carried.back(), message.to).is_sent_again;
     if (is_again || !last.is_again || message.at - last.at >= history_.crash_within())
       last = {message.from, std::string(message.line), message.at, is_again};
   }

@@ -18,7 +18,7 @@ namespace {
 
 constexpr std::string_view kWatched = "watched";
 
-bool tells_only_news(const scenario::Scenario& scenario) {
+bool reports_only_changes(const scenario::Scenario& scenario) {
   return std::ranges::any_of(scenario::servers_in(scenario.programs), [](const scenario::Server* each) {
     return each->members && each->members->every == 0;
   });
@@ -28,10 +28,10 @@ class Membership final : public Check {
  public:
   explicit Membership(const Context& context)
       : Check(context),
-        beliefs_(context.history.nodes(), tells_only_news(context.scenario),
+        beliefs_(context.history.nodes(), reports_only_changes(context.scenario),
                  scenario::has_partial_views(context.scenario)) {
     for (NodeId node = 0; node < context.history.nodes(); ++node)
-      if (!context.history.duties(node).tells_members) beliefs_.set_silent(node);
+      if (!context.history.duties(node).reports_members) beliefs_.set_silent(node);
     beliefs_.set_poll_period(scenario::period_of_members(context.scenario));
   }
 
@@ -87,10 +87,10 @@ class Membership final : public Check {
 
   /// An earlier identity that is still believed alive is a dead member.
   void add_ghosts(Tick end, metrics::ProgramResult& found) const {
-    std::set<NodeId> told;
+    std::set<NodeId> reported;
     for (const history::GhostBelief& ghost : ghosts_)
       if (context_.history.is_up(ghost.node) && !std::ranges::contains(mute_, ghost.node) &&
-          told.insert(ghost.about).second)
+          reported.insert(ghost.about).second)
         found.add(kMistaken, {.text = fmt::format(
                                   "an earlier identity never expires: node {} has a new one, and at {} "
                                   "node {} still marks {} as alive",

@@ -56,7 +56,7 @@ std::string format_without_secrets(const std::string& key, const Keys& before) {
   return shortened(masked_report(SecretMask(secrets).text(value)));
 }
 
-void tell_changes(const BaselineEntry& before, const std::string& program, CheckJob& work) {
+void report_build_changes(const BaselineEntry& before, const std::string& program, CheckJob& work) {
   if (before.program != program)
     work.notes.push_back(fmt::format("{} {}, this is {}",
                                      work.against ? "the other program is" : "the baseline was measured by",
@@ -85,7 +85,7 @@ void compare_keys(BaselineEntry& before, const CheckTerms& terms, CheckJob& work
   for (auto& [key, value] : before.keys)
     if (work.keys.contains(key) && scenario::differ_only_in_secrets(value, work.keys.at(key)))
       value = work.keys.at(key);
-  tell_changes(before, terms.program, work);
+  report_build_changes(before, terms.program, work);
 }
 
 void attach(BaselineEntry before, const CheckTerms& terms, CheckJob& work) {

@@ -98,9 +98,9 @@ NewBaseline baseline_of(const CheckedRuns& runs, const baseline::Baseline& old, 
   return made;
 }
 
-void tell_estimate(const std::map<std::size_t, CheckedRuns>& begun, std::size_t scenarios,
+void report_estimate(const std::map<std::size_t, CheckedRuns>& begun, std::size_t scenarios,
                    runner::Listener& listener) {
-  constexpr double kSecondsWorthTelling = 10;
+  constexpr double kSecondsWorthReporting = 10;
   std::uint64_t all = 0;
   double seconds = 0;
   for (const auto& [i, runs] : begun) {
@@ -108,7 +108,7 @@ void tell_estimate(const std::map<std::size_t, CheckedRuns>& begun, std::size_t 
     seconds += static_cast<double>(runs.spent()) / kSecond / runs.outcome().runs *
                (runs.max_runs(scenarios) - runs.outcome().runs);
   }
-  if (seconds > kSecondsWorthTelling)
+  if (seconds > kSecondsWorthReporting)
     listener.notice(
         fmt::format("the baseline gets {} runs; about {} are left", all, runner::in_words(seconds)));
 }
@@ -140,7 +140,7 @@ std::vector<NewBaseline> measure_baseline(runner::Runner& runner, const std::vec
       plan.finish(i);
     }
   }
-  if (!runner.interrupted()) tell_estimate(begun, all.size(), listener);
+  if (!runner.interrupted()) report_estimate(begun, all.size(), listener);
   for (; !begun.empty(); begun.erase(begun.begin())) {
     auto& [i, runs] = *begun.begin();
     try {

@@ -87,7 +87,7 @@ std::uint16_t lasting_port_of(const metrics::ProgramResult::Service& service, No
 
 /// Says which node is which service, and what the first run has shown of it. `services` is empty if that run
 /// failed.
-void tell_of_services(Notices& notices, const scenario::Scenario& read, const Services& services) {
+void report_services(Notices& notices, const scenario::Scenario& read, const Services& services) {
   std::vector<std::string> all;
   for (const NodeId node : nodes_with_images(read))
     all.push_back(fmt::format("node {} is {}{}", node, name_of_service(read, node),
@@ -156,7 +156,7 @@ void add_what_a_run_shows(runner::Runner& runner, CompletedDescription& done, co
     try {
       return services_after(runner, bare, read, length);
     } catch (const CannotRun&) {
-      tell_of_services(notices, read, {});
+      report_services(notices, read, {});
       throw;
     }
   };
@@ -165,7 +165,7 @@ void add_what_a_run_shows(runner::Runner& runner, CompletedDescription& done, co
   };
   Services services = look("1m");
   if (std::ranges::any_of(services, may_still_end)) services = look("5m");
-  tell_of_services(notices, read, services);
+  report_services(notices, read, services);
   for (const NodeId node : nodes_with_images(read)) {
     scenario::Table& service = table_of_node(tree, read, node);
     const bool is_job = container_of(read, node).is_job.value_or(services.at(node).has_finished);

@@ -107,19 +107,19 @@ std::string with_placeholders(const std::string& command, int base, const drafti
   };
   std::string text;
   std::size_t done = 0;
-  std::set<int> told;
+  std::set<int> reported;
   for (std::size_t i = 0; i < all.size(); ++i) {
     const int own = own_near(all[i].port);
     if (own < base) continue;
     const std::string each = command.substr(all[i].begin, all[i].digits - all[i].begin) +
                              (own == base ? "{port}" : fmt::format("{{port+{}}}", own - base));
     text += command.substr(done, all[i].begin - done);
-    const bool is_itself = all[i].port == own && told.insert(own).second;
+    const bool is_itself = all[i].port == own && reported.insert(own).second;
     const std::size_t first = i;
     bool has_itself = all[i].port == own;
     while (!is_itself && i + 1 < all.size() && own_near(all[i + 1].port) == own &&
            between(i) == between(first) && !between(i).contains(')') &&
-           (all[i + 1].port != own || told.contains(own)))
+           (all[i + 1].port != own || reported.contains(own)))
       has_itself |= all[++i].port == own;
     text += is_itself    ? each
             : i == first ? fmt::format("{{first:{}}}", each)

@@ -315,10 +315,10 @@ class Cluster {
   void wait_for_files(Duration max) const;
   std::string let_work(NodeId node);
   std::uint64_t run(NodeId node, Listener& listener);
-  void tell_end(NodeId node, const std::string& hang, const std::function<void(std::string_view)>& tell,
+  void report_exit(NodeId node, const std::string& hang, const std::function<void(std::string_view)>& on_line,
                 Listener& listener);
-  void tell_assertions(NodeId node, bool is_over, Listener& listener);
-  void tell_log(NodeId node, std::string_view line, bool is_about_reads, Listener& listener) const;
+  void report_assertions(NodeId node, bool is_over, Listener& listener);
+  void report_log_line(NodeId node, std::string_view line, bool is_about_reads, Listener& listener) const;
 
   scenario::ProgramConfig programs_;
   ColourNeeds colours_{programs_};

@@ -123,7 +123,7 @@ std::string Cluster::let_work(NodeId node) try {
   throw host::NotVirtual(fmt::format("node {} cannot have virtual time, since {}", node, why.what()));
 }
 
-void Cluster::tell_log(NodeId node, std::string_view line, bool is_about_reads, Listener& listener) const {
+void Cluster::report_log_line(NodeId node, std::string_view line, bool is_about_reads, Listener& listener) const {
   if (line.ends_with('\r')) line.remove_suffix(1);
   std::string plain;
   if (line.contains('\x1b')) {
@@ -134,7 +134,7 @@ void Cluster::tell_log(NodeId node, std::string_view line, bool is_about_reads, 
   listener.logged(node, line, is_about_reads);
 }
 
-void Cluster::tell_assertions(NodeId node, bool is_over, Listener& listener) {
+void Cluster::report_assertions(NodeId node, bool is_over, Listener& listener) {
   const std::optional<std::string> limit =
       all_[node].assertions.follow(is_over, [&](std::string_view line) { listener.asserted(node, line); });
   if (limit) listener.asserted_unseen(node, *limit);
@@ -154,18 +154,18 @@ std::uint64_t Cluster::run(NodeId node, Listener& listener) {
   if (!hang.empty()) program.standard().drop_middle();  // a loop may have logged millions of lines
   std::optional<std::string> line = program.standard().take_line();
   std::uint64_t steps = is_virtual() || line ? 1 : 0;
-  const auto tell = [&, is_about_reads = machine.lines > 0 && machine.reads == machine.lines](
-                        std::string_view text) { tell_log(node, text, is_about_reads, listener); };
+  const auto on_line = [&, is_about_reads = machine.lines > 0 && machine.reads == machine.lines](
+                        std::string_view text) { report_log_line(node, text, is_about_reads, listener); };
   if (steps > 0) {
-    machine.log->follow(false, tell);
-    if (machine.assertions.was_seen() || program.may_have_new_files()) tell_assertions(node, false, listener);
+    machine.log->follow(false, on_line);
+    if (machine.assertions.was_seen() || program.may_have_new_files()) report_assertions(node, false, listener);
     machine.reads = 0;
     if (std::exchange(machine.lines, 0) == 0) listener.woke(node);
   }
   for (; line; line = program.standard().take_line()) {
     steps += 1 + line->size() / kBytesOfStep;
     if (machine.assertions.has_signature(*line)) continue;
-    options_.has_network ? tell(*line) : listener.wrote(node, *std::move(line));
+    options_.has_network ? on_line(*line) : listener.wrote(node, *std::move(line));
   }
   if (!machine.runs) return steps;  // the listener has killed it
   if (const host::BusyLoop loop = program.take_busy_loop(); loop.calls > 0) {
@@ -176,14 +176,14 @@ std::uint64_t Cluster::run(NodeId node, Listener& listener) {
     make_plain(each.text);
     listener.printed(node, each);
   }
-  tell_end(node, hang, tell, listener);
+  report_exit(node, hang, on_line, listener);
   return steps;
 }
 
-/// Tells the listener if the program has ended, or if one of its processes has crashed. `tell` takes the last
+/// Tells the listener if the program has ended, or if one of its processes has crashed. `on_line` takes the last
 /// lines of its log.
-void Cluster::tell_end(NodeId node, const std::string& hang,
-                       const std::function<void(std::string_view)>& tell, Listener& listener) {
+void Cluster::report_exit(NodeId node, const std::string& hang,
+                       const std::function<void(std::string_view)>& on_line, Listener& listener) {
   Machine& machine = all_[node];
   host::Node& program = *machine.program;
   const std::string rest(options_.has_network && program.standard().has_ended() ? program.standard().untaken()
@@ -207,10 +207,10 @@ void Cluster::tell_end(NodeId node, const std::string& hang,
     return;
   }
   const std::vector<Frame> stack = program.take_stack(!hang.empty());
-  if (!rest.empty()) tell(rest);
+  if (!rest.empty()) on_line(rest);
   kill(node, false);
-  machine.log->follow(true, tell);
-  tell_assertions(node, true, listener);
+  machine.log->follow(true, on_line);
+  report_assertions(node, true, listener);
   if (const auto crash = find_crash(false); crash != ends.end() && !exit->is_crash()) {
     exit = *crash;  // a script only passes on a status
   } else {
@@ -248,8 +248,8 @@ bool Cluster::ends_within_a_line(NodeId node) const {
 
 void Cluster::flush_logs(Listener& listener) {
   for (NodeId node = 0; node < all_.size(); ++node) {
-    log(node).follow(true, [&](std::string_view line) { tell_log(node, line, false, listener); });
-    tell_assertions(node, true, listener);
+    log(node).follow(true, [&](std::string_view line) { report_log_line(node, line, false, listener); });
+    report_assertions(node, true, listener);
   }
 }
 

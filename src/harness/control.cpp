@@ -57,7 +57,7 @@ Control::Control(const scenario::Scenario& scenario, Cluster& cluster, history::
     throw CannotRun(fmt::format("with seed {}, all nodes join late", scenario.seed));
 }
 
-void Control::tell(NodeId node, NodeChange::Type what, std::string words, std::optional<NodeId> removes) {
+void Control::record_change(NodeId node, NodeChange::Type what, std::string words, std::optional<NodeId> removes) {
   history_.add(NodeChange{.at = now(),
                           .node = node,
                           .what = what,
@@ -104,7 +104,7 @@ bool Control::is_replaced_by_setup(NodeId node) const {
 
 void Control::leave_out(NodeId job) {
   cluster_.start(job);
-  tell(job, NodeChange::Type::starts, "");
+  record_change(job, NodeChange::Type::starts, "");
   history_.add(NodeChange{
       .at = now(), .node = job, .what = NodeChange::Type::killed, .exit = ProcessExit::of_wait(0)});
   cluster_.kill(job, false);
@@ -125,7 +125,7 @@ void Control::start(NodeId node, Duration after, std::string words) {
   }
   orchestrator_.note_staggered_start(cluster_.now() + after);
   cluster_.start(node, after);
-  tell(node, NodeChange::Type::starts, std::move(words));
+  record_change(node, NodeChange::Type::starts, std::move(words));
 }
 
 bool Control::restart(NodeId node) {
@@ -188,7 +188,7 @@ bool Control::take_down(NodeId node, const faults::Takedown& way) {
                                                    ? &*cluster_.server(node).container
                                                    : nullptr;
   const bool is_asked = is_up(node) && transport_->client().ask_to_leave(node);
-  tell(node, NodeChange::Type::leaves,
+  record_change(node, NodeChange::Type::leaves,
        is_asked               ? "is asked to leave"
        : container != nullptr ? "gets its stop signal"
                               : "gets SIGTERM");
@@ -286,7 +286,7 @@ bool Control::request(NodeId node, const std::string& action, std::optional<Node
   if (!is_up(node) || is_stopping(node) || !cluster_.server(node).actions.contains(action) ||
       (target && (removes ? !history_.duties(*target).is_member : !cluster_.has_joined(*target))))
     return false;
-  tell(node, NodeChange::Type::asked,
+  record_change(node, NodeChange::Type::asked,
        removes ? fmt::format("is told to remove node {}", target.value())
                : "is told " + quoted_output(action) +
                      (target ? fmt::format(", with node {} as its target", *target) : ""),
@@ -299,12 +299,12 @@ void Control::pause(NodeId node) {
   const bool was_paused = cluster_.faults().is_paused(node);
   cluster_.pause(node);
   if (is_stopping(node)) departures_.at(node).is_hindered = true;
-  if (!was_paused) tell(node, NodeChange::Type::paused, "");
+  if (!was_paused) record_change(node, NodeChange::Type::paused, "");
 }
 
 void Control::resume(NodeId node) {
   cluster_.resume(node);
-  if (!cluster_.faults().is_paused(node)) tell(node, NodeChange::Type::resumed, "");
+  if (!cluster_.faults().is_paused(node)) record_change(node, NodeChange::Type::resumed, "");
 }
 
 void Control::slow(NodeId node, faults::Slowness& by) {
@@ -323,7 +323,7 @@ void Control::mislead(NodeId node, const NameFault& fault, bool begins) {
 
 void Control::step_clock(NodeId node, Duration step) {
   cluster_.step_clock(node, step);
-  tell(node, NodeChange::Type::stepped,
+  record_change(node, NodeChange::Type::stepped,
        fmt::format("has its wall clock set {} by {}", step < 0 ? "back" : "ahead",
                    format_duration(std::abs(step))));
 }

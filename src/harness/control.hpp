@@ -87,7 +87,7 @@ class Control final : public faults::NodeControl {
   void leave_out(NodeId job);
   bool is_stopping(NodeId node) const;
   void go_down(NodeId node, const Departure& departure, bool has_exited = false);
-  void tell(NodeId node, history::NodeChange::Type what, std::string words,
+  void record_change(NodeId node, history::NodeChange::Type what, std::string words,
             std::optional<NodeId> removes = {});
 
   const scenario::Scenario& scenario_;

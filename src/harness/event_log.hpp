@@ -54,7 +54,7 @@ class EventLog {
     }
   }
 
-  void tell() {
+  void flush() {
     const auto when = [](const metrics::Event& event) {  // a version is published before anybody learns it
       return std::tuple(event.at, event.kind != metrics::Event::Kind::publish, event.kind);
     };

@@ -89,7 +89,7 @@ class Replay {
   }
 
   void learn(const TimelineEvent& each) {
-    if (each.is_told && (each.from != kInitiator || !spread_.acknowledged[each.index])) add_learning(each);
+    if (each.is_reported && (each.from != kInitiator || !spread_.acknowledged[each.index])) add_learning(each);
     const bool commits = commit_counter_.record_learning(each.index, each.node, each.at);
     books_.observer.learned(commit_counter_.version(each.index), each.at, commit_counter_.holders(each.index),
                             commits);
@@ -180,7 +180,7 @@ metrics::Outcome outcome_of(const scenario::Scenario& scenario, const VersionHis
     version.unsure |= found.busy;
   }
   outcome.programs = std::move(found);
-  books.events.tell();
+  books.events.flush();
   return outcome;
 }
 

@@ -57,7 +57,7 @@ class KeyTimeline {
         const Tick earliest = is_invisible
                                   ? reads[read].at
                                   : std::max(reads[read].unchanged_until, observed_.write(slot).asked);
-        all.push_back({reads[read].at, TimelineEvent::Type::learns, node, slot, observed_.teller(slot, node),
+        all.push_back({reads[read].at, TimelineEvent::Type::learns, node, slot, observed_.first_sender(slot, node),
                        earliest, true});
       }
     }

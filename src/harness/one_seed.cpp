@@ -53,7 +53,7 @@ bool passes(HeldRun& run) {
          run.found().description_error.empty() && standing_of(run) != FindingStatus::fails;
 }
 
-std::string told(const Transcript& run, Transcript::const_iterator written) {
+std::string describe_transcript(const Transcript& run, Transcript::const_iterator written) {
   if (written == run.end()) return "nothing";
   return fmt::format("node {} wrote {} at {}", written->node, quoted_output(written->line),
                      format_duration(written->at));
@@ -65,8 +65,8 @@ std::string difference_of_repeat(HeldRun& first, HeldRun& second) {
     return "a second run sent other packets, or at other times";
   const auto [one, other] = std::ranges::mismatch(first.transcript, second.transcript);
   if (one != first.transcript.end() || other != second.transcript.end())
-    return fmt::format("first {}, then, in a second run, {}", told(first.transcript, one),
-                       told(second.transcript, other));
+    return fmt::format("first {}, then, in a second run, {}", describe_transcript(first.transcript, one),
+                       describe_transcript(second.transcript, other));
   return standing_of(second) ? "" : "a second run did not fail";
 }
 

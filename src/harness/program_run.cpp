@@ -59,16 +59,16 @@ ProgramRun::ProgramRun(const scenario::Scenario& scenario, engine::Observer& obs
                                               [this] { return is_right(); }})),
       cuts_(scenario, network_.faults()) {
   if (scenario.plan.keeps_run_log || scenario.programs.checks.has("check"))
-    history_.tell(lines_.emplace(scenario));
+    history_.add_observer(lines_.emplace(scenario));
   if (scenario.programs.checks.has("forbid") && !scenario.programs.has_silent_log)
-    history_.tell(log_visibility_);
-  history_.tell(usage_);
-  history_.tell(generator_);
-  history_.tell(last_writes_);
-  history_.tell(timeline_);
-  history_.tell(*this);
-  history_.tell(*transport_);
-  history_.tell(client());
+    history_.add_observer(log_visibility_);
+  history_.add_observer(usage_);
+  history_.add_observer(generator_);
+  history_.add_observer(last_writes_);
+  history_.add_observer(timeline_);
+  history_.add_observer(*this);
+  history_.add_observer(*transport_);
+  history_.add_observer(client());
 }
 
 void ProgramRun::begin() {

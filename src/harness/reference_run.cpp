@@ -75,7 +75,7 @@ std::optional<UseOfDisk> ReferenceRun::watch_disks() {
 
 /// What the cluster does at rest.
 std::optional<history::FaultFreeReference> ReferenceRun::measure_traffic() {
-  world_.history().tell(*this);
+  world_.history().add_observer(*this);
   run_workload(
       history::FaultFreeReference::kWindow);  // A write during the first handshakes acts like a fault.
   if (stepper_.is_running()) execution_.recovery().wait(execution_.load().fault_free_since());

@@ -40,7 +40,7 @@ Stepper::Stepper(const scenario::Scenario& scenario, engine::Observer& observer,
       traffic_limit_(traffic_limit_of(scenario)) {
   // A flood is traffic far above that of a fault-free run, so such a run cannot have one itself.
   if (scenario.programs.server && !scenario.faults.empty() && !questions::is_answer(scenario))
-    world.history().tell(flood_meter_);
+    world.history().add_observer(flood_meter_);
 }
 
 void Stepper::after_step() {

@@ -42,7 +42,7 @@ void Timeline::learn(NodeId node, VersionIndex index, Tick at, Tick earliest) {
   if (own.holds[index]) return;
   own.holds[index] = true;
   const history::ObservedVersions& observed = history_.observed_versions();
-  all_.push_back({at, Type::learns, node, index, observed.teller(index, node),
+  all_.push_back({at, Type::learns, node, index, observed.first_sender(index, node),
                   std::max(earliest, observed.write(index).asked)});
 }
 
@@ -125,15 +125,15 @@ VersionHistory Timeline::spread(std::span<const metrics::Finding> findings) cons
   if (scenario::is_map(scenario_)) add_map(history_, spread);
   std::ranges::stable_sort(spread.events, {}, &TimelineEvent::at);
   if (scenario::is_map(scenario_)) return spread;
-  std::vector<bool> is_told(std::size_t{observed.versions()} * history_.nodes());
+  std::vector<bool> is_reported(std::size_t{observed.versions()} * history_.nodes());
   for (TimelineEvent& each : spread.events)
     if (const std::size_t position = std::size_t{each.index} * history_.nodes() + each.node;
-        each.what == Type::learns && nodes_[each.node].holds[each.index] && !is_told[position])
-      is_told[position] = each.is_told = true;
+        each.what == Type::learns && nodes_[each.node].holds[each.index] && !is_reported[position])
+      is_reported[position] = each.is_reported = true;
   // A sum of small deltas may be right by chance, and is wrong whenever an add is on its way.
   if (kind.is_sum() && !workload::has_distinct_deltas(kind, scenario_))
     std::erase_if(spread.events, [](const TimelineEvent& each) {
-      return each.what == Type::forgets || (each.what == Type::learns && !each.is_told);
+      return each.what == Type::forgets || (each.what == Type::learns && !each.is_reported);
     });
   return spread;
 }

@@ -23,7 +23,7 @@ struct TimelineEvent {
   VersionIndex index = 0;
   NodeId from = kInitiator;  ///< kInitiator: a client told it. `node`: nobody saw who did. It is a hint
   Tick earliest = 0;         ///< the node did not serve the version before this
-  bool is_told = false;      ///< the node's first learning of a version that it has in the end
+  bool is_reported = false;      ///< the node's first learning of a version that it has in the end
   FaultId by = kNoFault;     ///< the fault that takes it down
 };
 

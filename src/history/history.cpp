@@ -70,7 +70,7 @@ void History::take(const NodeChange& change) {
   if (change.what == NodeChange::Type::starts) states_[change.node] = State::starting;
   if (change.what == NodeChange::Type::starts && !lifecycles_.of(change.node).has_joined) {
     members_ += duties_[change.node].is_member ? 1U : 0U;
-    tellers_ += duties_[change.node].tells_members ? 1U : 0U;
+    reporting_nodes_ += duties_[change.node].reports_members ? 1U : 0U;
     // Others may have listed it before it started.
     for (NodeId other = 0; !has_begun() && other < nodes(); ++other)
       believed_ += believes_alive(other, change.node) ? 1U : 0U;

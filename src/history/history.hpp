@@ -30,7 +30,7 @@ class History {
   History(const scenario::Scenario& scenario, bool is_virtual);
 
   /// Each observer hears all later records, in the order in which the observers came. It must outlive them.
-  void tell(Observer& observer) { observers_.push_back(&observer); }
+  void add_observer(Observer& observer) { observers_.push_back(&observer); }
 
   /// Takes a record in, and then tells it. An observer may add a record while it hears one.
   void add(const HistoryEvent& record);
@@ -92,7 +92,7 @@ class History {
   }
 
   /// Before time 0: whether all members that have joined are believed alive by all that tell.
-  bool do_all_believe_all() const { return believed_ == tellers_ * (members_ - 1); }
+  bool do_all_believe_all() const { return believed_ == reporting_nodes_ * (members_ - 1); }
 
   /// Returns the members that are up, and that no chain of delivered packets has connected with most nodes
   /// since this time.
@@ -136,7 +136,7 @@ class History {
   std::vector<bool> beliefs_;
   std::size_t believed_ = 0;
   std::size_t members_ = 0;
-  std::size_t tellers_ = 0;
+  std::size_t reporting_nodes_ = 0;
   ObservedVersions observed_;
   Entries entries_{observed_};
   Arrivals arrivals_{nodes(), duties_};

@@ -114,10 +114,10 @@ void ObservedVersions::take(const Message& message) {
     writes_[index].sent |= message.from != message.to;
     Trail& own = at(index, message.to);
     if (arrives) {
-      own.is_told_again = own.told != kNever;
-      if (own.told == kNever) own.from = message.from;
-      own.told = std::min(own.told, message.at);
-      own.told_last = message.at;
+      own.is_sent_again = own.first_sent_at != kNever;
+      if (own.first_sent_at == kNever) own.from = message.from;
+      own.first_sent_at = std::min(own.first_sent_at, message.at);
+      own.last_sent_at = message.at;
       continue;
     }
     own.missed = message.at;
@@ -153,7 +153,7 @@ bool ObservedVersions::hints_fit() const {
   if (doubts_hints_) return false;
   for (VersionIndex index = 0; index < versions(); ++index)
     for (NodeId node = 0; node < nodes(); ++node)
-      if (node != writes_[index].node && trail(index, node).told > trail(index, node).seen) return false;
+      if (node != writes_[index].node && trail(index, node).first_sent_at > trail(index, node).seen) return false;
   return std::ranges::any_of(writes_, &Write::sent);
 }
 

@@ -46,11 +46,11 @@ class ObservedVersions {
 
     // Hints:
     bool by_several = false;  ///< other faults than `by` dropped some, too
-    bool is_told_again = false;
+    bool is_sent_again = false;
     FaultId by = kNoFault;      ///< the fault that dropped the last message
     NodeId from = kInitiator;   ///< who told it first
-    Tick told = kNever;         ///< when a message first told it
-    Tick told_last = kNever;    ///< when one last did
+    Tick first_sent_at = kNever;         ///< when a message first told it
+    Tick last_sent_at = kNever;    ///< when one last did
     Tick missed = kNever;       ///< when a message to the node was last dropped or refused
     std::uint32_t dropped = 0;  ///< messages to the node that faults dropped
     std::uint32_t refused = 0;  ///< messages that came while the node was down
@@ -122,12 +122,12 @@ class ObservedVersions {
 
   bool may_know(VersionIndex index, NodeId node) const {
     return writes_[index].node == node ||
-           std::min(trail(index, node).told, trail(index, node).seen) != kNever;
+           std::min(trail(index, node).first_sent_at, trail(index, node).seen) != kNever;
   }
 
   /// Which node seems to have told the version to `node` first. kInitiator: a client did. `node` itself: no
   /// message was seen.
-  NodeId teller(VersionIndex index, NodeId node) const {
+  NodeId first_sender(VersionIndex index, NodeId node) const {
     if (node == writes_[index].node) return kInitiator;
     return trail(index, node).from == kInitiator ? node : trail(index, node).from;
   }

@@ -237,9 +237,9 @@ std::optional<Launch> launch_of(pid_t process, const std::string& directory) {
   const auto names_directory = [&](const std::string& text) {
     return text.contains(directory) && !std::ranges::contains(variables_of(directory), text);
   };
-  const bool is_told = std::ranges::any_of(launch.arguments, names_directory) ||
+  const bool is_reported = std::ranges::any_of(launch.arguments, names_directory) ||
                        std::ranges::any_of(launch.environment, names_directory) || names_directory(launch.directory);
-  const bool is_changed = is_told || has_own_limits(process) || !std::filesystem::is_empty(directory, error);
+  const bool is_changed = is_reported || has_own_limits(process) || !std::filesystem::is_empty(directory, error);
   if (launch.arguments.empty() || is_changed) return {};
   return launch;
 }

@@ -95,15 +95,15 @@ bool Process::begin(Nanos date_of_boot) {
         "it has changed its user, and Hearsay may not read it without the capability CAP_SYS_PTRACE. Add "
         "--cap-add "
         "SYS_PTRACE to `docker run`, or start the program as its final user, or name its image in \"image\"");
-  std::map<std::uint64_t, std::uint64_t> told = auxiliary_vector(id_);
-  std::uint64_t address = told[AT_EXECFN];  // the last bytes of the stack follow that text, and are unused
+  std::map<std::uint64_t, std::uint64_t> auxv = auxiliary_vector(id_);
+  std::uint64_t address = auxv[AT_EXECFN];  // the last bytes of the stack follow that text, and are unused
   while (const std::size_t size = text_at(address).size()) {
     address += size;
   }
   const bool is_dotnet = runs_dotnet(id_);
   to_read_clock_ = is_dotnet ? kToReadClockOfDotnet : kToReadClock;
   const std::vector<VdsoPatch> code = clock_code(++address, date_of_boot, to_read_clock_);
-  const std::uint64_t vdso = told[AT_SYSINFO_EHDR];
+  const std::uint64_t vdso = auxv[AT_SYSINFO_EHDR];
   if (vdso != 0 && !code.empty()) {
     std::string old(code[0].code.size(), ' ');
     if (read(vdso + code[0].offset, old.data(), old.size()) && old == code[0].code) return false;
@@ -114,9 +114,9 @@ bool Process::begin(Nanos date_of_boot) {
   clock_ = 0;
   may_be_later_ = needs_sysmon = has_asked_about_output = false;
   drawn_ = 0;
-  put(told[AT_RANDOM], draw());
+  put(auxv[AT_RANDOM], draw());
   files.after_exec(id_);
-  is_go = prepare_go(*this, told[AT_ENTRY]);
+  is_go = prepare_go(*this, auxv[AT_ENTRY]);
   if (is_dotnet) prepare_dotnet(*this, vdso);
   return true;
 }

@@ -45,7 +45,7 @@ void ClusterControl::log_step() {
 
 void ClusterControl::update_viewers() {
   if (!feed_) return;
-  if (feed_->have_nodes_news() && !viewers_.empty()) viewers_.tell("nodes", feed_->node_events());
+  if (feed_->have_nodes_news() && !viewers_.empty()) viewers_.broadcast("nodes", feed_->node_events());
   const metrics::CommitCounter& counter = engine_.commit_counter();
   std::vector<VersionIndex> spreading;
   for (const auto& [version, spread] : recorder_->spreads())
@@ -58,10 +58,10 @@ void ClusterControl::update_viewers() {
       record.holding = counter.holders(index);
     }
     if (feed_->has_news(record, counter.is_settled(index), now_()) && !viewers_.empty())
-      viewers_.tell("version", feed_->version(record));
+      viewers_.broadcast("version", feed_->version(record));
   }
   if (viewers_.empty() || now_() < next_status_) return;
-  viewers_.tell("status", feed_->status(state()));
+  viewers_.broadcast("status", feed_->status(state()));
   next_status_ = now_() + kStatusEvery;
 }
 

@@ -80,7 +80,7 @@ void DashboardViewers::gone(evhttp_connection* connection, void* self) {
   if (evhttp_request_get_connection(request) == nullptr) evhttp_send_reply_end(request);
 }
 
-void DashboardViewers::tell(std::string_view event, const std::string& data) {
+void DashboardViewers::broadcast(std::string_view event, const std::string& data) {
   const std::string text = "event: " + std::string(event) + "\ndata: " + data + "\n\n";
   const std::unique_ptr<evbuffer, decltype(&evbuffer_free)> chunk(evbuffer_new(), &evbuffer_free);
   std::vector<evhttp_connection*> slow;

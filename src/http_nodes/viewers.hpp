@@ -24,7 +24,7 @@ class DashboardViewers {
   bool answer(evhttp_request* request, std::string_view path);
 
   /// Sends an event to all browsers. It closes the connection of one that reads too slowly.
-  void tell(std::string_view event, const std::string& data);
+  void broadcast(std::string_view event, const std::string& data);
 
   bool empty() const { return listening_.empty(); }
 

@@ -372,11 +372,11 @@ void CommitCounter::close(Tick at, bool interrupted, Outcome& outcome) {
     const bool may_commit = entry.record.end == VersionEnd::lost && at < entry.record.published + deadline_;
     if (interrupted && may_commit) leave_open(entry.record);
     if (is_late(entry.record)) entry.record.arrived = std::min(entry.complete, at);
-    if (entry.is_told_externally) {
+    if (entry.is_delivered_externally) {
       entry.record.unsure = true;
       entry.record.latest = kNever;
     }
-    outcome.told_externally += entry.is_told_externally && !entry.record.foreign ? 1 : 0;
+    outcome.delivered_externally += entry.is_delivered_externally && !entry.record.foreign ? 1 : 0;
     (entry.record.foreign ? outcome.foreign : outcome.versions).push_back(std::move(entry.record));
   }
   messages_.check_balance();

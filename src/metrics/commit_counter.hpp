@@ -117,9 +117,9 @@ class CommitCounter {
   void mark_unpublished(VersionIndex index) { entries_[index].unpublished = true; }
 
   /// A node learned a version from an external client.
-  void mark_told_externally(VersionIndex index) {
+  void mark_delivered_externally(VersionIndex index) {
     Entry& entry = entries_[index];
-    entry.is_told_externally = true;
+    entry.is_delivered_externally = true;
     entry.record.sure = std::min(entry.record.sure, entry.holders);
   }
 
@@ -206,7 +206,7 @@ class CommitCounter {
     std::size_t position = 0;  // in `unreleased_`
     MissedMessages misses = {};
     bool settled = false;
-    bool is_told_externally = false;
+    bool is_delivered_externally = false;
     bool unpublished = false;
 
     bool collects_misses() const { return !settled && record.committed == kNever; }

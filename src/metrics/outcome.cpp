@@ -188,7 +188,7 @@ void merge(Outcome& into, Outcome&& next) {
                 "merged runs are of one scenario");
   append(into.versions, std::move(next.versions), into.runs);
   append(into.foreign, std::move(next.foreign), into.runs);
-  into.told_externally += next.told_externally;
+  into.delivered_externally += next.delivered_externally;
   for (const auto& [node, versions] : next.restarted.named) into.restarted.add(node, versions);
   into.restarted.of_others += next.restarted.of_others;
   into.runs += 1;

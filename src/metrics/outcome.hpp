@@ -232,7 +232,7 @@ struct Outcome {
   bool sequential = false;  ///< runs were added until they were enough: statistics must allow for that
   std::vector<VersionRecord> versions;  ///< by run, then in order of publishing
   std::vector<VersionRecord> foreign;   ///< versions that external clients published
-  std::uint64_t told_externally = 0;    ///< how many of `versions` a node learned from external clients
+  std::uint64_t delivered_externally = 0;    ///< how many of `versions` a node learned from external clients
   NearWindows near_windows = {};
   MessageCounts messages;
   std::vector<PhaseMessages> phases;           ///< only phases that expectations name

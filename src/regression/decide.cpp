@@ -56,7 +56,7 @@ struct Range {
 
 /// Whether a gain means something. The traffic of a whole run also falls if the run is only shorter, or is
 /// scaled down.
-bool is_worth_telling(const ComparedMetric& metric) {
+bool is_worth_reporting(const ComparedMetric& metric) {
   if (metric.kind == Kind::time) return metric.before - metric.now >= kShortestWait;
   return metric.kind != Kind::count || !metric.of_check->grows_with_run;
 }
@@ -77,7 +77,7 @@ std::pair<Status, Reason> decide(const Weighed& weighed, Range range, const Comp
   if (metric.holds) return {Status::same, Reason::bound_holds};
   if (metric.gap) return {Status::not_compared, *metric.gap};
   if (weighed.excuse) return {Status::excused, *weighed.excuse};
-  if (weighed.statistics.gain >= Strength::likely && is_worth_telling(metric))
+  if (weighed.statistics.gain >= Strength::likely && is_worth_reporting(metric))
     return {Status::better, Reason::significant};
   return {Status::same, Reason::no_evidence};
 }

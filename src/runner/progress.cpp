@@ -112,15 +112,15 @@ Progress::Progress(WorkPlan& plan, std::size_t part, std::uint64_t runs, std::st
       what_(std::move(what)),
       line_(plan.listener_) {
   part_.expected = std::max(part_.expected, static_cast<std::uint64_t>(part_.done) + runs);
-  tell("");
+  notify("");
 }
 
 void Progress::failed(const std::string& finding) {
   if (std::exchange(announces_, false)) failure_ = finding;
-  tell_failure();
+  report_failure();
 }
 
-void Progress::tell_failure() {
+void Progress::report_failure() {
   if (!failure_.empty() && stopwatch_.passed() >= kSecond)
     plan_.listener_.notice(
         fmt::format("✗ {}{}{}", what_, what_.empty() ? "" : ", ", std::exchange(failure_, "")));
@@ -129,7 +129,7 @@ void Progress::tell_failure() {
 /// Once a run has ended, the count of runs says enough.
 void Progress::progress(const engine::Progress& progress) {
   constexpr double kMaxOfRun = 0.99;
-  tell_failure();
+  report_failure();
   if (part_.done >= 1) return;
   if (part_.expected == 1 && progress.end > 0 && progress.stage != engine::Progress::Stage::control_run) {
     part_.done = std::clamp(seconds(progress.now) / seconds(progress.end), part_.done, kMaxOfRun);
@@ -138,7 +138,7 @@ void Progress::progress(const engine::Progress& progress) {
   const bool is_program = progress.stage != engine::Progress::Stage::none;
   is_overdue_ |= part_.expected == 1 && is_program &&
                  (progress.now > progress.end || progress.stage == engine::Progress::Stage::control_run);
-  tell(state_of(progress));
+  notify(state_of(progress));
 }
 
 void Progress::count(std::uint64_t runs) {
@@ -146,11 +146,11 @@ void Progress::count(std::uint64_t runs) {
   is_overdue_ = false;
   part_.done = std::floor(before_.done) + static_cast<double>(runs);
   part_.spent = before_.spent + stopwatch_.passed();
-  tell("");
+  notify("");
 }
 
 /// The line reads like "loss: 0 of 24 runs done; starting the nodes".
-void Progress::tell(const std::string& state) {
+void Progress::notify(const std::string& state) {
   if (!line_.is_due()) return;
   const auto done = static_cast<std::uint64_t>(part_.done);
   std::vector<std::string> facts;

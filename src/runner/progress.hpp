@@ -170,8 +170,8 @@ class Progress final : public TimeLimit {
   void announce_failure() { announces_ = true; }
 
  private:
-  void tell_failure();
-  void tell(const std::string& state);
+  void report_failure();
+  void notify(const std::string& state);
 
   WorkPlan& plan_;
   WorkPlan::Part& part_;

@@ -111,7 +111,7 @@ NodeDuties duties_of(const ProgramConfig& programs, NodeId node) {
   NodeId alike = 0;
   while (question(alike) != question(node)) ++alike;
   return {.is_member = server.is_member,
-          .tells_members = server.members.has_value(),
+          .reports_members = server.members.has_value(),
           .holds_versions = server.read.has_value(),
           .takes_writes = is_asked(programs, &Server::write, node, [](NodeId) { return true; }),
           .agrees_with = server.agree ? alike : kInitiator};

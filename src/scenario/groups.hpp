@@ -74,7 +74,7 @@ bool is_asked(const ProgramConfig& programs, std::optional<RequestSpec> Server::
 /// What a run asks of one node.
 struct NodeDuties {
   bool is_member = true;  ///< others must see it
-  bool tells_members = true;
+  bool reports_members = true;
   bool holds_versions = true;
   bool takes_writes = true;
   /// The first node that gets the same request for `agree`; kInitiator: it gets none.

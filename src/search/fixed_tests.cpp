@@ -121,7 +121,7 @@ std::optional<std::vector<Test>> FixedTests::begin() {
     end(std::string(kSearch), {TestEnd::untested, "does not apply: the program has no virtual time"});
   std::erase_if(tests, [](const Test& test) { return !test.why_not.empty(); });
 
-  tell_time(fault_free_time, fault_free_size, tests);
+  report_time_estimate(fault_free_time, fault_free_size, tests);
   return tests;
 }
 
@@ -244,7 +244,7 @@ void FixedTests::give_up(const Test& fault_free, const metrics::Outcome& outcome
 
 /// In virtual time the first row of a Maelstrom program had two runs. A run takes less than its size says
 /// if the start is dear.
-void FixedTests::tell_time(Duration fault_free, std::uint64_t fault_free_size,
+void FixedTests::report_time_estimate(Duration fault_free, std::uint64_t fault_free_size,
                            const std::vector<Test>& tests) {
   constexpr double kLong = 40;
   constexpr double kOfSearch = 6;

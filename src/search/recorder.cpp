@@ -74,7 +74,7 @@ void Recorder::end_test(const std::string& name, record::TestRecord test) {
   test.at = part_.all_runs + counts_.runs;
   test.counts = counts_;
   record::join(record_.tests[name], test);
-  tell(true);
+  notify(true);
 }
 
 void Recorder::end_generated_run(std::uint64_t rounds, std::uint64_t work) {
@@ -84,13 +84,13 @@ void Recorder::end_generated_run(std::uint64_t rounds, std::uint64_t work) {
   record::add(part_.generated, counts_);
   part_.rounds = rounds;
   part_.work = work;
-  tell(false);
+  notify(false);
 }
 
 void Recorder::finish(bool has_stopped) {
   part_.is_finished = true;
   part_.has_stopped = has_stopped;
-  tell(true);
+  notify(true);
 }
 
 bool Recorder::drops_the_run() {
@@ -101,7 +101,7 @@ bool Recorder::drops_the_run() {
   return true;
 }
 
-void Recorder::tell(bool has_news) {
+void Recorder::notify(bool has_news) {
   for (const auto& [bug, occurrences] : std::exchange(counts_, {}).bugs) has_news |= bugs_.insert(bug).second;
   record_.count_own_runs();
   listener_.recorded(has_news);

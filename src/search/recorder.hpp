@@ -67,7 +67,7 @@ class Recorder {
 
  private:
   bool drops_the_run();
-  void tell(bool has_news);
+  void notify(bool has_news);
 
   record::SearchRecord& record_;
   std::uint32_t shard_;

@@ -141,7 +141,7 @@ template <>
 struct Declared<metrics::Outcome> {
   using T = metrics::Outcome;
   static constexpr std::tuple kFields = {
-      store::detail("foreign", &T::foreign), store::detail("meddled", &T::told_externally),
+      store::detail("foreign", &T::foreign), store::detail("meddled", &T::delivered_externally),
       store::detail("near_windows", &T::near_windows), store::detail("restarted", &T::restarted),
       store::detail("clock", &T::clock)};
 };

@@ -105,7 +105,7 @@ OtherSeeds look_in_programs(runner::Runner& runner, Scenario scenario) {
   return {mistakes.front().run, scenario.seed + mistakes.front().run};
 }
 
-std::vector<verdict::Failure> failures_to_tell(const Scenario& scenario, const metrics::Outcome& outcome) {
+std::vector<verdict::Failure> failures_to_report(const Scenario& scenario, const metrics::Outcome& outcome) {
   std::vector<verdict::Failure> all = verdict::failures_of(scenario, outcome);
   const bool loses = !lost_in(outcome).empty();
   std::erase_if(all, [&](const verdict::Failure& each) {
@@ -156,7 +156,7 @@ std::optional<Explanation> explain(runner::Runner& runner, const Scenario& scena
   if (scenario.programs.command.empty() && scenario.world != "sim" && !runner.interrupted())
     if (const auto live = runner::run_merged(runner, scenario, 1, listener)) found.lost_live = lost_in(*live);
   if (runner.interrupted()) return {};
-  found.failures = failures_to_tell(scenario, before);
+  found.failures = failures_to_report(scenario, before);
   for (const metrics::VersionRecord& each : before.versions)
     if (metrics::is_late(each)) found.late.push_back(each.version);
   if (found.lost.empty() && !found.has_real_time) {

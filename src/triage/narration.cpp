@@ -33,7 +33,7 @@ struct Likeness {
   EventWeight weight;
   std::string fate = {};     // of messages; empty: they arrive
   FaultId fault = kNoFault;  // whose window opens
-  bool tells = false;        // the version of the timeline
+  bool carries_version = false;        // the version of the timeline
   NodeId from = 0;
   NodeId to = 0;
   std::string type = {};
@@ -60,7 +60,7 @@ class Narration {
         key_ = event.key;
       }
       writes_ += is_write(event) ? 1 : 0;
-      is_told_ |= is_send(event) && event.to == node_ && tells(event);
+      was_sent_version_ |= is_send(event) && event.to == node_ && carries_version(event);
     }
     if (written_ == kNever) written_ = 0;
     if (node_ == kInitiator) node_ = writer_;
@@ -99,7 +99,7 @@ class Narration {
   }
 
   TimelineWording wording() const { return {scenario_, version_, key_}; }
-  bool tells(const Event& event) const { return wording().tells(event); }
+  bool carries_version(const Event& event) const { return wording().carries_version(event); }
 
   /// What became of a message that did not simply arrive. Empty if it did.
   std::string mishap_of(const Event& sent) const {
@@ -129,7 +129,7 @@ class Narration {
   /// Hearsay does not see versions in all messages. If it saw none on the way to the node, any message to it
   /// may have had the version.
   EventWeight weight_of(const Event& event, bool is_hit) const {
-    if (is_write(event)) return tells(event) ? EventWeight::essential : EventWeight::cause;
+    if (is_write(event)) return carries_version(event) ? EventWeight::essential : EventWeight::cause;
     if (is_window(event)) return EventWeight::essential;
     if (event.connection.is_event() || is_belief(event))
       return event.from == node_ || event.to == node_ ? EventWeight::cause : EventWeight::context;
@@ -137,13 +137,13 @@ class Narration {
       return EventWeight::essential;  // It is a step.
     if (!is_send(event))
       return event.to == node_ || event.to == writer_ ? EventWeight::essential : EventWeight::cause;
-    if (event.to == node_ && tells(event)) return EventWeight::essential;
+    if (event.to == node_ && carries_version(event)) return EventWeight::essential;
     const bool is_since = event.at >= written_;
-    if (is_hit && is_since && event.to == node_ && !is_told_) return EventWeight::essential;
+    if (is_hit && is_since && event.to == node_ && !was_sent_version_) return EventWeight::essential;
     const bool is_near = event.to == node_ || event.from == node_;
-    const bool is_of_others = version_ != 0 && event.version != 0 && !tells(event);
-    if (is_hit) return tells(event) || (is_near && !is_of_others) ? EventWeight::cause : EventWeight::context;
-    return tells(event) || is_near ? EventWeight::context : EventWeight::none;
+    const bool is_of_others = version_ != 0 && event.version != 0 && !carries_version(event);
+    if (is_hit) return carries_version(event) || (is_near && !is_of_others) ? EventWeight::cause : EventWeight::context;
+    return carries_version(event) || is_near ? EventWeight::context : EventWeight::none;
   }
 
   /// Events of different periods never share a passage. Many writes share one, and so does what a node comes
@@ -155,14 +155,14 @@ class Narration {
     Likeness like = {event.kind, weight_of(event, !fate.empty()), fate};
     if (is_window(event)) like.fault = event.fault;
     if (is_window(event)) like.type = event.type;
-    if (is_window(event) || (is_write(event) && !tells(event) && writes_ > kMaxWrites)) return like;
+    if (is_window(event) || (is_write(event) && !carries_version(event) && writes_ > kMaxWrites)) return like;
     if (is_belief(event)) {
       like.from = event.from;
       like.type = event.is_outdated ? "outdated" : "";
       like.period = static_cast<std::size_t>(std::max<Tick>(event.at, 0) / kMillisecond);
       return like;
     }
-    like.tells = tells(event);
+    like.carries_version = carries_version(event);
     like.to = event.to;
     if (!is_send(event)) like.type = event.type;
     if (is_coarse && like.weight == EventWeight::essential) return like;
@@ -269,7 +269,7 @@ class Narration {
   Tick written_ = kNever;
   std::size_t writes_ = 0;
   Tick end_ = kNever;                                    // of the timeline
-  bool is_told_ = false;                                 // some message to the node had the version
+  bool was_sent_version_ = false;                                 // some message to the node had the version
   std::map<NodeId, std::vector<const Event*>> changes_;  // when each node went down and came up
 };
 

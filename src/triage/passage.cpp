@@ -28,7 +28,7 @@ std::string named(const scenario::Scenario& scenario, const std::set<NodeId>& no
 
 }  // namespace
 
-bool TimelineWording::tells(const Event& event) const {
+bool TimelineWording::carries_version(const Event& event) const {
   if (scenario::is_map(scenario_) && version_ != 0 && is_write(event)) return event.key == key_;
   return version_ != 0 && (event.version == version_ || std::ranges::contains(event.more, version_));
 }
@@ -76,7 +76,7 @@ std::string TimelineWording::sentence(const TimelinePassage& passage) const {
                        passage.senders.size() == 1 ? "s" : "", what_is_sent(passage),
                        named(scenario_, {event.to}), passage.fate.empty() ? "it arrives" : passage.fate);
   const workload::Kind& kind = workload::kind_named(scenario_.programs.workload);
-  if (passage.times > 1 && !tells(event))
+  if (passage.times > 1 && !carries_version(event))
     return scenario::makes_messages(scenario_)            ? "the program makes a write"
            : kind.is_sum()                                ? "a client adds a number"
            : version_ == 0 || scenario::is_map(scenario_) ? "a client writes"
@@ -110,7 +110,7 @@ std::string TimelineWording::what_is_sent(const TimelinePassage& passage) const 
     versions = event.more.empty()
                    ? fmt::format("{} {}", noun, event.version)
                    : fmt::format("{}s {}, {}", noun, event.version, fmt::join(event.more, ", "));
-  else if (tells(event))
+  else if (carries_version(event))
     versions = fmt::format("{} {}", noun, version_);
   else if (event.version != 0)
     versions = fmt::format("{}{}s", version_ == 0 ? "" : "other ", noun);

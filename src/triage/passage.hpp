@@ -46,7 +46,7 @@ class TimelineWording {
       : scenario_(scenario), version_(version), key_(key) {}
 
   /// Whether the event has that version. The timeline of a map is that of one key.
-  bool tells(const metrics::Event& event) const;
+  bool carries_version(const metrics::Event& event) const;
 
   /// A fault that waits for a cue gets its nodes only in the run, so its event has the words.
   std::string words_of_window(const metrics::Event& event) const;

@@ -173,13 +173,13 @@ std::vector<Remedy> try_each(Runner& runner, const std::vector<Changed>& changed
   std::vector<Scenario> scenarios;
   scenarios.reserve(changed.size());
   for (const Changed& each : changed) scenarios.push_back(repeatable(each.scenario));
-  const auto tell_progress = [&](std::size_t i) {
+  const auto report_progress = [&](std::size_t i) {
     if (i >= changed.size()) return;
     line.say("trying " + changed[i].with, static_cast<double>(i) / static_cast<double>(changed.size()));
   };
   std::vector<std::pair<const Changed*, Remedy>> found;
   const auto take = [&](std::size_t i, const runner::Runs& run) {
-    tell_progress(i + 1);
+    report_progress(i + 1);
     const Outcome* const after = runner::outcome_unless_refused(run);
     // If more nodes crash, fewer must get each version. That is no remedy.
     if (after == nullptr || (after->programs && after->programs->count_of(checks::kCrashes) >
@@ -190,7 +190,7 @@ std::vector<Remedy> try_each(Runner& runner, const std::vector<Changed>& changed
       found.emplace_back(&changed[i], std::move(remedy));
     return true;
   };
-  tell_progress(0);
+  report_progress(0);
   runner::RunWatcher watch;
   runner.run_each(scenarios, take, watch);
   std::vector<Remedy> all;

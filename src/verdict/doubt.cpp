@@ -36,7 +36,7 @@ void lose(VersionRecord& version) {
 
 /// An upper bound on the messages that foreign clients caused by helping to spread versions.
 std::uint64_t helped(const Outcome& outcome) {
-  if (outcome.told_externally == 0) return 0;
+  if (outcome.delivered_externally == 0) return 0;
   std::uint64_t max = 0;
   for (const VersionRecord& version : outcome.versions) max = std::max(max, version.sent);
   return max * static_cast<std::uint64_t>(std::ranges::count_if(outcome.versions, &VersionRecord::in_doubt));
@@ -165,8 +165,8 @@ Outcome at_worst(const Outcome& outcome) {
 }
 
 std::optional<std::string> interference(const Outcome& outcome) {
-  const std::uint64_t told = outcome.told_externally + outcome.foreign.size();
-  if (told > 0 && outcome.told_externally == 0 && outcome.messages.foreign == 0)
+  const std::uint64_t told = outcome.delivered_externally + outcome.foreign.size();
+  if (told > 0 && outcome.delivered_externally == 0 && outcome.messages.foreign == 0)
     return fmt::format("nodes received {} that nobody had published", format_count(told, "foreign version"));
   if (told == 0) return std::nullopt;
   return "external clients sent nodes " + format_count(told, "version");

@@ -270,13 +270,13 @@ std::string with_story(const Condition& condition, double value, const std::stri
   if (metric->breach.empty() && !metric->counts_findings())
     return fmt::format("{} is {:.15g}: {}", metric->name, value, story.text);
   const auto count = static_cast<std::uint64_t>(value);
-  const bool tells_all = count <= story.findings;
+  const bool lists_all = count <= story.findings;
   // For a counter, the metrics of lost writes may count nodes, or adds that count twice.
   const bool has_words = !metric->breach.empty() && (story.names_write || !metric->is_loss);
-  if (!has_words && tells_all && condition.bound == 0) return story.text;
+  if (!has_words && lists_all && condition.bound == 0) return story.text;
   return (has_words ? fmt::format("{} {}", metric->breach, format_count(count, metric->item))
                     : "Hearsay found " + format_count(count, "violation")) +
-         (tells_all ? ". " + capitalized(story.text) : ". For example, " + story.text);
+         (lists_all ? ". " + capitalized(story.text) : ". For example, " + story.text);
 }
 
 /// Returns "" if a count of 0 shows that a check has held.

@@ -63,7 +63,7 @@ TEST(Outside, OneOfAPublishedVersionIsARequestLikeAnyOther) {
   EXPECT_TRUE(world.tell(0, 1)) << "the initiator's message is still on its way";
   const metrics::Outcome outcome = world.run();
   EXPECT_EQ(outcome.versions.size(), 3U);
-  EXPECT_EQ(outcome.told_externally, 1U);
+  EXPECT_EQ(outcome.delivered_externally, 1U);
   EXPECT_TRUE(outcome.versions[0].in_doubt()) << "it may owe its commit to the outsider";
   EXPECT_FALSE(outcome.versions[1].in_doubt());
 }
@@ -73,7 +73,7 @@ TEST(Outside, WhatANodeHoldsAlreadyChangesNothing) {
   world.pass(1500 * kMillisecond);
   EXPECT_FALSE(world.tell(0, 1));
   const metrics::Outcome outcome = world.run();
-  EXPECT_EQ(outcome.told_externally, 0U);
+  EXPECT_EQ(outcome.delivered_externally, 0U);
   EXPECT_FALSE(outcome.versions[0].in_doubt());
 }
 

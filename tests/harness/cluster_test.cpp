@@ -60,7 +60,7 @@ TEST(EventLog, TellsThePublishOfAVersionFirst) {
   EventLog events(&sink);
   events.add({.at = 5, .kind = Event::Kind::learn, .version = 1});
   events.add({.at = 5, .kind = Event::Kind::publish, .version = 1});
-  events.tell();
+  events.flush();
   EXPECT_EQ(sink.all, (std::vector{Event::Kind::publish, Event::Kind::learn}));
 }
 

@@ -49,9 +49,9 @@ class Played {
   };
 
   explicit Played(scenario::Scenario scenario) : scenario_(std::move(scenario)) {
-    history.tell(generator_);
-    history.tell(timeline_);
-    history.tell(client);
+    history.add_observer(generator_);
+    history.add_observer(timeline_);
+    history.add_observer(client);
     for (NodeId node = 0; node < history.nodes(); ++node) start(node);
     history.add(history::PhaseChange{0, history::Phase::load});
   }
@@ -115,7 +115,7 @@ class Played {
   /// A node sends another one this body. `fate` is the fault that drops it.
   void send(NodeId from, NodeId to, const Json& body, FaultId fate = kNoFault) {
     using What = history::Message::Type;
-    const MentionedVersions told = told_by(body, from, kind_, history.observed_versions());
+    const MentionedVersions told = versions_mentioned_by(body, from, kind_, history.observed_versions());
     const std::string line = line_of(name_of(from), name_of(to), body);
     history.add(
         history::Message{now_, from, to, What::sent, kNoFault, told.versions, told.is_doubtful, "", &body});

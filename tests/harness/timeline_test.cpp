@@ -31,7 +31,7 @@ class AsProgram final : public engine::Observer, metrics::EventSink {
         ledger_(engine::make_commit_counter(scenario)),
         held_(scenario.cluster.nodes),
         lives_(scenario.cluster.nodes) {
-    history_.tell(timeline_);
+    history_.add_observer(timeline_);
     for (NodeId node = 0; node < history_.nodes(); ++node) start(node, 0);
     history_.add(history::PhaseChange{0, history::Phase::load});
   }

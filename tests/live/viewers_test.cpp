@@ -62,7 +62,7 @@ TEST(Viewers, ABrowserThatDoesNotReadIsCutOff) {
   while (viewers.empty()) loop.turn(kSecond);
   int told = 0;
   for (; told < kEvents && !viewers.empty(); ++told) {
-    viewers.tell("version", std::string(100'000, 'x'));
+    viewers.broadcast("version", std::string(100'000, 'x'));
     loop.turn(0);
   }
   EXPECT_GT(told, 10) << "1 MB may wait for it";
@@ -70,7 +70,7 @@ TEST(Viewers, ABrowserThatDoesNotReadIsCutOff) {
   Browser reads(listener.port());
   while (viewers.empty()) loop.turn(kSecond);
   while (reads.read().find("event: last") == std::string::npos) {
-    viewers.tell("last", "");
+    viewers.broadcast("last", "");
     loop.turn(kMillisecond);
   }
 }

@@ -151,7 +151,7 @@ TEST(Doubt, MessagesOfForeignVersionsDecideNothing) {
 TEST(Doubt, WhatForeignClientsSpreadIsNeitherGoodNorBad) {
   Outcome outcome = outcome_of(2, 18);
   outcome.lag = metrics::DurationQuantiles{.max = kMillisecond};
-  outcome.told_externally = 2;
+  outcome.delivered_externally = 2;
   for (metrics::VersionRecord& version : outcome.versions)
     if (version.end == metrics::VersionEnd::committed) {
       version.latest = kNever;

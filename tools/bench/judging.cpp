@@ -32,7 +32,7 @@ double seconds_to_judge(bool is_map, std::uint32_t operations) {
   metrics::ProgramResult found;
   checks::Checks checks(scenario, history, found);
   harness::Timeline timeline(scenario, history);
-  history.tell(timeline);
+  history.add_observer(timeline);
   for (NodeId node = 0; node < kJudgedNodes; ++node)
     for (const auto what : {history::NodeChange::Type::starts, history::NodeChange::Type::ready})
       history.add(history::NodeChange{0, node, what});

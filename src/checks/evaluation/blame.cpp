@@ -104,7 +104,7 @@ metrics::Finding Blame::finding(const std::string& text, const Seen& seen, Versi
 NodeId Blame::first_missing_node(VersionIndex index, const std::vector<NodeId>& missing) const {
   return *std::ranges::min_element(missing, {}, [&](NodeId node) {
     const ObservedVersions::Trail& own = observed_.trail(index, node);
-    return std::tuple(own.had == kNever, !hints_fit_ || own.told == kNever,
+    return std::tuple(own.had == kNever, !hints_fit_ || own.first_sent_at == kNever,
                       !hints_fit_ || own.missed == kNever);
   });
 }
@@ -116,8 +116,8 @@ bool Blame::forgets_all() const {
   for (VersionIndex index = 0; index < observed_.versions(); ++index)
     for (NodeId node = 0; node < observed_.nodes(); ++node) {
       const ObservedVersions::Trail& own = observed_.trail(index, node);
-      const bool was_told_again = own.told != kNever && own.told_last > own.killed;
-      if (observed_.holder(node).wiped || own.killed == kNever || was_told_again) continue;
+      const bool was_sent_again = own.first_sent_at != kNever && own.last_sent_at > own.killed;
+      if (observed_.holder(node).wiped || own.killed == kNever || was_sent_again) continue;
       if (own.held) return false;
       had_for_long |= own.killed - own.had >= kLong;
     }
@@ -139,8 +139,8 @@ Blame::Seen Blame::what_was_seen(VersionIndex index, NodeId node) const {
   if (node == write.node)
     return {"it took the write and was not killed, but no read showed it there", kNotKept,
             write.acknowledged};
-  if (hints_fit_ && own.told != kNever) return told_in_vain(index, node);
-  if (hints_fit_ && own.missed != kNever) return never_told(index, node);
+  if (hints_fit_ && own.first_sent_at != kNever) return sent_without_effect(index, node);
+  if (hints_fit_ && own.missed != kNever) return never_sent(index, node);
   return unexplained(index, node);
 }
 
@@ -176,12 +176,12 @@ Blame::Seen Blame::forgotten(VersionIndex index, NodeId node) const {
 
 /// A message with the value may only have announced it. So the node is to blame only if nothing else was
 /// lost.
-Blame::Seen Blame::told_in_vain(VersionIndex index, NodeId node) const {
+Blame::Seen Blame::sent_without_effect(VersionIndex index, NodeId node) const {
   const ObservedVersions::Trail& own = observed_.trail(index, node);
   const ObservedVersions::Holder& holder = observed_.holder(node);
-  Seen seen = {fmt::format("a message with that value reached it at {}", format_time(own.told)), kNotReached,
-               own.told};
-  if (holder.killed != kNever && holder.killed >= own.told) {
+  Seen seen = {fmt::format("a message with that value reached it at {}", format_time(own.first_sent_at)), kNotReached,
+               own.first_sent_at};
+  if (holder.killed != kNever && holder.killed >= own.first_sent_at) {
     seen.text += ", and " + outages_.text_of(*outages_.absence(node, holder.killed - 1), "it", seen.blamed);
     seen.kind = kNotRecovered;
     return seen;
@@ -190,12 +190,12 @@ Blame::Seen Blame::told_in_vain(VersionIndex index, NodeId node) const {
   if (own.dropped > 0)
     seen.text += fmt::format(". {} dropped {} with that value", outages_.name_of(own.by, seen.blamed),
                              format_count(own.dropped, "other message"));
-  else if (std::max(holder.missed, observed_.holder(own.from).missed) < own.told)
+  else if (std::max(holder.missed, observed_.holder(own.from).missed) < own.first_sent_at)
     seen.kind = kNotKept;
   return seen;
 }
 
-Blame::Seen Blame::never_told(VersionIndex index, NodeId node) const {
+Blame::Seen Blame::never_sent(VersionIndex index, NodeId node) const {
   const ObservedVersions::Trail& own = observed_.trail(index, node);
   const std::string messages =
       own.dropped == 1 ? "the only message" : fmt::format("all {} messages", own.dropped);

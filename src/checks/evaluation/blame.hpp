@@ -36,8 +36,8 @@ class Blame {
   bool forgets_all() const;
   Seen what_was_seen(VersionIndex index, NodeId node) const;
   Seen forgotten(VersionIndex index, NodeId node) const;
-  Seen told_in_vain(VersionIndex index, NodeId node) const;
-  Seen never_told(VersionIndex index, NodeId node) const;
+  Seen sent_without_effect(VersionIndex index, NodeId node) const;
+  Seen never_sent(VersionIndex index, NodeId node) const;
   Seen unexplained(VersionIndex index, NodeId node) const;
   bool has_spread(VersionIndex index) const;
   bool may_be_owned(VersionIndex index) const;

@@ -9,8 +9,8 @@
 namespace hearsay::cli {
 
 bool in_github_actions() {
-  const char* told = std::getenv("GITHUB_ACTIONS");
-  return told != nullptr && *told != '\0' && std::string_view(told) != "false";
+  const char* github_actions = std::getenv("GITHUB_ACTIONS");
+  return github_actions != nullptr && *github_actions != '\0' && std::string_view(github_actions) != "false";
 }
 
 VerbatimText annotations_of_failure() {

@@ -43,10 +43,10 @@ TryPrinter::TryPrinter(const TryOptions& options, const search::ProgramUnderTest
 }
 
 void TryPrinter::advanced(double share) {
-  constexpr double kMinToTell = 0.03;
+  constexpr double kMinToReport = 0.03;
   share_done_ = std::clamp(share, share_done_, 1.0);
   runner::Completion completion = {.share = share_done_};
-  if (share_done_ >= kMinToTell)
+  if (share_done_ >= kMinToReport)
     completion.left =
         static_cast<Duration>(static_cast<double>(stopwatch_.passed()) * (1 - share_done_) / share_done_);
   heartbeat_.completed(completion);

@@ -26,7 +26,7 @@ std::string filter_that_shows(const Paths& paths) {
 
 /// Each list ends with the field that tells.
 std::set<Paths> fields_to_show(const history::LogFields& fields,
-                               const std::function<bool(std::string_view)>& tells) {
+                               const std::function<bool(std::string_view)>& is_informative) {
   const std::string message = history::path_of_message(fields);
   const auto after_message = [&](Paths paths) {
     if (!message.empty() && paths.back() != message) paths.insert(paths.begin(), message);
@@ -34,7 +34,7 @@ std::set<Paths> fields_to_show(const history::LogFields& fields,
   };
   std::set<Paths> all;
   for (const auto& [path, field] : fields) {
-    if (!tells(field.text)) continue;
+    if (!is_informative(field.text)) continue;
     all.insert(after_message({path}));
     for (const auto& [other, value] : fields)
       if (path != message && other != path && other != message) all.insert(after_message({other, path}));
@@ -86,7 +86,7 @@ bool has_plain_word(std::string_view pattern) {
 }
 
 std::vector<LogProjection> projections_of(const std::vector<NodeOutput>& lines,
-                                          const std::function<bool(std::string_view)>& tells) {
+                                          const std::function<bool(std::string_view)>& is_informative) {
   constexpr std::size_t kMaxProjections = 60;
   std::vector<LogProjection> all(1);
   std::vector<std::pair<const NodeOutput*, history::LogFields>> parsed;
@@ -95,7 +95,7 @@ std::vector<LogProjection> projections_of(const std::vector<NodeOutput>& lines,
     if (history::LogFields fields = history::fields_of_line(line.text); fields.empty()) {
       all.front().lines.push_back(line);
     } else {
-      found.merge(fields_to_show(fields, tells));
+      found.merge(fields_to_show(fields, is_informative));
       parsed.emplace_back(&line, std::move(fields));
     }
   std::vector<Paths> shown(found.begin(), found.end());

@@ -31,8 +31,8 @@ struct LogProjection {
 };
 
 /// Returns the plain lines, and then projections of the lines of JSON. Each shows the message of a line, and
-/// a field for which `tells` is true. Later ones also show one other field, such as a state.
+/// a field for which `is_informative` is true. Later ones also show one other field, such as a state.
 std::vector<LogProjection> projections_of(const std::vector<NodeOutput>& lines,
-                                          const std::function<bool(std::string_view)>& tells);
+                                          const std::function<bool(std::string_view)>& is_informative);
 
 }  // namespace hearsay::drafting

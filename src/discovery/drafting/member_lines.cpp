@@ -18,31 +18,31 @@ using scenario::Pattern;
 /// What a pattern finds in all logs: when which node named which other one.
 using Sightings = std::map<std::tuple<ObservationPhase, NodeId, NodeId>, int>;
 
-bool tells(const Sightings& seen, ObservationPhase when, NodeId node, NodeId about) {
+bool is_informative(const Sightings& seen, ObservationPhase when, NodeId node, NodeId about) {
   return seen.contains({when, node, about});
 }
 
-bool do_survivors_tell(const Sightings& seen, ObservationPhase when) {
-  return tells(seen, when, 0, kVictim) && tells(seen, when, 1, kVictim);
+bool do_survivors_report(const Sightings& seen, ObservationPhase when) {
+  return is_informative(seen, when, 0, kVictim) && is_informative(seen, when, 1, kVictim);
 }
 
 bool is_quiet_while_down(const Sightings& seen) {
-  return !tells(seen, ObservationPhase::down, 0, kVictim) && !tells(seen, ObservationPhase::down, 1, kVictim);
+  return !is_informative(seen, ObservationPhase::down, 0, kVictim) && !is_informative(seen, ObservationPhase::down, 1, kVictim);
 }
 
 bool fits_alive(const Sightings& seen) {
   for (NodeId node = 0; node <= kVictim; ++node)
     for (NodeId about = 0; about <= kVictim; ++about)
-      if (node != about && !tells(seen, ObservationPhase::before, node, about)) return false;
+      if (node != about && !is_informative(seen, ObservationPhase::before, node, about)) return false;
   return is_quiet_while_down(seen);
 }
 
 bool fits_back(const Sightings& seen) {
-  return do_survivors_tell(seen, ObservationPhase::after) && is_quiet_while_down(seen);
+  return do_survivors_report(seen, ObservationPhase::after) && is_quiet_while_down(seen);
 }
 
 bool fits_gone(const Sightings& seen) {
-  return do_survivors_tell(seen, ObservationPhase::down) && std::ranges::all_of(seen, [](const auto& each) {
+  return do_survivors_report(seen, ObservationPhase::down) && std::ranges::all_of(seen, [](const auto& each) {
            return std::get<ObservationPhase>(each.first) == ObservationPhase::down &&
                   std::get<2>(each.first) == kVictim;
          });
@@ -63,7 +63,7 @@ class Candidates {
     constexpr std::size_t kMaxPatterns = 5'000;
     constexpr std::size_t kMaxBytes = 400;  // of a line
     constexpr int kMaxAlike = 3;            // lines of one node that tell the same
-    std::vector<const NodeOutput*> telling;
+    std::vector<const NodeOutput*> informative;
     // Each place in a line has its own count, since the "01" of a date seems to name a node, too.
     std::map<std::tuple<ObservationPhase, NodeId, NodeId, std::string, int>, int> alike;
     for (const NodeOutput& line : lines) {
@@ -77,7 +77,7 @@ class Candidates {
         if (!about || about == line.node ||
             ++alike[{line.when, line.node, *about, pattern_for(text), place}] > kMaxAlike)
           continue;
-        if (telling.empty() || telling.back() != &line) telling.push_back(&line);
+        if (informative.empty() || informative.back() != &line) informative.push_back(&line);
         if (about != kVictim || seen_.size() >= kMaxPatterns) continue;
         for (std::string& pattern : patterns_around(text, word, group_for(text, word)))
           seen_.try_emplace(std::move(pattern));
@@ -86,7 +86,7 @@ class Candidates {
     for (auto& [text, seen] : seen_) {
       const Pattern pattern(text);
       if (pattern.mistake()) continue;
-      for (const NodeOutput* line : telling)
+      for (const NodeOutput* line : informative)
         for (const std::string_view word : pattern.all_in(line->text))
           if (const std::optional<NodeId> about = named(word); about && about != line->node)
             ++seen[{line->when, line->node, *about}];

@@ -11,10 +11,10 @@ namespace {
 /// Returns the version of a payload that carries one version and says nothing else.
 std::optional<VersionIndex> only_version(const protocol::Payload& payload) {
   const std::span<const Versions::Range> carried = payload.carries.ranges();
-  const bool tells_one = carried.size() == 1 && carried[0].end == carried[0].begin + 1;
+  const bool carries_one = carried.size() == 1 && carried[0].end == carried[0].begin + 1;
   const bool says_more =
       !payload.holds.empty() || !payload.wants.empty() || payload.transport != protocol::Transport::any;
-  return tells_one && !says_more ? std::optional(carried[0].begin) : std::nullopt;
+  return carries_one && !says_more ? std::optional(carried[0].begin) : std::nullopt;
 }
 
 }  // namespace
@@ -74,7 +74,7 @@ void Engine::replace_content(Event& message, ContentId received) {
 /// The node handles and answers the message of an external client at once.
 void Engine::receive_external(Tick now, NodeId node, const protocol::Payload& payload) {
   payload.carries.for_each([&](VersionIndex version) {
-    if (!commit_counter_.holds(version, node)) commit_counter_.mark_told_externally(version);
+    if (!commit_counter_.holds(version, node)) commit_counter_.mark_delivered_externally(version);
   });
   reply_ = {};
   Event message = {.at = now,

@@ -57,10 +57,10 @@ class Rumor final : public Protocol {
   /// Call this after a round. A round in which nobody needed the version counts against the version.
   bool stays_interested(Node& me, VersionIndex version) const {
     std::uint32_t& note = me.note(version);
-    const std::uint32_t told = blind_ ? kUseless : note % kRound;
+    const std::uint32_t feedback = blind_ ? kUseless : note % kRound;
     note -= note % kRound;
-    if (told != kUseless) {
-      if (told != 0) note = kRound;
+    if (feedback != kUseless) {
+      if (feedback != 0) note = kRound;
       return true;
     }
     note += kRound;

@@ -73,8 +73,8 @@ void write(std::string& body, std::string_view key, const std::vector<VersionCon
 
 std::string body_of(const protocol::Payload& payload, const ContentsOf& contents_of) {
   const std::vector<VersionContents> told = rows_of(payload.carries, true, contents_of);
-  const bool tells_one = told.size() == 1 && told.front().in_a_row == 1 && told.front().write == nullptr;
-  if (tells_one && payload.holds.empty() && payload.wants.empty())
+  const bool carries_one = told.size() == 1 && told.front().in_a_row == 1 && told.front().write == nullptr;
+  if (carries_one && payload.holds.empty() && payload.wants.empty())
     return std::to_string(told.front().version);
   std::string body = "{";
   write(body, "tells", told);

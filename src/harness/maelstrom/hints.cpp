@@ -30,7 +30,7 @@ bool add_values(const Json& json, NodeId node, const history::ObservedVersions& 
 
 }  // namespace
 
-MentionedVersions told_by(const Json& body, NodeId sender, const workload::Kind& kind,
+MentionedVersions versions_mentioned_by(const Json& body, NodeId sender, const workload::Kind& kind,
                           const history::ObservedVersions& observed) {
   if (kind.is_sum()) return {};
   std::vector<VersionIndex> carried;

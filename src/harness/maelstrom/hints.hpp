@@ -17,7 +17,7 @@ struct MentionedVersions {
 
 /// Most programs send values under the keys that clients use. If not, any number may be a value that the
 /// sender knows. The messages of a counter tell nothing.
-MentionedVersions told_by(const Json& body, NodeId sender, const workload::Kind& kind,
+MentionedVersions versions_mentioned_by(const Json& body, NodeId sender, const workload::Kind& kind,
                           const history::ObservedVersions& observed);
 
 }  // namespace hearsay::harness

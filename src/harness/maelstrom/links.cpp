@@ -19,7 +19,7 @@ Links::Links(const TransportContext& parts, Give give)
       sent_(std::size_t{cluster_.nodes()} * cluster_.nodes()),
       inbox_(cluster_.faults()) {}
 
-void Links::tell(const Message& message, history::Message::Type what, FaultId by, Tick now) {
+void Links::record_message(const Message& message, history::Message::Type what, FaultId by, Tick now) {
   const bool arrives = what == history::Message::Type::delivered;
   history_.add(history::Message{.at = now,
                                 .from = message.from,
@@ -56,7 +56,7 @@ void Links::note_sent(const MessageBatch& batch, Tick now) {
   const Message& message = messages_[batch.content()];
   commit_counter_.record_sent(batch, message.carried);
   const FaultId dropped_by = batch.dropped_by()[0];
-  if (dropped_by != kNoFault) tell(message, history::Message::Type::dropped, dropped_by, now);
+  if (dropped_by != kNoFault) record_message(message, history::Message::Type::dropped, dropped_by, now);
   if (inspector_.is_on()) add_to_run_log(batch, dropped_by, now);
   events_.add_message({.at = now,
                        .kind = metrics::Event::Kind::send,
@@ -139,11 +139,11 @@ void Links::take_in(const engine::Event& event, Tick now, bool is_up) {
         number.mapped(), now,
         fails || by != kNoFault ? Inspector::Message::End::failed : Inspector::Message::End::delivered, by);
   if (by != kNoFault) {
-    tell(message, history::Message::Type::dropped, by, now);
+    record_message(message, history::Message::Type::dropped, by, now);
   } else if (fails) {
-    tell(message, history::Message::Type::refused, kNoFault, now);
+    record_message(message, history::Message::Type::refused, kNoFault, now);
   } else {
-    tell(message, history::Message::Type::delivered, kNoFault, now);
+    record_message(message, history::Message::Type::delivered, kNoFault, now);
     give_(message.to, message.line);
   }
   messages_.drop(event.content);

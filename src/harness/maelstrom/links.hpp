@@ -72,7 +72,7 @@ class Links {
   void leave_late(const MessageBatch& held, Tick now);
   void take_in(const engine::Event& event, Tick now, bool is_up);
 
-  void tell(const Message& message, history::Message::Type what, FaultId by, Tick now);
+  void record_message(const Message& message, history::Message::Type what, FaultId by, Tick now);
 
   const Cluster& cluster_;
   history::History& history_;

@@ -156,15 +156,15 @@ class Lines final : public Transport {
   /// fault or count sees it.
   void send(NodeId from, Envelope envelope, std::string line) {
     ++sent_[from];
-    MentionedVersions told = told_by(envelope.body, from, kind_, history_.observed_versions());
+    MentionedVersions mentioned = versions_mentioned_by(envelope.body, from, kind_, history_.observed_versions());
     history_.add(history::Message{.at = now(),
                                   .from = from,
                                   .to = envelope.node,
                                   .what = history::Message::Type::sent,
-                                  .carried = told.versions,
-                                  .is_doubtful = told.is_doubtful,
+                                  .carried = mentioned.versions,
+                                  .is_doubtful = mentioned.is_doubtful,
                                   .body = &envelope.body});
-    Links::Message message = {from, envelope.node, std::move(line), std::move(told.versions),
+    Links::Message message = {from, envelope.node, std::move(line), std::move(mentioned.versions),
                               std::move(envelope.type)};
     if (history_.has_begun())
       links_.send(std::move(message), now());

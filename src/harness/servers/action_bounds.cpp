@@ -27,7 +27,7 @@ void ActionBounds::observe(const history::HistoryEvent& record) {
   if (change != nullptr && change->what == history::NodeChange::Type::asked) {
     for (auto& [number, timed] : timed_)
       timed.overlaps |= timed.by != change->by || (timed.request->calm && timed.asked < change->at);
-    if (change->at > told_) told_before_ = std::exchange(told_, change->at);
+    if (change->at > last_action_at_) previous_action_at_ = std::exchange(last_action_at_, change->at);
   } else if (change != nullptr || std::holds_alternative<history::OpenFaults>(record)) {
     give_up("a fault acted meanwhile");
   }
@@ -55,7 +55,7 @@ std::optional<std::string> ActionBounds::why_not_evaluated(const scenario::Reque
   const history::Disturbances& steps = history_.disturbances();
   const Duration calm = request.calm.value_or(scenario::kCalmBeforeAction);
   const Tick last =
-      std::max({round_began_, request.calm ? told_before_ : kEver,
+      std::max({round_began_, request.calm ? previous_action_at_ : kEver,
                 steps.last_change([this](FaultId step) { return step != faults_.acting_fault(); })});
   if (request.calm > now()) return fmt::format("the run had lasted less than {}", format_duration(calm));
   if (last == kEver) return std::nullopt;
@@ -113,7 +113,7 @@ void ActionBounds::work() {
       // A request may wait for the effect, or be stuck. So it stays open, and another one follows it.
       const Duration left = timed.deadline() - now();
       timed.next_look = left >= Requests::kTimeout ? now() + Requests::kTimeout : kNever;
-      requests_.tell("effect", *timed.request->effect, timed.node, timed.details,
+      requests_.send_command("effect", *timed.request->effect, timed.node, timed.details,
                      std::max(left, std::min(Requests::kTimeout, timed.request->within)),
                      [this, own = number](const std::string& failure) { take_answer(own, failure); });
     }

@@ -236,7 +236,7 @@ void ServerClient::note_filtered(std::string_view key, NodeId node, const std::s
   const history::FilterError record = {history_.has_begun() ? cluster_.run_time() : 0, node, std::string(key),
                                        error};
   history_.add(record);
-  if (!error.empty() && history_.has_begun() && history_.is_up(node) && told_filters_.emplace(key).second)
+  if (!error.empty() && history_.has_begun() && history_.is_up(node) && reported_filters_.emplace(key).second)
     history_.add(metrics::Finding{.text = history::FilterErrors::text_of(record),
                                   .kind = checks::kFilterFails,
                                   .node = node,

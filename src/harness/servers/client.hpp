@@ -86,7 +86,7 @@ class ServerClient final : public workload::Client {
   const scenario::Server& server_;
   Cluster& cluster_;
   history::History& history_;
-  std::set<std::string> told_filters_;  // Their errors have a warning.
+  std::set<std::string> reported_filters_;  // Their errors have a warning.
   Requests requests_;
   ActionBounds bounds_;
   Operator operator_;

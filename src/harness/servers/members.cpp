@@ -76,7 +76,7 @@ void Members::note_outdated(NodeId node, NodeId about) {
 
 void Members::believe(NodeId node, NodeId about, bool is_alive) {
   if (about == node || !history_.duties(about).is_member) return;
-  const bool is_first = told_.emplace(node, about).second;
+  const bool is_first = last_action_at_.emplace(node, about).second;
   if (history_.believes_alive(node, about) != is_alive || is_first)
     history_.add(history::Belief{cluster_.run_time(), node, about, is_alive});
 }
@@ -146,7 +146,7 @@ void Members::went_down(NodeId node) {
   selves_[node].is_listed.reset();
   if (has_identities_) note_listed({.node = node, .is_whole = true});
   std::erase_if(lives_, [node](const auto& each) { return each.first.first == node; });
-  std::erase_if(told_, [node](const auto& each) { return each.first == node; });
+  std::erase_if(last_action_at_, [node](const auto& each) { return each.first == node; });
 }
 
 std::vector<NodeId> Members::mute() const {

@@ -67,7 +67,7 @@ class Members {
   std::set<std::string> unknown_names_;
   std::vector<std::string> new_unknown_names_;
   Watcher watcher_;
-  std::set<std::pair<NodeId, NodeId>> told_;                // who has told of whom, since it started
+  std::set<std::pair<NodeId, NodeId>> last_action_at_;                // who has told of whom, since it started
   std::map<std::pair<NodeId, NodeId>, std::string> names_;  // by which one node last named another
   std::map<NodeId, Self> selves_;
   std::map<std::pair<NodeId, NodeId>, std::vector<std::string>>

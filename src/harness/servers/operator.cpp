@@ -21,7 +21,7 @@ Operator::Operator(const scenario::Scenario& scenario, Cluster& cluster, Request
 
 /// A failure during a fault says nothing against the command, so it gives no warning. The scenario may test
 /// just that, unless the fault is a steady one.
-void Operator::tell(std::string_view key, const scenario::RequestSpec& request, NodeId node,
+void Operator::send_command(std::string_view key, const scenario::RequestSpec& request, NodeId node,
                     const Cluster::Details& details, Duration timeout, Requests::Done done) {
   const auto is_hindered = [this, node] {
     return history_.disturbances().is_acting([&](FaultId step) {
@@ -71,11 +71,11 @@ const scenario::RequestSpec* Operator::join_of(NodeId node) const {
 /// Without `join`, a node that a plain kill has wiped gets its `setup` as after any restart.
 bool Operator::welcome(NodeId node) {
   const history::NodeLifecycles::Lifecycle& incarnation = history_.lifecycles().of(node);
-  told_.erase(node);
+  last_action_at_.erase(node);
   if (join_of(node) == nullptr || !incarnation.needs_join ||
       (!cluster_.server(node).join && incarnation.entered == kNever))
     return false;
-  told_.insert(node);
+  last_action_at_.insert(node);
   touched_.insert(node);
   join(node, "is told to join");
   return true;
@@ -91,7 +91,7 @@ void Operator::join(NodeId node, std::string words) {
       details.first = other;
   history_.add(NodeChange{
       .at = cluster_.run_time(), .node = node, .what = NodeChange::Type::joins, .words = std::move(words)});
-  tell(cluster_.server(node).join ? "join" : "setup", *join_of(node), node, details,
+  send_command(cluster_.server(node).join ? "join" : "setup", *join_of(node), node, details,
        scenario_.programs.start_within, [this, node](const std::string& failure) {
          if (failure.empty()) history_.add(NodeChange{cluster_.run_time(), node, NodeChange::Type::joined});
        });
@@ -103,7 +103,7 @@ bool Operator::is_outside(NodeId node) const {
   NodeId known = 0;
   NodeId knowing = 0;
   for (NodeId other = 0; other < cluster_.nodes(); ++other) {
-    if (other == node || !history_.is_up(other) || !history_.duties(other).tells_members) continue;
+    if (other == node || !history_.is_up(other) || !history_.duties(other).reports_members) continue;
     ++others;
     known += history_.believes_alive(node, other) ? 1U : 0U;
     knowing += history_.believes_alive(other, node) ? 1U : 0U;
@@ -118,7 +118,7 @@ void Operator::repeat_joins() {
   next_look_ = cluster_.now() + kBetweenLooks;
   for (NodeId node = 0; node < cluster_.nodes(); ++node)
     if (const std::optional<scenario::RequestSpec>& request = cluster_.server(node).join;
-        request && request->repeats && history_.takes_writes(node) && history_.duties(node).tells_members &&
+        request && request->repeats && history_.takes_writes(node) && history_.duties(node).reports_members &&
         is_outside(node))
       join(node, "is still outside, and is told to join");
 }
@@ -128,7 +128,7 @@ void Operator::join_again() {
   const auto repeats = [](const scenario::Server* each) { return each->join && each->join->repeats; };
   if (std::ranges::any_of(scenario::servers_in(scenario_.programs), repeats))
     next_look_ = cluster_.now() + kToComeBack;
-  for (const NodeId node : told_)
+  for (const NodeId node : last_action_at_)
     if (scenario_.faults.size() > 1 && history_.is_up(node) && !history_.lifecycles().of(node).has_trace)
       join(node, "is told again to join");
 }
@@ -137,7 +137,7 @@ bool Operator::ask_to_leave(NodeId node) {
   const std::optional<scenario::RequestSpec>& leave = cluster_.server(node).leave;
   if (!leave) return false;
   leaving_.insert(node);
-  tell("leave", *leave, node, {}, kNever, [this, node](const std::string& failure) {
+  send_command("leave", *leave, node, {}, kNever, [this, node](const std::string& failure) {
     leaving_.erase(node);
     if (!failure.empty()) cluster_.program(node).terminate();
   });
@@ -155,7 +155,7 @@ void Operator::act(NodeId node, const std::string& action, std::optional<NodeId>
   else
     touched_.insert(node);
   const Cluster::Details details = {.target = target};
-  tell(name, ask, node, details, std::max(scenario_.programs.start_within, 2 * ask.within),
+  send_command(name, ask, node, details, std::max(scenario_.programs.start_within, 2 * ask.within),
        bounds_.begin(node, name, ask, details));
 }
 

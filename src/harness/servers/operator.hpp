@@ -55,7 +55,7 @@ class Operator {
   void join(NodeId node, std::string words);
   bool is_outside(NodeId node) const;
   void need(std::string_view key, NodeId node, std::string_view failure);
-  void tell(std::string_view key, const scenario::RequestSpec& request, NodeId node,
+  void send_command(std::string_view key, const scenario::RequestSpec& request, NodeId node,
             const Cluster::Details& details, Duration timeout, Requests::Done done);
 
   const scenario::Scenario& scenario_;
@@ -63,7 +63,7 @@ class Operator {
   Requests& requests_;
   history::History& history_;
   ActionBounds& bounds_;
-  std::set<NodeId> told_;     // to join, since they last started
+  std::set<NodeId> last_action_at_;     // to join, since they last started
   std::set<NodeId> touched_;  // by a join or an action, which may have left them alone
   std::set<NodeId> removed_;
   std::set<NodeId> leaving_;  // Their request `leave` has not ended.

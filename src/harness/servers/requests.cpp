@@ -17,7 +17,7 @@
 
 namespace hearsay::harness {
 
-void Requests::tell(std::string_view key, const scenario::RequestSpec& request, NodeId node,
+void Requests::send_command(std::string_view key, const scenario::RequestSpec& request, NodeId node,
                     const Cluster::Details& details, Duration timeout, Done done) {
   requests_.push_back({key, &request, node, details, timeout, std::move(done)});
   if (!request.match.empty())
@@ -26,7 +26,7 @@ void Requests::tell(std::string_view key, const scenario::RequestSpec& request, 
 
 void Requests::operate(std::string_view key, const scenario::RequestSpec& request, NodeId node,
                        const Cluster::Details& details, Duration timeout, Done done) {
-  tell(key, request, node, details, timeout, std::move(done));
+  send_command(key, request, node, details, timeout, std::move(done));
   requests_.back().is_operation = true;
 }
 
@@ -38,7 +38,7 @@ void Requests::listen(std::string_view key, const scenario::RequestSpec& request
 void Requests::inquire(std::string_view key, const scenario::RequestSpec& request, NodeId node,
                        Duration timeout, std::function<void(const Answer&)> answered,
                        const Cluster::Details& details) {
-  tell(key, request, node, details, timeout, {});
+  send_command(key, request, node, details, timeout, {});
   requests_.back().inquirer = std::move(answered);
 }
 

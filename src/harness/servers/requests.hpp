@@ -50,7 +50,7 @@ class Requests {
   /// `match`, a line of the answer must fit it. For `send`, that line is enough; without `match`, the server
   /// must close the connection. For `stdin` without `match`, the server must read the bytes. `request` must
   /// last until it ends. `key` names it in errors.
-  void tell(std::string_view key, const scenario::RequestSpec& request, NodeId node,
+  void send_command(std::string_view key, const scenario::RequestSpec& request, NodeId node,
             const Cluster::Details& details, Duration timeout, Done done);
 
   /// The same for what Hearsay does as an operator. The run log gets the request itself.
@@ -64,7 +64,7 @@ class Requests {
   /// What a node answered to a question.
   struct Answer {
     enum class Status : std::uint8_t {
-      yes,      ///< the request succeeded, as for `tell`
+      yes,      ///< the request succeeded, as for `send_command`
       no,       ///< a command exited with 1, a healthcheck failed, HTTP refused, or the answer does not fit
       missing,  ///< anything else
     };

@@ -39,7 +39,7 @@ void Startup::hear(NodeId node, std::string_view line) {
   const auto take = [&](std::string_view text) {
     lines_.add(text);
     if (pattern->is_in(nodes_[node].window.add(*pattern, text)))
-      nodes_[node].has_told = nodes_[node].has_news = true;
+      nodes_[node].has_reported_ready = nodes_[node].has_news = true;
   };
   const std::string& filter = ready_of(node).value().jq;
   if (filter.empty()) return take(line);
@@ -80,7 +80,7 @@ Tick Startup::next() const {
     if (!own.is_starting) continue;
     if (own.has_news)
       next = cluster_.now();
-    else if (asks(node) && !own.has_told)
+    else if (asks(node) && !own.has_reported_ready)
       next = std::min(next, own.due);
   }
   return next;
@@ -97,7 +97,7 @@ void Startup::act() {
       const bool is_set_up = ready_(node);
       if (owing_.contains(node) || (has_set_up_ && !is_set_up && server.setup && !server.setup->on_first))
         set_up(node, owing_.contains(node));
-    } else if (asks(node) && !nodes_[node].has_told && nodes_[node].due <= cluster_.now()) {
+    } else if (asks(node) && !nodes_[node].has_reported_ready && nodes_[node].due <= cluster_.now()) {
       ask(ready_of(node).value(), node);
     }
   }
@@ -116,10 +116,10 @@ void Startup::ask(const scenario::RequestSpec& ready, NodeId node) {
   const Duration pause =
       (ready.form == scenario::RequestSpec::Form::run ? 500 : 100) * kMillisecond;  // commands are dear
   nodes_[node].due = kNever;
-  requests_.tell(cluster_.server(node).ready ? "ready" : "invariants.healthcheck", ready, node, {},
+  requests_.send_command(cluster_.server(node).ready ? "ready" : "invariants.healthcheck", ready, node, {},
                  Requests::kTimeout, [this, node, pause](const std::string& failure) {
                    nodes_[node] = {.is_starting = true,
-                                   .has_told = failure.empty(),
+                                   .has_reported_ready = failure.empty(),
                                    .has_news = failure.empty(),
                                    .due = cluster_.now() + pause,
                                    .failure = failure};

@@ -114,7 +114,7 @@ void Versions::write(const Operation& operation) {
   const scenario::Server& server = cluster_.server(operation.node);
   if (operation.deletes && !server.erase)
     return complete(operation.number, Operation::Result::failed, "its group has no \"delete\"");
-  requests_.tell(
+  requests_.send_command(
       operation.deletes ? "delete" : "write", (operation.deletes ? server.erase : server.write).value(),
       operation.node, {.version = operation.version + unused_, .key = operation.key}, Requests::kTimeout,
       [this, operation](const std::string& failure) {

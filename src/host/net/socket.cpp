@@ -157,7 +157,7 @@ void Socket::accept_into(Socket& socket) {
   socket.connection_->socket = &socket;
   socket.local_ = socket.connection_->local;
   socket.options_ = options_;
-  socket.told_connected_ = true;
+  socket.reported_connected_ = true;
   socket.claim_port();
 }
 
@@ -189,7 +189,7 @@ int Socket::connect_stream(const Address& to) {
   if (is_listening_) return -EISCONN;
   if (is_connecting()) return -EALREADY;
   if (connection_ && connection_->tcp.has_opened())
-    return std::exchange(told_connected_, true) ? -EISCONN : 0;
+    return std::exchange(reported_connected_, true) ? -EISCONN : 0;
   if (connection_) {
     const int error = take_error();
     std::exchange(connection_, nullptr)->socket = nullptr;

@@ -167,7 +167,7 @@ class Socket {
 
   // TCP
   std::shared_ptr<Connection> connection_;
-  bool told_connected_ = false;
+  bool reported_connected_ = false;
   bool is_listening_ = false;
   std::size_t max_waiting_ = 0;
   std::deque<std::shared_ptr<Connection>> waiting_;  // for `accept`

@@ -71,7 +71,7 @@ std::uint64_t size_of(const std::vector<Buffer>& buffers) {
 }
 
 /// Linux writes at most 2 GiB in one call.
-void tell_cache(const Syscall& call, PageCache& cache, const Write& write) {
+void notify_page_cache(const Syscall& call, PageCache& cache, const Write& write) {
   const long flags = flags_of(call, write.descriptor);
   const std::filesystem::path place = place_at(call, write.descriptor);
   const off_t from = (flags & O_APPEND) != 0 || (write.flags & RWF_APPEND) != 0
@@ -216,7 +216,7 @@ SyscallResult on_io_submit(Syscall& call) {
       call.machine.syncs.push_back({place_at(call, descriptor), 0, ByteRange().to});
     if ((operation == IOCB_CMD_PWRITE || operation == IOCB_CMD_PWRITEV) && stamp_written(call, descriptor) &&
         cache != nullptr)
-      tell_cache(
+      notify_page_cache(
           call, *cache,
           {descriptor, request.aio_offset,
            operation == IOCB_CMD_PWRITE ? request.aio_nbytes
@@ -241,7 +241,7 @@ void mind_write(const Syscall& call) {
   const bool copies =  // Such a call names only an upper bound of its size.
       call.number() == SYS_sendfile || call.number() == SYS_copy_file_range || call.number() == SYS_splice;
   check_space_to_write(call, descriptor, copies ? 1 : std::min<std::uint64_t>(write.size, INT32_MAX));
-  if (PageCache* const cache = cache_of(call)) tell_cache(call, *cache, write);
+  if (PageCache* const cache = cache_of(call)) notify_page_cache(call, *cache, write);
 }
 
 bool is_stop_before(const Syscall& call, const TrappedCall& row) {

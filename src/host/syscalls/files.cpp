@@ -122,8 +122,8 @@ SyscallResult open_standard_error(Syscall& call, int flags) {
 
 /// gcov adds its counters to a file beside the program's objects. With coverage, it gets the real one.
 SyscallResult open_counters(Syscall& call, const std::filesystem::path& path, int flags) {
-  if (std::error_code told_by_open; (flags & O_CREAT) != 0)
-    std::filesystem::create_directories(path.parent_path(), told_by_open);
+  if (std::error_code reported_by_open; (flags & O_CREAT) != 0)
+    std::filesystem::create_directories(path.parent_path(), reported_by_open);
   return give_file(call, PlainFile{}, Descriptor(open(path.c_str(), flags | O_CLOEXEC, DEFFILEMODE)), flags);
 }
 

@@ -124,7 +124,7 @@ SyscallResult on_poll(Syscall& asked) {
 // ---- select
 
 /// Linux writes how much of the timeout is left.
-void tell_time_left(const Syscall& call) {
+void write_remaining_timeout(const Syscall& call) {
   if (call.thread.wait.until == kForever) return;
   if (call.number() == SYS_select)
     call.put(4, timeval_of(call.time_left()));
@@ -163,7 +163,7 @@ std::optional<SyscallResult> look_for_select(Syscall& call, bool ends) {
   if (ready == 0)
     for (const int descriptor : awaited) note_endless_wait(call, descriptor);
   if (ready == 0 && !ends && !lets_signal_in(call)) return {};
-  tell_time_left(call);
+  write_remaining_timeout(call);
   if (ready == 0 && !ends) return go_on_to_signal(call, descriptors);
   for (std::size_t which = 0; which < 3; ++which)
     call.process.write(call.argument(static_cast<int>(which) + 1), sets[which].data(),
@@ -180,7 +180,7 @@ SyscallResult on_select(Syscall& asked) {
                          .on_timeout = [](Syscall& call) { return *look_for_select(call, true); },
                          .on_signal =
                              [](Syscall& call) {
-                               tell_time_left(call);
+                               write_remaining_timeout(call);
                                return interrupt_poll(call);
                              }},
                         timeout);

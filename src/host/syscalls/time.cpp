@@ -32,11 +32,11 @@ Nanos pause_after_reads(Syscall& call, std::uint64_t reads) {
 
 std::optional<SyscallResult> wait_on(Syscall&) { return {}; }
 
-/// Ends a call that reads the clock, by `tell`. A thread that does so in a loop has to wait first.
-SyscallResult read_clock(Syscall& call, SyscallResult (*tell)(Syscall&)) {
+/// Ends a call that reads the clock, by `read_time`. A thread that does so in a loop has to wait first.
+SyscallResult read_clock(Syscall& call, SyscallResult (*read_time)(Syscall&)) {
   const std::optional<Nanos> until = call.polled(kToReadClock, pause_after_reads(call, 1));
-  return until ? SyscallResult::wait({.until = *until, .on_timeout = tell, .on_signal = wait_on})
-               : tell(call);
+  return until ? SyscallResult::wait({.until = *until, .on_timeout = read_time, .on_signal = wait_on})
+               : read_time(call);
 }
 
 SyscallResult on_clock_gettime(Syscall& asked) {

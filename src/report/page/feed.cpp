@@ -56,7 +56,7 @@ bool Feed::has_news(const VersionRecord& record, bool settled, Tick now) {
   const Order order(record.published, record.version);
   if (const auto known = decided_.find(order);
       !settled && known != decided_.end() &&
-      (known->second.spread.learned == spread->second.learned || now - known->second.told < kSecond))
+      (known->second.spread.learned == spread->second.learned || now - known->second.sent_at < kSecond))
     return false;
   decided_[order] = {record, settled ? recorder_.take(record.version) : spread->second, now};
   if (decided_.size() > kMaxDecided) recorder_.take(decided_.extract(decided_.begin()).key().second);
@@ -98,7 +98,7 @@ bool Feed::writes_have_news(const VersionRecord& record, Tick now) {
     if (written_.size() > kMaxWritten) forget_written();
     return recorder_.spreads().contains(record.version);
   }
-  const bool learned_more = known->learned != learned && now - known->told >= kSecond;
+  const bool learned_more = known->learned != learned && now - known->sent_at >= kSecond;
   if (known->record.end == record.end && !learned_more) return false;
   *known = {record, learned, now};
   return true;

@@ -63,14 +63,14 @@ class Feed {
   struct Written {
     metrics::VersionRecord record;
     std::uint64_t learned = 0;  ///< how many learnings the page knows of
-    Tick told = 0;              ///< when they were sent
+    Tick sent_at = 0;              ///< when they were sent
   };
 
   /// A version that is committed or lost.
   struct Decided {
     metrics::VersionRecord record;
     VersionSpread spread;
-    Tick told = 0;
+    Tick sent_at = 0;
   };
   using Order = std::pair<Tick, Version>;  // of publishing
 

@@ -146,17 +146,17 @@ std::vector<std::string> lost_to_down_nodes(const Outcome& outcome) {
     if (missed_only_down_nodes(outcome, version))
       groups[{absent(version), version.down_nodes, version.kills}].push_back(&version);
   std::vector<std::string> sentences;
-  std::size_t untold = 0;
+  std::size_t unreported = 0;
   for (const auto& [nodes, all] : groups) {
     if (sentences.size() == kMaxGroups)
-      untold += all.size();
+      unreported += all.size();
     else
       sentences.push_back(fmt::format(
           "{} missed only {}, which {}", versions_in_words(outcome, all), down_nodes_of(*all.front()),
           absence_in_words(outcome, *std::ranges::max(all, {}, &VersionRecord::returned))));
   }
-  if (untold > 0)
-    sentences.push_back(format_count(untold, "more " + noun_of(outcome)) +
+  if (unreported > 0)
+    sentences.push_back(format_count(unreported, "more " + noun_of(outcome)) +
                         " missed only nodes that were down");
   if (!groups.empty() && outcome.messages.dropped > 0)
     sentences.emplace_back("faults also dropped messages, so these nodes might lack " + noun_of(outcome) +

@@ -23,7 +23,7 @@ class ActionSteps {
 
   void once(const std::string& name, const std::string& /*next*/) {
     wait_for_fault_free(name);
-    tell(name);
+    add_action(name);
   }
 
   /// The action comes on one node, on another one, and on the first one again. Then it takes turns with the
@@ -31,7 +31,7 @@ class ActionSteps {
   void in_a_row(const std::string& name, const std::string& next) {
     for (NodeId turn = 0; turn < 3; ++turn) {
       wait_for_fault_free(name);
-      tell(name, turn == 1 ? 1 : 0);
+      add_action(name, turn == 1 ? 1 : 0);
     }
     if (next == name) return;
     once(next, name);
@@ -47,7 +47,7 @@ class ActionSteps {
     const std::string related = fmt::format("{{ role = \"{}\", of = 0, count = 1 }}", action.role);
     for (int turn = 0; turn < 4; ++turn) {
       wait_for_fault_free(name);
-      tell_nodes(name, turn == 1 ? "0" : related, turn == 1 ? nodes_ - 1 : 0);
+      add_action_on_nodes(name, turn == 1 ? "0" : related, turn == 1 ? nodes_ - 1 : 0);
     }
   }
 
@@ -56,9 +56,9 @@ class ActionSteps {
   void at_once(const std::string& name, const std::string& next) {
     for (std::size_t index = 0; index < 2; ++index) {
       wait_for_fault_free(name);
-      tell(name, index);
-      tell(next, index);
-      tell(name, next == name ? index + 1 : index);
+      add_action(name, index);
+      add_action(next, index);
+      add_action(name, next == name ? index + 1 : index);
     }
   }
 
@@ -73,7 +73,7 @@ class ActionSteps {
                       ask(name).role.empty() ? std::to_string(node_with(name, 0))
                                              : fmt::format("{{ role = \"{}\" }}", ask(name).role)),
           5 * kSecond);
-      tell(name);
+      add_action(name);
       at_ += 5 * kSecond;
     }
   }
@@ -118,16 +118,16 @@ class ActionSteps {
     at_ += steps.empty() ? kSecond : ask(name).calm.value_or(scenario::kCalmBeforeAction) + kSecond / 4;
   }
 
-  void tell(const std::string& name, std::size_t index = 0) {
+  void add_action(const std::string& name, std::size_t index = 0) {
     const scenario::RequestSpec& action = ask(name);
     const NodeId node = node_with(name, index);
-    tell_nodes(name,
+    add_action_on_nodes(name,
                action.role.empty() ? std::to_string(node)
                                    : fmt::format("{{ role = \"{}\", count = 1 }}", action.role),
                node == 0 ? nodes_ - 1 : 0);
   }
 
-  void tell_nodes(const std::string& name, const std::string& nodes, NodeId target) {
+  void add_action_on_nodes(const std::string& name, const std::string& nodes, NodeId target) {
     add(name, "action",
         fmt::format("do = \"{}\"\nnodes = {}\n", name, nodes) +
             (scenario::has_target(ask(name), programs_.values) ? fmt::format("target = {}", target) : ""));

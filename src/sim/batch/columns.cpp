@@ -221,16 +221,16 @@ class Columns final : private faults::NodeControl {
     tries_due_.push_back(0);
     network_.faults().count_pending_hits();
     observer_.published(version);
-    tell_cluster(index, at, 0);
+    notify_cluster(index, at, 0);
   }
 
   void try_again() {
     const Try next = due_tries_.extract(due_tries_.begin()).value();
     --tries_due_[next.version];
-    tell_cluster(next.version, next.at, next.number);
+    notify_cluster(next.version, next.at, next.number);
   }
 
-  void tell_cluster(VersionIndex version, Tick at, Round number) {
+  void notify_cluster(VersionIndex version, Tick at, Round number) {
     tries_.begin(version, at, number);
     batch_.start(version, commit_counter_.version(version), number, scenario_.publish.fanout, kInitiator, 0,
                  at);

@@ -273,10 +273,10 @@ std::map<std::string, std::uint64_t> counts_of(const std::map<CoverageItem, std:
 std::vector<TestSummary> lines_of_runs(const SearchRecord& record) {
   const RunCounts total = record.total();
   std::multimap<std::tuple<std::uint64_t, std::uint64_t, std::uint64_t>, TestSummary> sorted;
-  std::set<CoverageItem> told;
+  std::set<CoverageItem> reported;
   const auto add_bugs = [&](const std::string& test, const RunCounts& counts, std::uint64_t index) {
     for (const auto& [item, occurrences] : counts.bugs) {
-      const bool is_first = occurrences.at == total.bugs.at(item).at && told.insert(item).second;
+      const bool is_first = occurrences.at == total.bugs.at(item).at && reported.insert(item).second;
       if (is_first || occurrences.is_headline)
         sorted.emplace(
             std::tuple(occurrences.at, index, occurrences.place),
