@@ -189,7 +189,7 @@ std::optional<Takedown> takedown_in(const scenario::Fault& rule) {
 
 LongestDuration longest_delay_in(const scenario::Scenario& scenario) {
   LongestDuration max = {0};
-  const auto look_at = [&](const scenario::Fault* last) {
+  const auto inspect = [&](const scenario::Fault* last) {
     Duration sum = 0;
     for (const LongestDuration& longest : longest_of(scenario, last)) {
       sum += longest.duration;
@@ -197,9 +197,9 @@ LongestDuration longest_delay_in(const scenario::Scenario& scenario) {
     }
     max.duration = std::max(max.duration, sum);
   };
-  look_at(nullptr);
+  inspect(nullptr);
   for (const scenario::Fault& fault : scenario.faults)
-    if (kind_of(fault).longest_delay != nullptr) look_at(&fault);
+    if (kind_of(fault).longest_delay != nullptr) inspect(&fault);
   return max;
 }
 

@@ -176,7 +176,7 @@ class Agreement final : public Check {
     for (Circle& circle : circles_) circle.observe(record);
     time_.observe(record);
     if (const auto* reply = std::get_if<history::AgreementReply>(&record))
-      time_.look(reply->at, !std::ranges::all_of(circles_, &Circle::are_alike),
+      time_.take_sample(reply->at, !std::ranges::all_of(circles_, &Circle::are_alike),
                  std::ranges::all_of(circles_, &Circle::is_right));
   }
 

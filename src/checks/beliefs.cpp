@@ -250,7 +250,7 @@ void Beliefs::find_parts() {
       [this](NodeId node, NodeId about) { return pair(node, about).is_alive; });
 }
 
-void Beliefs::look(Tick now) {
+void Beliefs::take_sample(Tick now) {
   const bool has_changed = std::exchange(has_changed_, false);
   if (!std::exchange(has_new_belief_, false) && !has_changed) return;
   if (are_partial_) find_parts();

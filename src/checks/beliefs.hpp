@@ -86,7 +86,7 @@ class Beliefs {
   void believes_itself(NodeId node, bool is_alive, Tick now);
 
   /// Call this when all changes of an instant are told.
-  void look(Tick now);
+  void take_sample(Tick now);
 
   /// From when on the run may end, unless something changes: all beliefs have been right for a while, so no
   /// old suspicion or rumor can still come true. kNever: some belief is wrong.

@@ -35,7 +35,7 @@ bool Checks::are_timing() const {
   return std::ranges::any_of(all_, [](const Entry& entry) { return entry.check->is_timing(); });
 }
 
-void Checks::look(Tick now) {
+void Checks::take_sample(Tick now) {
   for (Entry& entry : all_)
     if (entry.check->settles() != kNever) {
       entry.content_since = std::min(entry.content_since, now);

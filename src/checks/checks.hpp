@@ -33,7 +33,7 @@ class Checks {
   // ---- Stretches of time.
 
   /// Notes which checks are content now. A complaint begins the stretch of its check anew.
-  void look(Tick now);
+  void take_sample(Tick now);
 
   /// Begins all stretches anew.
   void forget_stretches();

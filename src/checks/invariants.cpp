@@ -147,7 +147,7 @@ class Settled final : public Check {
       last.why_not = why_unanswered(reply);
     else if (!*reply.holds && (!ask.is_always || reply.is_excepted))
       last.broken = finding_of(reply, ask, "at the end");
-    time_.look(reply.at, last.broken || !reply.holds, all_hold());
+    time_.take_sample(reply.at, last.broken || !reply.holds, all_hold());
   }
 
   void note_relapse(const history::InvariantReply& reply, std::string_view name,

@@ -31,12 +31,12 @@ class Islands final : public Check {
       // Packets right after the faults may be the last ones, so only the later half of that time counts.
       since_ = std::max(std::midpoint(history_.phase().fault_free_since, history_.phase().at),
                         history_.phase().at - kLastStretch);
-      look(history_.phase().at);
+      take_sample(history_.phase().at);
     }
     const auto* step = std::get_if<history::InstantEnd>(&record);
     if (step == nullptr || apart_.empty()) return;
     if (history_.phase().phase == history::Phase::rest)
-      look(step->at);
+      take_sample(step->at);
     else if (history_.islands_since(since_).empty())  // The split may still heal while clients write again.
       apart_.clear();
   }
@@ -59,7 +59,7 @@ class Islands final : public Check {
   }
 
  private:
-  void look(Tick now) {
+  void take_sample(Tick now) {
     now_ = now;
     apart_ = history_.islands_since(since_);
   }

@@ -36,7 +36,7 @@ class Membership final : public Check {
   }
 
   void observe(const history::HistoryEvent& record) override {
-    if (const auto* step = std::get_if<history::InstantEnd>(&record)) beliefs_.look(step->at);
+    if (const auto* step = std::get_if<history::InstantEnd>(&record)) beliefs_.take_sample(step->at);
     if (const auto* message = std::get_if<history::Message>(&record);
         message != nullptr && message->what == history::Message::Type::delivered)
       beliefs_.passed(message->from, message->to, message->at);

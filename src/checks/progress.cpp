@@ -38,7 +38,7 @@ class Progress final : public Check {
       pause.end = observed_.versions();
     }
     if (history::enters(record, history::Phase::end))
-      for (const Pause& pause : pauses_) look_at(pause);
+      for (const Pause& pause : pauses_) inspect(pause);
   }
 
   bool is_in_doubt() const override { return longest_.length >= kLong && !spread_; }
@@ -81,7 +81,7 @@ class Progress final : public Check {
     VersionIndex index = 0;
   };
 
-  void look_at(const Pause& pause) {
+  void inspect(const Pause& pause) {
     if (pause.until - pause.from < kLong) return;
     const auto is_healthy = [&](NodeId node) {
       const history::Outages::Absence* absence = history_.outages().absence(node, pause.from, true);

@@ -21,24 +21,24 @@ class TimeToHold {
   }
 
   /// A node has answered. `is_right` needs the answers of all nodes, and `is_wrong` does not.
-  void look(Tick at, bool is_wrong, bool is_right) {
+  void take_sample(Tick at, bool is_wrong, bool is_right) {
     const Tick fault_free = history_.disturbances().fault_free_since();
     const Tick start = fault_free != kNever ? fault_free : healed_;
     if (start == kNever) return;
     if (is_right && std::exchange(is_wrong_, false)) longest_ = std::max(longest_, at - start);
     is_wrong_ |= is_wrong;
-    has_looked_ |= is_wrong || is_right;
+    has_sampled_ |= is_wrong || is_right;
   }
 
   void measure(std::string_view metric, metrics::ProgramResult& found) const {
-    if (has_faults_ && has_looked_) found.measure(metric).add(is_wrong_ ? kNever : longest_);
+    if (has_faults_ && has_sampled_) found.measure(metric).add(is_wrong_ ? kNever : longest_);
   }
 
  private:
   const history::History& history_;
   bool has_faults_;
   Tick healed_ = kNever;
-  bool has_looked_ = false;
+  bool has_sampled_ = false;
   bool is_wrong_ = false;
   Duration longest_ = 0;
 };

@@ -23,7 +23,7 @@ bool RecoveryWait::is_due(Duration waited) const {
   return waited > waited_ && waited >= std::min(quiet_, waited_ + pause);
 }
 
-void RecoveryWait::look(Duration waited, const OpenProblems& open, bool is_busy, std::uint64_t work) {
+void RecoveryWait::take_sample(Duration waited, const OpenProblems& open, bool is_busy, std::uint64_t work) {
   waited_ = waited;
   const bool is_right = !is_busy && open.failures.empty();
   if (!is_right) wrong_at_ = waited;

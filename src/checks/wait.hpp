@@ -35,7 +35,7 @@ class RecoveryWait {
 
   /// Takes in what is wrong after this time. `is_busy`: nodes are starting or leaving, or clients still work.
   /// `work`: the steps since the round began.
-  void look(Duration waited, const OpenProblems& open, bool is_busy, std::uint64_t work);
+  void take_sample(Duration waited, const OpenProblems& open, bool is_busy, std::uint64_t work);
 
   /// Whether the looks of so long a time have shown no failure, up to the last one.
   bool is_right_for(Duration stretch) const { return right_since_ <= waited_ - stretch; }

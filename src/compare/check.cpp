@@ -65,7 +65,7 @@ class SuiteCheck {
  private:
   const report::CheckResult& check_of(std::size_t i) const { return checked_[i].check.value(); }
   bool is_open(std::size_t i) const {
-    return begun_.at(i).next_look(check_of(i), all_.size()) > 0 && !is_hint_too_dear(i);
+    return begun_.at(i).next_stage(check_of(i), all_.size()) > 0 && !is_hint_too_dear(i);
   }
   bool has_change(std::size_t i, const auto& is_it) const {
     return std::ranges::any_of(check_of(i).changes, is_it);
@@ -85,13 +85,13 @@ class SuiteCheck {
   /// Gives the older build so many runs of each scenario that may stop early. After an error, the later
   /// scenarios make their own.
   void run_older(std::map<std::size_t, CheckedRuns>& scenarios, const auto& wanted) {
-    std::vector<PlannedLook> looks;
+    std::vector<PlannedStage> stages;
     for (const auto& [i, runs] : scenarios)
       if (all_[i].stops_early && runs.older_runs() < wanted(runs))
-        looks.push_back({i, all_[i].older.value(), runs.older_runs(), wanted(runs)});
-    if (looks.empty()) return;
-    run_ahead(of_older_, all_, looks, plan_, [&](std::size_t look, std::vector<runner::Runs> made) {
-      const std::size_t i = looks[look].job;
+        stages.push_back({i, all_[i].older.value(), runs.older_runs(), wanted(runs)});
+    if (stages.empty()) return;
+    run_ahead(of_older_, all_, stages, plan_, [&](std::size_t stage, std::vector<runner::Runs> made) {
+      const std::size_t i = stages[stage].job;
       try {
         scenarios.at(i).add_older(std::move(made));
       } catch (...) {
@@ -140,13 +140,13 @@ class SuiteCheck {
 
   void begin() {
     for (std::size_t next = 0; next < all_.size() && !runner_.interrupted();) {
-      std::vector<PlannedLook> looks;
+      std::vector<PlannedStage> stages;
       for (std::size_t i = next; i < all_.size() && scouts_as_planned(i); ++i)
-        looks.push_back({i, scenario_to_check(waiting_.at(i).work(), {}), 0, scouting_runs(all_[i])});
-      if (looks.empty())
+        stages.push_back({i, scenario_to_check(waiting_.at(i).work(), {}), 0, scouting_runs(all_[i])});
+      if (stages.empty())
         begin(next++, {});
       else
-        run_ahead(runner_, all_, looks, plan_, [&](std::size_t /*look*/, std::vector<runner::Runs> made) {
+        run_ahead(runner_, all_, stages, plan_, [&](std::size_t /*look*/, std::vector<runner::Runs> made) {
           begin(next++, std::move(made));
           return !has_dear_runs_ && next < all_.size() && scouts_as_planned(next);
         });
@@ -201,16 +201,16 @@ class SuiteCheck {
              begun_.at(i).waits_in_full();
     };
     if (!is_ready(urgent) || is_red()) return false;
-    std::vector<PlannedLook> looks;
+    std::vector<PlannedStage> stages;
     for (const auto& [i, runs] : begun_)
       if (is_ready(i))
-        looks.push_back({i, scenario_to_check(all_[i], {}), runs.outcome().runs, all_[i].runs});
-    std::ranges::stable_sort(looks, std::greater(),
-                             [this](const PlannedLook& each) { return rank_of(each.job); });
+        stages.push_back({i, scenario_to_check(all_[i], {}), runs.outcome().runs, all_[i].runs});
+    std::ranges::stable_sort(stages, std::greater(),
+                             [this](const PlannedStage& each) { return rank_of(each.job); });
     plan_.set_estimate(runner::EstimateKind::if_unchanged);
-    run_ahead(runner_, all_, looks, plan_, [&](std::size_t look, std::vector<runner::Runs> made) {
-      extend(looks[look].job, std::move(made));
-      return look + 1 < looks.size() && most_urgent() == looks[look + 1].job;
+    run_ahead(runner_, all_, stages, plan_, [&](std::size_t stage, std::vector<runner::Runs> made) {
+      extend(stages[stage].job, std::move(made));
+      return stage + 1 < stages.size() && most_urgent() == stages[stage + 1].job;
     });
     return true;
   }

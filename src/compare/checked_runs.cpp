@@ -100,7 +100,7 @@ bool CheckedRuns::extend_to(std::uint32_t runs) {
 
 void CheckedRuns::go_on(const report::CheckResult& check, std::size_t scenarios, std::uint32_t min) {
   if (!older_may_fail_alike(check)) {
-    extend_to(std::max(next_look(check, scenarios), min));
+    extend_to(std::max(next_stage(check, scenarios), min));
     return;
   }
   run_older(regression::kFirstRuns);
@@ -271,7 +271,7 @@ bool CheckedRuns::is_missing_metric(const report::CheckResult& check) const {
 }
 
 /// A look ends with the baseline's seeds.
-std::uint32_t CheckedRuns::next_look(const report::CheckResult& check, std::size_t scenarios) const {
+std::uint32_t CheckedRuns::next_stage(const report::CheckResult& check, std::size_t scenarios) const {
   const std::uint32_t made = outcome().runs;
   if (needs_first_runs() && !work_.stops_early) return work_.runs;
   if (check.verdict == verdict::Verdict::fail) return older_may_fail_alike(check) ? made : 0;

@@ -39,7 +39,7 @@ class CheckedRuns {
   /// Takes the next runs of the older build, which were made ahead.
   void add_older(std::vector<runner::Runs> runs);
 
-  /// Makes the runs that `next_look` asks for, but at least so many of the newer side.
+  /// Makes the runs that `next_stage` asks for, but at least so many of the newer side.
   void go_on(const report::CheckResult& check, std::size_t scenarios, std::uint32_t min);
 
   /// It gets all its first runs, also without a hint.
@@ -52,7 +52,7 @@ class CheckedRuns {
   std::uint32_t max_runs(std::size_t scenarios) const;
 
   /// Returns the runs of the newer side at the next look, or 0 if the check has its verdict.
-  std::uint32_t next_look(const report::CheckResult& check, std::size_t scenarios) const;
+  std::uint32_t next_stage(const report::CheckResult& check, std::size_t scenarios) const;
 
   /// One run proves a failure to be new only if the older build has had its chance to show it.
   bool older_may_fail_alike(const report::CheckResult& check) const;

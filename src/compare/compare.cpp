@@ -42,7 +42,7 @@ class ComparedRows {
 
   std::vector<runner::Runs> run_until_decided(const ComparePlan& plan) && {
     std::vector<std::uint32_t> wanted(variants_.size(), 1);
-    work_.expect(0, variants_.size() * (plan.has_gate ? regression::kFirstRuns : kFirstLook));
+    work_.expect(0, variants_.size() * (plan.has_gate ? regression::kFirstRuns : kFirstStageRuns));
     work_.set_estimate(runner::EstimateKind::at_least);
     if (!extend_to(wanted)) return std::move(merged_);
     const auto [first, max] = runs_within_budget(plan.has_gate);
@@ -83,8 +83,8 @@ class ComparedRows {
           std::min(time / std::max<Duration>(real_time, 1), kMaxComparedRuns / std::ssize(variants_)), 1,
           wanted));
     };
-    const std::uint32_t first = within(kMaxRealTime, kFirstLook);
-    return {first, std::max(first, within(kMaxRealTime / 3, kFirstLook << (kLooks - 1)))};
+    const std::uint32_t first = within(kMaxRealTime, kFirstStageRuns);
+    return {first, std::max(first, within(kMaxRealTime / 3, kFirstStageRuns << (kStages - 1)))};
   }
 
   /// One run of one row. A round has the runs with the same number.
@@ -146,7 +146,7 @@ class ComparedRows {
 
   /// Returns the rows that need more runs, each with its reference.
   std::vector<std::pair<std::size_t, std::size_t>> undecided_rows(const ComparePlan& plan) const {
-    report::ComparisonResult comparison = {.rows = {}, .looks = kLooks, .has_gate = plan.has_gate};
+    report::ComparisonResult comparison = {.rows = {}, .stages = kStages, .has_gate = plan.has_gate};
     for (auto [variant, merged] : std::views::zip(variants_, merged_)) {
       const metrics::Outcome& outcome = merged.outcome.value();
       comparison.rows.push_back(

@@ -15,10 +15,10 @@
 
 namespace hearsay::compare {
 
-inline constexpr std::size_t kLooks = 3;
+inline constexpr std::size_t kStages = 3;
 
 /// The runs of each row at the first look. A gate on programs begins with regression::kFirstRuns.
-inline constexpr std::uint32_t kFirstLook = 24;
+inline constexpr std::uint32_t kFirstStageRuns = 24;
 
 /// The budget of all rows together. A gate on programs has that of regression::affordable_runs.
 inline constexpr std::uint32_t kMaxComparedRuns = 400;

@@ -116,7 +116,7 @@ class LimitSearch {
   /// Returns false if it was interrupted. `rows` has what was tried in any case.
   bool run() {
     try {
-      look_around();
+      probe_neighbors();
       do {
         goes_by_likelihood() ? make_steady() : make_sure();
       } while (!spent() && close_in());
@@ -158,7 +158,7 @@ class LimitSearch {
   }
 
  private:
-  void look_around() {
+  void probe_neighbors() {
     const std::size_t parts = std::min(options_.few_runs ? kFewFirstParts : kFirstParts, strides_);
     for (std::size_t i = 0; i <= parts; ++i) measure(row_at(i * strides_ / parts));
   }
@@ -200,7 +200,7 @@ class LimitSearch {
     const bool is_wide = gap && stride_of(gap->second) - stride_of(gap->first) > near_;
     if (is_wide && measure_around_turn(gap->first, gap->second)) return true;
     if (goes_by_likelihood()) return make_ends_sure();
-    return confirm_ends() || (gap && look_for_a_jump(gap->first, gap->second));
+    return confirm_ends() || (gap && search_for_jump(gap->first, gap->second));
   }
 
   /// Estimates where the rate meets its bound, and tries the two ends of an answer around that point. Returns
@@ -276,7 +276,7 @@ class LimitSearch {
 
   /// Tries the row in the middle if none between the two was tried. If the rate jumps there, few runs show
   /// on which side of the jump a row is.
-  bool look_for_a_jump(std::size_t low, std::size_t high) {
+  bool search_for_jump(std::size_t low, std::size_t high) {
     if (high - low == 1 || tried_.upper_bound(low)->first != high) return false;
     measure((low + high) / 2);
     return true;

@@ -32,7 +32,7 @@ double error_of_row(const report::ComparisonResult& comparison, double error = r
   const std::size_t rows = comparison.rows.size();
   return error /
          static_cast<double>((report::has_builds(comparison) ? (rows + 1) / 2 : rows - 1) *
-                             (comparison.rows.front().result.outcome.programs ? 1 : comparison.looks));
+                             (comparison.rows.front().result.outcome.programs ? 1 : comparison.stages));
 }
 
 double unchecked_share(const report::VariantResult& row) {

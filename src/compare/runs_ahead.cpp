@@ -10,7 +10,7 @@ namespace hearsay::compare {
 namespace {
 
 /// Shows the progress of the look whose runs come next.
-class LookProgress final : public runner::RunWatcher {
+class StageProgress final : public runner::RunWatcher {
  public:
   void progress(const engine::Progress& progress) override {
     if (current) current->progress(progress);
@@ -22,17 +22,17 @@ class LookProgress final : public runner::RunWatcher {
 }  // namespace
 
 void run_ahead(runner::Runner& runner, const std::vector<CheckJob>& all,
-               const std::vector<PlannedLook>& looks, runner::WorkPlan& plan, const TakeLook& take) {
+               const std::vector<PlannedStage>& stages, runner::WorkPlan& plan, const StageCallback& take) {
   std::vector<scenario::Scenario> scenarios;
-  for (const auto& [job, scenario, first, end] : looks)
+  for (const auto& [job, scenario, first, end] : stages)
     for (std::uint32_t run = first; run < end; ++run)
       scenario::set_seed(scenarios.emplace_back(scenario), all[job].scenario.seed + run);
 
-  std::size_t look = 0;
+  std::size_t stage = 0;
   std::vector<runner::Runs> made;
-  LookProgress watch;
-  const auto show_look = [&] {
-    const auto& [job, scenario, first, end] = looks[look];
+  StageProgress watch;
+  const auto show_stage = [&] {
+    const auto& [job, scenario, first, end] = stages[stage];
     watch.current.emplace(plan, job, end - first, title_of_job(all, job));
   };
   const auto take_run = [&](std::size_t /*index*/, runner::Runs run) {
@@ -40,13 +40,13 @@ void run_ahead(runner::Runner& runner, const std::vector<CheckJob>& all,
         run.outcome && !run.outcome->interrupted && checks::storm_in(*run.outcome) == nullptr;
     made.push_back(std::move(run));
     watch.current.value().count(made.size());
-    if (goes_on && looks[look].first + made.size() < looks[look].end) return true;
+    if (goes_on && stages[stage].first + made.size() < stages[stage].end) return true;
     watch.current.reset();
-    if (!take(look, std::exchange(made, {})) || !goes_on || ++look == looks.size()) return false;
-    show_look();
+    if (!take(stage, std::exchange(made, {})) || !goes_on || ++stage == stages.size()) return false;
+    show_stage();
     return true;
   };
-  show_look();
+  show_stage();
   runner.run_each(scenarios, take_run, watch);
 }
 

@@ -14,7 +14,7 @@
 namespace hearsay::compare {
 
 /// The runs of one scenario from `first` until before `end`.
-struct PlannedLook {
+struct PlannedStage {
   std::size_t job;
   scenario::Scenario scenario;
   std::uint32_t first;
@@ -22,10 +22,10 @@ struct PlannedLook {
 };
 
 /// Gets the runs of one look. Returns whether the later looks are still wanted.
-using TakeLook = std::function<bool(std::size_t look, std::vector<runner::Runs> runs)>;
+using StageCallback = std::function<bool(std::size_t stage, std::vector<runner::Runs> runs)>;
 
 /// Gives the runs of all looks to the workers together. A look ends early with a storm or an error.
 void run_ahead(runner::Runner& runner, const std::vector<CheckJob>& all,
-               const std::vector<PlannedLook>& looks, runner::WorkPlan& plan, const TakeLook& take);
+               const std::vector<PlannedStage>& stages, runner::WorkPlan& plan, const StageCallback& take);
 
 }  // namespace hearsay::compare

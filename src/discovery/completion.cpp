@@ -9,7 +9,7 @@
 
 #include "base/errors.hpp"
 #include "base/unicode.hpp"
-#include "discovery/drafting/first_look.hpp"
+#include "discovery/drafting/initial_probe.hpp"
 #include "discovery/fault_free_run.hpp"
 #include "discovery/recognition.hpp"
 #include "runner/load.hpp"

@@ -34,11 +34,11 @@ extends = {2}
 
 /// The search for requests starts the first three nodes alone.
 DraftedRequests requests_of_services(runner::Runner& runner, const scenario::Scenario& scenario) {
-  bool can_look = scenario.cluster.nodes >= drafting::kNodes;
-  for (NodeId node = 0; can_look && node < drafting::kNodes; ++node)
-    can_look = scenario::server_of(scenario.programs, node).is_member;
-  const drafting::FirstLook seen =
-      can_look ? drafting::second_look(scenario.programs, runner::interrupted) : drafting::FirstLook();
+  bool can_probe = scenario.cluster.nodes >= drafting::kNodes;
+  for (NodeId node = 0; can_probe && node < drafting::kNodes; ++node)
+    can_probe = scenario::server_of(scenario.programs, node).is_member;
+  const drafting::InitialProbe seen =
+      can_probe ? drafting::second_probe(scenario.programs, runner::interrupted) : drafting::InitialProbe();
   const auto why_not = [&](const DraftedRequests& requests, std::string_view faults) {
     scenario::Table tree = *scenario.written;
     scenario::merge_nodes(

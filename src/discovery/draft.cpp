@@ -58,7 +58,7 @@ constexpr std::string_view kDraft = R"(# A server, for Hearsay. On a virtual mac
 
 struct Draft {
   scenario::ProgramConfig programs;
-  drafting::FirstLook seen;
+  drafting::InitialProbe seen;
   std::size_t nodes_in_process = 0;
 };
 
@@ -90,7 +90,7 @@ std::vector<PortInCommand> ports_in_command(std::string_view command) {
 
 /// Its own ports become {port} or {port+N}. Others are peers if they are near them, or if the node looked for
 /// them: one is the first node, and several in a row are all.
-std::string with_placeholders(const std::string& command, int base, const drafting::FirstLook& seen) {
+std::string with_placeholders(const std::string& command, int base, const drafting::InitialProbe& seen) {
   constexpr int kNear = 20;
   const auto is_own = [&](int port) {
     return std::ranges::contains(seen.tcp, port) || std::ranges::contains(seen.udp, port);
@@ -130,7 +130,7 @@ std::string with_placeholders(const std::string& command, int base, const drafti
 }
 
 /// A name in the command that nobody has stands for all nodes. Returns whether there was any.
-bool add_missing_names(const drafting::FirstLook& seen, scenario::ProgramConfig& programs) {
+bool add_missing_names(const drafting::InitialProbe& seen, scenario::ProgramConfig& programs) {
   const std::size_t before = programs.names.size();
   for (const std::string& name : seen.unknown_names)
     if (lower_case(programs.command).contains(name)) programs.names[name] = {};
@@ -159,7 +159,7 @@ std::string deployment_of(const scenario::ProgramConfig& programs) {
 }
 
 /// Nodes get machines of their own, unless they talk only if they share one.
-Draft best_draft(const std::string& command, const drafting::FirstLook& alone) {
+Draft best_draft(const std::string& command, const drafting::InitialProbe& alone) {
   const Ports& ports = in_a_row(alone.udp) > in_a_row(alone.tcp) ? alone.udp : alone.tcp;
   const bool has_port = command.contains("{port");
   Draft draft = {drafting::as_in_a_container(command, alone.shared), alone};
@@ -170,7 +170,7 @@ Draft best_draft(const std::string& command, const drafting::FirstLook& alone) {
       if (drafting::is_chosen_by_chance(server.port) && !drafting::is_chosen_by_chance(port))
         server.port = port;
   const auto look = [](Draft each) {
-    if (drafting::FirstLook seen = drafting::second_look(each.programs, runner::interrupted);
+    if (drafting::InitialProbe seen = drafting::second_probe(each.programs, runner::interrupted);
         seen.any() || !seen.end.empty())
       each.seen = std::move(seen);
     return each;
@@ -194,7 +194,7 @@ Draft best_draft(const std::string& command, const drafting::FirstLook& alone) {
 }
 
 std::string remarks_on(const Draft& draft) {
-  const drafting::FirstLook& seen = draft.seen;
+  const drafting::InitialProbe& seen = draft.seen;
   const bool is_one = draft.nodes_in_process > 0;
   std::string text;
   const auto add = [&](const std::string& remark) { text += "# " + printable(remark) + '\n'; };
@@ -248,7 +248,7 @@ std::uint16_t port_of(const Draft& draft) {
 }
 
 /// The date is late in the day, so that a certificate of today is valid.
-std::string text_of(const Draft& draft, const DraftedRequests& requests, const drafting::FirstLook& alone,
+std::string text_of(const Draft& draft, const DraftedRequests& requests, const drafting::InitialProbe& alone,
                     const DraftNames& names) {
   return fmt::format(kDraft, fmt::arg("ports", alone.ports_in_words()), fmt::arg("hearsay", names.hearsay),
                      fmt::arg("file", names.file),
@@ -267,7 +267,7 @@ std::string text_of(const Draft& draft, const DraftedRequests& requests, const d
 }  // namespace
 
 DescriptionDraft draft_description(runner::Runner& runner, const std::string& command,
-                                   const drafting::FirstLook& alone, const DraftNames& names) {
+                                   const drafting::InitialProbe& alone, const DraftNames& names) {
   const Draft draft = best_draft(command, alone);
   // With five nodes, some learn of a death only by gossip.
   const auto why_not = [&](const DraftedRequests& each, std::string_view faults) {

@@ -2,7 +2,7 @@
 
 #include <string>
 
-#include "discovery/drafting/first_look.hpp"
+#include "discovery/drafting/initial_probe.hpp"
 #include "runner/runner.hpp"
 
 namespace hearsay::discovery {
@@ -21,6 +21,6 @@ struct DraftNames {
 /// A commented description to start from. `alone` is the first look at the command. This runs three nodes
 /// several times, to see how they find each other and which requests work.
 DescriptionDraft draft_description(runner::Runner& runner, const std::string& command,
-                                   const drafting::FirstLook& alone, const DraftNames& names);
+                                   const drafting::InitialProbe& alone, const DraftNames& names);
 
 }  // namespace hearsay::discovery

@@ -105,7 +105,7 @@ std::string headers_line(const drafting::Suggestions& suggested) {
 
 }  // namespace
 
-DraftedRequests guessed_requests(const drafting::FirstLook& seen, std::uint16_t port, bool is_one_process) {
+DraftedRequests guessed_requests(const drafting::InitialProbe& seen, std::uint16_t port, bool is_one_process) {
   const scenario::RequestSpec write = drafting::usual_write(seen);
   const std::string log = "read = { log = 'received v(\\d+)' }\n";
   const std::string run = "# write = { run = \"my-client put v{version}\" }\n";
@@ -135,7 +135,7 @@ DraftedRequests guessed_requests(const drafting::FirstLook& seen, std::uint16_t 
   return requests;
 }
 
-DraftedRequests tried_requests(const scenario::ProgramConfig& programs, const drafting::FirstLook& seen,
+DraftedRequests tried_requests(const scenario::ProgramConfig& programs, const drafting::InitialProbe& seen,
                                std::uint16_t port, const TryRequests& why_not, bool is_evaluated_anyway) {
   const drafting::Suggestions suggested =
       seen.talks ? drafting::suggest_requests(programs, seen, runner::interrupted) : drafting::Suggestions();

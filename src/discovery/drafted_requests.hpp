@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "discovery/drafting/first_look.hpp"
+#include "discovery/drafting/initial_probe.hpp"
 #include "discovery/fault_free_run.hpp"
 
 namespace hearsay::discovery {
@@ -22,14 +22,14 @@ struct DraftedRequests {
 };
 
 /// Returns the usual requests for a server that listens like this. `port` is its key of that name.
-DraftedRequests guessed_requests(const drafting::FirstLook& seen, std::uint16_t port,
+DraftedRequests guessed_requests(const drafting::InitialProbe& seen, std::uint16_t port,
                                  bool is_one_process = false);
 
 /// Runs the description with these requests and faults.
 using TryRequests = std::function<RunTrouble(const DraftedRequests& requests, std::string_view faults)>;
 
 /// Finds requests in a run of three nodes, and tries each. A guess that does not work becomes a comment.
-DraftedRequests tried_requests(const scenario::ProgramConfig& programs, const drafting::FirstLook& seen,
+DraftedRequests tried_requests(const scenario::ProgramConfig& programs, const drafting::InitialProbe& seen,
                                std::uint16_t port, const TryRequests& why_not, bool is_evaluated_anyway);
 
 }  // namespace hearsay::discovery

@@ -31,7 +31,7 @@ OneRun Execution::run() {
     if (stepper_.is_running()) recovery_.await_earlier_writes();
     if (stepper_.is_running()) world_.client().end_last_read();
     if (stepper_.is_running()) recovery_.complete_stretch();
-    if (stepper_.is_running()) look_for_own_numbers();
+    if (stepper_.is_running()) detect_own_numbers();
   } catch (const host::Abandoned&) {
     stepper_.interrupt();
   }
@@ -88,7 +88,7 @@ void Execution::start(Duration idle) try {
 
 /// The ids of rows repeat the numbers of writes. A slow counter makes writes seem to arrive late. A program
 /// that counts fast passes the last write during the run, and so needs no second one.
-void Execution::look_for_own_numbers() {
+void Execution::detect_own_numbers() {
   const history::ObservedVersions& observed = world_.history().observed_versions();
   if (!scenario_.programs.server || scenario::makes_messages(scenario_) || scenario::is_map(scenario_) ||
       questions::is_answer(scenario_) || !world_.history().ambiguity().empty())

@@ -35,7 +35,7 @@ class Execution {
 
  private:
   Tick now() const { return world_.now(); }
-  void look_for_own_numbers();
+  void detect_own_numbers();
   void rest();
   void add_last_reference();
   std::optional<history::FaultFreeReference> traffic_without_faults(bool has_writes);

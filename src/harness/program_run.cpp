@@ -121,7 +121,7 @@ void ProgramRun::step(Tick until) {
   if (has_begun) faults.observe_nodes(now(), control_);
   history_.add(history::InstantEnd{now()});
   if (generator_.is_done()) note_done();
-  look();
+  take_sample();
 }
 
 /// The limit of a fault holds for all its openings together.
@@ -147,14 +147,14 @@ void ProgramRun::open_cued() {
 void ProgramRun::begin_stretch() {
   is_in_stretch_ = true;
   checks_.forget_stretches();
-  look();
+  take_sample();
 }
 
 /// Looking costs time, so it happens only while a stretch can end the run or an excuse.
-void ProgramRun::look() {
+void ProgramRun::take_sample() {
   const bool may_end_excuse = history_.excuses().may_end();
   if (history_.phase().phase >= Phase::end || (!is_in_stretch_ && !may_end_excuse)) return;
-  checks_.look(now());
+  checks_.take_sample(now());
   if (misses_a_node()) last_absence_ = now();
   if (const Tick since = checks_.right_since(); may_end_excuse && since != kNever)
     history_.add(history::ClusterRecovered{now(), std::max(since, last_absence_)});

@@ -151,7 +151,7 @@ class ProgramRun final : private Cluster::Listener, private history::Observer {
   void note_cut_log(NodeId node);
   void count_writes(metrics::Outcome& outcome);
 
-  void look();
+  void take_sample();
 
   // Keeps the commit counter, the events and the run log.
   void observe(const history::HistoryEvent& record) override;

@@ -28,12 +28,12 @@ bool Recovery::settle() {
   checks::RecoveryWait wait(scenario_.plan.limits, pace_.quiet, began - round_began_);
   if (!pace_.is_watched) stepper_.step_until(began + wait.quiet());
   world_.client().ask_all();
-  std::uint64_t looks = 0;
+  std::uint64_t polls = 0;
   do {
-    recheck(looks++);
-    stepper_.step_until(now() + between_looks_);
+    recheck(polls++);
+    stepper_.step_until(now() + poll_interval_);
     world_.note_wait_of_round();
-    look(wait, began);
+    take_sample(wait, began);
     if (world_.too_many_nodes_crashed() || wait.repeats_wanted()) return false;
     if (wait.repeats() && scenario_.plan.limits.wanted.empty() && !world_.is_busy()) {
       world_.found().waits.has_short_round = true;
@@ -47,17 +47,17 @@ bool Recovery::settle() {
   return !stepper_.has_what_it_wants(world_.checks().evaluate_now());
 }
 
-void Recovery::look(checks::RecoveryWait& wait, Tick began) {
+void Recovery::take_sample(checks::RecoveryWait& wait, Tick began) {
   const std::uint64_t granted = wait.extra_budget();
-  wait.look(now() - began, world_.checks().open(), world_.is_busy(),
+  wait.take_sample(now() - began, world_.checks().open(), world_.is_busy(),
             world_.found().work - work_before_round_);
   stepper_.extend_budget(wait.extra_budget() - granted);
 }
 
 /// With "recheck", asks the nodes again after 1, 2 and 4 looks, unless all is well.
-void Recovery::recheck(std::uint64_t looks) {
-  constexpr std::uint64_t kMaxLooks = 4;
-  if (scenario_.clients.recheck && looks <= kMaxLooks && std::has_single_bit(looks) &&
+void Recovery::recheck(std::uint64_t polls) {
+  constexpr std::uint64_t kMaxPolls = 4;
+  if (scenario_.clients.recheck && polls <= kMaxPolls && std::has_single_bit(polls) &&
       world_.settles() == kNever)
     world_.client().ask_again();
 }
@@ -95,7 +95,7 @@ void Recovery::wait(Tick fault_free_since) {
 
 /// `quiet` counts from the end of the faults.
 void Recovery::watch_until_right(Duration quiet) {
-  constexpr std::uint64_t kLooksToShorten = 5;
+  constexpr std::uint64_t kPollsToShorten = 5;
   const Tick began = wait_began_;
   const auto may_end = [&] {
     if (scenario_.faults.empty() && world_.client().is_blind()) return Tick{0};
@@ -107,15 +107,15 @@ void Recovery::watch_until_right(Duration quiet) {
   const auto is_over = [&] {
     return !stepper_.is_running() || now() >= std::min(began + wait.quiet(), may_end());
   };
-  for (std::uint64_t looks = 1; !is_over(); ++looks) {
-    stepper_.step_until(std::min(began + wait.quiet(), now() + between_looks_), may_end);
-    recheck(looks);
-    if (looks % kLooksToShorten == 0 && !is_over() && shortens_wait(now() - began)) {
+  for (std::uint64_t polls = 1; !is_over(); ++polls) {
+    stepper_.step_until(std::min(began + wait.quiet(), now() + poll_interval_), may_end);
+    recheck(polls);
+    if (polls % kPollsToShorten == 0 && !is_over() && shortens_wait(now() - began)) {
       has_time_left_ = false;
       return;
     }
     if (!stepper_.is_running() || !(wait.is_due(now() - began) || is_over())) continue;
-    look(wait, began);
+    take_sample(wait, began);
     const bool has_settled = wait.is_right_for(checks::RecoveryWait::kShortStretch);
     waits.has_settled |= has_settled;
     waits.is_short = has_settled && !world_.checks().needs_full_ending();

@@ -58,8 +58,8 @@ class Recovery {
  private:
   Tick now() const { return world_.now(); }
   bool settle();
-  void look(checks::RecoveryWait& wait, Tick began);
-  void recheck(std::uint64_t looks);
+  void take_sample(checks::RecoveryWait& wait, Tick began);
+  void recheck(std::uint64_t polls);
   void end_early();
   void watch_until_right(Duration quiet);
   bool shortens_wait(Duration waited);
@@ -68,7 +68,7 @@ class Recovery {
   ProgramRun& world_;
   Stepper& stepper_;
   PhaseTiming pace_;
-  Duration between_looks_ = std::min(scenario_.clients.recheck.value_or(kSecond), kSecond);
+  Duration poll_interval_ = std::min(scenario_.clients.recheck.value_or(kSecond), kSecond);
   Tick round_began_ = 0;
   std::uint64_t work_before_round_ = 0;
   Tick fault_free_since_ = 0;

@@ -15,25 +15,25 @@ class Timeout {
 
   /// `work` returns how much CPU time the program has used.
   bool is_over(Tick now, const std::function<Duration()>& work) {
-    if (now >= next_look_) {
+    if (now >= next_poll_) {
       const Duration used = work();
       works_ = used - used_ >= kWork;
       used_ = used;
-      next_look_ = now + kLook;
+      next_poll_ = now + kPollPeriod;
     }
     return now >= gives_up_ || (now >= ends_ && !works_);
   }
 
   /// When `is_over` should be asked again.
-  Tick next() const { return works_ ? std::min(next_look_, gives_up_) : ends_; }
+  Tick next() const { return works_ ? std::min(next_poll_, gives_up_) : ends_; }
 
  private:
-  static constexpr Duration kLook = 2 * kSecond;
+  static constexpr Duration kPollPeriod = 2 * kSecond;
   static constexpr Duration kWork = 50 * kMillisecond;
 
   Tick ends_;
   Tick gives_up_;
-  Tick next_look_ = -kHour;
+  Tick next_poll_ = -kHour;
   Duration used_ = 0;
   bool works_ = true;
 };

@@ -280,7 +280,7 @@ void note_server(const NodeDirectory& directory, pid_t process) {
   if (!error && !directory.is_in_image()) note_found(directory, program, kMarkOfServer + program.native());
 }
 
-void note_look(const NodeDirectory& directory, const fs::path& seen) {
+void note_status_call(const NodeDirectory& directory, const fs::path& seen) {
   if (!seen.is_absolute() || directory.is_in_image() || seen.native().contains("__pycache__")) return;
   const fs::path path = without_dots(seen);
   note_found(directory, path, '?' + path.native());

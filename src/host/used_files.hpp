@@ -39,7 +39,7 @@ bool notes_all_files();
 void note_server(const NodeDirectory& directory, pid_t process);
 
 /// Call this meanwhile, before a node reads the status of an absolute path.
-void note_look(const NodeDirectory& directory, const std::filesystem::path& seen);
+void note_status_call(const NodeDirectory& directory, const std::filesystem::path& seen);
 
 /// Whether the package manager owns a file.
 bool belongs_to_system(const std::filesystem::path& path);

@@ -88,10 +88,10 @@ void ControlServer::handle(evhttp_request* request) {
     return reply(request, control::error(431, "the request line and headers are too long", "headers",
                                          fmt::format("at most {} bytes", kMaxHeaderBytes)));
   const control::Request asked = read(request);
-  const bool may_look = viewers_ != nullptr &&
+  const bool may_view = viewers_ != nullptr &&
                         (asked.method == "GET" || (asked.method == "HEAD" && asked.path != "/events")) &&
                         !api_.refusal(asked);
-  if (!may_look || !viewers_->answer(request, asked.path)) reply(request, api_.answer(asked));
+  if (!may_view || !viewers_->answer(request, asked.path)) reply(request, api_.answer(asked));
 }
 
 }  // namespace hearsay::http_nodes

@@ -77,7 +77,7 @@ bool CommitCounter::record_learning(VersionIndex index, NodeId node, Tick at, No
   entry.record.last_learned = at;
   if (was_missing && recovery_.counts(index)) {
     recovery_.hold(1);
-    recovery_.look(at);
+    recovery_.take_sample(at);
   }
   if (events_ != nullptr)
     events_->happened({.at = at,
@@ -102,7 +102,7 @@ void CommitCounter::overtake(VersionIndex index, NodeId node, Tick at) {
   if (must_hold(node) && --entry.missing == 0) overtaken_.push_back(index);
   if (!is_up(node) || !recovery_.counts(index)) return;
   recovery_.hold(1);
-  recovery_.look(at);
+  recovery_.take_sample(at);
 }
 
 bool CommitCounter::commit(Entry& entry, Tick at) {
@@ -198,7 +198,7 @@ void CommitCounter::record_healing(Tick at, std::optional<VersionIndex> before) 
   recovery_.heal(at, before.value_or(count_opened()));
   for (const VersionIndex index : unreleased_)
     if (recovery_.counts(index)) recovery_.add_missing(count_missing_nodes(entries_[index]));
-  if (up_ > 0) recovery_.look(at);
+  if (up_ > 0) recovery_.take_sample(at);
 }
 
 std::vector<VersionIndex> CommitCounter::commit_due(Tick at) {
@@ -207,7 +207,7 @@ std::vector<VersionIndex> CommitCounter::commit_due(Tick at) {
   std::erase_if(unsettled_, [this](VersionIndex index) { return entries_[index].settled; });
   for (const VersionIndex index : unsettled_)
     if (commit(entries_[index], at)) committed.push_back(index);
-  if (up_ > 0) recovery_.look(at);
+  if (up_ > 0) recovery_.take_sample(at);
   return committed;
 }
 

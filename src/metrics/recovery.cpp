@@ -22,7 +22,7 @@ void RecoveryMeter::heal(Tick at, VersionIndex before) {
   before_ = before;
 }
 
-void RecoveryMeter::look(Tick at) {
+void RecoveryMeter::take_sample(Tick at) {
   if (healed() && recovered_ == kNever && missing_ == 0) recovered_ = at;
 }
 

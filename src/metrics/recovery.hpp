@@ -45,7 +45,7 @@ class RecoveryMeter {
   void hold(std::uint64_t more) { missing_ -= more; }
 
   /// Checks whether the cluster has recovered, after all changes of the instant `at`. Some node must be up.
-  void look(Tick at);
+  void take_sample(Tick at);
 
   /// Whether recovery waits for this version. If so, report its changes with `add_missing` and `hold`.
   bool counts(VersionIndex index) const {

@@ -95,7 +95,7 @@ class JobArray {
       if (open_.empty()) break;
       show_progress();
       pause();
-      look_at_queue();
+      poll_queue();
     }
     if (interrupted()) return cancel();
     if (!given_up_.empty())
@@ -269,7 +269,7 @@ class JobArray {
   }
 
   /// A busy Slurm fails to answer now and then.
-  void look_at_queue() {
+  void poll_queue() {
     try {
       queue_ = slurm_.queue();
       failures_of_queue_ = 0;

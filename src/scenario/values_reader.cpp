@@ -32,7 +32,7 @@ class PlaceholderCheck {
       for (const auto& [name, value] : group.values) names_.push_back(name);
   }
 
-  void look_at(std::string_view text, std::string_view key, const Location& where, bool is_command) try {
+  void inspect(std::string_view text, std::string_view key, const Location& where, bool is_command) try {
     for (const std::string_view word : words_in_braces(text, is_command)) {
       const auto refuse = [&](const std::string& why) {
         if (refused_.emplace(where, word).second)  // groups inherit texts
@@ -55,21 +55,21 @@ class PlaceholderCheck {
     fail(where, fmt::format("in {} of [nodes], {}", quote(key), error.what()));
   }
 
-  void look_at(const std::optional<RequestSpec>& request, std::string_view key) {
+  void inspect(const std::optional<RequestSpec>& request, std::string_view key) {
     if (!request) return;
-    look_at(request->text, key, request->where, request->form == RequestSpec::Form::run);
-    look_at(request->body, key, request->where, false);
-    look_at(request->names, key, request->where, false);
-    look_at(request->text_of_within, key, request->where, false);
-    for (const auto& [name, value] : request->headers) look_at(value, key, request->where, false);
+    inspect(request->text, key, request->where, request->form == RequestSpec::Form::run);
+    inspect(request->body, key, request->where, false);
+    inspect(request->names, key, request->where, false);
+    inspect(request->text_of_within, key, request->where, false);
+    for (const auto& [name, value] : request->headers) inspect(value, key, request->where, false);
   }
 
   /// Looks at the key "command" of each of these tables.
-  void look_at_commands(const Member* tables) {
+  void inspect_commands(const Member* tables) {
     if (tables == nullptr) return;
     for (const Node& each : tables->node.array())
       if (const auto command = each.table().find_text("command"))
-        look_at(command->text, "command", command->first, true);
+        inspect(command->text, "command", command->first, true);
   }
 
   bool is_used(std::string_view name) const { return used_.contains(name); }
@@ -199,33 +199,33 @@ void check_placeholders(ProgramConfig& programs, Fields& nodes, Fields& top,
     return member == nullptr ? nodes.where() : member->node.where;
   };
   PlaceholderCheck check(programs, problems);
-  check.look_at(programs.command, "command", place("command"), true);
+  check.inspect(programs.command, "command", place("command"), true);
   if (programs.checks.has("check"))
-    check.look_at(programs.checks.get<std::string>("check"), "check", place("check"), true);
-  check.look_at(programs.directory, "dir", place("dir"), false);
-  check.look_at_commands(nodes.find("group"));
-  check.look_at_commands(top.find("fault"));
+    check.inspect(programs.checks.get<std::string>("check"), "check", place("check"), true);
+  check.inspect(programs.directory, "dir", place("dir"), false);
+  check.inspect_commands(nodes.find("group"));
+  check.inspect_commands(top.find("fault"));
   for (const std::string& variable : programs.environment)
-    check.look_at(variable, "env", place("env"), false);
+    check.inspect(variable, "env", place("env"), false);
   for (const Group& group : programs.groups) {
-    if (group.directory != programs.directory) check.look_at(group.directory, "dir", place("group"), false);
+    if (group.directory != programs.directory) check.inspect(group.directory, "dir", place("group"), false);
     for (const std::string& variable : group.environment)
       if (!std::ranges::contains(programs.environment, variable))
-        check.look_at(variable, "env", place("group"), false);
+        check.inspect(variable, "env", place("group"), false);
   }
   for (const Server* server : servers_in(programs)) {
     check.forget("version");  // Each write needs its own.
-    for (const auto& [name, text] : server->files) check.look_at(text, "files", place("files"), true);
-    for (const auto& [name, text] : server->headers) check.look_at(text, "headers", place("headers"), false);
-    check.look_at(server->hostname, "hostname", server->where_hostname, false);
-    for (const auto& [key, ask] : kSingleRequests) check.look_at(server->*ask, key);
+    for (const auto& [name, text] : server->files) check.inspect(text, "files", place("files"), true);
+    for (const auto& [name, text] : server->headers) check.inspect(text, "headers", place("headers"), false);
+    check.inspect(server->hostname, "hostname", server->where_hostname, false);
+    for (const auto& [key, ask] : kSingleRequests) check.inspect(server->*ask, key);
     for (const auto& [name, action] : server->actions) {
       const std::string key = name == kRemove ? name : "actions." + name;
-      check.look_at(action, key);
-      if (action.effect) check.look_at(*action.effect, key + ".effect");
+      check.inspect(action, key);
+      if (action.effect) check.inspect(*action.effect, key + ".effect");
     }
-    for (const auto& [name, role] : server->roles) check.look_at(role, "roles." + name);
-    for (const auto& [name, invariant] : server->invariants) check.look_at(invariant, "invariants." + name);
+    for (const auto& [name, role] : server->roles) check.inspect(role, "roles." + name);
+    for (const auto& [name, invariant] : server->invariants) check.inspect(invariant, "invariants." + name);
     if (server->write && !makes_messages(*server) && !check.is_used("version") && problems.empty())
       problems.push_back({server->write->where, "\"write\" in [nodes] must have the placeholder {version}"});
   }

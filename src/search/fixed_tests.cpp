@@ -315,7 +315,7 @@ record::TestRecord FixedTests::evaluate(Confirmation run) {
   if (run.test.name == kDeadNode) note_detection(run.before_wait);
   if (trial_.has_virtual_time && !run.result.fails() && needs_longer_fault(run, tester_))
     if (std::optional<Confirmation> longer = run_with_longer_fault(run, tester_)) run = *std::move(longer);
-  if (!run.result.fails()) slow_membership_.look_at(run);
+  if (!run.result.fails()) slow_membership_.inspect(run);
   const std::optional<std::string> why_not =
       run.test.is_pair && run.result.fails() ? why_no_pair(run, tester_) : std::nullopt;
   if (tester_.runner.interrupted()) return {};  // more time might have mended it

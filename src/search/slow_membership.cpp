@@ -75,10 +75,10 @@ void SlowMembership::plan(const std::vector<Test>& tests) {
     dead_machine_ = *test;
 }
 
-void SlowMembership::look_at(Confirmation& run) {
+void SlowMembership::inspect(Confirmation& run) {
   if (!tester_.trial.has_virtual_time) return;
   if (run.test.name == kDeadMachine) note_dead_machine(run);
-  if (run.test.name == kReturnAndDeath) look_for_damage(run);
+  if (run.test.name == kReturnAndDeath) check_for_damage(run);
   if (!tester_.program.has_members()) return;
   if (run.test.name == kDeadMachine) warn_of_slow_detection(run);
   if (run.test.name == kFrozenNode) compare_with_dead_machine(run);
@@ -159,7 +159,7 @@ void SlowMembership::try_longer_uptime(Confirmation& restart) {
 /// may rightly back off for a while, so a second run gives it ten minutes. That run is held against two
 /// without the healed faults. They lie half of the slow time apart, so a timer that explains that time makes
 /// one of them wait at least half as long.
-void SlowMembership::look_for_damage(Confirmation& healed) {
+void SlowMembership::check_for_damage(Confirmation& healed) {
   constexpr Duration kToCalmDown = 10 * kMinute;
   const std::vector<testgen::TestStep>& steps = healed.test.test.steps;
   const Tick end_of_faults = steps[steps.size() - 2].end(healed.test.test.nodes);

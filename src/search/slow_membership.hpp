@@ -20,12 +20,12 @@ class SlowMembership {
 
   /// Looks at a fixed test that has passed. If that is suspicious, it makes the second run. If that one
   /// fails, it takes the place of `run`.
-  void look_at(Confirmation& run);
+  void inspect(Confirmation& run);
 
  private:
   void compare_with_dead_machine(const Confirmation& frozen);
   void try_longer_uptime(Confirmation& restart);
-  void look_for_damage(Confirmation& healed);
+  void check_for_damage(Confirmation& healed);
   void warn_of_slow_detection(const Confirmation& run);
   void note_dead_machine(const Confirmation& run);
   std::optional<Confirmation> run_test(Test test);

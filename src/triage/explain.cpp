@@ -76,22 +76,22 @@ std::optional<VersionSpread> follow(runner::Runner& runner, Scenario scenario, V
   return VersionSpread{version, *record, witness.last(), wrong_with(version, outcome), witness.missed()};
 }
 
-OtherSeeds look_in_simulation(runner::Runner& runner, Scenario scenario) {
+OtherSeeds try_seeds_in_simulation(runner::Runner& runner, Scenario scenario) {
   constexpr std::uint64_t kMaxSeeds = 1'000;
   constexpr std::uint64_t kMaxMessages = 20'000'000;
-  OtherSeeds looked;
+  OtherSeeds seed_trials;
   std::uint64_t messages = 0;
-  while (looked.seeds + 1 < kMaxSeeds && messages < kMaxMessages && !runner.interrupted()) {
+  while (seed_trials.seeds + 1 < kMaxSeeds && messages < kMaxMessages && !runner.interrupted()) {
     ++scenario.seed;
     const metrics::Outcome outcome = run_again(runner, scenario);
     messages += outcome.messages.sent;
-    if (!lost_in(outcome).empty()) return {looked.seeds, scenario.seed};
-    ++looked.seeds;
+    if (!lost_in(outcome).empty()) return {seed_trials.seeds, scenario.seed};
+    ++seed_trials.seeds;
   }
-  return looked;
+  return seed_trials;
 }
 
-OtherSeeds look_in_programs(runner::Runner& runner, Scenario scenario) {
+OtherSeeds try_seeds_on_programs(runner::Runner& runner, Scenario scenario) {
   constexpr std::uint32_t kSeeds = 20;
   scenario.programs.logs.clear();  // they belong to the seed that is explained
   ++scenario.seed;
@@ -164,7 +164,7 @@ std::optional<Explanation> explain(runner::Runner& runner, const Scenario& scena
       found.cause = cause_of(runner, scenario, found.failures.front());
     else
       found.other_seeds =
-          before.programs ? look_in_programs(runner, scenario) : look_in_simulation(runner, scenario);
+          before.programs ? try_seeds_on_programs(runner, scenario) : try_seeds_in_simulation(runner, scenario);
   }
   if (runner.interrupted()) {
     found.cause.reset();

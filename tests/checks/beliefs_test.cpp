@@ -18,19 +18,19 @@ class BeliefsOfThree : public ::testing::Test {
       beliefs_.ready(node, 0);
       for (NodeId about = 0; about < 3; ++about) beliefs_.believes(node, about, true, 0);
     }
-    beliefs_.look(0);
+    beliefs_.take_sample(0);
     beliefs_.begin();
   }
 
   void believes(NodeId node, NodeId about, bool is_alive, Tick at) {
     beliefs_.believes(node, about, is_alive, at * kSecond);
-    beliefs_.look(at * kSecond);
+    beliefs_.take_sample(at * kSecond);
   }
 
   void cut_off(NodeId node, bool is_cut, Tick at) {
     for (NodeId other = 0; other < 3; ++other)
       if (other != node) beliefs_.set_cut(node, other, is_cut, at * kSecond);
-    beliefs_.look(at * kSecond);
+    beliefs_.take_sample(at * kSecond);
   }
 
   metrics::MetricStats figure(std::string_view name) {
@@ -87,7 +87,7 @@ TEST_F(BeliefsOfThree, APausedNodeMustStillSeeADeathButItsPauseDoesNotCount) {
   beliefs_.set_paused(1, true, 11 * kSecond);
   believes(0, 2, false, 12);
   beliefs_.set_paused(1, false, 111 * kSecond);
-  beliefs_.look(111 * kSecond);
+  beliefs_.take_sample(111 * kSecond);
   EXPECT_EQ(figure(kDetection).max, kNever);
   believes(1, 2, false, 115);
   EXPECT_EQ(figure(kDetection), (metrics::MetricStats{1, 5 * kSecond, 5 * kSecond, 5 * kSecond}));
@@ -104,7 +104,7 @@ TEST_F(BeliefsOfThree, NobodyIsBlamedForAnExitThatHasJustCome) {
 
 TEST_F(BeliefsOfThree, ANodeThatIsUpMustListItselfAgain) {
   beliefs_.believes_itself(1, false, 10 * kSecond);
-  beliefs_.look(10 * kSecond);
+  beliefs_.take_sample(10 * kSecond);
   EXPECT_EQ(beliefs_.settles(), kNever);
   figure(kDetection);
   EXPECT_EQ(mistakes_in(found_).at(0).kind.name, "evicts-itself");
@@ -204,7 +204,7 @@ TEST_F(BeliefsOfThree, APausedNodeIsNotReachableAndItsWaitBeginsWhenItResumes) {
   believes(0, 2, false, 12);
   EXPECT_EQ(figure(kFalseDeaths).sum, 0);
   beliefs_.set_paused(1, false, 20 * kSecond);
-  beliefs_.look(20 * kSecond);
+  beliefs_.take_sample(20 * kSecond);
   believes(1, 2, false, 23);
   EXPECT_EQ(figure(kDetection).max, 3 * kSecond);
 }
@@ -248,7 +248,7 @@ TEST_F(BeliefsOfThree, WhatARestartedNodeDoesNotTellIsUnknown) {
   beliefs_.went_down(2, 10 * kSecond);
   beliefs_.restarted(2, 11 * kSecond);
   beliefs_.ready(2, 11 * kSecond);
-  beliefs_.look(11 * kSecond);
+  beliefs_.take_sample(11 * kSecond);
   believes(2, 0, true, 14);
   EXPECT_EQ(figure(kMerge).count, 0U) << "node 2 has not shown that it sees node 1";
   EXPECT_TRUE(found_.unevaluated.contains(kMerge));

@@ -106,9 +106,9 @@ TEST_F(UnseenIsNoPass, AJoinThatAPausedNodeNeverSeesIsInfinitelyLong) {
   beliefs.set_paused(0, true, kSecond);
   for (const NodeId about : {0U, 1U}) beliefs.believes(2, about, true, 2 * kSecond);
   beliefs.believes(1, 2, true, 2 * kSecond);
-  beliefs.look(2 * kSecond);
+  beliefs.take_sample(2 * kSecond);
   beliefs.set_paused(0, false, 3 * kSecond);
-  beliefs.look(3 * kSecond);
+  beliefs.take_sample(3 * kSecond);
   metrics::ProgramResult found;
   beliefs.conclude(history::Outages(3, {}), {}, kMinute, found);
   EXPECT_EQ(found.measure(kJoining).max, kNever);

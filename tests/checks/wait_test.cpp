@@ -29,7 +29,7 @@ std::pair<Duration, metrics::RecoveryWaits> waited(const RunLimits& limits,
     OpenProblems open;
     if (const std::uint64_t left = missing(time); left > 0)
       open.failures.push_back({{.kind = {"lacks"}, .missing = left}, metric_named(kMissing), standing});
-    wait.look(time, open, false, static_cast<std::uint64_t>(100 * time / kSecond));
+    wait.take_sample(time, open, false, static_cast<std::uint64_t>(100 * time / kSecond));
   }
   metrics::RecoveryWaits waits;
   wait.report(waits);

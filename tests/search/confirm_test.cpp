@@ -49,7 +49,7 @@ struct RepairingServer {
     Duration waited = 0;
     while (waited < wait.quiet()) {
       waited = std::min(waited + 5 * kSecond, wait.quiet());
-      wait.look(waited, waited < right_after ? open : checks::OpenProblems(), false,
+      wait.take_sample(waited, waited < right_after ? open : checks::OpenProblems(), false,
                 1'000 + static_cast<std::uint64_t>(waited / kSecond));
     }
 

@@ -165,7 +165,7 @@ bool errs_no_more_with_looks(std::uint32_t comparisons) {
     for (std::size_t i = 0; i < rows.size(); ++i)
       rows[i].scenario.seed = 1 + (number * rows.size() + i) * compare::kMaxComparedRuns;
     runner::LocalRunner local(1);
-    report::ComparisonResult comparison = {.rows = {}, .looks = compare::kLooks};
+    report::ComparisonResult comparison = {.rows = {}, .stages = compare::kStages};
     for (const runner::Runs& row : compare::run_until_decided(local, rows, {.error = kError}))
       comparison.rows.push_back(
           {.result = {scenario, row.outcome.value(), verdict::evaluate(scenario, row.outcome.value())}});
@@ -174,7 +174,7 @@ bool errs_no_more_with_looks(std::uint32_t comparisons) {
       return row.relative && row.relative->is == report::RelativeResult::Status::worse;
     };
     alarms[number] = std::ranges::any_of(comparison.rows, is_worse) ? 1 : 0;
-    extended[number] = comparison.rows.front().result.outcome.runs > compare::kFirstLook ? 1 : 0;
+    extended[number] = comparison.rows.front().result.outcome.runs > compare::kFirstStageRuns ? 1 : 0;
   });
   const auto count = static_cast<std::uint64_t>(std::ranges::count(alarms, 1));
   cli::print(

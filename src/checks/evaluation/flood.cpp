@@ -30,15 +30,15 @@ void FloodMeter::observe(const history::HistoryEvent& record) {
   const auto second = static_cast<std::size_t>(packet->at / kSecond);
   arrivals_.resize(std::max(arrivals_.size(), second + 1));
   ++arrivals_[second];
-  ++since_look_;
+  ++arrivals_since_poll_;
 }
 
 bool FloodMeter::has_become_plain(Tick now) {
-  constexpr std::uint64_t kBetweenLooks = 2'000;
+  constexpr std::uint64_t kPollInterval = 2'000;
   constexpr std::uint64_t kFast = 1'000;  // packets in a second
   constexpr std::int64_t kLong = 30;      // seconds
-  if (since_look_ < kBetweenLooks) return false;
-  since_look_ = 0;
+  if (arrivals_since_poll_ < kPollInterval) return false;
+  arrivals_since_poll_ = 0;
   std::uint64_t arrived = arrivals_in(now / kSecond);
   std::int64_t seconds = 1;
   for (; arrivals_in(now / kSecond - seconds) >= kFast; ++seconds)

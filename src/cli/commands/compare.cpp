@@ -119,7 +119,7 @@ int measure_rows(std::vector<Variant> variants, std::size_t reference, const Com
 
   report::ComparisonResult comparison = {.rows = {},
                                          .by_scenario = by_scenario(variants),
-                                         .looks = adds_runs(variants, options) ? compare::kLooks : 1};
+                                         .stages = adds_runs(variants, options) ? compare::kStages : 1};
   std::optional<std::size_t> reference_row;
   int exit_code = kPass;
   for (std::size_t i = 0; i < variants.size(); ++i) {
@@ -164,7 +164,7 @@ void announce_work(const std::vector<Variant>& variants, const CompareOptions& o
   if (adds_runs(variants, options))
     return options.rows.outputs.say_line(fmt::format(
         "adding runs until the rows are decided: up to {} of each row, within a budget of {} runs{}",
-        compare::kFirstLook << (compare::kLooks - 1), compare::kMaxComparedRuns,
+        compare::kFirstStageRuns << (compare::kStages - 1), compare::kMaxComparedRuns,
         variants.front().scenario.programs.server
             ? ""
             : fmt::format(", and of {} for runs in real time", format_duration(compare::kMaxRealTime))));

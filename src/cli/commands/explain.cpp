@@ -130,18 +130,18 @@ void say_remedies(const triage::Explanation& found, const ExplainOptions& option
         "push-pull also sends messages when nothing is new, so it costs more if you publish less often");
 }
 
-std::string where_any_fails(const triage::OtherSeeds& looked, bool has_versions, std::string_view noun,
+std::string where_any_fails(const triage::OtherSeeds& seed_trials, bool has_versions, std::string_view noun,
                             const ExplainOptions& options) {
-  if (!looked.loses)
+  if (!seed_trials.loses)
     return has_versions
-               ? fmt::format("no {} is lost; the next {} seeds lose none either\n", noun, looked.seeds)
+               ? fmt::format("no {} is lost; the next {} seeds lose none either\n", noun, seed_trials.seeds)
                : fmt::format("nothing goes wrong; in the next {} seeds, too, membership converges\n",
-                             looked.seeds);
+                             seed_trials.seeds);
   Overrides with_seed = options.overrides;
-  with_seed.seed = looked.loses;
+  with_seed.seed = seed_trials.loses;
   return fmt::format("{}: {} explain {}{}\n",
-                     has_versions ? fmt::format("no {} is lost; seed {} loses some", noun, *looked.loses)
-                                  : fmt::format("nothing goes wrong, but with seed {}", *looked.loses),
+                     has_versions ? fmt::format("no {} is lost; seed {} loses some", noun, *seed_trials.loses)
+                                  : fmt::format("nothing goes wrong, but with seed {}", *seed_trials.loses),
                      program_name(), shell_file(options.path),
                      scenario::concealed_options(with_seed.options()));
 }

@@ -53,11 +53,11 @@ File open_to_write(const std::string& name) {
   if (name == kStdout) return {stdout, &std::fflush};
   if (const int inherited = descriptor_named(name); inherited >= 0)
     return {fdopen(fcntl(inherited, F_DUPFD_CLOEXEC, 0), "w"), &std::fclose};
-  constexpr auto kLookAgain = std::chrono::milliseconds(20);
+  constexpr auto kRetryInterval = std::chrono::milliseconds(20);
   constexpr int kHow = O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NONBLOCK;
   int descriptor = -1;
   while ((descriptor = ::open(name.c_str(), kHow, 0666)) < 0 && errno == ENXIO && !runner::interrupted())
-    std::this_thread::sleep_for(kLookAgain);
+    std::this_thread::sleep_for(kRetryInterval);
   if (descriptor < 0) return {nullptr, &std::fclose};
   fcntl(descriptor, F_SETFL, 0);
   return {fdopen(descriptor, "w"), &std::fclose};

@@ -13,9 +13,9 @@
 namespace hearsay::cli {
 namespace {
 
-constexpr std::uintmax_t kLookedAt = 4096;  // bytes at each end of a file
+constexpr std::uintmax_t kBytesInspected = 4096;  // bytes at each end of a file
 
-std::string bytes_at(const std::string& path, std::uintmax_t offset, std::uintmax_t max = kLookedAt) {
+std::string bytes_at(const std::string& path, std::uintmax_t offset, std::uintmax_t max = kBytesInspected) {
   std::ifstream file(path, std::ios::binary);
   std::string bytes(max, '\0');
   file.seekg(static_cast<std::streamoff>(offset));
@@ -68,7 +68,7 @@ std::optional<std::string_view> precious(const std::string& path) {
     return "a program";
   if (is_of_a_store(path)) return "a store";
   if (names_schema_of_nights(path, size)) return kFileOfNights;
-  if (names_schema_of_baseline(bytes_at(path, 0) + bytes_at(path, size - std::min(size, kLookedAt))))
+  if (names_schema_of_baseline(bytes_at(path, 0) + bytes_at(path, size - std::min(size, kBytesInspected))))
     return "a baseline";
   if (lower_case(path).ends_with(".toml") || scenario::is_scenario(path)) return "a scenario";
   return std::nullopt;

@@ -15,7 +15,7 @@
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "cli/input/started_program.hpp"
-#include "discovery/drafting/first_look.hpp"
+#include "discovery/drafting/initial_probe.hpp"
 #include "harness/images/image.hpp"
 #include "runner/interrupt.hpp"
 #include "scenario/groups.hpp"

@@ -81,7 +81,7 @@ std::optional<search::ProgramUnderTest> described_program(const std::string& com
   return program_of_description(runner::load_text(*text, written.program, settings));
 }
 
-std::string why_undescribed(const std::string& command, const drafting::FirstLook& seen) {
+std::string why_undescribed(const std::string& command, const drafting::InitialProbe& seen) {
   return fmt::format(
       "{0} listens on {1}: it is a server. Hearsay knows {2}. Any other one needs a short description of how "
       "to "

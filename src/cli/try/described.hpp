@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "discovery/drafting/first_look.hpp"
+#include "discovery/drafting/initial_probe.hpp"
 #include "search/suite/program_under_test.hpp"
 
 namespace hearsay::cli {
@@ -28,6 +28,6 @@ bool names_a_program(const std::string& command);
 bool is_plain_node(const std::string& command);
 
 /// The error for a server that nobody has described.
-std::string why_undescribed(const std::string& command, const drafting::FirstLook& seen);
+std::string why_undescribed(const std::string& command, const drafting::InitialProbe& seen);
 
 }  // namespace hearsay::cli

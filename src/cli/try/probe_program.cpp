@@ -67,13 +67,13 @@ std::vector<std::string> ProgramOptions::shared_paths() const {
   return runner::load_text("cluster.nodes = 2\nnodes.command = 'true'\n", "--set", settings).programs.shared;
 }
 
-UnknownServer::UnknownServer(const std::string& command, drafting::FirstLook its_ports)
+UnknownServer::UnknownServer(const std::string& command, drafting::InitialProbe its_ports)
     : CannotRun(why_undescribed(command, its_ports)), ports(std::move(its_ports)) {}
 
-drafting::FirstLook refuse_server(const std::string& command, const ProgramOptions& options) {
+drafting::InitialProbe refuse_server(const std::string& command, const ProgramOptions& options) {
   be_guarded();
   runner::catch_interrupts();
-  drafting::FirstLook ports = drafting::first_look(command, options.shared_paths(), runner::interrupted);
+  drafting::InitialProbe ports = drafting::initial_probe(command, options.shared_paths(), runner::interrupted);
   if (ports.any()) throw UnknownServer(command, std::move(ports));
   const auto is_of_server = [](std::string_view word) {
     return word == "address" || word == "port" || word == "peer" || word == "peers" || word == "first";
@@ -86,7 +86,7 @@ drafting::FirstLook refuse_server(const std::string& command, const ProgramOptio
 namespace {
 
 /// The probe quotes only standard error, and a server may complain on its standard output.
-std::string why_it_ends_at_once(const std::string& command, const drafting::FirstLook& alone,
+std::string why_it_ends_at_once(const std::string& command, const drafting::InitialProbe& alone,
                                 const std::string& of_probe) {
   const std::string last = alone.log.empty() ? "" : std::string(trimmed(alone.log.back()));
   return fmt::format(
@@ -97,7 +97,7 @@ std::string why_it_ends_at_once(const std::string& command, const drafting::Firs
 }
 
 std::optional<ProbeResult> probe_unknown(const std::string& command, const ProgramOptions& options) {
-  const drafting::FirstLook alone = refuse_server(command, options);
+  const drafting::InitialProbe alone = refuse_server(command, options);
   const harness::WorkloadProbe found = harness::probe({.command = command,
                                                        .nodes = options.nodes.value_or(search::kUsualNodes),
                                                        .workload = options.workload,

@@ -10,7 +10,7 @@
 
 #include "base/errors.hpp"
 #include "base/ids.hpp"
-#include "discovery/drafting/first_look.hpp"
+#include "discovery/drafting/initial_probe.hpp"
 #include "search/suite/test.hpp"
 
 namespace hearsay::cli {
@@ -40,13 +40,13 @@ struct ProbeResult {
 
 /// The error for a server that has no description.
 struct UnknownServer : CannotRun {
-  UnknownServer(const std::string& command, drafting::FirstLook its_ports);
-  drafting::FirstLook ports;
+  UnknownServer(const std::string& command, drafting::InitialProbe its_ports);
+  drafting::InitialProbe ports;
 };
 
 /// Starts the program on a virtual machine, and returns what that showed. Throws UnknownServer if it opens
 /// ports.
-drafting::FirstLook refuse_server(const std::string& command, const ProgramOptions& options);
+drafting::InitialProbe refuse_server(const std::string& command, const ProgramOptions& options);
 
 /// Finds the description of the program, or else starts it, and finds its workload. Call it before there are
 /// threads. Returns nothing if interrupted. Throws CannotRun if the program cannot be tested.

@@ -27,7 +27,7 @@ bool wants_credentials(const Answer& answer) { return answer.status == 401 || an
 
 class Observer final : ServerTrial {
  public:
-  Observer(const scenario::ProgramConfig& programs, const FirstLook& seen,
+  Observer(const scenario::ProgramConfig& programs, const InitialProbe& seen,
            const std::function<bool()>& is_interrupted)
       : ServerTrial(programs, is_interrupted), command_(programs.command), seen_(seen) {}
 
@@ -151,7 +151,7 @@ class Observer final : ServerTrial {
   }
 
   std::string command_;
-  const FirstLook& seen_;
+  const InitialProbe& seen_;
   ServerObservations observed_;
   ObservationPhase when_ = ObservationPhase::before;
   std::size_t lines_of_phase_ = 0;
@@ -162,7 +162,7 @@ class Observer final : ServerTrial {
 
 }  // namespace
 
-Suggestions suggest_requests(const scenario::ProgramConfig& programs, const FirstLook& seen,
+Suggestions suggest_requests(const scenario::ProgramConfig& programs, const InitialProbe& seen,
                              const std::function<bool()>& is_interrupted) try {
   const host::CleanupGuard nothing_left;
   return Observer(programs, seen, is_interrupted).suggest();

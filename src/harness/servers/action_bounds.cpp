@@ -44,8 +44,8 @@ void ActionBounds::give_up(const std::string& why) {
 
 /// Looking costs time, so this looks twice a second, and only between steps.
 void ActionBounds::observe_fault_free_time() {
-  if (!history_.watches_fault_free() || history_.is_waiting() || looked_ > now() - kSecond / 2) return;
-  looked_ = now();
+  if (!history_.watches_fault_free() || history_.is_waiting() || last_polled_at_ > now() - kSecond / 2) return;
+  last_polled_at_ = now();
   if (!is_right_()) wrong_at_ = now();
 }
 
@@ -91,7 +91,7 @@ void ActionBounds::take_answer(std::uint64_t number, const std::string& failure)
   timed.has_succeeded = true;
   if (!failure.empty()) timed.why = failure;
   if (failure.empty() || now() < timed.deadline())
-    timed.next_look =
+    timed.next_poll =
         std::min(now() + (failure.empty() ? 0 : timed.request->effect->every), timed.deadline());
 }
 
@@ -99,7 +99,7 @@ void ActionBounds::take_answer(std::uint64_t number, const std::string& failure)
 Tick ActionBounds::next() const {
   Tick next = kNever;
   for (const auto& [number, timed] : timed_)
-    next = std::min(next, cluster_.began() + std::min(timed.next_look, timed.deadline() + 1));
+    next = std::min(next, cluster_.began() + std::min(timed.next_poll, timed.deadline() + 1));
   return next;
 }
 
@@ -109,10 +109,10 @@ void ActionBounds::work() {
     auto& [number, timed] = *each++;
     if (now() > timed.deadline()) {
       end(number, timed.has_succeeded ? Verdict::without_effect : Verdict::late, timed.why);
-    } else if (timed.next_look <= now()) {
+    } else if (timed.next_poll <= now()) {
       // A request may wait for the effect, or be stuck. So it stays open, and another one follows it.
       const Duration left = timed.deadline() - now();
-      timed.next_look = left >= Requests::kTimeout ? now() + Requests::kTimeout : kNever;
+      timed.next_poll = left >= Requests::kTimeout ? now() + Requests::kTimeout : kNever;
       requests_.send_command("effect", *timed.request->effect, timed.node, timed.details,
                      std::max(left, std::min(Requests::kTimeout, timed.request->within)),
                      [this, own = number](const std::string& failure) { take_answer(own, failure); });

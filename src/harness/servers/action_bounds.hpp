@@ -41,7 +41,7 @@ class ActionBounds {
     FaultId by;
     Tick asked;
     bool has_succeeded = false;
-    Tick next_look = kNever;  // for its effect
+    Tick next_poll = kNever;  // for its effect
     std::string why = "no answer came";
     bool overlaps = false;
 
@@ -65,7 +65,7 @@ class ActionBounds {
   Tick round_began_ = kEver;
   Tick last_action_at_ = kEver;         // A node was last told an action at this time.
   Tick previous_action_at_ = kEver;  // This is the last such time before `last_action_at_`.
-  Tick looked_ = kEver;       // It last asked whether the cluster is right at this time.
+  Tick last_polled_at_ = kEver;       // It last asked whether the cluster is right at this time.
   Tick wrong_at_ = kEver;     // The last look that found it wrong came at this time.
 };
 

@@ -54,7 +54,7 @@ std::string FailureCauses::unshared_file(bool have_talked) const {
     for (NodeId reader = 0; reader < cluster_.stacks().size(); ++reader) {
       const host::net::Remarks& remarks = cluster_.stack(reader).remarks;
       const auto writer = std::ranges::find_if(nodes, [reader](NodeId each) { return each != reader; });
-      const bool seeks_it = remarks.read.contains(path) || remarks.looked_for.contains(path);
+      const bool seeks_it = remarks.read.contains(path) || remarks.probed_paths.contains(path);
       const bool lists_it =
           remarks.read.contains(path.parent_path()) || remarks.read.contains(path.parent_path() / "");
       if (writer != nodes.end() && (have_talked ? seeks_it && !nodes.contains(reader) : seeks_it || lists_it))

@@ -89,10 +89,10 @@ void Members::note_listed(const Matches& matches) {
       listed.erase(text);
     else
       listed.insert(text);
-  look_for_ghosts(matches.node);
+  detect_ghosts(matches.node);
 }
 
-void Members::look_for_ghosts(NodeId node) {
+void Members::detect_ghosts(NodeId node) {
   const Identities& identities = cluster_.identities();
   std::set<std::string> now;
   for (const std::string& text : listed_[node])
@@ -117,7 +117,7 @@ void Members::identified(NodeId node) {
                name != names_.end() && identities.is_earlier(name->second)) {
       note_outdated(other, node);
     }
-    look_for_ghosts(other);
+    detect_ghosts(other);
   }
 }
 

@@ -57,7 +57,7 @@ class Members {
   void note_outdated(NodeId node, NodeId about);
   void believe(NodeId node, NodeId about, bool is_alive);
   void note_listed(const Matches& matches);
-  void look_for_ghosts(NodeId node);
+  void detect_ghosts(NodeId node);
   void see_itself(const Matches& matches, bool is_named);
 
   const scenario::RequestSpec& first_;

@@ -113,9 +113,9 @@ bool Operator::is_outside(NodeId node) const {
 }
 
 void Operator::repeat_joins() {
-  constexpr Duration kBetweenLooks = 20 * kSecond;
+  constexpr Duration kPollInterval = 20 * kSecond;
   if (next() > cluster_.now()) return;
-  next_look_ = cluster_.now() + kBetweenLooks;
+  next_poll_ = cluster_.now() + kPollInterval;
   for (NodeId node = 0; node < cluster_.nodes(); ++node)
     if (const std::optional<scenario::RequestSpec>& request = cluster_.server(node).join;
         request && request->repeats && history_.takes_writes(node) && history_.duties(node).reports_members &&
@@ -127,7 +127,7 @@ void Operator::join_again() {
   constexpr Duration kToComeBack = 5 * kSecond;
   const auto repeats = [](const scenario::Server* each) { return each->join && each->join->repeats; };
   if (std::ranges::any_of(scenario::servers_in(scenario_.programs), repeats))
-    next_look_ = cluster_.now() + kToComeBack;
+    next_poll_ = cluster_.now() + kToComeBack;
   for (const NodeId node : last_action_at_)
     if (scenario_.faults.size() > 1 && history_.is_up(node) && !history_.lifecycles().of(node).has_trace)
       join(node, "is told again to join");

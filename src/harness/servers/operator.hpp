@@ -29,7 +29,7 @@ class Operator {
   void join_again();
 
   /// When it next looks for nodes that are still outside, in the time of the cluster; kNever: it does not.
-  Tick next() const { return history_.is_waiting() ? next_look_ : kNever; }
+  Tick next() const { return history_.is_waiting() ? next_poll_ : kNever; }
 
   /// Call this after each step. Tells those nodes to join, if the description says that `join` repeats.
   void repeat_joins();
@@ -67,7 +67,7 @@ class Operator {
   std::set<NodeId> touched_;  // by a join or an action, which may have left them alone
   std::set<NodeId> removed_;
   std::set<NodeId> leaving_;  // Their request `leave` has not ended.
-  Tick next_look_ = kNever;
+  Tick next_poll_ = kNever;
   std::map<NodeId, FaultId> last_steps_;
   std::map<std::string_view, std::string> needed_;  // why a key is untested, unless it succeeds
   std::map<std::string_view, std::optional<metrics::Finding>>

@@ -18,10 +18,10 @@ struct Processor {
 };
 const Processor& processor();
 
-/// What the code of the clock finds right after itself. Each read adds `look` to the word at `address`.
+/// What the code of the clock finds right after itself. Each read adds `nanos_per_read` to the word at `address`.
 struct ClockData {
   std::uint64_t address;
-  std::uint64_t look;
+  std::uint64_t nanos_per_read;
   std::int64_t date_of_boot;
 };
 

@@ -19,7 +19,7 @@ struct Remarks {
   std::set<std::uint16_t> called = {};    ///< all ports of localhost that they tried
   std::set<std::string> foreign = {};     ///< addresses of IPv4 that they tried to bind, but do not have
   std::set<std::string> read = {};        ///< paths outside of the system's folders that they opened to read
-  std::set<std::string> looked_for = {};  ///< paths in the layer whose status they asked for
+  std::set<std::string> probed_paths = {};  ///< paths in the layer whose status they asked for
 
   template <typename T>
   static void add(std::set<T>& to, T what, std::size_t max = kMax) {

@@ -56,7 +56,7 @@ bool lets_signal_in(const Syscall& call) {
 /// if it finds none of the files ready.
 SyscallResult go_on_to_signal(const Syscall& call, const std::vector<int>& descriptors) {
   for (const int descriptor : descriptors)
-    if (const std::shared_ptr<File> socket = virtual_socket(call, descriptor)) look_idle(*socket);
+    if (const std::shared_ptr<File> socket = virtual_socket(call, descriptor)) appear_idle(*socket);
   return SyscallResult::go_on();
 }
 
@@ -66,7 +66,7 @@ std::optional<SyscallResult> interrupt_poll(Syscall& call) {
   return SyscallResult::give(-EINTR);
 }
 
-void look_at_files(const Syscall& call, std::vector<pollfd>& files) {
+void poll_files(const Syscall& call, std::vector<pollfd>& files) {
   for (pollfd& each : files) {
     const std::shared_ptr<File> file = each.fd < 0 ? nullptr : call.file(each.fd);
     each.revents =
@@ -86,11 +86,11 @@ Nanos timeout_of_poll(const Syscall& call) {
 }
 
 /// Returns nothing if no file is ready, unless the call `ends` anyway.
-std::optional<SyscallResult> look_for_poll(Syscall& call, bool ends) {
+std::optional<SyscallResult> try_poll(Syscall& call, bool ends) {
   std::vector<pollfd> files(call.argument(1));
   if (!call.process.read(call.argument(0), files.data(), files.size() * sizeof(pollfd)))
     return SyscallResult::give(-EFAULT);
-  look_at_files(call, files);
+  poll_files(call, files);
   const auto ready = std::ssize(files) - std::ranges::count(files, 0, &pollfd::revents);
   if (ready == 0 && !ends) {
     if (timeout_of_poll(call) == kForever)
@@ -111,11 +111,11 @@ std::optional<SyscallResult> look_for_poll(Syscall& call, bool ends) {
 SyscallResult on_poll(Syscall& asked) {
   const Nanos timeout = timeout_of_poll(asked);
   if (timeout < 0 || asked.argument(1) > kMaxPolled) return SyscallResult::give(-EINVAL);
-  return asked.wait_for({.attempt = [](Syscall& call) { return look_for_poll(call, false); },
-                         .on_timeout = [](Syscall& call) { return *look_for_poll(call, true); },
+  return asked.wait_for({.attempt = [](Syscall& call) { return try_poll(call, false); },
+                         .on_timeout = [](Syscall& call) { return *try_poll(call, true); },
                          .on_signal =
                              [](Syscall& call) {
-                               look_for_poll(call, true);  // clears the events of an earlier call
+                               try_poll(call, true);  // clears the events of an earlier call
                                return interrupt_poll(call);
                              }},
                         timeout);
@@ -132,7 +132,7 @@ void write_remaining_timeout(const Syscall& call) {
     call.put(4, timespec_of(call.time_left()));
 }
 
-std::optional<SyscallResult> look_for_select(Syscall& call, bool ends) {
+std::optional<SyscallResult> try_select(Syscall& call, bool ends) {
   constexpr std::array<short, 3> kAsked = {POLLIN, POLLOUT, POLLPRI};
   constexpr std::array<int, 3> kReady = {POLLIN | POLLHUP | POLLERR, POLLOUT | POLLERR, POLLPRI};
   const auto count = std::min<std::size_t>(static_cast<std::size_t>(call.integer(0)), kMaxPolled);
@@ -176,8 +176,8 @@ SyscallResult on_select(Syscall& asked) {
                             ? nanos(asked.get<timeval>(4))
                             : timeout_in_timespec(asked, 4);
   if (timeout < 0 || asked.integer(0) < 0) return SyscallResult::give(-EINVAL);
-  return asked.wait_for({.attempt = [](Syscall& call) { return look_for_select(call, false); },
-                         .on_timeout = [](Syscall& call) { return *look_for_select(call, true); },
+  return asked.wait_for({.attempt = [](Syscall& call) { return try_select(call, false); },
+                         .on_timeout = [](Syscall& call) { return *try_select(call, true); },
                          .on_signal =
                              [](Syscall& call) {
                                write_remaining_timeout(call);
@@ -206,7 +206,7 @@ bool watches_pending_signal(const Syscall& call) {
 }
 
 /// An epoll file is readable if it has events.
-std::optional<SyscallResult> look_for_epoll(Syscall& call) {
+std::optional<SyscallResult> try_epoll(Syscall& call) {
   call.machine.standard.flush();
   if (watches_pending_signal(call) || lets_signal_in(call)) return SyscallResult::go_on();
   const std::shared_ptr<File> file = call.process.files.known(call.integer(0));
@@ -223,7 +223,7 @@ SyscallResult on_epoll_wait(Syscall& call) {
       call.number() == SYS_epoll_pwait2 ? timeout_in_timespec(call, 3) : timeout_in_milliseconds(call, 3);
   if (timeout < 0 || call.integer(2) <= 0) return SyscallResult::give(-EINVAL);
   if (call.process.is_go && timeout > kNanosInMillisecond) timeout = later(timeout, kNanosInMillisecond);
-  return call.wait_for({.attempt = look_for_epoll, .on_signal = interrupt_poll, .has_no_work = true},
+  return call.wait_for({.attempt = try_epoll, .on_signal = interrupt_poll, .has_no_work = true},
                        timeout);
 }
 

@@ -29,7 +29,7 @@ Descriptor open_as_process(const Syscall& call, const NamedPath& named) {
   const std::filesystem::path path = absolute_path(call, named);
   if (call.machine.network != nullptr && !call.machine.container &&
       call.machine.disk->directory().area_of(path) == Area::layer)
-    net::Remarks::add(call.machine.network->remarks.looked_for, path.lexically_normal().native(),
+    net::Remarks::add(call.machine.network->remarks.probed_paths, path.lexically_normal().native(),
                       net::Remarks::kMaxPaths);
   if (const std::string real = real_path(call.machine, path); real != path.native())
     return Descriptor(open(real.c_str(), O_PATH | O_CLOEXEC | (named.follows_link ? 0 : O_NOFOLLOW)));
@@ -116,7 +116,7 @@ SyscallResult on_status(Syscall& call) {
   const NamedPath named = named_path(call, DirArgument, Path, (flags & AT_SYMLINK_NOFOLLOW) == 0);
   if (Path >= 0 && named.text.empty() && (flags & AT_EMPTY_PATH) == 0) return SyscallResult::go_on();
   if (!named.text.empty() && call.machine.disk != nullptr && notes_all_files())
-    note_look(call.machine.disk->directory(), absolute_path(call, named));
+    note_status_call(call.machine.disk->directory(), absolute_path(call, named));
   const bool is_new_form = call.number() == SYS_statx;
   std::optional<struct statx> is = named.text.empty() ? status_of_terminal(call, named.directory) : std::nullopt;
   if (!is) is = own_status(call, named, is_new_form ? static_cast<unsigned>(call.argument(3)) : 0);
@@ -129,9 +129,9 @@ SyscallResult on_status(Syscall& call) {
 }  // namespace
 
 SyscallFamily status_calls() {
-  return {about_files(HEARSAY_CALL(stat), OnFiles::looks, on_status<-1, 0, -1, 1>),
-          about_files(HEARSAY_CALL(newfstatat), OnFiles::looks, on_status<0, 1, 3, 2>),
-          about_files(HEARSAY_CALL(statx), OnFiles::looks, on_status<0, 1, 2, 4>),
+  return {about_files(HEARSAY_CALL(stat), OnFiles::inspects, on_status<-1, 0, -1, 1>),
+          about_files(HEARSAY_CALL(newfstatat), OnFiles::inspects, on_status<0, 1, 3, 2>),
+          about_files(HEARSAY_CALL(statx), OnFiles::inspects, on_status<0, 1, 2, 4>),
           about_files(HEARSAY_CALL(lstat), OnFiles::quiet, on_status<-1, 0, -1, 1>),
           about_files(HEARSAY_CALL(fstat), OnFiles::quiet, on_status<0, -1, -1, 1>)};
 }

@@ -63,7 +63,7 @@ bool is_quiet(const Machine& machine, const TrappedCall& row, const seccomp_data
   if (row.is_write && !has_network)
     return !machine.traps_files && argument(0) != STDOUT_FILENO && argument(0) != STDERR_FILENO;
   if (row.files == OnFiles::none || (row.files == OnFiles::names && has_network)) return false;
-  return row.files == OnFiles::quiet || !machine.traps_files || (row.files == OnFiles::looks && !has_network);
+  return row.files == OnFiles::quiet || !machine.traps_files || (row.files == OnFiles::inspects && !has_network);
 }
 
 SyscallResult handle_without_network(Syscall& call) {

@@ -26,7 +26,7 @@ struct TrapCondition {
 /// no thread loses its turn there, and they are no work of the node. With Machine::traps_files, those that
 /// change files are calls like any other, and on a network also those that look. There `names` always is,
 /// since the file may be a new socket.
-enum class OnFiles : std::uint8_t { none, quiet, looks, changes, names };
+enum class OnFiles : std::uint8_t { none, quiet, inspects, changes, names };
 
 struct TrappedCall {
   int number;

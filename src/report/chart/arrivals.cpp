@@ -97,14 +97,14 @@ class ArrivalPainter {
     const auto column = [&](std::size_t write) {
       return std::lround(x_of(static_cast<double>(curve.times[write])));
     };
-    const auto add_steps = [&](std::size_t first, std::size_t end, std::string_view look) {
+    const auto add_steps = [&](std::size_t first, std::size_t end, std::string_view css_class) {
       std::string path = fmt::format("M{} {:.1f}", first == 0 ? std::lround(kLeft) : column(first - 1),
                                      y_of(share_of(first, curve)));
       for (std::size_t write = first; write < end; ++write)
         if (write + 1 == end || column(write + 1) > column(write))
           path += fmt::format("H{}V{:.1f}", column(write), y_of(share_of(write + 1, curve)));
       drawing_.svg +=
-          fmt::format("<path class=\"{}\" style=\"stroke: {}\" d=\"{}H{:.0f}\"/>\n", look, colour_of(index),
+          fmt::format("<path class=\"{}\" style=\"stroke: {}\" d=\"{}H{:.0f}\"/>\n", css_class, colour_of(index),
                       path, end == curve.times.size() ? right_ : static_cast<double>(column(end)));
     };
     add_steps(0, curve.in_time, "curve");

@@ -39,9 +39,9 @@ void add_legend(Drawing& drawing, const BarPanel& panel) {
 
 /// Draws a dot for each run, and an arrowhead for a lower bound. An endless time runs out of the panel.
 void add_times(Drawing& drawing, const RunTimes& times, double scale, double y) {
-  const auto add_line = [&](std::string_view look, double from, double to) {
+  const auto add_line = [&](std::string_view css_class, double from, double to) {
     drawing.svg +=
-        fmt::format("<line class=\"{}\" x1=\"{:.1f}\" x2=\"{:.1f}\" y1=\"{:.1f}\" y2=\"{:.1f}\"/>\n", look,
+        fmt::format("<line class=\"{}\" x1=\"{:.1f}\" x2=\"{:.1f}\" y1=\"{:.1f}\" y2=\"{:.1f}\"/>\n", css_class,
                     from, to, y, y);
   };
   const auto add_arrowhead = [&](double x, std::string_view colour) {

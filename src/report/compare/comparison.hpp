@@ -70,7 +70,7 @@ struct ComparisonResult {
   std::vector<MissingResult> missing = {};  ///< rows that could not be measured
   /// How often the command might have judged the rows and stopped. For built-in nodes, these looks share the
   /// chance of a false alarm.
-  std::size_t looks = 1;
+  std::size_t stages = 1;
   std::string advice = {};  ///< What would decide the rows that may be worse. It is empty if none may.
   bool has_gate = false;
   double visible_share = 0;  ///< See regression::visible_share.

@@ -133,7 +133,7 @@ class Columns final : private faults::NodeControl {
                                 unanswered_.empty() ? kNever : std::max(begin, unanswered_.begin()->at)});
     // What is due in a single instant is sent after its arrivals.
     if (last > begin) send(last);
-    look_for_answers(last);
+    collect_responses(last);
     arrive(last);
     send(last);
     pass_deadlines(last);
@@ -254,7 +254,7 @@ class Columns final : private faults::NodeControl {
     }
   }
 
-  void look_for_answers(Tick last) {
+  void collect_responses(Tick last) {
     for (; !unanswered_.empty() && unanswered_.begin()->at <= last; unanswered_.erase(unanswered_.begin())) {
       const auto [at, version, to] = *unanswered_.begin();
       if (!is_up(to)) fail_try(version, at);

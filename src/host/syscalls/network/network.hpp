@@ -26,7 +26,7 @@ std::shared_ptr<File> virtual_socket(const Syscall& call, int descriptor);
 inline net::Socket& socket_of(const File& file) { return *file.as<VirtualSocket>().socket; }
 
 /// Makes the kernel take a virtual socket for idle, before it polls the socket itself.
-void look_idle(const File& socket);
+void appear_idle(const File& socket);
 
 /// Handles a call whose first argument is no virtual socket. It may be one of netlink, or have an abstract
 /// name.

@@ -132,7 +132,7 @@ std::shared_ptr<File> virtual_socket(const Syscall& call, int descriptor) {
 }
 
 /// The stand-in of a virtual socket is not connected, so it is always ready. One that listens never is.
-void look_idle(const File& socket) {
+void appear_idle(const File& socket) {
   const sockaddr any_name = {AF_UNIX, {}};
   if (bind(socket.ours.number(), &any_name, sizeof any_name.sa_family) == 0) listen(socket.ours.number(), 0);
 }

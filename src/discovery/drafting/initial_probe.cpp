@@ -1,4 +1,4 @@
-#include "discovery/drafting/first_look.hpp"
+#include "discovery/drafting/initial_probe.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -33,12 +33,12 @@ bool answers_init(std::string_view line) {
   return answer.is_in(line) && line.contains("\"body\"");
 }
 
-class Look final : ServerTrial {
+class InitialProbeTrial final : ServerTrial {
  public:
-  Look(const scenario::ProgramConfig& programs, const std::function<bool()>& is_interrupted)
+  InitialProbeTrial(const scenario::ProgramConfig& programs, const std::function<bool()>& is_interrupted)
       : ServerTrial(programs, is_interrupted), server_(programs.server.value()) {}
 
-  FirstLook alone() {
+  InitialProbe alone() {
     harness::Json init = harness::init(0, 1);
     init["msg_id"] = 1;
     cluster().start(0);
@@ -49,19 +49,19 @@ class Look final : ServerTrial {
     seen_.ends_unasked = exit_ && !exit_->could_not_start() && !(trace && trace->is_panic);
     cluster().send(0, harness::line_of("c1", harness::name_of(0), init));
     wait(5 * kSecond);
-    return speaks_maelstrom_ ? FirstLook() : conclude();
+    return speaks_maelstrom_ ? InitialProbe() : conclude();
   }
 
-  FirstLook to_its_end() {
+  InitialProbe to_its_end() {
     cluster().start(0);
     wait(kSecond);
-    return exit_ && exit_->has_status(0) ? seen_ : FirstLook();
+    return exit_ && exit_->has_status(0) ? seen_ : InitialProbe();
   }
 
-  FirstLook with_others() {
+  InitialProbe with_others() {
     start_all();
     wait(15 * kSecond);
-    FirstLook seen = conclude();
+    InitialProbe seen = conclude();
     if (!cluster().runs(0)) return seen;
     std::ranges::copy_if(seen.tcp, std::back_inserter(seen.http),
                          [this](std::uint16_t port) { return answers_in_http(port); });
@@ -101,7 +101,7 @@ class Look final : ServerTrial {
     return ask(0, {.form = scenario::RequestSpec::Form::http, .text = "GET /", .port = port}).status != 0;
   }
 
-  FirstLook conclude() {
+  InitialProbe conclude() {
     host::net::Stack& stack = cluster().stack(0);
     if (!seen_.any())
       seen_.tcp.assign(stack.had_listener().begin(), stack.had_listener().end());  // it has ended at once
@@ -122,16 +122,16 @@ class Look final : ServerTrial {
   }
 
   const scenario::Server& server_;
-  FirstLook seen_;
+  InitialProbe seen_;
   bool speaks_maelstrom_ = false;
   std::optional<ProcessExit> exit_;  // of the first node that ended
 };
 
-FirstLook look(const scenario::ProgramConfig& programs, const std::function<bool()>& is_interrupted,
-               FirstLook (Look::*how)()) try {
+InitialProbe run_probe(const scenario::ProgramConfig& programs, const std::function<bool()>& is_interrupted,
+               InitialProbe (InitialProbeTrial::*how)()) try {
   std::signal(SIGPIPE, SIG_IGN);
   const host::CleanupGuard nothing_left;
-  return (Look(programs, is_interrupted).*how)();
+  return (InitialProbeTrial(programs, is_interrupted).*how)();
 } catch (const host::NotVirtual&) {
   return {};
 } catch (const host::Abandoned&) {
@@ -140,7 +140,7 @@ FirstLook look(const scenario::ProgramConfig& programs, const std::function<bool
 
 }  // namespace
 
-std::string FirstLook::ports_in_words() const {
+std::string InitialProbe::ports_in_words() const {
   std::vector<std::string> parts;
   for (const auto& [protocol, ports] : {std::pair("TCP", tcp), std::pair("UDP", udp)})
     if (!ports.empty())
@@ -152,7 +152,7 @@ std::string FirstLook::ports_in_words() const {
 /// A last name with a dot is that of a file.
 scenario::ProgramConfig as_in_a_container(const std::string& command, std::vector<std::string> shared) {
   static const scenario::Pattern paths(R"([\s=]['"]?((?:/[\w-][\w.-]*)+))");
-  scenario::Server server = {.port = kPortOfFirstLook};
+  scenario::Server server = {.port = kInitialProbePort};
   for (const std::string_view word : paths.all_in(command)) {
     const std::filesystem::path path(word);
     const std::string directory = path.has_extension() ? path.parent_path() : path;
@@ -169,23 +169,23 @@ scenario::ProgramConfig as_in_a_container(const std::string& command, std::vecto
           .subnet = Subnet{10U << 24, 24}};
 }
 
-FirstLook first_look(const std::string& command, const std::vector<std::string>& shared,
+InitialProbe initial_probe(const std::string& command, const std::vector<std::string>& shared,
                      const std::function<bool()>& is_interrupted) {
-  FirstLook seen = look(as_in_a_container(command, shared), is_interrupted, &Look::alone);
+  InitialProbe seen = run_probe(as_in_a_container(command, shared), is_interrupted, &InitialProbeTrial::alone);
   seen.shared = shared;
   return seen;
 }
 
 std::vector<std::string> output_of(const std::string& command,
                                    const std::function<bool()>& is_interrupted) try {
-  return look({.command = command, .server = scenario::Server{.port = kPortOfFirstLook}}, is_interrupted,
-              &Look::to_its_end)
+  return run_probe({.command = command, .server = scenario::Server{.port = kInitialProbePort}}, is_interrupted,
+              &InitialProbeTrial::to_its_end)
       .log;
 } catch (const CannotRun&) {  // It may have tried to change a real file.
   return {};
 }
 
-scenario::RequestSpec usual_write(const FirstLook& seen) {
+scenario::RequestSpec usual_write(const InitialProbe& seen) {
   using Form = scenario::RequestSpec::Form;
   if (!seen.http.empty())
     return {.form = Form::http, .text = "PUT /gossip", .body = "{version}", .port = seen.http.front()};
@@ -195,8 +195,8 @@ scenario::RequestSpec usual_write(const FirstLook& seen) {
   return {.form = Form::run, .text = "bash -c 'printf v{version} >/dev/udp/{address}/{port}'"};
 }
 
-FirstLook second_look(const scenario::ProgramConfig& programs, const std::function<bool()>& is_interrupted) {
-  return look(programs, is_interrupted, &Look::with_others);
+InitialProbe second_probe(const scenario::ProgramConfig& programs, const std::function<bool()>& is_interrupted) {
+  return run_probe(programs, is_interrupted, &InitialProbeTrial::with_others);
 }
 
 }  // namespace hearsay::drafting

@@ -14,7 +14,7 @@
 
 namespace hearsay::drafting {
 
-inline constexpr std::uint16_t kPortOfFirstLook = 8000;  ///< what {port} stands for
+inline constexpr std::uint16_t kInitialProbePort = 8000;  ///< what {port} stands for
 
 /// A machine gives these ports to programs that ask for any, so the next start may get others.
 inline bool is_chosen_by_chance(std::uint16_t port, NodeId node = 0) {
@@ -22,7 +22,7 @@ inline bool is_chosen_by_chance(std::uint16_t port, NodeId node = 0) {
   return port >= first && port < first + 1'024;
 }
 
-struct FirstLook {
+struct InitialProbe {
   std::vector<std::uint16_t> tcp = {};
   std::vector<std::uint16_t> udp = {};
   bool only_localhost = false;           ///< it has ports of TCP, but no other machine can reach any of them
@@ -49,18 +49,18 @@ scenario::ProgramConfig as_in_a_container(const std::string& command, std::vecto
 
 /// Runs the command alone on a virtual machine for some seconds, and returns the ports that it opened. There
 /// are none if it speaks Maelstrom's protocol, or cannot have virtual time, or if interrupted.
-FirstLook first_look(const std::string& command, const std::vector<std::string>& shared,
+InitialProbe initial_probe(const std::string& command, const std::vector<std::string>& shared,
                      const std::function<bool()>& is_interrupted);
 
 /// Runs the command alone on a virtual machine, and returns what it printed. Nothing unless it succeeds at
 /// once.
 std::vector<std::string> output_of(const std::string& command, const std::function<bool()>& is_interrupted);
 
-/// The same as `first_look` for the first of three nodes of a server, which all run. It also asks that node a
+/// The same as `initial_probe` for the first of three nodes of a server, which all run. It also asks that node a
 /// little.
-FirstLook second_look(const scenario::ProgramConfig& programs, const std::function<bool()>& is_interrupted);
+InitialProbe second_probe(const scenario::ProgramConfig& programs, const std::function<bool()>& is_interrupted);
 
 /// Returns the write that servers which listen like this most often take.
-scenario::RequestSpec usual_write(const FirstLook& seen);
+scenario::RequestSpec usual_write(const InitialProbe& seen);
 
 }  // namespace hearsay::drafting
