@@ -30,8 +30,8 @@ class Retries final : public Check {
     const history::PhaseChange& phase = history_.phase();
     const auto* message = std::get_if<history::Message>(&record);
     if (message == nullptr || message->body == nullptr || phase.until == kNever) return;
-    quiet_ = phase.until - phase.at;
-    if (quiet_ < kMinQuiet || message->at <= phase.until - quiet_ / 2 || !history_.is_up(message->to) ||
+    recovery_period_ = phase.until - phase.at;
+    if (recovery_period_ < kMinQuiet || message->at <= phase.until - recovery_period_ / 2 || !history_.is_up(message->to) ||
         message->body->contains("in_reply_to"))
       return;
     nlohmann::json body = *message->body;
@@ -49,7 +49,7 @@ class Retries final : public Check {
     found.add(kWarning,
               {.text = fmt::format("retries do not end: after {} without faults and clients, node {} still "
                                    "sends node {} the same {} messages again and again",
-                                   format_time(quiet_), from, to, link->second.repeated),
+                                   format_time(recovery_period_), from, to, link->second.repeated),
                .kind = kEndlessRetries,
                .node = from});
   }
@@ -63,7 +63,7 @@ class Retries final : public Check {
     std::uint32_t repeated = 0;                            // bodies that were sent kTimes
   };
 
-  Duration quiet_ = 0;
+  Duration recovery_period_ = 0;
   std::map<std::pair<NodeId, NodeId>, Link> links_;
 };
 

@@ -20,7 +20,7 @@ bool has_what_it_wants(const scenario::RunLimits& limits, const EvaluatedFinding
 bool RecoveryWait::is_due(Duration waited) const {
   const bool has_settled = is_right_for(kShortStretch);
   const Duration pause = right_since_ == kNever || extension_ ? waited_ / 8 : has_settled ? waited_ / 4 : 0;
-  return waited > waited_ && waited >= std::min(quiet_, waited_ + pause);
+  return waited > waited_ && waited >= std::min(recovery_period_, waited_ + pause);
 }
 
 void RecoveryWait::take_sample(Duration waited, const OpenProblems& open, bool is_busy, std::uint64_t work) {
@@ -29,7 +29,7 @@ void RecoveryWait::take_sample(Duration waited, const OpenProblems& open, bool i
   if (!is_right) wrong_at_ = waited;
   right_since_ = is_right ? std::min(right_since_, waited) : kNever;
   follow(open.failures);
-  if (waited >= quiet_ && limits_.is_patient) extend(open, work);
+  if (waited >= recovery_period_ && limits_.is_patient) extend(open, work);
 }
 
 /// Notes how long each failure lasts.
@@ -52,7 +52,7 @@ void RecoveryWait::follow(const std::vector<EvaluatedFinding>& failures) {
 
 /// Waits longer for new failures, unless the run has one that no time mends.
 void RecoveryWait::extend(const OpenProblems& open, std::uint64_t work) {
-  WaitExtension::State state = {quiet_, work, 0};
+  WaitExtension::State state = {recovery_period_, work, 0};
   for (const EvaluatedFinding& each : open.failures)
     if (each.status == FindingStatus::fails && !limits_.seen.contains(signature_of(each.finding)))
       state.mistakes += std::max<std::uint64_t>(each.finding.missing, 1);
@@ -63,7 +63,7 @@ void RecoveryWait::extend(const OpenProblems& open, std::uint64_t work) {
   else
     return;
   const std::optional<Duration> longer = extension_->next();
-  quiet_ = longer.value_or(quiet_);
+  recovery_period_ = longer.value_or(recovery_period_);
   is_outlasted_ = !longer && state.mistakes > 0;
 }
 
@@ -75,7 +75,7 @@ void RecoveryWait::report(metrics::RecoveryWaits& waits) const {
   constexpr Duration kUnit = 5 * kSecond;
   const metrics::ExtendedWait needed = {(right_since_ + kShortStretch + kUnit - 1) / kUnit * kUnit,
                                         wrong_at_ / kUnit * kUnit, true};
-  if (extension_ && (!waits.needed || needed.quiet > waits.needed->quiet)) waits.needed = needed;
+  if (extension_ && (!waits.needed || needed.recovery_period > waits.needed->recovery_period)) waits.needed = needed;
 }
 
 }  // namespace hearsay::checks

@@ -24,11 +24,11 @@ class RecoveryWait {
   static constexpr Duration kShortStretch = 3 * kSecond;
 
   /// `busy`: how long the round has lasted. `limits` must outlive this object.
-  RecoveryWait(const scenario::RunLimits& limits, Duration quiet, Duration busy)
-      : limits_(limits), quiet_(quiet), busy_(busy) {}
+  RecoveryWait(const scenario::RunLimits& limits, Duration recovery_period, Duration busy)
+      : limits_(limits), recovery_period_(recovery_period), busy_(busy) {}
 
   /// How long the wait lasts at most. A look at that time may extend it.
-  Duration quiet() const { return quiet_; }
+  Duration recovery_period() const { return recovery_period_; }
 
   /// Whether a look is worth its cost after this time. Looks get rarer as the wait goes on.
   bool is_due(Duration waited) const;
@@ -56,7 +56,7 @@ class RecoveryWait {
   void extend(const OpenProblems& open, std::uint64_t work);
 
   const scenario::RunLimits& limits_;
-  Duration quiet_;
+  Duration recovery_period_;
   Duration busy_;
   Duration waited_ = 0;    // at the last look
   Duration wrong_at_ = 0;  // the last look that was not right

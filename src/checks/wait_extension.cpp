@@ -16,7 +16,7 @@ constexpr std::uint64_t kWorkOfPatience = 80'000;  // Waiting may add so many st
 
 WaitExtension::WaitExtension(Duration busy, const State& first, Duration needed)
     : busy_(busy),
-      first_(first.quiet),
+      first_(first.recovery_period),
       min_(std::min(3 * needed, kMaxWait)),
       budget_(kWorkOfPatience + 2 * first.work),
       last_(first),
@@ -30,30 +30,30 @@ Duration WaitExtension::paid_by(std::uint64_t work) const {
   const auto busy = static_cast<double>(busy_);
   const double share =
       static_cast<double>(work) / static_cast<double>(std::max<std::uint64_t>(last_.work, 1));
-  const double quiet = share * (busy + static_cast<double>(last_.quiet)) - busy;
-  return static_cast<Duration>(std::min<double>(quiet, kMaxWait));
+  const double recovery_period = share * (busy + static_cast<double>(last_.recovery_period)) - busy;
+  return static_cast<Duration>(std::min<double>(recovery_period, kMaxWait));
 }
 
 std::optional<Duration> WaitExtension::next() const {
   if (last_.mistakes == 0) return {};
-  const Duration now = last_.quiet;
+  const Duration now = last_.recovery_period;
   // A node that backs off may wait some times as long as the faults lasted.
   const Duration full = std::max({kFullWait, 3 * busy_, 3 * first_});
   const Duration wanted =
       std::max({full, overtime_.is_progressing ? 3 * now : 0, std::min(kCheapWait, paid_by(kCheapWork))});
-  Duration quiet = std::max(min_, std::min(wanted, paid_by(budget_ * 9 / 10)));
-  if (now == first_) quiet = std::max({quiet, kMinWait, 2 * now});
-  const bool completes = now < min_ || (now < full && quiet >= full);
-  const Duration unit = (quiet > 120 * kSecond ? 60 : 15) * kSecond;
-  quiet = (quiet + unit - 1) / unit * unit;
-  return quiet >= 2 * now || completes ? std::optional(quiet) : std::nullopt;
+  Duration recovery_period = std::max(min_, std::min(wanted, paid_by(budget_ * 9 / 10)));
+  if (now == first_) recovery_period = std::max({recovery_period, kMinWait, 2 * now});
+  const bool completes = now < min_ || (now < full && recovery_period >= full);
+  const Duration unit = (recovery_period > 120 * kSecond ? 60 : 15) * kSecond;
+  recovery_period = (recovery_period + unit - 1) / unit * unit;
+  return recovery_period >= 2 * now || completes ? std::optional(recovery_period) : std::nullopt;
 }
 
 void WaitExtension::note(const State& state) {
   overtime_.is_progressing = state.mistakes < last_.mistakes;
   overtime_.has_progress |= overtime_.is_progressing;
-  overtime_.quiet = state.quiet;
-  if (state.mistakes > 0) overtime_.too_short = state.quiet;
+  overtime_.recovery_period = state.recovery_period;
+  if (state.mistakes > 0) overtime_.too_short = state.recovery_period;
   last_ = state;
 }
 

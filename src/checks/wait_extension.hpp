@@ -17,7 +17,7 @@ class WaitExtension {
  public:
   /// A cluster after some time without faults.
   struct State {
-    Duration quiet;
+    Duration recovery_period;
     std::uint64_t work;      ///< of the faults and of that time
     std::uint64_t mistakes;  ///< that are left
   };

@@ -61,7 +61,7 @@ void name_needed_nodes(Table& invariant, const std::map<NodeId, NodeAccess>& acc
 }
 
 /// Returns the recovery period that a node needs, and takes out the values that only this uses.
-std::optional<Duration> take_quiet(const Table& shipped, Table& asks) {
+std::optional<Duration> take_recovery_period(const Table& shipped, Table& asks) {
   const auto sum = shipped.find_text("quiet");
   if (sum == nullptr) return {};
   scenario::Values values;
@@ -88,7 +88,7 @@ ServerCandidate probed(runner::Runner& runner, const Table& tree, const scenario
       if (!access.refusal.empty())
         throw CannotRun(printable(name_of_service(read, node)) + ": " + access.refusal);
       server.caveats.insert_range(access.caveats);
-      server.quiet = std::max(server.quiet, take_quiet(server.shipped, asks));
+      server.recovery_period = std::max(server.recovery_period, take_recovery_period(server.shipped, asks));
       server.has_refused_checks |= !access.refused.empty();
       server.asks[node] = std::move(asks);
       server.is_as_shipped &= !access.needs_credentials && !scenario::server_of(read.programs, node).login &&

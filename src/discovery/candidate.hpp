@@ -21,7 +21,7 @@ struct ServerCandidate {
       {};                     ///< It has the nodes that can show their members or their data.
   bool is_as_shipped = true;  ///< All nodes answer on the usual port, and without credentials.
   bool has_refused_checks = false;
-  std::optional<Duration> quiet = {};  ///< Its timeouts need so long a recovery period.
+  std::optional<Duration> recovery_period = {};  ///< Its timeouts need so long a recovery period.
   std::set<std::string> caveats = {};
 };
 

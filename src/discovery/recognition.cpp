@@ -78,8 +78,8 @@ class Recognition {
   }
 
   void finish() {
-    if (server_.quiet)
-      tree_.table_at("clients").set_missing("quiet", scenario::Text{format_duration(*server_.quiet), {}});
+    if (server_.recovery_period)
+      tree_.table_at("clients").set_missing("quiet", scenario::Text{format_duration(*server_.recovery_period), {}});
     scenario::conceal_secrets(tree_);
     for (const auto& [node, asks] : server_.asks)
       refer_to_mounted_passwords(tree_, read_, server_.shipped, node);

@@ -45,7 +45,7 @@ std::string identity_of(Scenario fault_free) {
 void Answers::report(metrics::ProgramResult& found) const {
   found.effort += effort_;
   for (const checks::LoggedControl* const each : controls())
-    found.waits.of_controls = std::max(found.waits.of_controls, each->result.quiet);
+    found.waits.of_controls = std::max(found.waits.of_controls, each->result.recovery_period);
 }
 
 std::vector<const checks::LoggedControl*> Answers::controls() const {
@@ -92,7 +92,7 @@ const checks::ControlResult& Answers::control(const Scenario& asking, const Chan
   OneRun made = to(question);
   metrics::ProgramResult& found = made.found();
   result = {.has_run = made.refusal.empty() && !found.cut_short && !made.outcome.interrupted,
-            .quiet = found.waits.needed ? found.waits.needed->quiet : 0,
+            .recovery_period = found.waits.needed ? found.waits.needed->recovery_period : 0,
             .findings = std::move(found.findings)};
   answer->second.logged = std::move(made.logged);
 

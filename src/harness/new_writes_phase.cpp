@@ -114,7 +114,7 @@ void NewWritesPhase::await_arrivals(Duration wait, std::uint32_t min_writes, boo
 /// seen.
 Duration NewWritesPhase::patience_with(const metrics::FindingKind& kind) {
   const Duration full =
-      std::max(transport_of(scenario_).pace(scenario_).quiet, 2 * scenario_.publish.deadline);
+      std::max(transport_of(scenario_).pace(scenario_).recovery_period, 2 * scenario_.publish.deadline);
   return std::min(full, time_to_count(kind).value_or(full));
 }
 

@@ -166,10 +166,10 @@ class SeedRunner {
   /// Slow is not wrong, unless the scenario sets the quiet time.
   void wait_longer(HeldRun& run, Rows earlier) {
     if (transport_of(run.scenario).pace(run.scenario).is_watched || run.found().missing == 0 ||
-        run.found().count_of(checks::kCrashes) > 0 || run.scenario.clients.quiet)
+        run.found().count_of(checks::kCrashes) > 0 || run.scenario.clients.recovery_period)
       return;
-    Scenario question = questions::longer_quiet(run.scenario);
-    const Duration longer = question.clients.quiet.value();
+    Scenario question = questions::longer_recovery_period(run.scenario);
+    const Duration longer = question.clients.recovery_period.value();
     if (longer <= workload::kMaelstromWaits) return;
     const metrics::MaelstromMetrics maelstrom = run.found().maelstrom;
     run = decided(std::move(question), earlier);
@@ -187,7 +187,7 @@ class SeedRunner {
   /// the scenario must ask for it.
   void run_untimed(HeldRun& timed, Rows earlier) {
     if (!transport_of(timed.scenario).pace(timed.scenario).reads_may_help || !is_whole(timed) ||
-        standing_of(timed) == FindingStatus::fails || (!is_virtual_ && !timed.scenario.clients.quiet))
+        standing_of(timed) == FindingStatus::fails || (!is_virtual_ && !timed.scenario.clients.recovery_period))
       return;
     Scenario question = questions::untimed(timed.scenario);
     if (is_virtual_) question.programs.logs.clear();

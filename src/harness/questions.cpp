@@ -103,7 +103,7 @@ Scenario calm_writers(const Scenario& asking) {
 Scenario calm_writes(const Scenario& asking, Duration wait) {
   Scenario made = calm(asking, "calm_writes", Yardstick::writes);
   made.run.length = length_with_faults(asking);
-  made.clients.quiet = wait;
+  made.clients.recovery_period = wait;
   return made;
 }
 
@@ -160,8 +160,8 @@ Scenario without_blamed(const Scenario& asking, const std::set<FaultId>& gone) {
   return named(without_excuse(asking, gone, {}), "without_blamed");
 }
 
-Scenario longer_quiet(Scenario asking) {
-  asking.clients.quiet = 2 * asking.publish.deadline;
+Scenario longer_recovery_period(Scenario asking) {
+  asking.clients.recovery_period = 2 * asking.publish.deadline;
   return named(std::move(asking), "longer_quiet");
 }
 

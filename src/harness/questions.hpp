@@ -55,7 +55,7 @@ Scenario without_blamed(const Scenario& asking, const std::set<FaultId>& gone);
 // ---- A finished run leaves these open (one_seed.cpp). The answer to the first three may stand in for it.
 
 /// A Maelstrom program lacks writes. Is it only slow? It gets as long as in a timed run.
-Scenario longer_quiet(Scenario asking);
+Scenario longer_recovery_period(Scenario asking);
 
 /// Reads that measure latency may make a Maelstrom program converge. Does it pass without them?
 Scenario untimed(Scenario asking);

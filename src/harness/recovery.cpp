@@ -12,7 +12,7 @@ namespace hearsay::harness {
 
 bool Recovery::wait_for_next_round() {
   if (settle()) return true;
-  pace_.quiet = 0;
+  pace_.recovery_period = 0;
   if (scenario_.plan.limits.ends_at_failure) end_early();
   return false;
 }
@@ -25,8 +25,8 @@ void Recovery::note_round_start() {
 bool Recovery::settle() {
   const Tick began = now();
   const Duration stretch = scenario_.clients.recheck.value_or(checks::RecoveryWait::kShortStretch);
-  checks::RecoveryWait wait(scenario_.plan.limits, pace_.quiet, began - round_began_);
-  if (!pace_.is_watched) stepper_.step_until(began + wait.quiet());
+  checks::RecoveryWait wait(scenario_.plan.limits, pace_.recovery_period, began - round_began_);
+  if (!pace_.is_watched) stepper_.step_until(began + wait.recovery_period());
   world_.client().ask_all();
   std::uint64_t polls = 0;
   do {
@@ -39,7 +39,7 @@ bool Recovery::settle() {
       world_.found().waits.has_short_round = true;
       break;
     }
-  } while (stepper_.is_running() && now() < began + wait.quiet() && !wait.is_right_for(stretch));
+  } while (stepper_.is_running() && now() < began + wait.recovery_period() && !wait.is_right_for(stretch));
   if (!stepper_.is_running()) return false;
   wait.report(world_.found().waits);
   if (wait.is_right_for(0)) return true;
@@ -76,12 +76,12 @@ void Recovery::wait(Tick fault_free_since) {
     wait_began_ = now();
     history.add(history::PhaseChange{now(), history::Phase::wait});
     world_.begin_stretch();
-    watch_until_right(pace_.quiet);
+    watch_until_right(pace_.recovery_period);
   } else {
     while (stepper_.is_running() && world_.transport().last_arrival() == kNever)
       stepper_.step_until(now() + kSecond);
     stepper_.step_until(world_.transport().last_arrival());
-    history.add(history::PhaseChange{now(), history::Phase::wait, now() + pace_.quiet});
+    history.add(history::PhaseChange{now(), history::Phase::wait, now() + pace_.recovery_period});
     stepper_.step_until(history.phase().until);
   }
   stepper_.step_until(kNever, [this] { return world_.has_departures() ? kNever : 0; });
@@ -93,8 +93,8 @@ void Recovery::wait(Tick fault_free_since) {
           {metrics::Symptom::silence, metrics::Symptom::failed_start, metrics::Symptom::not_ready});
 }
 
-/// `quiet` counts from the end of the faults.
-void Recovery::watch_until_right(Duration quiet) {
+/// `recovery_period` counts from the end of the faults.
+void Recovery::watch_until_right(Duration recovery_period) {
   constexpr std::uint64_t kPollsToShorten = 5;
   const Tick began = wait_began_;
   const auto may_end = [&] {
@@ -102,13 +102,13 @@ void Recovery::watch_until_right(Duration quiet) {
     const Tick settles = world_.settles();
     return settles == kNever ? kNever : std::max(settles, world_.right_since() + pace_.stays_right);
   };
-  checks::RecoveryWait wait(scenario_.plan.limits, quiet, began - round_began_);
+  checks::RecoveryWait wait(scenario_.plan.limits, recovery_period, began - round_began_);
   metrics::RecoveryWaits& waits = world_.found().waits;
   const auto is_over = [&] {
-    return !stepper_.is_running() || now() >= std::min(began + wait.quiet(), may_end());
+    return !stepper_.is_running() || now() >= std::min(began + wait.recovery_period(), may_end());
   };
   for (std::uint64_t polls = 1; !is_over(); ++polls) {
-    stepper_.step_until(std::min(began + wait.quiet(), now() + poll_interval_), may_end);
+    stepper_.step_until(std::min(began + wait.recovery_period(), now() + poll_interval_), may_end);
     recheck(polls);
     if (polls % kPollsToShorten == 0 && !is_over() && shortens_wait(now() - began)) {
       has_time_left_ = false;
@@ -120,10 +120,10 @@ void Recovery::watch_until_right(Duration quiet) {
     waits.has_settled |= has_settled;
     waits.is_short = has_settled && !world_.checks().needs_full_ending();
     if (waits.is_short || wait.repeats()) end_early();
-    if (has_ended_early_ || (wait.quiet() > quiet && wait.is_right_for(pace_.stays_right))) break;
+    if (has_ended_early_ || (wait.recovery_period() > recovery_period && wait.is_right_for(pace_.stays_right))) break;
   }
   wait.report(waits);
-  has_time_left_ = now() < began + wait.quiet() && !wait.repeats();
+  has_time_left_ = now() < began + wait.recovery_period() && !wait.repeats();
 }
 
 /// Whether the run may stop waiting, since earlier runs have waited in vain for all that is still wrong.
@@ -160,12 +160,12 @@ void Recovery::read() {
 void Recovery::wait_for_late_failure() {
   const Duration stretch = transport_of(scenario_).pace(scenario_).stays_right;
   const checks::Checks& checks = world_.checks();
-  if (stretch == 0 || pace_.quiet == 0 || world_.client().is_blind() ||
+  if (stretch == 0 || pace_.recovery_period == 0 || world_.client().is_blind() ||
       !(has_time_left_ || checks.has_fresh_complaint(now(), stretch)) || checks.open().failures.empty())
     return;
   has_ended_early_ = false;
   pace_.stays_right = stretch;
-  watch_until_right(now() - wait_began_ + pace_.quiet);
+  watch_until_right(now() - wait_began_ + pace_.recovery_period);
   if (stepper_.is_running()) read();
 }
 
@@ -174,7 +174,7 @@ void Recovery::await_earlier_writes() {
   const bool was_right = world_.settles() != kNever;
   world_.history().add(history::EarlierWritesAwaited{});
   if (!was_right || world_.settles() != kNever) return;
-  watch_until_right(pace_.quiet);
+  watch_until_right(pace_.recovery_period);
   if (stepper_.is_running()) read();
 }
 

@@ -118,7 +118,7 @@ struct PhaseTiming {
   /// tells, after the whole quiet time.
   bool is_watched;
   bool reads_may_help = false;  ///< watching may make a program converge, so a run without it must pass, too
-  Duration quiet;               ///< between the end of the faults and the last read
+  Duration recovery_period;               ///< between the end of the faults and the last read
   Duration stays_right = 0;     ///< a watched run ends only when all has been well for so long
 };
 

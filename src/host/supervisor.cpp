@@ -155,23 +155,23 @@ void Supervisor::hear_call() {
 }
 
 /// A thread that makes only quiet calls may wait for another one in a loop. So after many, they count.
-bool Supervisor::answers_quietly(Thread& thread, const seccomp_notif& call) {
+bool Supervisor::handle_immediately(Thread& thread, const seccomp_notif& call) {
   constexpr std::uint64_t kMaxInARow = 10'000;
   constexpr std::uint64_t kSome = 100;
   const TrappedCall& row = trapped_call(call.data.nr, machine_.network != nullptr);
-  quiet_calls_ = is_quiet(machine_, row, call.data) ? quiet_calls_ + 1 : 0;
-  if (quiet_calls_ == 0 || quiet_calls_ > kMaxInARow || thread.process->may_be_new() ||
+  immediate_calls_ = is_immediate(machine_, row, call.data) ? immediate_calls_ + 1 : 0;
+  if (immediate_calls_ == 0 || immediate_calls_ > kMaxInARow || thread.process->may_be_new() ||
       thread.state != Thread::State::running)
     return false;
-  if (quiet_calls_ % kSome == 0) {
+  if (immediate_calls_ % kSome == 0) {
     mind_caller();
     mind_work();
   }
   thread.call = call;
-  Syscall quiet(machine_, thread);
+  Syscall immediate(machine_, thread);
   note_last_change(machine_);
-  mind_write(quiet);
-  const SyscallResult answer = row.is_write ? SyscallResult::go_on() : row.handle(quiet);
+  mind_write(immediate);
+  const SyscallResult answer = row.is_write ? SyscallResult::go_on() : row.handle(immediate);
   if (answer.kind == SyscallResult::Kind::wait) return false;
   send(thread, answer);
   return true;
@@ -184,7 +184,7 @@ void Supervisor::hear(const seccomp_notif& call) {
   count_call(call.data.nr);
   const auto id = static_cast<pid_t>(call.pid);
   const auto known = std::ranges::find(machine_.threads, id, &Thread::id);
-  if (known != machine_.threads.end() && answers_quietly(**known, call)) return;
+  if (known != machine_.threads.end() && handle_immediately(**known, call)) return;
   count_work();
   Thread& thread = known == machine_.threads.end() ? add_thread(id) : **known;
   thread.call = call;

@@ -115,7 +115,7 @@ class Supervisor {
   void rest();
   bool is_running(const Thread* except = nullptr) const;
   void hear_call();
-  bool answers_quietly(Thread& thread, const seccomp_notif& call);
+  bool handle_immediately(Thread& thread, const seccomp_notif& call);
   void hear(const seccomp_notif& call);
   bool loses_turn(const Thread& thread);
   Nanos stall_before(const TrappedCall& row) const;
@@ -173,7 +173,7 @@ class Supervisor {
   std::uint64_t events_ = 0;                  // counts whatever may end a wait
   std::uint64_t first_call_ = 0;              // of this `run`
   std::optional<std::uint64_t> hidden_work_;  // of the network, when the node last rested
-  std::uint64_t quiet_calls_ = 0;             // in a row
+  std::uint64_t immediate_calls_ = 0;             // in a row
   Silence silence_;
   Instant instant_;
   LogBurst log_burst_;

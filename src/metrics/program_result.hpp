@@ -39,7 +39,7 @@ struct MaelstromMetrics {
 
 /// A wait beyond the quiet time, for what time may mend.
 struct ExtendedWait {
-  Duration quiet = 0;           ///< how long the cluster had in all
+  Duration recovery_period = 0;           ///< how long the cluster had in all
   Duration too_short = 0;       ///< the longest time after which it still failed
   bool has_progress = false;    ///< more time mended something
   bool is_progressing = false;  ///< the last extension did

@@ -64,7 +64,7 @@ void add_reach_of_pass(double visible_share, Conclusion& conclusion) {
 /// A gate watches servers for longer, but a store may have been filled without one.
 bool has_no_traffic_after_load(const Result& result) {
   if (!result.outcome.programs || !result.scenario.programs.server ||
-      result.scenario.clients.quiet.value_or(kNever) / 2 >= checks::kTimeAfterLoad)
+      result.scenario.clients.recovery_period.value_or(kNever) / 2 >= checks::kTimeAfterLoad)
     return false;
   const std::optional<metrics::MetricStats> time =
       result.outcome.programs->stats_of(checks::metric_named("bytes_after")->per);

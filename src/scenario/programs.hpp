@@ -98,7 +98,7 @@ struct ProgramConfig {
 struct ClientConfig {
   std::optional<std::uint32_t> count = {};  ///< nothing: one for each node
   std::optional<std::uint64_t> reads = {};  ///< among the writes; nothing: one for each write, up to a limit
-  std::optional<Duration> quiet = {};       ///< before the last read; nothing: longer if the program is slow
+  std::optional<Duration> recovery_period = {};       ///< before the last read; nothing: longer if the program is slow
   std::optional<Duration> recheck =
       {};             ///< how soon a wait for servers asks them again; it ends rounds sooner
   bool timed = true;  ///< more reads measure latency; for a Maelstrom program, in another run

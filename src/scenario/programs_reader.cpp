@@ -166,7 +166,7 @@ ClientConfig read_clients(Fields fields, const Scenario& scenario, Fields& top, 
   const auto& keys = declared<ClientsKeys>();
   fields.read(keys.count, clients.count);
   fields.read(keys.reads, clients.reads);
-  fields.read(keys.quiet, clients.quiet);
+  fields.read(keys.recovery_period, clients.recovery_period);
   if (fields.read(keys.recheck, clients.recheck) && !scenario.programs.server)
     fields.refuse(*fields.find("recheck"),
                   "is only for servers: other programs are read only once, at the end of the run");

@@ -158,7 +158,7 @@ std::vector<const RequestSpecs::value_type*> requested_actions(const Scenario& s
   return all;
 }
 
-Duration quiet_for_bounds(const Scenario& scenario, Duration usual) {
+Duration recovery_period_for_bounds(const Scenario& scenario, Duration usual) {
   constexpr Duration kToAnswer = 10 * kSecond;
   Duration longest = 0;
   for (const RequestSpecs::value_type* action : requested_actions(scenario))

@@ -353,7 +353,7 @@ std::vector<const RequestSpecs::value_type*> requested_actions(const Scenario& s
 
 /// Returns the usual quiet time of servers, or a longer one if the bound of an invariant or of one of those
 /// actions needs that.
-Duration quiet_for_bounds(const Scenario& scenario, Duration usual);
+Duration recovery_period_for_bounds(const Scenario& scenario, Duration usual);
 
 /// Whether clients overwrite the keys of a server.
 inline bool is_map(const Scenario& scenario) { return scenario.programs.workload == kWorkloadOfMaps; }

@@ -25,12 +25,12 @@ std::optional<metrics::ExtendedWait> overtime_in(const TestResult& result) {
 }
 
 /// Plain `run` has no patience, so the row gets the longest wait of its rounds and of its control runs.
-void give_needed_quiet(Confirmation& run) {
+void apply_needed_recovery_period(Confirmation& run) {
   const metrics::RecoveryWaits& waits = run.result.found().waits;
   const Duration needed = std::max(
-      {run.waited ? run.waited->quiet : 0, waits.needed ? waits.needed->quiet : 0, waits.of_controls});
-  if (needed <= run.test.quiet()) return;
-  run.test.test.quiet = needed;
+      {run.waited ? run.waited->recovery_period : 0, waits.needed ? waits.needed->recovery_period : 0, waits.of_controls});
+  if (needed <= run.test.recovery_period()) return;
+  run.test.test.recovery_period = needed;
   run.test.test.budget.reset();
 }
 
@@ -59,10 +59,10 @@ std::optional<Confirmation> Confirmer::confirm(const Test& test, TestResult firs
   if (needs_longer_wait(confirmed)) {
     wait_longer(confirmed);
     learn(confirmed.result);
-    if (confirmed.waited && confirmed.result.missing() == 0) learn_slowness(confirmed.waited->quiet);
+    if (confirmed.waited && confirmed.result.missing() == 0) learn_slowness(confirmed.waited->recovery_period);
   }
   confirmed.end = end_of(confirmed);
-  give_needed_quiet(confirmed);
+  apply_needed_recovery_period(confirmed);
   return confirmed;
 }
 
@@ -158,33 +158,33 @@ void Confirmer::wait_longer(Confirmation& confirmed) {
   line.say(confirmed.test.name + ": waiting longer");
   Test test = confirmed.test;
   checks::WaitExtension extension(test.busy_until(),
-                                  {test.quiet(), confirmed.result.found().work, confirmed.result.missing()},
+                                  {test.recovery_period(), confirmed.result.found().work, confirmed.result.missing()},
                                   learned_.longest_wait);
   if (!program_.server()) test.test.is_timed = false;
   test.test.budget = extension.budget();
-  const auto run_with = [&](Duration quiet) {
-    test.test.quiet = quiet;
+  const auto run_with = [&](Duration recovery_period) {
+    test.test.recovery_period = recovery_period;
     const auto question = [&] { return questions::longer_wait(scenario_for(test)); };
     std::optional<TestResult> result = run(test, question());
     if (result && !are_hangs_true(test, question(), *result)) result = run(test, question());
     return result && !result->found().cut_short ? result : std::nullopt;
   };
 
-  while (const std::optional<Duration> quiet = extension.next()) {
-    std::optional<TestResult> result = run_with(*quiet);
+  while (const std::optional<Duration> recovery_period = extension.next()) {
+    std::optional<TestResult> result = run_with(*recovery_period);
     if (!result) break;
-    extension.note({*quiet, result->found().work, result->missing()});
+    extension.note({*recovery_period, result->found().work, result->missing()});
     confirmed.result = *std::move(result);
     confirmed.waited = extension.overtime();
   }
   if (!confirmed.waited || confirmed.result.fails()) return;
 
   // It finds the time that the cluster needs, within a factor of two.
-  for (metrics::ExtendedWait& waited = *confirmed.waited; 2 * waited.too_short < waited.quiet;) {
-    const Duration quiet = 2 * waited.too_short;
-    const std::optional<TestResult> result = run_with(quiet);
+  for (metrics::ExtendedWait& waited = *confirmed.waited; 2 * waited.too_short < waited.recovery_period;) {
+    const Duration recovery_period = 2 * waited.too_short;
+    const std::optional<TestResult> result = run_with(recovery_period);
     if (!result) break;
-    (result->missing() > 0 ? waited.too_short : waited.quiet) = quiet;
+    (result->missing() > 0 ? waited.too_short : waited.recovery_period) = recovery_period;
   }
 }
 
@@ -194,7 +194,7 @@ void Confirmer::learn(const TestResult& result) {
   const metrics::ProgramResult& found = result.found();
   for (const auto& [stem, after] : found.waits.mended_after)
     mended_after_[stem] = std::max(mended_after_[stem], after);
-  if (found.waits.needed) learn_slowness(found.waits.needed->quiet);
+  if (found.waits.needed) learn_slowness(found.waits.needed->recovery_period);
   learn_slowness(found.waits.of_controls);
   learned_.upheld.insert_range(found.upheld);
   learned_.concluded.insert_range(found.concluded);
@@ -202,7 +202,7 @@ void Confirmer::learn(const TestResult& result) {
 
 /// Later runs then wait longer before they fail.
 void Confirmer::learn_slowness(Duration needed) {
-  raise_quiet(needed);
+  raise_recovery_period(needed);
   learned_.longest_wait = std::max(learned_.longest_wait, needed);
 }
 

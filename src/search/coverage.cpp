@@ -284,7 +284,7 @@ record::SearchReach reach_of(const Confirmation& run) {
                                .max_writes = outcome.versions.size(),
                                .runs_with_losses = run.result.loses_versions() ? 1U : 0U,
                                .agreed_after = run.waited ? run.waited->too_short : 0,
-                               .agreed_within = run.waited ? run.waited->quiet : 0};
+                               .agreed_within = run.waited ? run.waited->recovery_period : 0};
   for (const checks::MetricSpec* metric : checks::metric_specs())
     if (const auto stats = run.result.found().stats_of(metric->name);
         stats && !metric->in_test_row.empty() && metric->unit == checks::MetricSpec::Unit::time &&

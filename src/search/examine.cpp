@@ -43,7 +43,7 @@ std::string in_words(const Threshold& threshold, const testgen::TestCase& test, 
       return fmt::format("survives a latency of {}, fails with {}",
                          scenario::describe(scenario::node_of(testgen::kFastLinks)),
                          scenario::describe(scenario::node_of(test.latency.value())));
-    case Threshold::Category::quiet:
+    case Threshold::Category::recovery_period:
       return fmt::format("survives a recovery period of {}, fails from {} on",
                          format_duration(*threshold.passes), format_duration(threshold.fails));
     case Threshold::Category::knob:
@@ -87,7 +87,7 @@ void share_smallest_run(Tester& tester, const Counterexample& shrunk) {
         !shows(shrunk, other.symptom()) || (other.test.is_fixed() && other.run != shrunk.run))
       continue;
     const testgen::TestCase before = std::exchange(other.test.test, smallest.test);
-    other.test.test.quiet = before.quiet;
+    other.test.test.recovery_period = before.recovery_period;
     other.test.test.expectations = before.expectations;
     other.test.test.budget.reset();
     other.outcome = smallest.outcome;
@@ -114,7 +114,7 @@ void test_other_failure(Tester& tester, const triage::OtherFailure& other, const
   Test test = {std::string(kShrinking), "A run that `hearsay try` has made while it shrank another failure.",
                has_run ? shrunk.smallest.value().test : other.test};
   test.has_two_releases = failed.has_two_releases;
-  test.test.quiet = failed.test.quiet;
+  test.test.recovery_period = failed.test.recovery_period;
   test.test.expectations = failed.test.expectations;
   if (tester.program.server()) test.test.budget = tester.budget_by_time(test);
   runner::ProgressLine line(tester.listener);
@@ -158,7 +158,7 @@ void examine(runner::Runner& runner, const ProgramUnderTest& program, Counterexa
   constexpr std::uint64_t kWorkToWaitAgain = 8'000;
   const std::uint64_t kept_for_report = work / 8;
   Test test = failure.test;
-  test.test.quiet = test.quiet();
+  test.test.recovery_period = test.recovery_period();
   if (failure.waited && !program.server()) test.test.is_timed = false;  // else only the timed run may fail
   test.test.budget = 2 * failure.work + kWorkToWaitAgain;
   listener.shrinks(0);
@@ -169,7 +169,7 @@ void examine(runner::Runner& runner, const ProgramUnderTest& program, Counterexa
                         .min_runs = work == 0 ? 0 : kMinCandidates,
                         .keeps_nodes = program.nodes.has_value(),
                         .signature = failure.symptom(),
-                        .patience = work == 0 ? test.quiet() : failure.waited.value_or(test.quiet()),
+                        .patience = work == 0 ? test.recovery_period() : failure.waited.value_or(test.recovery_period()),
                         .undisturbed = [&listener] { return listener.undisturbed(); },
                         .hints = hints,
                         .notes = &failure.notes,

@@ -103,7 +103,7 @@ std::optional<std::vector<Test>> FixedTests::begin() {
   slow_membership_.plan(tests);
   keep_chosen(tests);
   check_pair(tests, calm);
-  if (trial_.has_virtual_time && is_slow_) tester_.confirmer.raise_quiet(2 * kUsualDeadline);
+  if (trial_.has_virtual_time && is_slow_) tester_.confirmer.raise_recovery_period(2 * kUsualDeadline);
   for (Test& test : tests) {
     test.test.budget =
         program_.server() ? tester_.budget_by_time(test) : budget + 10 * tester_.fault_free_work;
@@ -111,7 +111,7 @@ std::optional<std::vector<Test>> FixedTests::begin() {
       test.test.deadline = deadline_for(*fault_free);
       if (test.test.has(scenario::Effect::settles)) test.why_not = "its rounds take too long in real time";
     } else if (!program_.server()) {
-      test.test.quiet = tester_.confirmer.quiet();
+      test.test.recovery_period = tester_.confirmer.recovery_period();
       if (test.test.latency == testgen::kFastLinks) test.test.is_timed = false;  // timing takes a second run
     }
   }
@@ -330,7 +330,7 @@ record::TestRecord FixedTests::evaluate(Confirmation run) {
   } else if (run.end == Confirmation::End::still_mending) {
     test = {entry.only_warns() ? TestEnd::untested : TestEnd::undecided,
             fmt::format("not tested: after {} without faults, nodes were still catching up",
-                        format_duration(run.waited.value().quiet))};
+                        format_duration(run.waited.value().recovery_period))};
   } else if (entry.warns == Warns::always && may_have_given_up(entry, last)) {
     const std::string why = ". This test only warns, since many programs leave a failed join to a supervisor";
     const verdict::Failure& bug = last.bugs.front();

@@ -20,7 +20,7 @@ namespace {
 /// `program` has the values of this run, since a bound may follow a knob.
 void wait_for_bounds(Test& test, scenario::Scenario program) {
   program.faults.assign(test.test.steps.begin(), test.test.steps.end());
-  test.test.quiet = scenario::quiet_for_bounds(program, test.quiet());
+  test.test.recovery_period = scenario::recovery_period_for_bounds(program, test.recovery_period());
 }
 
 /// Returns why the description leaves a fixed row out, or nothing if it does not.
@@ -76,7 +76,7 @@ testgen::FaultCatalog catalog_of(const ProgramUnderTest& program, const testgen:
   testgen::FaultCatalog catalog = {
       blank_test(program, 1), program.file,         program.profile().scale(),
       program.nodes,          program.is_durable(), !program.has_versions() ? 0U : needs_writes ? 1U : 4U};
-  catalog.blank.quiet = program.quiet();
+  catalog.blank.recovery_period = program.recovery_period();
   if (!program.server() || program.is_polled()) catalog.blank.is_timed = false;
   if (!program.server() && program.keys.find("time") == nullptr)
     catalog.blank.set_text("nodes", "time", "virtual");

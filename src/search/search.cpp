@@ -106,7 +106,7 @@ Test Search::row_of(std::uint64_t round) const {
   Test test = generated_test(tester_.program, catalog_,
                              testgen::seed_of_run(plan_.seed, plan_.shard.value_or(Shard{}).piece(round)));
   tester_.pace.fit(test.test);
-  if (!tester_.program.server()) test.test.quiet = std::max(test.quiet(), tester_.confirmer.quiet());
+  if (!tester_.program.server()) test.test.recovery_period = std::max(test.recovery_period(), tester_.confirmer.recovery_period());
 
   const std::uint64_t budget =
       testgen::turn_of(catalog_.scale, testgen::number_of_run(test.test.seed)).lap->budget;
@@ -135,11 +135,11 @@ void Search::take(const Turn& turn, runner::Runs run) {
   const TestProfile& profile = tester_.program.profile();
   work_ += std::clamp(run.outcome ? run.outcome->programs.value().work : usual_work(), profile.work_of_run,
                       usual_work() / profile.min_runs);
-  const Duration quiet = tester_.confirmer.quiet();
+  const Duration recovery_period = tester_.confirmer.recovery_period();
   if (const std::optional<Confirmation> confirmed = result_of(turn, std::move(run));
       confirmed && !tester_.runner.interrupted())
     note(*confirmed);
-  if (!tester_.program.server() && tester_.confirmer.quiet() != quiet) is_held_ = true;
+  if (!tester_.program.server() && tester_.confirmer.recovery_period() != recovery_period) is_held_ = true;
   tester_.recorder.end_generated_run(rounds_done_, work_);
 }
 

@@ -94,7 +94,7 @@ void SlowMembership::note_dead_machine(const Confirmation& run) {
 /// TCP gives up on a dead machine after about 15 minutes, which hides a failure detector that does not work.
 void SlowMembership::warn_of_slow_detection(const Confirmation& run) {
   const Duration time = detection_.value_or(0);
-  const Duration allowed = std::max(5 * kMinute, tester_.program.quiet());
+  const Duration allowed = std::max(5 * kMinute, tester_.program.recovery_period());
   const scenario::Expectation* const own = scenario::expectation_on(checks::kDetection, tester_.program.file);
   if (time <= allowed || (own != nullptr && own->condition.holds(static_cast<double>(time)))) return;
   tester_.warn("slow-detection", with_bound(run, "detection <= " + format_duration(allowed)),
@@ -136,7 +136,7 @@ void SlowMembership::try_longer_uptime(Confirmation& restart) {
   if (detection_ >= uptime / 2)
     test.test.steps.front().set_length(2 * detection_.value_or(0) / kSecond * kSecond);
   test.test.length = test.test.steps_end();
-  test.test.quiet = test.quiet() + 2 * longer;
+  test.test.recovery_period = test.recovery_period() + 2 * longer;
   test.test.versions = 0;
   test.test.expectations.clear();
   std::optional<Confirmation> run = run_test(std::move(test));

@@ -190,7 +190,7 @@ class SuiteFitter {
     const Duration detection = suite_.detection.value_or(kUsualDetection);
     const double factor = static_cast<double>(detection) / kUsualDetection;
     if ((factor > 1 && !entry.ignores_detection) || entry.precedes_detection) scale_times(entry.test, factor);
-    entry.test.quiet = std::max(entry.quiet(), 3 * detection / kSecond * kSecond);
+    entry.test.recovery_period = std::max(entry.recovery_period(), 3 * detection / kSecond * kSecond);
   }
 
   /// Of many runs, a few recover late. A longer recovery period for them is free if the usual run ends early.
@@ -209,8 +209,8 @@ class SuiteFitter {
     else if (!result.evaluation.reasons.empty())
       entry.why_not = result.evaluation.reasons.front();
     if (!result.bugs.empty()) return;
-    const bool ends_early = result.outcome.duration < entry.busy_until() + made->test.quiet();
-    entry.test.quiet = (ends_early ? 4 : 1) * made->test.quiet();
+    const bool ends_early = result.outcome.duration < entry.busy_until() + made->test.recovery_period();
+    entry.test.recovery_period = (ends_early ? 4 : 1) * made->test.recovery_period();
   }
 
   bool random_phases_;

@@ -69,7 +69,7 @@ std::string of_versions(const Test& test, const metrics::Outcome& outcome) {
   const std::uint64_t writes = summary.published + checks::gaps_of(checks::kCommits, programs).unchecked;
   if (checks::losses_in(programs) > 0)
     return fmt::format("{} of {} acknowledged writes were missing on a node {} after the {}",
-                       checks::losses_in(programs), writes, format_rounded(kUsualDeadline + test.quiet()),
+                       checks::losses_in(programs), writes, format_rounded(kUsualDeadline + test.recovery_period()),
                        test.test.steps.empty() ? "last write" : "faults");
   if (has_wrong_keys(programs)) return fmt::format("some keys are wrong after {} writes", writes);
   for (const std::string_view metric : {checks::kGone, checks::kMissing, checks::kDiverged, checks::kUndone})
@@ -142,7 +142,7 @@ std::string in_brief(const Test& test, const TestResult& result,
   constexpr std::size_t kMaxColumns = 78;
   const metrics::ProgramResult& found = result.found();
   std::vector<std::string> parts = {of_waivers(found)};
-  if (overtime) parts.push_back("recovered only within " + format_duration(overtime->quiet));
+  if (overtime) parts.push_back("recovered only within " + format_duration(overtime->recovery_period));
   parts.push_back(of_late_median(test, result));
   if (found.count_of(checks::kRefused) > 0)
     parts.push_back(fmt::format("nodes acknowledged {} of {} writes", test.test.versions - found.unanswered,
@@ -163,7 +163,7 @@ std::string in_brief(const Test& test, const TestResult& result,
 
 std::string how_late(const metrics::ExtendedWait& overtime) {
   return fmt::format("after more than {} and at most {} without faults", format_duration(overtime.too_short),
-                     format_duration(overtime.quiet));
+                     format_duration(overtime.recovery_period));
 }
 
 std::string what_failed(const verdict::Failure& failure, const TestResult& result) {

@@ -61,7 +61,7 @@ std::uint64_t Tester::budget_by_time(const Test& test) const {
   constexpr std::uint64_t kWorkOfWrite = 200;  // steps for each version and node
   const Duration rounds =
       1 + std::ranges::count(test.test.steps, scenario::Effect::settles, &testgen::TestStep::effect);
-  const Duration time = test.busy_until() + kUsualDeadline + rounds * test.quiet();
+  const Duration time = test.busy_until() + kUsualDeadline + rounds * test.recovery_period();
   const std::uint64_t usual = kWorkToStart +
                               10 * work_of_second * static_cast<std::uint64_t>(time / kSecond) +
                               test.test.versions * test.test.nodes * kWorkOfWrite;
@@ -114,9 +114,9 @@ Counterexample Tester::counterexample_of(const verdict::Failure& bug, const Conf
   for (const metrics::Finding& each : run.result.found().findings)
     if (each.counts_as == bug.finding.counts_as) failure.finding.places.insert_range(each.places);
   if (run.waited && bug.may_mend()) {
-    failure.waited = test.quiet();
-    if (!run.waited->has_progress && confirmer.quiet() <= kUsualQuiet)
-      failure.test.test.quiet = run.before_wait.scenario.clients.quiet;
+    failure.waited = test.recovery_period();
+    if (!run.waited->has_progress && confirmer.recovery_period() <= kDefaultRecoveryPeriod)
+      failure.test.test.recovery_period = run.before_wait.scenario.clients.recovery_period;
   }
 
   if (std::ranges::contains(demands_of(program, !test.test.steps.empty()), bug.spec))
@@ -140,7 +140,7 @@ void Tester::note_failure(Counterexample failure, record::Reproducer reproducer,
   if (!is_first && (!is_simpler(failure.test, earlier->test) || earlier->is_examined)) return;
   Test test = failure.test;
   if (failure.waited) {
-    test.test.quiet = *failure.waited;
+    test.test.recovery_period = *failure.waited;
     reproducer.thresholds = {
         fmt::format(R"(still fails after a wait of {}; "quiet" in [clients] sets a longer one)",
                     format_duration(*failure.waited))};

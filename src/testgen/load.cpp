@@ -54,8 +54,8 @@ class LoadGenerator {
                   ? 0
                   : std::min<std::int64_t>(static_cast<std::int64_t>(test_.versions), 100));
     if (shape_.steps == Steps::none ||
-        (turn_.lap >= &scale_.laps.at(3) && odds().long_quiet.comes(random_, "waits")))
-      test_.quiet = random_.time("quiet", turn_.lap->quiet / 2, turn_.lap->quiet) / kSecond * kSecond;
+        (turn_.lap >= &scale_.laps.at(3) && odds().long_recovery_period.comes(random_, "waits")))
+      test_.recovery_period = random_.time("quiet", turn_.lap->recovery_period / 2, turn_.lap->recovery_period) / kSecond * kSecond;
     aim_at_writes();
   }
 

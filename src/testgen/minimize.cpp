@@ -132,7 +132,7 @@ class Minimizer {
     make_milder();
     thresholds_.shorten_steps();
     thresholds_.write_less();
-    thresholds_.find_quiet();
+    thresholds_.find_recovery_period();
     thresholds_.make_deltas_distinct();
   }
 

@@ -37,7 +37,7 @@ class Oracle {
 
 /// How much of something the failure needs, with the seed of the test case.
 struct Threshold {
-  enum class Category : std::uint8_t { length, latency, nodes, writes, quiet, deltas, knob };
+  enum class Category : std::uint8_t { length, latency, nodes, writes, recovery_period, deltas, knob };
 
   Category of;
   std::int64_t fails = 0;                   ///< the least value that was seen to fail

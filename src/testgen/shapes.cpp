@@ -50,7 +50,7 @@ DurationModel milliseconds_from(Duration min, Duration max) {
 // one, finds what a later restart would hide. A dense one finds what needs many steps. A slow server gets
 // only the first dozen runs, so those have every cheap shape.
 const SearchScale& scale_of_servers() {
-  constexpr Duration kQuiet = 90 * kSecond;
+  constexpr Duration kRecoveryPeriod = 90 * kSecond;
   static const std::vector<Duration> tempos = {2 * kSecond, 6 * kSecond, 12 * kSecond, 24 * kSecond};
   static const std::vector<Duration> dense_tempos = {kSecond, 3 * kSecond, 7 * kSecond, 14 * kSecond};
   static const SearchScale scale = {.shapes = {{.name = "joins",
@@ -152,11 +152,11 @@ const SearchScale& scale_of_servers() {
                                                 .seconds = {1'080, 1'320},
                                                 .writes = {10}}},
                                     .early_runs = 77,
-                                    .laps = {{40 * kSecond, kQuiet, 40, 5},
-                                             {40 * kSecond, kQuiet, 80, 7},
-                                             {120 * kSecond, kQuiet, 80, 7},
-                                             {40 * kSecond, kQuiet, 120, 9},
-                                             {300 * kSecond, kQuiet, 120, 5}},
+                                    .laps = {{40 * kSecond, kRecoveryPeriod, 40, 5},
+                                             {40 * kSecond, kRecoveryPeriod, 80, 7},
+                                             {120 * kSecond, kRecoveryPeriod, 80, 7},
+                                             {40 * kSecond, kRecoveryPeriod, 120, 9},
+                                             {300 * kSecond, kRecoveryPeriod, 120, 5}},
                                     .turn = 10 * kSecond,
                                     .recheck = 500 * kMillisecond,
                                     .pause_before = kSecond,

@@ -85,7 +85,7 @@ struct RunShape {
 /// The limits of the runs grow as a search goes on. Each lap has the same number of runs.
 struct SearchLap {
   Duration fault;
-  Duration quiet;
+  Duration recovery_period;
   std::uint64_t writes;
   NodeId nodes;
   std::uint64_t budget = 0;  ///< steps of work; 0: it grows with the time of a run
@@ -192,7 +192,7 @@ struct SharedOdds {
 
   // Of the load of Maelstrom programs.
   OneIn no_reads = {5};
-  OneIn long_quiet = {5};  ///< from the fourth lap on
+  OneIn long_recovery_period = {5};  ///< from the fourth lap on
 };
 const SharedOdds& odds();
 

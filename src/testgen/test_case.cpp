@@ -36,7 +36,7 @@ TestCase TestCase::of(const scenario::Scenario& scenario) {
                    .nodes = scenario.cluster.nodes,
                    .versions = scenario.publish.versions,
                    .interval = scenario.publish.interval,
-                   .quiet = scenario.clients.quiet,
+                   .recovery_period = scenario.clients.recovery_period,
                    .budget = scenario.clients.budget,
                    .clients = scenario.clients.count,
                    .is_timed = scenario.clients.timed,
@@ -83,7 +83,7 @@ std::string TestCase::toml() const {
   if (versions > 0) set_time("publish", "interval", interval);
   set_time("publish", "deadline", deadline);
   set_time("run", "length", length);
-  set_time("clients", "quiet", quiet);
+  set_time("clients", "quiet", recovery_period);
   set_count("clients", "budget", budget);
   set_count("clients", "count", clients);
   if (latency) file.set("network", "latency", scenario::node_of(*latency).value);

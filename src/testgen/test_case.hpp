@@ -40,7 +40,7 @@ struct TestCase {
   std::optional<DurationModel> latency = {};
   std::optional<Duration> deadline = {};  ///< of a version
   std::optional<Duration> length = {};    ///< of the run, at least
-  std::optional<Duration> quiet = {};
+  std::optional<Duration> recovery_period = {};
   std::optional<std::uint64_t> budget = {};
   std::optional<std::uint32_t> clients = {};
   bool is_timed = true;

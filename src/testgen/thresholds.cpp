@@ -103,15 +103,15 @@ void Thresholds::write_less() {
 
 /// Some programs lose versions when they are left alone. A slow program needs the long time, so a shorter
 /// one counts only if the usual one passes.
-void Thresholds::find_quiet() {
+void Thresholds::find_recovery_period() {
   constexpr Duration kUsual = 10 * kSecond;
   const TestCase before = test_;
   TestCase usual = test_;
-  usual.quiet = kUsual;
-  if (const Duration quiet = test_.quiet.value_or(0);
-      quiet > kUsual && candidates_.take(usual) == Oracle::Result::passes)
-    find({.of = Category::quiet, .fails = quiet, .passes = kUsual, .passing = usual}, {quiet}, kSecond,
-         [](TestCase& test, Duration less) { test.quiet = less; });
+  usual.recovery_period = kUsual;
+  if (const Duration recovery_period = test_.recovery_period.value_or(0);
+      recovery_period > kUsual && candidates_.take(usual) == Oracle::Result::passes)
+    find({.of = Category::recovery_period, .fails = recovery_period, .passes = kUsual, .passing = usual}, {recovery_period}, kSecond,
+         [](TestCase& test, Duration less) { test.recovery_period = less; });
   candidates_.restore(before);
 }
 

@@ -19,7 +19,7 @@ class Thresholds {
   void find_nodes();
   void shorten_steps();
   void write_less();
-  void find_quiet();
+  void find_recovery_period();
 
   /// Tries the default of each knob, and fast links.
   void try_defaults();

@@ -53,7 +53,7 @@ void guard(const GuardedBug& bug, const scenario::Scenario& failure, testgen::Te
   test.budget.reset();
   // A fixed program may need longer to recover from the longer faults.
   if (failure.programs.server && bug.shown && bug.shown->finding.exit)
-    test.quiet = std::max(test.quiet.value_or(0), kPatienceOfTry);
+    test.recovery_period = std::max(test.recovery_period.value_or(0), kPatienceOfTry);
 }
 
 }  // namespace

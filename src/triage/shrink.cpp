@@ -294,7 +294,7 @@ std::optional<ShrinkResult> shrink(runner::Runner& runner, const scenario::Scena
   std::shared_ptr<void> undisturbed = plan.undisturbed ? plan.undisturbed() : nullptr;
 
   const auto be_patient = [&](testgen::TestCase patient) {
-    if (plan.patience) patient.quiet = plan.patience;
+    if (plan.patience) patient.recovery_period = plan.patience;
     if (plan.patience) patient.budget.reset();
     return patient;
   };

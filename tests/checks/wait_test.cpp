@@ -24,7 +24,7 @@ std::pair<Duration, metrics::RecoveryWaits> waited(const RunLimits& limits,
                                                    FindingStatus standing = FindingStatus::fails) {
   RecoveryWait wait(limits, kQuietOfWait, 10 * kSecond);
   Duration time = 0;
-  while (time < wait.quiet() && !wait.repeats() && !wait.is_right_for(RecoveryWait::kShortStretch)) {
+  while (time < wait.recovery_period() && !wait.repeats() && !wait.is_right_for(RecoveryWait::kShortStretch)) {
     if (time += kSecond; !wait.is_due(time)) continue;
     OpenProblems open;
     if (const std::uint64_t left = missing(time); left > 0)
@@ -43,7 +43,7 @@ RunLimits patient() { return {.is_patient = true, .ends_at_failure = true}; }
 TEST(Wait, GivesANewFailureFiveMinutes) {
   const auto [time, waits] = waited(patient(), for_ever);
   EXPECT_EQ(time, 5 * kMinute);
-  EXPECT_EQ(waits.outlasted.value().quiet, 5 * kMinute);
+  EXPECT_EQ(waits.outlasted.value().recovery_period, 5 * kMinute);
   EXPECT_FALSE(waits.outlasted->is_progressing);
 }
 
@@ -51,7 +51,7 @@ TEST(Wait, GivesAProgramThatWasSlowThreeTimesAsLongAsItNeeded) {
   RunLimits limits = patient();
   limits.longest_wait = 14 * kMinute;
   EXPECT_FALSE(waited(limits, [](Duration time) { return time < 15 * kMinute ? 1U : 0U; }).second.outlasted);
-  EXPECT_EQ(waited(limits, for_ever).second.outlasted.value().quiet, 42 * kMinute);
+  EXPECT_EQ(waited(limits, for_ever).second.outlasted.value().recovery_period, 42 * kMinute);
 }
 
 TEST(Wait, EndsWithTheQuietTimeWithoutPatienceOrForAKnownFailure) {
@@ -67,7 +67,7 @@ TEST(Wait, GoesOnWhileThatShowsProgressAndSaysHowLongItTook) {
                                        }).second;
   EXPECT_FALSE(waits.outlasted);
   EXPECT_LT(waits.needed.value().too_short, 8 * kMinute);
-  EXPECT_THAT(waits.needed->quiet, ::testing::AllOf(::testing::Ge(8 * kMinute), ::testing::Le(10 * kMinute)));
+  EXPECT_THAT(waits.needed->recovery_period, ::testing::AllOf(::testing::Ge(8 * kMinute), ::testing::Le(10 * kMinute)));
 }
 
 TEST(Wait, EndsOnceAFailureThatWasSeenHasLastedLongEnough) {

@@ -45,10 +45,10 @@ struct RepairingServer {
                                    .scope = {{metrics::Symptom::missing_data}}};
     checks::OpenProblems open;
     if (excuses.empty()) open.failures = checks::evaluate(scenario, std::vector{missing_data}).all;
-    checks::RecoveryWait wait(scenario.plan.limits, scenario.clients.quiet.value(), kMinute);
+    checks::RecoveryWait wait(scenario.plan.limits, scenario.clients.recovery_period.value(), kMinute);
     Duration waited = 0;
-    while (waited < wait.quiet()) {
-      waited = std::min(waited + 5 * kSecond, wait.quiet());
+    while (waited < wait.recovery_period()) {
+      waited = std::min(waited + 5 * kSecond, wait.recovery_period());
       wait.take_sample(waited, waited < right_after ? open : checks::OpenProblems(), false,
                 1'000 + static_cast<std::uint64_t>(waited / kSecond));
     }

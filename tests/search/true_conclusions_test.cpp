@@ -137,7 +137,7 @@ TEST_F(TrueConclusions, TheWaitOfAControlRunIsNoRecovery_ButTheSavedScenarioHasI
   const Confirmation run = confirmer.test(test_named("empty folder", plan_.program, 1)).value();
   EXPECT_EQ(run.end, Confirmation::End::passes);
   EXPECT_FALSE(run.waited);
-  EXPECT_EQ(run.test.quiet(), 4 * kMinute);
+  EXPECT_EQ(run.test.recovery_period(), 4 * kMinute);
 }
 
 TEST_F(TrueConclusions, ATestThatKeepsAWarningFailsUntilTheWarningIsGone) {

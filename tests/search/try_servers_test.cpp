@@ -456,7 +456,7 @@ TEST_F(TryServers, ASlowMergeIsNoFailureButNoneIs) {
   for (const Duration needed : {200 * kSecond, kNever}) {
     const Searched trial = tried([needed](const Scenario& scenario) {
       Outcome outcome = server_outcome(scenario);
-      if (longest_of(scenario, "partition") > 0 && scenario.clients.quiet < needed)
+      if (longest_of(scenario, "partition") > 0 && scenario.clients.recovery_period < needed)
         add_finding(outcome, "mistaken", {.text = "they stay apart", .kind = {"never-merges", "try again"}});
       return outcome;
     });
@@ -472,7 +472,7 @@ TEST_F(TryServers, ARowThatOnlyWarnsAlsoWaitsForASlowServer) {
   plan_.rounds = 0;
   tried([](const Scenario& scenario) {
     Outcome outcome = server_outcome(scenario);
-    if (scenario.name == "turnover" && scenario.clients.quiet < 200 * kSecond)
+    if (scenario.name == "turnover" && scenario.clients.recovery_period < 200 * kSecond)
       add_finding(outcome, "mistaken", {.text = "it seems alive", .kind = {"never-seen-dead", "see it"}});
     return outcome;
   });

@@ -104,7 +104,7 @@ TEST(Minimize, MakesNodesAndParametersMilderButNotTheQuietTime) {
   test.steps.push_back(
       step_of("cut", "partition", "between = [[[5, 6], [0, 1]]]\nport = 80", kMinute, 40 * kSecond));
   test.steps.push_back(step_of("off", "power-off", "nodes = '*'\nstate = 'wipe'", 2 * kMinute, 9 * kSecond));
-  test.quiet = 5 * kMinute;
+  test.recovery_period = 5 * kMinute;
   FailsIf oracle([](const TestCase& each) {
     const TestStep* const cut = step_named(each, "cut");
     return cut != nullptr && cut->length() > 15 * kSecond && step_named(each, "off") != nullptr &&

@@ -134,15 +134,15 @@ void add_keep(CLI::App& command, std::string& directory, const std::string& mean
 }
 
 std::map<std::string, std::string> logs_of_error(scenario::Scenario scenario) {
-  struct Quiet final : engine::Observer {
+  struct SilentObserver final : engine::Observer {
     bool interrupted() override { return runner::interrupted(); }
-  } quiet;
+  } silent_observer;
   const host::TempDirectory directory;
   scenario.programs.logs = directory.path();
   scenario.plan.stop.reset();
   std::map<std::string, std::string> logs;
   try {
-    runner::world_named(scenario.world).run(scenario, quiet);
+    runner::world_named(scenario.world).run(scenario, silent_observer);
   } catch (const CannotRun&) {
     for (const std::filesystem::directory_entry& file : std::filesystem::directory_iterator(directory.path()))
       logs[file.path().filename()] = read_file(file.path(), metrics::RunLog::kMaxBytes);

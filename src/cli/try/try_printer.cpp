@@ -163,7 +163,7 @@ std::string TryPrinter::command_to_repeat(const search::Test& test) const {
     if (time && time != usual) settings += " --set " + shell_word(key + '=' + format_duration(*time));
   };
   set("publish.deadline", test.test.deadline, written.test.deadline);
-  set("clients.quiet", test.quiet(), written.quiet());
+  set("clients.quiet", test.recovery_period(), written.recovery_period());
   set("publish.interval", test.test.interval, written.test.interval);
   if (test.test.versions != written.test.versions)
     settings += fmt::format(" --set publish.versions={}", test.test.versions);

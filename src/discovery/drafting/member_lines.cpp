@@ -26,7 +26,7 @@ bool do_survivors_report(const Sightings& seen, ObservationPhase when) {
   return is_informative(seen, when, 0, kVictim) && is_informative(seen, when, 1, kVictim);
 }
 
-bool is_quiet_while_down(const Sightings& seen) {
+bool is_silent_while_down(const Sightings& seen) {
   return !is_informative(seen, ObservationPhase::down, 0, kVictim) && !is_informative(seen, ObservationPhase::down, 1, kVictim);
 }
 
@@ -34,11 +34,11 @@ bool fits_alive(const Sightings& seen) {
   for (NodeId node = 0; node <= kVictim; ++node)
     for (NodeId about = 0; about <= kVictim; ++about)
       if (node != about && !is_informative(seen, ObservationPhase::before, node, about)) return false;
-  return is_quiet_while_down(seen);
+  return is_silent_while_down(seen);
 }
 
 bool fits_back(const Sightings& seen) {
-  return do_survivors_report(seen, ObservationPhase::after) && is_quiet_while_down(seen);
+  return do_survivors_report(seen, ObservationPhase::after) && is_silent_while_down(seen);
 }
 
 bool fits_gone(const Sightings& seen) {

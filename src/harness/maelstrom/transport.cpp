@@ -217,12 +217,12 @@ class Lines final : public Transport {
 
 /// A timed run has no quiet time of its own: it reads on, and ends when all nodes agree.
 PhaseTiming pace_of_lines(const scenario::Scenario& scenario) {
-  const std::optional<Duration>& quiet = scenario.clients.quiet;
+  const std::optional<Duration>& recovery_period = scenario.clients.recovery_period;
   if (!workload::is_timed(workload::kind_of(scenario), scenario))
-    return {.is_watched = false, .quiet = quiet.value_or(workload::kMaelstromWaits)};
+    return {.is_watched = false, .recovery_period = recovery_period.value_or(workload::kMaelstromWaits)};
   return {.is_watched = true,
           .reads_may_help = true,
-          .quiet = std::max(scenario.publish.deadline, quiet.value_or(0))};
+          .recovery_period = std::max(scenario.publish.deadline, recovery_period.value_or(0))};
 }
 
 }  // namespace

@@ -305,8 +305,8 @@ void equip_servers(const scenario::Scenario& scenario, Cluster::Options& options
 
 /// Real servers repair slowly: some try a lost peer only every 30 s, and only by chance.
 PhaseTiming pace_of_servers(const scenario::Scenario& scenario) {
-  const Duration quiet = scenario.clients.quiet.value_or(scenario::quiet_for_bounds(scenario, 180 * kSecond));
-  return {.is_watched = true, .quiet = quiet, .stays_right = std::min(30 * kSecond, quiet / 2)};
+  const Duration recovery_period = scenario.clients.recovery_period.value_or(scenario::recovery_period_for_bounds(scenario, 180 * kSecond));
+  return {.is_watched = true, .recovery_period = recovery_period, .stays_right = std::min(30 * kSecond, recovery_period / 2)};
 }
 
 }  // namespace

@@ -254,7 +254,7 @@ bool is_stop_before(const Syscall& call, const TrappedCall& row) {
 
 SyscallFamily disk_calls() {
   using enum OnFiles;
-  TrappedCall mapping = about_files(HEARSAY_CALL(mmap), quiet, on_mmap);
+  TrappedCall mapping = about_files(HEARSAY_CALL(mmap), immediate, on_mmap);
   mapping.when = {.argument = 3, .bits = MAP_SHARED};
   return {about_files(HEARSAY_CALL(fsync), changes, on_fsync),
           about_files(HEARSAY_CALL(fdatasync), changes, on_fsync),
@@ -269,7 +269,7 @@ SyscallFamily disk_calls() {
           about_files(HEARSAY_CALL(pwrite64), changes),
           about_files(HEARSAY_CALL(pwritev), changes),
           about_files(HEARSAY_CALL(ftruncate), changes, on_resize),
-          about_files(HEARSAY_CALL(io_submit), quiet, on_io_submit),
+          about_files(HEARSAY_CALL(io_submit), immediate, on_io_submit),
           mapping};
 }
 

@@ -146,9 +146,9 @@ SyscallFamily lock_calls() {
                        .name = name,
                        .handle = on_get_object,
                        .when = {0, {IPC_PRIVATE}, true},
-                       .files = OnFiles::quiet};
+                       .files = OnFiles::immediate};
   };
-  return {about_files(HEARSAY_CALL(flock), OnFiles::quiet, on_lock), with_key(HEARSAY_CALL(shmget)),
+  return {about_files(HEARSAY_CALL(flock), OnFiles::immediate, on_lock), with_key(HEARSAY_CALL(shmget)),
           with_key(HEARSAY_CALL(semget)), with_key(HEARSAY_CALL(msgget))};
 }
 

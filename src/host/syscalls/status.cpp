@@ -132,8 +132,8 @@ SyscallFamily status_calls() {
   return {about_files(HEARSAY_CALL(stat), OnFiles::inspects, on_status<-1, 0, -1, 1>),
           about_files(HEARSAY_CALL(newfstatat), OnFiles::inspects, on_status<0, 1, 3, 2>),
           about_files(HEARSAY_CALL(statx), OnFiles::inspects, on_status<0, 1, 2, 4>),
-          about_files(HEARSAY_CALL(lstat), OnFiles::quiet, on_status<-1, 0, -1, 1>),
-          about_files(HEARSAY_CALL(fstat), OnFiles::quiet, on_status<0, -1, -1, 1>)};
+          about_files(HEARSAY_CALL(lstat), OnFiles::immediate, on_status<-1, 0, -1, 1>),
+          about_files(HEARSAY_CALL(fstat), OnFiles::immediate, on_status<0, -1, -1, 1>)};
 }
 
 }  // namespace hearsay::host

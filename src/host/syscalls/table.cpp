@@ -55,7 +55,7 @@ const TrappedCall& trapped_call(int number, bool has_network) {
   return *row;
 }
 
-bool is_quiet(const Machine& machine, const TrappedCall& row, const seccomp_data& call) {
+bool is_immediate(const Machine& machine, const TrappedCall& row, const seccomp_data& call) {
   const bool has_network = machine.network != nullptr;
   const auto argument = [&](int which) { return static_cast<int>(call.args[which]); };
   if (call.nr == SYS_fcntl) return argument(1) == F_SETLKW || argument(1) == F_OFD_SETLKW;
@@ -63,7 +63,7 @@ bool is_quiet(const Machine& machine, const TrappedCall& row, const seccomp_data
   if (row.is_write && !has_network)
     return !machine.traps_files && argument(0) != STDOUT_FILENO && argument(0) != STDERR_FILENO;
   if (row.files == OnFiles::none || (row.files == OnFiles::names && has_network)) return false;
-  return row.files == OnFiles::quiet || !machine.traps_files || (row.files == OnFiles::inspects && !has_network);
+  return row.files == OnFiles::immediate || !machine.traps_files || (row.files == OnFiles::inspects && !has_network);
 }
 
 SyscallResult handle_without_network(Syscall& call) {

@@ -26,7 +26,7 @@ struct TrapCondition {
 /// no thread loses its turn there, and they are no work of the node. With Machine::traps_files, those that
 /// change files are calls like any other, and on a network also those that look. There `names` always is,
 /// since the file may be a new socket.
-enum class OnFiles : std::uint8_t { none, quiet, inspects, changes, names };
+enum class OnFiles : std::uint8_t { none, immediate, inspects, changes, names };
 
 struct TrappedCall {
   int number;
@@ -59,7 +59,7 @@ const std::vector<TrappedCall>& trapped_calls(bool has_network);
 const TrappedCall& trapped_call(int number, bool has_network);
 
 /// See OnFiles.
-bool is_quiet(const Machine& machine, const TrappedCall& row, const seccomp_data& call);
+bool is_immediate(const Machine& machine, const TrappedCall& row, const seccomp_data& call);
 
 /// Handles a call as in a node without a virtual network.
 SyscallResult handle_without_network(Syscall& call);

@@ -200,7 +200,7 @@ struct ClientsKeys : KeysOfTable {
   TypedKey<std::int64_t> reads = add("reads", whole_number(0, 1'000'000, 100),
                                      {"how often the clients of a Maelstrom program read among the writes",
                                       "once for each write, at most 1000"});
-  TypedKey<Duration> quiet =
+  TypedKey<Duration> recovery_period =
       add("quiet", duration(0, "10s"),
           {"the recovery period: the time without faults and writes before the last read",
            "10s, and twice the deadline if that is not enough; up to 3m for servers, and 90s in try"});

@@ -109,7 +109,7 @@ TestProfile maelstrom_profile() {
                 return fmt::format("a program for Maelstrom's \"{}\"", program.workload);
               },
           .fixed_tests = tests_of_maelstrom,
-          .quiet = kUsualQuiet,
+          .recovery_period = kDefaultRecoveryPeriod,
           .scale = testgen::scale_of_maelstrom,
 
           .work = 300'000,

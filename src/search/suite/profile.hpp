@@ -16,7 +16,7 @@ struct TestProfile {
   /// The first has no fault. Then come the cheap ones that find most, and the extra ones last.
   std::vector<Test> (*fixed_tests)(const ProgramUnderTest& program, std::uint64_t seed);
 
-  Duration quiet;  ///< between the faults and the last read, at least
+  Duration recovery_period;  ///< between the faults and the last read, at least
   const testgen::SearchScale& (*scale)();
   std::uint64_t work;      ///< the steps of the usual search, at least
   std::uint64_t min_runs;  ///< no run counts for more than this part of that work

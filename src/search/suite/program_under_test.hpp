@@ -48,7 +48,7 @@ struct ProgramUnderTest {
   bool is_map() const { return workload == scenario::kWorkloadOfMaps; }
 
   /// The recovery period of a test. A description can only lengthen it.
-  Duration quiet() const;
+  Duration recovery_period() const;
 
   /// False if the file says that a lost version only warns.
   bool promises_delivery() const;

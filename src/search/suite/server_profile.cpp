@@ -23,7 +23,7 @@ namespace {
 using testgen::step_of;
 using testgen::TestStep;
 
-constexpr Duration kQuietOfTry = 90 * kSecond;  // many servers repair, or try a lost peer, twice a minute
+constexpr Duration kRecoveryPeriodOfTry = 90 * kSecond;  // many servers repair, or try a lost peer, twice a minute
 constexpr Duration kHalfMinute = 30 * kSecond;
 
 class ServerTests {
@@ -391,7 +391,7 @@ TestProfile server_profile() {
   return {.title = title_of_server,
           .fixed_tests = [](const ProgramUnderTest& program,
                             std::uint64_t seed) { return ServerTests(program, seed).all(); },
-          .quiet = kQuietOfTry,
+          .recovery_period = kRecoveryPeriodOfTry,
           .scale = testgen::scale_of_servers,
 
           .work = 76'000,

@@ -45,7 +45,7 @@ testgen::TestCase blank_test(const ProgramUnderTest& program, std::uint64_t seed
       .set_text("nodes", "command", program.command)
       .set_text("cluster", "commit", "alive");
   if (program.server())
-    test.quiet = program.quiet();
+    test.recovery_period = program.recovery_period();
   else
     test.set_text("nodes", "speaks", "maelstrom").set_text("nodes", "workload", program.workload);
 

@@ -18,7 +18,7 @@ namespace hearsay::search {
 
 inline constexpr NodeId kUsualNodes = 5;
 inline constexpr Duration kUsualDeadline = 10 * kSecond;
-inline constexpr Duration kUsualQuiet = 10 * kSecond;  ///< as in Maelstrom
+inline constexpr Duration kDefaultRecoveryPeriod = 10 * kSecond;  ///< as in Maelstrom
 inline constexpr DurationModel kSlowLinks = {.low = 100 * kMillisecond, .high = 100 * kMillisecond};
 inline constexpr std::string_view kMixed = "mixed faults";  ///< a fixed row whose faults depend on the seed
 inline constexpr std::string_view kDeadNode =
@@ -70,7 +70,7 @@ struct Test {
   /// Returns `about` with the true length of that step.
   std::string comment() const;
 
-  Duration quiet() const { return test.quiet.value_or(kUsualQuiet); }
+  Duration recovery_period() const { return test.recovery_period.value_or(kDefaultRecoveryPeriod); }
 
   /// Whether it is one of the fixed tests. The search and the minimizer make the others.
   bool is_fixed() const { return name != kSearch && name != kShrinking; }
