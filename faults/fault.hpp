@@ -153,7 +153,7 @@ struct Kind {
   std::vector<std::pair<std::string_view, scenario::Value>> milder = {};
 
   /// The same rule without what excuses a node, such as its loss of data. Null: only its absence gives none.
-  scenario::Fault (*without_excuse)(scenario::Fault rule) = nullptr;
+  scenario::Fault (*without_tolerance)(scenario::Fault rule) = nullptr;
 
   /// For how long after that length a rule still acts, in a cluster of this size; null: not at all.
   Duration (*outlasts)(const scenario::Fault& rule, NodeId nodes) = nullptr;

@@ -63,7 +63,7 @@ Kind kill() {
           .generators = generators_of_kill(),
           .length_key = kRestart,
           .milder = {{"state", "keep"}, {"address", "same"}, {"moment", "exact"}},
-          .without_excuse = keeping_the_node,
+          .without_tolerance = keeping_the_node,
           .takes_down = [](const scenario::Fault&) { return Takedown::Mode::kill; },
           .instruction = "Kill {nodes}{signal}",
           .on_nodes = [](const Context& context) { return taking_down(context, Takedown::Mode::kill); }};

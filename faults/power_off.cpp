@@ -47,7 +47,7 @@ Kind power_off() {
           .generators = generators_of_power_off(),
           .length_key = kRestart,
           .milder = {{"state", "keep"}, {"address", "same"}, {"moment", "exact"}},
-          .without_excuse = keeping_the_node,
+          .without_tolerance = keeping_the_node,
           .takes_down = [](const scenario::Fault&) { return Takedown::Mode::power_off; },
           .why_not_elsewhere = "built-in nodes have no machine; use kind = \"kill\"",
           .instruction = "Cut the power of {nodes}",

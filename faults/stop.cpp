@@ -40,7 +40,7 @@ Kind stop() {
           .generators = generators_of_stop(),
           .length_key = kRestart,
           .milder = {{"state", "keep"}, {"address", "same"}},
-          .without_excuse = keeping_the_node,
+          .without_tolerance = keeping_the_node,
           .takes_down = [](const scenario::Fault&) { return Takedown::Mode::stop; },
           .why_not_elsewhere = "built-in nodes have no graceful shutdown; use kind = \"kill\"",
           .instruction = "Shut down {nodes} gracefully",

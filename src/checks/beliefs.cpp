@@ -136,7 +136,7 @@ void Beliefs::add(Case wait, bool is_broken_off, metrics::MetricStats& times, st
 
 // ---- Beliefs change.
 
-bool Beliefs::is_excused(NodeId node, NodeId about, Tick now) const {
+bool Beliefs::is_tolerated(NodeId node, NodeId about, Tick now) const {
   const Pair& between = pair(node, about);
   return !nodes_[node].watches() || !nodes_[about].watches() || between.is_cut ||
          now < std::max({nodes_[node].back, nodes_[about].back, between.healed}) + kGrace;
@@ -170,7 +170,7 @@ void Beliefs::believes(NodeId node, NodeId about, bool is_alive, Tick now) {
   ++deaths_;
   end_unnoticed_pause(about, now);
   nodes_[about].last_to_see = node;
-  if (is_excused(node, about, now)) return;
+  if (is_tolerated(node, about, now)) return;
   if (++false_deaths_ == 1) first_false_death_ = {node, about, now};
   if (const Tick step = std::max(nodes_[node].stepped, nodes_[about].stepped);
       now < step + kAfterStep && !death_after_step_)

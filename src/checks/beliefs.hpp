@@ -162,7 +162,7 @@ class Beliefs {
   NodeId count() const { return static_cast<NodeId>(nodes_.size()); }
   Pair& pair(NodeId node, NodeId about) { return pairs_[std::size_t{node} * count() + about]; }
   const Pair& pair(NodeId node, NodeId about) const { return pairs_[std::size_t{node} * count() + about]; }
-  bool is_excused(NodeId node, NodeId about, Tick now) const;
+  bool is_tolerated(NodeId node, NodeId about, Tick now) const;
   bool is_wrong(NodeId node, NodeId about) const;
   std::vector<NodeId> wrong_about(NodeId about) const;
   bool end_wait(NodeId about, Tick from, Tick now, metrics::MetricStats& times, std::optional<Case>& longest);

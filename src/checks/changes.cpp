@@ -38,15 +38,15 @@ class Changes final : public Check {
 
   void finish(metrics::ProgramResult& found) const override {
     if (asked_.empty()) found.cannot_evaluate(kOverdue, "no node was asked to leave");
-    using Cause = history::Excuse::Cause;
-    if (!history_.excuses().has(Cause::damage))
+    using Cause = history::Tolerance::Cause;
+    if (!history_.tolerances().has(Cause::damage))
       found.inapplicable.emplace(kDamaged, "no damaged datagram arrived");
-    if (!history_.excuses().has(Cause::outsider) && !history_.excuses().has(Cause::failed_join))
+    if (!history_.tolerances().has(Cause::outsider) && !history_.tolerances().has(Cause::failed_join))
       found.inapplicable.emplace(kOutsiders, "no node had to rejoin");
     if (!has_lost_power_) found.inapplicable.emplace(kUnsynced, "no node came back from a loss of power");
     if (!context_.scenario.programs.durable)
       found.inapplicable.emplace(kUnsynced, "with durable = false, a node may lose its data");
-    if (!history_.excuses().has(Cause::lost_memory))
+    if (!history_.tolerances().has(Cause::lost_memory))
       found.inapplicable.emplace(kUnrelayed, "no node went down with durable = false");
     bool has_newcomer = false;
     for (NodeId node = 0; node < history_.nodes(); ++node)

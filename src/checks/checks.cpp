@@ -6,7 +6,7 @@
 
 #include "base/formatting.hpp"
 #include "checks/finding_kinds.hpp"
-#include "checks/evaluation/excusing.hpp"
+#include "checks/evaluation/apply_tolerances.hpp"
 #include "checks/evaluation/flood.hpp"
 #include "checks/evaluation/same_failure.hpp"
 #include "checks/evaluation/signature.hpp"
@@ -89,7 +89,7 @@ void Checks::conclude(metrics::ProgramResult& found) const {
         metric != nullptr && metric->is_symptom)
       finding.needs_a_fault = has_faults;  // until a run without faults shows it, too
   }
-  limit_repairs(scenario_, history_.excuses().all(), found.findings);
+  limit_repairs(scenario_, history_.tolerances().all(), found.findings);
 }
 
 void Checks::conclude() {
@@ -98,12 +98,12 @@ void Checks::conclude() {
   has_concluded_ = true;
   if (!found_.waits.is_short) {
     for (auto each = found_.findings.begin() + earlier; each != found_.findings.end(); ++each)
-      found_.concluded.insert(question_on(*each, history_.excuses().all()));
+      found_.concluded.insert(question_on(*each, history_.tolerances().all()));
     return;
   }
   std::set<std::string> failing;
   for (const metrics::Finding& failure :
-       evaluate(scenario_, found_.findings, history_.excuses().all()).failures())
+       evaluate(scenario_, found_.findings, history_.tolerances().all()).failures())
     failing.insert(failure.metric);
   found_.findings.erase(
       std::remove_if(found_.findings.begin() + earlier, found_.findings.end(),
@@ -143,7 +143,7 @@ bool Checks::needs_full_ending() const {
              std::span(found.findings).subspan(found_.findings.size()), [&](const metrics::Finding& each) {
                return limits.wanted.empty()
                           ? limits.ending == scenario::RunEnding::brief_unless_news &&
-                                !limits.concluded.contains(question_on(each, history_.excuses().all()))
+                                !limits.concluded.contains(question_on(each, history_.tolerances().all()))
                           : has_signature(each, limits.wanted);
              });
 }
@@ -160,7 +160,7 @@ EvaluatedFindings Checks::evaluate_now() const {
   metrics::ProgramResult found = {found_.findings};
   if (settles() == kNever) conclude(found);
   if (!kept_.empty()) add_kept(found.findings);
-  return evaluate(scenario_, found.findings, history_.excuses().all());
+  return evaluate(scenario_, found.findings, history_.tolerances().all());
 }
 
 Tick Checks::watch_until() const {
@@ -202,7 +202,7 @@ void Checks::finish(const std::optional<std::string>& why_broken_off) {
     if (!is_blinded(*entry.kind, found_)) entry.check->finish(found_);
     drop_blind_times(*entry.kind);
   }
-  limit_repairs(scenario_, history_.excuses().all(), found_.findings);
+  limit_repairs(scenario_, history_.tolerances().all(), found_.findings);
   if (!has_concluded_ && std::ranges::any_of(found_.findings, is_flood)) warn_of_open_mistakes();
 }
 
@@ -214,7 +214,7 @@ void Checks::warn_of_open_mistakes() {
   metrics::ProgramResult open;
   conclude(open);
   std::set<std::string> kinds;
-  for (metrics::Finding& mistake : evaluate(scenario_, open.findings, history_.excuses().all()).failures()) {
+  for (metrics::Finding& mistake : evaluate(scenario_, open.findings, history_.tolerances().all()).failures()) {
     if (!kinds.insert(mistake.kind.name).second) continue;
     mistake.text = fmt::format("when the flood ended the run, {} after the faults, this was still wrong: {}",
                                format_time(history_.phase().at - fault_free_since),
@@ -236,11 +236,11 @@ void Checks::count() {
   }
   std::set<std::pair<std::string, std::string>> notes;
   const auto is_news = [&notes](const metrics::Finding& each) {
-    return notes.emplace(each.kind.name, each.excused ? "" : each.request).second;
+    return notes.emplace(each.kind.name, each.tolerated ? "" : each.request).second;
   };
   for (const metrics::Finding& warning : found_.findings_of(kWarning)) is_news(warning);
   for (const metrics::Finding& finding : std::vector(found_.findings)) {
-    if (!finding.excused) found_.missing += finding.missing;
+    if (!finding.tolerated) found_.missing += finding.missing;
     if (const MetricSpec* metric = metric_named(finding.metric);
         metric != nullptr && metric->zero == MetricSpec::Zero::wished &&
         expectation_on(metric->name, scenario_) == nullptr && is_news(finding))

@@ -12,7 +12,7 @@
 #include "checks/delivery_gaps.hpp"
 #include "checks/finding_kinds.hpp"
 #include "checks/evaluation/blame.hpp"
-#include "checks/evaluation/excusing.hpp"
+#include "checks/evaluation/apply_tolerances.hpp"
 #include "checks/evaluation/evaluate.hpp"
 #include "checks/kinds.hpp"
 #include "checks/unseen.hpp"
@@ -104,14 +104,14 @@ class Delivery final : public Check {
     const metrics::Finding finding = {.at = history_.phase().at,
                                       .scope = history_.required_writes().scope_of(index, missing_nodes.unshown)};
     const MetricSpec& metric = *metric_named(finding.scope.is_repairable ? kMissing : kGone);
-    std::vector<history::Excuse> excuses;
+    std::vector<history::Tolerance> tolerances;
     std::ranges::remove_copy_if(
-        history_.excuses().all(), std::back_inserter(excuses), [this](const history::Excuse& each) {
+        history_.tolerances().all(), std::back_inserter(tolerances), [this](const history::Tolerance& each) {
           return each.has_rejoined ||
-                 (each.cause == history::Excuse::Cause::lost_data && !may_lose_unsynced_writes(scenario_));
+                 (each.cause == history::Tolerance::Cause::lost_data && !may_lose_unsynced_writes(scenario_));
         });
     return status_of_count(1, metric, context_.scenario) == FindingStatus::fails &&
-           excuses_for(finding, excuses).empty();
+           tolerances_for(finding, tolerances).empty();
   }
 
   /// Makes the run inconclusive if a node needs writes that its log or subscription has not shown. Returns

@@ -32,7 +32,7 @@ class Forbid final : public Check {
 
   void observe(const history::HistoryEvent& record) override {
     const auto* line = std::get_if<history::LogLine>(&record);
-    if (std::holds_alternative<history::ClusterRecovered>(record) && !history_.excuses().may_end())
+    if (std::holds_alternative<history::ClusterRecovered>(record) && !history_.tolerances().may_end())
       have_logged_.clear();  // the earlier lines may be excused
     if (line == nullptr || is_of_backtrace(*line)) return;
     Log& log = logs_[line->node];

@@ -34,7 +34,7 @@ Gaps gaps_of(std::string_view metric, const metrics::ProgramResult& found) {
   Gaps gaps = {sum_of_gaps(name_of_gap(metric, GapCount::Kind::tolerated), found),
                sum_of_gaps(name_of_gap(metric, GapCount::Kind::unchecked), found)};
   for (const metrics::Finding& each : found.findings)
-    gaps.tolerated += each.excused && !each.metric.empty() && each.excused->metric == metric ? 1U : 0U;
+    gaps.tolerated += each.tolerated && !each.metric.empty() && each.tolerated->metric == metric ? 1U : 0U;
   return gaps;
 }
 

@@ -184,7 +184,7 @@ class Always final : public Check {
   }
 
   void observe(const history::HistoryEvent& record) override {
-    if (std::holds_alternative<history::ClusterRecovered>(record) && !context_.history.excuses().may_end())
+    if (std::holds_alternative<history::ClusterRecovered>(record) && !context_.history.tolerances().may_end())
       have_broken_.clear();  // the earlier findings may be excused
     if (const auto* change = history::going_down(record))
       std::erase_if(silent_, [&](const auto& each) { return each.first.second == change->node; });

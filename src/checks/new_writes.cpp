@@ -86,7 +86,7 @@ class NewWrites final : public Check {
 
   /// An entry of [[known]] for a lost version accepts our findings, but must not hide them.
   void warn_beside_known_loss(metrics::ProgramResult& found) const {
-    const EvaluatedFindings evaluated_findings = evaluate(scenario_, found.findings, history_.excuses().all());
+    const EvaluatedFindings evaluated_findings = evaluate(scenario_, found.findings, history_.tolerances().all());
     const auto hidden = std::ranges::find_if(evaluated_findings.all, [](const EvaluatedFinding& each) {
       return each.spec->name == kUndelivered && each.status == FindingStatus::follows && each.entry.empty();
     });
@@ -187,20 +187,20 @@ std::set<NodeId> nodes_to_await(const Context& context) {
       nodes.erase(scope.sides.empty() ? finding.node : scope.sides.front().front());
   }
   // Most programs survive a damaged datagram. If writes then do not arrive, a control run tests that excuse.
-  using Cause = history::Excuse::Cause;
+  using Cause = history::Tolerance::Cause;
   // New writes show whether a node with an empty disk has rejoined, if nothing else has.
-  const auto is_in_doubt = [&context](const history::Excuse& excuse) {
-    return excuse.cause == Cause::outsider && !excuse.has_rejoined &&
-           std::ranges::any_of(context.found.findings, [&excuse](const metrics::Finding& each) {
-             return each.scope.predates == metrics::FindingScope::Predates::wipe && each.node == excuse.node;
+  const auto is_in_doubt = [&context](const history::Tolerance& tolerance) {
+    return tolerance.cause == Cause::outsider && !tolerance.has_rejoined &&
+           std::ranges::any_of(context.found.findings, [&tolerance](const metrics::Finding& each) {
+             return each.scope.predates == metrics::FindingScope::Predates::wipe && each.node == tolerance.node;
            });
   };
-  for (const history::Excuse& excuse : history.excuses().all())
-    if (excuse.until == kNever && excuse.cause != Cause::damage && !is_in_doubt(excuse) &&
-        (excuse.cause != Cause::lost_data || !promises_delivery(context.scenario)) &&
-        excuse.explains(symptoms_of_a_miss(context.scenario).back())) {
-      if (!excuse.node) return {};
-      nodes.erase(*excuse.node);
+  for (const history::Tolerance& tolerance : history.tolerances().all())
+    if (tolerance.until == kNever && tolerance.cause != Cause::damage && !is_in_doubt(tolerance) &&
+        (tolerance.cause != Cause::lost_data || !promises_delivery(context.scenario)) &&
+        tolerance.explains(symptoms_of_a_miss(context.scenario).back())) {
+      if (!tolerance.node) return {};
+      nodes.erase(*tolerance.node);
     }
   return nodes;
 }

@@ -37,7 +37,7 @@ void note_power_failure_damage(const scenario::Scenario& scenario, metrics::Prog
   std::uint64_t lost_writes = 0;
   std::set<NodeId> broken_nodes;
   for (const metrics::Finding& each : found.findings_of(kUnsynced)) {
-    const MetricSpec* const metric = each.excused ? metric_named(each.excused->metric) : nullptr;
+    const MetricSpec* const metric = each.tolerated ? metric_named(each.tolerated->metric) : nullptr;
     if (metric == nullptr || status_of_count(1, *metric, scenario) != FindingStatus::fails) continue;
     if (metric->name == kGone || metric->name == kUndone)
       lost_writes += scenario.programs.durable ? 1U : 0U;

@@ -104,17 +104,17 @@ const checks::ControlResult& Answers::control(const Scenario& asking, const Chan
   return result;
 }
 
-const checks::ControlResult& Answers::without_excuses(const Scenario& asking,
-                                                      std::span<const history::Excuse> excuses) {
+const checks::ControlResult& Answers::without_tolerances(const Scenario& asking,
+                                                      std::span<const history::Tolerance> tolerances) {
   Changes changes;
-  for (const history::Excuse& excuse : excuses)
-    for (const FaultId fault : excuse.faults)
+  for (const history::Tolerance& tolerance : tolerances)
+    for (const FaultId fault : tolerance.faults)
       if (fault != kNoFault) {
-        const bool can_stay = excuse.node && excuse.cause != history::Excuse::Cause::dead_seed &&
-                              faults::kind_of(asking.faults.at(fault - 1U)).without_excuse != nullptr;
+        const bool can_stay = tolerance.node && tolerance.cause != history::Tolerance::Cause::dead_seed &&
+                              faults::kind_of(asking.faults.at(fault - 1U)).without_tolerance != nullptr;
         (can_stay ? changes.second : changes.first).insert(fault);
       }
-  return control(asking, changes, questions::without_excuse(asking, changes.first, changes.second));
+  return control(asking, changes, questions::without_tolerance(asking, changes.first, changes.second));
 }
 
 const checks::ControlResult& Answers::without_faults(const Scenario& asking, const std::set<FaultId>& gone) {

@@ -11,7 +11,7 @@
 #include "checks/complaints.hpp"
 #include "checks/evaluation/same_failure.hpp"
 #include "harness/one_run.hpp"
-#include "history/excuses.hpp"
+#include "history/tolerances.hpp"
 
 namespace hearsay::harness {
 
@@ -25,8 +25,8 @@ class Answers {
 
   /// These two answer each question about `asking` once, so all calls must pass the same scenario. Their
   /// findings name the faults by their places in it. A dead bootstrap node stays alive in the first.
-  const checks::ControlResult& without_excuses(const scenario::Scenario& asking,
-                                               std::span<const history::Excuse> excuses);
+  const checks::ControlResult& without_tolerances(const scenario::Scenario& asking,
+                                               std::span<const history::Tolerance> tolerances);
   const checks::ControlResult& without_faults(const scenario::Scenario& asking,
                                               const std::set<FaultId>& gone);
 

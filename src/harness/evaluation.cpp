@@ -32,7 +32,7 @@ using history::Phase;
 using history::PhaseChange;
 
 checks::EvaluatedFindings ProgramRun::evaluate_so_far() const {
-  return checks::evaluate(scenario_, found_.findings, history_.excuses().all());
+  return checks::evaluate(scenario_, found_.findings, history_.tolerances().all());
 }
 
 void ProgramRun::ask_checker(bool& interrupted) try {
@@ -123,7 +123,7 @@ void ProgramRun::finish(metrics::Outcome& outcome, const std::optional<std::stri
   for (NodeId node = 0; !why_broken_off && node < cluster_.nodes(); ++node) note_cut_log(node);
   if (const auto why = log_visibility_.why_unseen()) found_.cannot_evaluate(checks::kForbidden, *why);
   checks_.finish(why_broken_off);
-  checks::apply_excuses(scenario_, history_.excuses().all(), run_without, found_);
+  checks::apply_tolerances(scenario_, history_.tolerances().all(), run_without, found_);
   checks::note_power_failure_damage(scenario_, found_);
   count_writes(outcome);
   if (!checks::mistakes_in(found_).empty()) {

@@ -57,7 +57,7 @@ OneRun Execution::run() {
   // The findings become final. See evaluation.cpp.
   if (explains_blind_clients()) why_blind.reset();
   world_.finish(outcome, why_broken_off(),
-                std::bind_front(&Answers::without_excuses, &answers_, std::cref(scenario_)));
+                std::bind_front(&Answers::without_tolerances, &answers_, std::cref(scenario_)));
   outcome.interrupted |= stepper_.is_interrupted() || observer_.interrupted();
   return {std::move(outcome), std::move(why_blind).value_or(""), world_.client().do_writes_fail(),
           checks::forgetting_in(scenario_, world_.history())};

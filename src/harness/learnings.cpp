@@ -189,7 +189,7 @@ void apply_findings(std::span<const metrics::Finding> findings, const std::vecto
   std::map<Version, const metrics::Finding*> losses;
   for (const metrics::Finding& each : findings) {
     const std::string_view metric =
-        each.metric == checks::kUnsynced && each.excused ? each.excused->metric : each.metric;
+        each.metric == checks::kUnsynced && each.tolerated ? each.tolerated->metric : each.metric;
     if ((metric == checks::kMissing || metric == checks::kGone || metric == checks::kUndone) &&
         each.mark != checks::kMarkOfSums && each.mark != checks::kMarkOfLapses)
       losses.emplace(each.version, &each);

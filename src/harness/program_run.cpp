@@ -152,11 +152,11 @@ void ProgramRun::begin_stretch() {
 
 /// Looking costs time, so it happens only while a stretch can end the run or an excuse.
 void ProgramRun::take_sample() {
-  const bool may_end_excuse = history_.excuses().may_end();
-  if (history_.phase().phase >= Phase::end || (!is_in_stretch_ && !may_end_excuse)) return;
+  const bool may_end_tolerance = history_.tolerances().may_end();
+  if (history_.phase().phase >= Phase::end || (!is_in_stretch_ && !may_end_tolerance)) return;
   checks_.take_sample(now());
   if (misses_a_node()) last_absence_ = now();
-  if (const Tick since = checks_.right_since(); may_end_excuse && since != kNever)
+  if (const Tick since = checks_.right_since(); may_end_tolerance && since != kNever)
     history_.add(history::ClusterRecovered{now(), std::max(since, last_absence_)});
 }
 

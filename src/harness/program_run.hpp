@@ -15,7 +15,7 @@
 #include "checks/checks.hpp"
 #include "checks/complaints.hpp"
 #include "checks/evaluation/deadlock.hpp"
-#include "checks/evaluation/excusing.hpp"
+#include "checks/evaluation/apply_tolerances.hpp"
 #include "checks/evaluation/evaluate.hpp"
 #include "faults/cuts.hpp"
 #include "gossip/engine/observer.hpp"

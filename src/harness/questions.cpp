@@ -136,7 +136,7 @@ Scenario calm_reads(const Scenario& asking) {
   return made;
 }
 
-Scenario without_excuse(const Scenario& asking, const std::set<FaultId>& gone,
+Scenario without_tolerance(const Scenario& asking, const std::set<FaultId>& gone,
                         const std::set<FaultId>& harmless) {
   const RunLimits& own = asking.plan.limits;
   Scenario made = unseen(asking, {.name = "without_excuse",
@@ -152,12 +152,12 @@ Scenario without_excuse(const Scenario& asking, const std::set<FaultId>& gone,
   FaultId id = kNoFault;
   for (const scenario::Fault& fault : asking.faults)
     if (!gone.contains(++id))
-      made.faults.push_back(harmless.contains(id) ? faults::kind_of(fault).without_excuse(fault) : fault);
+      made.faults.push_back(harmless.contains(id) ? faults::kind_of(fault).without_tolerance(fault) : fault);
   return made;
 }
 
 Scenario without_blamed(const Scenario& asking, const std::set<FaultId>& gone) {
-  return named(without_excuse(asking, gone, {}), "without_blamed");
+  return named(without_tolerance(asking, gone, {}), "without_blamed");
 }
 
 Scenario longer_recovery_period(Scenario asking) {

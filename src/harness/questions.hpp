@@ -45,10 +45,10 @@ Scenario calm_reads(const Scenario& asking);
 
 // ---- Controls test a cause under the same seed, and last as long as the run with all faults.
 
-/// Does a finding need its excuse (`without_excuse`), or the faults that it blames (`without_blamed`)? The
+/// Does a finding need its excuse (`without_tolerance`), or the faults that it blames (`without_blamed`)? The
 /// `harmless` faults stay, but a node that goes down keeps its address and its files. The run without any
 /// fault also shows which lines of a log come only with a failure.
-Scenario without_excuse(const Scenario& asking, const std::set<FaultId>& gone,
+Scenario without_tolerance(const Scenario& asking, const std::set<FaultId>& gone,
                         const std::set<FaultId>& harmless);
 Scenario without_blamed(const Scenario& asking, const std::set<FaultId>& gone);
 

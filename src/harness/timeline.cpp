@@ -5,7 +5,7 @@
 #include <variant>
 
 #include "checks/finding_kinds.hpp"
-#include "checks/evaluation/excusing.hpp"
+#include "checks/evaluation/apply_tolerances.hpp"
 #include "workload/kinds.hpp"
 
 namespace hearsay::harness {
@@ -102,7 +102,7 @@ bool Timeline::is_evaluated(VersionIndex index, const std::vector<NodeId>& witne
   // The finding tells these two.
   finding.scope.is_repairable = false;
   finding.scope.predates = metrics::FindingScope::Predates::nothing;
-  return checks::excuses_for(finding, history_.excuses().all()).empty();
+  return checks::tolerances_for(finding, history_.tolerances().all()).empty();
 }
 
 VersionHistory Timeline::spread(std::span<const metrics::Finding> findings) const {

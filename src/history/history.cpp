@@ -14,7 +14,7 @@ History::History(const scenario::Scenario& scenario, bool is_virtual)
       observed_(nodes()),
       outages_(nodes(), scenario::names(scenario.faults)),
       lifecycles_(scenario, observed_, arrivals_, outages_, std::bind_front(&History::believes_alive, this)),
-      excuses_(scenario, lifecycles_, outages_) {
+      tolerances_(scenario, lifecycles_, outages_) {
   for (NodeId node = 0; node < nodes(); ++node)
     duties_.push_back(scenario::duties_of(scenario.programs, node));
   for (const scenario::RequestSpecs::value_type* action : scenario::requested_actions(scenario))
@@ -62,7 +62,7 @@ void History::add(const HistoryEvent& record) {
   entries_.observe(record);
   outages_.observe(record);
   lifecycles_.observe(record);
-  excuses_.observe(record);
+  tolerances_.observe(record);
   for (Observer* observer : observers_) observer->observe(record);
 }
 

@@ -11,7 +11,7 @@
 #include "history/arrivals.hpp"
 #include "history/disturbances.hpp"
 #include "history/entries.hpp"
-#include "history/excuses.hpp"
+#include "history/tolerances.hpp"
 #include "history/filter_errors.hpp"
 #include "history/history_event.hpp"
 #include "history/last_lines.hpp"
@@ -56,7 +56,7 @@ class History {
   }
 
   /// Whether something depends on the cluster being right now. Nodes are then asked for all their state.
-  bool needs_state() const { return is_waiting() || excuses_.may_end() || watches_fault_free(); }
+  bool needs_state() const { return is_waiting() || tolerances_.may_end() || watches_fault_free(); }
 
   /// Whether nodes are asked for "agree" and the invariants. Their times count from the end of the faults.
   bool asks_for_answers() const {
@@ -105,7 +105,7 @@ class History {
   const Entries& entries() const { return entries_; }
   const Outages& outages() const { return outages_; }
   const NodeLifecycles& lifecycles() const { return lifecycles_; }
-  const Excuses& excuses() const { return excuses_; }
+  const Tolerances& tolerances() const { return tolerances_; }
   RequiredWrites required_writes() const { return {observed_, lifecycles_}; }
 
   const LastLines& last_lines(NodeId node) const { return last_lines_[node]; }
@@ -142,7 +142,7 @@ class History {
   Arrivals arrivals_{nodes(), duties_};
   Outages outages_;
   NodeLifecycles lifecycles_;
-  Excuses excuses_;
+  Tolerances tolerances_;
   std::vector<LastLines> last_lines_{states_.size()};
   std::vector<Hint> hints_;
   Disturbances disturbances_;

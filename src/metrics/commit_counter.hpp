@@ -82,7 +82,7 @@ class CommitCounter {
   void measure_recovery(Tick begin) { recovery_.ask(begin); }
 
   /// Recovery does not wait for this version. Call it just before `record_healing`.
-  void exclude_from_recovery(VersionIndex index) { recovery_.excuse(index); }
+  void exclude_from_recovery(VersionIndex index) { recovery_.exclude(index); }
 
   /// Whether recovery is to be measured, and has not come yet.
   bool awaits_recovery() const { return recovery_.awaited(); }

@@ -117,12 +117,12 @@ struct Finding {
   std::optional<std::pair<std::string, NodeId>> part_of = {};
 
   /// What the finding was before an excuse turned it into a warning.
-  struct Excused {
+  struct Tolerated {
     std::string metric;
     std::string kind;
     std::vector<std::string> faults;
   };
-  std::optional<Excused> excused = {};
+  std::optional<Tolerated> tolerated = {};
 
   std::string observed =
       {};  ///< Its text without the faults that it blames. It is empty if only the whole text is known.

@@ -34,7 +34,7 @@ class RecoveryMeter {
   void dropped(VersionIndex index);
 
   /// Recovery never waits for this version.
-  void excuse(VersionIndex index) { excused_.insert(index); }
+  void exclude(VersionIndex index) { excluded_.insert(index); }
 
   /// The faults healed at `at`; `before` versions were opened by then. Next, call `add_missing` with how many of
   /// these versions the nodes lack.
@@ -49,7 +49,7 @@ class RecoveryMeter {
 
   /// Whether recovery waits for this version. If so, report its changes with `add_missing` and `hold`.
   bool counts(VersionIndex index) const {
-    return index < before_ && !over_before(index) && !excused_.contains(index);
+    return index < before_ && !over_before(index) && !excluded_.contains(index);
   }
 
   /// Whether recovery is measured, and has not come yet.
@@ -65,7 +65,7 @@ class RecoveryMeter {
   bool asked_ = false;
   Tick begin_ = 0;
   std::vector<bool> over_before_;  // by version: it was over before the faults began
-  std::set<VersionIndex> excused_;
+  std::set<VersionIndex> excluded_;
   VersionIndex before_ = 0;
   std::uint64_t missing_ = 0;
   Tick healed_ = kNever;

@@ -18,7 +18,7 @@ namespace hearsay::regression {
 inline constexpr double kFalseAlarm = 1.0 / 10'000;
 
 /// The gravest comes last. Only the last two keep a command from passing.
-enum class Status : std::uint8_t { same, better, excused, not_compared, undecided, worse };
+enum class Status : std::uint8_t { same, better, tolerated, not_compared, undecided, worse };
 
 enum class Reason : std::uint8_t {
   // Same.

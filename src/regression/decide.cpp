@@ -45,7 +45,7 @@ Samples with_masked_signatures(Samples stored, const metrics::Outcome& now) {
 struct Weighed {
   ComparedMetric metric;
   TestStatistics statistics = {};  ///< It has the loss that is left after the excuse.
-  std::optional<Reason> excuse = {};
+  std::optional<Reason> tolerance = {};
 };
 
 /// If the times of the new runs are inexact, the true loss lies between those of the best and the worst case.
@@ -76,7 +76,7 @@ std::pair<Status, Reason> decide(const Weighed& weighed, Range range, const Comp
     return {Status::undecided, Reason::cut_short};
   if (metric.holds) return {Status::same, Reason::bound_holds};
   if (metric.gap) return {Status::not_compared, *metric.gap};
-  if (weighed.excuse) return {Status::excused, *weighed.excuse};
+  if (weighed.tolerance) return {Status::tolerated, *weighed.tolerance};
   if (weighed.statistics.gain >= Strength::likely && is_worth_reporting(metric))
     return {Status::better, Reason::significant};
   return {Status::same, Reason::no_evidence};
@@ -97,7 +97,7 @@ class Scales {
     all.reserve(metrics.size());
     for (ComparedMetric& metric : metrics) {
       const TestStatistics statistics = test(metric);
-      apply_excuse(all.emplace_back(Weighed{std::move(metric), statistics}));
+      apply_tolerance(all.emplace_back(Weighed{std::move(metric), statistics}));
     }
     return all;
   }
@@ -113,7 +113,7 @@ class Scales {
   }
 
   /// Tests a metric again without its harmless cause.
-  void apply_excuse(Weighed& own) const {
+  void apply_tolerance(Weighed& own) const {
     if (!own.metric.net) return;
     ComparedMetric net = own.metric;
     net.old_runs = own.metric.net->old_runs;
@@ -121,7 +121,7 @@ class Scales {
     const TestStatistics rest = test(net);
     if (rest.loss < own.statistics.loss) {
       own.statistics = rest;
-      own.excuse = own.metric.net->cause;
+      own.tolerance = own.metric.net->cause;
     }
     if (own.metric.is_traffic()) own.statistics.gain = std::min(own.statistics.gain, rest.gain);
   }
@@ -171,7 +171,7 @@ void show_slow_runs(const ComparedMetric& metric, Change& change) {
   const RunValues before = measured(metric.old_runs);
   const RunValues now = measured(metric.new_runs);
   if (before.empty() || now.empty()) return;
-  const bool is_in_few_runs = (change.status >= Status::undecided || change.status == Status::excused) &&
+  const bool is_in_few_runs = (change.status >= Status::undecided || change.status == Status::tolerated) &&
                               metric.now <= metric.margin * metric.before;
   if (is_in_few_runs && std::ranges::max(now) <= metric.margin * std::ranges::max(before)) {
     change.before = p90_of_runs(before);

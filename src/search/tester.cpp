@@ -26,7 +26,7 @@ bool is_simpler(const Test& test, const Test& other) { return test.is_fixed() &&
 record::Reproducer::Urgency urgency_of(const metrics::Finding* finding, const ProgramUnderTest& program) {
   using Urgency = record::Reproducer::Urgency;
   if (finding == nullptr) return Urgency::usual;
-  if (finding->excused) return Urgency::expected;
+  if (finding->tolerated) return Urgency::expected;
   if (!finding->request.empty()) return Urgency::broken;
   return expects_only_a_warning(program, finding->metric) ? Urgency::expected : Urgency::usual;
 }

@@ -51,8 +51,8 @@ struct Declared<metrics::FindingScope> {
 };
 
 template <>
-struct Declared<metrics::Finding::Excused> {
-  using T = metrics::Finding::Excused;
+struct Declared<metrics::Finding::Tolerated> {
+  using T = metrics::Finding::Tolerated;
   static constexpr std::tuple kFields = {store::detail("figure", &T::metric), store::detail("kind", &T::kind),
                                          store::detail("faults", &T::faults)};
 };
@@ -77,7 +77,7 @@ struct Declared<metrics::Finding> {
                                          store::detail("needs_a_fault", &T::needs_a_fault),
                                          store::detail("takes_out", &T::takes_out),
                                          store::detail("part_of", &T::part_of),
-                                         store::detail("excused", &T::excused)};
+                                         store::detail("excused", &T::tolerated)};
 };
 
 template <>

@@ -42,7 +42,7 @@ std::vector<NodeId> nodes_concerned(const metrics::Finding& finding) {
 std::vector<std::pair<std::string, const scenario::RequestSpec*>> questions_about(
     const metrics::Finding& finding, const scenario::Server& server) {
   const checks::MetricSpec* const metric =
-      checks::metric_named(finding.excused ? finding.excused->metric : finding.metric);
+      checks::metric_named(finding.tolerated ? finding.tolerated->metric : finding.metric);
   std::vector<std::pair<std::string, const scenario::RequestSpec*>> all;
   if (metric == nullptr) return all;
   if (server.invariants.contains(finding.request))

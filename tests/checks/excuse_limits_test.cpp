@@ -101,7 +101,7 @@ TEST_F(ExcuseLimits, AWrongClockExcusesNoDeletedKeyThatAlsoComesBackWithoutIt) {
 }
 
 TEST_F(ExcuseLimits, AWarningBlamesANewAddressOnlyIfItsControlRunShowsThat) {
-  using Cause = history::Excuse::Cause;
+  using Cause = history::Tolerance::Cause;
   const auto with_a_return = [](std::optional<Cause> cause, const std::vector<metrics::Finding>& without) {
     scenario::Scenario scenario = changing("map");
     if (cause) scenario.faults.emplace_back().effect = scenario::Effect::steps;

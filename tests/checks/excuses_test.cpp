@@ -146,8 +146,8 @@ TEST(Excuses, TheResultNamesTheFindingAndItsExcuse) {
   const metrics::Finding finding = run.end().findings_of(kUnsynced).at(0);
   EXPECT_THAT(finding.text,
               HasSubstr("node 2 lost power at 5s. That destroyed what it had not synced: a file. Node 2 "));
-  EXPECT_EQ(finding.excused.value().metric, "crashes");
-  EXPECT_THAT(finding.excused.value().faults, ElementsAre("harm"));
+  EXPECT_EQ(finding.tolerated.value().metric, "crashes");
+  EXPECT_THAT(finding.tolerated.value().faults, ElementsAre("harm"));
   EXPECT_EQ(run.run().second_runs, 1);
 }
 

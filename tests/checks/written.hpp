@@ -10,7 +10,7 @@
 
 #include "checks/checks.hpp"
 #include "checks/finding_kinds.hpp"
-#include "checks/evaluation/excusing.hpp"
+#include "checks/evaluation/apply_tolerances.hpp"
 
 namespace hearsay::checks {
 
@@ -91,11 +91,11 @@ class Written {
     checks_.finish(why_broken_off.empty() ? std::nullopt : std::optional(why_broken_off));
     const ControlResult control = {.has_run = true, .findings = without};
     const ControlResult clean = {.has_run = true};
-    apply_excuses(
-        scenario_, history_.excuses().all(),
-        [&](const auto& excuses) -> const ControlResult& {
+    apply_tolerances(
+        scenario_, history_.tolerances().all(),
+        [&](const auto& tolerances) -> const ControlResult& {
           ++second_runs;
-          return true_cause && std::ranges::contains(excuses, *true_cause, &history::Excuse::cause) ? clean
+          return true_cause && std::ranges::contains(tolerances, *true_cause, &history::Tolerance::cause) ? clean
                                                                                                     : control;
         },
         found_);
@@ -109,7 +109,7 @@ class Written {
   }
 
   int second_runs = 0;
-  std::optional<history::Excuse::Cause> true_cause;  ///< A run without it has no findings.
+  std::optional<history::Tolerance::Cause> true_cause;  ///< A run without it has no findings.
 
  private:
   scenario::Scenario scenario_;

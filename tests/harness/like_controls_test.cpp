@@ -40,8 +40,8 @@ read = { run = "get", match = '(.+)', every = "1s" })",
 
 TEST_F(LikeControls, ARunOfTheSameSeedIdlesAsLongAsTheFirst) {
   Answers answers(script());
-  answers.without_excuses(first_,
-                          std::vector<history::Excuse>{{history::Excuse::Cause::damage, {1}, {}, "", 0}});
+  answers.without_tolerances(first_,
+                          std::vector<history::Tolerance>{{history::Tolerance::Cause::damage, {1}, {}, "", 0}});
   answers.to(questions::calm_writes(first_, kMinute));
   ASSERT_EQ(started_.size(), 2U);
   for (const scenario::Scenario& control : started_)

@@ -126,7 +126,7 @@ TEST(Decide, AVanishedMetricIsWorseUnlessItsCheckOnlyWarns) {
 TEST(Decide, IdleTrafficIsWorseOnlyIfItsQuietestWindowIs) {
   for (const Tallied& before : {Tallied{{"traffic", 12}, {"steady_traffic", 12}}, Tallied{{"traffic", 12}}}) {
     EXPECT_EQ(decision_on("traffic", before, {{"traffic", 18}, {"steady_traffic", 12}}),
-              std::pair(Status::excused, Reason::timer_phase));
+              std::pair(Status::tolerated, Reason::timer_phase));
     EXPECT_EQ(decision_on("traffic", before, {{"traffic", 18}, {"steady_traffic", 18}}).first, Status::worse);
   }
 }
@@ -135,7 +135,7 @@ TEST(Decide, ASlowerStartIsWorseUnderItsOwnName) {
   const Tallied before = {{"startup", kMillisecond}, {"merge", kSecond}};
   const Tallied now = {{"startup", 2 * kSecond}, {"merge", 3 * kSecond}};
   EXPECT_EQ(decision_on("startup", before, now).first, Status::worse);
-  EXPECT_EQ(decision_on("merge", before, now), std::pair(Status::excused, Reason::slower_start));
+  EXPECT_EQ(decision_on("merge", before, now), std::pair(Status::tolerated, Reason::slower_start));
   EXPECT_EQ(decision_on("merge", before, {{"startup", 2 * kSecond}, {"merge", 5 * kSecond}}).first,
             Status::worse);
   EXPECT_EQ(decision_on("startup", before, {{"startup", 9 * kMillisecond}, {"merge", kSecond}}).first,

@@ -9,7 +9,7 @@
 #include <random>
 #include <set>
 
-#include "checks/evaluation/excusing.hpp"
+#include "checks/evaluation/apply_tolerances.hpp"
 #include "checks/evaluation/signature.hpp"
 #include "checks/wait.hpp"
 #include "harness/answers.hpp"
@@ -27,13 +27,13 @@ struct RepairingServer {
 
   metrics::Outcome operator()(const scenario::Scenario& scenario) const {
     Duration right_after = 0;
-    std::vector<history::Excuse> excuses;
+    std::vector<history::Tolerance> tolerances;
     for (std::size_t i = 0; i < scenario.faults.size(); ++i) {
       const scenario::Fault& fault = scenario.faults[i];
       const bool damages = fault.kind == "corrupt";
       if (damages)
-        excuses.push_back(
-            {history::Excuse::Cause::damage, {static_cast<FaultId>(i + 1)}, {}, "after damage, ", 0});
+        tolerances.push_back(
+            {history::Tolerance::Cause::damage, {static_cast<FaultId>(i + 1)}, {}, "after damage, ", 0});
       right_after = std::max(right_after, damages || fault.window.length >= gives_up_after ? kNever : repair);
     }
     const metrics::Finding missing_data = {.text = "node 0 lacks a version",
@@ -44,7 +44,7 @@ struct RepairingServer {
                                    .metric = "missing",
                                    .scope = {{metrics::Symptom::missing_data}}};
     checks::OpenProblems open;
-    if (excuses.empty()) open.failures = checks::evaluate(scenario, std::vector{missing_data}).all;
+    if (tolerances.empty()) open.failures = checks::evaluate(scenario, std::vector{missing_data}).all;
     checks::RecoveryWait wait(scenario.plan.limits, scenario.clients.recovery_period.value(), kMinute);
     Duration waited = 0;
     while (waited < wait.recovery_period()) {
@@ -59,8 +59,8 @@ struct RepairingServer {
     if (waited < right_after) found.findings.push_back(missing_data);
     harness::Answers answers(
         [&](const scenario::Scenario& control) { return harness::OneRun{(*this)(control)}; });
-    checks::apply_excuses(scenario, excuses,
-                          std::bind_front(&harness::Answers::without_excuses, &answers, scenario), found);
+    checks::apply_tolerances(scenario, tolerances,
+                          std::bind_front(&harness::Answers::without_tolerances, &answers, scenario), found);
     answers.report(found);
     found.missing = found.count_of("missing");
     found.measure("missing").add(static_cast<std::int64_t>(found.missing));

@@ -306,7 +306,7 @@ TEST_F(OneBug, AWarningKnowsHowUrgentItIs) {
     Outcome outcome = outcome_with(scenario);
     outcome.programs->add("", {.text = "late", .kind = {"late"}, .request = "sync"});
     outcome.programs->add("", {.text = "odd", .kind = {"odd"}});
-    outcome.programs->add("", {.text = "moved", .kind = {"moved"}, .excused = metrics::Finding::Excused()});
+    outcome.programs->add("", {.text = "moved", .kind = {"moved"}, .tolerated = metrics::Finding::Tolerated()});
     return outcome;
   });
   using Urgency = record::Reproducer::Urgency;

@@ -129,7 +129,7 @@ TEST_F(TrueConclusions, TheWaitOfAControlRunIsNoRecovery_ButTheSavedScenarioHasI
   ScriptedRunner runner([](const Scenario& scenario) {
     Outcome outcome = outcome_with(scenario);
     metrics::ProgramResult& found = outcome.programs.value();
-    found.add("outside", {.kind = {"stays-outside"}, .excused = metrics::Finding::Excused()});
+    found.add("outside", {.kind = {"stays-outside"}, .tolerated = metrics::Finding::Tolerated()});
     found.waits.of_controls = 4 * kMinute;
     return outcome;
   });

@@ -10,7 +10,7 @@
 #include "base/formatting.hpp"
 #include "base/unicode.hpp"
 #include "checks/finding_kinds.hpp"
-#include "checks/evaluation/excusing.hpp"
+#include "checks/evaluation/apply_tolerances.hpp"
 #include "checks/evaluation/evaluate.hpp"
 #include "checks/traces/frames.hpp"
 #include "checks/traces/trace.hpp"
@@ -134,11 +134,11 @@ std::string blocked_in(const SilentNode& silent) {
 
 void name_deadlocks(const scenario::Scenario& scenario, const std::vector<SilentNode>& silent,
                     metrics::ProgramResult& found) {
-  std::vector<history::Excuse> blocked;
+  std::vector<history::Tolerance> blocked;
   std::vector<metrics::Finding> deadlocks;
   for (const SilentNode& each : silent)
     if (const std::string functions = blocked_in(each); !functions.empty()) {
-      blocked.push_back({history::Excuse::Cause::deadlock, {}, each.node, "", each.started});
+      blocked.push_back({history::Tolerance::Cause::deadlock, {}, each.node, "", each.started});
       deadlocks.push_back(finding_of_deadlock(each, functions));
     }
   if (blocked.empty()) return;
@@ -149,7 +149,7 @@ void name_deadlocks(const scenario::Scenario& scenario, const std::vector<Silent
   std::set<std::size_t> with_symptoms;
   for (metrics::Finding& symptom : found.findings) {
     if (!failing.contains(symptom.metric) || symptom.exit) continue;
-    for (const history::Excuse* cause : excuses_for(symptom, blocked)) {
+    for (const history::Tolerance* cause : tolerances_for(symptom, blocked)) {
       symptom.part_of.emplace(kCrashes, cause->node.value());
       with_symptoms.insert(static_cast<std::size_t>(cause - blocked.data()));
     }

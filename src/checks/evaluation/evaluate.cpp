@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "checks/finding_kinds.hpp"
-#include "checks/evaluation/excusing.hpp"
+#include "checks/evaluation/apply_tolerances.hpp"
 #include "checks/evaluation/fault_kinds.hpp"
 #include "checks/evaluation/same_failure.hpp"
 #include "checks/evaluation/signature.hpp"
@@ -16,7 +16,7 @@
 namespace hearsay::checks {
 namespace {
 
-using history::Excuse;
+using history::Tolerance;
 using metrics::Finding;
 
 /// `evaluated_findings` are those of one metric in one run, without the excused ones.
@@ -50,7 +50,7 @@ bool cannot_go_on(const scenario::Scenario& scenario, const std::set<NodeId>& cr
 std::optional<Tick> find_consequences(const std::vector<EvaluatedFinding*>& evaluated_findings,
                                       const scenario::Scenario& scenario) {
   std::set<std::pair<std::string_view, NodeId>> causes;
-  std::vector<Excuse> absences;
+  std::vector<Tolerance> absences;
   std::set<NodeId> crashed;
   std::optional<Tick> fell_at;
   for (const EvaluatedFinding* cause : evaluated_findings) {
@@ -63,14 +63,14 @@ std::optional<Tick> find_consequences(const std::vector<EvaluatedFinding*>& eval
       fell_at = std::min(fell_at.value_or(kNever), cause->finding.at);
       node.reset();
     }
-    absences.push_back({Excuse::Cause::failure, {}, node, "", is_end ? cause->finding.at : 0});
+    absences.push_back({Tolerance::Cause::failure, {}, node, "", is_end ? cause->finding.at : 0});
   }
   for (EvaluatedFinding* evaluated_finding : evaluated_findings)
     if (const Finding& finding = evaluated_finding->finding;
         evaluated_finding->status <= FindingStatus::known &&
         ((finding.part_of && causes.contains(*finding.part_of)) ||
          (evaluated_finding->spec->may_mend && fell_at && *fell_at <= finding.scope.until) ||
-         (!finding.takes_out && !excuses_for(finding, absences).empty())))
+         (!finding.takes_out && !tolerances_for(finding, absences).empty())))
       evaluated_finding->status = FindingStatus::follows;
   return fell_at;
 }
@@ -107,19 +107,19 @@ std::vector<Finding> EvaluatedFindings::failures() const {
 }
 
 EvaluatedFindings evaluate(const scenario::Scenario& scenario, std::span<const Finding> findings,
-                     std::span<const Excuse> excuses) {
+                     std::span<const Tolerance> tolerances) {
   EvaluatedFindings evaluated_findings;
   for (const Finding& finding : findings)
     if (const MetricSpec* const metric = metric_named(finding.metric);
         metric != nullptr && metric->counts_findings())
-      evaluated_findings.all.push_back({finding, metric, FindingStatus::excused});
+      evaluated_findings.all.push_back({finding, metric, FindingStatus::tolerated});
   std::ranges::stable_sort(evaluated_findings.all, {},
                            [](const EvaluatedFinding& each) { return -each.spec->gravity; });
 
   std::map<std::uint32_t, std::vector<EvaluatedFinding*>> of_run;
   std::map<std::pair<std::uint32_t, std::string_view>, std::vector<EvaluatedFinding*>> of_metric;
   for (EvaluatedFinding& evaluated_finding : evaluated_findings.all)
-    if (excuses_for(evaluated_finding.finding, excuses).empty()) {
+    if (tolerances_for(evaluated_finding.finding, tolerances).empty()) {
       of_run[evaluated_finding.finding.run].push_back(&evaluated_finding);
       of_metric[{evaluated_finding.finding.run, evaluated_finding.spec->name}].push_back(&evaluated_finding);
     }

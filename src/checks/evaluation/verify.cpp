@@ -120,7 +120,7 @@ void verify_causes(const scenario::Scenario& scenario, const RunWithoutFaults& r
     if (is_failure) {  // A result tells the first one of each metric.
       if (!limits.seen.contains(signature_of(finding)) && verified.insert(finding.metric + stem).second)
         verify_cause(finding, all, tests_blame, run_without, found.findings);
-    } else if (evaluated_finding.status == FindingStatus::warns && !finding.excused && !finding.blamed.empty() &&
+    } else if (evaluated_finding.status == FindingStatus::warns && !finding.tolerated && !finding.blamed.empty() &&
                verified.insert(stem).second) {
       if (!tests_blame)
         leave_untested(finding, found.findings);

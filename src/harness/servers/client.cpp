@@ -263,8 +263,8 @@ void ServerClient::conclude(metrics::ProgramResult& found) const {
   if (const auto stray = std::ranges::find(found.findings, checks::kStrayNumber.name,
                                            [](const metrics::Finding& each) { return each.kind.name; });
       stray != found.findings.end() &&
-      std::ranges::none_of(history_.excuses().all(), [&](const history::Excuse& each) {
-        return each.cause == history::Excuse::Cause::damage && each.from <= stray->at;
+      std::ranges::none_of(history_.tolerances().all(), [&](const history::Tolerance& each) {
+        return each.cause == history::Tolerance::Cause::damage && each.from <= stray->at;
       })) {
     checks::note_unseen(found, stray->text);
     found.findings.erase(stray);

@@ -93,7 +93,7 @@ Duration Invariant::right_for(NodeId node) const {
 void Invariant::follow_exception(NodeId node, bool holds) {
   if (!holds) broken_at_ = cluster_.run_time();
   if (!holds || !looks_right(node)) wrong_at_ = cluster_.run_time();
-  if (right_for(node) >= history::Excuses::kToEnd) right_again_ = cluster_.run_time() - 1;
+  if (right_for(node) >= history::Tolerances::kToEnd) right_again_ = cluster_.run_time() - 1;
 }
 
 /// An action with "calm" says by itself how long the cluster must have been right. But a step may break the

@@ -45,7 +45,7 @@ bool Versions::are_needed(const scenario::Scenario& scenario) {
 
 bool Versions::wants_read(NodeId node) const {
   const history::ObservedVersions& observed = history_.observed_versions();
-  const bool is_watched = may_lose_ || history_.is_waiting() || history_.excuses().may_end() ||
+  const bool is_watched = may_lose_ || history_.is_waiting() || history_.tolerances().may_end() ||
                           history_.disturbances().fault_free_since() != kNever;
   return (is_watched && observed.versions() > 0 && history_.phase().phase < history::Phase::end) ||
          is_missing_any(node) || answered_[node] < last_from_ || needs_first_read(node);
@@ -246,7 +246,7 @@ void Versions::note_stray(NodeId node, Version value, const std::string& number)
   const auto last = unused_ > 0             ? unused_
                     : read.takes_any_number ? static_cast<Version>(scenario_.publish.versions) + 1
                                             : 0;
-  if (value > 0 && value <= last && !history_.excuses().has(history::Excuse::Cause::damage))
+  if (value > 0 && value <= last && !history_.tolerances().has(history::Tolerance::Cause::damage))
     history_.add(history::Ambiguity{fmt::format(
         "{}node {} showed the number {}, which no client had written, so Hearsay cannot tell which writes "
         "the nodes have. If it is left from an earlier run, keep the data in the data directory {{dir}}. "
@@ -256,12 +256,12 @@ void Versions::note_stray(NodeId node, Version value, const std::string& number)
   if (unused_ > 0 || !history_.ambiguity().empty()) return;
   if (strays_.size() == max || !strays_.insert(number).second) return;
   if (read.takes_any_number && scenario::is_map(scenario_) &&
-      !history_.excuses().has(history::Excuse::Cause::damage))
+      !history_.tolerances().has(history::Tolerance::Cause::damage))
     throw CannotRun(fmt::format(
         R"("read" in [nodes] takes any number for a write, and node {} showed {}, which nobody had written. Give it a "match" or a "jq" that finds only the values of the map)",
         node, number));
   if (!read.takes_any_number && history_.observed_versions().versions() == 0 &&
-      !history_.excuses().has(history::Excuse::Cause::damage))
+      !history_.tolerances().has(history::Tolerance::Cause::damage))
     throw CannotRun(fmt::format(
         "node {} shows the value {} before it was written. Either its data is left from an earlier "
         "run: keep that in its data directory {{dir}}. Or the pattern of \"read\" in [nodes], "

@@ -79,7 +79,7 @@ Notes notes_of_compared(const Result& result) {
 
 void add_changes(const std::vector<regression::Change>& changes, std::string_view other,
                  const std::string& show, Notes& notes) {
-  for (std::string& text : sentences_on(regression::Status::excused, changes))
+  for (std::string& text : sentences_on(regression::Status::tolerated, changes))
     notes.push_back({.level = Level::warning, .text = std::move(text), .is_in_table = true});
   for (std::string& text : sentences_on(regression::Status::not_compared, changes))
     notes.push_back({.level = Level::not_checked, .text = std::move(text), .gravity = kBeforeOtherNotes});

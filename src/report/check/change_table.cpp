@@ -136,7 +136,7 @@ std::string status_cell(const ChangeRow& row) {
              : change.reason == Reason::other_method
                  ? "undecided"
                  : "undecided in " + format_count(row.check->result.outcome.runs, "run");
-    case Status::excused:
+    case Status::tolerated:
       return "tolerated: " + explanation_of(change);
     case Status::better:
       if (is_clue(row)) return "less, which may be the cause";
@@ -217,7 +217,7 @@ std::vector<ChangeRow> change_rows(const CheckResults& checks, bool has_details)
     else
       same->others.push_back(each.check);
   }
-  for (const Status status : {Status::better, Status::excused, Status::not_compared})
+  for (const Status status : {Status::better, Status::tolerated, Status::not_compared})
     fold_traffic(status, rows);
   return rows;
 }

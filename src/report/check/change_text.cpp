@@ -272,7 +272,7 @@ std::vector<std::string> sentences_on(Status status, const std::vector<Change>& 
   std::map<std::string, std::vector<std::string>> by_reason;
   for (const Change& each : changes)
     if (each.status == status && each.reason != Reason::counted_as_packets && !is_restated(each, changes))
-      by_reason[explanation_of(each)].push_back(status == Status::excused ? change_text(each)
+      by_reason[explanation_of(each)].push_back(status == Status::tolerated ? change_text(each)
                                                 : each.kind == MetricKind::signature
                                                     ? name(each)
                                                     : plain_subject(each.name));
@@ -282,8 +282,8 @@ std::vector<std::string> sentences_on(Status status, const std::vector<Change>& 
   std::vector<std::string> all;
   all.reserve(by_reason.size());
   for (const auto& [why, metrics] : by_reason)
-    all.push_back(fmt::format("{}, since {}: {}", status == Status::excused ? "tolerated" : to_string(status),
-                              why, fmt::join(metrics, status == Status::excused ? "; " : ", ")));
+    all.push_back(fmt::format("{}, since {}: {}", status == Status::tolerated ? "tolerated" : to_string(status),
+                              why, fmt::join(metrics, status == Status::tolerated ? "; " : ", ")));
   return all;
 }
 

@@ -134,7 +134,7 @@ const regression::Change* commits_of(const VariantResult& row) {
 
 bool RelativeResult::looks_worse() const {
   return is == Status::alike && std::ranges::any_of(changes, [](const regression::Change& each) {
-           return each.status != regression::Status::excused && each.wants_more_runs();
+           return each.status != regression::Status::tolerated && each.wants_more_runs();
          });
 }
 

@@ -18,9 +18,9 @@ Json all_findings(const metrics::ProgramResult& programs) {
         {{"run", finding.run}, {"kind", finding.kind.name}, {"text", finding.text}, {"log", finding.log}});
     all.back()["figure"] = finding.metric.empty() ? Json() : Json(finding.metric);
     all.back()["signature"] = checks::signature_of(finding);
-    all.back()["excused"] = finding.excused ? Json{{"figure", finding.excused->metric},
-                                                   {"kind", finding.excused->kind},
-                                                   {"by", finding.excused->faults}}
+    all.back()["excused"] = finding.tolerated ? Json{{"figure", finding.tolerated->metric},
+                                                   {"kind", finding.tolerated->kind},
+                                                   {"by", finding.tolerated->faults}}
                                             : Json();
   }
   return all;

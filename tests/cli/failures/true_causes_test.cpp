@@ -99,14 +99,14 @@ TEST_F(SlowToldCauses, OneLostFileExcusesAllThatFollowsFromIt) {
                            fault("off", "power-off", "nodes = 1\nat = '1s'\nrestart_after = '5s'");
   const nlohmann::json result = one_run(catalogue("keeps pins", keys));
   EXPECT_EQ(result["verdict"], "pass");
-  std::set<std::string> excused;
+  std::set<std::string> tolerated;
   for (const nlohmann::json& finding : result["programs"]["findings"]) {
     if (finding["excused"].is_null()) continue;
-    excused.insert(finding["excused"]["figure"].get<std::string>());
+    tolerated.insert(finding["excused"]["figure"].get<std::string>());
     EXPECT_EQ(finding["signature"], "not-synced");
     EXPECT_THAT(finding["text"].get<std::string>(), HasSubstr("\"key\""));
   }
-  EXPECT_THAT(excused, ::testing::ElementsAre("disagreements", "mistaken"));
+  EXPECT_THAT(tolerated, ::testing::ElementsAre("disagreements", "mistaken"));
   EXPECT_EQ(one_run(catalogue("pins", keys))["verdict"], "fail") << "it would have a new key anyway";
 }
 

@@ -1,4 +1,4 @@
-#include "checks/evaluation/excusing.hpp"
+#include "checks/evaluation/apply_tolerances.hpp"
 
 #include <fmt/format.h>
 
@@ -16,56 +16,56 @@
 namespace hearsay::checks {
 namespace {
 
-using history::Excuse;
+using history::Tolerance;
 using metrics::Finding;
 
 /// The metric and the kind of the warning that an excuse gives.
-std::pair<std::string_view, const metrics::FindingKind*> warning_of(const Excuse& excuse) {
-  switch (excuse.cause) {
-    case Excuse::Cause::lost_data:
+std::pair<std::string_view, const metrics::FindingKind*> warning_of(const Tolerance& tolerance) {
+  switch (tolerance.cause) {
+    case Tolerance::Cause::lost_data:
       return {kUnsynced, &kNotSynced};
-    case Excuse::Cause::outsider:
-    case Excuse::Cause::no_quorum:
-    case Excuse::Cause::dead_seed:
+    case Tolerance::Cause::outsider:
+    case Tolerance::Cause::no_quorum:
+    case Tolerance::Cause::dead_seed:
       return {kOutsiders, &kStaysOutside};
-    case Excuse::Cause::failed_join:
+    case Tolerance::Cause::failed_join:
       return {kOutsiders, &kGivesUpJoining};
-    case Excuse::Cause::damage:
+    case Tolerance::Cause::damage:
       return {kDamaged, &kTrustsBytes};
-    case Excuse::Cause::lost_memory:
+    case Tolerance::Cause::lost_memory:
       return {kUnrelayed, &kNotRelayed};
-    case Excuse::Cause::wrong_clock:
+    case Tolerance::Cause::wrong_clock:
       return {kMisordered, &kTrustsClock};
-    case Excuse::Cause::death:
-    case Excuse::Cause::failure:
-    case Excuse::Cause::deadlock:
+    case Tolerance::Cause::death:
+    case Tolerance::Cause::failure:
+    case Tolerance::Cause::deadlock:
       break;
   }
   return {kFewerWriters, &kNeedsTheDead};
 }
 
-bool reaches(const Excuse& excuse, const Finding& finding) {
+bool reaches(const Tolerance& tolerance, const Finding& finding) {
   using Predates = metrics::FindingScope::Predates;
   const bool predates_wipe = finding.scope.predates == Predates::wipe;
-  if (excuse.cause == Excuse::Cause::lost_memory) return finding.scope.may_need_an_end();
-  if (excuse.cause == Excuse::Cause::lost_data && (finding.scope.is_repairable || predates_wipe))
+  if (tolerance.cause == Tolerance::Cause::lost_memory) return finding.scope.may_need_an_end();
+  if (tolerance.cause == Tolerance::Cause::lost_data && (finding.scope.is_repairable || predates_wipe))
     return false;
-  if (excuse.has_rejoined && predates_wipe) return false;
+  if (tolerance.has_rejoined && predates_wipe) return false;
   const Tick until = finding.scope.until == kNever ? finding.at : finding.scope.until;
-  return excuse.from <= until && std::min(finding.scope.since, until) <= excuse.until &&
+  return tolerance.from <= until && std::min(finding.scope.since, until) <= tolerance.until &&
          std::ranges::any_of(finding.scope.symptoms,
-                             [&](metrics::Symptom each) { return excuse.explains(each); });
+                             [&](metrics::Symptom each) { return tolerance.explains(each); });
 }
 
 /// An excuse of each node; nothing if some node has none.
-std::optional<std::vector<const Excuse*>> excuses_of_side(const std::vector<NodeId>& side,
-                                                          const std::vector<const Excuse*>& excuses) {
-  std::vector<const Excuse*> used;
+std::optional<std::vector<const Tolerance*>> tolerances_of_side(const std::vector<NodeId>& side,
+                                                          const std::vector<const Tolerance*>& tolerances) {
+  std::vector<const Tolerance*> used;
   for (const NodeId node : side) {
-    const auto own = std::ranges::find_if(excuses, [node](const Excuse* each) {
+    const auto own = std::ranges::find_if(tolerances, [node](const Tolerance* each) {
       return !each->node || node == kInitiator || each->node == node;
     });
-    if (own == excuses.end()) return {};
+    if (own == tolerances.end()) return {};
     used.push_back(*own);
   }
   return used;
@@ -79,33 +79,33 @@ bool is_mistake(const Finding& finding) {
 
 /// A warning names the likeliest cause. If another one explains the finding, too, a control run must show
 /// that the finding needs the first.
-std::vector<Excuse> without_needless_causes(const Finding& finding, std::vector<Excuse> valid,
+std::vector<Tolerance> without_needless_causes(const Finding& finding, std::vector<Tolerance> valid,
                                             const RunWithout& run_without) {
   const auto is_alike = [&finding](Finding other) {
-    if (other.excused) other.metric = other.excused->metric;
+    if (other.tolerated) other.metric = other.tolerated->metric;
     return is_same_symptom(finding, other);
   };
   for (;;) {
-    const Excuse& likeliest = *excuses_for(finding, valid).front();
-    std::vector<Excuse> named;
-    std::vector<Excuse> others;
-    for (const Excuse& each : valid)
+    const Tolerance& likeliest = *tolerances_for(finding, valid).front();
+    std::vector<Tolerance> named;
+    std::vector<Tolerance> others;
+    for (const Tolerance& each : valid)
       (warning_of(each) == warning_of(likeliest) ? named : others).push_back(each);
-    if (excuses_for(finding, others).empty() || std::ranges::none_of(run_without(named).findings, is_alike))
+    if (tolerances_for(finding, others).empty() || std::ranges::none_of(run_without(named).findings, is_alike))
       return valid;
     valid = std::move(others);
   }
 }
 
-void excuse(Finding& finding, const std::vector<const Excuse*>& used, const scenario::Scenario& scenario) {
+void tolerance(Finding& finding, const std::vector<const Tolerance*>& used, const scenario::Scenario& scenario) {
   std::set<std::string> faults;
-  for (const Excuse* each : used)
+  for (const Tolerance* each : used)
     for (const FaultId fault : each->faults)
       if (fault != kNoFault) faults.insert(scenario.faults.at(fault - 1U).name);
-  finding.excused = {finding.metric, finding.kind.name, {faults.begin(), faults.end()}};
+  finding.tolerated = {finding.metric, finding.kind.name, {faults.begin(), faults.end()}};
   const bool is_behind = finding.scope.predates == metrics::FindingScope::Predates::rejoin;
   // One fault may hit many nodes. The text then begins with the node of the finding.
-  const auto own = std::ranges::find_if(used, [&](const Excuse* each) {
+  const auto own = std::ranges::find_if(used, [&](const Tolerance* each) {
     return each->cause == used.front()->cause && each->node == finding.node;
   });
   const std::string& lead =
@@ -120,7 +120,7 @@ void excuse(Finding& finding, const std::vector<const Excuse*>& used, const scen
   finding.frame.reset();
   finding.kind = *finding_kind;
   finding.mark = is_behind ? ""
-                 : used.front()->cause == Excuse::Cause::lost_data && finding.excused->metric == kCrashes
+                 : used.front()->cause == Tolerance::Cause::lost_data && finding.tolerated->metric == kCrashes
                      ? "no start"
                      : used.front()->mark;
 }
@@ -128,47 +128,47 @@ void excuse(Finding& finding, const std::vector<const Excuse*>& used, const scen
 }  // namespace
 
 /// A difference is explained if at most one side is left once the excused nodes are taken out.
-std::vector<const Excuse*> excuses_for(const Finding& finding, std::span<const Excuse> excuses) {
-  std::vector<const Excuse*> reaching;
-  for (const Excuse& each : excuses)
+std::vector<const Tolerance*> tolerances_for(const Finding& finding, std::span<const Tolerance> tolerances) {
+  std::vector<const Tolerance*> reaching;
+  for (const Tolerance& each : tolerances)
     if (reaches(each, finding)) reaching.push_back(&each);
   // The likeliest comes first: the next one after the moment of the finding, or else the last one before it.
-  std::ranges::stable_sort(reaching, {}, [&](const Excuse* each) {
+  std::ranges::stable_sort(reaching, {}, [&](const Tolerance* each) {
     return std::pair(each->from < finding.at, std::abs(each->from - finding.at));
   });
   std::vector<std::vector<NodeId>> sides = finding.scope.sides;
   if (sides.empty()) sides = {{finding.node}};
-  std::vector<const Excuse*> used;
+  std::vector<const Tolerance*> used;
   std::size_t left = 0;
   for (const std::vector<NodeId>& side : sides)
-    if (const auto own = excuses_of_side(side, reaching))
+    if (const auto own = tolerances_of_side(side, reaching))
       used.append_range(*own);
     else
       ++left;
-  return left <= 1 ? used : std::vector<const Excuse*>();
+  return left <= 1 ? used : std::vector<const Tolerance*>();
 }
 
-void limit_repairs(const scenario::Scenario& scenario, std::span<const Excuse> excuses,
+void limit_repairs(const scenario::Scenario& scenario, std::span<const Tolerance> tolerances,
                    std::span<Finding> findings) {
   for (Finding& finding : findings) {
     if (!finding.scope.is_repairable) continue;
-    const bool is_excused = !excuses_for(finding, excuses).empty();
+    const bool is_tolerated = !tolerances_for(finding, tolerances).empty();
     finding.scope.is_repairable = false;
     finding.scope.is_repairable =
-        !is_excused && !excuses_for(finding, excuses).empty() && demands_delivery(scenario);
+        !is_tolerated && !tolerances_for(finding, tolerances).empty() && demands_delivery(scenario);
   }
 }
 
-std::string question_on(const Finding& finding, std::span<const Excuse> excuses) {
-  const std::vector<const Excuse*> used = excuses_for(finding, excuses);
+std::string question_on(const Finding& finding, std::span<const Tolerance> tolerances) {
+  const std::vector<const Tolerance*> used = tolerances_for(finding, tolerances);
   return used.empty() ? stem_of(finding)
                       : fmt::format("{} {} {}", static_cast<int>(used.front()->cause), used.front()->mark,
                                     stem_of(finding));
 }
 
-void apply_excuses(const scenario::Scenario& scenario, std::span<const Excuse> excuses,
+void apply_tolerances(const scenario::Scenario& scenario, std::span<const Tolerance> tolerances,
                    const RunWithout& run_without, metrics::ProgramResult& found) {
-  if (excuses.empty()) return;
+  if (tolerances.empty()) return;
   std::set<std::string_view> failing;  // the metrics that would fail without any excuse
   for (const EvaluatedFinding& evaluated_finding : evaluate(scenario, found.findings).all)
     if (evaluated_finding.status <= FindingStatus::follows) failing.insert(evaluated_finding.spec->name);
@@ -178,11 +178,11 @@ void apply_excuses(const scenario::Scenario& scenario, std::span<const Excuse> e
     const bool is_written = expectation != nullptr &&
                             expectation->source == scenario::Expectation::Source::written &&
                             finding.metric != kUndelivered;
-    std::vector<Excuse> valid;
-    std::ranges::copy_if(excuses, std::back_inserter(valid), [&](const Excuse& each) {
-      return reaches(each, finding) && !(is_written && each.cause == Excuse::Cause::death);
+    std::vector<Tolerance> valid;
+    std::ranges::copy_if(tolerances, std::back_inserter(valid), [&](const Tolerance& each) {
+      return reaches(each, finding) && !(is_written && each.cause == Tolerance::Cause::death);
     });
-    if (excuses_for(finding, valid).empty() || !is_mistake(finding)) continue;
+    if (tolerances_for(finding, valid).empty() || !is_mistake(finding)) continue;
     const scenario::RunLimits& limits = scenario.plan.limits;
     const bool would_fail = failing.contains(finding.metric);
     const bool is_tested = limits.wanted.empty() ? !limits.upheld.contains(question_on(finding, valid))
@@ -196,7 +196,7 @@ void apply_excuses(const scenario::Scenario& scenario, std::span<const Excuse> e
     }
     // Without an answer, a program gets the benefit of the doubt, but a warning names no cause.
     if (would_fail || !is_tested || answer == Answer::failure_gone)
-      excuse(finding, excuses_for(finding, valid), scenario);
+      tolerance(finding, tolerances_for(finding, valid), scenario);
   }
 }
 

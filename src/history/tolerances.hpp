@@ -1,7 +1,7 @@
 #pragma once
 
 // The excuses of a run. After some faults, even a correct program may show certain findings. An excuse says
-// which ones, on which nodes, and for how long. checks/evaluation/excusing.hpp applies them.
+// which ones, on which nodes, and for how long. checks/evaluation/apply_tolerances.hpp applies them.
 
 #include <algorithm>
 #include <optional>
@@ -15,7 +15,7 @@
 
 namespace hearsay::history {
 
-struct Excuse {
+struct Tolerance {
   enum class Cause : std::uint8_t {
     lost_data,    ///< a loss of power took what a node had not synced
     outsider,     ///< a node has a new address or an empty folder, or was removed while it ran
@@ -42,19 +42,19 @@ struct Excuse {
   bool explains(metrics::Symptom symptom) const;
 };
 
-class Excuses {
+class Tolerances {
  public:
   /// An excuse ends when the cluster has been right, and no fault has hit it, for so long.
   static constexpr Duration kToEnd = 30 * kSecond;
 
   /// `lifecycles` and `outages` must outlive this object, and hear each record before it.
-  Excuses(const scenario::Scenario& scenario, const NodeLifecycles& lifecycles, const Outages& outages);
+  Tolerances(const scenario::Scenario& scenario, const NodeLifecycles& lifecycles, const Outages& outages);
 
   void observe(const HistoryEvent& record);
 
-  const std::vector<Excuse>& all() const { return all_; }
+  const std::vector<Tolerance>& all() const { return all_; }
 
-  bool has(Excuse::Cause cause) const { return std::ranges::contains(all_, cause, &Excuse::cause); }
+  bool has(Tolerance::Cause cause) const { return std::ranges::contains(all_, cause, &Tolerance::cause); }
 
   /// Whether some excuse would end if the cluster were found right.
   bool may_end() const;
@@ -72,8 +72,8 @@ class Excuses {
 
   const NodeLifecycles& lifecycles_;
   const Outages& outages_;
-  std::vector<Excuse> all_;
-  std::vector<Excuse> cued_;   // of faults that have not opened yet
+  std::vector<Tolerance> all_;
+  std::vector<Tolerance> cued_;   // of faults that have not opened yet
   std::vector<Tick> written_;  // by node: when the last write began that it acknowledged
   NodeId paused_ = 0;
   Tick last_hit_ = 0;

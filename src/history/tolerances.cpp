@@ -1,4 +1,4 @@
-#include "history/excuses.hpp"
+#include "history/tolerances.hpp"
 
 #include <fmt/format.h>
 
@@ -12,14 +12,14 @@ namespace hearsay::history {
 namespace {
 
 /// A clock stays wrong, and a dead node stays dead.
-bool awaits_its_end(const Excuse& excuse) {
-  return excuse.until == kNever && excuse.cause != Excuse::Cause::wrong_clock &&
-         excuse.cause != Excuse::Cause::death && excuse.cause != Excuse::Cause::dead_seed;
+bool awaits_its_end(const Tolerance& tolerance) {
+  return tolerance.until == kNever && tolerance.cause != Tolerance::Cause::wrong_clock &&
+         tolerance.cause != Tolerance::Cause::death && tolerance.cause != Tolerance::Cause::dead_seed;
 }
 
 }  // namespace
 
-bool Excuse::explains(metrics::Symptom symptom) const {
+bool Tolerance::explains(metrics::Symptom symptom) const {
   using enum metrics::Symptom;
   const auto is_among = [symptom](std::initializer_list<metrics::Symptom> all) {
     return std::ranges::contains(all, symptom);
@@ -50,28 +50,28 @@ bool Excuse::explains(metrics::Symptom symptom) const {
   return symptom == refusal;
 }
 
-Excuses::Excuses(const scenario::Scenario& scenario, const NodeLifecycles& lifecycles, const Outages& outages)
+Tolerances::Tolerances(const scenario::Scenario& scenario, const NodeLifecycles& lifecycles, const Outages& outages)
     : lifecycles_(lifecycles), outages_(outages), written_(scenario.cluster.nodes, -1) {
   for (std::size_t i = 0; i < scenario.faults.size(); ++i)
     if (const scenario::Fault& fault = scenario.faults[i];
         fault.effect == scenario::Effect::skews || fault.effect == scenario::Effect::steps)
       (scenario::is_cued(fault) ? cued_ : all_)
-          .push_back({Excuse::Cause::wrong_clock,
+          .push_back({Tolerance::Cause::wrong_clock,
                       {static_cast<FaultId>(i + 1)},
                       {},
                       fmt::format("after {} made a clock wrong, ", quote(fault.name)),
                       fault.window.at});
 }
 
-bool Excuses::may_end() const { return std::ranges::any_of(all_, awaits_its_end); }
+bool Tolerances::may_end() const { return std::ranges::any_of(all_, awaits_its_end); }
 
-void Excuses::observe(const HistoryEvent& record) {
+void Tolerances::observe(const HistoryEvent& record) {
   if (const auto* message = std::get_if<Message>(&record)) return take(*message);
   if (const auto* change = std::get_if<NodeChange>(&record)) return take(*change);
   if (std::holds_alternative<Sample>(record) || std::holds_alternative<Belief>(record) ||
       std::holds_alternative<Arrival>(record))
-    for (Excuse& each : all_)
-      if (each.cause == Excuse::Cause::outsider)
+    for (Tolerance& each : all_)
+      if (each.cause == Tolerance::Cause::outsider)
         each.has_rejoined |= lifecycles_.of(each.node.value()).has_rejoined;
   if (const auto* cue = std::get_if<FaultOpened>(&record)) return take(*cue);
   if (const auto* hint = std::get_if<Hint>(&record); hint != nullptr && !hint->seeds.empty())
@@ -88,22 +88,22 @@ void Excuses::observe(const HistoryEvent& record) {
   }
 }
 
-void Excuses::take(const FaultOpened& cue) {
-  const auto own = std::ranges::find(cued_, std::vector{cue.fault}, &Excuse::faults);
+void Tolerances::take(const FaultOpened& cue) {
+  const auto own = std::ranges::find(cued_, std::vector{cue.fault}, &Tolerance::faults);
   if (own == cued_.end()) return;
   all_.emplace_back(std::move(*own)).from = cue.at;
   cued_.erase(own);
 }
 
-void Excuses::take(const Message& message) {
+void Tolerances::take(const Message& message) {
   if (message.by != kNoFault || message.damaged_by != kNoFault) last_hit_ = message.at;
-  const auto is_its_own = [&](const Excuse& each) {
-    return each.cause == Excuse::Cause::damage && each.until == kNever &&
+  const auto is_its_own = [&](const Tolerance& each) {
+    return each.cause == Tolerance::Cause::damage && each.until == kNever &&
            each.faults[0] == message.damaged_by;
   };
   if (message.damaged_by == kNoFault || std::ranges::any_of(all_, is_its_own)) return;
   std::set<FaultId> named;
-  all_.push_back({Excuse::Cause::damage,
+  all_.push_back({Tolerance::Cause::damage,
                   {message.damaged_by},
                   {},
                   fmt::format("after {} damaged a datagram at {}, ",
@@ -111,7 +111,7 @@ void Excuses::take(const Message& message) {
                   message.at});
 }
 
-void Excuses::take(const NodeChange& change) {
+void Tolerances::take(const NodeChange& change) {
   using Type = NodeChange::Type;
   if (phase_ < Phase::load) return;
   last_hit_ = change.at;
@@ -119,7 +119,7 @@ void Excuses::take(const NodeChange& change) {
   if (change.what == Type::resumed && paused_ > 0) --paused_;
   if (change.what == Type::starts) add_start(change.node, change.at);
   if (change.goes_down() && lifecycles_.is_volatile())
-    all_.push_back({Excuse::Cause::lost_memory,
+    all_.push_back({Tolerance::Cause::lost_memory,
                     {change.by},
                     {},
                     fmt::format("node {} went down at {}, and earlier writes need not survive that. ",
@@ -129,7 +129,7 @@ void Excuses::take(const NodeChange& change) {
   if (const NodeChange& end = lifecycles_.last_end(change.node);
       change.what == Type::ready && end.is_killed() && lifecycles_.is_volatile())
     all_.push_back(
-        {Excuse::Cause::lost_memory,
+        {Tolerance::Cause::lost_memory,
          {end.by},
          {},
          fmt::format("node {} was down from {} to {}, and writes of that time need not spread without it. ",
@@ -140,7 +140,7 @@ void Excuses::take(const NodeChange& change) {
     add_outsider(*change.removes, change.by, change.at, "after its removal");
   if (const NodeLifecycles::Lifecycle& incarnation = lifecycles_.of(change.node);
       change.goes_down() && incarnation.has_given_in)
-    all_.push_back({Excuse::Cause::failed_join, outages_.faults_that_took(change.node, incarnation.started),
+    all_.push_back({Tolerance::Cause::failed_join, outages_.faults_that_took(change.node, incarnation.started),
                     change.node,
                     fmt::format("node {} gave up joining while faults dropped its packets, so Hearsay "
                                 "restarts it after the faults. ",
@@ -148,10 +148,10 @@ void Excuses::take(const NodeChange& change) {
                     change.at, change.at});
 }
 
-void Excuses::add_start(NodeId node, Tick now) {
+void Tolerances::add_start(NodeId node, Tick now) {
   const NodeChange& end = lifecycles_.last_end(node);
   if (!end.lost.empty())
-    all_.push_back({Excuse::Cause::lost_data,
+    all_.push_back({Tolerance::Cause::lost_data,
                     {end.by},
                     node,
                     fmt::format("node {} lost power at {}. That destroyed what it had not synced: {}. ", node,
@@ -161,8 +161,8 @@ void Excuses::add_start(NodeId node, Tick now) {
     add_outsider(node, end.by, now, end.moves ? "at a new address" : "with an empty folder");
 }
 
-void Excuses::add_outsider(NodeId node, FaultId by, Tick now, const char* mark) {
-  all_.push_back({Excuse::Cause::outsider,
+void Tolerances::add_outsider(NodeId node, FaultId by, Tick now, const char* mark) {
+  all_.push_back({Tolerance::Cause::outsider,
                   {by},
                   node,
                   fmt::format("node {} {}, and stays outside: ", node, lifecycles_.of(node).novelty),
@@ -171,16 +171,16 @@ void Excuses::add_outsider(NodeId node, FaultId by, Tick now, const char* mark) 
                   mark});
 }
 
-void Excuses::add_deaths() {
+void Tolerances::add_deaths() {
   for (NodeId node = 0; node < written_.size(); ++node)
     if (const NodeChange& end = lifecycles_.last_end(node);
         !lifecycles_.runs(node) && end.is_killed() && !end.is_restarted)
       all_.push_back(
-          {Excuse::Cause::death, {end.by}, {}, fmt::format("while node {} stays down, ", node), end.at});
+          {Tolerance::Cause::death, {end.by}, {}, fmt::format("while node {} stays down, ", node), end.at});
 }
 
-void Excuses::add_dead_seeds(const Hint& hint) {
-  Excuse excuse = {Excuse::Cause::dead_seed,
+void Tolerances::add_dead_seeds(const Hint& hint) {
+  Tolerance tolerance = {Tolerance::Cause::dead_seed,
                    {},
                    hint.node,
                    fmt::format("node {} cannot join, since {}: ", hint.node, hint.text),
@@ -188,20 +188,20 @@ void Excuses::add_dead_seeds(const Hint& hint) {
                    kNever,
                    "its seed is dead"};
   for (const NodeId seed : hint.seeds) {
-    excuse.faults.push_back(lifecycles_.last_end(seed).by);
-    excuse.from = std::max(excuse.from, lifecycles_.last_end(seed).at);
+    tolerance.faults.push_back(lifecycles_.last_end(seed).by);
+    tolerance.from = std::max(tolerance.from, lifecycles_.last_end(seed).at);
   }
-  all_.push_back(std::move(excuse));
+  all_.push_back(std::move(tolerance));
 }
 
 /// A program with a consensus inside, such as Consul, then elects no leader. So the other nodes wait, too.
-void Excuses::add_lost_quorum() {
-  Excuse lost = {
-      Excuse::Cause::no_quorum, {}, {}, "half of the nodes are outside or down, and ", kNever, kNever,
+void Tolerances::add_lost_quorum() {
+  Tolerance lost = {
+      Tolerance::Cause::no_quorum, {}, {}, "half of the nodes are outside or down, and ", kNever, kNever,
       "without a quorum"};
   std::set<NodeId> away;
-  for (const Excuse& each : all_)
-    if (each.cause == Excuse::Cause::outsider && each.until == kNever) {
+  for (const Tolerance& each : all_)
+    if (each.cause == Tolerance::Cause::outsider && each.until == kNever) {
       away.insert(each.node.value());
       lost.from = std::min(lost.from, each.from);
       lost.faults.push_back(each.faults.at(0));
@@ -213,12 +213,12 @@ void Excuses::add_lost_quorum() {
 }
 
 /// As long as clients write, a node has shown that it is back only when it has taken a write.
-void Excuses::take(const ClusterRecovered& right) {
-  for (Excuse& excuse : all_) {
-    const bool is_shown = phase_ >= Phase::done || !excuse.node || written_[*excuse.node] >= excuse.from;
-    if (awaits_its_end(excuse) && is_shown && paused_ == 0 &&
+void Tolerances::take(const ClusterRecovered& right) {
+  for (Tolerance& tolerance : all_) {
+    const bool is_shown = phase_ >= Phase::done || !tolerance.node || written_[*tolerance.node] >= tolerance.from;
+    if (awaits_its_end(tolerance) && is_shown && paused_ == 0 &&
         std::max(right.since, last_hit_) + kToEnd <= right.at)
-      excuse.until = right.at;
+      tolerance.until = right.at;
   }
 }
 
