@@ -29,12 +29,12 @@ class Bystanders final : public Check {
     }
     const bool is_half_cut = cut_ > 0 && cut_ + 1 < history_.nodes() && !troubled_.empty();
     was_half_cut_ |= is_half_cut && std::holds_alternative<history::InstantEnd>(record);
-    const auto* belief = std::get_if<history::Belief>(&record);
-    if (belief == nullptr || belief->is_alive || !is_half_cut || !history_.is_up(belief->about)) return;
+    const auto* peer_view = std::get_if<history::ViewChange>(&record);
+    if (peer_view == nullptr || peer_view->is_alive || !is_half_cut || !history_.is_up(peer_view->about)) return;
     const auto cause = std::ranges::find_if(
-        troubled_, [&](NodeId node) { return node != belief->node && node != belief->about; });
+        troubled_, [&](NodeId node) { return node != peer_view->node && node != peer_view->about; });
     if (cause == troubled_.end()) return;
-    if (deaths_++ == 0) first_ = {*belief, *cause};
+    if (deaths_++ == 0) first_ = {*peer_view, *cause};
   }
 
   void finish(metrics::ProgramResult& found) const override {
@@ -61,7 +61,7 @@ class Bystanders final : public Check {
   NodeId cut_ = 0;             // links
   bool was_half_cut_ = false;
   std::uint64_t deaths_ = 0;
-  std::optional<std::pair<history::Belief, NodeId>> first_;
+  std::optional<std::pair<history::ViewChange, NodeId>> first_;
 };
 
 /// Another fault might be the reason.

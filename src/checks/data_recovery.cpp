@@ -35,8 +35,8 @@ class DataRecovery final : public Check {
     if (!history_.disturbances().has_any() || history_.phase().phase >= history::Phase::end) return;
     if (const auto* round = std::get_if<history::Round>(&record); round != nullptr && !round->is_settling)
       longest_ = longest_recovery();
-    if (const auto* belief = std::get_if<history::Belief>(&record); belief != nullptr && has_full_views())
-      last_belief_ = belief->at;
+    if (const auto* peer_view = std::get_if<history::ViewChange>(&record); peer_view != nullptr && has_full_views())
+      last_view_change_ = peer_view->at;
     if (const auto* sample = std::get_if<history::Sample>(&record); sample != nullptr && sample->is_whole)
       take(*sample);
   }
@@ -213,7 +213,7 @@ class DataRecovery final : public Check {
   /// Only the time after the faults counts, and only as far as reads have shown the gap.
   void note_gap(VersionIndex index, Tick missing_at, const history::Sample& sample) {
     if (fault_free_since() == kNever) return;
-    const Duration of_members = std::max<Duration>(last_belief_ - fault_free_since(), 0);
+    const Duration of_members = std::max<Duration>(last_view_change_ - fault_free_since(), 0);
     const Duration gap = sample.unchanged_until - std::max(missing_at, fault_free_since());
     if (gap < kLong + 2 * of_members || gap <= longest_gap_) return;
     longest_gap_ = gap;
@@ -235,7 +235,7 @@ class DataRecovery final : public Check {
   }
 
   bool has_whole_reads_ = false;
-  Tick last_belief_ = 0;
+  Tick last_view_change_ = 0;
   Duration longest_ = 0;  // An earlier round has needed so long.
   std::set<std::uint32_t> wrong_keys_;
   Tick keys_agreed_ = 0;

@@ -9,7 +9,7 @@
 #include <optional>
 
 #include "base/formatting.hpp"
-#include "checks/beliefs.hpp"
+#include "checks/membership_views.hpp"
 #include "checks/check.hpp"
 
 namespace hearsay::checks {
@@ -55,7 +55,7 @@ class Islands final : public Check {
                .kind = {"islands", "a node should try a lost peer again"},
                .node = apart_.front(),
                .at = since_,
-               .scope = {{metrics::Symptom::belief}, {apart_}, since_, now_}});
+               .scope = {{metrics::Symptom::peer_view}, {apart_}, since_, now_}});
   }
 
  private:

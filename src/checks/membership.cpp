@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "base/formatting.hpp"
-#include "checks/beliefs.hpp"
+#include "checks/membership_views.hpp"
 #include "checks/check.hpp"
 #include "checks/finding_kinds.hpp"
 
@@ -28,30 +28,30 @@ class Membership final : public Check {
  public:
   explicit Membership(const Context& context)
       : Check(context),
-        beliefs_(context.history.nodes(), reports_only_changes(context.scenario),
+        views_(context.history.nodes(), reports_only_changes(context.scenario),
                  scenario::has_partial_views(context.scenario)) {
     for (NodeId node = 0; node < context.history.nodes(); ++node)
-      if (!context.history.duties(node).reports_members) beliefs_.set_silent(node);
-    beliefs_.set_poll_period(scenario::period_of_members(context.scenario));
+      if (!context.history.duties(node).reports_members) views_.set_silent(node);
+    views_.set_poll_period(scenario::period_of_members(context.scenario));
   }
 
   void observe(const history::HistoryEvent& record) override {
-    if (const auto* step = std::get_if<history::InstantEnd>(&record)) beliefs_.take_sample(step->at);
+    if (const auto* step = std::get_if<history::InstantEnd>(&record)) views_.take_sample(step->at);
     if (const auto* message = std::get_if<history::Message>(&record);
         message != nullptr && message->what == history::Message::Type::delivered)
-      beliefs_.passed(message->from, message->to, message->at);
-    if (const auto* belief = std::get_if<history::Belief>(&record)) note(*belief);
-    if (const auto* own = std::get_if<history::SelfBelief>(&record))
-      beliefs_.believes_itself(own->node, own->is_alive, own->at);
-    if (const auto* ghost = std::get_if<history::GhostBelief>(&record)) {
-      std::erase_if(ghosts_, [&](const history::GhostBelief& each) {
+      views_.passed(message->from, message->to, message->at);
+    if (const auto* peer_view = std::get_if<history::ViewChange>(&record)) note(*peer_view);
+    if (const auto* own = std::get_if<history::SelfViewChange>(&record))
+      views_.update_self_view(own->node, own->is_alive, own->at);
+    if (const auto* ghost = std::get_if<history::GhostViewChange>(&record)) {
+      std::erase_if(ghosts_, [&](const history::GhostViewChange& each) {
         return each.node == ghost->node && each.identity == ghost->identity;
       });
       if (ghost->is_alive) ghosts_.push_back(*ghost);
     }
     if (const auto* link = std::get_if<history::LinkChange>(&record);
         link != nullptr && is_member(link->one) && is_member(link->other))
-      beliefs_.set_cut(link->one, link->other, link->is_cut, link->at);
+      views_.set_cut(link->one, link->other, link->is_cut, link->at);
     if (const auto* change = std::get_if<history::NodeChange>(&record);
         change != nullptr && is_member(change->node))
       note(*change);
@@ -61,11 +61,11 @@ class Membership final : public Check {
       mute_.push_back(silence->node);
   }
 
-  Tick settles() const override { return ghosts_.empty() ? beliefs_.settles() : kNever; }
+  Tick settles() const override { return ghosts_.empty() ? views_.settles() : kNever; }
 
   void conclude(metrics::ProgramResult& found) const override {
     const history::PhaseChange& end = context_.history.phase();
-    beliefs_.conclude(context_.history.outages(), mute_, end.at, found, end.fault_free_since);
+    views_.conclude(context_.history.outages(), mute_, end.at, found, end.fault_free_since);
     add_ghosts(end.at, found);
     if (!found.too_many_nodes_crashed && are_all_members_down())
       found.cannot_evaluate(kMistaken, "no node is up at the end");
@@ -88,7 +88,7 @@ class Membership final : public Check {
   /// An earlier identity that is still believed alive is a dead member.
   void add_ghosts(Tick end, metrics::ProgramResult& found) const {
     std::set<NodeId> reported;
-    for (const history::GhostBelief& ghost : ghosts_)
+    for (const history::GhostViewChange& ghost : ghosts_)
       if (context_.history.is_up(ghost.node) && !std::ranges::contains(mute_, ghost.node) &&
           reported.insert(ghost.about).second)
         found.add(kMistaken, {.text = fmt::format(
@@ -98,7 +98,7 @@ class Membership final : public Check {
                               .kind = kNeverSeenDead,
                               .node = ghost.node,
                               .at = ghost.at,
-                              .scope = {{metrics::Symptom::belief}, {{ghost.about}, {ghost.node}}},
+                              .scope = {{metrics::Symptom::peer_view}, {{ghost.about}, {ghost.node}}},
                               .mark = "an earlier identity"});
   }
 
@@ -112,36 +112,36 @@ class Membership final : public Check {
 
   void begin() {
     for (NodeId node = 0; node < context_.history.nodes(); ++node)
-      if (!context_.history.lifecycles().of(node).has_joined || !is_member(node)) beliefs_.set_absent(node);
-    beliefs_.begin();
+      if (!context_.history.lifecycles().of(node).has_joined || !is_member(node)) views_.set_absent(node);
+    views_.begin();
   }
 
-  void note(const history::Belief& belief) {
-    if (belief.is_outdated) return beliefs_.misses_new_incarnation(belief.node, belief.about, belief.at);
-    const std::int64_t before = beliefs_.false_deaths();
-    beliefs_.believes(belief.node, belief.about, belief.is_alive, belief.at);
-    if (beliefs_.false_deaths() > before &&
-        context_.history.disturbances().is_sound_since(belief.at - kMinute))
+  void note(const history::ViewChange& peer_view) {
+    if (peer_view.is_outdated) return views_.misses_new_incarnation(peer_view.node, peer_view.about, peer_view.at);
+    const std::int64_t before = views_.false_deaths();
+    views_.update_view(peer_view.node, peer_view.about, peer_view.is_alive, peer_view.at);
+    if (views_.false_deaths() > before &&
+        context_.history.disturbances().is_sound_since(peer_view.at - kMinute))
       context_.found.measure(kLateFalseDeaths).add(1);
   }
 
   void note(const history::NodeChange& change) {
     using Type = history::NodeChange::Type;
     if (change.what == Type::starts && context_.history.has_begun())
-      beliefs_.restarted(change.node, change.at);
-    if (change.what == Type::ready) beliefs_.ready(change.node, change.at);
-    if (change.what == Type::leaves) beliefs_.leaves(change.node, change.at);
-    if (change.what == Type::stepped && are_only_steps_until(change.at + Beliefs::kAfterStep))
-      beliefs_.stepped(change.node, change.at);
-    if (change.goes_down()) beliefs_.went_down(change.node, change.at);
-    if (change.exit && context_.history.has_begun()) beliefs_.ended_by_itself(change.node, change.at);
+      views_.restarted(change.node, change.at);
+    if (change.what == Type::ready) views_.ready(change.node, change.at);
+    if (change.what == Type::leaves) views_.leaves(change.node, change.at);
+    if (change.what == Type::stepped && are_only_steps_until(change.at + MembershipViews::kAfterStep))
+      views_.stepped(change.node, change.at);
+    if (change.goes_down()) views_.went_down(change.node, change.at);
+    if (change.exit && context_.history.has_begun()) views_.ended_by_itself(change.node, change.at);
     if (change.what == Type::paused || change.what == Type::resumed)
-      beliefs_.set_paused(change.node, change.what == Type::paused, change.at);
+      views_.set_paused(change.node, change.what == Type::paused, change.at);
   }
 
-  Beliefs beliefs_;
+  MembershipViews views_;
   std::vector<NodeId> mute_;
-  std::vector<history::GhostBelief> ghosts_;
+  std::vector<history::GhostViewChange> ghosts_;
 };
 
 }  // namespace

@@ -183,7 +183,7 @@ std::set<NodeId> nodes_to_await(const Context& context) {
     if (history.is_up(node)) nodes.insert(node);
   for (const metrics::Finding& finding : context.found.findings) {
     const metrics::FindingScope& scope = finding.scope;
-    if (scope.symptoms.front() == metrics::Symptom::belief || finding.kind.name == kReadUnanswered.name)
+    if (scope.symptoms.front() == metrics::Symptom::peer_view || finding.kind.name == kReadUnanswered.name)
       nodes.erase(scope.sides.empty() ? finding.node : scope.sides.front().front());
   }
   // Most programs survive a damaged datagram. If writes then do not arrive, a control run tests that excuse.

@@ -138,12 +138,12 @@ void ProgramRun::observe(const history::HistoryEvent& record) {
   if (change != nullptr && change->goes_down()) take_stacks(change->node);
   if (!history_.has_begun()) return;
   if (const auto* line = std::get_if<history::LogLine>(&record)) cues_.hear(*line);
-  if (const auto* belief = std::get_if<history::Belief>(&record))
-    events_.add({.at = belief->at,
-                 .kind = belief->is_alive ? Kind::believes_alive : Kind::believes_dead,
-                 .from = belief->node,
-                 .to = belief->about,
-                 .is_outdated = belief->is_outdated});
+  if (const auto* peer_view = std::get_if<history::ViewChange>(&record))
+    events_.add({.at = peer_view->at,
+                 .kind = peer_view->is_alive ? Kind::sees_alive : Kind::sees_dead,
+                 .from = peer_view->node,
+                 .to = peer_view->about,
+                 .is_outdated = peer_view->is_outdated});
   if (change != nullptr) note(*change);
   const auto* write = std::get_if<history::Operation>(&record);
   if (write == nullptr || !write->writes() || write->result != history::Operation::Result::open ||

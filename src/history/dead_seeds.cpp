@@ -37,7 +37,7 @@ class SeedChains {
 
   bool knows(NodeId node, NodeId other) const {
     return other != node && history_.is_up(node) && history_.is_up(other) &&
-           history_.believes_alive(node, other);
+           history_.sees_alive(node, other);
   }
 
   /// A node must join a seed that is up, even a stranded one.

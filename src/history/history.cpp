@@ -10,10 +10,10 @@ namespace hearsay::history {
 History::History(const scenario::Scenario& scenario, bool is_virtual)
     : is_virtual_(is_virtual),
       states_(scenario.cluster.nodes),
-      beliefs_(std::size_t{nodes()} * nodes()),
+      views_(std::size_t{nodes()} * nodes()),
       observed_(nodes()),
       outages_(nodes(), scenario::names(scenario.faults)),
-      lifecycles_(scenario, observed_, arrivals_, outages_, std::bind_front(&History::believes_alive, this)),
+      lifecycles_(scenario, observed_, arrivals_, outages_, std::bind_front(&History::sees_alive, this)),
       tolerances_(scenario, lifecycles_, outages_) {
   for (NodeId node = 0; node < nodes(); ++node)
     duties_.push_back(scenario::duties_of(scenario.programs, node));
@@ -46,8 +46,8 @@ void History::add(const HistoryEvent& record) {
     phase_.at = round->at;
     phase_.fault_free_since = round->fault_free_since;
   }
-  if (const auto* belief = std::get_if<Belief>(&record))
-    believe(belief->node, belief->about, belief->is_alive);
+  if (const auto* peer_view = std::get_if<ViewChange>(&record))
+    set_view(peer_view->node, peer_view->about, peer_view->is_alive);
   if (const auto* hint = std::get_if<Hint>(&record)) hints_.push_back(*hint);
   if (const auto* operation = std::get_if<Operation>(&record))
     operations_ = std::max(operations_, operation->number);
@@ -73,18 +73,18 @@ void History::take(const NodeChange& change) {
     reporting_nodes_ += duties_[change.node].reports_members ? 1U : 0U;
     // Others may have listed it before it started.
     for (NodeId other = 0; !has_begun() && other < nodes(); ++other)
-      believed_ += believes_alive(other, change.node) ? 1U : 0U;
+      alive_entries_ += sees_alive(other, change.node) ? 1U : 0U;
   }
   if (change.what == NodeChange::Type::ready) states_[change.node] = State::up;
   if (!change.goes_down()) return;
   states_[change.node] = State::down;
-  for (NodeId about = 0; about < nodes(); ++about) believe(change.node, about, false);
+  for (NodeId about = 0; about < nodes(); ++about) set_view(change.node, about, false);
 }
 
-void History::believe(NodeId node, NodeId about, bool is_alive) {
-  if (believes_alive(node, about) == is_alive) return;
-  beliefs_[std::size_t{node} * nodes() + about] = is_alive;
-  if (!has_begun() && lifecycles_.of(about).has_joined) is_alive ? ++believed_ : --believed_;
+void History::set_view(NodeId node, NodeId about, bool is_alive) {
+  if (sees_alive(node, about) == is_alive) return;
+  views_[std::size_t{node} * nodes() + about] = is_alive;
+  if (!has_begun() && lifecycles_.of(about).has_joined) is_alive ? ++alive_entries_ : --alive_entries_;
 }
 
 std::vector<NodeId> History::witnesses() const {

@@ -87,12 +87,12 @@ class History {
   /// The nodes that are up, and whose versions are known.
   std::vector<NodeId> witnesses() const;
 
-  bool believes_alive(NodeId node, NodeId about) const {
-    return beliefs_[std::size_t{node} * nodes() + about];
+  bool sees_alive(NodeId node, NodeId about) const {
+    return views_[std::size_t{node} * nodes() + about];
   }
 
   /// Before time 0: whether all members that have joined are believed alive by all that tell.
-  bool do_all_believe_all() const { return believed_ == reporting_nodes_ * (members_ - 1); }
+  bool do_all_see_all() const { return alive_entries_ == reporting_nodes_ * (members_ - 1); }
 
   /// Returns the members that are up, and that no chain of delivered packets has connected with most nodes
   /// since this time.
@@ -122,7 +122,7 @@ class History {
   enum class State : std::uint8_t { down, starting, up };
 
   void take(const NodeChange& change);
-  void believe(NodeId node, NodeId about, bool is_alive);
+  void set_view(NodeId node, NodeId about, bool is_alive);
 
   bool is_virtual_;
   std::vector<Observer*> observers_;
@@ -133,8 +133,8 @@ class History {
   std::uint64_t operations_ = 0;
   std::vector<State> states_;
   std::vector<scenario::NodeDuties> duties_;
-  std::vector<bool> beliefs_;
-  std::size_t believed_ = 0;
+  std::vector<bool> views_;
+  std::size_t alive_entries_ = 0;
   std::size_t members_ = 0;
   std::size_t reporting_nodes_ = 0;
   ObservedVersions observed_;
@@ -149,7 +149,7 @@ class History {
   FilterErrors filter_errors_;
   bool has_fault_free_actions_ = false;
   std::vector<Tick> delivered_ =
-      std::vector<Tick>(beliefs_.size(), kEver);  // It has the last packet of each link.
+      std::vector<Tick>(views_.size(), kEver);  // It has the last packet of each link.
 };
 
 }  // namespace hearsay::history

@@ -101,7 +101,7 @@ struct Ambiguity {
 };
 
 /// A node has changed its mind about another one. What a node believes is unknown until a read shows it.
-struct Belief {
+struct ViewChange {
   Tick at;
   NodeId node;
   NodeId about;
@@ -110,7 +110,7 @@ struct Belief {
 };
 
 /// A node that usually lists itself among its members no longer does, or does again.
-struct SelfBelief {
+struct SelfViewChange {
   Tick at;
   NodeId node;
   bool is_alive;
@@ -383,7 +383,7 @@ struct Identified {
 };
 
 /// A node has begun or has ceased to believe an earlier identity of another one alive.
-struct GhostBelief {
+struct GhostViewChange {
   Tick at;
   NodeId node;
   NodeId about;
@@ -393,11 +393,11 @@ struct GhostBelief {
 
 /// A `metrics::Finding` is a mistake that a client or a transport saw by itself, such as a malformed answer.
 using HistoryEvent =
-    std::variant<Operation, Sample, Subscription, Silence, Belief, NodeChange, LinkChange, Message, LogLine,
+    std::variant<Operation, Sample, Subscription, Silence, ViewChange, NodeChange, LinkChange, Message, LogLine,
                  Hint, PhaseChange, InstantEnd, metrics::Finding, AgreementReply, Assertion,
                  metrics::ResourceUsage, FaultFreeReference, ClusterRecovered, Round, InvariantReply,
-                 FaultOpened, SelfBelief, BoundAction, PrintedLine, OpenFaults, Arrival, ArrivalWait,
-                 FaultFreeWrites, Identified, GhostBelief, FilterError, Ambiguity, EarlierWritesAwaited>;
+                 FaultOpened, SelfViewChange, BoundAction, PrintedLine, OpenFaults, Arrival, ArrivalWait,
+                 FaultFreeWrites, Identified, GhostViewChange, FilterError, Ambiguity, EarlierWritesAwaited>;
 
 /// Whether the run enters this phase with the record.
 inline bool enters(const HistoryEvent& record, Phase phase) {

@@ -68,9 +68,9 @@ void JsonLines::observe(const HistoryEvent& record) {
   if (const auto* sample = std::get_if<Sample>(&record)) take(*sample);
   if (const auto* change = std::get_if<NodeChange>(&record)) take(*change);
   if (const auto* change = std::get_if<PhaseChange>(&record)) take(*change);
-  if (const auto* belief = std::get_if<Belief>(&record))
-    add(belief->at,
-        {{"type", "belief"}, {"node", belief->node}, {"about", belief->about}, {"alive", belief->is_alive}});
+  if (const auto* peer_view = std::get_if<ViewChange>(&record))
+    add(peer_view->at,
+        {{"type", "belief"}, {"node", peer_view->node}, {"about", peer_view->about}, {"alive", peer_view->is_alive}});
   if (const auto* said = std::get_if<AgreementReply>(&record))
     add(said->at, {{"type", "agree"}, {"node", said->node}, {"matches", said->matches}});
   if (const auto* line = std::get_if<LogLine>(&record)) add_object(line->at, object_of(*line));

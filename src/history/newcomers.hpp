@@ -22,7 +22,7 @@ class Newcomers {
   bool has_new_writer(VersionIndex index, NodeId reader) const;
 
   /// Whether the writer believed the reader alive all the same, so that it should have sent the write.
-  bool was_believed_in(VersionIndex index, NodeId reader) const;
+  bool was_seen_alive(VersionIndex index, NodeId reader) const;
 
  private:
   bool is_older(VersionIndex index, NodeId reader, NodeId newcomer) const;

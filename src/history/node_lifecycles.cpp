@@ -11,11 +11,11 @@
 namespace hearsay::history {
 
 NodeLifecycles::NodeLifecycles(const scenario::Scenario& scenario, const ObservedVersions& observed,
-                               const Arrivals& arrivals, const Outages& outages, BelievesAlive believes_alive)
+                               const Arrivals& arrivals, const Outages& outages, SeesAlive sees_alive)
     : observed_(observed),
       arrivals_(arrivals),
       outages_(outages),
-      believes_alive_(std::move(believes_alive)),
+      sees_alive_(std::move(sees_alive)),
       period_of_members_(scenario::period_of_members(scenario)),
       is_durable_(scenario.programs.durable),
       expires_(scenario.programs.expires),
@@ -31,24 +31,24 @@ void NodeLifecycles::observe(const HistoryEvent& record) {
   if (const auto* change = std::get_if<NodeChange>(&record)) take(*change);
   if (const auto* change = std::get_if<PhaseChange>(&record)) has_begun_ = change->phase >= Phase::load;
   if (const auto* sample = std::get_if<Sample>(&record); sample != nullptr && has_changes_) take(*sample);
-  if (const auto* belief = std::get_if<Belief>(&record); belief != nullptr && has_begun_) take(*belief);
+  if (const auto* peer_view = std::get_if<ViewChange>(&record); peer_view != nullptr && has_begun_) take(*peer_view);
   if (const auto* arrival = std::get_if<Arrival>(&record))
     note_touch(arrival->node, arrivals_.writer_of(arrival->version));
 }
 
 /// A node may have changed its mind at any time since the previous poll. If the other one has a new identity,
 /// the node has never known that incarnation.
-void NodeLifecycles::take(const Belief& belief) {
-  Knowledge& known = knows_[index_of(belief.node, belief.about)];
-  if (!belief.is_alive) {
+void NodeLifecycles::take(const ViewChange& peer_view) {
+  Knowledge& known = knows_[index_of(peer_view.node, peer_view.about)];
+  if (!peer_view.is_alive) {
     known.unaware_until =
-        belief.is_outdated ? kEver : std::min(known.unaware_until, belief.at - period_of_members_);
-  } else if (runs_[belief.about]) {
-    known.since = std::min(known.since, belief.at);
-    trace(belief.node, belief.about);
-    if (!believes_alive_(belief.about, belief.node)) return;
-    note_touch(belief.node, belief.about);
-    note_touch(belief.about, belief.node);
+        peer_view.is_outdated ? kEver : std::min(known.unaware_until, peer_view.at - period_of_members_);
+  } else if (runs_[peer_view.about]) {
+    known.since = std::min(known.since, peer_view.at);
+    trace(peer_view.node, peer_view.about);
+    if (!sees_alive_(peer_view.about, peer_view.node)) return;
+    note_touch(peer_view.node, peer_view.about);
+    note_touch(peer_view.about, peer_view.node);
   }
 }
 
@@ -133,7 +133,7 @@ void NodeLifecycles::start(NodeId node, Tick now) {
       !is_late && !is_emptied && !end.moves && !was_removed && !lifecycle.may_stay_outside;
   for (NodeId other = 0; other < lives_.size(); ++other) {
     knows_[index_of(other, node)] = {.unaware_until =
-                                         keeps_its_place && believes_alive_(other, node) ? kNever : kEver};
+                                         keeps_its_place && sees_alive_(other, node) ? kNever : kEver};
     knows_[index_of(node, other)] = {};
   }
   if (is_emptied) lifecycle.emptied = end.at;

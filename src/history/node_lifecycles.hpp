@@ -42,11 +42,11 @@ class NodeLifecycles {
     bool has_given_in = false;      ///< it exited without a trace, while faults took its packets
   };
 
-  using BelievesAlive = std::function<bool(NodeId node, NodeId about)>;
+  using SeesAlive = std::function<bool(NodeId node, NodeId about)>;
 
   /// `observed`, `arrivals` and `outages` must outlive this object, and hear each record before it.
   NodeLifecycles(const scenario::Scenario& scenario, const ObservedVersions& observed,
-                 const Arrivals& arrivals, const Outages& outages, BelievesAlive believes_alive);
+                 const Arrivals& arrivals, const Outages& outages, SeesAlive sees_alive);
 
   void observe(const HistoryEvent& record);
 
@@ -86,7 +86,7 @@ class NodeLifecycles {
   };
 
   std::size_t index_of(NodeId node, NodeId about) const { return std::size_t{node} * lives_.size() + about; }
-  void take(const Belief& belief);
+  void take(const ViewChange& peer_view);
   void take(const NodeChange& change);
   void start(NodeId node, Tick now);
   void take(const Sample& sample);
@@ -96,7 +96,7 @@ class NodeLifecycles {
   const ObservedVersions& observed_;
   const Arrivals& arrivals_;
   const Outages& outages_;
-  BelievesAlive believes_alive_;
+  SeesAlive sees_alive_;
   Duration period_of_members_;
   bool is_durable_;
   bool has_begun_ = false;

@@ -26,10 +26,10 @@ bool Tolerance::explains(metrics::Symptom symptom) const {
   };
   switch (cause) {
     case Cause::lost_data:
-      return is_among({failed_start, missing_data, order, belief, refusal, silence});
+      return is_among({failed_start, missing_data, order, peer_view, refusal, silence});
     case Cause::outsider:
     case Cause::dead_seed:
-      return is_among({exit, missing_data, order, belief, refusal, silence});
+      return is_among({exit, missing_data, order, peer_view, refusal, silence});
     case Cause::failed_join:
       return symptom == exit;
     case Cause::damage:
@@ -41,7 +41,7 @@ bool Tolerance::explains(metrics::Symptom symptom) const {
     case Cause::failure:
       return is_among({missing_data, order, refusal, silence});
     case Cause::deadlock:
-      return is_among({missing_data, order, belief, refusal, silence});
+      return is_among({missing_data, order, peer_view, refusal, silence});
     case Cause::no_quorum:
       return is_among({not_ready, refusal});
     case Cause::death:
@@ -68,7 +68,7 @@ bool Tolerances::may_end() const { return std::ranges::any_of(all_, awaits_its_e
 void Tolerances::observe(const HistoryEvent& record) {
   if (const auto* message = std::get_if<Message>(&record)) return take(*message);
   if (const auto* change = std::get_if<NodeChange>(&record)) return take(*change);
-  if (std::holds_alternative<Sample>(record) || std::holds_alternative<Belief>(record) ||
+  if (std::holds_alternative<Sample>(record) || std::holds_alternative<ViewChange>(record) ||
       std::holds_alternative<Arrival>(record))
     for (Tolerance& each : all_)
       if (each.cause == Tolerance::Cause::outsider)

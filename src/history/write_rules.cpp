@@ -22,7 +22,7 @@ bool has_stayed_up(const WriteFacts& facts, NodeId node) {
 
 bool were_strangers(const WriteFacts& facts, NodeId node) {
   return newcomers_in(facts).were_strangers(facts.index, node) &&
-         !newcomers_in(facts).was_believed_in(facts.index, node);
+         !newcomers_in(facts).was_seen_alive(facts.index, node);
 }
 
 /// A log or a subscription shows only what a node gets while Hearsay follows it.

@@ -29,8 +29,8 @@ struct Event {
 
     // Only for servers with `members`. At time 0, all that have joined believe each other alive. A node that
     // goes down loses its beliefs: it comes up again believing nobody alive.
-    believes_alive,  ///< node `from` now believes that node `to` is alive
-    believes_dead,   ///< or that it is dead
+    sees_alive,  ///< node `from` now believes that node `to` is alive
+    sees_dead,   ///< or that it is dead
 
     change,  ///< a fault or an operator did to node `to` what `type` says
   };

@@ -27,7 +27,7 @@ enum class Symptom : std::uint8_t {
   other,
   missing_data,          ///< nodes lack data of each other
   order,         ///< a write lost against an older one
-  belief,        ///< nodes are wrong about who is alive
+  peer_view,        ///< nodes are wrong about who is alive
   refusal,       ///< nodes take no writes
   silence,       ///< a node runs, but does not answer
   exit,          ///< a node exited with a status

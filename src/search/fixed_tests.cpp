@@ -13,7 +13,7 @@
 #include "base/errors.hpp"
 #include "base/formatting.hpp"
 #include "base/units.hpp"
-#include "checks/beliefs.hpp"
+#include "checks/membership_views.hpp"
 #include "checks/bounds.hpp"
 #include "checks/finding_kinds.hpp"
 #include "checks/evaluation/signature.hpp"

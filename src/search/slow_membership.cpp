@@ -8,7 +8,7 @@
 
 #include "base/rounded.hpp"
 #include "base/units.hpp"
-#include "checks/beliefs.hpp"
+#include "checks/membership_views.hpp"
 #include "checks/kinds.hpp"
 
 namespace hearsay::search {

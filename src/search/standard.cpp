@@ -7,7 +7,7 @@
 #include "base/median.hpp"
 #include "base/text.hpp"
 #include "base/units.hpp"
-#include "checks/beliefs.hpp"
+#include "checks/membership_views.hpp"
 #include "search/confirm.hpp"
 #include "search/list.hpp"
 #include "search/message_pace.hpp"

@@ -11,7 +11,7 @@
 
 #include "base/formatting.hpp"
 #include "base/units.hpp"
-#include "checks/beliefs.hpp"
+#include "checks/membership_views.hpp"
 #include "checks/finding_kinds.hpp"
 #include "checks/gaps.hpp"
 #include "checks/evaluation/signature.hpp"

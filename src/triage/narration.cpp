@@ -131,7 +131,7 @@ class Narration {
   EventWeight weight_of(const Event& event, bool is_hit) const {
     if (is_write(event)) return carries_version(event) ? EventWeight::essential : EventWeight::cause;
     if (is_window(event)) return EventWeight::essential;
-    if (event.connection.is_event() || is_belief(event))
+    if (event.connection.is_event() || is_view_change(event))
       return event.from == node_ || event.to == node_ ? EventWeight::cause : EventWeight::context;
     if (!is_send(event) && event.kind != Event::Kind::up && scenario_.programs.server)
       return EventWeight::essential;  // It is a step.
@@ -156,7 +156,7 @@ class Narration {
     if (is_window(event)) like.fault = event.fault;
     if (is_window(event)) like.type = event.type;
     if (is_window(event) || (is_write(event) && !carries_version(event) && writes_ > kMaxWrites)) return like;
-    if (is_belief(event)) {
+    if (is_view_change(event)) {
       like.from = event.from;
       like.type = event.is_outdated ? "outdated" : "";
       like.period = static_cast<std::size_t>(std::max<Tick>(event.at, 0) / kMillisecond);
@@ -212,8 +212,8 @@ class Narration {
     std::map<NodeId, std::set<NodeId>> met;  // by each node since it came up
     for (const Event& event : events_) {
       if (event.kind == Event::Kind::up) met[event.to].clear();
-      if (const auto known = met.find(event.from); is_belief(event) && known != met.end()) {
-        if (event.kind == Event::Kind::believes_alive) known->second.insert(event.to);
+      if (const auto known = met.find(event.from); is_view_change(event) && known != met.end()) {
+        if (event.kind == Event::Kind::sees_alive) known->second.insert(event.to);
         if (!known->second.contains(event.to)) continue;
       }
       const bool is_ready_at_once =
@@ -279,7 +279,7 @@ bool is_for_timelines(const Event& event) {
   if (is_send(event))
     return event.from != kInitiator && !event.is_of_machine &&
            (!event.is_packet || event.connection.is_event() || is_hit_by_fault(event));
-  return is_window(event) || is_belief(event) || event.kind == Event::Kind::learn ||
+  return is_window(event) || is_view_change(event) || event.kind == Event::Kind::learn ||
          event.kind == Event::Kind::down || event.kind == Event::Kind::up ||
          event.kind == Event::Kind::change;
 }

@@ -36,7 +36,7 @@ bool TimelineWording::carries_version(const Event& event) const {
 std::vector<std::string> TimelineWording::lines_of(const TimelinePassage& passage) const {
   constexpr std::size_t kIndent = 9;
   std::string text = sentence(passage);
-  if (passage.times > 1 && !is_belief(*passage.first)) text += fmt::format(", {} times", passage.times);
+  if (passage.times > 1 && !is_view_change(*passage.first)) text += fmt::format(", {} times", passage.times);
   if (format_time(passage.last) != format_time(passage.first->at))
     text += " until " + format_time(passage.last);
   std::istringstream wrapped(fmt::format("{:>7}  {}", format_time(passage.first->at),
@@ -67,10 +67,10 @@ std::string TimelineWording::sentence(const TimelinePassage& passage) const {
   if (event.is_outdated)
     return fmt::format("{} knows only an earlier incarnation of {}", named(scenario_, {event.from}),
                        named(scenario_, passage.receivers));
-  if (is_belief(event))
+  if (is_view_change(event))
     return fmt::format("{} marks {} as {}", named(scenario_, {event.from}),
                        named(scenario_, passage.receivers),
-                       event.kind == Event::Kind::believes_alive ? "alive" : "dead");
+                       event.kind == Event::Kind::sees_alive ? "alive" : "dead");
   if (is_send(event))
     return fmt::format("{} send{} {} to {}: {}", named(scenario_, passage.senders),
                        passage.senders.size() == 1 ? "s" : "", what_is_sent(passage),

@@ -16,9 +16,9 @@ inline bool is_write(const metrics::Event& event) {
   return event.kind == metrics::Event::Kind::learn && event.from == kInitiator;
 }
 inline bool is_send(const metrics::Event& event) { return event.kind == metrics::Event::Kind::send; }
-inline bool is_belief(const metrics::Event& event) {
-  return event.kind == metrics::Event::Kind::believes_alive ||
-         event.kind == metrics::Event::Kind::believes_dead;
+inline bool is_view_change(const metrics::Event& event) {
+  return event.kind == metrics::Event::Kind::sees_alive ||
+         event.kind == metrics::Event::Kind::sees_dead;
 }
 inline bool is_window(const metrics::Event& event) { return event.kind == metrics::Event::Kind::open; }
 

@@ -1,4 +1,4 @@
-#include "checks/beliefs.hpp"
+#include "checks/membership_views.hpp"
 
 #include <gtest/gtest.h>
 
@@ -16,14 +16,14 @@ class BeliefsOfThree : public ::testing::Test {
   BeliefsOfThree() {
     for (NodeId node = 0; node < 3; ++node) {
       beliefs_.ready(node, 0);
-      for (NodeId about = 0; about < 3; ++about) beliefs_.believes(node, about, true, 0);
+      for (NodeId about = 0; about < 3; ++about) beliefs_.update_view(node, about, true, 0);
     }
     beliefs_.take_sample(0);
     beliefs_.begin();
   }
 
-  void believes(NodeId node, NodeId about, bool is_alive, Tick at) {
-    beliefs_.believes(node, about, is_alive, at * kSecond);
+  void update_view(NodeId node, NodeId about, bool is_alive, Tick at) {
+    beliefs_.update_view(node, about, is_alive, at * kSecond);
     beliefs_.take_sample(at * kSecond);
   }
 
@@ -39,18 +39,18 @@ class BeliefsOfThree : public ::testing::Test {
     return found_.measure(name);
   }
 
-  Beliefs beliefs_{3};
+  MembershipViews beliefs_{3};
   metrics::ProgramResult found_;
 };
 
 TEST_F(BeliefsOfThree, ANodeReturnsAlsoAtAPeerThatMarkedItDeadBeforeItDied) {
   cut_off(0, true, 5);
-  believes(0, 2, false, 10);
+  update_view(0, 2, false, 10);
   beliefs_.went_down(2, 20 * kSecond);
-  believes(1, 2, false, 25);
+  update_view(1, 2, false, 25);
   cut_off(0, false, 60);
-  believes(0, 2, true, 61);
-  believes(0, 2, false, 66);
+  update_view(0, 2, true, 61);
+  update_view(0, 2, false, 66);
   EXPECT_EQ(figure(kReturns).sum, 1);
   EXPECT_EQ(found_.findings_of(kWarning).at(0).kind.name, kComesBack.name);
   EXPECT_EQ(found_.count_of(kMistaken), 0U);
@@ -58,25 +58,25 @@ TEST_F(BeliefsOfThree, ANodeReturnsAlsoAtAPeerThatMarkedItDeadBeforeItDied) {
 
 TEST_F(BeliefsOfThree, APollJustAfterTheDeathShowsNoReturn) {
   beliefs_.set_poll_period(5 * kSecond);
-  believes(0, 2, false, 5);
+  update_view(0, 2, false, 5);
   beliefs_.went_down(2, 11 * kSecond);
-  believes(0, 2, true, 15);
+  update_view(0, 2, true, 15);
   EXPECT_EQ(figure(kReturns).sum, 0);
 }
 
 TEST_F(BeliefsOfThree, LateNewsOfAnUnknownLifeIsNoReturn) {
   beliefs_.misses_new_incarnation(0, 2, 10 * kSecond);
   beliefs_.went_down(2, 11 * kSecond);
-  believes(0, 2, true, 12);
+  update_view(0, 2, true, 12);
   EXPECT_EQ(figure(kReturns).sum, 0);
 }
 
 TEST_F(BeliefsOfThree, DetectionWaitsForTheLastNode) {
   beliefs_.went_down(2, 10 * kSecond);
-  believes(0, 2, false, 12);
+  update_view(0, 2, false, 12);
   EXPECT_EQ(figure(kDetection).max, kNever);
   EXPECT_EQ(found_.count_of(kMistaken), 1U);
-  believes(1, 2, false, 17);
+  update_view(1, 2, false, 17);
   EXPECT_EQ(figure(kDetection).max, 7 * kSecond);
   EXPECT_EQ(figure(kFalseDeaths).sum, 0);
   EXPECT_TRUE(mistakes_in(found_).empty());
@@ -85,11 +85,11 @@ TEST_F(BeliefsOfThree, DetectionWaitsForTheLastNode) {
 TEST_F(BeliefsOfThree, APausedNodeMustStillSeeADeathButItsPauseDoesNotCount) {
   beliefs_.went_down(2, 10 * kSecond);
   beliefs_.set_paused(1, true, 11 * kSecond);
-  believes(0, 2, false, 12);
+  update_view(0, 2, false, 12);
   beliefs_.set_paused(1, false, 111 * kSecond);
   beliefs_.take_sample(111 * kSecond);
   EXPECT_EQ(figure(kDetection).max, kNever);
-  believes(1, 2, false, 115);
+  update_view(1, 2, false, 115);
   EXPECT_EQ(figure(kDetection), (metrics::MetricStats{1, 5 * kSecond, 5 * kSecond, 5 * kSecond}));
 }
 
@@ -103,33 +103,33 @@ TEST_F(BeliefsOfThree, NobodyIsBlamedForAnExitThatHasJustCome) {
 }
 
 TEST_F(BeliefsOfThree, ANodeThatIsUpMustListItselfAgain) {
-  beliefs_.believes_itself(1, false, 10 * kSecond);
+  beliefs_.update_self_view(1, false, 10 * kSecond);
   beliefs_.take_sample(10 * kSecond);
   EXPECT_EQ(beliefs_.settles(), kNever);
   figure(kDetection);
   EXPECT_EQ(mistakes_in(found_).at(0).kind.name, "evicts-itself");
-  beliefs_.believes_itself(1, true, 20 * kSecond);
+  beliefs_.update_self_view(1, true, 20 * kSecond);
   figure(kDetection);
   EXPECT_TRUE(mistakes_in(found_).empty());
 }
 
 TEST_F(BeliefsOfThree, NobodyIsBlamedForBelievingALeavingNodeGone) {
   beliefs_.leaves(2, 10 * kSecond);
-  believes(0, 2, false, 11);
-  believes(2, 0, false, 12);
+  update_view(0, 2, false, 11);
+  update_view(2, 0, false, 12);
   beliefs_.went_down(2, 15 * kSecond);
-  believes(1, 2, false, 17);
+  update_view(1, 2, false, 17);
   EXPECT_EQ(figure(kFalseDeaths).sum, 0);
   EXPECT_EQ(figure(kDetection).max, 2 * kSecond);
-  believes(0, 2, true, 20);
+  update_view(0, 2, true, 20);
   EXPECT_EQ(figure(kReturns).sum, 1);
   EXPECT_EQ(found_.findings_of(kMistaken).at(0).kind.name, kComesBack.name);
 }
 
 TEST_F(BeliefsOfThree, ADeathRightAfterAStepOfAClockWarns) {
   beliefs_.stepped(0, 100 * kSecond);
-  believes(0, 1, false, 101);
-  believes(0, 1, true, 102);
+  update_view(0, 1, false, 101);
+  update_view(0, 1, true, 102);
   EXPECT_EQ(figure(kFalseDeaths).sum, 1);
   EXPECT_EQ(found_.findings_of(kWarning).at(0).kind.name, kWallClock.name);
 }
@@ -144,9 +144,9 @@ TEST(AStepOfAClock, IsNotBlamedForADeathThatAnotherFaultMayHaveCaused) {
     scenario.faults[1].effect = scenario::Effect::delays;
     scenario.faults[1].window.at = delays_begin;
     Written run(scenario);
-    for (NodeId pair = 0; pair < 9; ++pair) run.add(history::Belief{0, pair / 3, pair % 3, true});
+    for (NodeId pair = 0; pair < 9; ++pair) run.add(history::ViewChange{0, pair / 3, pair % 3, true});
     run.add(history::NodeChange{20 * kSecond, 0, history::NodeChange::Type::stepped});
-    run.add(history::Belief{21 * kSecond, 0, 1, false});
+    run.add(history::ViewChange{21 * kSecond, 0, 1, false});
     const auto blames_clock = [](const metrics::Finding& each) { return each.kind.name == kWallClock.name; };
     EXPECT_EQ(std::ranges::any_of(run.end().findings, blames_clock), delays_begin == kMinute);
   }
@@ -154,7 +154,7 @@ TEST(AStepOfAClock, IsNotBlamedForADeathThatAnotherFaultMayHaveCaused) {
 
 TEST_F(BeliefsOfThree, AMistakeThatIsStillYoungIsNotCalledLasting) {
   cut_off(2, true, 400);
-  believes(0, 2, false, 405);
+  update_view(0, 2, false, 405);
   cut_off(2, false, 498);
   beliefs_.passed(2, 0, 500 * kSecond);
   figure(kMerge);
@@ -165,8 +165,8 @@ TEST_F(BeliefsOfThree, ARestartBreaksDetectionOffAndBeginsAMerge) {
   beliefs_.went_down(2, 10 * kSecond);
   beliefs_.restarted(2, 13 * kSecond);
   beliefs_.ready(2, 14 * kSecond);
-  believes(2, 0, true, 15);
-  believes(2, 1, true, 18);
+  update_view(2, 0, true, 15);
+  update_view(2, 1, true, 18);
   EXPECT_EQ(figure(kDetection).count, 0U);
   EXPECT_EQ(figure(kDetection).max_censored, 3 * kSecond);
   EXPECT_EQ(figure(kMerge).max, 5 * kSecond);
@@ -177,12 +177,12 @@ TEST_F(BeliefsOfThree, AnOldSuspicionIsNoFalseDeathButDelaysTheMerge) {
   cut_off(2, false, 14);
   EXPECT_EQ(figure(kMerge).max, 0);
   EXPECT_EQ(beliefs_.settles(), 44 * kSecond);
-  believes(0, 2, false, 16);
+  update_view(0, 2, false, 16);
   EXPECT_EQ(figure(kMerge).max, kNever);
-  believes(0, 2, true, 20);
+  update_view(0, 2, true, 20);
   EXPECT_EQ(figure(kFalseDeaths).sum, 0);
-  believes(0, 2, false, 44);
-  believes(0, 2, true, 50);
+  update_view(0, 2, false, 44);
+  update_view(0, 2, true, 50);
   EXPECT_EQ(figure(kFalseDeaths).sum, 1);
   EXPECT_EQ(figure(kMerge).max, 6 * kSecond);
   EXPECT_EQ(figure(kMerge).count, 1U);
@@ -190,28 +190,28 @@ TEST_F(BeliefsOfThree, AnOldSuspicionIsNoFalseDeathButDelaysTheMerge) {
 
 TEST_F(BeliefsOfThree, APartitionExcusesOnlyTheNodesThatItSeparates) {
   cut_off(2, true, 10);
-  believes(0, 2, false, 15);
-  believes(2, 1, false, 15);
+  update_view(0, 2, false, 15);
+  update_view(2, 1, false, 15);
   EXPECT_EQ(figure(kFalseDeaths).sum, 0);
-  believes(0, 1, false, 16);
+  update_view(0, 1, false, 16);
   EXPECT_EQ(figure(kFalseDeaths).sum, 1);
 }
 
 TEST_F(BeliefsOfThree, APausedNodeIsNotReachableAndItsWaitBeginsWhenItResumes) {
   beliefs_.set_paused(1, true, 5 * kSecond);
-  believes(0, 1, false, 8);
+  update_view(0, 1, false, 8);
   beliefs_.went_down(2, 10 * kSecond);
-  believes(0, 2, false, 12);
+  update_view(0, 2, false, 12);
   EXPECT_EQ(figure(kFalseDeaths).sum, 0);
   beliefs_.set_paused(1, false, 20 * kSecond);
   beliefs_.take_sample(20 * kSecond);
-  believes(1, 2, false, 23);
+  update_view(1, 2, false, 23);
   EXPECT_EQ(figure(kDetection).max, 3 * kSecond);
 }
 
 TEST_F(BeliefsOfThree, TheNextPartitionBreaksAMergeOff) {
   cut_off(2, true, 10);
-  believes(0, 2, false, 15);
+  update_view(0, 2, false, 15);
   cut_off(2, false, 20);
   cut_off(1, true, 24);
   EXPECT_EQ(figure(kMerge).count, 0U);
@@ -221,11 +221,11 @@ TEST_F(BeliefsOfThree, TheNextPartitionBreaksAMergeOff) {
 
 TEST_F(BeliefsOfThree, ADeadNodeThatComesBackOnceWarnsAndAgainAndAgainFails) {
   beliefs_.went_down(2, 10 * kSecond);
-  for (const NodeId node : {0U, 1U}) believes(node, 2, false, 12);
+  for (const NodeId node : {0U, 1U}) update_view(node, 2, false, 12);
   EXPECT_EQ(beliefs_.settles(), 42 * kSecond) << "what is right must stay right";
   for (const Tick at : {40, 60}) {
-    believes(0, 2, true, at);
-    believes(0, 2, false, at + 1);
+    update_view(0, 2, true, at);
+    update_view(0, 2, false, at + 1);
     EXPECT_EQ(figure(kReturns).sum, at == 40 ? 1 : 2);
     EXPECT_EQ(found_.findings_of(at == 40 ? kWarning : kMistaken).at(0).kind.name, "comes-back");
     EXPECT_EQ(mistakes_in(found_).empty(), at == 40);
@@ -233,27 +233,27 @@ TEST_F(BeliefsOfThree, ADeadNodeThatComesBackOnceWarnsAndAgainAndAgainFails) {
 }
 
 TEST_F(BeliefsOfThree, AYoungMistakeIsNotSaidToStay) {
-  believes(0, 1, false, 499);
+  update_view(0, 1, false, 499);
   figure(kMistaken);
   EXPECT_EQ(found_.findings_of(kMistaken).at(0).kind.name, "hasty");
 }
 
 TEST_F(BeliefsOfThree, WhatARestartedNodeDoesNotTellIsUnknown) {
-  beliefs_ = Beliefs(3, true);
+  beliefs_ = MembershipViews(3, true);
   for (NodeId node = 0; node < 3; ++node) {
     beliefs_.ready(node, 0);
-    for (NodeId about = 0; about < 3; ++about) believes(node, about, true, 0);
+    for (NodeId about = 0; about < 3; ++about) update_view(node, about, true, 0);
   }
   beliefs_.begin();
   beliefs_.went_down(2, 10 * kSecond);
   beliefs_.restarted(2, 11 * kSecond);
   beliefs_.ready(2, 11 * kSecond);
   beliefs_.take_sample(11 * kSecond);
-  believes(2, 0, true, 14);
+  update_view(2, 0, true, 14);
   EXPECT_EQ(figure(kMerge).count, 0U) << "node 2 has not shown that it sees node 1";
   EXPECT_TRUE(found_.unevaluated.contains(kMerge));
   EXPECT_EQ(found_.count_of(kMistaken), 0U);
-  believes(2, 1, false, 15);
+  update_view(2, 1, false, 15);
   figure(kMistaken);
   EXPECT_EQ(found_.count_of(kMistaken), 1U);
 }

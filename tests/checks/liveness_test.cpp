@@ -145,7 +145,7 @@ metrics::ProgramResult after_a_gap(Duration of_members, Duration of_news, bool l
   run.read_all(2 * kSecond, {run.write(kSecond, 0)});
   cut_until_20s(run);
   run.read(20 * kSecond, 1, {});
-  run.add(history::Belief{20 * kSecond + of_members, 1, 0, true});
+  run.add(history::ViewChange{20 * kSecond + of_members, 1, 0, true});
   run.read(80 * kSecond, 1, {0});
   run.conclude(2 * kMinute);
   run.add(history::FaultFreeReference{.has_writes = true, .spread = of_news, .loses_writes = loses_writes});

@@ -32,7 +32,7 @@ class Repairs : public ::testing::Test {
   static void believe_all(Written& run, Tick at) {
     for (NodeId node = 0; node < 3; ++node)
       for (NodeId about = 0; about < 3; ++about)
-        if (node != about) run.add(history::Belief{at, node, about, true});
+        if (node != about) run.add(history::ViewChange{at, node, about, true});
   }
 
   /// Node 2 is down from 3 s to 4 s.
@@ -57,7 +57,7 @@ class Repairs : public ::testing::Test {
     run.read(2 * kSecond, 2, {run.write(kSecond, writer)});
     restart(run, "3 bytes");
     if (rejoins) believe_all(run, 5 * kSecond);
-    if (!rejoins) run.add(history::Belief{9 * kSecond, 0, 2, false});
+    if (!rejoins) run.add(history::ViewChange{9 * kSecond, 0, 2, false});
     run.read(50 * kSecond, 2, {});
     for (const NodeId node : {0U, 1U}) run.read(50 * kSecond, node, at_peers);
     return run.end();
@@ -135,7 +135,7 @@ TEST_F(Repairs, ARestartedNodeOwesTheWritesOfAPeerThatBelievedItAlive) {
 TEST_F(Repairs, ItOwesNoWriteOfAPeerThatBelievedItDead_OrKnewOnlyItsEarlierIdentity) {
   for (const bool is_outdated : {false, true})
     for (const char* workload : {"versions", "map"})
-      EXPECT_THAT(mistakes_in(after_missed_write({history::Belief{4 * kSecond + 1, 0, 2, false, is_outdated}},
+      EXPECT_THAT(mistakes_in(after_missed_write({history::ViewChange{4 * kSecond + 1, 0, 2, false, is_outdated}},
                                                  workload)),
                   IsEmpty());
 }

@@ -96,7 +96,7 @@ std::vector<Plot> plots() {
       {"mistaken",
        [](Written& run, bool breaks) {
          for (NodeId pair = breaks ? 2 : 0; pair < 9; ++pair)
-           run.add(history::Belief{kSecond, pair / 3, pair % 3, true});
+           run.add(history::ViewChange{kSecond, pair / 3, pair % 3, true});
        }},
       {"disagreements",
        [](Written& run, bool breaks) {

@@ -57,7 +57,7 @@ TEST(Signatures, OfAMistakenMemberSayHowItWent) {
     Written run(written_server("versions", [](scenario::Server& server) {
       server.members = scenario::RequestSpec{.every = kSecond};
     }));
-    for (NodeId pair = 0; pair < 9; ++pair) run.add(history::Belief{0, pair / 3, pair % 3, true});
+    for (NodeId pair = 0; pair < 9; ++pair) run.add(history::ViewChange{0, pair / 3, pair % 3, true});
     run.add(history::NodeChange{
         .at = kSecond, .node = 2, .what = history::NodeChange::Type::killed, .stop_mode = way});
     EXPECT_EQ(signature_of(mistakes_in(run.end()).at(0)), way == history::NodeChange::StopMode::kill

@@ -5,7 +5,7 @@
 
 #include <optional>
 
-#include "checks/beliefs.hpp"
+#include "checks/membership_views.hpp"
 #include "checks/kinds.hpp"
 #include "tests/checks/written.hpp"
 
@@ -23,7 +23,7 @@ class UnseenIsNoPass : public ::testing::Test {
   /// The first `nodes` nodes see each other.
   static void introduce(Written& run, NodeId nodes) {
     for (NodeId node = 0; node < nodes; ++node)
-      for (NodeId about = 0; about < nodes; ++about) run.add(history::Belief{0, node, about, true});
+      for (NodeId about = 0; about < nodes; ++about) run.add(history::ViewChange{0, node, about, true});
     run.add(history::InstantEnd{0});
   }
 
@@ -94,18 +94,18 @@ TEST_F(UnseenIsNoPass, OnlyALogLeavesTheBeliefsOfARestartedNodeUnknown) {
 }
 
 TEST_F(UnseenIsNoPass, AJoinThatAPausedNodeNeverSeesIsInfinitelyLong) {
-  Beliefs beliefs(3);
+  MembershipViews beliefs(3);
   for (NodeId node = 0; node < 2; ++node) {
     beliefs.ready(node, 0);
-    beliefs.believes(node, 1 - node, true, 0);
+    beliefs.update_view(node, 1 - node, true, 0);
   }
   beliefs.set_absent(2);
   beliefs.begin();
   beliefs.restarted(2, kSecond);
   beliefs.ready(2, kSecond);
   beliefs.set_paused(0, true, kSecond);
-  for (const NodeId about : {0U, 1U}) beliefs.believes(2, about, true, 2 * kSecond);
-  beliefs.believes(1, 2, true, 2 * kSecond);
+  for (const NodeId about : {0U, 1U}) beliefs.update_view(2, about, true, 2 * kSecond);
+  beliefs.update_view(1, 2, true, 2 * kSecond);
   beliefs.take_sample(2 * kSecond);
   beliefs.set_paused(0, false, 3 * kSecond);
   beliefs.take_sample(3 * kSecond);

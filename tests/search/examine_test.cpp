@@ -191,7 +191,7 @@ void add_split(metrics::Outcome& outcome, NodeId about, NodeId by, const char* m
               {.text = "they stay apart",
                .kind = {"never-merges", ""},
                .node = by,
-               .scope = {{metrics::Symptom::belief}, {{about}, {by}}},
+               .scope = {{metrics::Symptom::peer_view}, {{about}, {by}}},
                .mark = mark});
 }
 

@@ -24,7 +24,7 @@ metrics::Finding any_finding() {
   finding.needs_a_fault = one_among<std::optional<bool>>({{}, true, false});
   finding.exit = one_among<std::optional<ProcessExit>>({{}, ProcessExit::of_wait(SIGABRT)});
   finding.takes_out = one_among<std::optional<NodeId>>({{}, 1});
-  finding.scope = {{metrics::Symptom::belief}, {{0}, {1}}, one_among<Tick>({-kSecond, kNever})};
+  finding.scope = {{metrics::Symptom::peer_view}, {{0}, {1}}, one_among<Tick>({-kSecond, kNever})};
   if (*rc::gen::arbitrary<bool>()) finding.part_of = {"crashes", 1};
   return finding;
 }

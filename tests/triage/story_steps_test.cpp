@@ -17,7 +17,7 @@ TEST(StepsOfAStory, IncludeAnEarlyActionOnAnotherNodeAmongManyLaterEvents) {
   story.happened({.at = kSecond, .kind = Kind::change, .to = 1, .type = "is told \"rebalance\""});
   for (int second = 5; second < 65; ++second)
     story.happened({.at = second * kSecond,
-                    .kind = second % 2 == 0 ? Kind::believes_alive : Kind::believes_dead,
+                    .kind = second % 2 == 0 ? Kind::sees_alive : Kind::sees_dead,
                     .from = 0,
                     .to = 2});
   EXPECT_THAT(story.lines(scenario, {.node = 0, .at = 70 * kSecond, .metric = "crashes"}),

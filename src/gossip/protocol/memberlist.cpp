@@ -4,7 +4,7 @@
 #include <utility>
 #include <vector>
 
-#include "gossip/protocol/beliefs.hpp"
+#include "gossip/protocol/membership_view.hpp"
 #include "gossip/protocol/contacts.hpp"
 #include "gossip/protocol/send_queue.hpp"
 
@@ -35,7 +35,7 @@ class Memberlist final : public Protocol {
         exchange_(gossip.get<Duration>("exchange")),
         timeout_(gossip.get<Duration>("timeout")),
         probe_(gossip.get<Duration>("probe")),
-        beliefs_(gossip) {
+        view_(gossip) {
     one_way = true;
     repairs = exchange_ != 0;
   }
@@ -50,7 +50,7 @@ class Memberlist final : public Protocol {
     set(me, Timer::reconnect, 1 + static_cast<Duration>(me.random(kReconnectInterval)));
     if (exchange_ != 0) set(me, Timer::exchange, me.until_round(exchange_interval(me), rounds_.aligned));
     if (pings_) set(me, Timer::gossip, me.until_round(rounds_.interval, rounds_.aligned));
-    if (joins) connect(me, beliefs_.pick(me, 1, Beliefs::State::alive));
+    if (joins) connect(me, view_.pick(me, 1, MembershipView::State::alive));
   }
 
   /// The first node that learns a version gives it a Lamport time.
@@ -76,10 +76,10 @@ class Memberlist final : public Protocol {
         return probe(me);
       case Timer::exchange:
         set(me, Timer::exchange, exchange_interval(me));
-        return connect(me, beliefs_.pick(me, 1, Beliefs::State::alive));
+        return connect(me, view_.pick(me, 1, MembershipView::State::alive));
       case Timer::reconnect:
         set(me, Timer::reconnect, kReconnectInterval);
-        return connect(me, beliefs_.pick_dead(me));
+        return connect(me, view_.pick_dead(me));
       case Timer::segment:
         return send_again(me, round);
     }
@@ -165,7 +165,7 @@ class Memberlist final : public Protocol {
   }
 
   void gossip(Node& me) {
-    for (const NodeId peer : beliefs_.pick(me, rounds_.fanout, Beliefs::State::dead))
+    for (const NodeId peer : view_.pick(me, rounds_.fanout, MembershipView::State::dead))
       send_packet(me, peer, pings_ ? kPingBytes : 0, pings_ ? kPing : 0);
     Member& member = members_[me.id()];
     member.gossips = pings_ || !member.queue.empty();
@@ -175,7 +175,7 @@ class Memberlist final : public Protocol {
   /// In each interval, a node sends one ping, and on average one ack. Both carry versions.
   void probe(Node& me) {
     std::uint64_t used = kPingBytes;
-    for (const NodeId peer : beliefs_.pick(me, 2, Beliefs::State::suspect))
+    for (const NodeId peer : view_.pick(me, 2, MembershipView::State::suspect))
       send_packet(me, peer, std::exchange(used, kAckBytes));
     Member& member = members_[me.id()];
     member.probes = !member.queue.empty();
@@ -235,7 +235,7 @@ class Memberlist final : public Protocol {
       return send_segment(me, {Step::push, from, me.now() + timeout_}, payload.holds);
     if (segment.step == Step::push) send_segment(me, {Step::pull, from, segment.until}, payload.holds);
     merge(me, payload.carries, segment.clock);
-    beliefs_.met(me, from);
+    view_.met(me, from);
   }
 
   /// MergeRemoteState: the peer's clock comes first, so it can make versions too old.
@@ -255,7 +255,7 @@ class Memberlist final : public Protocol {
   Duration exchange_;
   Duration timeout_;
   Duration probe_;
-  Beliefs beliefs_;
+  MembershipView view_;
   std::vector<Member> members_;
   std::vector<std::uint64_t> times_;  // the Lamport time of each version; 0: no node has learned it
 };

@@ -23,11 +23,11 @@ Members::Members(const scenario::Server& server, const Cluster& cluster, Request
 std::vector<bool> Members::apart() const {
   return history::apart_from_most(
       cluster_.nodes(), [this](NodeId node) { return is_in(node); },
-      [this](NodeId node, NodeId about) { return history_.believes_alive(node, about); });
+      [this](NodeId node, NodeId about) { return history_.sees_alive(node, about); });
 }
 
 bool Members::has_formed() const {
-  return first_.is_partial ? !std::ranges::contains(apart(), true) : history_.do_all_believe_all();
+  return first_.is_partial ? !std::ranges::contains(apart(), true) : history_.do_all_see_all();
 }
 
 void Members::see(const Matches& matches) {
@@ -44,7 +44,7 @@ void Members::see(const Matches& matches) {
     }
   for (NodeId about = 0; about < cluster_.nodes(); ++about)
     if (matches.is_whole || is_named[about])
-      believe(matches.node, about, is_named[about] && !matches.is_gone);
+      set_view(matches.node, about, is_named[about] && !matches.is_gone);
   if (!first_.is_partial && !cluster_.identities().is_awaited(matches.node))
     see_itself(matches, is_named[matches.node]);
 }
@@ -70,15 +70,15 @@ void Members::note_incarnation(NodeId about, const std::string& incarnation) {
 }
 
 void Members::note_outdated(NodeId node, NodeId about) {
-  if (node != about && history_.believes_alive(node, about))
-    history_.add(history::Belief{cluster_.run_time(), node, about, false, true});
+  if (node != about && history_.sees_alive(node, about))
+    history_.add(history::ViewChange{cluster_.run_time(), node, about, false, true});
 }
 
-void Members::believe(NodeId node, NodeId about, bool is_alive) {
+void Members::set_view(NodeId node, NodeId about, bool is_alive) {
   if (about == node || !history_.duties(about).is_member) return;
   const bool is_first = last_action_at_.emplace(node, about).second;
-  if (history_.believes_alive(node, about) != is_alive || is_first)
-    history_.add(history::Belief{cluster_.run_time(), node, about, is_alive});
+  if (history_.sees_alive(node, about) != is_alive || is_first)
+    history_.add(history::ViewChange{cluster_.run_time(), node, about, is_alive});
 }
 
 void Members::note_listed(const Matches& matches) {
@@ -101,7 +101,7 @@ void Members::detect_ghosts(NodeId node) {
   std::vector<std::string> changed;
   std::ranges::set_symmetric_difference(before, now, std::back_inserter(changed));
   for (const std::string& text : changed)
-    history_.add(history::GhostBelief{cluster_.run_time(), node, identities.owner_of(text).value(), text,
+    history_.add(history::GhostViewChange{cluster_.run_time(), node, identities.owner_of(text).value(), text,
                                       now.contains(text)});
 }
 
@@ -112,7 +112,7 @@ void Members::identified(NodeId node) {
     if (listed.contains(identity)) {
       has_found_ = true;
       names_[{other, node}] = identity;
-      believe(other, node, true);
+      set_view(other, node, true);
     } else if (const auto name = names_.find({other, node});
                name != names_.end() && identities.is_earlier(name->second)) {
       note_outdated(other, node);
@@ -128,17 +128,17 @@ void Members::see_itself(const Matches& matches, bool is_named) {
   const std::optional<bool> before = self.is_listed;
   if (matches.is_whole || is_named) self.is_listed = is_named && !matches.is_gone;
   for (NodeId other = 0; other < cluster_.nodes(); ++other)
-    self.is_usual |= self.is_listed == true && history_.believes_alive(node, other);
+    self.is_usual |= self.is_listed == true && history_.sees_alive(node, other);
   if (self.is_usual && self.is_listed != before)
-    history_.add(history::SelfBelief{cluster_.run_time(), node, self.is_listed == true});
+    history_.add(history::SelfViewChange{cluster_.run_time(), node, self.is_listed == true});
 }
 
 void Members::started(NodeId node) {
   ++starts_[node];
   for (const auto& [pair, name] : names_)
-    if (pair.second == node && history_.believes_alive(pair.first, node) &&
+    if (pair.second == node && history_.sees_alive(pair.first, node) &&
         !node_named(name, watcher_.ask(pair.first).names, cluster_))
-      history_.add(history::Belief{cluster_.run_time(), pair.first, node, false});
+      history_.add(history::ViewChange{cluster_.run_time(), pair.first, node, false});
 }
 
 void Members::went_down(NodeId node) {
@@ -174,7 +174,7 @@ std::string Members::why_apart() const {
     std::vector<NodeId> unseen;
     for (NodeId about = 0; about < cluster_.nodes(); ++about)
       if (about != node && watcher_.watches(node) && is_in(node) && is_in(about) &&
-          !history_.believes_alive(node, about))
+          !history_.sees_alive(node, about))
         unseen.push_back(about);
     if (unseen.empty()) continue;
     const std::string& failure = watcher_.failure(node);

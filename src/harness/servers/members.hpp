@@ -55,7 +55,7 @@ class Members {
   bool is_about_an_earlier_incarnation(const Matches& matches, NodeId about);
   void note_incarnation(NodeId about, const std::string& incarnation);
   void note_outdated(NodeId node, NodeId about);
-  void believe(NodeId node, NodeId about, bool is_alive);
+  void set_view(NodeId node, NodeId about, bool is_alive);
   void note_listed(const Matches& matches);
   void detect_ghosts(NodeId node);
   void see_itself(const Matches& matches, bool is_named);

@@ -105,8 +105,8 @@ bool Operator::is_outside(NodeId node) const {
   for (NodeId other = 0; other < cluster_.nodes(); ++other) {
     if (other == node || !history_.is_up(other) || !history_.duties(other).reports_members) continue;
     ++others;
-    known += history_.believes_alive(node, other) ? 1U : 0U;
-    knowing += history_.believes_alive(other, node) ? 1U : 0U;
+    known += history_.sees_alive(node, other) ? 1U : 0U;
+    knowing += history_.sees_alive(other, node) ? 1U : 0U;
   }
   return others > 0 &&
          ((touched_.contains(node) && known == 0) || (removed_.contains(node) && knowing < others));

@@ -9,7 +9,7 @@
 #include "base/rounded.hpp"
 #include "base/unicode.hpp"
 #include "base/units.hpp"
-#include "checks/beliefs.hpp"
+#include "checks/membership_views.hpp"
 #include "checks/finding_kinds.hpp"
 #include "report/chart/chart.hpp"
 #include "report/chart/row_names.hpp"

@@ -9,7 +9,7 @@
 #include "base/rounded.hpp"
 #include "base/unicode.hpp"
 #include "base/units.hpp"
-#include "checks/beliefs.hpp"
+#include "checks/membership_views.hpp"
 #include "report/check/change_text.hpp"
 #include "report/compare/bounds.hpp"
 #include "report/compare/cells.hpp"

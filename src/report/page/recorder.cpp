@@ -40,8 +40,8 @@ void Recorder::happened(const Event& event) {
     node_events_.push_back(
         {event.type == metrics::kIsPaused ? NodeEvent::Type::paused : NodeEvent::Type::resumed, event.at,
          event.to});
-  if (event.kind == Event::Kind::believes_alive || event.kind == Event::Kind::believes_dead)
-    beliefs_.push_back({event.at, event.from, event.to, event.kind == Event::Kind::believes_alive});
+  if (event.kind == Event::Kind::sees_alive || event.kind == Event::Kind::sees_dead)
+    view_changes_.push_back({event.at, event.from, event.to, event.kind == Event::Kind::sees_alive});
   if (event.version == 0) return;
   note(event, event.version);
   for (const Version version : event.more) note(event, version);

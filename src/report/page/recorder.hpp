@@ -62,7 +62,7 @@ struct NodeEvent {
 };
 
 /// A server changed its mind about another one.
-struct Belief {
+struct ViewChange {
   Tick at;
   NodeId node;
   NodeId about;
@@ -83,7 +83,7 @@ class Recorder final : public engine::Observer, private metrics::EventSink {
 
   const std::map<Version, VersionSpread>& spreads() const { return spreads_; }
   const std::vector<NodeEvent>& node_events() const { return node_events_; }
-  const std::vector<Belief>& beliefs() const { return beliefs_; }
+  const std::vector<ViewChange>& view_changes() const { return view_changes_; }
 
   /// Returns how a version spread, and forgets it. So memory stays bounded in a cluster that runs for ever.
   VersionSpread take(Version version);
@@ -116,7 +116,7 @@ class Recorder final : public engine::Observer, private metrics::EventSink {
   std::deque<std::pair<Tick, Version>> deadlines_;  // of the last versions, in the order of publishing
   std::map<Version, VersionSpread> spreads_;
   std::vector<NodeEvent> node_events_;
-  std::vector<Belief> beliefs_;
+  std::vector<ViewChange> view_changes_;
   std::map<NodeId, Incarnation> incarnations_;
 };
 

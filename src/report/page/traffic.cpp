@@ -187,7 +187,7 @@ Json traffic_of(const scenario::Scenario& scenario, const metrics::Outcome& run,
         {own.at, own.node, own.packets, own.largest, own.sockets, own.files, own.threads, own.memory});
   for (const faults::LateNode& late : faults::late_nodes(scenario)) traffic["late"].push_back(late.node);
   if (has_members)
-    for (const auto& [at, node, about, is_alive] : recorder.beliefs())
+    for (const auto& [at, node, about, is_alive] : recorder.view_changes())
       traffic["beliefs"].push_back({at, node, about, is_alive ? 1 : 0});
   add_messages(traffic, run_log, run.nodes);
   traffic["lines"] =

@@ -8,7 +8,7 @@
 #include "base/check.hpp"
 #include "base/formatting.hpp"
 #include "base/rounded.hpp"
-#include "checks/beliefs.hpp"
+#include "checks/membership_views.hpp"
 #include "checks/finding_kinds.hpp"
 #include "checks/evaluation/signature.hpp"
 #include "regression/samples.hpp"

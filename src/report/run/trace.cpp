@@ -43,9 +43,9 @@ std::string_view name_of(Kind kind) {
       return "commit";
     case Kind::send:
       return "send";
-    case Kind::believes_alive:
+    case Kind::sees_alive:
       return "believes_alive";
-    case Kind::believes_dead:
+    case Kind::sees_dead:
       return "believes_dead";
     case Kind::change:
       return "change";
@@ -126,8 +126,8 @@ void TraceWriter::append(const Event& event) {
       add(text_, FMT_COMPILE(R"(,"node":{},"what":{})"), event.to,
           nlohmann::json(event.type).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace));
       break;
-    case Kind::believes_alive:
-    case Kind::believes_dead:
+    case Kind::sees_alive:
+    case Kind::sees_dead:
       add(text_, FMT_COMPILE(R"(,"node":{},"about":{})"), event.from, event.to);
       break;
     case Kind::deliver:

@@ -69,9 +69,9 @@ TEST_F(StoryOfAFailure, TellsWhatANewNodeLearnsAtOnceAndNotThatItKnowsNobody) {
     for (const NodeId about : others) story_.happened({.at = at, .kind = kind, .from = 9, .to = about});
   };
   story_.happened({.at = kSecond, .kind = Kind::up, .to = 9});
-  believe(kSecond, Kind::believes_dead, {1, 2, 3});
-  believe(2 * kSecond, Kind::believes_alive, {1, 2, 3});
-  believe(3 * kSecond, Kind::believes_dead, {2});
+  believe(kSecond, Kind::sees_dead, {1, 2, 3});
+  believe(2 * kSecond, Kind::sees_alive, {1, 2, 3});
+  believe(3 * kSecond, Kind::sees_dead, {2});
   EXPECT_THAT(
       story(),
       HasSubstr(

@@ -28,7 +28,7 @@ inline constexpr std::string_view kUnnoticedLongPause = "unnoticed_long_pause";
 /// This statistic counts the false positives that come more than a minute after the last fault.
 inline constexpr std::string_view kLateFalseDeaths = "late_false_deaths";
 
-class Beliefs {
+class MembershipViews {
  public:
   /// A node may be declared dead this long after it came back or was cut off: the suspicion may be older.
   static constexpr Duration kGrace = 30 * kSecond;
@@ -36,7 +36,7 @@ class Beliefs {
   /// All nodes are starting, and believe nobody alive. `sees_only_news`: a read does not show what a
   /// restarted node remembers, so that is unknown until the node tells it. `are_partial`: a node knows only
   /// some others, and may drop any of them; the views need only connect all.
-  explicit Beliefs(NodeId nodes, bool sees_only_news = false, bool are_partial = false)
+  explicit MembershipViews(NodeId nodes, bool sees_only_news = false, bool are_partial = false)
       : nodes_(nodes),
         pairs_(std::size_t{nodes} * nodes),
         sees_only_news_(sees_only_news),
@@ -79,11 +79,11 @@ class Beliefs {
 
   // ---- What nodes believe.
 
-  void believes(NodeId node, NodeId about, bool is_alive, Tick now);
+  void update_view(NodeId node, NodeId about, bool is_alive, Tick now);
 
   /// The node believes an earlier life of the other alive, and does not know the new one. That is no death.
   void misses_new_incarnation(NodeId node, NodeId about, Tick now);
-  void believes_itself(NodeId node, bool is_alive, Tick now);
+  void update_self_view(NodeId node, bool is_alive, Tick now);
 
   /// Call this when all changes of an instant are told.
   void take_sample(Tick now);
@@ -174,7 +174,7 @@ class Beliefs {
   bool has_just_ended(NodeId node, Tick end, Tick fault_free_since) const;
 
   /// Whether a restarted node has not yet told if it sees some node that is up. No merge is seen to end then.
-  bool has_unknown_belief() const;
+  bool has_unknown_view() const;
   bool is_dead_to_all(NodeId about) const;
   void find_parts();
   void healed(const std::string& cause, Tick now);
@@ -202,7 +202,7 @@ class Beliefs {
   std::size_t hindrances_ = 0;    // how many pairs are cut, and nodes paused
   bool has_begun_ = false;
   bool has_changed_ = true;
-  bool has_new_belief_ = false;  // This changes only the view of one node.
+  bool has_view_change_ = false;  // This changes only the view of one node.
   Tick right_since_ = kNever;    // all beliefs
   std::optional<Case> merge_;    // since the last healing
   Waits waits_;

@@ -1,4 +1,4 @@
-#include "gossip/protocol/beliefs.hpp"
+#include "gossip/protocol/membership_view.hpp"
 
 #include <algorithm>
 #include <limits>
@@ -41,14 +41,14 @@ std::vector<NodeId> sample_of_peers(const Node& me, NodeId offset) {
 
 }  // namespace
 
-Beliefs::Beliefs(const scenario::GossipConfig& gossip)
+MembershipView::MembershipView(const scenario::GossipConfig& gossip)
     : probe_(gossip.get<Duration>("probe")),
       suspicion_(static_cast<double>(gossip.get<std::uint64_t>("suspicion"))),
       to_dead_(gossip.get<Duration>("to_dead")) {}
 
 // Each node probes all its peers in turn. The more nodes are on its side, the sooner one of them probes the
 // silent peer. That probe fails after one more interval.
-const Beliefs::Delays& Beliefs::delays(Node& me, Tick begin) {
+const MembershipView::Delays& MembershipView::delays(Node& me, Tick begin) {
   delays_.resize(me.nodes());
   Delays& known = delays_[me.id()];
   if (known.begin == begin) return known;
@@ -68,7 +68,7 @@ const Beliefs::Delays& Beliefs::delays(Node& me, Tick begin) {
   return known = {begin, time_of(probes), time_of(probes + suspected)};
 }
 
-Beliefs::State Beliefs::of(Node& me, NodeId peer) {
+MembershipView::State MembershipView::of(Node& me, NodeId peer) {
   const PeerOutage silence = me.silence(peer);
   if (silence.begin == kNever || silence.end <= merged_) return State::alive;
   const Delays& after = delays(me, silence.begin);
@@ -80,7 +80,7 @@ Beliefs::State Beliefs::of(Node& me, NodeId peer) {
 
 // Like memberlist, this gives up after three draws for each node. The second bound keeps a node that is cut
 // off from a large cluster cheap.
-std::vector<NodeId> Beliefs::pick(Node& me, std::uint64_t count, State worst) {
+std::vector<NodeId> MembershipView::pick(Node& me, std::uint64_t count, State worst) {
   constexpr std::uint64_t kDrawsForEach = 100;
   std::vector<NodeId> picked;
   Dice dice(me);
@@ -93,7 +93,7 @@ std::vector<NodeId> Beliefs::pick(Node& me, std::uint64_t count, State worst) {
   return picked;
 }
 
-std::vector<NodeId> Beliefs::pick_dead(Node& me) {
+std::vector<NodeId> MembershipView::pick_dead(Node& me) {
   Dice dice(me);
   std::vector<NodeId> dead = sample_of_peers(me, dice.below(me.nodes()));
   const std::size_t alive = 1 + std::erase_if(dead, [&](NodeId peer) { return of(me, peer) < State::dead; });
@@ -101,7 +101,7 @@ std::vector<NodeId> Beliefs::pick_dead(Node& me) {
   return {dead[dice.below(dead.size())]};
 }
 
-void Beliefs::met(Node& me, NodeId peer) {
+void MembershipView::met(Node& me, NodeId peer) {
   if (me.silence(peer).end <= me.now() && of(me, peer) >= State::dead) merged_ = me.now();
 }
 

@@ -1,4 +1,4 @@
-#include "checks/beliefs.hpp"
+#include "checks/membership_views.hpp"
 
 #include <fmt/format.h>
 
@@ -12,7 +12,7 @@ namespace hearsay::checks {
 
 // ---- The truth changes.
 
-void Beliefs::restarted(NodeId node, Tick now) {
+void MembershipViews::restarted(NodeId node, Tick now) {
   Node& own = nodes_[node];
   if (own.is_absent) {
     own = {.is_paused = own.is_paused, .joined = now, .is_new = true};
@@ -29,19 +29,19 @@ void Beliefs::restarted(NodeId node, Tick now) {
   healed(fmt::format("node {} restarted", node), now);
 }
 
-void Beliefs::ready(NodeId node, Tick now) {
+void MembershipViews::ready(NodeId node, Tick now) {
   nodes_[node].is_ready = true;
   if (has_begun_) nodes_[node].back = now;
   has_changed_ = true;
 }
 
-void Beliefs::leaves(NodeId node, Tick now) {
+void MembershipViews::leaves(NodeId node, Tick now) {
   nodes_[node].left = now;
   nodes_[node].last_to_see = kInitiator;
   has_changed_ = true;
 }
 
-void Beliefs::went_down(NodeId node, Tick now) {
+void MembershipViews::went_down(NodeId node, Tick now) {
   const Node before = nodes_[node];
   if (!has_begun_) {  // it starts anew
     nodes_[node] = {};
@@ -64,7 +64,7 @@ void Beliefs::went_down(NodeId node, Tick now) {
   has_changed_ = true;
 }
 
-void Beliefs::set_paused(NodeId node, bool is_paused, Tick now) {
+void MembershipViews::set_paused(NodeId node, bool is_paused, Tick now) {
   if (std::exchange(nodes_[node].is_paused, is_paused) == is_paused) return;
   if (is_paused) {
     nodes_[node].paused = now;
@@ -79,7 +79,7 @@ void Beliefs::set_paused(NodeId node, bool is_paused, Tick now) {
   healed(fmt::format("the pause of node {} ended", node), now);
 }
 
-void Beliefs::end_unnoticed_pause(NodeId node, Tick now) {
+void MembershipViews::end_unnoticed_pause(NodeId node, Tick now) {
   if (!std::exchange(nodes_[node].is_unnoticed, false) || are_partial_) return;
   const Duration time = now - nodes_[node].paused;
   if (time >= unnoticed_pauses_.max)
@@ -92,7 +92,7 @@ void Beliefs::end_unnoticed_pause(NodeId node, Tick now) {
 }
 
 /// Only the nodes that could notice a pause count.
-bool Beliefs::is_dead_to_all(NodeId about) const {
+bool MembershipViews::is_dead_to_all(NodeId about) const {
   for (NodeId node = 0; node < count(); ++node)
     if (nodes_[node].watches() && !is_silent_[node] &&
         (pair(node, about).is_alive || !pair(node, about).is_known))
@@ -100,7 +100,7 @@ bool Beliefs::is_dead_to_all(NodeId about) const {
   return true;
 }
 
-void Beliefs::set_cut(NodeId one, NodeId other, bool is_cut, Tick now) {
+void MembershipViews::set_cut(NodeId one, NodeId other, bool is_cut, Tick now) {
   if (pair(one, other).is_cut == is_cut) return;
   pair(one, other).is_cut = pair(other, one).is_cut = is_cut;
   if (is_cut) {
@@ -113,21 +113,21 @@ void Beliefs::set_cut(NodeId one, NodeId other, bool is_cut, Tick now) {
 }
 
 /// Nodes cannot all see each other while some are still cut off or paused.
-void Beliefs::healed(const std::string& cause, Tick now) {
+void MembershipViews::healed(const std::string& cause, Tick now) {
   end_merge(now);
   if (hindrances_ == 0) merge_ = {.from = now, .cause = cause};
 }
 
-void Beliefs::end_merge(Tick now) {
+void MembershipViews::end_merge(Tick now) {
   has_changed_ = true;
   std::optional<Case> merge = std::exchange(merge_, std::nullopt);
-  if (!merge || merge->from == now || (merge->until != kNever && has_unknown_belief())) return;
+  if (!merge || merge->from == now || (merge->until != kNever && has_unknown_view())) return;
   const bool is_broken_off = merge->until == kNever;
   merge->until = std::min(merge->until, now);
   add(*std::move(merge), is_broken_off, waits_.merges, waits_.merge);
 }
 
-void Beliefs::add(Case wait, bool is_broken_off, metrics::MetricStats& times, std::optional<Case>& longest) {
+void MembershipViews::add(Case wait, bool is_broken_off, metrics::MetricStats& times, std::optional<Case>& longest) {
   const Duration time = wait.time();
   if (is_broken_off) wait.node = kInitiator;
   if (!longest || time > std::max(times.max, times.max_censored)) longest = std::move(wait);
@@ -136,17 +136,17 @@ void Beliefs::add(Case wait, bool is_broken_off, metrics::MetricStats& times, st
 
 // ---- Beliefs change.
 
-bool Beliefs::is_tolerated(NodeId node, NodeId about, Tick now) const {
+bool MembershipViews::is_tolerated(NodeId node, NodeId about, Tick now) const {
   const Pair& between = pair(node, about);
   return !nodes_[node].watches() || !nodes_[about].watches() || between.is_cut ||
          now < std::max({nodes_[node].back, nodes_[about].back, between.healed}) + kGrace;
 }
 
-void Beliefs::believes(NodeId node, NodeId about, bool is_alive, Tick now) {
+void MembershipViews::update_view(NodeId node, NodeId about, bool is_alive, Tick now) {
   Pair& between = pair(node, about);
   const bool was_known = std::exchange(between.is_known, true);
   if (node == about || (std::exchange(between.is_alive, is_alive) == is_alive && was_known)) return;
-  has_new_belief_ = nodes_[about].is_stale = true;
+  has_view_change_ = nodes_[about].is_stale = true;
   const bool missed_new_incarnation = std::exchange(between.misses_new_incarnation, false);
   if (!has_begun_ || (are_partial_ && !is_alive && nodes_[about].runs)) return;
   if (is_alive) {
@@ -177,33 +177,33 @@ void Beliefs::believes(NodeId node, NodeId about, bool is_alive, Tick now) {
     death_after_step_ = {node, about, step, now};
 }
 
-void Beliefs::misses_new_incarnation(NodeId node, NodeId about, Tick now) {
+void MembershipViews::misses_new_incarnation(NodeId node, NodeId about, Tick now) {
   Pair& between = pair(node, about);
   between.is_alive = false;
   between.is_known = between.misses_new_incarnation = has_changed_ = true;
   if (has_begun_ && !are_partial_) between.declared = now;
 }
 
-void Beliefs::believes_itself(NodeId node, bool is_alive, Tick now) {
+void MembershipViews::update_self_view(NodeId node, bool is_alive, Tick now) {
   nodes_[node].evicted = is_alive ? kNever : has_begun_ ? now : 0;
   has_changed_ = true;
 }
 
 /// After a fault, nodes get the whole quiet time. After an exit, they must have had half of it.
-bool Beliefs::has_just_ended(NodeId node, Tick end, Tick fault_free_since) const {
+bool MembershipViews::has_just_ended(NodeId node, Tick end, Tick fault_free_since) const {
   const auto ended = ended_.find(node);
   return ended != ended_.end() && ended->second > fault_free_since &&
          end - ended->second < std::max(kGrace, (end - fault_free_since) / 2);
 }
 
-bool Beliefs::is_wrong(NodeId node, NodeId about) const {
+bool MembershipViews::is_wrong(NodeId node, NodeId about) const {
   if (node == about || is_silent_[node] || nodes_[about].is_absent || nodes_[about].is_leaving())
     return false;
   if (are_partial_ && nodes_[about].runs) return is_apart_[about] && !is_apart_[node];
   return pair(node, about).is_known && pair(node, about).is_alive != nodes_[about].runs;
 }
 
-std::vector<NodeId> Beliefs::wrong_about(NodeId about) const {
+std::vector<NodeId> MembershipViews::wrong_about(NodeId about) const {
   std::vector<NodeId> nodes;
   for (NodeId node = 0; node < count(); ++node)
     if (nodes_[node].watches() && is_wrong(node, about)) nodes.push_back(node);
@@ -212,7 +212,7 @@ std::vector<NodeId> Beliefs::wrong_about(NodeId about) const {
 
 /// Call this when all nodes that are awake are right about a node. Ends the wait, and returns true, unless a
 /// paused node is still wrong. Its pause then does not count, but the time that it needs afterwards does.
-bool Beliefs::end_wait(NodeId about, Tick from, Tick now, metrics::MetricStats& times,
+bool MembershipViews::end_wait(NodeId about, Tick from, Tick now, metrics::MetricStats& times,
                        std::optional<Case>& longest) {
   std::optional<Case>& of_awake = nodes_[about].of_awake;
   Case wait = {nodes_[about].last_to_see, about, from, now};
@@ -228,14 +228,14 @@ bool Beliefs::end_wait(NodeId about, Tick from, Tick now, metrics::MetricStats& 
 }
 
 /// Ends a wait, since the node that it is about has changed again.
-void Beliefs::break_off(NodeId about, Tick from, Tick now, metrics::MetricStats& times,
+void MembershipViews::break_off(NodeId about, Tick from, Tick now, metrics::MetricStats& times,
                         std::optional<Case>& longest) {
   const std::optional<Case> of_awake = std::exchange(nodes_[about].of_awake, std::nullopt);
   const bool has_ended = of_awake && wrong_about(about).empty();
   add(has_ended ? *of_awake : Case{kInitiator, about, from, now}, !has_ended, times, longest);
 }
 
-bool Beliefs::has_unknown_belief() const {
+bool MembershipViews::has_unknown_view() const {
   for (NodeId node = 0; node < count() && !are_partial_; ++node)
     for (NodeId about = 0; about < count(); ++about)
       if (node != about && nodes_[node].watches() && !is_silent_[node] && nodes_[about].watches() &&
@@ -244,15 +244,15 @@ bool Beliefs::has_unknown_belief() const {
   return false;
 }
 
-void Beliefs::find_parts() {
+void MembershipViews::find_parts() {
   is_apart_ = history::apart_from_most(
       count(), [this](NodeId node) { return nodes_[node].runs; },
       [this](NodeId node, NodeId about) { return pair(node, about).is_alive; });
 }
 
-void Beliefs::take_sample(Tick now) {
+void MembershipViews::take_sample(Tick now) {
   const bool has_changed = std::exchange(has_changed_, false);
-  if (!std::exchange(has_new_belief_, false) && !has_changed) return;
+  if (!std::exchange(has_view_change_, false) && !has_changed) return;
   if (are_partial_) find_parts();
   const bool is_watched = std::ranges::any_of(nodes_, &Node::watches);
   bool all_see_all = true;
@@ -276,7 +276,7 @@ void Beliefs::take_sample(Tick now) {
     merge_->until = kNever;  // an old suspicion has come true
 }
 
-Tick Beliefs::settles() const {
+Tick MembershipViews::settles() const {
   if (right_since_ == kNever) return kNever;
   const Tick merged = merge_ ? merge_->from + kGrace : 0;
   if (std::ranges::all_of(nodes_, [](const Node& each) { return each.runs || each.is_absent; }))

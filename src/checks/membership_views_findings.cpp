@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "base/formatting.hpp"
-#include "checks/beliefs.hpp"
+#include "checks/membership_views.hpp"
 #include "checks/finding_kinds.hpp"
 
 namespace hearsay::checks {
@@ -24,7 +24,7 @@ metrics::Finding eviction_of(NodeId node, Tick since, Tick end) {
           .kind = kEvictsItself,
           .node = node,
           .at = since,
-          .scope = {{metrics::Symptom::belief}}};
+          .scope = {{metrics::Symptom::peer_view}}};
 }
 
 std::string kill_of(NodeId node, const history::Outages& outages, std::set<FaultId>& blamed) {
@@ -36,7 +36,7 @@ std::string kill_of(NodeId node, const history::Outages& outages, std::set<Fault
 }  // namespace
 
 /// How a node went before another one got it wrong. A restart counts only if the mistake began with it.
-std::string Beliefs::how_it_went(NodeId about, NodeId node, const history::Outages& outages) const {
+std::string MembershipViews::how_it_went(NodeId about, NodeId node, const history::Outages& outages) const {
   const Tick declared = pair(node, about).declared;
   if (nodes_[about].runs && declared == kNever) return "";
   const history::Outages::Absence* const down =
@@ -49,7 +49,7 @@ std::string Beliefs::how_it_went(NodeId about, NodeId node, const history::Outag
 }
 
 /// For a live node that another one has never known, since one of them came late.
-std::optional<metrics::Finding> Beliefs::stranger(NodeId about, NodeId node, const history::Outages& outages,
+std::optional<metrics::Finding> MembershipViews::stranger(NodeId about, NodeId node, const history::Outages& outages,
                                                   Tick end) const {
   const NodeId late = nodes_[about].joined != kNever ? about : node;
   const Tick joined = nodes_[late].joined;
@@ -73,7 +73,7 @@ std::optional<metrics::Finding> Beliefs::stranger(NodeId about, NodeId node, con
                           .observed = observed};
 }
 
-metrics::Finding Beliefs::mistake_about(NodeId about, const std::vector<NodeId>& nodes,
+metrics::Finding MembershipViews::mistake_about(NodeId about, const std::vector<NodeId>& nodes,
                                         const history::Outages& outages, Tick end,
                                         Tick fault_free_since) const {
   const NodeId node = nodes.front();
@@ -171,7 +171,7 @@ metrics::Finding Beliefs::mistake_about(NodeId about, const std::vector<NodeId>&
 }
 
 /// Of the first node that has taken a dead one for alive again at least so often since that time.
-std::optional<metrics::Finding> Beliefs::returns_of(NodeId about, Tick since, std::size_t min,
+std::optional<metrics::Finding> MembershipViews::returns_of(NodeId about, Tick since, std::size_t min,
                                                     const history::Outages& outages) const {
   for (NodeId node = 0; node < count(); ++node) {
     const std::vector<Tick>& times = pair(node, about).returns;
@@ -194,7 +194,7 @@ std::optional<metrics::Finding> Beliefs::returns_of(NodeId about, Tick since, st
   return {};
 }
 
-void Beliefs::add_cases(const Waits& waits, const history::Outages& outages,
+void MembershipViews::add_cases(const Waits& waits, const history::Outages& outages,
                         metrics::ProgramResult& found) const {
   std::set<FaultId> blamed;
   const auto add_case = [&](std::string_view metric, const Case& of, const std::string& text) {
@@ -246,7 +246,7 @@ void Beliefs::add_cases(const Waits& waits, const history::Outages& outages,
   }
 }
 
-void Beliefs::add_deaths(const history::Outages& outages, metrics::ProgramResult& found) const {
+void MembershipViews::add_deaths(const history::Outages& outages, metrics::ProgramResult& found) const {
   std::set<FaultId> blamed;
   if (const std::optional<Case>& death = first_false_death_) {
     const std::string losses = outages.losses(death->about, history::Outages::Direction::from,
@@ -273,7 +273,7 @@ void Beliefs::add_deaths(const history::Outages& outages, metrics::ProgramResult
 
 /// A rumor from before the death may still be on its way, or may wait behind a partition. So one return only
 /// warns.
-void Beliefs::conclude(const history::Outages& outages, const std::vector<NodeId>& mute, Tick end,
+void MembershipViews::conclude(const history::Outages& outages, const std::vector<NodeId>& mute, Tick end,
                        metrics::ProgramResult& found, Tick fault_free_since) const {
   Waits waits = waits_;
   std::optional<metrics::Finding> warning;
@@ -298,7 +298,7 @@ void Beliefs::conclude(const history::Outages& outages, const std::vector<NodeId
     else if (!nodes.empty() && !is_starting)
       mistake = mistake_about(about, nodes, outages, end, fault_free_since);
     if (mistake) {
-      mistake->scope = {{metrics::Symptom::belief}, {{about}, nodes}};
+      mistake->scope = {{metrics::Symptom::peer_view}, {{about}, nodes}};
       mistake->mark = how_it_went(about, nodes.front(), outages);
       found.add(kMistaken, *mistake);
     } else if (!warning) {
@@ -306,7 +306,7 @@ void Beliefs::conclude(const history::Outages& outages, const std::vector<NodeId
     }
   }
   if (warning) found.add(kWarning, *warning);
-  const bool is_unseen = merge_ && merge_->until != kNever && has_unknown_belief();
+  const bool is_unseen = merge_ && merge_->until != kNever && has_unknown_view();
   if (merge_ && !is_unseen) add(*merge_, false, waits.merges, waits.merge);
   if (is_unseen && waits.merges.count == 0)
     found.cannot_evaluate(kMerge, "a restarted node has not logged whether it sees the others");

@@ -12,13 +12,13 @@
 
 namespace hearsay::protocol {
 
-class Beliefs {
+class MembershipView {
  public:
   /// A belief only moves from left to right, until the peer is back.
   enum class State { alive, suspect, dead, long_dead };
 
   /// Reads the parameters `probe`, `suspicion` and `to_dead`.
-  explicit Beliefs(const scenario::GossipConfig& gossip);
+  explicit MembershipView(const scenario::GossipConfig& gossip);
 
   State of(Node& me, NodeId peer);
 
