@@ -10,7 +10,7 @@
 #include "base/formatting.hpp"
 #include "checks/check.hpp"
 #include "checks/finding_kinds.hpp"
-#include "checks/evaluation/blame.hpp"
+#include "checks/evaluation/attribution.hpp"
 #include "checks/returning_values.hpp"
 
 namespace hearsay::checks {

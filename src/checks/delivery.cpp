@@ -11,7 +11,7 @@
 #include "checks/check.hpp"
 #include "checks/delivery_gaps.hpp"
 #include "checks/finding_kinds.hpp"
-#include "checks/evaluation/blame.hpp"
+#include "checks/evaluation/attribution.hpp"
 #include "checks/evaluation/apply_tolerances.hpp"
 #include "checks/evaluation/evaluate.hpp"
 #include "checks/kinds.hpp"
@@ -38,7 +38,7 @@ class Delivery final : public Check {
 
   void conclude(metrics::ProgramResult& found) const override {
     const bool is_sum = workload::kind_of(context_.scenario).is_sum();  // the check "sum" tells what is wrong
-    const Blame blame(context_);
+    const LossAttribution attribution(context_);
     const history::RequiredWrites required_writes = context_.history.required_writes();
     const std::vector<NodeId> witnesses = context_.history.witnesses();
     std::map<NodeId, std::vector<VersionIndex>> older;  // by the newcomer
@@ -54,7 +54,7 @@ class Delivery final : public Check {
       has_evaluated |= !missing_nodes.is_counted && required_writes.bound_among(index, witnesses).size() > 1;
       if (!missing_nodes.behind.empty() && !is_sum) older[missing_nodes.newcomer].push_back(index);
       if (missing.empty() || is_sum) continue;
-      metrics::Finding finding = missing_nodes.is_held ? blame.why_missing(index, missing) : blame.why_gone(index);
+      metrics::Finding finding = missing_nodes.is_held ? attribution.why_missing(index, missing) : attribution.why_gone(index);
       finding.scope = required_writes.scope_of(index, missing);
       finding.missing = missing.size();
       finding.ends_of_copies = ends_of_copies(index);

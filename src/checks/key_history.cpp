@@ -35,11 +35,11 @@ std::string KeyHistory::deed(VersionIndex write) const {
 }
 
 /// As a further sentence; empty if no fault hit the node since then.
-std::string KeyHistory::what_hit(NodeId node, Tick since, std::set<FaultId>& blamed) const {
+std::string KeyHistory::what_hit(NodeId node, Tick since, std::set<FaultId>& attributed_faults) const {
   const history::Outages& outages = history_.outages();
   if (const auto* absence = outages.absence(node, since, true))
-    return ". " + capitalized(outages.text_of(*absence, fmt::format("node {}", node), blamed));
-  const std::string losses = outages.losses(node, history::Outages::Direction::to, since, blamed);
+    return ". " + capitalized(outages.text_of(*absence, fmt::format("node {}", node), attributed_faults));
+  const std::string losses = outages.losses(node, history::Outages::Direction::to, since, attributed_faults);
   return losses.empty() ? "" : ". " + losses;
 }
 
@@ -58,14 +58,14 @@ metrics::Finding KeyHistory::diverged(
   deeds.reserve(carried.size());
   for (const VersionIndex write : carried) deeds.push_back(deed(write));
   const Tick last = observed_.write(key_.writes.back()).asked;
-  std::set<FaultId> blamed;
+  std::set<FaultId> attributed_faults;
   return {.text = fmt::format("for key {} at the end, {}. Before that, {}{}", name_, fmt::join(parts, "; "),
-                              fmt::join(deeds, "; "), what_hit(fewest->front(), last, blamed)),
+                              fmt::join(deeds, "; "), what_hit(fewest->front(), last, attributed_faults)),
           .kind = {"diverges", "all nodes should get every write, and choose the same one of two"},
           .version = Version{key_.writes.back()} + 1,
           .node = fewest->front(),
           .at = last,
-          .blamed = blamed};
+          .attributed_faults = attributed_faults};
 }
 
 metrics::Finding KeyHistory::unlike_owner(
@@ -75,22 +75,22 @@ metrics::Finding KeyHistory::unlike_owner(
   const std::vector<VersionIndex>& right = Entries::served(key_, write.node);
   const auto& [wrong, nodes] =
       *std::ranges::find_if(by_values, [&](const auto& each) { return each.first != right; });
-  std::set<FaultId> blamed;
+  std::set<FaultId> attributed_faults;
   return {.text = fmt::format("key {} differs from its owner at the end: {}, but {}. As its last write, {}{}",
                               name_, who_serves({write.node}, right), who_serves(nodes, wrong), deed(last),
-                              what_hit(nodes.front(), write.asked, blamed)),
+                              what_hit(nodes.front(), write.asked, attributed_faults)),
           .kind = {"diverges", "each node should get every write and delete of an owner"},
           .version = Version{last} + 1,
           .node = nodes.front(),
           .at = write.asked,
-          .blamed = blamed,
+          .attributed_faults = attributed_faults,
           .mark = right.empty()   ? "a deleted key stays"
                   : wrong.empty() ? "a key is missing"
                                   : "an old value stays"};
 }
 
 /// The node that has served the value for longest brought it back, as far as reads show.
-std::string KeyHistory::who_kept(VersionIndex value, VersionIndex write, std::set<FaultId>& blamed) const {
+std::string KeyHistory::who_kept(VersionIndex value, VersionIndex write, std::set<FaultId>& attributed_faults) const {
   const Tick written = observed_.write(write).asked;
   const auto serves_since = [&](NodeId node) {
     const std::vector<Entries::Span>& spans = key_.spans[node];
@@ -115,13 +115,13 @@ std::string KeyHistory::who_kept(VersionIndex value, VersionIndex write, std::se
       keepers.empty() ? fmt::format("Node {} served the value {} again at {}", first, value + 1,
                                     format_time(serves_since(first)))
                       : fmt::format("{} kept the value {}", capitalized(nodes_in_words(keepers)), value + 1);
-  return kept + again + what_hit(first, written, blamed);
+  return kept + again + what_hit(first, written, attributed_faults);
 }
 
 metrics::Finding KeyHistory::came_back(std::vector<VersionIndex> values, VersionIndex value,
                                        VersionIndex write) const {
   const history::ObservedVersions::Write& later = observed_.write(write);
-  std::set<FaultId> blamed;
+  std::set<FaultId> attributed_faults;
   return {
       .text = fmt::format("{} comes back: at the end, key {} has {} on all nodes. {}. Node {} served it at "
                           "{}, and {} at {}. {}",
@@ -129,7 +129,7 @@ metrics::Finding KeyHistory::came_back(std::vector<VersionIndex> values, Version
                           values_in_words(std::move(values)), capitalized(deed(value)), later.node,
                           format_time(history_.entries().shown_before(value, write)),
                           later.deletes ? "deleted the key" : fmt::format("overwrote it with {}", write + 1),
-                          format_time(later.asked), who_kept(value, write, blamed)),
+                          format_time(later.asked), who_kept(value, write, attributed_faults)),
       .kind = later.deletes
                   ? metrics::FindingKind{"key-comes-back",
                                          "a node should remember a delete until all nodes have it"}
@@ -138,7 +138,7 @@ metrics::Finding KeyHistory::came_back(std::vector<VersionIndex> values, Version
       .version = Version{write} + 1,
       .node = later.node,
       .at = later.asked,
-      .blamed = blamed};
+      .attributed_faults = attributed_faults};
 }
 
 metrics::Finding KeyHistory::ignored(const std::vector<VersionIndex>& values, VersionIndex write) const {
@@ -155,15 +155,15 @@ metrics::Finding KeyHistory::ignored(const std::vector<VersionIndex>& values, Ve
 
 metrics::Finding KeyHistory::lost(VersionIndex write) const {
   const history::ObservedVersions::Write& own = observed_.write(write);
-  std::set<FaultId> blamed;
+  std::set<FaultId> attributed_faults;
   return {.text = fmt::format(
               "a write is lost: at the end, no node serves key {}, though {}, and no delete followed{}",
-              name_, deed(write), what_hit(own.node, own.asked, blamed)),
+              name_, deed(write), what_hit(own.node, own.asked, attributed_faults)),
           .kind = {"write-lost", "a key should stay until a client deletes it"},
           .version = Version{write} + 1,
           .node = own.node,
           .at = own.asked,
-          .blamed = blamed};
+          .attributed_faults = attributed_faults};
 }
 
 }  // namespace hearsay::checks

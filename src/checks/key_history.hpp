@@ -39,8 +39,8 @@ class KeyHistory {
 
  private:
   std::string deed(VersionIndex write) const;
-  std::string who_kept(VersionIndex value, VersionIndex write, std::set<FaultId>& blamed) const;
-  std::string what_hit(NodeId node, Tick since, std::set<FaultId>& blamed) const;
+  std::string who_kept(VersionIndex value, VersionIndex write, std::set<FaultId>& attributed_faults) const;
+  std::string what_hit(NodeId node, Tick since, std::set<FaultId>& attributed_faults) const;
 
   const history::History& history_;
   const history::ObservedVersions& observed_;

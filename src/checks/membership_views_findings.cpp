@@ -27,10 +27,10 @@ metrics::Finding eviction_of(NodeId node, Tick since, Tick end) {
           .scope = {{metrics::Symptom::peer_view}}};
 }
 
-std::string kill_of(NodeId node, const history::Outages& outages, std::set<FaultId>& blamed) {
+std::string kill_of(NodeId node, const history::Outages& outages, std::set<FaultId>& attributed_faults) {
   const history::Outages::Absence* down = outages.absence(node, kNever - 1);
   return down == nullptr ? fmt::format("node {} is down", node)
-                         : outages.text_of(*down, fmt::format("node {}", node), blamed);
+                         : outages.text_of(*down, fmt::format("node {}", node), attributed_faults);
 }
 
 }  // namespace
@@ -60,15 +60,15 @@ std::optional<metrics::Finding> MembershipViews::stranger(NodeId about, NodeId n
                         : fmt::format("it still does not know node {}", about);
   if (pair(about, node).is_alive) text += fmt::format(", though node {} knows node {}", about, node);
   const std::string observed = text;
-  std::set<FaultId> blamed;
-  if (const std::string losses = outages.losses(late, history::Outages::Direction::from, joined, blamed);
+  std::set<FaultId> attributed_faults;
+  if (const std::string losses = outages.losses(late, history::Outages::Direction::from, joined, attributed_faults);
       !losses.empty())
     text += ". " + losses;
   return metrics::Finding{.text = text,
                           .kind = kNeverJoins,
                           .node = late,
                           .at = joined,
-                          .blamed = blamed,
+                          .attributed_faults = attributed_faults,
                           .takes_out = late,
                           .observed = observed};
 }
@@ -77,29 +77,29 @@ metrics::Finding MembershipViews::mistake_about(NodeId about, const std::vector<
                                         const history::Outages& outages, Tick end,
                                         Tick fault_free_since) const {
   const NodeId node = nodes.front();
-  std::set<FaultId> blamed;
+  std::set<FaultId> attributed_faults;
   const std::string others = nodes.size() == 1 ? ""
                                                : fmt::format(". So {} {}", nodes.size() == 2 ? "does" : "do",
                                                              format_count(nodes.size() - 1, "other node"));
   if (const Tick killed = nodes_[about].killed; !nodes_[about].runs)
     return {.text = fmt::format("a dead node is {}: {}, and {} later node {} still marks it as alive{}",
                                 pair(node, about).returns.empty() ? "not detected" : "marked alive again",
-                                kill_of(about, outages, blamed), format_time(end - killed), node, others),
+                                kill_of(about, outages, attributed_faults), format_time(end - killed), node, others),
             .kind = pair(node, about).returns.empty() ? kNeverSeenDead : kComesBack,
             .node = node,
             .at = killed,
-            .blamed = blamed};
+            .attributed_faults = attributed_faults};
   if (are_partial_) {
     std::string text =
         fmt::format("the views are split: at {}, no chain of views connects node {} with node {}",
                     format_time(end), about, node);
     if (const history::Outages::Absence* absence = outages.absence(about, 0, true))
-      text += ". Before that, " + outages.text_of(*absence, fmt::format("node {}", about), blamed);
+      text += ". Before that, " + outages.text_of(*absence, fmt::format("node {}", about), attributed_faults);
     return {.text = text,
             .kind = kNeverMerges,
             .node = about,
             .at = fault_free_since,
-            .blamed = blamed,
+            .attributed_faults = attributed_faults,
             .takes_out = about};
   }
   if (std::optional<metrics::Finding> unknown = stranger(about, node, outages, end))
@@ -141,9 +141,9 @@ metrics::Finding MembershipViews::mistake_about(NodeId about, const std::vector<
   const NodeId absent = between.declared == kNever ? node : about;
   if (const history::Outages::Absence* absence = outages.absence(absent, shortly_before, true);
       absence != nullptr && absence->from <= declared)
-    text += ". Before that, " + outages.text_of(*absence, fmt::format("node {}", absent), blamed);
+    text += ". Before that, " + outages.text_of(*absence, fmt::format("node {}", absent), attributed_faults);
   else if (const std::string losses =
-               outages.losses(about, history::Outages::Direction::from, shortly_before, blamed);
+               outages.losses(about, history::Outages::Direction::from, shortly_before, attributed_faults);
            !losses.empty())
     text += ". " + losses;
   if (is_young && talks)
@@ -151,7 +151,7 @@ metrics::Finding MembershipViews::mistake_about(NodeId about, const std::vector<
             .kind = kStillDead,
             .node = node,
             .at = declared,
-            .blamed = blamed,
+            .attributed_faults = attributed_faults,
             .observed = observed};
   const std::string packets = talks ? ". Yet packets pass between the two nodes"
                                     : fmt::format(". No packet has passed between the two nodes since {}",
@@ -165,7 +165,7 @@ metrics::Finding MembershipViews::mistake_about(NodeId about, const std::vector<
           .kind = kind,
           .node = node,
           .at = declared,
-          .blamed = blamed,
+          .attributed_faults = attributed_faults,
           .takes_out = talks ? std::nullopt : std::optional(about),
           .observed = observed + packets};
 }
@@ -180,34 +180,34 @@ std::optional<metrics::Finding> MembershipViews::returns_of(NodeId about, Tick s
                                  ? "at " + format_time(times.front())
                                  : fmt::format("{} times, from {} to {}", times.size(),
                                                format_time(times.front()), format_time(times.back()));
-    std::set<FaultId> blamed;
+    std::set<FaultId> attributed_faults;
     const bool was_early = pair(node, about).was_early;
     return metrics::Finding{
         .text = fmt::format("a dead node comes back: {}. Node {} {}, but marked it alive again {}",
-                            kill_of(about, outages, blamed), node,
+                            kill_of(about, outages, attributed_faults), node,
                             was_early ? "had marked it dead even before" : "saw that", when),
         .kind = kComesBack,
         .node = node,
         .at = times.front(),
-        .blamed = blamed};
+        .attributed_faults = attributed_faults};
   }
   return {};
 }
 
 void MembershipViews::add_cases(const Waits& waits, const history::Outages& outages,
                         metrics::ProgramResult& found) const {
-  std::set<FaultId> blamed;
+  std::set<FaultId> attributed_faults;
   const auto add_case = [&](std::string_view metric, const Case& of, const std::string& text) {
     found.add(metric, {.text = text,
                        .kind = {std::string(metric)},
                        .node = of.about,
                        .at = of.from,
-                       .blamed = std::exchange(blamed, {})});
+                       .attributed_faults = std::exchange(attributed_faults, {})});
   };
   if (const std::optional<Case>& wait = waits.detection) {
     const history::Outages::Absence* down = outages.absence(wait->about, wait->from - 1);
     const std::string whom = fmt::format("node {}", wait->about);
-    const std::string kill = down == nullptr ? whom + " went down" : outages.text_of(*down, whom, blamed);
+    const std::string kill = down == nullptr ? whom + " went down" : outages.text_of(*down, whom, attributed_faults);
     if (wait->until == wait->from)
       add_case(kDetection, *wait, kill + ", and all had seen that by then");
     else if (wait->node == kInitiator)
@@ -247,10 +247,10 @@ void MembershipViews::add_cases(const Waits& waits, const history::Outages& outa
 }
 
 void MembershipViews::add_deaths(const history::Outages& outages, metrics::ProgramResult& found) const {
-  std::set<FaultId> blamed;
+  std::set<FaultId> attributed_faults;
   if (const std::optional<Case>& death = first_false_death_) {
     const std::string losses = outages.losses(death->about, history::Outages::Direction::from,
-                                              death->from - kGrace, blamed, death->from);
+                                              death->from - kGrace, attributed_faults, death->from);
     found.add(
         kFalseDeaths,
         {.text = fmt::format("node {} declared node {} dead at {}, though that node was up and reachable{}{}",
@@ -259,7 +259,7 @@ void MembershipViews::add_deaths(const history::Outages& outages, metrics::Progr
          .kind = {std::string(kFalseDeaths)},
          .node = death->about,
          .at = death->from,
-         .blamed = blamed});
+         .attributed_faults = attributed_faults});
   }
   if (const std::optional<Case>& death = death_after_step_)
     found.add(kWarning, {.text = fmt::format("node {} declared node {} dead at {}, though that node was up "

@@ -8,7 +8,7 @@
 
 #include "checks/check.hpp"
 #include "checks/finding_kinds.hpp"
-#include "checks/evaluation/blame.hpp"
+#include "checks/evaluation/attribution.hpp"
 
 namespace hearsay::checks {
 namespace {

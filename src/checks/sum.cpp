@@ -157,7 +157,7 @@ class Sums final : public Check {
       finding.at = sum.fell;
     } else if (holder.killed != kNever) {
       finding.text += ". " + history_.outages().text_of(*history_.outages().absence(node, holder.killed - 1),
-                                                        "it", finding.blamed);
+                                                        "it", finding.attributed_faults);
       finding.at = holder.killed;
     } else if (holder.missed >= 0) {
       finding.text += fmt::format(". Messages to it were lost until {}", format_time(holder.missed));

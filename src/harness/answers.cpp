@@ -100,7 +100,7 @@ const checks::ControlResult& Answers::control(const Scenario& asking, const Chan
   for (std::size_t id = kNoFault; id <= asking.faults.size(); ++id)
     if (!changes.first.contains(static_cast<FaultId>(id))) our_ids.push_back(static_cast<FaultId>(id));
   for (metrics::Finding& finding : result.findings)
-    for (const FaultId id : std::exchange(finding.blamed, {})) finding.blamed.insert(our_ids.at(id));
+    for (const FaultId id : std::exchange(finding.attributed_faults, {})) finding.attributed_faults.insert(our_ids.at(id));
   return result;
 }
 
@@ -120,7 +120,7 @@ const checks::ControlResult& Answers::without_tolerances(const Scenario& asking,
 const checks::ControlResult& Answers::without_faults(const Scenario& asking, const std::set<FaultId>& gone) {
   Changes changes = {gone, {}};
   changes.first.erase(kNoFault);
-  return control(asking, changes, questions::without_blamed(asking, gone));
+  return control(asking, changes, questions::without_attributed_faults(asking, gone));
 }
 
 }  // namespace hearsay::harness

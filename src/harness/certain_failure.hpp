@@ -20,7 +20,7 @@ inline bool may_need_a_disk(const checks::MetricSpec& metric) {
 /// Tells the observer that the run has failed. No fault gets the blame yet.
 inline void announce(const metrics::Finding& failure, const scenario::Scenario& scenario,
                      engine::Observer& observer) {
-  const std::string text = checks::without_blame(failure);
+  const std::string text = checks::without_attribution(failure);
   observer.failed(fmt::format("seed {} has failed: {}", scenario.seed, text.substr(0, text.find('\n'))));
 }
 

@@ -156,7 +156,7 @@ Scenario without_tolerance(const Scenario& asking, const std::set<FaultId>& gone
   return made;
 }
 
-Scenario without_blamed(const Scenario& asking, const std::set<FaultId>& gone) {
+Scenario without_attributed_faults(const Scenario& asking, const std::set<FaultId>& gone) {
   return named(without_tolerance(asking, gone, {}), "without_blamed");
 }
 

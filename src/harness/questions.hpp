@@ -45,12 +45,12 @@ Scenario calm_reads(const Scenario& asking);
 
 // ---- Controls test a cause under the same seed, and last as long as the run with all faults.
 
-/// Does a finding need its excuse (`without_tolerance`), or the faults that it blames (`without_blamed`)? The
+/// Does a finding need its excuse (`without_tolerance`), or the faults that it blames (`without_attributed_faults`)? The
 /// `harmless` faults stay, but a node that goes down keeps its address and its files. The run without any
 /// fault also shows which lines of a log come only with a failure.
 Scenario without_tolerance(const Scenario& asking, const std::set<FaultId>& gone,
                         const std::set<FaultId>& harmless);
-Scenario without_blamed(const Scenario& asking, const std::set<FaultId>& gone);
+Scenario without_attributed_faults(const Scenario& asking, const std::set<FaultId>& gone);
 
 // ---- A finished run leaves these open (one_seed.cpp). The answer to the first three may stand in for it.
 

@@ -52,19 +52,19 @@ std::vector<FaultId> Outages::faults_that_took(NodeId node, Tick since) const {
   return {faults.begin(), faults.end()};
 }
 
-std::string Outages::name_of(FaultId fault, std::set<FaultId>& blamed) const {
+std::string Outages::name_of(FaultId fault, std::set<FaultId>& attributed_faults) const {
   if (fault == kNoFault) return "Hearsay";
-  blamed.insert(fault);
+  attributed_faults.insert(fault);
   return quote(faults_.at(fault - 1U));
 }
 
 std::string Outages::text_of(const Absence& absence, const std::string& whom,
-                             std::set<FaultId>& blamed) const {
+                             std::set<FaultId>& attributed_faults) const {
   using Type = NodeChange::Type;
   if (absence.why == Type::crashed || absence.why == Type::hung)
     return fmt::format("{} crashed at {}", whom, format_time(absence.from));
   if (absence.has_exited) return fmt::format("{} exited at {}", whom, format_time(absence.from));
-  return fmt::format("{} {} at {}{}", name_of(absence.by, blamed), absence.deed(whom),
+  return fmt::format("{} {} at {}{}", name_of(absence.by, attributed_faults), absence.deed(whom),
                      format_time(absence.from),
                      absence.why == Type::wiped && absence.until != kNever ? " and wiped its data" : "");
 }
@@ -78,15 +78,15 @@ std::span<const Tick> Outages::lost_within(NodeId node, Direction way, std::size
 }
 
 std::string Outages::text_of(std::span<const Tick> losses, NodeId node, Direction way, std::size_t fault,
-                             std::set<FaultId>& blamed) const {
+                             std::set<FaultId>& attributed_faults) const {
   const std::string first = format_time(losses.front());
   const std::string last = format_time(losses.back());
-  return fmt::format("{} dropped {} {} node {} {}", name_of(static_cast<FaultId>(fault + 1), blamed),
+  return fmt::format("{} dropped {} {} node {} {}", name_of(static_cast<FaultId>(fault + 1), attributed_faults),
                      format_count(losses.size(), "message"), way == Direction::to ? "to" : "from", node,
                      first == last ? "at " + first : fmt::format("between {} and {}", first, last));
 }
 
-std::string Outages::losses(NodeId node, Direction way, Tick since, std::set<FaultId>& blamed,
+std::string Outages::losses(NodeId node, Direction way, Tick since, std::set<FaultId>& attributed_faults,
                             Tick until) const {
   std::span<const Tick> most;
   std::size_t by = 0;
@@ -99,17 +99,17 @@ std::string Outages::losses(NodeId node, Direction way, Tick since, std::set<Fau
     by = fault;
   }
   if (most.empty()) return "";
-  return text_of(most, node, way, by, blamed) + (faults > 1 ? ", and other faults dropped more" : "");
+  return text_of(most, node, way, by, attributed_faults) + (faults > 1 ? ", and other faults dropped more" : "");
 }
 
 std::vector<std::string> Outages::all_that_hit(NodeId sender, NodeId receiver, Tick since, Tick until,
-                                               std::set<FaultId>& blamed) const {
+                                               std::set<FaultId>& attributed_faults) const {
   std::vector<std::string> clauses;
   for (const NodeId node : std::set{sender, receiver}) {
     std::set<FaultId> of_node;
     for (const Absence& absence : absences_[node])
       if (absence.until > since && absence.from < until && of_node.insert(absence.by).second)
-        clauses.push_back(text_of(absence, fmt::format("node {}", node), blamed));
+        clauses.push_back(text_of(absence, fmt::format("node {}", node), attributed_faults));
   }
   for (std::size_t fault = 0; fault < faults_.size(); ++fault)
     for (const auto& [node, way] : {std::pair(receiver, Direction::to),
@@ -117,8 +117,8 @@ std::vector<std::string> Outages::all_that_hit(NodeId sender, NodeId receiver, T
                                     {receiver, Direction::from},
                                     {sender, Direction::to}})
       if (const std::span<const Tick> times = lost_within(node, way, fault, since, until);
-          !times.empty() && !blamed.contains(static_cast<FaultId>(fault + 1)))
-        clauses.push_back(text_of(times, node, way, fault, blamed));
+          !times.empty() && !attributed_faults.contains(static_cast<FaultId>(fault + 1)))
+        clauses.push_back(text_of(times, node, way, fault, attributed_faults));
   return clauses;
 }
 

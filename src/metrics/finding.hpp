@@ -92,8 +92,8 @@ struct Finding {
   // Of the following, stores keep what store/details.cpp declares.
   FindingScope scope = {};
   std::uint64_t missing = 0;        ///< its part of ProgramResult::lacking
-  std::set<FaultId> blamed = {};    ///< the faults that its text names
-  bool has_untested_blame = false;  ///< Its kind may name faults that it does not need. Its text names none.
+  std::set<FaultId> attributed_faults = {};    ///< the faults that its text names
+  bool has_untested_attribution = false;  ///< Its kind may name faults that it does not need. Its text names none.
   bool has_new_kind = false;        ///< The test of its blame has changed its kind.
   std::string counts_as = {};       ///< findings that share this count as one; empty: it counts by itself
   std::string request = {};         ///< It names the invariant that is broken, or the late action.

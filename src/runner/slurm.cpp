@@ -54,13 +54,13 @@ TaskLog read_task_log(const std::string& path) {
   constexpr std::size_t kMaxSaid = 1'000;
   const std::set<std::string> unfit = {"64", "126", "127"};
   TaskLog log;
-  bool blames_machine = false;
+  bool is_machine_failure = false;
   std::ifstream file(path);
   for (std::string line; std::getline(file, line);) {
     const bool is_exit = line.starts_with(kExit);
     // Exit code 69 may also mean that one row cannot run anywhere.
-    if (is_exit) log.is_unfit = unfit.contains(line.substr(kExit.size())) || blames_machine;
-    blames_machine |= line.contains("this machine");
+    if (is_exit) log.is_unfit = unfit.contains(line.substr(kExit.size())) || is_machine_failure;
+    is_machine_failure |= line.contains("this machine");
     if (log.machine.empty() && line.starts_with(kMachine))
       log.machine = line.substr(kMachine.size());
     else if (!trimmed(line).empty() && (!is_exit || log.said.empty()))

@@ -188,7 +188,7 @@ void examine(runner::Runner& runner, const ProgramUnderTest& program, Counterexa
       reproducer.thresholds.push_back(against_maelstrom(program.profile().beyond(failure.smallest->steps)));
     reproducer.timeline = failure.smallest->timeline;
     reproducer.scenario = failure.smallest->toml;
-    if (failure.finding.has_untested_blame) {  // The smallest run has tested it.
+    if (failure.finding.has_untested_attribution) {  // The smallest run has tested it.
       reproducer.text = failure.smallest->failure.text();
       reproducer.kind = failure.smallest->failure.finding.kind.name;
     }

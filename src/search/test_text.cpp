@@ -169,7 +169,7 @@ std::string how_late(const metrics::ExtendedWait& overtime) {
 std::string what_failed(const verdict::Failure& failure, const TestResult& result) {
   const metrics::Finding& first = failure.finding;
   if (!failure.is_mistake()) return first.text.empty() ? failure.text() : "without any fault, " + first.text;
-  if (first.has_untested_blame) return failure_in_brief(failure, result);
+  if (first.has_untested_attribution) return failure_in_brief(failure, result);
   std::set<std::string> different;
   for (const metrics::Finding& finding : result.found().findings_of(first.metric))
     if (failure.may_mend() || checks::signature_of(finding) == failure.signature())

@@ -172,7 +172,7 @@ bool Tester::note_bugs(const Confirmation& run) {
   for (const verdict::Failure& bug : bugs) {
     Counterexample failure = counterexample_of(bug, run);
     record::Reproducer reproducer = {
-        .kind = bug.is_loss && bug.finding.has_untested_blame ? "" : bug.finding.kind.name,
+        .kind = bug.is_loss && bug.finding.has_untested_attribution ? "" : bug.finding.kind.name,
         .text = lead_of(test) + what_failed(bug, run.result),
         .why_known = bug.is_new() ? "" : program.file.search.known.at(bug.entry)};
     reproducer.check = check_of(bug.finding);

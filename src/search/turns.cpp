@@ -142,7 +142,7 @@ class Turns final : private runner::RunWatcher {
   static std::string first_failure(const scenario::Scenario& scenario, const runner::Runs& run) {
     if (!run.outcome || !run.outcome->programs) return "";
     const checks::EvaluatedFindings evaluated = checks::evaluate(scenario, run.outcome->programs->findings);
-    return evaluated.has_new_failure() ? checks::without_blame(evaluated.failures().front()) : "";
+    return evaluated.has_new_failure() ? checks::without_attribution(evaluated.failures().front()) : "";
   }
 
   /// A failure must not vanish because the time has ended before its run or its confirmation.

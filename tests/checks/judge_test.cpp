@@ -88,7 +88,7 @@ std::vector<Ruled> ruled(const scenario::Scenario& scenario, const std::vector<F
   for (const EvaluatedFinding& each : evaluate(scenario, findings).all)
     if (const std::string signature = signature_of(each.finding);
         without.empty() || !signature.starts_with(without))
-      all.emplace_back(signature, each.finding.node, each.status, each.finding.blamed);
+      all.emplace_back(signature, each.finding.node, each.status, each.finding.attributed_faults);
   return all;
 }
 
@@ -135,7 +135,7 @@ RC_GTEST_PROP(Judge, GarbledTextsChangeNoRulingAndNoBlame, ()) {
 TEST(Judge, AFindingKnowsTheFaultThatItsTextNames) {
   const metrics::ProgramResult found = Troubles{.lackers = {1}, .has_kill = true}.run(five_servers());
   EXPECT_THAT(found.findings_of(kMissing).at(0).text, ::testing::HasSubstr("\"nap\" killed"));
-  EXPECT_THAT(found.findings_of(kMissing).at(0).blamed, ElementsAre(1));
+  EXPECT_THAT(found.findings_of(kMissing).at(0).attributed_faults, ElementsAre(1));
 }
 
 TEST(Causes, AFaultIsBlamedOnlyIfTheRunWithoutItHasNoSuchFinding) {
@@ -153,7 +153,7 @@ TEST(Causes, AFaultIsBlamedOnlyIfTheRunWithoutItHasNoSuchFinding) {
     const ControlResult control = {.has_run = true, .findings = without};
     verify_causes(scenario, [&](const std::set<FaultId>&) -> const ControlResult& { return control; }, found);
     EXPECT_EQ(findings.at(0).kind.name, shows_without ? without.at(0).kind.name : kForgetsAll.name);
-    EXPECT_EQ(findings[0].blamed.empty(), shows_without);
+    EXPECT_EQ(findings[0].attributed_faults.empty(), shows_without);
     EXPECT_EQ(!findings[0].text.contains("nap"), shows_without);
   }
 }
@@ -163,7 +163,7 @@ metrics::Finding loss_by(FaultId fault, std::string_view metric = kMissing) {
           .version = 1,
           .node = 0,
           .metric = std::string(metric),
-          .blamed = {fault}};
+          .attributed_faults = {fault}};
 }
 
 /// Only fault 1 of three loses writes. The findings of each run name the faults that it has, the last first.
@@ -184,12 +184,12 @@ std::vector<Finding> verified(std::vector<Finding> findings, bool controls_end =
 }
 
 TEST(Causes, NoFaultIsBlamedForARunThatAlsoLacksOthers) {
-  EXPECT_THAT(verified({loss_by(3)}).at(0).blamed, ElementsAre(1));
+  EXPECT_THAT(verified({loss_by(3)}).at(0).attributed_faults, ElementsAre(1));
 }
 
 TEST(Causes, TheStoryOfEachMetricIsTested) {
   for (const Finding& each : verified({loss_by(1, kGone), loss_by(3)}))
-    EXPECT_THAT(each.blamed, ElementsAre(1));
+    EXPECT_THAT(each.attributed_faults, ElementsAre(1));
 }
 
 TEST(Causes, AControlRunThatDoesNotEndShowsNoCause) {
@@ -199,17 +199,17 @@ TEST(Causes, AControlRunThatDoesNotEndShowsNoCause) {
 TEST(Judge, AWarningKeepsItsCauseUnlessTheControlRunLosesTheSameVersion) {
   scenario::Scenario scenario = five_servers({"missing == 0"});
   scenario.expectations.front().severity = scenario::Severity::warn;
-  const auto loss = [](Version version, std::set<FaultId> blamed) {
+  const auto loss = [](Version version, std::set<FaultId> attributed_faults) {
     metrics::Finding finding = {.version = version, .node = 0, .metric = std::string(kMissing)};
-    finding.blamed = std::move(blamed);
+    finding.attributed_faults = std::move(attributed_faults);
     return finding;
   };
   metrics::ProgramResult found;
   found.findings = {loss(1, {1}), loss(2, {1})};
   const ControlResult control = {.has_run = true, .findings = {loss(2, {}), loss(3, {})}};
   verify_causes(scenario, [&](const std::set<FaultId>&) -> const ControlResult& { return control; }, found);
-  EXPECT_THAT(found.findings[0].blamed, ElementsAre(1));
-  EXPECT_TRUE(found.findings[1].blamed.empty());
+  EXPECT_THAT(found.findings[0].attributed_faults, ElementsAre(1));
+  EXPECT_TRUE(found.findings[1].attributed_faults.empty());
 }
 
 TEST(Judge, ABoundCountsNodesButARunKeepsEachLine) {

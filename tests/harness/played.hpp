@@ -160,7 +160,7 @@ class Played {
     return kind_.is_sum() ? Json(sum) : values;
   }
 
-  void blame(NodeId node, const std::string& what, const metrics::FindingKind& flaw) {
+  void report_violation(NodeId node, const std::string& what, const metrics::FindingKind& flaw) {
     history.add(metrics::Finding{.text = what, .kind = flaw, .node = node, .metric = "crashes"});
   }
 
@@ -186,7 +186,7 @@ class Played {
                          {.now = [this] { return now_; },
                           .send = std::bind_front(&Played::take, this),
                           .last_words = [](NodeId) { return ""; },
-                          .blame = std::bind_front(&Played::blame, this)}};
+                          .report_violation = std::bind_front(&Played::report_violation, this)}};
 };
 
 inline bool fails(const metrics::ProgramResult& found) { return !checks::mistakes_in(found).empty(); }

@@ -26,13 +26,13 @@ void take_cause_of(const Finding& counterpart, bool has_no_faults, Finding& find
   finding.has_new_kind = finding.kind.name != counterpart.kind.name;
   if (!finding.observed.empty() && !finding.has_new_kind) {
     finding.text = fmt::format("{}. A run of this seed {} shows that, too", finding.observed, fewer);
-    finding.blamed.clear();
+    finding.attributed_faults.clear();
     return;
   }
   finding.text = fmt::format("{}. A run of this seed {} showed this: {}", symptom_in_words(finding), fewer,
                              counterpart.text);
   finding.kind = counterpart.kind;
-  finding.blamed = counterpart.blamed;
+  finding.attributed_faults = counterpart.attributed_faults;
 }
 
 /// Verifies the warnings that blame the same faults as `first`. A best-effort program loses some version in
@@ -40,15 +40,15 @@ void take_cause_of(const Finding& counterpart, bool has_no_faults, Finding& find
 /// Returns whether all warnings stay as they were.
 bool verify_warnings(const Finding& first, const std::set<FaultId>& all, const RunWithoutFaults& run_without,
                      std::vector<Finding>& findings) {
-  const ControlResult& control = run_without(first.blamed);
+  const ControlResult& control = run_without(first.attributed_faults);
   bool stay = true;
   for (Finding& finding : findings) {
-    if (finding.metric != first.metric || finding.blamed != first.blamed) continue;
+    if (finding.metric != first.metric || finding.attributed_faults != first.attributed_faults) continue;
     const auto twin = std::ranges::find_if(control.findings, [&](const Finding& each) {
       return is_same_symptom(each, finding) && each.node == finding.node && each.version == finding.version;
     });
     if (twin == control.findings.end()) continue;
-    take_cause_of(*twin, first.blamed == all, finding);
+    take_cause_of(*twin, first.attributed_faults == all, finding);
     stay = false;
   }
   return stay;
@@ -57,23 +57,23 @@ bool verify_warnings(const Finding& first, const std::set<FaultId>& all, const R
 /// No finding with this symptom names its cause any more.
 void leave_untested(const Finding& first, std::vector<Finding>& findings) {
   for (Finding& finding : findings)
-    if (is_same_symptom(finding, first) && !finding.blamed.empty()) {
-      finding.has_untested_blame = true;
+    if (is_same_symptom(finding, first) && !finding.attributed_faults.empty()) {
+      finding.has_untested_attribution = true;
       finding.text = symptom_in_words(finding);
     }
 }
 
-/// Verifies one failure, if the run `tests_blame`. The findings of the run with fewer faults may name other
+/// Verifies one failure, if the run `tests_attribution`. The findings of the run with fewer faults may name other
 /// faults, which are tested next. One run can clear all of them, but only a run of its own convicts one.
-void verify_cause(const Finding& failure, const std::set<FaultId>& all, bool tests_blame,
+void verify_cause(const Finding& failure, const std::set<FaultId>& all, bool tests_attribution,
                   const RunWithoutFaults& run_without, std::vector<Finding>& findings) {
   const Finding* without = failure.needs_a_fault == true ? run_without(all).counterpart_of(failure) : nullptr;
   if (without != nullptr && without->mark != failure.mark) without = nullptr;
   std::set<FaultId> innocent = without == nullptr ? std::set<FaultId>() : all;
-  if (!tests_blame && without == nullptr) return leave_untested(failure, findings);
+  if (!tests_attribution && without == nullptr) return leave_untested(failure, findings);
   std::set<FaultId> suspects;
-  while (!std::ranges::includes(innocent, (without == nullptr ? failure : *without).blamed)) {
-    std::set<FaultId> named = (without == nullptr ? failure : *without).blamed;
+  while (!std::ranges::includes(innocent, (without == nullptr ? failure : *without).attributed_faults)) {
+    std::set<FaultId> named = (without == nullptr ? failure : *without).attributed_faults;
     named.insert_range(innocent);
     suspects.insert_range(named);
     if (run_without(suspects).counterpart_of(failure) != nullptr) named = suspects;
@@ -85,13 +85,13 @@ void verify_cause(const Finding& failure, const std::set<FaultId>& all, bool tes
     innocent = std::move(named);
     suspects.clear();
     for (const Finding& other : control.findings)
-      if (is_same_symptom(failure, other)) suspects.insert_range(other.blamed);
+      if (is_same_symptom(failure, other)) suspects.insert_range(other.attributed_faults);
   }
   if (without == nullptr) return;
   for (Finding& finding : findings) {
     if (!is_same_symptom(finding, failure)) continue;
     if (finding.mark == without->mark && innocent == all) finding.needs_a_fault = without->needs_a_fault;
-    if (std::ranges::none_of(finding.blamed, [&](FaultId fault) { return innocent.contains(fault); }))
+    if (std::ranges::none_of(finding.attributed_faults, [&](FaultId fault) { return innocent.contains(fault); }))
       continue;
     take_cause_of(*without, innocent == all, finding);
   }
@@ -99,8 +99,8 @@ void verify_cause(const Finding& failure, const std::set<FaultId>& all, bool tes
 
 }  // namespace
 
-std::string without_blame(const Finding& finding) {
-  return finding.blamed.empty() ? finding.text : symptom_in_words(finding);
+std::string without_attribution(const Finding& finding) {
+  return finding.attributed_faults.empty() ? finding.text : symptom_in_words(finding);
 }
 
 void verify_causes(const scenario::Scenario& scenario, const RunWithoutFaults& run_without,
@@ -115,14 +115,14 @@ void verify_causes(const scenario::Scenario& scenario, const RunWithoutFaults& r
     const std::string stem = stem_of(finding);
     // The test may give a failure another kind. Only the signature of a loss does not have the kind.
     const bool is_failure = evaluated_finding.status <= FindingStatus::known;
-    const bool tests_blame = !evaluated_finding.spec->is_loss ||
+    const bool tests_attribution = !evaluated_finding.spec->is_loss ||
                              limits.asks >= (is_failure ? scenario::Asks::causes : scenario::Asks::all);
     if (is_failure) {  // A result tells the first one of each metric.
       if (!limits.seen.contains(signature_of(finding)) && verified.insert(finding.metric + stem).second)
-        verify_cause(finding, all, tests_blame, run_without, found.findings);
-    } else if (evaluated_finding.status == FindingStatus::warns && !finding.tolerated && !finding.blamed.empty() &&
+        verify_cause(finding, all, tests_attribution, run_without, found.findings);
+    } else if (evaluated_finding.status == FindingStatus::warns && !finding.tolerated && !finding.attributed_faults.empty() &&
                verified.insert(stem).second) {
-      if (!tests_blame)
+      if (!tests_attribution)
         leave_untested(finding, found.findings);
       else if (!limits.upheld.contains(stem) && verify_warnings(finding, all, run_without, found.findings))
         found.upheld.insert(stem);

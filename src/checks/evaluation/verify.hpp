@@ -13,7 +13,7 @@
 namespace hearsay::checks {
 
 /// What a finding says while its blame is untested.
-std::string without_blame(const metrics::Finding& finding);
+std::string without_attribution(const metrics::Finding& finding);
 
 /// Runs the same seed without these faults.
 using RunWithoutFaults = std::function<const ControlResult&(const std::set<FaultId>& faults)>;

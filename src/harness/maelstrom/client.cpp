@@ -163,7 +163,7 @@ void MaelstromClient::hear(NodeId node, const std::string& client, const Json& b
   if (heard.what == Type::refused_init) {
     const std::string refusal = "refused \"init\": " + quoted_output(body.dump());
     if (!history_.has_begun()) throw CannotRun(fmt::format("node {} {}", node, refusal));
-    nodes_.blame(node, refusal, checks::kInitRefused);
+    nodes_.report_violation(node, refusal, checks::kInitRefused);
   }
   if (heard.what != Type::ready) return;
   readers_[node] = {};
@@ -222,7 +222,7 @@ void MaelstromClient::hear_read(const Operation& read, const Json& body) {
     sampler_.refused(node, read.number);
     reader.has_refused |= read.purpose == history::Purpose::last;
     if (!is_error)
-      nodes_.blame(node, fmt::format("answered \"read\" {}: {}", *wrong, quoted_output(body.dump())),
+      nodes_.report_violation(node, fmt::format("answered \"read\" {}: {}", *wrong, quoted_output(body.dump())),
                    checks::kUnreadable);
     return;
   }
@@ -270,7 +270,7 @@ std::vector<VersionIndex> MaelstromClient::versions_in(NodeId node, const Json& 
     }
   }
   if (!wrong.empty())
-    nodes_.blame(node, "answered \"read\" with a list that has " + wrong, checks::kWrongValue);
+    nodes_.report_violation(node, "answered \"read\" with a list that has " + wrong, checks::kWrongValue);
   return versions;
 }
 

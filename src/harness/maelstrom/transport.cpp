@@ -38,7 +38,7 @@ class Lines final : public Transport {
                 {.now = [this] { return now(); },
                  .send = std::bind_front(&Lines::ask, this),
                  .last_words = [this](NodeId node) { return cluster_.log(node).last_words(); },
-                 .blame = std::bind_front(&Lines::blame, this)}),
+                 .report_violation = std::bind_front(&Lines::report_violation, this)}),
         links_(parts, [this](NodeId node,
                              const std::string& line) { cluster_.send(node, with_id(line, next_id_++)); }),
         service_links_(parts.scenario, services_,
@@ -78,7 +78,7 @@ class Lines final : public Transport {
     if (parts_.transcript != nullptr) parts_.transcript->push_back({now(), node, line});
     client_.spoke(node);
     Envelope envelope = open_envelope(line, node, cluster_.nodes());
-    if (envelope.mistake) blame(node, envelope.mistake->text, envelope.mistake->kind);
+    if (envelope.mistake) report_violation(node, envelope.mistake->text, envelope.mistake->kind);
     if (envelope.to == Envelope::To::client) {
       add_to_run_log(name_of(node), envelope.name, envelope.body, 0);
       client_.hear(node, envelope.name, envelope.body);
@@ -186,7 +186,7 @@ class Lines final : public Transport {
   }
 
   /// Notes only the first mistake of a node. Kills a node that makes thousands of them.
-  void blame(NodeId node, const std::string& what, const metrics::FindingKind& kind) {
+  void report_violation(NodeId node, const std::string& what, const metrics::FindingKind& kind) {
     constexpr std::uint32_t kMax = 10'000;
     if (++mistakes_[node] == kMax && !history_.has_formed())
       throw CannotRun(fmt::format("node {} {}", node, what));

@@ -1,4 +1,4 @@
-#include "checks/evaluation/blame.hpp"
+#include "checks/evaluation/attribution.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -17,7 +17,7 @@ namespace hearsay::checks {
 using history::ObservedVersions;
 using history::Outages;
 
-Blame::Blame(const Context& context)
+LossAttribution::LossAttribution(const Context& context)
     : programs_(context.scenario.programs),
       history_(context.history),
       observed_(history_.observed_versions()),
@@ -29,7 +29,7 @@ Blame::Blame(const Context& context)
 
 /// Clients of some workloads write another number than that of the version. `noun_of_number` is for those
 /// that write the number itself, which a description calls {version}.
-std::string Blame::name_of(VersionIndex index, std::string_view noun_of_number) const {
+std::string LossAttribution::name_of(VersionIndex index, std::string_view noun_of_number) const {
   if (const std::string& name = observed_.write(index).name;
       !name.empty() && name != std::to_string(index + 1))
     return fmt::format("write {} ({})", index + 1, quoted_output(name));
@@ -39,12 +39,12 @@ std::string Blame::name_of(VersionIndex index, std::string_view noun_of_number) 
 }
 
 /// Returns "node 2 acknowledged". One log for all nodes does not show which of them made a message.
-std::string Blame::who_took(const ObservedVersions::Write& write) const {
+std::string LossAttribution::who_took(const ObservedVersions::Write& write) const {
   return has_initiator_ ? "the program made"
                         : fmt::format("node {} {}", write.node, write.name.empty() ? "acknowledged" : "made");
 }
 
-metrics::Finding Blame::why_gone(VersionIndex index) const {
+metrics::Finding LossAttribution::why_gone(VersionIndex index) const {
   const ObservedVersions::Write& write = observed_.write(index);
   if (has_initiator_ && !has_spread(index) && observed_.trail(index, write.node).seen == kNever)
     return finding(fmt::format("the program made {} at {}, and it reached no node", name_of(index),
@@ -71,7 +71,7 @@ metrics::Finding Blame::why_gone(VersionIndex index) const {
                  seen, index, write.node);
 }
 
-metrics::Finding Blame::why_missing(VersionIndex index, const std::vector<NodeId>& missing) const {
+metrics::Finding LossAttribution::why_missing(VersionIndex index, const std::vector<NodeId>& missing) const {
   const NodeId node = first_missing_node(index, missing);
   const Seen seen = what_was_seen(index, node);
   std::string text =
@@ -85,7 +85,7 @@ metrics::Finding Blame::why_missing(VersionIndex index, const std::vector<NodeId
   return finding(text, seen, index, node);
 }
 
-metrics::Finding Blame::finding(const std::string& text, const Seen& seen, VersionIndex index,
+metrics::Finding LossAttribution::finding(const std::string& text, const Seen& seen, VersionIndex index,
                                 NodeId node) const {
   const ObservedVersions::Trail& own = observed_.trail(index, node);
   return {.text = text,
@@ -93,7 +93,7 @@ metrics::Finding Blame::finding(const std::string& text, const Seen& seen, Versi
           .version = Version{index} + 1,
           .node = node,
           .at = seen.at,
-          .blamed = seen.blamed,
+          .attributed_faults = seen.attributed_faults,
           .mark = own.missing_at != kNever   ? "a node that stays up forgets it"
                   : own.killed != kNever ? "a restart takes it"
                                          : "it never arrives"};
@@ -101,7 +101,7 @@ metrics::Finding Blame::finding(const std::string& text, const Seen& seen, Versi
 
 /// A node that had the version, or was told it, may be why others never got it. Next comes a node to which
 /// messages were lost.
-NodeId Blame::first_missing_node(VersionIndex index, const std::vector<NodeId>& missing) const {
+NodeId LossAttribution::first_missing_node(VersionIndex index, const std::vector<NodeId>& missing) const {
   return *std::ranges::min_element(missing, {}, [&](NodeId node) {
     const ObservedVersions::Trail& own = observed_.trail(index, node);
     return std::tuple(own.had == kNever, !hints_fit_ || own.first_sent_at == kNever,
@@ -110,7 +110,7 @@ NodeId Blame::first_missing_node(VersionIndex index, const std::vector<NodeId>& 
 }
 
 /// Whether killed nodes kept no version that nobody told them again, not even old ones.
-bool Blame::forgets_all() const {
+bool LossAttribution::forgets_all() const {
   constexpr Duration kLong = 300 * kMillisecond;
   bool had_for_long = false;
   for (VersionIndex index = 0; index < observed_.versions(); ++index)
@@ -124,7 +124,7 @@ bool Blame::forgets_all() const {
   return had_for_long;
 }
 
-Blame::Seen Blame::what_was_seen(VersionIndex index, NodeId node) const {
+LossAttribution::Seen LossAttribution::what_was_seen(VersionIndex index, NodeId node) const {
   const ObservedVersions::Trail& own = observed_.trail(index, node);
   if (own.missing_at != kNever)
     return {fmt::format("it still served the write at {}, and no longer at {}", format_time(own.kept),
@@ -145,13 +145,13 @@ Blame::Seen Blame::what_was_seen(VersionIndex index, NodeId node) const {
 }
 
 /// For a node that had a version, was killed, and lacks it.
-Blame::Seen Blame::forgotten(VersionIndex index, NodeId node) const {
+LossAttribution::Seen LossAttribution::forgotten(VersionIndex index, NodeId node) const {
   const ObservedVersions::Trail& own = observed_.trail(index, node);
   const bool took_write = node == observed_.write(index).node;
   const Outages::Absence& down = *outages_.absence(node, own.killed - 1);
   Seen seen = {"", kNotRecovered, own.killed};
   seen.text = fmt::format("{} {} at {}, {} after that node {} the write",
-                          outages_.name_of(down.by, seen.blamed), down.deed(fmt::format("node {}", node)),
+                          outages_.name_of(down.by, seen.attributed_faults), down.deed(fmt::format("node {}", node)),
                           format_time(own.killed), format_time(own.killed - own.had),
                           !took_write                           ? "served"
                           : observed_.write(index).name.empty() ? "acknowledged"
@@ -176,39 +176,39 @@ Blame::Seen Blame::forgotten(VersionIndex index, NodeId node) const {
 
 /// A message with the value may only have announced it. So the node is to blame only if nothing else was
 /// lost.
-Blame::Seen Blame::sent_without_effect(VersionIndex index, NodeId node) const {
+LossAttribution::Seen LossAttribution::sent_without_effect(VersionIndex index, NodeId node) const {
   const ObservedVersions::Trail& own = observed_.trail(index, node);
   const ObservedVersions::Holder& holder = observed_.holder(node);
   Seen seen = {fmt::format("a message with that value reached it at {}", format_time(own.first_sent_at)), kNotReached,
                own.first_sent_at};
   if (holder.killed != kNever && holder.killed >= own.first_sent_at) {
-    seen.text += ", and " + outages_.text_of(*outages_.absence(node, holder.killed - 1), "it", seen.blamed);
+    seen.text += ", and " + outages_.text_of(*outages_.absence(node, holder.killed - 1), "it", seen.attributed_faults);
     seen.kind = kNotRecovered;
     return seen;
   }
   seen.text += ", but no read showed the write there";
   if (own.dropped > 0)
-    seen.text += fmt::format(". {} dropped {} with that value", outages_.name_of(own.by, seen.blamed),
+    seen.text += fmt::format(". {} dropped {} with that value", outages_.name_of(own.by, seen.attributed_faults),
                              format_count(own.dropped, "other message"));
   else if (std::max(holder.missed, observed_.holder(own.from).missed) < own.first_sent_at)
     seen.kind = kNotKept;
   return seen;
 }
 
-Blame::Seen Blame::never_sent(VersionIndex index, NodeId node) const {
+LossAttribution::Seen LossAttribution::never_sent(VersionIndex index, NodeId node) const {
   const ObservedVersions::Trail& own = observed_.trail(index, node);
   const std::string messages =
       own.dropped == 1 ? "the only message" : fmt::format("all {} messages", own.dropped);
-  std::set<FaultId> blamed;
+  std::set<FaultId> attributed_faults;
   const std::string fate = own.refused > 0 ? "it was down when that value came"
                                            : fmt::format("{}{} dropped {} that carried that value to it",
-                                                         outages_.name_of(own.by, blamed),
+                                                         outages_.name_of(own.by, attributed_faults),
                                                          own.by_several ? " and other faults" : "", messages);
-  return {fate + ", and nobody sent it again", kNotRetried, own.missed, blamed};
+  return {fate + ", and nobody sent it again", kNotRetried, own.missed, attributed_faults};
 }
 
 /// Where no message is known to have had the version, a loss shows only what may have happened.
-Blame::Seen Blame::unexplained(VersionIndex index, NodeId node) const {
+LossAttribution::Seen LossAttribution::unexplained(VersionIndex index, NodeId node) const {
   const ObservedVersions::Write& write = observed_.write(index);
   Seen seen = {fmt::format("{} it at {}", who_took(write), format_time(write.acknowledged)), kNotReached,
                write.acknowledged};
@@ -218,7 +218,7 @@ Blame::Seen Blame::unexplained(VersionIndex index, NodeId node) const {
   const std::string losses = losses_of(index, node, takers);
   const bool is_direct = observed_.are_all_direct() && !has_initiator_;
   if (writer != nullptr && (losses.empty() || writer->from < write.acknowledged + kSecond)) {
-    seen.text += ", and " + outages_.text_of(*writer, "that node", seen.blamed);
+    seen.text += ", and " + outages_.text_of(*writer, "that node", seen.attributed_faults);
   } else if (is_direct && observed_.holder(write.node).sent < write.asked) {
     seen.text += ", and then sent nothing to any other node";
     seen.kind = kNotSent;
@@ -226,20 +226,20 @@ Blame::Seen Blame::unexplained(VersionIndex index, NodeId node) const {
     seen.text += ", and none of its messages had that value, though they had others";
     seen.kind = kNotSent;
   } else if (absent != nullptr && (losses.empty() || absent->from <= write.acknowledged)) {
-    seen.text += ", and " + outages_.text_of(*absent, fmt::format("node {}", node), seen.blamed);
+    seen.text += ", and " + outages_.text_of(*absent, fmt::format("node {}", node), seen.attributed_faults);
     if (absent->why != history::NodeChange::Type::paused &&
         observed_.missing_replicas_of(index, history_.witnesses()).is_held)
       seen.kind = kNotRecovered;
   } else {
     seen.text +=
         ", and " + (losses.empty() ? fmt::format("no message to node {} was lost after that", node) : losses);
-    seen.blamed = takers;
+    seen.attributed_faults = takers;
   }
   return seen;
 }
 
 /// Whether a node that stayed up has dropped the version after its writer went down.
-bool Blame::may_be_owned(VersionIndex index) const {
+bool LossAttribution::may_be_owned(VersionIndex index) const {
   const Tick killed = observed_.trail(index, observed_.write(index).node).killed;
   for (NodeId node = 0; programs_.server && !programs_.owned && node < observed_.nodes(); ++node)
     if (const Tick missing_at = observed_.trail(index, node).missing_at; missing_at != kNever && missing_at >= killed)
@@ -247,20 +247,20 @@ bool Blame::may_be_owned(VersionIndex index) const {
   return false;
 }
 
-bool Blame::has_spread(VersionIndex index) const {
+bool LossAttribution::has_spread(VersionIndex index) const {
   for (NodeId node = 0; node < observed_.nodes(); ++node)
     if (node != observed_.write(index).node && observed_.trail(index, node).seen != kNever) return true;
   return false;
 }
 
 /// A version that no other node got was lost on its way out, not on its way in.
-std::string Blame::losses_of(VersionIndex index, NodeId node, std::set<FaultId>& blamed) const {
+std::string LossAttribution::losses_of(VersionIndex index, NodeId node, std::set<FaultId>& attributed_faults) const {
   const ObservedVersions::Write& write = observed_.write(index);
   std::array ends = {std::pair(node, Outages::Direction::to),
                      std::pair(write.node, Outages::Direction::from)};
   if (!has_spread(index)) std::swap(ends[0], ends[1]);
   for (const auto& [end, way] : ends)
-    if (std::string losses = outages_.losses(end, way, write.asked, blamed); !losses.empty()) return losses;
+    if (std::string losses = outages_.losses(end, way, write.asked, attributed_faults); !losses.empty()) return losses;
   return "";
 }
 

@@ -12,10 +12,10 @@
 
 namespace hearsay::checks {
 
-class Blame {
+class LossAttribution {
  public:
   /// The history must be complete.
-  explicit Blame(const Context& context);
+  explicit LossAttribution(const Context& context);
 
   /// For a version that no node holds in the end.
   metrics::Finding why_gone(VersionIndex index) const;
@@ -29,7 +29,7 @@ class Blame {
     std::string text;
     metrics::FindingKind kind;
     Tick at;
-    std::set<FaultId> blamed = {};
+    std::set<FaultId> attributed_faults = {};
   };
 
   NodeId first_missing_node(VersionIndex index, const std::vector<NodeId>& missing) const;
@@ -41,7 +41,7 @@ class Blame {
   Seen unexplained(VersionIndex index, NodeId node) const;
   bool has_spread(VersionIndex index) const;
   bool may_be_owned(VersionIndex index) const;
-  std::string losses_of(VersionIndex index, NodeId node, std::set<FaultId>& blamed) const;
+  std::string losses_of(VersionIndex index, NodeId node, std::set<FaultId>& attributed_faults) const;
   std::string who_took(const history::ObservedVersions::Write& write) const;
   std::string name_of(VersionIndex index, std::string_view noun_of_number = "write") const;
   metrics::Finding finding(const std::string& text, const Seen& seen, VersionIndex index, NodeId node) const;
