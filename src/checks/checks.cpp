@@ -46,14 +46,14 @@ void Checks::take_sample(Tick now) {
     }
 }
 
-bool Checks::has_fresh_complaint(Tick now, Duration stretch) const {
+bool Checks::has_fresh_complaint(Tick now, Duration stability_window) const {
   return std::ranges::any_of(all_, [&](const Entry& entry) {
-    return entry.content_since == kNever && entry.was_content_for >= stretch &&
-           entry.relapsed_at > now - stretch;
+    return entry.content_since == kNever && entry.was_content_for >= stability_window &&
+           entry.relapsed_at > now - stability_window;
   });
 }
 
-void Checks::forget_stretches() {
+void Checks::reset_stability_windows() {
   for (Entry& entry : all_) entry.content_since = kNever;
 }
 

@@ -36,7 +36,7 @@ class Checks {
   void take_sample(Tick now);
 
   /// Begins all stretches anew.
-  void forget_stretches();
+  void reset_stability_windows();
 
   /// Since when all checks have been content; kNever: some check is not.
   Tick right_since() const;
@@ -47,8 +47,8 @@ class Checks {
   /// How often a check was content, and then no longer.
   std::uint64_t relapses() const { return relapses_; }
 
-  /// Whether a check has complained for less than `stretch`, after it had been content for at least as long.
-  bool has_fresh_complaint(Tick now, Duration stretch) const;
+  /// Whether a check has complained for less than `stability_window`, after it had been content for at least as long.
+  bool has_fresh_complaint(Tick now, Duration stability_window) const;
 
   /// Judges all that would be wrong if the run ended now.
   EvaluatedFindings evaluate_now() const;

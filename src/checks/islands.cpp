@@ -19,7 +19,7 @@ constexpr std::string_view kIslands = "islands";
 
 class Islands final : public Check {
  public:
-  static constexpr Duration kLastStretch = 30 * kSecond;
+  static constexpr Duration kFinalWindow = 30 * kSecond;
   static constexpr Duration kToMerge = 5 * kMinute;
 
   using Check::Check;
@@ -30,7 +30,7 @@ class Islands final : public Check {
     if (history::enters(record, history::Phase::end)) {
       // Packets right after the faults may be the last ones, so only the later half of that time counts.
       since_ = std::max(std::midpoint(history_.phase().fault_free_since, history_.phase().at),
-                        history_.phase().at - kLastStretch);
+                        history_.phase().at - kFinalWindow);
       take_sample(history_.phase().at);
     }
     const auto* step = std::get_if<history::InstantEnd>(&record);
@@ -51,7 +51,7 @@ class Islands final : public Check {
                                    "packet passed between {} "
                                    "and the others. Without faults, packets connect all nodes within {}",
                                    format_time(since_), format_time(now_), nodes_in_words(apart_),
-                                   format_time(kLastStretch)),
+                                   format_time(kFinalWindow)),
                .kind = {"islands", "a node should try a lost peer again"},
                .node = apart_.front(),
                .at = since_,
@@ -89,7 +89,7 @@ Kind islands() {
       "1 if a run ends with {} in which no packet passes between two parts of the cluster, though without "
       "faults "
       "packets connect all servers within {}",
-      format_time(Islands::kToMerge), format_time(Islands::kLastStretch));
+      format_time(Islands::kToMerge), format_time(Islands::kFinalWindow));
   MetricSpec metric = wished(kIslands, meaning, "traffic connects all nodes again", "The cluster stays split",
                              "this needs faults, and several servers with their own processes");
   metric.is_optional = true;

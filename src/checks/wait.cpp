@@ -18,7 +18,7 @@ bool has_what_it_wants(const scenario::RunLimits& limits, const EvaluatedFinding
 }
 
 bool RecoveryWait::is_due(Duration waited) const {
-  const bool has_settled = is_right_for(kShortStretch);
+  const bool has_settled = is_right_for(kShortStabilityWindow);
   const Duration pause = right_since_ == kNever || extension_ ? waited_ / 8 : has_settled ? waited_ / 4 : 0;
   return waited > waited_ && waited >= std::min(recovery_period_, waited_ + pause);
 }
@@ -73,7 +73,7 @@ void RecoveryWait::report(metrics::RecoveryWaits& waits) const {
   for (const auto& [stem, after] : mended_after_)
     waits.mended_after[stem] = std::max(waits.mended_after[stem], after);
   constexpr Duration kUnit = 5 * kSecond;
-  const metrics::ExtendedWait needed = {(right_since_ + kShortStretch + kUnit - 1) / kUnit * kUnit,
+  const metrics::ExtendedWait needed = {(right_since_ + kShortStabilityWindow + kUnit - 1) / kUnit * kUnit,
                                         wrong_at_ / kUnit * kUnit, true};
   if (extension_ && (!waits.needed || needed.recovery_period > waits.needed->recovery_period)) waits.needed = needed;
 }

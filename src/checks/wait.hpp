@@ -21,7 +21,7 @@ class RecoveryWait {
  public:
   /// A short ending needs a cluster that has been right for so long. So does a round, unless the scenario has
   /// "recheck".
-  static constexpr Duration kShortStretch = 3 * kSecond;
+  static constexpr Duration kShortStabilityWindow = 3 * kSecond;
 
   /// `busy`: how long the round has lasted. `limits` must outlive this object.
   RecoveryWait(const scenario::RunLimits& limits, Duration recovery_period, Duration busy)
@@ -38,7 +38,7 @@ class RecoveryWait {
   void take_sample(Duration waited, const OpenProblems& open, bool is_busy, std::uint64_t work);
 
   /// Whether the looks of so long a time have shown no failure, up to the last one.
-  bool is_right_for(Duration stretch) const { return right_since_ <= waited_ - stretch; }
+  bool is_right_for(Duration stability_window) const { return right_since_ <= waited_ - stability_window; }
 
   /// Whether failures of earlier runs have lasted long enough to count again: the wanted one, or all that are
   /// left.

@@ -21,7 +21,7 @@
 #include "triage/remedies.hpp"
 #include "verdict/beta.hpp"
 #include "verdict/demand.hpp"
-#include "verdict/stretches.hpp"
+#include "verdict/verdict_intervals.hpp"
 #include "verdict/unchecked.hpp"
 
 namespace hearsay::compare {
@@ -166,7 +166,7 @@ class LimitSearch {
   /// Adds runs until every row that may break the pattern has a verdict.
   void make_sure() {
     while (!spent()) {
-      const std::vector<std::size_t> unknown = stretches().unknown;
+      const std::vector<std::size_t> unknown = verdict_intervals().unknown;
       const std::vector<std::size_t> rows = tried_rows();
       if (unknown.empty()) return;
       for (const std::size_t i : unknown) measure(least_tried_around(rows, i));
@@ -175,7 +175,7 @@ class LimitSearch {
 
   /// Few runs may suggest by chance that the verdict changes more than once. Then adds runs.
   void make_steady() {
-    while (!spent() && stretches().all.size() > 2) {
+    while (!spent() && verdict_intervals().all.size() > 2) {
       std::optional<std::size_t> least_tried;
       for (const auto& [row, tried] : tried_)
         if (!is_sure(row) && (!least_tried || tried.runs < tried_.at(*least_tried).runs)) least_tried = row;
@@ -261,7 +261,7 @@ class LimitSearch {
 
   /// Adds runs to rows where the verdict changes, if they have few. Returns whether it did.
   bool confirm_ends() {
-    const std::vector<verdict::Stretch> all = stretches().all;
+    const std::vector<verdict::VerdictInterval> all = verdict_intervals().all;
     const std::vector<std::size_t> rows = tried_rows();
     bool few = false;
     for (std::size_t i = 1; i < all.size(); ++i) {
@@ -318,11 +318,11 @@ class LimitSearch {
     return may_seem ? tried_.at(row).verdict(kSeemingly) : sure_verdict(row);
   }
 
-  verdict::Stretches stretches() const {
+  verdict::Stretches verdict_intervals() const {
     std::vector<Verdict> verdicts;
     verdicts.reserve(tried_.size());
     for (const auto& [row, tried] : tried_) verdicts.push_back(verdict_at(row));
-    return verdict::stretches(verdicts);
+    return verdict::verdict_intervals(verdicts);
   }
 
   std::vector<std::size_t> tried_rows() const {
@@ -332,7 +332,7 @@ class LimitSearch {
 
   /// The two rows between which the verdict changes, if it changes once.
   std::optional<std::pair<std::size_t, std::size_t>> gap() const {
-    const std::vector<verdict::Stretch> all = stretches().all;
+    const std::vector<verdict::VerdictInterval> all = verdict_intervals().all;
     if (all.size() != 2) return {};
     const std::vector<std::size_t> rows = tried_rows();
     return std::pair(rows[all.front().last], rows[all.back().first]);

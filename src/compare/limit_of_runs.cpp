@@ -12,7 +12,7 @@
 #include "checks/kinds.hpp"
 #include "compare/limit_notes.hpp"
 #include "report/compare/cells.hpp"
-#include "verdict/stretches.hpp"
+#include "verdict/verdict_intervals.hpp"
 
 namespace hearsay::compare {
 namespace {
@@ -56,18 +56,18 @@ class SearchOfRuns {
     std::vector<std::size_t> indices;
     indices.reserve(tried_.size());
     for (const auto& [row, tried] : tried_) indices.push_back(row);
-    const std::vector<verdict::Stretch> all = report::stretches(rows()).all;
+    const std::vector<verdict::VerdictInterval> all = report::verdict_intervals(rows()).all;
     if (all.size() == 2) {
       const std::size_t low = indices[all.front().last];
       const std::size_t high = indices[all.back().first];
       if (high - low > std::max<std::size_t>(last_ / kFineness, 1) && !tried_.contains((low + high) / 2))
         return (low + high) / 2;
     }
-    for (const verdict::Stretch& stretch : all) {
-      if ((all.size() == 1 || &stretch != &all.back()) && needs_runs(indices[stretch.last]))
-        return indices[stretch.last];
-      if ((all.size() == 1 || &stretch != &all.front()) && needs_runs(indices[stretch.first]))
-        return indices[stretch.first];
+    for (const verdict::VerdictInterval& interval : all) {
+      if ((all.size() == 1 || &interval != &all.back()) && needs_runs(indices[interval.last]))
+        return indices[interval.last];
+      if ((all.size() == 1 || &interval != &all.front()) && needs_runs(indices[interval.first]))
+        return indices[interval.first];
     }
     return {};
   }

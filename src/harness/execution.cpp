@@ -30,7 +30,7 @@ OneRun Execution::run() {
     if (stepper_.is_running()) recovery_.wait_for_late_failure();
     if (stepper_.is_running()) recovery_.await_earlier_writes();
     if (stepper_.is_running()) world_.client().end_last_read();
-    if (stepper_.is_running()) recovery_.complete_stretch();
+    if (stepper_.is_running()) recovery_.complete_stability_window();
     if (stepper_.is_running()) detect_own_numbers();
   } catch (const host::Abandoned&) {
     stepper_.interrupt();

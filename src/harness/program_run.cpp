@@ -144,16 +144,16 @@ void ProgramRun::open_cued() {
   }
 }
 
-void ProgramRun::begin_stretch() {
-  is_in_stretch_ = true;
-  checks_.forget_stretches();
+void ProgramRun::begin_stability_window() {
+  is_in_stability_window_ = true;
+  checks_.reset_stability_windows();
   take_sample();
 }
 
 /// Looking costs time, so it happens only while a stretch can end the run or an excuse.
 void ProgramRun::take_sample() {
   const bool may_end_tolerance = history_.tolerances().may_end();
-  if (history_.phase().phase >= Phase::end || (!is_in_stretch_ && !may_end_tolerance)) return;
+  if (history_.phase().phase >= Phase::end || (!is_in_stability_window_ && !may_end_tolerance)) return;
   checks_.take_sample(now());
   if (misses_a_node()) last_absence_ = now();
   if (const Tick since = checks_.right_since(); may_end_tolerance && since != kNever)

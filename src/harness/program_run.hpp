@@ -98,7 +98,7 @@ class ProgramRun final : private Cluster::Listener, private history::Observer {
   Tick settles() const { return is_busy() ? kNever : checks_.settles(); }
 
   /// From now on, each step notes which checks are content.
-  void begin_stretch();
+  void begin_stability_window();
   /// Since when all has been well; kNever: it is not.
   Tick right_since() const { return std::max(checks_.right_since(), last_absence_); }
   const checks::Checks& checks() const { return checks_; }
@@ -209,7 +209,7 @@ class ProgramRun final : private Cluster::Listener, private history::Observer {
   std::optional<Sent> sent_before_round_ = Sent{0, 0, {}};  // It is empty during a recovery period.
   Tick deadline_ = scenario::last_deadline(scenario_);
   Tick last_absence_ = 0;  // when a node was last starting, leaving or silent
-  bool is_in_stretch_ = false;
+  bool is_in_stability_window_ = false;
   bool has_busy_loop_ = false;
   bool is_whole_ = false;
   std::vector<bool> is_unseen_;             // See VersionHistory.

@@ -24,7 +24,7 @@ void Recovery::note_round_start() {
 
 bool Recovery::settle() {
   const Tick began = now();
-  const Duration stretch = scenario_.clients.recheck.value_or(checks::RecoveryWait::kShortStretch);
+  const Duration stability_window = scenario_.clients.recheck.value_or(checks::RecoveryWait::kShortStabilityWindow);
   checks::RecoveryWait wait(scenario_.plan.limits, pace_.recovery_period, began - round_began_);
   if (!pace_.is_watched) stepper_.step_until(began + wait.recovery_period());
   world_.client().ask_all();
@@ -39,7 +39,7 @@ bool Recovery::settle() {
       world_.found().waits.has_short_round = true;
       break;
     }
-  } while (stepper_.is_running() && now() < began + wait.recovery_period() && !wait.is_right_for(stretch));
+  } while (stepper_.is_running() && now() < began + wait.recovery_period() && !wait.is_right_for(stability_window));
   if (!stepper_.is_running()) return false;
   wait.report(world_.found().waits);
   if (wait.is_right_for(0)) return true;
@@ -75,7 +75,7 @@ void Recovery::wait(Tick fault_free_since) {
     watched_until_ = now() + scenario_.clients.watch.value_or(0);
     wait_began_ = now();
     history.add(history::PhaseChange{now(), history::Phase::wait});
-    world_.begin_stretch();
+    world_.begin_stability_window();
     watch_until_right(pace_.recovery_period);
   } else {
     while (stepper_.is_running() && world_.transport().last_arrival() == kNever)
@@ -116,7 +116,7 @@ void Recovery::watch_until_right(Duration recovery_period) {
     }
     if (!stepper_.is_running() || !(wait.is_due(now() - began) || is_over())) continue;
     take_sample(wait, began);
-    const bool has_settled = wait.is_right_for(checks::RecoveryWait::kShortStretch);
+    const bool has_settled = wait.is_right_for(checks::RecoveryWait::kShortStabilityWindow);
     waits.has_settled |= has_settled;
     waits.is_short = has_settled && !world_.checks().needs_full_ending();
     if (waits.is_short || wait.repeats()) end_early();
@@ -158,13 +158,13 @@ void Recovery::read() {
 }
 
 void Recovery::wait_for_late_failure() {
-  const Duration stretch = transport_of(scenario_).pace(scenario_).stays_right;
+  const Duration stability_window = transport_of(scenario_).pace(scenario_).stays_right;
   const checks::Checks& checks = world_.checks();
-  if (stretch == 0 || pace_.recovery_period == 0 || world_.client().is_blind() ||
-      !(has_time_left_ || checks.has_fresh_complaint(now(), stretch)) || checks.open().failures.empty())
+  if (stability_window == 0 || pace_.recovery_period == 0 || world_.client().is_blind() ||
+      !(has_time_left_ || checks.has_fresh_complaint(now(), stability_window)) || checks.open().failures.empty())
     return;
   has_ended_early_ = false;
-  pace_.stays_right = stretch;
+  pace_.stays_right = stability_window;
   watch_until_right(now() - wait_began_ + pace_.recovery_period);
   if (stepper_.is_running()) read();
 }
@@ -178,7 +178,7 @@ void Recovery::await_earlier_writes() {
   if (stepper_.is_running()) read();
 }
 
-void Recovery::complete_stretch() {
+void Recovery::complete_stability_window() {
   if (pace_.stays_right == 0) return;
   const checks::Checks& checks = world_.checks();
   stepper_.step_until(now() + pace_.stays_right, [&, relapses = checks.relapses()] {

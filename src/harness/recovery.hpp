@@ -47,7 +47,7 @@ class Recovery {
 
   /// A check may have been satisfied only just before the recovery period ended. The run continues until it
   /// has been so for the whole stability window, or until it is violated again.
-  void complete_stretch();
+  void complete_stability_window();
 
   /// After the checks have concluded: continues for as long as `clients.watch` or a check asks.
   void keep_watching();

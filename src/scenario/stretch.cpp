@@ -10,7 +10,7 @@
 namespace hearsay::scenario {
 namespace {
 
-struct Stretch {
+struct FaultScaling {
   double factor = 1;
   bool is_full = false;  ///< Each fault also lasts at least as long as `run.stretch` says.
   bool moves_writes =
@@ -18,7 +18,7 @@ struct Stretch {
 };
 
 // Some bugs need a step between two timeouts, so the factors lie close together.
-constexpr auto kStretches = std::to_array<Stretch>({{},
+constexpr auto kStretches = std::to_array<FaultScaling>({{},
                                                     {4, true, true},
                                                     {2, false, true},
                                                     {},
@@ -29,9 +29,9 @@ constexpr auto kStretches = std::to_array<Stretch>({{},
                                                     {1.4, false, true},
                                                     {}});
 
-Stretch stretch_of(const RunConfig& run, std::uint64_t seed) {
+FaultScaling stretch_of(const RunConfig& run, std::uint64_t seed) {
   return run.stretch && run.exact_seed ? kStretches.at((seed - *run.exact_seed) % kStretches.size())
-                                       : Stretch();
+                                       : FaultScaling();
 }
 
 /// Returns the length of one turn. It is 0 for a fault that repeats, or that has no end.
@@ -109,7 +109,7 @@ class StretchedTime {
 void apply_stretch(Scenario& scenario) {
   constexpr Duration kUsualEnding = 30 * kSecond;
   RunConfig& run = scenario.run;
-  const Stretch stretch = stretch_of(run, scenario.seed);
+  const FaultScaling stretch = stretch_of(run, scenario.seed);
   if (stretch.factor == 1 && !stretch.is_full) return;
   const NodeId nodes = scenario.cluster.nodes;
   const StretchedTime time(scenario.faults, nodes, stretch.factor,

@@ -1,4 +1,4 @@
-#include "verdict/stretches.hpp"
+#include "verdict/verdict_intervals.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -17,12 +17,12 @@ Stretches of(std::string_view places) {
   std::vector<Verdict> verdicts;
   for (const char place : places)
     verdicts.push_back(place == '+' ? Verdict::pass : place == '-' ? Verdict::fail : Verdict::inconclusive);
-  return stretches(verdicts);
+  return verdict_intervals(verdicts);
 }
 
 std::string shown(const Stretches& found) {
   std::string text;
-  for (const Stretch& one : found.all)
+  for (const VerdictInterval& one : found.all)
     text += (one.verdict == Verdict::pass ? '+' : '-') + std::to_string(one.first) + std::to_string(one.last);
   return text;
 }

@@ -10,7 +10,7 @@
 #include "report/loss_words.hpp"
 #include "report/report.hpp"
 #include "verdict/demand.hpp"
-#include "verdict/stretches.hpp"
+#include "verdict/verdict_intervals.hpp"
 #include "verdict/verdict.hpp"
 
 namespace hearsay::report {
@@ -70,7 +70,7 @@ std::string time_limit_of(const LimitResult& limit);
 
 Conclusion conclude(const LimitResult& limit);
 
-verdict::Stretches stretches(const std::vector<LimitRow>& rows);
+verdict::Stretches verdict_intervals(const std::vector<LimitRow>& rows);
 
 /// The two values between which a condition breaks. The true breaking point lies there in 19 of 20 searches.
 struct BreakingPoint {

@@ -45,7 +45,7 @@ std::string to_json(const LimitResult& limit) {
                     {"at", holds},
                     {"holds", holds},
                     {"fails", found ? Json(found->fails) : Json()},
-                    {"steady", stretches(limit.rows).all.size() <= 2},
+                    {"steady", verdict_intervals(limit.rows).all.size() <= 2},
                     {"next_fanout", next(limit)},
                     {"interrupted", limit.interrupted},
                     {"other_dropping_faults", limit.loss.other_faults},

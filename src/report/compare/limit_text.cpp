@@ -63,31 +63,31 @@ std::vector<std::string> limit_cells(const LimitResult& limit, const LimitRow& r
 
 /// "up to a loss of 41%", "from 3s to 5s", "from 7s on". The key is named only the first time.
 std::string where(const LimitResult& limit, const std::vector<LimitRow>& rows,
-                  const verdict::Stretch& stretch, bool first_time) {
+                  const verdict::VerdictInterval& interval, bool first_time) {
   const auto value = [&](std::size_t i, bool with_key) {
     return (with_key ? named(limit.key, rows[i].value) : rows[i].value) + measured_beside(limit, rows[i]);
   };
-  if (stretch.first == 0) return "up to " + value(stretch.last, first_time);
-  const std::string from = value(stretch.first, first_time);
-  if (stretch.last + 1 == rows.size()) return "from " + from + " on";
-  if (stretch.first == stretch.last) return "at " + from;
-  return "from " + from + " to " + value(stretch.last, false);
+  if (interval.first == 0) return "up to " + value(interval.last, first_time);
+  const std::string from = value(interval.first, first_time);
+  if (interval.last + 1 == rows.size()) return "from " + from + " on";
+  if (interval.first == interval.last) return "at " + from;
+  return "from " + from + " to " + value(interval.last, false);
 }
 
 /// "holds up to a loss of 41%, and fails from 44% on".
 std::string course(const LimitResult& limit, const std::vector<LimitRow>& rows) {
-  const std::vector<verdict::Stretch> all = stretches(rows).all;
+  const std::vector<verdict::VerdictInterval> all = verdict_intervals(rows).all;
   if (all.empty())
     return "is inconclusive at every value that was tried: it needs more runs than the search makes";
-  const verdict::Stretch& first = all.front();
+  const verdict::VerdictInterval& first = all.front();
   if (first.first == 0 && first.last + 1 == rows.size())
     return fmt::format("{} at every value that was tried, from {} to {}", finding(first.verdict),
                        rows.front().value + measured_beside(limit, rows.front()),
                        rows.back().value + measured_beside(limit, rows.back()));
   std::string text;
-  for (const verdict::Stretch& stretch : all) {
-    if (!text.empty()) text += &stretch == &all.back() ? ", and " : ", ";
-    text += fmt::format("{} {}", finding(stretch.verdict), where(limit, rows, stretch, text.empty()));
+  for (const verdict::VerdictInterval& interval : all) {
+    if (!text.empty()) text += &interval == &all.back() ? ", and " : ", ";
+    text += fmt::format("{} {}", finding(interval.verdict), where(limit, rows, interval, text.empty()));
   }
   return text;
 }
@@ -104,7 +104,7 @@ std::string circumstances(const LimitResult& limit) {
 
 /// No number of runs shows that something never happens. So this says how long nothing did.
 std::string remarks_on_runs(const LimitResult& limit) {
-  std::string text = stretches(limit.rows).all.size() > 2 ? " There is no single breaking point." : "";
+  std::string text = verdict_intervals(limit.rows).all.size() > 2 ? " There is no single breaking point." : "";
   const LimitRow* best = nullptr;
   for (const LimitRow& row : limit.rows)
     if (row.verdict == verdict::Verdict::pass && (best == nullptr || row.runs > best->runs)) best = &row;
@@ -128,7 +128,7 @@ std::string table_of_runs(const LimitResult& limit, const TextStyle& style) {
 /// What else a reader must know about the table.
 std::string remarks(const LimitResult& limit) {
   if (limit.of_runs) return remarks_on_runs(limit);
-  const auto [all, unknown] = stretches(limit.rows);
+  const auto [all, unknown] = verdict_intervals(limit.rows);
   std::string text;
   if (all.size() > 2) text += " There is no single breaking point: the rate does not fall or rise steadily.";
   std::vector<std::string> values;
@@ -186,13 +186,13 @@ std::string answer(const LimitResult& limit) {
                      remarks(limit));
 }
 
-verdict::Stretches stretches(const std::vector<LimitRow>& rows) {
+verdict::Stretches verdict_intervals(const std::vector<LimitRow>& rows) {
   const auto verdicts = rows | std::views::transform(&LimitRow::verdict) | std::ranges::to<std::vector>();
-  return verdict::stretches(verdicts);
+  return verdict::verdict_intervals(verdicts);
 }
 
 std::optional<BreakingPoint> breaking(const std::vector<LimitRow>& rows) {
-  const std::vector<verdict::Stretch> all = stretches(rows).all;
+  const std::vector<verdict::VerdictInterval> all = verdict_intervals(rows).all;
   if (all.size() != 2) return {};
   const std::string& before = rows[all.front().last].value;
   const std::string& after = rows[all.back().first].value;

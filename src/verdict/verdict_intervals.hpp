@@ -11,17 +11,17 @@ namespace hearsay::verdict {
 
 /// A range of places that all pass, or all fail; some of them may be inconclusive. `first` and `last` are
 /// indexes.
-struct Stretch {
+struct VerdictInterval {
   Verdict verdict;
   std::size_t first;
   std::size_t last;
 };
 
 struct Stretches {
-  std::vector<Stretch> all = {};          ///< alternately pass and fail
+  std::vector<VerdictInterval> all = {};          ///< alternately pass and fail
   std::vector<std::size_t> unknown = {};  ///< inconclusive places, except between exactly two stretches
 };
 
-Stretches stretches(const std::vector<Verdict>& places);
+Stretches verdict_intervals(const std::vector<Verdict>& places);
 
 }  // namespace hearsay::verdict

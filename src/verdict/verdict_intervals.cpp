@@ -1,8 +1,8 @@
-#include "verdict/stretches.hpp"
+#include "verdict/verdict_intervals.hpp"
 
 namespace hearsay::verdict {
 
-Stretches stretches(const std::vector<Verdict>& places) {
+Stretches verdict_intervals(const std::vector<Verdict>& places) {
   Stretches found;
   std::vector<std::size_t> open;
   for (std::size_t i = 0; i < places.size(); ++i) {
