@@ -203,24 +203,24 @@ void Checks::finish(const std::optional<std::string>& why_broken_off) {
     drop_blind_times(*entry.kind);
   }
   limit_repairs(scenario_, history_.tolerances().all(), found_.findings);
-  if (!has_concluded_ && std::ranges::any_of(found_.findings, is_flood)) warn_of_open_mistakes();
+  if (!has_concluded_ && std::ranges::any_of(found_.findings, is_flood)) warn_of_open_violations();
 }
 
 /// A flood ends a run before its recovery period is over. What is wrong by then might still have mended, so
 /// it only warns.
-void Checks::warn_of_open_mistakes() {
+void Checks::warn_of_open_violations() {
   const Tick fault_free_since = history_.disturbances().fault_free_since();
   if (fault_free_since == kNever) return;
   metrics::ProgramResult open;
   conclude(open);
   std::set<std::string> kinds;
-  for (metrics::Finding& mistake : evaluate(scenario_, open.findings, history_.tolerances().all()).failures()) {
-    if (!kinds.insert(mistake.kind.name).second) continue;
-    mistake.text = fmt::format("when the flood ended the run, {} after the faults, this was still wrong: {}",
+  for (metrics::Finding& violation : evaluate(scenario_, open.findings, history_.tolerances().all()).failures()) {
+    if (!kinds.insert(violation.kind.name).second) continue;
+    violation.text = fmt::format("when the flood ended the run, {} after the faults, this was still wrong: {}",
                                format_time(history_.phase().at - fault_free_since),
-                               mistake.observed.empty() ? mistake.text : mistake.observed);
-    mistake.missing = 0;
-    found_.add(kWarning, std::move(mistake));
+                               violation.observed.empty() ? violation.text : violation.observed);
+    violation.missing = 0;
+    found_.add(kWarning, std::move(violation));
   }
 }
 

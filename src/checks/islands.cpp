@@ -66,7 +66,7 @@ class Islands final : public Check {
 
   std::optional<std::string> why_not() const {
     if (is_silent_at_rest_) return "even without faults, packets do not connect all idle nodes";
-    if (std::ranges::contains(context_.found.findings, kMistaken, &metrics::Finding::metric))
+    if (std::ranges::contains(context_.found.findings, kMembershipErrors, &metrics::Finding::metric))
       return "membership has not converged";
     if (history_.is_any_down() && history_.islands_since(0) == apart_)
       return "only a node that is down had connected them";

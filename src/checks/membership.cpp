@@ -68,7 +68,7 @@ class Membership final : public Check {
     views_.conclude(context_.history.outages(), mute_, end.at, found, end.fault_free_since);
     add_ghosts(end.at, found);
     if (!found.too_many_nodes_crashed && are_all_members_down())
-      found.cannot_evaluate(kMistaken, "no node is up at the end");
+      found.cannot_evaluate(kMembershipErrors, "no node is up at the end");
     found.measure(kWatched).add(std::min(end.at, scenario::last_deadline(context_.scenario)));
   }
 
@@ -91,7 +91,7 @@ class Membership final : public Check {
     for (const history::GhostViewChange& ghost : ghosts_)
       if (context_.history.is_up(ghost.node) && !std::ranges::contains(mute_, ghost.node) &&
           reported.insert(ghost.about).second)
-        found.add(kMistaken, {.text = fmt::format(
+        found.add(kMembershipErrors, {.text = fmt::format(
                                   "an earlier identity never expires: node {} has a new one, and at {} "
                                   "node {} still marks {} as alive",
                                   ghost.about, format_time(end), ghost.node, quoted_output(ghost.identity)),
@@ -190,7 +190,7 @@ Kind membership() {
             .label = "false deaths",
             .in_test_row = "false positive",
             .per = kWatched},
-           {.name = kMistaken,
+           {.name = kMembershipErrors,
             .meaning = "nodes that others wrongly mark as dead or alive, at the end of the run or repeatedly",
             .plain = "membership converges",
             .gravity = 3,

@@ -19,7 +19,7 @@ inline constexpr std::string_view kDetection = "detection";
 inline constexpr std::string_view kJoining = "joining";
 inline constexpr std::string_view kMerge = "merge";
 inline constexpr std::string_view kFalseDeaths = "false_deaths";
-inline constexpr std::string_view kMistaken = "mistaken";
+inline constexpr std::string_view kMembershipErrors = "mistaken";
 inline constexpr std::string_view kReturns = "returns";
 inline constexpr std::string_view kDeaths = "declared_deaths";
 inline constexpr std::string_view kUnnoticedPause = "unnoticed_pause";
@@ -181,7 +181,7 @@ class MembershipViews {
   void end_merge(Tick now);
   void end_unnoticed_pause(NodeId node, Tick now);
   static void add(Case wait, bool is_broken_off, metrics::MetricStats& times, std::optional<Case>& longest);
-  metrics::Finding mistake_about(NodeId about, const std::vector<NodeId>& nodes,
+  metrics::Finding membership_error_about(NodeId about, const std::vector<NodeId>& nodes,
                                  const history::Outages& outages, Tick end, Tick fault_free_since) const;
   std::string how_it_went(NodeId about, NodeId node, const history::Outages& outages) const;
   std::optional<metrics::Finding> stranger(NodeId about, NodeId node, const history::Outages& outages,

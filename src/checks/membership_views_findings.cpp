@@ -73,7 +73,7 @@ std::optional<metrics::Finding> MembershipViews::stranger(NodeId about, NodeId n
                           .observed = observed};
 }
 
-metrics::Finding MembershipViews::mistake_about(NodeId about, const std::vector<NodeId>& nodes,
+metrics::Finding MembershipViews::membership_error_about(NodeId about, const std::vector<NodeId>& nodes,
                                         const history::Outages& outages, Tick end,
                                         Tick fault_free_since) const {
   const NodeId node = nodes.front();
@@ -289,18 +289,18 @@ void MembershipViews::conclude(const history::Outages& outages, const std::vecto
       return is_too_soon || has_just_ended(node, end, fault_free_since) || std::ranges::contains(mute, node);
     });
     if (has_evicted_itself(about) && !is_too_soon && !std::ranges::contains(mute, about))
-      found.add(kMistaken, eviction_of(about, nodes_[about].evicted, end));
+      found.add(kMembershipErrors, eviction_of(about, nodes_[about].evicted, end));
     const bool is_starting = nodes_[about].runs && !nodes_[about].is_ready;  // that has a finding of its own
 
-    std::optional<metrics::Finding> mistake = returns_of(about, fault_free_since + kGrace, 2, outages);
-    if (mistake)
-      nodes.push_back(mistake->node);
+    std::optional<metrics::Finding> violation = returns_of(about, fault_free_since + kGrace, 2, outages);
+    if (violation)
+      nodes.push_back(violation->node);
     else if (!nodes.empty() && !is_starting)
-      mistake = mistake_about(about, nodes, outages, end, fault_free_since);
-    if (mistake) {
-      mistake->scope = {{metrics::Symptom::peer_view}, {{about}, nodes}};
-      mistake->mark = how_it_went(about, nodes.front(), outages);
-      found.add(kMistaken, *mistake);
+      violation = membership_error_about(about, nodes, outages, end, fault_free_since);
+    if (violation) {
+      violation->scope = {{metrics::Symptom::peer_view}, {{about}, nodes}};
+      violation->mark = how_it_went(about, nodes.front(), outages);
+      found.add(kMembershipErrors, *violation);
     } else if (!warning) {
       warning = returns_of(about, 0, 1, outages);
     }

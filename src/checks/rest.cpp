@@ -80,7 +80,7 @@ class Rest final : public Check {
           fmt::format("node {} has moved or stays outside, so others may keep contacting it", *outsider_));
     if (storm_) found.add(kRestless, *storm_);
     if (exchange_ && is_in_doubt() && fault_free_ && exchange_->each_way > fault_free_->packets &&
-        (found.cut_short || !mistakes_in(found).empty()))
+        (found.cut_short || !violations_in(found).empty()))
       found.add(kWarning, finding_of(*exchange_));
   }
 

@@ -55,16 +55,16 @@ void RecoveryWait::extend(const OpenProblems& open, std::uint64_t work) {
   WaitExtension::State state = {recovery_period_, work, 0};
   for (const EvaluatedFinding& each : open.failures)
     if (each.status == FindingStatus::fails && !limits_.seen.contains(signature_of(each.finding)))
-      state.mistakes += std::max<std::uint64_t>(each.finding.missing, 1);
+      state.violations += std::max<std::uint64_t>(each.finding.missing, 1);
   if (extension_)
     extension_->note(state);
-  else if (state.mistakes > 0 && !open.has_lasting_failure)
+  else if (state.violations > 0 && !open.has_lasting_failure)
     extension_.emplace(busy_, state, limits_.longest_wait);
   else
     return;
   const std::optional<Duration> longer = extension_->next();
   recovery_period_ = longer.value_or(recovery_period_);
-  is_outlasted_ = !longer && state.mistakes > 0;
+  is_outlasted_ = !longer && state.violations > 0;
 }
 
 void RecoveryWait::report(metrics::RecoveryWaits& waits) const {

@@ -35,7 +35,7 @@ Duration WaitExtension::paid_by(std::uint64_t work) const {
 }
 
 std::optional<Duration> WaitExtension::next() const {
-  if (last_.mistakes == 0) return {};
+  if (last_.violations == 0) return {};
   const Duration now = last_.recovery_period;
   // A node that backs off may wait some times as long as the faults lasted.
   const Duration full = std::max({kFullWait, 3 * busy_, 3 * first_});
@@ -50,10 +50,10 @@ std::optional<Duration> WaitExtension::next() const {
 }
 
 void WaitExtension::note(const State& state) {
-  overtime_.is_progressing = state.mistakes < last_.mistakes;
+  overtime_.is_progressing = state.violations < last_.violations;
   overtime_.has_progress |= overtime_.is_progressing;
   overtime_.recovery_period = state.recovery_period;
-  if (state.mistakes > 0) overtime_.too_short = state.recovery_period;
+  if (state.violations > 0) overtime_.too_short = state.recovery_period;
   last_ = state;
 }
 

@@ -19,7 +19,7 @@ class WaitExtension {
   struct State {
     Duration recovery_period;
     std::uint64_t work;      ///< of the faults and of that time
-    std::uint64_t mistakes;  ///< that are left
+    std::uint64_t violations;  ///< that are left
   };
 
   /// `busy`: how long the faults lasted. `needed` is the longest wait that the program has needed before.

@@ -18,7 +18,7 @@ std::string without_colours(std::string_view line) {
 ColourNeeds::ColourNeeds(const scenario::ProgramConfig& programs) {
   for (const auto& [key, value] : programs.checks.parameters)
     if (const auto* text = std::get_if<std::string>(&value);
-        text != nullptr && !scenario::Pattern(*text).mistake())
+        text != nullptr && !scenario::Pattern(*text).syntax_error())
       patterns_.emplace_back(*text);
   const auto add = [this](const scenario::RequestSpec& request) {
     if (request.form != scenario::RequestSpec::Form::log &&

@@ -126,7 +126,7 @@ void ProgramRun::finish(metrics::Outcome& outcome, const std::optional<std::stri
   checks::apply_tolerances(scenario_, history_.tolerances().all(), run_without, found_);
   checks::note_power_failure_damage(scenario_, found_);
   count_writes(outcome);
-  if (!checks::mistakes_in(found_).empty()) {
+  if (!checks::violations_in(found_).empty()) {
     const auto links = scenario_.programs.server ? stale_links_in(cluster_) : std::vector<StaleLink>();
     if (!why_broken_off || has_waited_) note_silent_nodes();
     for (NodeId node = 0; node < cluster_.nodes(); ++node) take_stacks(node);
@@ -135,13 +135,13 @@ void ProgramRun::finish(metrics::Outcome& outcome, const std::optional<std::stri
   }
   checks_.count();
   transport_->conclude(found_);
-  if (checks::mistakes_in(found_).empty() && history_.observed_versions().versions() > 0)
+  if (checks::violations_in(found_).empty() && history_.observed_versions().versions() > 0)
     if (const std::optional<std::string> why = cluster_.why_faults_took_too_little())
       checks::note_unseen(found_, *why);
   for (NodeId node = 0; inspector_.is_on() && node < cluster_.nodes(); node = cluster_.end_of_machine(node))
     if (const host::Disk* const disk = cluster_.disk(node)) inspector_.add_files(node, disk->list());
   found_.run_log = inspector_.finish(lines_ ? &*lines_ : nullptr);
-  if (!checks::mistakes_in(found_).empty()) cluster_.check_space();
+  if (!checks::violations_in(found_).empty()) cluster_.check_space();
   if (!why_broken_off) transport_->stop_programs(found_);
   cluster_.collect_coverage();
   cluster_.check_logs();

@@ -19,7 +19,7 @@ void NewWritesPhase::run() {
   // `check` ignores a failure that its baseline has, so a lost version must not hide a mute cluster.
   const bool has_only_losses =
       scenario_.plan.limits.writes_after_loss &&
-      std::ranges::all_of(checks::mistakes_in(world_.found()), [](const metrics::Finding& each) {
+      std::ranges::all_of(checks::violations_in(world_.found()), [](const metrics::Finding& each) {
         return checks::metric_named(each.metric)->is_loss || each.metric == checks::kDiverged;
       });
   if (scenario_.programs.server && (!world_.evaluate_so_far().has_new_failure() || has_only_losses ||

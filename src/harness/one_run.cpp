@@ -45,7 +45,7 @@ OneRun execute(const scenario::Scenario& scenario, engine::Observer& observer, T
     made.logged = world.take_logged();
     if (!made.why_blind.empty()) made.why_blind = with_complaint(made.why_blind, made.logged);
     if (!questions::is_answer(scenario) &&
-        (!checks::mistakes_in(found).empty() || !found.description_error.empty() ||
+        (!checks::violations_in(found).empty() || !found.description_error.empty() ||
          has_lost_versions(made.outcome)))
       made.later_date = world.transport().later_date();
     return made;

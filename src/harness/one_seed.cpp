@@ -44,7 +44,7 @@ bool is_whole(HeldRun& run) { return !run.outcome.interrupted && !run.found().cu
 
 /// The gravest standing of its mistakes; nothing if it has none.
 std::optional<FindingStatus> standing_of(HeldRun& run) {
-  if (checks::mistakes_in(run.found()).empty()) return {};
+  if (checks::violations_in(run.found()).empty()) return {};
   return run.evaluate().gravest();
 }
 

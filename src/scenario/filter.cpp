@@ -86,15 +86,15 @@ class CompiledFilter {
  public:
   explicit CompiledFilter(const std::string& filter) : state_(jq_init()) {
     if (state_ == nullptr) throw std::bad_alloc();
-    jq_set_error_cb(state_, note_mistake, &mistake_);
-    if (jq_compile(state_, (std::string(kPrelude) + filter).c_str()) == 0 && mistake_.empty())
-      mistake_ = "it does not compile";
+    jq_set_error_cb(state_, record_error, &error_message_);
+    if (jq_compile(state_, (std::string(kPrelude) + filter).c_str()) == 0 && error_message_.empty())
+      error_message_ = "it does not compile";
   }
   ~CompiledFilter() { jq_teardown(&state_); }
   CompiledFilter(const CompiledFilter&) = delete;
   CompiledFilter& operator=(const CompiledFilter&) = delete;
 
-  const std::string& mistake() const { return mistake_; }
+  const std::string& syntax_error() const { return error_message_; }
 
   FilterOutput apply(std::string_view text) {
     const std::string json = with_exact_integers(text);
@@ -120,13 +120,13 @@ class CompiledFilter {
 
  private:
   /// Keeps the first message, without its place in the prelude.
-  static void note_mistake(void* mistake, jv message) {
+  static void record_error(void* syntax_error, jv message) {
     constexpr std::string_view kLead = "jq: error: ";
     std::string text = text_of_jv(message);
     text.erase(0, text.starts_with(kLead) ? kLead.size() : 0);
     text.erase(
         std::min({text.find(" (Unix shell"), text.find(" at <top-level>"), text.find('\n'), text.size()}));
-    if (auto& first = *static_cast<std::string*>(mistake); first.empty()) first = std::move(text);
+    if (auto& first = *static_cast<std::string*>(syntax_error); first.empty()) first = std::move(text);
   }
 
   void run(jv value, FilterOutput& made) {
@@ -150,7 +150,7 @@ class CompiledFilter {
   }
 
   jq_state* state_;
-  std::string mistake_;
+  std::string error_message_;
   std::size_t bytes_ = 0;
 };
 
@@ -160,7 +160,7 @@ WorkerProcess::Message answer_filter_call(const WorkerProcess::Message& request)
   static std::map<std::string, CompiledFilter> compiled;
   CompiledFilter& filter = compiled.try_emplace(request[0], request[0]).first->second;
   FilterOutput made =
-      request.size() == 1 ? FilterOutput{.error = filter.mistake()} : filter.apply(request[1]);
+      request.size() == 1 ? FilterOutput{.error = filter.syntax_error()} : filter.apply(request[1]);
   made.lines.push_back(made.error);
   made.lines.push_back({static_cast<char>(made.has_null), static_cast<char>(made.is_json)});
   return std::move(made.lines);
@@ -216,7 +216,7 @@ std::string why_filter_stopped() {
 
 }  // namespace
 
-std::optional<std::string> mistake_in_filter(const std::string& filter) {
+std::optional<std::string> syntax_error_in_filter(const std::string& filter) {
   if (filter.contains('\0')) return "it has the character U+0000";
   if (with_exact_integers(filter) != filter)
     return "it has an integer beyond 2^53. Put that in quotes, since such an integer reaches the filter as a "
@@ -228,7 +228,7 @@ std::optional<std::string> mistake_in_filter(const std::string& filter) {
 }
 
 std::string_view release_of_jq() {
-  return mistake_in_filter("if . then . end") ? "1.6" : mistake_in_filter("trim") ? "1.7" : "1.8 or later";
+  return syntax_error_in_filter("if . then . end") ? "1.6" : syntax_error_in_filter("trim") ? "1.7" : "1.8 or later";
 }
 
 FilterOutput filtered(const std::string& filter, std::string_view text) {

@@ -21,7 +21,7 @@ struct FilterOutput {
 };
 
 /// Returns why the text is no filter, or nothing if it is one.
-std::optional<std::string> mistake_in_filter(const std::string& filter);
+std::optional<std::string> syntax_error_in_filter(const std::string& filter);
 
 /// The release of the jq library, such as "1.6". It has no function for that, so this tests what each release
 /// has added.

@@ -54,7 +54,7 @@ const re2::RE2& Pattern::compiled_for(std::string_view text) const {
   return for_utf8_ && is_utf8(text) ? *for_utf8_ : *compiled_;
 }
 
-std::optional<std::string> Pattern::mistake() const {
+std::optional<std::string> Pattern::syntax_error() const {
   if (compiled_->ok()) return std::nullopt;
   return compiled_->error();
 }

@@ -23,7 +23,7 @@ class Pattern {
 
   /// Why the text is no regular expression, or nothing if it is one. Only then may the other functions be
   /// called.
-  std::optional<std::string> mistake() const;
+  std::optional<std::string> syntax_error() const;
 
   /// How many groups in parentheses capture text.
   int groups() const;

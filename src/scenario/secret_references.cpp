@@ -74,7 +74,7 @@ ListedSecret read_secret(const Member& entry) {
     const auto pattern = place->find_text("match");
     const auto index = entry.node["index"].as<std::int64_t>();
     if (file == nullptr || pattern == nullptr || index == nullptr || *index < 0 ||
-        place->members.size() > 3 || Pattern(pattern->text).mistake())
+        place->members.size() > 3 || Pattern(pattern->text).syntax_error())
       refuse_secrets(entry.where);
     sources = {file->text};
     if (const auto all = matches_in_file(file->text, pattern->text); *index < std::ssize(all))

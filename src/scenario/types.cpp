@@ -206,8 +206,8 @@ ValueType<std::string> regular_expression() {
       allowed, [allowed](const Node& node) -> ParsedValue<std::string> {
         const std::string& text = node.text();
         if (text.empty()) return bad_value(mismatch(allowed, node));
-        if (const std::optional<std::string> mistake = Pattern(text).mistake())
-          return bad_value("is no regular expression of RE2: " + shortened(*mistake));
+        if (const std::optional<std::string> syntax_error = Pattern(text).syntax_error())
+          return bad_value("is no regular expression of RE2: " + shortened(*syntax_error));
         for (const std::string_view word : words_in_braces(text, false))
           if (std::ranges::contains(placeholders_of_servers(), word))
             return bad_value(fmt::format(

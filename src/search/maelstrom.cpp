@@ -164,7 +164,7 @@ double ok_fraction(const metrics::MaelstromMetrics& metrics) {
 }
 
 std::vector<metrics::Finding> objections(const MaelstromTest& test, const metrics::ProgramResult& found) {
-  std::vector<metrics::Finding> all = checks::mistakes_in(found);
+  std::vector<metrics::Finding> all = checks::violations_in(found);
   for (const metrics::Finding& warning : found.findings)
     if (warning.kind.name == checks::kMalformed.name) all.push_back(warning);
   const metrics::MaelstromMetrics& metrics = found.maelstrom;

@@ -168,7 +168,7 @@ std::string how_late(const metrics::ExtendedWait& overtime) {
 
 std::string what_failed(const verdict::Failure& failure, const TestResult& result) {
   const metrics::Finding& first = failure.finding;
-  if (!failure.is_mistake()) return first.text.empty() ? failure.text() : "without any fault, " + first.text;
+  if (!failure.is_violation()) return first.text.empty() ? failure.text() : "without any fault, " + first.text;
   if (first.has_untested_attribution) return failure_in_brief(failure, result);
   std::set<std::string> different;
   for (const metrics::Finding& finding : result.found().findings_of(first.metric))
@@ -185,7 +185,7 @@ std::string what_failed(const verdict::Failure& failure, const TestResult& resul
 }
 
 std::string failure_in_brief(const verdict::Failure& failure, const TestResult& result) {
-  if (!failure.is_mistake()) return what_failed(failure, result);
+  if (!failure.is_violation()) return what_failed(failure, result);
   std::string title = checks::title_of(failure.finding);
   title.front() = static_cast<char>(std::tolower(static_cast<unsigned char>(title.front())));
   return title;

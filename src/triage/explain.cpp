@@ -61,7 +61,7 @@ class Witness final : public metrics::EventSink {
 /// What a program did wrong with a version.
 std::string wrong_with(Version version, const metrics::Outcome& outcome) {
   if (outcome.programs)
-    for (const metrics::Finding& finding : checks::mistakes_in(*outcome.programs))
+    for (const metrics::Finding& finding : checks::violations_in(*outcome.programs))
       if (finding.version == version) return finding.text;
   return "";
 }
@@ -100,9 +100,9 @@ OtherSeeds try_seeds_on_programs(runner::Runner& runner, Scenario scenario) {
   const auto lost =
       std::ranges::find(outcome->versions, metrics::VersionEnd::lost, &metrics::VersionRecord::end);
   if (lost != outcome->versions.end()) return {lost->run, scenario.seed + lost->run};
-  const std::vector<metrics::Finding> mistakes = checks::mistakes_in(outcome->programs.value());
-  if (mistakes.empty()) return {kSeeds};
-  return {mistakes.front().run, scenario.seed + mistakes.front().run};
+  const std::vector<metrics::Finding> violations = checks::violations_in(outcome->programs.value());
+  if (violations.empty()) return {kSeeds};
+  return {violations.front().run, scenario.seed + violations.front().run};
 }
 
 std::vector<verdict::Failure> failures_to_report(const Scenario& scenario, const metrics::Outcome& outcome) {

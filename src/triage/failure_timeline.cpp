@@ -20,7 +20,7 @@ namespace hearsay::triage {
 std::vector<std::string> FailureTimeline::of(const scenario::Scenario& scenario,
                                              const verdict::Failure& failure) const {
   std::vector<std::string> all = lines(scenario, failure.finding);
-  std::string end = failure.is_mistake() ? capitalized(failure.text()) + '.' : failure.text() + '.';
+  std::string end = failure.is_violation() ? capitalized(failure.text()) + '.' : failure.text() + '.';
   if (!failure.finding.kind.should.empty()) end += ' ' + capitalized(failure.finding.kind.should) + '.';
   std::ranges::move(paragraph(end), std::back_inserter(all));
   return all;

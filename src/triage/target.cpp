@@ -39,11 +39,11 @@ std::optional<verdict::Failure> target_of(const scenario::Scenario& scenario, co
   const std::vector<verdict::Failure> bugs = verdict::bugs_among(failures, scenario, outcome);
   for (const verdict::Failure& bug : bugs)
     if (checks::is_signature(signature, bug.signature())) return bug;
-  if (!bugs.empty() && bugs.front().is_mistake() && bugs.front().spec != nullptr) return bugs.front();
+  if (!bugs.empty() && bugs.front().is_violation() && bugs.front().spec != nullptr) return bugs.front();
   std::vector<Expectation> candidates;
   for (const verdict::Failure& failure : failures) add_as_per_run_bounds(failure.expectation, candidates);
   if (outcome.programs)
-    for (const metrics::Finding& finding : checks::mistakes_in(*outcome.programs))
+    for (const metrics::Finding& finding : checks::violations_in(*outcome.programs))
       candidates.push_back(scenario::expectation_of_none(*checks::metric_named(finding.metric)));
   else
     candidates.push_back(scenario::expectation_that("lost == 0"));

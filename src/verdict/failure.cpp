@@ -29,7 +29,7 @@ bool is_about_loss(const Condition& condition) {
 /// A check of programs may know why a version is lost.
 metrics::Finding first_loss(const metrics::Outcome& outcome) {
   if (outcome.programs)
-    for (const metrics::Finding& finding : checks::mistakes_in(*outcome.programs))
+    for (const metrics::Finding& finding : checks::violations_in(*outcome.programs))
       if (checks::metric_named(finding.metric)->is_loss) return finding;
   const auto lost =
       std::ranges::find(outcome.versions, metrics::VersionEnd::lost, &metrics::VersionRecord::end);
@@ -66,20 +66,20 @@ metrics::Finding finding_for(const scenario::Expectation& expectation, const sce
 
 bool Failure::is_hang() const { return finding.kind.name == checks::kHang.name; }
 
-bool Failure::is_mistake() const {
+bool Failure::is_violation() const {
   return !finding.text.empty() && (spec == nullptr || spec->counts_findings());
 }
 
 std::string Failure::signature() const {
   return (spec != nullptr || expectation.that.empty() ||
           expectation.condition.metric == MetricId::signature) &&
-                 is_mistake()
+                 is_violation()
              ? checks::signature_of(finding)
              : expectation.that;
 }
 
 std::string Failure::text() const {
-  return is_mistake() ? finding.text : fmt::format("{} fails: {}", expectation.that, why);
+  return is_violation() ? finding.text : fmt::format("{} fails: {}", expectation.that, why);
 }
 
 std::vector<Failure> failures_in(const ScenarioResult& evaluation, const scenario::Scenario& scenario,

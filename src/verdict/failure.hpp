@@ -33,7 +33,7 @@ struct Failure {
   bool may_mend() const { return spec != nullptr && spec->may_mend; }
 
   /// Whether the finding is a mistake by itself, and not only a metric beyond a bound.
-  bool is_mistake() const;
+  bool is_violation() const;
 
   /// Names the bug: see checks/evaluation/signature.hpp. A metric beyond its bound has the expectation as its
   /// name.

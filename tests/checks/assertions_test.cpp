@@ -24,7 +24,7 @@ metrics::ProgramResult asserting(const std::vector<std::string>& objects) {
 TEST(Assertions, AFalseOneFailsWithItsPlaceOnce) {
   const std::string broken =
       R"("message": "sums fit", "assert_type": "always", "hit": true, "condition": false, "location": {"file": "/src/sum.go", "begin_line": 12}, "details": {"sum": 3})";
-  const std::vector<metrics::Finding> found = mistakes_in(asserting({broken, broken}));
+  const std::vector<metrics::Finding> found = violations_in(asserting({broken, broken}));
   ASSERT_EQ(found.size(), 1U);
   EXPECT_EQ(found[0].text,
             R"(node 1 broke the assertion "sums fit" at 3s, in "sum.go:12", with "{"sum":3}")");
@@ -35,7 +35,7 @@ TEST(Assertions, NoWayToWriteOneHidesIt) {
        {R"("details": {"a": [NaN, -Infinity, "}"]})", R"("details":{"a":-nan,"b":inf})",
         R"("details": {"a": 1e999})", R"("details": {"a": "\udc80"})", "\"id\": \"\xff\"",
         R"("details": null)", R"("assert_type": "Always")"})
-    EXPECT_EQ(mistakes_in(asserting({more + R"(, "message": "a", "condition": false)"})).size(), 1U) << more;
+    EXPECT_EQ(violations_in(asserting({more + R"(, "message": "a", "condition": false)"})).size(), 1U) << more;
 }
 
 TEST(Assertions, OnlyAHitCounts) {
@@ -44,7 +44,7 @@ TEST(Assertions, OnlyAHitCounts) {
   EXPECT_TRUE(asserting({R"("message": "a", "hit": false, "condition": false)",
                          R"("message": "b", "condition": true)", place + R"("hit": false)"})
                   .findings.empty());
-  EXPECT_THAT(mistakes_in(asserting({place + R"("hit": true)"})).at(0).text,
+  EXPECT_THAT(violations_in(asserting({place + R"("hit": true)"})).at(0).text,
               HasSubstr("reached code marked unreachable"));
 }
 
@@ -62,7 +62,7 @@ TEST(Assertions, ALineThatIsNoneGivesNoPass) {
   for (const std::string& object :
        {std::string("cut off"), std::string(R"("message": 3)"), R"("x": )" + std::string(100'000, '[')}) {
     const metrics::ProgramResult found = asserting({object});
-    EXPECT_TRUE(mistakes_in(found).empty());
+    EXPECT_TRUE(violations_in(found).empty());
     EXPECT_THAT(found.description_error, ::testing::HasSubstr("an assertion that Hearsay cannot read"));
   }
 }

@@ -53,7 +53,7 @@ TEST_F(BeliefsOfThree, ANodeReturnsAlsoAtAPeerThatMarkedItDeadBeforeItDied) {
   update_view(0, 2, false, 66);
   EXPECT_EQ(figure(kReturns).sum, 1);
   EXPECT_EQ(found_.findings_of(kWarning).at(0).kind.name, kComesBack.name);
-  EXPECT_EQ(found_.count_of(kMistaken), 0U);
+  EXPECT_EQ(found_.count_of(kMembershipErrors), 0U);
 }
 
 TEST_F(BeliefsOfThree, APollJustAfterTheDeathShowsNoReturn) {
@@ -75,11 +75,11 @@ TEST_F(BeliefsOfThree, DetectionWaitsForTheLastNode) {
   beliefs_.went_down(2, 10 * kSecond);
   update_view(0, 2, false, 12);
   EXPECT_EQ(figure(kDetection).max, kNever);
-  EXPECT_EQ(found_.count_of(kMistaken), 1U);
+  EXPECT_EQ(found_.count_of(kMembershipErrors), 1U);
   update_view(1, 2, false, 17);
   EXPECT_EQ(figure(kDetection).max, 7 * kSecond);
   EXPECT_EQ(figure(kFalseDeaths).sum, 0);
-  EXPECT_TRUE(mistakes_in(found_).empty());
+  EXPECT_TRUE(violations_in(found_).empty());
 }
 
 TEST_F(BeliefsOfThree, APausedNodeMustStillSeeADeathButItsPauseDoesNotCount) {
@@ -98,7 +98,7 @@ TEST_F(BeliefsOfThree, NobodyIsBlamedForAnExitThatHasJustCome) {
     beliefs_.went_down(2, at * kSecond);
     beliefs_.ended_by_itself(2, at * kSecond);
     EXPECT_EQ(figure(kDetection).max == kNever, mistakes > 0);
-    EXPECT_EQ(found_.count_of(kMistaken), mistakes);
+    EXPECT_EQ(found_.count_of(kMembershipErrors), mistakes);
   }
 }
 
@@ -107,10 +107,10 @@ TEST_F(BeliefsOfThree, ANodeThatIsUpMustListItselfAgain) {
   beliefs_.take_sample(10 * kSecond);
   EXPECT_EQ(beliefs_.settles(), kNever);
   figure(kDetection);
-  EXPECT_EQ(mistakes_in(found_).at(0).kind.name, "evicts-itself");
+  EXPECT_EQ(violations_in(found_).at(0).kind.name, "evicts-itself");
   beliefs_.update_self_view(1, true, 20 * kSecond);
   figure(kDetection);
-  EXPECT_TRUE(mistakes_in(found_).empty());
+  EXPECT_TRUE(violations_in(found_).empty());
 }
 
 TEST_F(BeliefsOfThree, NobodyIsBlamedForBelievingALeavingNodeGone) {
@@ -123,7 +123,7 @@ TEST_F(BeliefsOfThree, NobodyIsBlamedForBelievingALeavingNodeGone) {
   EXPECT_EQ(figure(kDetection).max, 2 * kSecond);
   update_view(0, 2, true, 20);
   EXPECT_EQ(figure(kReturns).sum, 1);
-  EXPECT_EQ(found_.findings_of(kMistaken).at(0).kind.name, kComesBack.name);
+  EXPECT_EQ(found_.findings_of(kMembershipErrors).at(0).kind.name, kComesBack.name);
 }
 
 TEST_F(BeliefsOfThree, ADeathRightAfterAStepOfAClockWarns) {
@@ -158,7 +158,7 @@ TEST_F(BeliefsOfThree, AMistakeThatIsStillYoungIsNotCalledLasting) {
   cut_off(2, false, 498);
   beliefs_.passed(2, 0, 500 * kSecond);
   figure(kMerge);
-  EXPECT_TRUE(found_.findings_of(kMistaken).at(0).text.starts_with("a live node is still believed dead"));
+  EXPECT_TRUE(found_.findings_of(kMembershipErrors).at(0).text.starts_with("a live node is still believed dead"));
 }
 
 TEST_F(BeliefsOfThree, ARestartBreaksDetectionOffAndBeginsAMerge) {
@@ -227,15 +227,15 @@ TEST_F(BeliefsOfThree, ADeadNodeThatComesBackOnceWarnsAndAgainAndAgainFails) {
     update_view(0, 2, true, at);
     update_view(0, 2, false, at + 1);
     EXPECT_EQ(figure(kReturns).sum, at == 40 ? 1 : 2);
-    EXPECT_EQ(found_.findings_of(at == 40 ? kWarning : kMistaken).at(0).kind.name, "comes-back");
-    EXPECT_EQ(mistakes_in(found_).empty(), at == 40);
+    EXPECT_EQ(found_.findings_of(at == 40 ? kWarning : kMembershipErrors).at(0).kind.name, "comes-back");
+    EXPECT_EQ(violations_in(found_).empty(), at == 40);
   }
 }
 
 TEST_F(BeliefsOfThree, AYoungMistakeIsNotSaidToStay) {
   update_view(0, 1, false, 499);
-  figure(kMistaken);
-  EXPECT_EQ(found_.findings_of(kMistaken).at(0).kind.name, "hasty");
+  figure(kMembershipErrors);
+  EXPECT_EQ(found_.findings_of(kMembershipErrors).at(0).kind.name, "hasty");
 }
 
 TEST_F(BeliefsOfThree, WhatARestartedNodeDoesNotTellIsUnknown) {
@@ -252,10 +252,10 @@ TEST_F(BeliefsOfThree, WhatARestartedNodeDoesNotTellIsUnknown) {
   update_view(2, 0, true, 14);
   EXPECT_EQ(figure(kMerge).count, 0U) << "node 2 has not shown that it sees node 1";
   EXPECT_TRUE(found_.unevaluated.contains(kMerge));
-  EXPECT_EQ(found_.count_of(kMistaken), 0U);
+  EXPECT_EQ(found_.count_of(kMembershipErrors), 0U);
   update_view(2, 1, false, 15);
-  figure(kMistaken);
-  EXPECT_EQ(found_.count_of(kMistaken), 1U);
+  figure(kMembershipErrors);
+  EXPECT_EQ(found_.count_of(kMembershipErrors), 1U);
 }
 
 }  // namespace

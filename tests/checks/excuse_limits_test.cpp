@@ -153,7 +153,7 @@ TEST_F(ExcuseLimits, ADeadNodeIsNoLostWriter) {
 
 TEST_F(ExcuseLimits, ADeathExcusesRefusedWritesUnlessTheUserExpectsThem) {
   const metrics::ProgramResult usual = writes_beside_a_death({}, false);
-  EXPECT_THAT(mistakes_in(usual), ::testing::IsEmpty());
+  EXPECT_THAT(violations_in(usual), ::testing::IsEmpty());
   EXPECT_EQ(usual.findings_of(kWarning).at(0).kind.name, kNeedsTheDead.name);
   EXPECT_EQ(writes_beside_a_death({}, true).count_of("read_only"), 4U);
 }

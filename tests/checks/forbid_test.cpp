@@ -21,7 +21,7 @@ TEST(Forbid, CountsEachNodeOnceAndTellsTheFirstLineFirst) {
   run.add(history::LogLine{4 * kSecond, 1, "a panic"});
   const metrics::ProgramResult found = run.end();
   EXPECT_EQ(found.stats_of("forbidden").value().sum, 2);
-  EXPECT_EQ(mistakes_in(found).at(0).text, "node 2 logged a forbidden line at 2s: \"an ERROR\"");
+  EXPECT_EQ(violations_in(found).at(0).text, "node 2 logged a forbidden line at 2s: \"an ERROR\"");
 }
 
 TEST(Forbid, IsZeroIfNoLineFitsAndAbsentWithoutAPattern) {
@@ -38,7 +38,7 @@ TEST(Forbid, FindsAMatchOfAnyNumberOfLines) {
     for (int i = 0; i < between; ++i) run.add(history::LogLine{kSecond, 1, "x"});
     run.add(history::LogLine{2 * kSecond, 1, "END of it"});
     run.add(history::LogLine{3 * kSecond, 1, "all is well"});
-    const auto mistakes = mistakes_in(run.end());
+    const auto mistakes = violations_in(run.end());
     ASSERT_EQ(mistakes.size(), 1U);
     EXPECT_EQ(mistakes[0].text, "node 1 logged a forbidden line at 2s: \"END of it\"");
   }
@@ -49,7 +49,7 @@ TEST(Forbid, SkipsOnlyTheFramesOfABacktrace) {
   for (const char* line : {"stack backtrace:", "   0: app::BUG", "      at BUG.rs:1:2", "   1: BUG::main",
                            "worker  7: BUG here"})
     run.add(history::LogLine{kSecond, 1, line});
-  const auto mistakes = mistakes_in(run.end());
+  const auto mistakes = violations_in(run.end());
   ASSERT_EQ(mistakes.size(), 1U);
   EXPECT_TRUE(mistakes[0].text.contains("BUG here"));
 }

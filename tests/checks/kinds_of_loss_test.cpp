@@ -47,7 +47,7 @@ TEST_F(KindsOfLoss, ANodeIsToldToAskOthersOnlyIfOneOfThemHasTheVersion) {
     run.read(9 * kSecond, 0, {});
     for (const NodeId node : {1U, 2U})
       run.read(9 * kSecond, node, has_spread ? written : std::vector<VersionIndex>());
-    EXPECT_EQ(mistakes_in(run.end()).at(0).kind.name, has_spread ? kNotRecovered.name : kNotReached.name);
+    EXPECT_EQ(violations_in(run.end()).at(0).kind.name, has_spread ? kNotRecovered.name : kNotReached.name);
   }
 }
 

@@ -15,7 +15,7 @@ class WrittenMap : public ::testing::Test {
  protected:
   static std::string kinds_in(const metrics::ProgramResult& found) {
     std::string kinds;
-    for (const metrics::Finding& finding : mistakes_in(found)) kinds += finding.kind.name;
+    for (const metrics::Finding& finding : violations_in(found)) kinds += finding.kind.name;
     return kinds;
   }
 
@@ -47,7 +47,7 @@ TEST_F(WrittenMap, ALapseThatACommandHasSeenMayBeAHalfWrittenFile) {
     const VersionIndex first = spread(run);
     run.read(3 * kSecond, 1, {});
     run.read_all(4 * kSecond, {first});
-    const std::string text = mistakes_in(run.end()).at(0).text;
+    const std::string text = violations_in(run.end()).at(0).text;
     EXPECT_THAT(text, HasSubstr("served none from 3s to 4s"));
     EXPECT_EQ(text.contains("write a new file and rename it"), form == Form::run);
   }
@@ -59,7 +59,7 @@ TEST_F(WrittenMap, ADeletedKeyMustNotComeBack) {
   run_.read(5 * kSecond, 0, {});
   run_.read(5 * kSecond, 1, {});
   run_.read_all(9 * kSecond, {first});
-  EXPECT_EQ(mistakes_in(run_.end()).at(0).text,
+  EXPECT_EQ(violations_in(run_.end()).at(0).text,
             "a deleted key comes back: at the end, key 1 has the value 1 on all nodes. Node 0 wrote the "
             "value 1 at 1s. Node 1 served it at 2s, and deleted the key at 4s. Node 2 kept the value 1, and "
             "node 1 served it again at 9s");
@@ -136,7 +136,7 @@ TEST_F(WrittenMap, AKeyVanishesOnlyByADelete) {
   run_.read_all(9 * kSecond, {});
   const metrics::ProgramResult found = run_.end();
   EXPECT_EQ(kinds_in(found), "write-lost");
-  EXPECT_THAT(mistakes_in(found).at(0).text, HasSubstr("no node serves key 1"));
+  EXPECT_THAT(violations_in(found).at(0).text, HasSubstr("no node serves key 1"));
 }
 
 TEST_F(WrittenMap, NodesMustChooseTheSameOfTwoWrites) {
@@ -144,7 +144,7 @@ TEST_F(WrittenMap, NodesMustChooseTheSameOfTwoWrites) {
   const VersionIndex other = run_.write(kSecond, 1, 1);
   run_.read_all(9 * kSecond, {one});
   run_.read(9 * kSecond, 1, {other});
-  EXPECT_EQ(mistakes_in(run_.end()).at(0).text,
+  EXPECT_EQ(violations_in(run_.end()).at(0).text,
             "for key 1 at the end, nodes 0 and 2 serve the value 1; node 1 serves the value 2. Before that, "
             "node 0 wrote the value 1 at 1s; node 1 wrote the value 2 at 1s");
 }

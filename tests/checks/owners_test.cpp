@@ -36,7 +36,7 @@ metrics::ProgramResult after_a_kill(const Served& of_others, const std::optional
 
 std::vector<std::string> signatures(const metrics::ProgramResult& found) {
   std::vector<std::string> all;
-  for (const metrics::Finding& mistake : mistakes_in(found)) all.push_back(stem_of(mistake));
+  for (const metrics::Finding& mistake : violations_in(found)) all.push_back(stem_of(mistake));
   return all;
 }
 
@@ -64,7 +64,7 @@ TEST(Owners, OneThatStaysUpMustKeepItsVersions) {
 }
 
 TEST(Owners, ALossThatLooksLikeItAdvisesTheKey) {
-  EXPECT_THAT(mistakes_in(after_a_kill({}, {}, false)).at(0).text, HasSubstr("owned = true"));
+  EXPECT_THAT(violations_in(after_a_kill({}, {}, false)).at(0).text, HasSubstr("owned = true"));
 }
 
 }  // namespace

@@ -40,7 +40,7 @@ TEST_F(RecoveryClock, DoesNotRunForANodeThatNeverServesADeletedValue) {
   const metrics::ProgramResult found = run.end();
   EXPECT_EQ(found.stats_of("data_recovery").value().max, 0);
   EXPECT_EQ(found.count_of("slow_data"), 0U);
-  EXPECT_TRUE(mistakes_in(found).empty());
+  EXPECT_TRUE(violations_in(found).empty());
 }
 
 }  // namespace

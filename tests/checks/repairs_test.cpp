@@ -82,22 +82,22 @@ class Repairs : public ::testing::Test {
 };
 
 TEST_F(Repairs, APowerLossExcusesNoCopyThatPeersHave) {
-  const metrics::Finding finding = mistakes_in(after_power_loss(with_members(), 0, {0})).at(0);
+  const metrics::Finding finding = violations_in(after_power_loss(with_members(), 0, {0})).at(0);
   EXPECT_EQ(finding.metric, kMissing);
   EXPECT_THAT(finding.text, HasSubstr("Nodes 0 and 1 have it"));
 }
 
 TEST_F(Repairs, AnEntryForAWarningAcceptsNoFailure) {
-  const metrics::Finding diverges = mistakes_in(after_missed_write({}, "map")).at(0);
+  const metrics::Finding diverges = violations_in(after_missed_write({}, "map")).at(0);
   EXPECT_EQ(diverges.kind.name, "diverges");
   EXPECT_EQ(entry_for(diverges, {.known = {{"no-catch-up", "reported"}}}), "");
-  const metrics::Finding lost = mistakes_in(after_power_loss(with_members(), 0, {0})).at(0);
+  const metrics::Finding lost = violations_in(after_power_loss(with_members(), 0, {0})).at(0);
   EXPECT_EQ(entry_for(lost, {.known = {{"not-synced", "reported"}}}), "");
 }
 
 TEST_F(Repairs, APowerLossExcusesTheOnlyCopy) {
   const metrics::ProgramResult found = after_power_loss(with_members(), 2, {});
-  EXPECT_THAT(mistakes_in(found), IsEmpty());
+  EXPECT_THAT(violations_in(found), IsEmpty());
   EXPECT_EQ(found.count_of(kUnsynced), 1U);
 }
 
@@ -124,7 +124,7 @@ TEST_F(Repairs, ALogDoesNotShowThatARestartedNodeStillHasItsWrite) {
   run.add(history::Sample{kSecond, 2, {run.write(kSecond, 2)}, false});
   restart(run, "3 bytes");
   believe_all(run, 5 * kSecond);
-  EXPECT_THAT(mistakes_in(run.end()), IsEmpty());
+  EXPECT_THAT(violations_in(run.end()), IsEmpty());
 }
 
 TEST_F(Repairs, ARestartedNodeOwesTheWritesOfAPeerThatBelievedItAlive) {
@@ -135,7 +135,7 @@ TEST_F(Repairs, ARestartedNodeOwesTheWritesOfAPeerThatBelievedItAlive) {
 TEST_F(Repairs, ItOwesNoWriteOfAPeerThatBelievedItDead_OrKnewOnlyItsEarlierIdentity) {
   for (const bool is_outdated : {false, true})
     for (const char* workload : {"versions", "map"})
-      EXPECT_THAT(mistakes_in(after_missed_write({history::ViewChange{4 * kSecond + 1, 0, 2, false, is_outdated}},
+      EXPECT_THAT(violations_in(after_missed_write({history::ViewChange{4 * kSecond + 1, 0, 2, false, is_outdated}},
                                                  workload)),
                   IsEmpty());
 }

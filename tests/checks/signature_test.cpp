@@ -60,7 +60,7 @@ TEST(Signatures, OfAMistakenMemberSayHowItWent) {
     for (NodeId pair = 0; pair < 9; ++pair) run.add(history::ViewChange{0, pair / 3, pair % 3, true});
     run.add(history::NodeChange{
         .at = kSecond, .node = 2, .what = history::NodeChange::Type::killed, .stop_mode = way});
-    EXPECT_EQ(signature_of(mistakes_in(run.end()).at(0)), way == history::NodeChange::StopMode::kill
+    EXPECT_EQ(signature_of(violations_in(run.end()).at(0)), way == history::NodeChange::StopMode::kill
                                                               ? "never-seen-dead: after a kill"
                                                               : "never-seen-dead: after a loss of power");
   }

@@ -52,7 +52,7 @@ metrics::Finding crash_after(const Output& lines, ProcessExit ending,
   for (const std::string& line : lines) run.add(history::LogLine{9 * kSecond, 1, line});
   run.add(history::NodeChange{
       .at = 9 * kSecond, .node = 1, .what = history::NodeChange::Type::crashed, .exit = std::move(ending)});
-  return mistakes_in(run.end()).at(0);
+  return violations_in(run.end()).at(0);
 }
 metrics::Finding crash_after(const Output& lines, int status) {
   return crash_after(lines, ProcessExit::of_wait(status));
@@ -461,7 +461,7 @@ TEST(Traces, OfAssertionsKeepTheirDigits) {
         kSecond, 0,
         fmt::format(R"({{"antithesis_assert": {{"message": "level {} is sorted", "condition": false}}}})",
                     level)});
-  const std::vector<metrics::Finding> found = mistakes_in(run.end());
+  const std::vector<metrics::Finding> found = violations_in(run.end());
   ASSERT_EQ(found.size(), 2U);
   EXPECT_EQ(signature_of(found[1]), "assertion: level 13 is sorted");
 }

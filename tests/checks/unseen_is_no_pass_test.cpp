@@ -89,7 +89,7 @@ TEST_F(UnseenIsNoPass, OnlyALogLeavesTheBeliefsOfARestartedNodeUnknown) {
     for (const What what : {What::killed, What::starts, What::ready})
       run.add(history::NodeChange{kSecond, 2, what, 1});
     run.add(history::InstantEnd{kSecond});
-    EXPECT_EQ(run.end().count_of(kMistaken) > 0, every > 0);
+    EXPECT_EQ(run.end().count_of(kMembershipErrors) > 0, every > 0);
   }
 }
 
@@ -119,7 +119,7 @@ TEST_F(UnseenIsNoPass, AMissedDeathShowsOnlyInTheEnd) {
   Written run(scenario_);
   introduce(run, 3);
   run.add(history::NodeChange{5 * kSecond, 2, What::killed, 1, true});
-  const metrics::Finding missed = run.end(kMinute).findings_of(kMistaken).at(0);
+  const metrics::Finding missed = run.end(kMinute).findings_of(kMembershipErrors).at(0);
   EXPECT_EQ(missed.at, 5 * kSecond);
   EXPECT_EQ(shows_at(missed, kMinute), kMinute);
 }

@@ -41,6 +41,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   }
   if (const auto patterns = drafting::member_patterns_in(around, {node_named}))
     for (const std::string& each : {patterns->alive, patterns->gone})
-      if (scenario::Pattern(each).mistake()) std::abort();
+      if (scenario::Pattern(each).syntax_error()) std::abort();
   return 0;
 }

@@ -189,7 +189,7 @@ class Played {
                           .report_violation = std::bind_front(&Played::report_violation, this)}};
 };
 
-inline bool fails(const metrics::ProgramResult& found) { return !checks::mistakes_in(found).empty(); }
+inline bool fails(const metrics::ProgramResult& found) { return !checks::violations_in(found).empty(); }
 
 /// The kinds of these findings, each once, in order.
 inline std::vector<std::string> kinds_of(const std::vector<metrics::Finding>& findings) {

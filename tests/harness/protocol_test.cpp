@@ -17,14 +17,14 @@ Json ask_to_read() { return {{"type", "read"}, {"key", "k"}}; }
 TEST(Envelopes, MayHaveAnyBody) {
   for (const std::string body : {"{}", "[1]", "7", "null", R"({"type": 3})"}) {
     const Envelope envelope = open_envelope(R"({"src": "n0", "dest": "n1", "body": )" + body + "}", 0, 2);
-    EXPECT_FALSE(envelope.mistake) << body;
+    EXPECT_FALSE(envelope.protocol_error) << body;
     EXPECT_EQ(envelope.to, Envelope::To::node);
   }
 }
 
 TEST(Envelopes, NameTheirMistakes) {
   const auto kind = [](const char* line) {
-    return open_envelope(line, 0, 2).mistake.value_or(metrics::Finding{}).kind.name;
+    return open_envelope(line, 0, 2).protocol_error.value_or(metrics::Finding{}).kind.name;
   };
   EXPECT_EQ(kind("hello"), "stray-output");
   EXPECT_EQ(kind(R"({"src": "n0", "dest": "n1"})"), "stray-output");

@@ -18,8 +18,8 @@ TEST(Filter, KeepsTheDigitsOfLargeIntegers) {
 }
 
 TEST(Filter, MayHaveManyDigitsInAName) {
-  EXPECT_EQ(mistake_in_filter(".peer_12345678901234567890"), std::nullopt);
-  EXPECT_NE(mistake_in_filter(".id == 12345678901234567890"), std::nullopt);
+  EXPECT_EQ(syntax_error_in_filter(".peer_12345678901234567890"), std::nullopt);
+  EXPECT_NE(syntax_error_in_filter(".id == 12345678901234567890"), std::nullopt);
 }
 
 TEST(Filter, SkipsLinesThatAreNoJsonButNamesSuchAnswers) {
@@ -31,7 +31,7 @@ TEST(Filter, SkipsLinesThatAreNoJsonButNamesSuchAnswers) {
 
 TEST(Filter, SeesNoVariables) {
   for (const char* const filter : {"env.PATH", "$ENV.PATH"})
-    EXPECT_TRUE(mistake_in_filter(filter) || filtered(filter, "{}").lines.empty()) << filter;
+    EXPECT_TRUE(syntax_error_in_filter(filter) || filtered(filter, "{}").lines.empty()) << filter;
 }
 
 }  // namespace

@@ -72,7 +72,7 @@ std::optional<std::vector<const Tolerance*>> tolerances_of_side(const std::vecto
 }
 
 /// A plain warning without a moment is advice about the description.
-bool is_mistake(const Finding& finding) {
+bool is_violation(const Finding& finding) {
   const MetricSpec* const metric = metric_named(finding.metric);
   return metric == nullptr ? finding.at != kNever : metric->counts_findings();
 }
@@ -182,7 +182,7 @@ void apply_tolerances(const scenario::Scenario& scenario, std::span<const Tolera
     std::ranges::copy_if(tolerances, std::back_inserter(valid), [&](const Tolerance& each) {
       return reaches(each, finding) && !(is_written && each.cause == Tolerance::Cause::death);
     });
-    if (tolerances_for(finding, valid).empty() || !is_mistake(finding)) continue;
+    if (tolerances_for(finding, valid).empty() || !is_violation(finding)) continue;
     const scenario::RunLimits& limits = scenario.plan.limits;
     const bool would_fail = failing.contains(finding.metric);
     const bool is_tested = limits.wanted.empty() ? !limits.upheld.contains(question_on(finding, valid))

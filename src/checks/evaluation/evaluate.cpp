@@ -134,7 +134,7 @@ EvaluatedFindings evaluate(const scenario::Scenario& scenario, const metrics::Ou
   return outcome.programs ? evaluate(scenario, outcome.programs->findings) : EvaluatedFindings();
 }
 
-std::vector<Finding> mistakes_in(const metrics::ProgramResult& found) {
+std::vector<Finding> violations_in(const metrics::ProgramResult& found) {
   return evaluate(scenario::Scenario(), found.findings).failures();
 }
 

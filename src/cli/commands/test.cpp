@@ -183,7 +183,7 @@ class Tests {
 
   void evaluate(const metrics::Outcome& outcome) {
     const metrics::ProgramResult& found = outcome.programs.value();
-    if (found.cut_short && checks::mistakes_in(found).empty())
+    if (found.cut_short && checks::violations_in(found).empty())
       return give_up(
           fmt::format("the nodes exceeded the budget of the run after {} messages. Do they reply to replies? "
                       "To continue, add --print-scenario, raise the budget in that scenario, and run it.",

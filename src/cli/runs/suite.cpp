@@ -146,7 +146,7 @@ class Suite {
           {scenario, *std::move(merged.outcome), {}, command_to_repeat(scenario, options_)});
       all_.results.back().spent = stopwatch.passed();
       if (const auto& found = all_.results.back().outcome.programs;
-          found && scenario.programs.server && !checks::mistakes_in(*found).empty())
+          found && scenario.programs.server && !checks::violations_in(*found).empty())
         all_.results.back().program = programs_in_words(scenario);
       evaluate_and_print(all_.results.back());
       if (const std::string cost = cost_of_decision(all_.results.back(), computed); !cost.empty())

@@ -85,7 +85,7 @@ class Candidates {
     }
     for (auto& [text, seen] : seen_) {
       const Pattern pattern(text);
-      if (pattern.mistake()) continue;
+      if (pattern.syntax_error()) continue;
       for (const NodeOutput* line : informative)
         for (const std::string_view word : pattern.all_in(line->text))
           if (const std::optional<NodeId> about = named(word); about && about != line->node)
@@ -124,13 +124,13 @@ bool confuses_lives(const MemberPatterns& patterns, const std::vector<NodeOutput
       return naming.node_of(word) == kVictim && !naming.earlier.contains(word);
     });
   };
-  std::set<NodeId> mistaken;
+  std::set<NodeId> wrongly_reported;
   for (const NodeOutput& line : lines)
     if (line.when == ObservationPhase::again && line.node != kVictim && names_victim(gone, line))
-      mistaken.insert(line.node);
+      wrongly_reported.insert(line.node);
     else if (line.when == ObservationPhase::again && names_victim(alive, line))
-      mistaken.erase(line.node);
-  return !mistaken.empty();
+      wrongly_reported.erase(line.node);
+  return !wrongly_reported.empty();
 }
 
 /// Returns the last line of node 0 in a phase in which the pattern finds the victim, and the word that it

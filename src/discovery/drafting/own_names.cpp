@@ -62,7 +62,7 @@ class OwnNameFinder {
     for (const LogProjection& projection : projections_of(observed_.lines, has_one))
       for (const auto& [size, text] : patterns_of(projection.lines)) {
         const scenario::Pattern pattern(text);
-        if (pattern.mistake()) continue;
+        if (pattern.syntax_error()) continue;
         NamesOfLives names;
         for (const NodeOutput& line : projection.lines)
           for (const std::string_view word : pattern.all_in(line.text))

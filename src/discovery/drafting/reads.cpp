@@ -98,7 +98,7 @@ std::optional<scenario::RequestSpec> read_in_lines(const LogProjection& projecti
   std::optional<scenario::RequestSpec> best;
   for (const std::string& text : patterns) {
     const scenario::Pattern pattern(text);
-    if (pattern.mistake()) continue;
+    if (pattern.syntax_error()) continue;
     NumbersOfNodes found;
     for (const NodeOutput& line : projection.lines)
       for (const std::string_view number : pattern.all_in(line.text)) found.at(line.node).emplace(number);

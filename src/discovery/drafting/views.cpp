@@ -109,7 +109,7 @@ std::optional<scenario::RequestSpec> view_in_lines(const std::vector<NodeOutput>
   std::optional<scenario::RequestSpec> best;
   for (const std::string& text : list_patterns_of(lines, naming)) {
     const scenario::Pattern list(text);
-    if (list.mistake() || (best && best->list.size() <= text.size())) continue;
+    if (list.syntax_error() || (best && best->list.size() <= text.size())) continue;
     ViewsOfPhases views;
     for (const NodeOutput& line : lines)
       for (const std::string_view part : list.all_in(line.text))
@@ -129,7 +129,7 @@ std::optional<scenario::RequestSpec> view_in_answers(const PolledRequest& polled
   std::size_t tries = 0;
   for (const auto& [rank, size, filter] : filters) {
     if (++tries > kMaxTries) break;
-    if (scenario::mistake_in_filter(filter)) continue;
+    if (scenario::syntax_error_in_filter(filter)) continue;
     ViewsOfPhases views;
     bool has_failed = false;
     for (const NodeOutput& answer : polled.answers) {

@@ -87,7 +87,7 @@ Envelope open_envelope(std::string_view line, NodeId sender, NodeId nodes) {
     const std::string text =
         fmt::format("wrote a line to standard output that is not a message: {}; write logs to standard error",
                     quoted_output(line));
-    return {.mistake = metrics::Finding{.text = text, .kind = checks::kStrayOutput}};
+    return {.protocol_error = metrics::Finding{.text = text, .kind = checks::kStrayOutput}};
   }
   Envelope envelope = {
       .name = *to, .type = type_of(message["body"]).substr(0, kMaxShown), .body = std::move(message["body"])};
@@ -99,12 +99,12 @@ Envelope open_envelope(std::string_view line, NodeId sender, NodeId nodes) {
   } else if (Services::is_service(*to)) {
     envelope.to = Envelope::To::service;
   } else {
-    envelope.mistake = {
+    envelope.protocol_error = {
         .text = fmt::format("sent a message to {}, but there is no such node", quoted_output(*to)),
         .kind = checks::kUnknownDestination};
   }
   if (const std::string* from = text_at(message, "src"); from == nullptr || !node_called(*from, nodes))
-    envelope.mistake = {.text = fmt::format("sent a message with \"src\" {}, not \"{}\"",
+    envelope.protocol_error = {.text = fmt::format("sent a message with \"src\" {}, not \"{}\"",
                                             message["src"].dump().substr(0, kMaxShown), name_of(sender)),
                         .kind = checks::kWrongSource};
   return envelope;

@@ -37,7 +37,7 @@ struct Envelope {
   std::string name = {};  ///< of the receiver
   std::string type = {};  ///< shortened, if it is long; empty: the body has none
   Json body = {};
-  std::optional<metrics::Finding> mistake = {};  ///< its text follows the words "node 3"
+  std::optional<metrics::Finding> protocol_error = {};  ///< its text follows the words "node 3"
 };
 
 /// Reads a line that `sender` wrote, in a cluster of so many nodes. Any text is allowed.

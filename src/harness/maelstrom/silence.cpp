@@ -27,7 +27,7 @@ bool has_spread_message(std::string_view lines) try {
 }
 
 /// The mistake that the output shows. Empty if there is none.
-std::string mistake_in_output(const Symptoms& seen) {
+std::string protocol_error_in_output(const Symptoms& seen) {
   if (has_spread_message(seen.nonsense + seen.unfinished))
     return seen.nonsense.contains('{')
                ? "it writes its JSON over several lines; each message must be one line, so do not indent it"
@@ -51,8 +51,8 @@ Silence explain_silence(std::string_view program, const Symptoms& seen) {
             true};
   if (!seen.refusal.empty())
     return {fmt::format("{} answered {} with the error {}", program, request, shortened(seen.refusal)), true};
-  const std::string mistake = mistake_in_output(seen);
-  if (!mistake.empty()) return {fmt::format("{} did not answer {}: {}", program, request, mistake), true};
+  const std::string protocol_error = protocol_error_in_output(seen);
+  if (!protocol_error.empty()) return {fmt::format("{} did not answer {}: {}", program, request, protocol_error), true};
   if (!seen.ended.empty())
     return {fmt::format("{} {} before it answered {}{}\n{}", program, seen.ended, request, log,
                         kHowToPassVariables),

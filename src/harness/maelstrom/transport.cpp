@@ -45,7 +45,7 @@ class Lines final : public Transport {
                        parts.inspector.is_on()
                            ? ServiceLinks::Left(std::bind_front(&Lines::add_to_run_log, this))
                            : nullptr),
-        mistakes_(cluster_.nodes()) {}
+        protocol_errors_(cluster_.nodes()) {}
 
   workload::Client& client() override { return client_; }
 
@@ -78,7 +78,7 @@ class Lines final : public Transport {
     if (parts_.transcript != nullptr) parts_.transcript->push_back({now(), node, line});
     client_.spoke(node);
     Envelope envelope = open_envelope(line, node, cluster_.nodes());
-    if (envelope.mistake) report_violation(node, envelope.mistake->text, envelope.mistake->kind);
+    if (envelope.protocol_error) report_violation(node, envelope.protocol_error->text, envelope.protocol_error->kind);
     if (envelope.to == Envelope::To::client) {
       add_to_run_log(name_of(node), envelope.name, envelope.body, 0);
       client_.hear(node, envelope.name, envelope.body);
@@ -188,10 +188,10 @@ class Lines final : public Transport {
   /// Notes only the first mistake of a node. Kills a node that makes thousands of them.
   void report_violation(NodeId node, const std::string& what, const metrics::FindingKind& kind) {
     constexpr std::uint32_t kMax = 10'000;
-    if (++mistakes_[node] == kMax && !history_.has_formed())
+    if (++protocol_errors_[node] == kMax && !history_.has_formed())
       throw CannotRun(fmt::format("node {} {}", node, what));
-    if (mistakes_[node] == kMax) parts_.control.kill(node, false);
-    if (mistakes_[node] == 1)
+    if (protocol_errors_[node] == kMax) parts_.control.kill(node, false);
+    if (protocol_errors_[node] == 1)
       history_.add(metrics::Finding{.text = fmt::format("node {} {}", node, what),
                                     .kind = kind,
                                     .node = node,
@@ -212,7 +212,7 @@ class Lines final : public Transport {
   RandomDuration latency_{parts_.scenario.network.latency.value_or(DurationModel{})};
   RandomKey key_{parts_.scenario.seed, "early messages"};
   std::vector<std::uint64_t> sent_ = std::vector<std::uint64_t>(cluster_.nodes());
-  std::vector<std::uint32_t> mistakes_;  // how many each node made
+  std::vector<std::uint32_t> protocol_errors_;  // how many each node made
 };
 
 /// A timed run has no quiet time of its own: it reads on, and ends when all nodes agree.

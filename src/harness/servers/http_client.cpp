@@ -107,7 +107,7 @@ std::string HttpAnswer::refusal() const {
                      redirects ? fmt::format(", and redirects to {}", quoted_output(parser_->location)) : "");
 }
 
-std::optional<std::string> HttpAnswer::mistake() const {
+std::optional<std::string> HttpAnswer::protocol_error() const {
   const auto error = static_cast<http_errno>(parser_->state.http_errno);
   if (error == HPE_OK || is_whole()) return std::nullopt;
   return http_errno_description(error);

@@ -38,7 +38,7 @@ class HttpAnswer {
   std::string refusal() const;
 
   /// Why the bytes are no answer of HTTP/1, or nothing if they are valid so far.
-  std::optional<std::string> mistake() const;
+  std::optional<std::string> protocol_error() const;
 
  private:
   struct Parser;

@@ -288,7 +288,7 @@ void Requests::take_http(Request& request, std::string_view bytes) {
     end(request, is_refused ? http.refusal() : "");
   else if (bytes.empty())
     end(request, "the server closed the connection before its answer was whole");
-  else if (const std::optional<std::string> error = http.mistake())
+  else if (const std::optional<std::string> error = http.protocol_error())
     end(request, fmt::format("the answer is not HTTP/1 ({}): {}", *error, quoted_output(bytes)));
 }
 

@@ -115,7 +115,7 @@ class Packets final : public Transport {
     add_traffic(found.traffic);
     if (has_containers_) add_services(found.traffic.services);
     if (has_no_faults_) found.traffic.seeds = seeds_of(cluster_);
-    if (checks::mistakes_in(found).empty()) return;
+    if (checks::violations_in(found).empty()) return;
     for (const std::string& cause :
          {causes_.unsupported(), causes_.unshared_file(have_talked()), causes_.only_localhost()})
       if (!cause.empty()) found.add(checks::kWarning, {.text = cause, .kind = checks::kOfMachine});
@@ -158,11 +158,11 @@ class Packets final : public Transport {
 
   /// A crash is a bug whatever the description lacks. Beside a baseline, the program has changed.
   void refuse_nodes_that_cannot_meet(const metrics::ProgramResult& found) const {
-    const std::vector<metrics::Finding> mistakes = checks::mistakes_in(found);
+    const std::vector<metrics::Finding> violations = checks::violations_in(found);
     const auto is_of_connection = [](const metrics::Finding& each) {
       return checks::metric_named(each.metric)->may_mend;
     };
-    if (!has_baseline_ && !mistakes.empty() && std::ranges::all_of(mistakes, is_of_connection) &&
+    if (!has_baseline_ && !violations.empty() && std::ranges::all_of(violations, is_of_connection) &&
         !has_any_packet() && !(causes_.other_localhost(false) + causes_.unshared_file(false)).empty())
       throw CannotRun("no node has sent anything to another one, so there is no cluster to test");
   }

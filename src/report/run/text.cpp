@@ -85,7 +85,7 @@ std::string repeats(const Outcome& outcome, const TextStyle& style) {
 std::string what_the_program_said(const Result& result, const TextStyle& style) {
   if (!result.outcome.programs) return "";
   std::vector<metrics::Finding> failures = checks::evaluate(result.scenario, result.outcome).failures();
-  failures.append_range(checks::mistakes_in(*result.outcome.programs));
+  failures.append_range(checks::violations_in(*result.outcome.programs));
   const auto best = std::ranges::min_element(failures, {}, [](const metrics::Finding& each) {
     return std::pair(each.log.empty(), !each.heading_of_log.empty());
   });

@@ -38,9 +38,9 @@ inline ValueType<std::string> jq_filter() {
   type.allowed = "a jq filter, such as '.members[].name'";
   type.read = [text = type.read](const Node& node) -> ParsedValue<std::string> {
     ParsedValue<std::string> filter = text(node);
-    const std::optional<std::string> mistake = filter ? mistake_in_filter(*filter) : std::nullopt;
-    if (!mistake) return filter;
-    return bad_value("is not a filter for jq " + std::string(release_of_jq()) + ": " + *mistake);
+    const std::optional<std::string> syntax_error = filter ? syntax_error_in_filter(*filter) : std::nullopt;
+    if (!syntax_error) return filter;
+    return bad_value("is not a filter for jq " + std::string(release_of_jq()) + ": " + *syntax_error);
   };
   return type;
 }

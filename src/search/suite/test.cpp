@@ -127,7 +127,7 @@ TestResult::TestResult(const Test& test, const ProgramUnderTest& program, metric
 
 bool is_grave(const verdict::Failure& bug) {
   const metrics::Symptom symptom = bug.finding.scope.symptoms.front();
-  return bug.is_new() && bug.spec != nullptr && bug.is_mistake() && !bug.may_mend() &&
+  return bug.is_new() && bug.spec != nullptr && bug.is_violation() && !bug.may_mend() &&
          (symptom == metrics::Symptom::crash || symptom == metrics::Symptom::other);
 }
 
