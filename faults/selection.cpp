@@ -167,26 +167,26 @@ void NodeSelection::draw(const RandomKey& key, std::uint32_t count,
 // ranks near the expected rank of the last chosen node. The real one is almost never far from there.
 void NodeSelection::draw(const RandomKey& key, std::uint32_t count) {
   constexpr double kDeviations = 7;
-  double doubt = kDeviations * std::sqrt(count) + 1;
-  while (!draw(key, count, doubt)) doubt *= 2;
+  double margin = kDeviations * std::sqrt(count) + 1;
+  while (!draw(key, count, margin)) margin *= 2;
 }
 
-/// Chooses the `count` nodes that rank first. This works only if the last of them ranks at most `doubt`
+/// Chooses the `count` nodes that rank first. This works only if the last of them ranks at most `margin`
 /// places from where it does on average. Else this does nothing, and returns false.
-bool NodeSelection::draw(const RandomKey& key, std::uint32_t count, double doubt) {
-  const std::uint64_t sure = rank_of((count - doubt) / nodes_);
-  const std::uint64_t possible = rank_of((count + doubt) / nodes_);
+bool NodeSelection::draw(const RandomKey& key, std::uint32_t count, double margin) {
+  const std::uint64_t sure = rank_of((count - margin) / nodes_);
+  const std::uint64_t possible = rank_of((count + margin) / nodes_);
   BitSet chosen = chosen_;
   std::uint32_t left = count;
-  std::vector<std::pair<std::uint64_t, NodeId>> doubtful;
+  std::vector<std::pair<std::uint64_t, NodeId>> borderline;
   rank(key, nodes_, [&](NodeId node, std::uint64_t rank) {
     chosen.set_if(rank < sure, node);
     left -= rank < sure ? 1 : 0;
-    if (rank >= sure && rank <= possible) doubtful.emplace_back(rank, node);
+    if (rank >= sure && rank <= possible) borderline.emplace_back(rank, node);
   });
-  if (left > doubtful.size()) return false;  // also if `left` wrapped around below 0
-  std::ranges::sort(doubtful);
-  for (const auto& [rank, node] : std::span(doubtful).first(left)) chosen.set(node);
+  if (left > borderline.size()) return false;  // also if `left` wrapped around below 0
+  std::ranges::sort(borderline);
+  for (const auto& [rank, node] : std::span(borderline).first(left)) chosen.set(node);
   chosen_ = std::move(chosen);
   return true;
 }

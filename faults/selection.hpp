@@ -50,7 +50,7 @@ class NodeSelection {
   void replace_avoided(std::uint64_t opening);
   void draw(const RandomKey& key, std::uint32_t count, std::span<const scenario::Avoided> avoids);
   void draw(const RandomKey& key, std::uint32_t count);
-  bool draw(const RandomKey& key, std::uint32_t count, double doubt);
+  bool draw(const RandomKey& key, std::uint32_t count, double margin);
 
   scenario::Selector selector_;
   RandomKey key_;

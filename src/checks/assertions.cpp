@@ -64,7 +64,7 @@ class Assertions final : public Check {
     try {
       take(all.at("antithesis_assert"), details, *line);
     } catch (const Json::exception&) {
-      doubt(*line, R"(that Hearsay cannot read (it needs JSON with "message" and "condition"): )" +
+      mark_inconclusive(*line, R"(that Hearsay cannot read (it needs JSON with "message" and "condition"): )" +
                        quoted_output(line->line));
     }
   }
@@ -88,7 +88,7 @@ class Assertions final : public Check {
     const bool is_place = type == "reachability";
     has_any_ = true;
     if (!is_place && type != "always" && type != "sometimes")
-      return doubt(line, "of the unknown type " + quoted_output(type));
+      return mark_inconclusive(line, "of the unknown type " + quoted_output(type));
     const bool holds = is_hit && (is_place || assertion.at("condition").get<bool>());
     if (type == "sometimes" || (is_place && assertion.value("must_hit", false))) {
       sometimes_[message] |= holds;
@@ -121,7 +121,7 @@ class Assertions final : public Check {
             .at = history_.has_begun() ? line.at : 0};
   }
 
-  void doubt(const history::Assertion& line, const std::string& why) {
+  void mark_inconclusive(const history::Assertion& line, const std::string& why) {
     note_unseen(found_, scenario_, kViolations, fmt::format("node {} wrote an assertion {}", line.node, why));
   }
 

@@ -48,7 +48,7 @@ class Check : public history::Observer {
 
   /// After the end: whether it needs to know what the cluster does without faults, or to watch it longer. If
   /// it is still in doubt when the run is over, it has judged nothing.
-  virtual bool is_in_doubt() const { return false; }
+  virtual bool is_undecided() const { return false; }
 
   /// After the end: whether it needs to know what the cluster does without faults, even if the run cannot go
   /// on.

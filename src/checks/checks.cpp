@@ -169,8 +169,8 @@ Tick Checks::watch_until() const {
   return latest;
 }
 
-bool Checks::are_in_doubt() const {
-  return std::ranges::any_of(all_, [](const Entry& entry) { return entry.check->is_in_doubt(); });
+bool Checks::are_undecided() const {
+  return std::ranges::any_of(all_, [](const Entry& entry) { return entry.check->is_undecided(); });
 }
 
 bool Checks::need_reference() const {
@@ -196,7 +196,7 @@ void Checks::finish(const std::optional<std::string>& why_broken_off) {
   add_kept(found_.findings);
   for (const Entry& entry : all_) {
     if (!has_concluded_) mark_unevaluated(*entry.kind, why_broken_off.value_or(""));
-    if (entry.check->is_in_doubt())
+    if (entry.check->is_undecided())
       mark_unevaluated(*entry.kind,
                     why_broken_off.value_or("this run was not compared with one without faults"));
     if (!is_blinded(*entry.kind, found_)) entry.check->finish(found_);

@@ -73,7 +73,7 @@ class Checks {
   /// Until when some check wants to see the cluster after the end.
   Tick watch_until() const;
 
-  bool are_in_doubt() const;
+  bool are_undecided() const;
   bool need_reference() const;
 
   /// Call this after the last record. `why_broken_off` is unset if the run has done all that it should.

@@ -60,7 +60,7 @@ class DataRecovery final : public Check {
       found.worst_cases.push_back({std::string(kDataRecovery), text});
   }
 
-  bool is_in_doubt() const override { return gone_ && !fault_free_; }
+  bool is_undecided() const override { return gone_ && !fault_free_; }
 
   /// A program that spreads news slowly may also repair slowly.
   void finish(metrics::ProgramResult& found) const override {

@@ -68,7 +68,7 @@ class Growth final : public Check {
       last_hits_.at(change->by) = change->at;
   }
 
-  bool is_in_doubt() const override { return !grown_.empty() && fault_free_.empty(); }
+  bool is_undecided() const override { return !grown_.empty() && fault_free_.empty(); }
 
   void finish(metrics::ProgramResult& found) const override {
     if (fault_ == nullptr) found.cannot_evaluate(kLeaks, kNoRepeats);

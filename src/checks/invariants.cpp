@@ -195,7 +195,7 @@ class Always final : public Check {
     excepted_.erase({name, reply->node});
     if (reply->is_excepted && reply->holds == false) {
       if (reply->follows_other_step && silent_[{name, reply->node}].empty())
-        note_doubt(context_.found, name,
+        note_inconclusive(context_.found, name,
                    fmt::format("node {} violated it at {}, after a step that \"except\" does not name. An "
                                "earlier step had suspended it",
                                reply->node, format_time(reply->at)));
@@ -207,7 +207,7 @@ class Always final : public Check {
     }
     if (reply->has_filter_error && !reply->is_excepted && context_.history.has_begun()) {
       context_.found.cannot_evaluate(kMetric, why_unanswered(*reply));
-      if (kWarns) note_doubt(context_.found, name, why_unanswered(*reply));
+      if (kWarns) note_inconclusive(context_.found, name, why_unanswered(*reply));
     }
     if (!kWarns && !reply->holds && history_.has_begun() && history_.is_up(reply->node) &&
         !history_.disturbances().has_any())
@@ -244,14 +244,14 @@ class Always final : public Check {
     for (const auto& [key, why] : silent_)
       if (!why.empty() && context_.history.is_up(key.second)) {
         found.cannot_evaluate(kMetric, why);
-        if (kWarns && !excepted_.contains(key)) note_doubt(found, key.first, why);
+        if (kWarns && !excepted_.contains(key)) note_inconclusive(found, key.first, why);
       }
   }
 
   void finish(metrics::ProgramResult& found) const override {
     for (const auto& [name, why] : unevaluated_) {
       found.cannot_evaluate(kMetric, why);
-      if (kWarns) note_doubt(found, name, why);
+      if (kWarns) note_inconclusive(found, name, why);
     }
   }
 
@@ -260,7 +260,7 @@ class Always final : public Check {
   static constexpr std::string_view kMetric = kWarns ? kLapses : kBreaches;
 
   /// Tells the user that the invariant was not judged, since no expectation shows that.
-  static void note_doubt(metrics::ProgramResult& found, std::string_view name, const std::string& why) {
+  static void note_inconclusive(metrics::ProgramResult& found, std::string_view name, const std::string& why) {
     found.bounds.try_emplace("the invariant " + quote(name), why);
   }
 

@@ -41,10 +41,10 @@ class Islands final : public Check {
       apart_.clear();
   }
 
-  bool is_in_doubt() const override { return !apart_.empty() && now_ < since_ + kToMerge && !why_not(); }
+  bool is_undecided() const override { return !apart_.empty() && now_ < since_ + kToMerge && !why_not(); }
 
   void finish(metrics::ProgramResult& found) const override {
-    if (apart_.empty() || is_in_doubt()) return;
+    if (apart_.empty() || is_undecided()) return;
     if (const std::optional<std::string> why = why_not()) return found.cannot_evaluate(kIslands, *why);
     found.add(kIslands,
               {.text = fmt::format("the cluster is split into islands: from {} to {}, after the faults, no "

@@ -60,7 +60,7 @@ class Maps final : public Check {
         found.add(kUndone, back->second);
         continue;
       }
-      if (broken.empty() && returning_.doubtful_keys().contains(name))
+      if (broken.empty() && returning_.uncertain_keys().contains(name))
         undoing.add(
             [name = name] { return fmt::format("an old value of key {} was back for a while", name); });
       const ByValues served = by_values(key, nodes);

@@ -52,13 +52,13 @@ class NewWrites final : public Check {
           fmt::format("node {} is cut off from new writes, but few of them arrive even without faults",
                       node));
     note_gaps(found);
-    if (readers.empty() && found.count_of(kMissing) == 0) doubt_lossy_writes(found);
+    if (readers.empty() && found.count_of(kMissing) == 0) flag_lossy_writes(found);
   }
 
  private:
   /// A loss that needs no fault is blamed on none, and may only be slow. But it breaks no promise in silence.
   /// In a map, another write may have overwritten the value.
-  void doubt_lossy_writes(metrics::ProgramResult& found) const {
+  void flag_lossy_writes(metrics::ProgramResult& found) const {
     if (!fault_free_ || !fault_free_->loses_any || arrivals_.misses().empty() || arrivals_.has_blind_spot() ||
         scenario::is_map(scenario_) || !promises_delivery(scenario_))
       return;
@@ -189,14 +189,14 @@ std::set<NodeId> nodes_to_await(const Context& context) {
   // Most programs survive a damaged datagram. If writes then do not arrive, a control run tests that excuse.
   using Cause = history::Tolerance::Cause;
   // New writes show whether a node with an empty disk has rejoined, if nothing else has.
-  const auto is_in_doubt = [&context](const history::Tolerance& tolerance) {
+  const auto is_undecided = [&context](const history::Tolerance& tolerance) {
     return tolerance.cause == Cause::outsider && !tolerance.has_rejoined &&
            std::ranges::any_of(context.found.findings, [&tolerance](const metrics::Finding& each) {
              return each.scope.predates == metrics::FindingScope::Predates::wipe && each.node == tolerance.node;
            });
   };
   for (const history::Tolerance& tolerance : history.tolerances().all())
-    if (tolerance.until == kNever && tolerance.cause != Cause::damage && !is_in_doubt(tolerance) &&
+    if (tolerance.until == kNever && tolerance.cause != Cause::damage && !is_undecided(tolerance) &&
         (tolerance.cause != Cause::lost_data || !promises_delivery(context.scenario)) &&
         tolerance.explains(symptoms_of_a_miss(context.scenario).back())) {
       if (!tolerance.node) return {};

@@ -41,7 +41,7 @@ class Progress final : public Check {
       for (const Pause& pause : pauses_) inspect(pause);
   }
 
-  bool is_in_doubt() const override { return longest_.length >= kLong && !spread_; }
+  bool is_undecided() const override { return longest_.length >= kLong && !spread_; }
 
   /// Slow is not wrong.
   void finish(metrics::ProgramResult& found) const override {

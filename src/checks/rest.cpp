@@ -57,7 +57,7 @@ class Rest final : public Check {
       before_ = sent_.size() * kWindow / std::clamp(first_fault_, kSecond, kWindow);
     if (history_.phase().phase != history::Phase::rest) return;
     has_rested_ |= !is_loud();
-    if (is_in_doubt() && fault_free_ && fault_free_->has_writes && step->at >= end_.at + kToRest)
+    if (is_undecided() && fault_free_ && fault_free_->has_writes && step->at >= end_.at + kToRest)
       storm_ = storm(step->at);
   }
 
@@ -66,7 +66,7 @@ class Rest final : public Check {
     found.measure(kSteadyTraffic).add(steady_packets());
   }
 
-  bool is_in_doubt() const override { return !why_not_ && !has_rested_ && !storm_ && is_loud(); }
+  bool is_undecided() const override { return !why_not_ && !has_rested_ && !storm_ && is_loud(); }
 
   bool needs_reference() const override { return exchange_ && !fault_free_; }
 
@@ -79,7 +79,7 @@ class Rest final : public Check {
           kRestless,
           fmt::format("node {} has moved or stays outside, so others may keep contacting it", *outsider_));
     if (storm_) found.add(kRestless, *storm_);
-    if (exchange_ && is_in_doubt() && fault_free_ && exchange_->each_way > fault_free_->packets &&
+    if (exchange_ && is_undecided() && fault_free_ && exchange_->each_way > fault_free_->packets &&
         (found.cut_short || !violations_in(found).empty()))
       found.add(kWarning, finding_of(*exchange_));
   }
@@ -116,7 +116,7 @@ class Rest final : public Check {
     why_not_ = why_not_evaluated();
     has_rested_ =
         counted_ <= before_ + before_ / 2 && expectation_on(kRestless, context_.scenario) == nullptr;
-    if (is_in_doubt()) exchange_ = busiest_exchange();
+    if (is_undecided()) exchange_ = busiest_exchange();
   }
 
   bool counts(const Sent& packet) const {

@@ -139,7 +139,7 @@ void ReturningValues::take_after_gap(const history::Sample& sample, VersionIndex
   });
   const bool has_fault = history_.disturbances().has_any();
   if (later != writes.end() && has_fault && !has_spread_after_faults(value, emptied)) {
-    doubtful_.insert(name);
+    uncertain_keys_.insert(name);
   } else if (later != writes.end()) {
     findings_.try_emplace(name, finding_of(sample, value, *later));
   } else if (!has_fault && std::ranges::contains(earlier.values, value) &&

@@ -32,7 +32,7 @@ class ReturningValues {
 
   /// A node has served an overwritten or deleted value of these keys again, after it had served none. A fault
   /// may have made it drop the key, as by the seeming death of its owner.
-  const std::set<std::uint32_t>& doubtful_keys() const { return doubtful_; }
+  const std::set<std::uint32_t>& uncertain_keys() const { return uncertain_keys_; }
 
   /// The first deleted value that a node has served again for a while after a fault, and then dropped again.
   const std::optional<metrics::Finding>& back_after_a_fault() const { return back_after_a_fault_; }
@@ -53,7 +53,7 @@ class ReturningValues {
   const scenario::Scenario& scenario_;
   const history::History& history_;
   std::map<std::uint32_t, metrics::Finding> findings_;
-  std::set<std::uint32_t> doubtful_;
+  std::set<std::uint32_t> uncertain_keys_;
   std::map<std::pair<VersionIndex, NodeId>, Tick> back_since_;  // the deleted values that nodes serve again
   std::optional<metrics::Finding> back_after_a_fault_;
 };

@@ -11,7 +11,7 @@
 #include "compare/check_sides.hpp"
 #include "compare/checked_runs.hpp"
 #include "regression/unpaired_test.hpp"
-#include "verdict/doubt.hpp"
+#include "verdict/uncertainty.hpp"
 
 namespace hearsay::compare {
 

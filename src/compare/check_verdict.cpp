@@ -12,7 +12,7 @@
 #include "compare/check_sides.hpp"
 #include "regression/decide.hpp"
 #include "regression/unpaired_test.hpp"
-#include "verdict/doubt.hpp"
+#include "verdict/uncertainty.hpp"
 
 namespace hearsay::compare {
 namespace {
@@ -31,7 +31,7 @@ std::optional<std::string> coarse_reads(const Scenario& scenario, const metrics:
 
 /// Says why it is not sure that nothing got worse, and which runs would decide. Fewer runs than `min`
 /// cannot show any change.
-void add_doubts(const CheckJob& work, std::uint64_t min, std::uint32_t max, report::CheckResult& check) {
+void add_inconclusive_reasons(const CheckJob& work, std::uint64_t min, std::uint32_t max, report::CheckResult& check) {
   const metrics::Outcome& now = check.result.outcome;
   const std::size_t there = work.against ? max : work.before->samples.runs();
   const bool has_too_few = std::min<std::size_t>(there, max) < min;
@@ -128,7 +128,7 @@ report::CheckResult evaluated_check(const CheckJob& work, metrics::Outcome outco
   if (is_cut_short)
     check.reasons.push_back("no further runs, since " + why_cut_short);
   else
-    add_doubts(work, regression::min_runs(error), max, check);
+    add_inconclusive_reasons(work, regression::min_runs(error), max, check);
   if (std::optional<std::string> why = coarse_reads(work.scenario, now); why && check.reasons.empty())
     check.reasons.push_back(std::move(*why));
   check.verdict = check.reasons.empty() ? of_changes : Verdict::inconclusive;

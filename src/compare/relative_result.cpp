@@ -7,7 +7,7 @@
 #include "regression/decide.hpp"
 #include "regression/scenario_keys.hpp"
 #include "report/run/result_tables.hpp"
-#include "verdict/doubt.hpp"
+#include "verdict/uncertainty.hpp"
 
 namespace hearsay::compare {
 namespace {

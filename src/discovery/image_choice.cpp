@@ -53,7 +53,7 @@ std::map<std::string, std::string> build_all(const scenario::Scenario& read) {
 }
 
 /// Returns what follows the name of the image in a caveat, if one is needed.
-std::optional<std::string> doubt_of(const scenario::Container& container, const images::Image& image) {
+std::optional<std::string> caveat_for(const scenario::Container& container, const images::Image& image) {
   static std::set<std::string> chosen;  // A command may read a description again that it has completed.
   if (!images::has_pin(container.image)) {
     chosen.insert(image.pinned());
@@ -86,8 +86,8 @@ CompletedDescription with_images(scenario::Table tree, const scenario::Scenario&
     scenario::Container container = wanted_container(read, node);
     if (built_as.contains(container.image)) container.image = built_as.at(container.image);
     const images::Image& image = images::image_named(container.image);
-    if (const std::optional<std::string> doubt = doubt_of(container, image))
-      caveats.insert(printable(fmt::format("The image {} {}", image.name, *doubt)));
+    if (const std::optional<std::string> caveat = caveat_for(container, image))
+      caveats.insert(printable(fmt::format("The image {} {}", image.name, *caveat)));
     scenario::Table& service = table_of_node(tree, read, node);
     (service.find("image") != nullptr ? service : tree.table_at("nodes")).find("image")->node.value =
         scenario::node_of(image.pinned()).value;

@@ -254,7 +254,7 @@ std::vector<std::vector<NodeId>> nodes_of_known_programs(const scenario::Scenari
 }
 
 /// A server may exit with 0 after a bad option, and then looks like a job.
-void doubt_idle_jobs(const std::string& image, const scenario::Scenario& read, const Services& services,
+void flag_idle_jobs(const std::string& image, const scenario::Scenario& read, const Services& services,
                      CompletedDescription& done) {
   for (const NodeId node : nodes_with_images(read))
     if (const scenario::Container& own = container_of(read, node);
@@ -270,7 +270,7 @@ void mark_recognized(const std::vector<NodeId>& nodes, const scenario::Scenario&
   const std::string program(servers_behind(services[nodes.front()].program).front()->runs);
   for (const NodeId node : nodes)
     table_of_node(done.tree, read, node).table_at("container").set_text("recognized", program);
-  doubt_idle_jobs(container_of(read, nodes.front()).image, read, services, done);
+  flag_idle_jobs(container_of(read, nodes.front()).image, read, services, done);
 }
 
 void name_unchecked_services(const ServerCandidate& server, const scenario::Scenario& read,

@@ -117,13 +117,13 @@ void Execution::rest() {
     return;
   for (const bool has_writes : {false, true}) {
     const std::optional<history::FaultFreeReference> fault_free =
-        stepper_.is_running() && world_.checks().are_in_doubt() ? traffic_without_faults(has_writes)
+        stepper_.is_running() && world_.checks().are_undecided() ? traffic_without_faults(has_writes)
                                                                 : std::nullopt;
     if (!fault_free) return;
     world_.history().add(*fault_free);
     world_.history().add(history::PhaseChange{now(), history::Phase::rest});
     stepper_.step_until(now() + (has_writes ? kMax : 2 * history::FaultFreeReference::kWindow),
-                        [this] { return world_.checks().are_in_doubt() ? now() + kSecond : 0; });
+                        [this] { return world_.checks().are_undecided() ? now() + kSecond : 0; });
   }
 }
 

@@ -131,7 +131,7 @@ class Replay {
 /// A read shows only that a node learned a version some time since its last read. So this gives each version
 /// the earliest time at which it may have committed within `deadline`. Returns the most by which a latency
 /// may be too long.
-Duration add_doubt(const VersionHistory& spread, const metrics::CommitCounter& commit_counter,
+Duration add_latency_uncertainty(const VersionHistory& spread, const metrics::CommitCounter& commit_counter,
                    Duration deadline, std::vector<metrics::VersionRecord>& versions) {
   std::vector<Tick> earliest(spread.entries.size());
   std::map<Tick, Tick> by_instant;  // in a map, the learning of another version may commit one
@@ -171,7 +171,7 @@ metrics::Outcome outcome_of(const scenario::Scenario& scenario, const VersionHis
     const auto index = static_cast<VersionIndex>(version.version - 1);
     return found.cut_short || spread.is_ambiguous || !spread.acknowledged[index];
   });
-  found.precision = add_doubt(spread, books.commit_counter, scenario.publish.deadline, outcome.versions);
+  found.precision = add_latency_uncertainty(spread, books.commit_counter, scenario.publish.deadline, outcome.versions);
   if (outcome.recovery) outcome.recovery->late = found.precision;
   if (outcome.served) outcome.served->beaten = 0;  // nobody sees the clocks that a program uses
   if (spread.share_fate) outcome.unit = metrics::SamplingUnit::run;

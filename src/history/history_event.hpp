@@ -294,7 +294,7 @@ struct Message {
 
   // Hints. They may explain a failure, but never decide whether there is one.
   std::span<const VersionIndex> carried = {};  ///< the versions that it seems to tell
-  bool is_doubtful = false;                    ///< it had other numbers, too, so these may be no versions
+  bool is_ambiguous = false;                    ///< it had other numbers, too, so these may be no versions
   std::string_view line = {};                  ///< if it is delivered: the whole message as JSON
   const nlohmann::json* body = nullptr;        ///< if it is sent, and the transport can read it
   std::size_t bytes = 0;                       ///< of a packet that is sent, without headers

@@ -104,7 +104,7 @@ void ObservedVersions::take(const Message& message) {
     const bool is_direct = message.from != kInitiator && message.to != kInitiator;
     are_all_direct_ &= is_direct;
     if (is_direct) holders_[message.from].sent = message.at;
-    doubts_hints_ |= message.is_doubtful;
+    distrusts_hints_ |= message.is_ambiguous;
     share_messages_ |= message.carried.size() > 1;
     return;
   }
@@ -150,7 +150,7 @@ ObservedVersions::MissingReplicas ObservedVersions::missing_replicas_of(VersionI
 }
 
 bool ObservedVersions::hints_fit() const {
-  if (doubts_hints_) return false;
+  if (distrusts_hints_) return false;
   for (VersionIndex index = 0; index < versions(); ++index)
     for (NodeId node = 0; node < nodes(); ++node)
       if (node != writes_[index].node && trail(index, node).first_sent_at > trail(index, node).seen) return false;

@@ -158,7 +158,7 @@ class ObservedVersions {
   VersionIndex acknowledged_ = 0;
   Change change_;
   bool has_repeats_ = false;
-  bool doubts_hints_ = false;
+  bool distrusts_hints_ = false;
   bool share_messages_ = false;
   bool are_all_direct_ = true;
 };

@@ -68,7 +68,7 @@ struct VersionRecord {
   std::vector<std::uint32_t> kills = {};  ///< The indices of the faults that took `down_nodes` down.
 
   /// Whether a late machine or an external client may have changed which nodes the version reached.
-  bool in_doubt() const { return unsure || latest == kNever; }
+  bool is_outcome_uncertain() const { return unsure || latest == kNever; }
 
   bool never_entered() const { return learnings == 0; }
 

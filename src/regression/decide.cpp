@@ -13,7 +13,7 @@
 #include "regression/differences.hpp"
 #include "regression/paired_test.hpp"
 #include "regression/unpaired_test.hpp"
-#include "verdict/doubt.hpp"
+#include "verdict/uncertainty.hpp"
 
 namespace hearsay::regression {
 namespace {
@@ -268,7 +268,7 @@ std::vector<Change> compare(const Samples& stored, const NewRuns& now, const Com
     add_alarms(before, samples, now, terms, metrics);
     return Scales(before, samples, nodes, terms).weigh(std::move(metrics));
   };
-  const bool is_exact = !verdict::in_doubt(now.outcome) || has_only_slack(now.outcome);
+  const bool is_exact = !verdict::is_outcome_uncertain(now.outcome) || has_only_slack(now.outcome);
   const Duration slack = has_only_slack(now.outcome) ? now.outcome.clock.value().slack : 0;
   const std::vector<Weighed> seen = weigh(now.outcome, verdict::Verdict::pass, slack);
   const std::vector<Weighed> plain = slack == 0 ? seen : weigh(now.outcome, verdict::Verdict::pass);

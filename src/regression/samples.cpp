@@ -14,7 +14,7 @@
 #include "metrics/loss.hpp"
 #include "regression/amounts.hpp"
 #include "verdict/demand.hpp"
-#include "verdict/doubt.hpp"
+#include "verdict/uncertainty.hpp"
 #include "verdict/during.hpp"
 
 namespace hearsay::regression {

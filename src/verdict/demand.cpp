@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "base/units.hpp"
-#include "verdict/doubt.hpp"
+#include "verdict/uncertainty.hpp"
 
 namespace hearsay::verdict {
 namespace {
@@ -72,7 +72,7 @@ RateGoal goal_of(const Condition& condition) {
 RateEvidence demand(const Condition& condition, const metrics::Outcome& outcome) {
   const RateGoal goal = goal_of(condition);
   const CommitRate rate(outcome, goal.within);
-  if (!in_doubt(outcome)) return {rate, rate, rate, goal};
+  if (!is_outcome_uncertain(outcome)) return {rate, rate, rate, goal};
   return {rate, CommitRate(at_worst(outcome), goal.within), CommitRate(at_best(outcome), goal.within), goal};
 }
 
@@ -120,9 +120,9 @@ std::string explain(const RateEvidence& demand, double wrong_fail, const scenari
         fmt::format("; publish.deadline ends the wait after {}", format_duration(scenario.publish.deadline));
   if (lost > 0) seen += fmt::format("; {} reached no node", lost);
   if (verdict != Verdict::inconclusive) return seen;
-  const bool is_in_doubt =
+  const bool is_uncertain =
       evaluate(demand.at_worst, demand.goal, wrong_fail) != evaluate(demand.at_best, demand.goal, wrong_fail);
-  if (is_in_doubt) return seen + "; " + why_unsure(scenario, outcome);
+  if (is_uncertain) return seen + "; " + why_unsure(scenario, outcome);
   return fmt::format("{}; {}. To judge the measured value, add --set run.bounds=measured", seen,
                      how_to_decide(demand, wrong_fail, outcome));
 }

@@ -36,7 +36,7 @@ RateGoal goal_of(const Condition& condition);
 
 struct RateEvidence {
   CommitRate rate;      ///< as it was seen
-  CommitRate at_worst;  ///< the rate if everything in doubt (doubt.hpp) went badly
+  CommitRate at_worst;  ///< the rate if everything in doubt (uncertainty.hpp) went badly
   CommitRate at_best;   ///< the rate if it went well
   RateGoal goal;
 };

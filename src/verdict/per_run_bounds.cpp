@@ -20,7 +20,7 @@
 #include "checks/evaluation/same_failure.hpp"
 #include "checks/evaluation/signature.hpp"
 #include "checks/kinds.hpp"
-#include "verdict/doubt.hpp"
+#include "verdict/uncertainty.hpp"
 #include "verdict/during.hpp"
 #include "verdict/run_values.hpp"
 
@@ -299,7 +299,7 @@ std::vector<RunValue> run_values_of(const Scenario& scenario, const Outcome& run
     };
     const double seen = value(run);
     values[i] = {seen, seen};
-    if (!in_doubt(run)) continue;
+    if (!is_outcome_uncertain(run)) continue;
     const auto [min, greatest] = std::minmax({value(at_best(run)), value(at_worst(run))});
     values[i] = {min, greatest, seen};
   }

@@ -80,7 +80,7 @@ std::vector<metrics::Finding> after_traffic(Tick busy_until, std::uint64_t calm)
     run.add(history::FaultFreeReference{true, calm});
     run.add(history::PhaseChange{at, history::Phase::rest});
   }
-  EXPECT_FALSE(run.checks().are_in_doubt());
+  EXPECT_FALSE(run.checks().are_undecided());
   const metrics::ProgramResult found = run.finish();
   EXPECT_EQ(found.stats_of("traffic").value().sum, 10);
   return found.findings_of("restless");
@@ -204,7 +204,7 @@ TEST(Rest, TrafficAsBeforeTheFaultsNeedsNoSecondRun) {
       run.add(history::InstantEnd{at});
     }
     run.conclude();
-    EXPECT_EQ(run.checks().are_in_doubt(), packets == 2);
+    EXPECT_EQ(run.checks().are_undecided(), packets == 2);
   }
 }
 

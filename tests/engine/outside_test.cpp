@@ -64,8 +64,8 @@ TEST(Outside, OneOfAPublishedVersionIsARequestLikeAnyOther) {
   const metrics::Outcome outcome = world.run();
   EXPECT_EQ(outcome.versions.size(), 3U);
   EXPECT_EQ(outcome.delivered_externally, 1U);
-  EXPECT_TRUE(outcome.versions[0].in_doubt()) << "it may owe its commit to the outsider";
-  EXPECT_FALSE(outcome.versions[1].in_doubt());
+  EXPECT_TRUE(outcome.versions[0].is_outcome_uncertain()) << "it may owe its commit to the outsider";
+  EXPECT_FALSE(outcome.versions[1].is_outcome_uncertain());
 }
 
 TEST(Outside, WhatANodeHoldsAlreadyChangesNothing) {
@@ -74,7 +74,7 @@ TEST(Outside, WhatANodeHoldsAlreadyChangesNothing) {
   EXPECT_FALSE(world.tell(0, 1));
   const metrics::Outcome outcome = world.run();
   EXPECT_EQ(outcome.delivered_externally, 0U);
-  EXPECT_FALSE(outcome.versions[0].in_doubt());
+  EXPECT_FALSE(outcome.versions[0].is_outcome_uncertain());
 }
 
 TEST(Outside, RequestsAreCountedApartFromMessages) {

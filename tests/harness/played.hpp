@@ -118,7 +118,7 @@ class Played {
     const MentionedVersions told = versions_mentioned_by(body, from, kind_, history.observed_versions());
     const std::string line = line_of(name_of(from), name_of(to), body);
     history.add(
-        history::Message{now_, from, to, What::sent, kNoFault, told.versions, told.is_doubtful, "", &body});
+        history::Message{now_, from, to, What::sent, kNoFault, told.versions, told.is_ambiguous, "", &body});
     history.add(history::Message{now_, from, to, fate == kNoFault ? What::delivered : What::dropped, fate,
                                  told.versions, false, line});
   }

@@ -100,12 +100,12 @@ class Candidates {
   std::string best(bool (*fits)(const Sightings&), const Pattern& usual, std::string_view like = "") const {
     constexpr std::size_t kAlike = 5;  // letters
 
-    static const Pattern doubtful("(?i)suspect|ping|dial|refused|timeout|retry|error|attempt|reconnect|sync");
+    static const Pattern suspicion_words("(?i)suspect|ping|dial|refused|timeout|retry|error|attempt|reconnect|sync");
     std::vector<std::tuple<bool, bool, bool, bool, std::size_t, std::string>> ranked;
     for (const auto& [text, seen] : seen_)
       if (fits(seen) && has_plain_word(text))
         ranked.emplace_back(
-            !usual.is_in(text), !text.starts_with(like.substr(0, kAlike)), doubtful.is_in(text),
+            !usual.is_in(text), !text.starts_with(like.substr(0, kAlike)), suspicion_words.is_in(text),
             std::ranges::any_of(seen, [](const auto& each) { return each.second > 1; }), text.size(), text);
     return ranked.empty() ? "" : std::get<std::string>(std::ranges::min(ranked));
   }

@@ -41,8 +41,8 @@ MentionedVersions versions_mentioned_by(const Json& body, NodeId sender, const w
   if (carried.empty()) has_others = !add_values(body, sender, observed, carried);
   std::ranges::sort(carried);
   carried.erase(std::unique(carried.begin(), carried.end()), carried.end());
-  const bool is_doubtful = has_others && !carried.empty();
-  return {std::move(carried), is_doubtful};
+  const bool is_ambiguous = has_others && !carried.empty();
+  return {std::move(carried), is_ambiguous};
 }
 
 }  // namespace hearsay::harness

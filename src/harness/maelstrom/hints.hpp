@@ -12,7 +12,7 @@ namespace hearsay::harness {
 
 struct MentionedVersions {
   std::vector<VersionIndex> versions = {};  ///< ascending
-  bool is_doubtful = false;                 ///< the message has other numbers, too
+  bool is_ambiguous = false;                 ///< the message has other numbers, too
 };
 
 /// Most programs send values under the keys that clients use. If not, any number may be a value that the

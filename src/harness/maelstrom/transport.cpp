@@ -162,7 +162,7 @@ class Lines final : public Transport {
                                   .to = envelope.node,
                                   .what = history::Message::Type::sent,
                                   .carried = mentioned.versions,
-                                  .is_doubtful = mentioned.is_doubtful,
+                                  .is_ambiguous = mentioned.is_ambiguous,
                                   .body = &envelope.body});
     Links::Message message = {from, envelope.node, std::move(line), std::move(mentioned.versions),
                               std::move(envelope.type)};

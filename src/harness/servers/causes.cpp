@@ -29,7 +29,7 @@ bool is_about_dates(std::string_view line) {
 }  // namespace
 
 void FailureCauses::hear(std::string_view line) {
-  doubts_certificate_ = doubts_certificate_ || is_about_dates(line);
+  suspects_certificate_ = suspects_certificate_ || is_about_dates(line);
 }
 
 std::string FailureCauses::unsupported() const {
@@ -186,12 +186,12 @@ std::optional<std::int64_t> FailureCauses::later_date() const {
   std::int64_t start = 0;
   for (const std::string& path : paths) start = std::max(start, start_of_certificates(path));
   const std::int64_t end_of_run = (cluster_.date() + cluster_.now()) / kSecond + kMargin;
-  if (start <= end_of_run && doubts_certificate_) start = std::time(nullptr);
+  if (start <= end_of_run && suspects_certificate_) start = std::time(nullptr);
   return start > end_of_run ? std::optional(start + kMargin) : std::nullopt;
 }
 
 std::string FailureCauses::wrong_date(const std::string& error) const {
-  if (!doubts_certificate_ && !is_about_dates(error) && !later_date()) return "";
+  if (!suspects_certificate_ && !is_about_dates(error) && !later_date()) return "";
   return fmt::format(
       "a certificate is not valid on {:%F}, which the clocks of the nodes show. \"date\" in [nodes] sets "
       "them",

@@ -49,7 +49,7 @@ class FailureCauses {
 
   const scenario::Server& server_;
   const Cluster& cluster_;
-  bool doubts_certificate_ = false;
+  bool suspects_certificate_ = false;
 };
 
 }  // namespace hearsay::harness

@@ -270,14 +270,14 @@ void ServerClient::conclude(metrics::ProgramResult& found) const {
     found.findings.erase(stray);
   }
   for (const Watcher* watcher : watchers_)
-    if (const std::optional<std::string> doubt = watcher->doubt_of_filter())
-      checks::note_unseen(found, *doubt);
+    if (const std::optional<std::string> inconclusive_reason = watcher->filter_inconclusive_reason())
+      checks::note_unseen(found, *inconclusive_reason);
   const auto is_never_seen = [](const metrics::Finding& each) {
     return each.kind.name == checks::kNeverSeenDead.name;
   };
   if (members_ && std::ranges::any_of(found.findings, is_never_seen))
-    if (const std::optional<std::string> doubt = members_->watcher().doubt_of_gone())
-      found.add(checks::kWarning, {.text = *doubt, .kind = checks::kUnseenDeath});
+    if (const std::optional<std::string> inconclusive_reason = members_->watcher().gone_inconclusive_reason())
+      found.add(checks::kWarning, {.text = *inconclusive_reason, .kind = checks::kUnseenDeath});
   if (const VersionIndex lost = found.missing == 0 ? 0 : lost_at_first(); lost > 0)
     found.add(
         checks::kWarning,

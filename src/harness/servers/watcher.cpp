@@ -99,7 +99,7 @@ void Watcher::filter_line(NodeId node, std::string_view line) {
   for (const std::string& result : results.lines) take_line(node, result);
 }
 
-std::optional<std::string> Watcher::doubt_of_filter() const {
+std::optional<std::string> Watcher::filter_inconclusive_reason() const {
   std::string error = error_of_a_line_;
   for (const WatchedRequest& way : all_ways_)
     if (error.empty()) error = printable(requests_.error_of_a_line(way.request));
@@ -270,7 +270,7 @@ void Watcher::ended(NodeId node, const std::string& failure) {
       hooks_.is_stuck && hooks_.is_stuck() ? now + (now - last_event_) / kPartsOfPrecision : 0;
 }
 
-std::optional<std::string> Watcher::doubt_of_gone() const {
+std::optional<std::string> Watcher::gone_inconclusive_reason() const {
   const auto& [own, match, gone, list] = all_ways_.front();
   if (!gone || saw_gone_) return std::nullopt;
   const std::string best = lines_.best_for(own.gone);
@@ -296,7 +296,7 @@ std::string Watcher::why_nothing(std::string_view wanted) const {
                        : match.groups() == 0 ? "; put parentheses around the part that is"
                                              : "");
   if (lines_.empty() && !last_failure_.empty()) return last_failure_;
-  if (std::optional<std::string> doubt = doubt_of_filter()) return *doubt;
+  if (std::optional<std::string> inconclusive_reason = filter_inconclusive_reason()) return *inconclusive_reason;
   if (lines_.empty() && has_heard_ && !has_heard_json_)
     return fmt::format("{} in [nodes] has a jq filter, but no line that it watches is JSON{}", quote(key_),
                        cluster_.log(0).tail());

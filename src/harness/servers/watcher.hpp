@@ -111,10 +111,10 @@ class Watcher {
 
   /// A sentence which says that `gone` has never found anything. Nothing if it has, or if there is no such
   /// pattern.
-  std::optional<std::string> doubt_of_gone() const;
+  std::optional<std::string> gone_inconclusive_reason() const;
 
   /// Returns a sentence which says that the filter has raised an error for a line. Nothing if it has not.
-  std::optional<std::string> doubt_of_filter() const;
+  std::optional<std::string> filter_inconclusive_reason() const;
 
  private:
   /// A request, which many nodes may share, with its patterns.

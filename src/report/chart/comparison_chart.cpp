@@ -17,7 +17,7 @@
 #include "report/compare/cells.hpp"
 #include "report/compare/choice.hpp"
 #include "report/run/result_tables.hpp"
-#include "verdict/doubt.hpp"
+#include "verdict/uncertainty.hpp"
 #include "verdict/rates.hpp"
 
 namespace hearsay::report {

@@ -35,8 +35,8 @@ std::string key_of_curves(const ComparisonResult& comparison) {
 void add_mark(const ComparisonResult& comparison, const VariantResult& row, RowName& name) {
   const verdict::ScenarioResult& evaluation = row.result.evaluation;
   std::vector<std::string> failures;
-  std::vector<std::string> doubts = evaluation.bugs;
-  doubts.append_range(evaluation.reasons);
+  std::vector<std::string> inconclusive_reasons = evaluation.bugs;
+  inconclusive_reasons.append_range(evaluation.reasons);
   for (std::size_t i = 0; i < evaluation.expectations.size(); ++i) {
     const verdict::ExpectationResult& evaluated = evaluation.expectations[i];
     if (evaluated.severity != scenario::Severity::fail || evaluated.verdict == verdict::Verdict::pass ||
@@ -50,14 +50,14 @@ void add_mark(const ComparisonResult& comparison, const VariantResult& row, RowN
       failures.push_back("fails " + text);
     else if (const std::optional<double> value = evaluated_value(row.result, i);
              !value || !row.result.scenario.expectations[i].condition.holds(*value))
-      doubts.push_back(value ? "likely fails " + text : text + " was not checked");
+      inconclusive_reasons.push_back(value ? "likely fails " + text : text + " was not checked");
   }
   if ((comparison.has_gate || has_builds(comparison)) && row.relative &&
       row.relative->is == RelativeResult::Status::worse)
     failures.push_back(fmt::format("worse than the {} in {}",
                                    has_builds(comparison) ? "old build" : "reference", row.relative->in));
-  name.mark = !failures.empty() ? "✗ " : !doubts.empty() ? "? " : "";
-  name.why = printable(fmt::format("{}", fmt::join(failures.empty() ? doubts : failures, "; ")));
+  name.mark = !failures.empty() ? "✗ " : !inconclusive_reasons.empty() ? "? " : "";
+  name.why = printable(fmt::format("{}", fmt::join(failures.empty() ? inconclusive_reasons : failures, "; ")));
 }
 
 }  // namespace

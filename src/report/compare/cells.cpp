@@ -12,7 +12,7 @@
 #include "base/unicode.hpp"
 #include "base/units.hpp"
 #include "report/run/result_tables.hpp"
-#include "verdict/doubt.hpp"
+#include "verdict/uncertainty.hpp"
 #include "verdict/rates.hpp"
 
 namespace hearsay::report {

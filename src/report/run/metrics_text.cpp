@@ -14,7 +14,7 @@
 #include "report/loss_words.hpp"
 #include "report/metric_cells.hpp"
 #include "report/run/result_tables.hpp"
-#include "verdict/doubt.hpp"
+#include "verdict/uncertainty.hpp"
 #include "verdict/rates.hpp"
 
 namespace hearsay::report {

@@ -1,4 +1,4 @@
-#include "verdict/doubt.hpp"
+#include "verdict/uncertainty.hpp"
 
 #include <fmt/format.h>
 
@@ -39,7 +39,7 @@ std::uint64_t helped(const Outcome& outcome) {
   if (outcome.delivered_externally == 0) return 0;
   std::uint64_t max = 0;
   for (const VersionRecord& version : outcome.versions) max = std::max(max, version.sent);
-  return max * static_cast<std::uint64_t>(std::ranges::count_if(outcome.versions, &VersionRecord::in_doubt));
+  return max * static_cast<std::uint64_t>(std::ranges::count_if(outcome.versions, &VersionRecord::is_outcome_uncertain));
 }
 
 /// Subtracts `messages` from the messages of the versions, in order. It does not matter of which versions.
@@ -90,7 +90,7 @@ std::string how_to_read_finer(const scenario::Scenario& scenario, Duration preci
 
 }  // namespace
 
-bool in_doubt(const Outcome& outcome) {
+bool is_outcome_uncertain(const Outcome& outcome) {
   return outcome.lag || outcome.interrupted || (outcome.programs && outcome.programs->precision > 0);
 }
 
@@ -99,7 +99,7 @@ void converge(Outcome& outcome) {
   if (!outcome.served) return;
   metrics::ServedValues& served = *outcome.served;
   const bool is_sure =
-      !outcome.interrupted && std::ranges::none_of(outcome.versions, &VersionRecord::in_doubt);
+      !outcome.interrupted && std::ranges::none_of(outcome.versions, &VersionRecord::is_outcome_uncertain);
   for (Duration* const stale : {&served.staleness.p50, &served.staleness.p99, &served.staleness.max}) {
     if (*stale != kNever)
       *stale = std::max<Duration>(*stale - served.late, 0);

@@ -12,7 +12,7 @@
 namespace hearsay::verdict {
 
 /// Whether the outcome may have been different.
-bool in_doubt(const metrics::Outcome& outcome);
+bool is_outcome_uncertain(const metrics::Outcome& outcome);
 
 /// The best case: each doubtful version committed as early as possible, with the fewest messages.
 metrics::Outcome at_best(const metrics::Outcome& outcome);
