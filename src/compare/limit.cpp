@@ -18,7 +18,7 @@
 #include "report/compare/cells.hpp"
 #include "runner/load.hpp"
 #include "runner/progress.hpp"
-#include "triage/remedies.hpp"
+#include "triage/suggestions.hpp"
 #include "verdict/beta.hpp"
 #include "verdict/demand.hpp"
 #include "verdict/verdict_intervals.hpp"

@@ -61,12 +61,12 @@ std::optional<std::string> caveat_for(const scenario::Container& container, cons
     return "may be old. Hearsay takes the cached copy, since " + image.why_cached;
   }
   if (chosen.contains(image.pinned())) return std::nullopt;
-  constexpr std::string_view kRemedy = "add --set nodes.pinned=false";
+  constexpr std::string_view kSuggestion = "add --set nodes.pinned=false";
   if (images::is_replaced(image))
     return fmt::format("has changed, but this scenario runs the earlier image. To run the new one, {}",
-                       kRemedy);
+                       kSuggestion);
   if (!container.build) return std::nullopt;
-  return fmt::format("is pinned, so it lacks your later edits. To build and run those, {}", kRemedy);
+  return fmt::format("is pinned, so it lacks your later edits. To build and run those, {}", kSuggestion);
 }
 
 void add_healthcheck_of(const images::Image& image, scenario::Table& service) {

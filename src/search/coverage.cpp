@@ -149,9 +149,9 @@ void want_features_of(const ProgramUnderTest& program, const std::set<SanitizerB
   const scenario::SearchConfig& search = program.file.search;
   std::uint64_t index = 0;
   // Stored parts know a feature by its name, which is `what` unless it is given.
-  const auto add = [&](bool is_open, const std::string& what, const std::string& remedy,
+  const auto add = [&](bool is_open, const std::string& what, const std::string& suggestion,
                        const char* name = nullptr) {
-    if (is_open) recorder.want({Category::feature, name == nullptr ? what : name}, {what, remedy, ++index});
+    if (is_open) recorder.want({Category::feature, name == nullptr ? what : name}, {what, suggestion, ++index});
   };
 
   add(program.has_versions() && !program.is_durable() && !program.has_one_process(),

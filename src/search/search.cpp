@@ -173,10 +173,10 @@ std::optional<Confirmation> Search::result_of(const Turn& turn, runner::Runs run
 bool Search::can_start(const Test& refused) {
   Test calm = fixed_tests(tester_.program, plan_.seed).front();
   std::vector<std::string> changes;
-  std::vector<std::string> remedies;
+  std::vector<std::string> suggestions;
   if (std::exchange(calm.test.nodes, refused.test.nodes) != refused.test.nodes) {
     changes.push_back(format_count(refused.test.nodes, "node"));
-    remedies.emplace_back(R"(set "nodes" in [cluster], or give --nodes)");
+    suggestions.emplace_back(R"(set "nodes" in [cluster], or give --nodes)");
   }
   for (const testgen::Knob& knob : refused.test.knobs()) {
     const scenario::Node* const choice = refused.test.choice_of(knob);
@@ -185,7 +185,7 @@ bool Search::can_start(const Test& refused) {
       continue;
     calm.test.pin(knob, *choice);
     changes.push_back(fmt::format("{} = {}", knob.name, scenario::describe(*choice)));
-    remedies.push_back(fmt::format("take that value out of the knob {}", quote(knob.name)));
+    suggestions.push_back(fmt::format("take that value out of the knob {}", quote(knob.name)));
   }
   if (changes.empty()) return true;
 
@@ -199,7 +199,7 @@ bool Search::can_start(const Test& refused) {
   if (!starts)
     tester_.recorder.leave_undecided(std::string(record::kGenerated),
                                      fmt::format("no cluster starts with {}, even without faults; {}",
-                                                 cluster, fmt::join(remedies, ", or ")));
+                                                 cluster, fmt::join(suggestions, ", or ")));
   return starts_[cluster] = starts;
 }
 

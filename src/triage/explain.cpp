@@ -6,7 +6,7 @@
 
 #include "checks/evaluation/evaluate.hpp"
 #include "triage/failure_timeline.hpp"
-#include "triage/remedies.hpp"
+#include "triage/suggestions.hpp"
 #include "triage/shrink.hpp"
 
 namespace hearsay::triage {
@@ -171,9 +171,9 @@ std::optional<Explanation> explain(runner::Runner& runner, const Scenario& scena
     found.other_seeds.reset();
   }
   if (version) found.followed = follow(runner, scenario, *version);
-  if (!found.lost.empty()) found.remedies = remedies(runner, scenario, before, listener);
-  if (!found.remedies.empty()) found.usual = usual_rate(runner, scenario);
-  if (runner.interrupted()) found.remedies.clear();
+  if (!found.lost.empty()) found.suggestions = suggestions(runner, scenario, before, listener);
+  if (!found.suggestions.empty()) found.usual = usual_rate(runner, scenario);
+  if (runner.interrupted()) found.suggestions.clear();
   return found;
 }
 

@@ -61,7 +61,7 @@ struct Explanation {
   std::optional<OtherSeeds> other_seeds = {};  ///< if nothing is lost, and nothing fails
 
   std::optional<VersionSpread> followed = {};
-  std::vector<page::Remedy> remedies = {};
+  std::vector<page::Suggestion> suggestions = {};
   std::optional<double> usual = {};  ///< with remedies: the share of versions that commit under other seeds
 };
 

@@ -6,7 +6,7 @@
 #include <mutex>
 #include <utility>
 
-#include "triage/remedies.hpp"
+#include "triage/suggestions.hpp"
 #include "verdict/verdict.hpp"
 
 namespace hearsay::triage {
@@ -73,7 +73,7 @@ RecordedRun record_run(runner::Runner& runner, const scenario::Scenario& scenari
   return recorded;
 }
 
-page::Remedies remedies_for(runner::Runner& runner, const scenario::Scenario& scenario,
+page::SuggestionSet suggestions_for(runner::Runner& runner, const scenario::Scenario& scenario,
                             const metrics::Outcome& run) {
   constexpr std::uint64_t kMaxFaults = 10;
   constexpr std::uint64_t kMaxMessages = 20'000'000;  // of built-in nodes, in the runs for all faults
@@ -89,7 +89,7 @@ page::Remedies remedies_for(runner::Runner& runner, const scenario::Scenario& sc
   const metrics::Outcome before = is_program || run.world == "sim" ? run : run_again(runner, scenario);
   if (lost_in(before) != lost_in(run)) return {};
   return {
-      remedies(runner, scenario, before, runner::nobody(), max),
+      suggestions(runner, scenario, before, runner::nobody(), max),
       max >= scenario.faults.size()
           ? ""
           : fmt::format("of {} faults, the page has tried to leave out only the {} that hit most. `hearsay "

@@ -115,10 +115,10 @@ TEST(AskingWhy, NamesACrashAndOffersNoRemedyThatCrashesMoreNodes) {
   const Explanation found = explain(runner, lossy_program()).value();
   EXPECT_THAT(found.lost, ElementsAre(1, 2));
   EXPECT_EQ(found.failures.at(0).text(), "node 1 exited with status 3");
-  ASSERT_EQ(found.remedies.size(), 2U);
-  EXPECT_EQ(found.remedies[0].with, "without \"loss\"");
-  EXPECT_THAT(found.remedies[0].saves, ElementsAre(1, 2));
-  EXPECT_THAT(found.remedies[1].saves, ::testing::IsEmpty());
+  ASSERT_EQ(found.suggestions.size(), 2U);
+  EXPECT_EQ(found.suggestions[0].with, "without \"loss\"");
+  EXPECT_THAT(found.suggestions[0].saves, ElementsAre(1, 2));
+  EXPECT_THAT(found.suggestions[1].saves, ::testing::IsEmpty());
 }
 
 TEST(AskingWhy, NamesTheNextSeedThatLosesVersions) {

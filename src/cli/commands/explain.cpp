@@ -27,7 +27,7 @@
 #include "runner/local.hpp"
 #include "scenario/given_secrets.hpp"
 #include "triage/explain.hpp"
-#include "triage/remedies.hpp"
+#include "triage/suggestions.hpp"
 #include "workload/kinds.hpp"
 
 namespace hearsay::cli {
@@ -104,13 +104,13 @@ void say_followed(const Scenario& scenario, const triage::VersionSpread& followe
   say_missed(scenario, missed, options.outputs);
 }
 
-void say_remedies(const triage::Explanation& found, const ExplainOptions& options) {
+void print_suggestions(const triage::Explanation& found, const ExplainOptions& options) {
   report::Table table({{"the same run", report::Align::left},
                        {"saves", report::Align::left},
                        {"loses", report::Align::left},
                        {"messages", report::Align::right},
                        {"with other seeds", report::Align::right, 1}});
-  const std::vector<page::Remedy>& all = found.remedies;
+  const std::vector<page::Suggestion>& all = found.suggestions;
   if (all.empty()) return;
   const auto share = [](const std::optional<double>& rate) -> std::string {
     if (!rate) return "-";
@@ -120,12 +120,12 @@ void say_remedies(const triage::Explanation& found, const ExplainOptions& option
     return some.empty() ? "-" : fmt::to_string(some.size());
   };
   table.add({"as it is", "-", "-", "", share(found.usual)});
-  for (const page::Remedy& remedy : all)
-    table.add({remedy.with, remedy.saves.size() == found.lost.size() ? "all" : count(remedy.saves),
-               count(remedy.loses), fmt::format("{:+}%", std::lround(100 * (remedy.messages - 1))),
-               share(remedy.usual)});
+  for (const page::Suggestion& suggestion : all)
+    table.add({suggestion.with, suggestion.saves.size() == found.lost.size() ? "all" : count(suggestion.saves),
+               count(suggestion.loses), fmt::format("{:+}%", std::lround(100 * (suggestion.messages - 1))),
+               share(suggestion.usual)});
   options.outputs.say("\n" + table.text("", options.outputs.style().width));
-  if (std::ranges::contains(all, triage::kPushPull, &page::Remedy::with))
+  if (std::ranges::contains(all, triage::kPushPull, &page::Suggestion::with))
     options.outputs.say_line(
         "push-pull also sends messages when nothing is new, so it costs more if you publish less often");
 }
@@ -212,7 +212,7 @@ int explain(const ExplainOptions& options) {
   if (found->lost_live) say_live(scenario, *found->lost_live, found->lost, options.outputs);
   say_failures(*found, scenario, options);
   if (found->followed) say_followed(scenario, *found->followed, options);
-  say_remedies(*found, options);
+  print_suggestions(*found, options);
   return runner::interrupted() ? kInterrupted : kPass;
 }
 

@@ -28,10 +28,10 @@ metrics::Outcome run_on_a_page(const scenario::Scenario& scenario, engine::Obser
 
 std::string page_of(const report::Result& result, const triage::RecordedRun& recorded) {
   runner::LocalRunner local;
-  const page::Remedies remedies = triage::remedies_for(local, result.scenario, *recorded.outcome);
+  const page::SuggestionSet suggestions = triage::suggestions_for(local, result.scenario, *recorded.outcome);
   report::Result named = result;
   if (!result.scenario.programs.command.empty()) named.program = programs_in_words(result.scenario);
-  return page::file_with(page::recording_of(named, *recorded.outcome, *recorded.recorder, remedies));
+  return page::file_with(page::recording_of(named, *recorded.outcome, *recorded.recorder, suggestions));
 }
 
 }  // namespace hearsay::cli

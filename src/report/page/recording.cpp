@@ -80,12 +80,12 @@ Json evaluated_object(const verdict::ExpectationResult& evaluated) {
           {"warns", evaluated.severity == scenario::Severity::warn}};
 }
 
-Json remedy_object(const Remedy& remedy) {
-  return {{"with", remedy.with},
-          {"without", remedy.without},
-          {"saves", remedy.saves},
-          {"loses", remedy.loses},
-          {"messages", remedy.messages}};
+Json suggestion_object(const Suggestion& suggestion) {
+  return {{"with", suggestion.with},
+          {"without", suggestion.without},
+          {"saves", suggestion.saves},
+          {"loses", suggestion.loses},
+          {"messages", suggestion.messages}};
 }
 
 /// Rounds and cues move the faults of programs, so the run log has their windows.
@@ -112,7 +112,7 @@ void add_steps(Json& recording, const report::Result& evaluated, const Outcome& 
 }  // namespace
 
 std::string recording_of(const report::Result& evaluated, const Outcome& run, const Recorder& recorder,
-                         const Remedies& remedies) {
+                         const SuggestionSet& suggestions) {
   const scenario::Scenario& scenario = evaluated.scenario;
   const Scale scale = scale_of(run, recorder);
   std::vector<ShownFault> faults;
@@ -126,7 +126,7 @@ std::string recording_of(const report::Result& evaluated, const Outcome& run, co
   recording["expectations"] = report::array_of(evaluated.evaluation.expectations, evaluated_object);
   recording["reasons"] = evaluated.evaluation.reasons;
   report::Notes notes = report::notes_of(evaluated);
-  notes.push_back({report::Level::not_checked, remedies.left_out});
+  notes.push_back({report::Level::not_checked, suggestions.left_out});
   recording["notes"] = report::array_of(
       report::merge_notes({}, std::move(notes)),
       [](const report::Note& note) { return Json::array({report::mark_of(note.level), note.sentence()}); });
@@ -134,7 +134,7 @@ std::string recording_of(const report::Result& evaluated, const Outcome& run, co
   const metrics::RunLog* const run_log = run.programs ? run.programs->run_log.get() : nullptr;
   recording["node_events"] = report::array_of(
       run_log != nullptr ? node_events_in(*run_log, run.nodes) : recorder.node_events(), node_event_row);
-  recording["remedies"] = report::array_of(remedies.all, remedy_object);
+  recording["remedies"] = report::array_of(suggestions.all, suggestion_object);
   recording["controls"] = false;
   recording["virtual"] = run.programs && !run.lag;
   recording["traffic"] = nullptr;

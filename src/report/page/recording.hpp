@@ -13,7 +13,7 @@
 namespace hearsay::page {
 
 /// What changes if the same run is repeated with one thing changed.
-struct Remedy {
+struct Suggestion {
   std::string with;                 ///< `without "bad wifi"`, "fanout 4"
   std::vector<Version> saves = {};  ///< lost before, and committed now
   std::vector<Version> loses = {};  ///< committed before, and lost now
@@ -23,14 +23,14 @@ struct Remedy {
   std::vector<std::string> without = {};  ///< the names of the faults that the change leaves out
 };
 
-struct Remedies {
-  std::vector<Remedy> all = {};
+struct SuggestionSet {
+  std::vector<Suggestion> all = {};
   std::string left_out = {};  ///< It says what was too much work to try. It may be empty.
 };
 
 /// The recording of one finished run. `evaluated` has the verdict and the latency to show, which may be of more
 /// runs.
 std::string recording_of(const report::Result& evaluated, const metrics::Outcome& run, const Recorder& recorder,
-                         const Remedies& remedies);
+                         const SuggestionSet& suggestions);
 
 }  // namespace hearsay::page

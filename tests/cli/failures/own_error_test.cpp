@@ -187,8 +187,8 @@ TEST_F(OwnError, ThePageSaysWhichFaultsItHasNotTried) {
     text += fmt::format("{{ name = 'loss {}', kind = 'drop', probability = '3%' }},\n", i);
   const scenario::Scenario scenario = runner::load_text(text + "]", "it.toml", {});
   runner::LocalRunner local;
-  const page::Remedies remedies =
-      triage::remedies_for(local, scenario, *triage::record_run(local, scenario).outcome);
+  const page::SuggestionSet remedies =
+      triage::suggestions_for(local, scenario, *triage::record_run(local, scenario).outcome);
   EXPECT_EQ(
       std::ranges::count_if(remedies.all, [](const auto& each) { return each.with.starts_with("without"); }),
       10);

@@ -18,7 +18,7 @@ namespace hearsay::triage {
 /// has no such parameter, or the cluster is too small.
 std::optional<scenario::Scenario> with_one_more(const char* parameter, const scenario::Scenario& scenario);
 
-/// How `remedies` names a change of protocol.
+/// How `suggestions` names a change of protocol.
 inline constexpr std::string_view kPushPull = "protocol push-pull";
 
 std::vector<Version> lost_in(const metrics::Outcome& outcome);
@@ -31,7 +31,7 @@ metrics::Outcome run_again(runner::Runner& runner, const scenario::Scenario& sce
 /// Sorts the remedies by their commit rate with other seeds, then by the versions that they save, then by
 /// their messages. `before` is the outcome of `run_again` without a change. With `max_faults`, it leaves out
 /// only so many faults, and tries no other seeds.
-std::vector<page::Remedy> remedies(runner::Runner& runner, const scenario::Scenario& scenario,
+std::vector<page::Suggestion> suggestions(runner::Runner& runner, const scenario::Scenario& scenario,
                                    const metrics::Outcome& before,
                                    runner::Listener& listener = runner::nobody(),
                                    std::optional<std::size_t> max_faults = {});

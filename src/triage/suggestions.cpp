@@ -1,4 +1,4 @@
-#include "triage/remedies.hpp"
+#include "triage/suggestions.hpp"
 
 #include <fmt/format.h>
 
@@ -24,7 +24,7 @@ namespace {
 
 using metrics::Outcome;
 using metrics::VersionRecord;
-using page::Remedy;
+using page::Suggestion;
 using runner::Runner;
 using scenario::Scenario;
 
@@ -143,15 +143,15 @@ std::vector<Changed> other_changes(const Scenario& scenario, const Outcome& befo
   return all;
 }
 
-Remedy remedy_of(const Changed& changed, const Outcome& before, const Outcome& after) {
+Suggestion suggestion_of(const Changed& changed, const Outcome& before, const Outcome& after) {
   const std::vector<Version> lost = lost_in(before);
   const std::vector<Version> still = lost_in(after);
-  Remedy remedy = {.with = changed.with, .without = changed.without};
-  std::ranges::set_difference(lost, still, std::back_inserter(remedy.saves));
-  std::ranges::set_difference(still, lost, std::back_inserter(remedy.loses));
-  remedy.messages = static_cast<double>(after.messages.sent) /
+  Suggestion suggestion = {.with = changed.with, .without = changed.without};
+  std::ranges::set_difference(lost, still, std::back_inserter(suggestion.saves));
+  std::ranges::set_difference(still, lost, std::back_inserter(suggestion.loses));
+  suggestion.messages = static_cast<double>(after.messages.sent) /
                     static_cast<double>(std::max<std::uint64_t>(before.messages.sent, 1));
-  return remedy;
+  return suggestion;
 }
 
 /// The scenario as `run_again` runs it.
@@ -168,7 +168,7 @@ std::optional<Outcome> run_if_possible(Runner& runner, const Scenario& scenario)
 }
 
 /// Runs each changed scenario that fits in memory.
-std::vector<Remedy> try_each(Runner& runner, const std::vector<Changed>& changed, const Outcome& before,
+std::vector<Suggestion> try_each(Runner& runner, const std::vector<Changed>& changed, const Outcome& before,
                              bool has_other_seeds, runner::ProgressLine& line) {
   std::vector<Scenario> scenarios;
   scenarios.reserve(changed.size());
@@ -177,7 +177,7 @@ std::vector<Remedy> try_each(Runner& runner, const std::vector<Changed>& changed
     if (i >= changed.size()) return;
     line.say("trying " + changed[i].with, static_cast<double>(i) / static_cast<double>(changed.size()));
   };
-  std::vector<std::pair<const Changed*, Remedy>> found;
+  std::vector<std::pair<const Changed*, Suggestion>> found;
   const auto take = [&](std::size_t i, const runner::Runs& run) {
     report_progress(i + 1);
     const Outcome* const after = runner::outcome_unless_refused(run);
@@ -185,18 +185,18 @@ std::vector<Remedy> try_each(Runner& runner, const std::vector<Changed>& changed
     if (after == nullptr || (after->programs && after->programs->count_of(checks::kCrashes) >
                                                     before.programs->count_of(checks::kCrashes)))
       return true;
-    Remedy remedy = remedy_of(changed[i], before, *after);
-    if (!changed[i].only_if_it_saves || !remedy.saves.empty())
-      found.emplace_back(&changed[i], std::move(remedy));
+    Suggestion suggestion = suggestion_of(changed[i], before, *after);
+    if (!changed[i].only_if_it_saves || !suggestion.saves.empty())
+      found.emplace_back(&changed[i], std::move(suggestion));
     return true;
   };
   report_progress(0);
   runner::RunWatcher watch;
   runner.run_each(scenarios, take, watch);
-  std::vector<Remedy> all;
-  for (auto& [change, remedy] : found) {
-    if (has_other_seeds) remedy.usual = usual_rate(runner, change->scenario);
-    all.push_back(std::move(remedy));
+  std::vector<Suggestion> all;
+  for (auto& [change, suggestion] : found) {
+    if (has_other_seeds) suggestion.usual = usual_rate(runner, change->scenario);
+    all.push_back(std::move(suggestion));
   }
   return all;
 }
@@ -205,11 +205,11 @@ std::vector<Remedy> try_each(Runner& runner, const std::vector<Changed>& changed
 /// faults whose joint removal saves such versions, and of which none can stay. `alone`: what each removal
 /// saves.
 std::vector<Changed> without_several_faults(Runner& runner, const Scenario& scenario, const Outcome& before,
-                                            const std::vector<Remedy>& alone) {
+                                            const std::vector<Suggestion>& alone) {
   std::vector<Version> unsaved = lost_in(before);
-  for (const Remedy& remedy : alone)
+  for (const Suggestion& suggestion : alone)
     std::erase_if(unsaved,
-                  [&](Version version) { return std::ranges::binary_search(remedy.saves, version); });
+                  [&](Version version) { return std::ranges::binary_search(suggestion.saves, version); });
   if (scenario.faults.size() < 2 || unsaved.empty()) return {};
   const auto saved_without = [&](const std::vector<std::string_view>& names) -> std::ptrdiff_t {
     const std::optional<Outcome> after = run_if_possible(runner, without(names, scenario).scenario);
@@ -231,7 +231,7 @@ std::vector<Changed> without_several_faults(Runner& runner, const Scenario& scen
 
 /// Finds the least value of the parameter with which no version is lost. Nothing if one more is enough, or if
 /// even some more are not.
-std::optional<Remedy> enough_of(Runner& runner, const char* parameter, const Scenario& scenario,
+std::optional<Suggestion> enough_of(Runner& runner, const char* parameter, const Scenario& scenario,
                                 const Outcome& before, bool has_other_seeds) {
   constexpr int kMaxSteps = 8;
   constexpr std::uint64_t kMaxMessages = 10'000'000;
@@ -244,9 +244,9 @@ std::optional<Remedy> enough_of(Runner& runner, const char* parameter, const Sce
     if (!lost_in(*after).empty()) continue;
     if (step == 1) return {};
     const std::string with = fmt::format("{} {}", parameter, more->gossip.get<std::uint64_t>(parameter));
-    Remedy remedy = remedy_of({with, *more}, before, *after);
-    if (has_other_seeds) remedy.usual = usual_rate(runner, *more);
-    return remedy;
+    Suggestion suggestion = suggestion_of({with, *more}, before, *after);
+    if (has_other_seeds) suggestion.usual = usual_rate(runner, *more);
+    return suggestion;
   }
   return {};
 }
@@ -295,7 +295,7 @@ std::optional<double> usual_rate(Runner& runner, Scenario scenario) {
   return static_cast<double>(committed) / static_cast<double>(std::max<std::uint64_t>(published, 1));
 }
 
-std::vector<Remedy> remedies(Runner& runner, const Scenario& scenario, const Outcome& before,
+std::vector<Suggestion> suggestions(Runner& runner, const Scenario& scenario, const Outcome& before,
                              runner::Listener& listener, std::optional<std::size_t> max_faults) {
   const bool has_other_seeds = !max_faults;
   const std::size_t tried = max_faults.value_or(scenario.faults.size());
@@ -303,7 +303,7 @@ std::vector<Remedy> remedies(Runner& runner, const Scenario& scenario, const Out
   bare.expectations.clear();   // one may name a fault that is left out
   bare.programs.logs.clear();  // they belong to the run as it is
   runner::ProgressLine line(listener);
-  std::vector<Remedy> all =
+  std::vector<Suggestion> all =
       try_each(runner, without_each_fault(bare, before, tried), before, has_other_seeds, line);
   line.say("trying without several faults");
   std::vector<Changed> changed;
@@ -317,11 +317,11 @@ std::vector<Remedy> remedies(Runner& runner, const Scenario& scenario, const Out
     if (const auto enough = enough_of(runner, parameter, bare, before, has_other_seeds))
       all.push_back(*enough);
   }
-  std::ranges::stable_sort(all, {}, [](const Remedy& remedy) {
+  std::ranges::stable_sort(all, {}, [](const Suggestion& suggestion) {
     const auto gain =
-        static_cast<std::int64_t>(remedy.saves.size()) - static_cast<std::int64_t>(remedy.loses.size());
-    const double usual = std::round(100 * remedy.usual.value_or(0));  // what saves most with other seeds
-    return std::tuple(-usual, -gain, remedy.messages);
+        static_cast<std::int64_t>(suggestion.saves.size()) - static_cast<std::int64_t>(suggestion.loses.size());
+    const double usual = std::round(100 * suggestion.usual.value_or(0));  // what saves most with other seeds
+    return std::tuple(-usual, -gain, suggestion.messages);
   });
   return all;
 }
