@@ -32,7 +32,7 @@ class Cuts {
   void add(const scenario::Fault& fault, const scenario::Scenario& scenario) {
     const bool drops_all = fault.drops_uniformly() && fault.is("what", "request") &&
                            fault.has("probability") && fault.get<double>("probability") == 1;
-    if (!drops_all || fault.limit || TrafficFilter(fault).is_narrow() || scenario::is_cued(fault)) return;
+    if (!drops_all || fault.limit || TrafficFilter(fault).is_narrow() || scenario::has_trigger(fault)) return;
     const Context context = context_of(fault, scenario.seed, scenario.cluster.nodes);
     drops_.push_back({Window(fault.window), {fault.from, context, "from"}, {fault.to, context, "to"}});
   }

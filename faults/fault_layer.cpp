@@ -59,7 +59,7 @@ void move_rule(std::size_t index, std::vector<Rule>& from, std::vector<Rule>& to
 FaultLayer::FaultLayer(const std::vector<scenario::Fault>& faults, std::uint64_t seed, NodeId nodes,
                        bool nodes_differ, Duration longest_delay)
     : seed_(seed), nodes_(nodes), longest_delay_(longest_delay), in_force_(faults) {
-  std::erase_if(in_force_, scenario::is_cued);
+  std::erase_if(in_force_, scenario::has_trigger);
   for (const scenario::Fault& rule : faults) add(rule, 0);
   std::vector<const scenario::Fault*> active;
   for (const scenario::Fault& rule : faults)
@@ -84,7 +84,7 @@ void FaultLayer::add(const scenario::Fault& rule, Tick since, std::uint64_t open
   metrics::FaultHits& hits = hits_[index];
   hits.kind = rule.kind;
   hits.on_nodes = kind.on_nodes != nullptr;
-  if (scenario::is_cued(rule)) return;
+  if (scenario::has_trigger(rule)) return;
   if (opens_[index] == kNever) opens_[index] = rule.window.at;
   if (kind.on_messages != nullptr) {
     MessageRule created(kind.on_messages(context), context, index);
@@ -163,7 +163,7 @@ std::vector<std::size_t> FaultLayer::replace(const std::vector<scenario::Fault>&
   for (const MessageRule& rule : old_message_rules) add_counts(rule, hits_[rule.index()]);
   for (const NodeRule& rule : old_node_rules) rule.fault->heal(kNever, control);
   in_force_ = faults;
-  std::erase_if(in_force_, scenario::is_cued);
+  std::erase_if(in_force_, scenario::has_trigger);
   update_order();
   const std::vector<std::size_t> open = open_at(since);
   std::erase_if(closed, [&open](std::size_t fault) { return std::ranges::contains(open, fault); });

@@ -307,7 +307,7 @@ std::string description_of(const scenario::Fault& rule, const scenario::Scenario
 std::string choices_in_words(const scenario::Fault& rule, const scenario::Scenario& scenario, Tick end) {
   constexpr std::uint64_t kMaxTurns = 8;
   const NodeId nodes = scenario.cluster.nodes;
-  if (nodes > kMaxNodesToName || scenario::is_cued(rule)) return "";
+  if (nodes > kMaxNodesToName || scenario::has_trigger(rule)) return "";
   const Context context = context_of(rule, scenario.seed, nodes);
   const auto named = [](const std::vector<NodeId>& some) {
     return ranges_in_words(Selector::of_nodes(some).ranges);

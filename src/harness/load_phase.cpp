@@ -52,9 +52,9 @@ void LoadPhase::play_round() {
 /// Returns when the current round may end, unless something changes.
 Tick LoadPhase::earliest_end() {
   if (world_.is_settling()) return 0;
-  if (const Tick cued = world_.cued_until(); cued > 0) {
-    lasts_until_ = std::max(lasts_until_, cued);
-    last_ = std::max(last_, cued + scenario_.publish.deadline);
+  if (const Tick triggered = world_.triggered_until(); triggered > 0) {
+    lasts_until_ = std::max(lasts_until_, triggered);
+    last_ = std::max(last_, triggered + scenario_.publish.deadline);
   }
   if (!world_.is_fault_free_until(last_)) return kNever;
   if (pace_.is_watched && world_.settles() != kNever) return lasts_until_;

@@ -83,7 +83,7 @@ void ProgramRun::begin() {
                    .kind = metrics::Event::Kind::down,
                    .to = node,
                    .type = is_over ? "has finished" : "has not joined yet"});
-  cues_.replace(scenario_.faults);
+  triggers_.replace(scenario_.faults);
   add_windows();
   if (scenario::has_members(scenario_)) next_cuts_ = 0;
   note_windows();
@@ -97,11 +97,11 @@ void ProgramRun::step(Tick until) {
   const bool has_begun = history_.has_begun();
   if (has_begun)
     until = std::min({until, faults.next_action(), control_.next(), next_cuts_, next_window_,
-                      inspector_.next(), cues_.next()});
+                      inspector_.next(), triggers_.next()});
   until = std::min({until, transport_->next(), generator_.next(), last_writes_.next(), client().next()});
   cluster_.wait(std::min(cluster_.began() + until, control_.orchestrator().next()));
   transport_->advance();
-  open_cued();
+  open_triggered();
   if (next_window_ <= now()) note_windows();
   for (; has_begun && faults.next_action() <= now(); last_acted_ = now())
     faults.act(faults.next_action(), control_, true);
@@ -116,7 +116,7 @@ void ProgramRun::step(Tick until) {
     client().invoke(*operation);
   while (const std::optional<history::Operation> write = last_writes_.take(now())) client().invoke(*write);
   found_.work += client().work();
-  open_cued();
+  open_triggered();
   transport_->collect();
   if (has_begun) faults.observe_nodes(now(), control_);
   history_.add(history::InstantEnd{now()});
@@ -125,8 +125,8 @@ void ProgramRun::step(Tick until) {
 }
 
 /// The limit of a fault holds for all its openings together.
-void ProgramRun::open_cued() {
-  for (const auto& [step, number] : cues_.take(now(), client())) {
+void ProgramRun::open_triggered() {
+  for (const auto& [step, number] : triggers_.take(now(), client())) {
     scenario::Fault rule = faults::rule_of(step, scenario_);
     if (rule.limit && number > 0) {
       const metrics::FaultHits so_far = network_.faults().hits(now()).at(step.fault - 1U);
@@ -138,7 +138,7 @@ void ProgramRun::open_cued() {
     if (scenario::has_members(scenario_)) next_cuts_ = now();
     history_.add(history::FaultOpened{now(), step.fault});
     note_windows();
-    events_.add_windows(rule.window, step.fault, std::max(deadline_, cued_until()),
+    events_.add_windows(rule.window, step.fault, std::max(deadline_, triggered_until()),
                         faults::narration_of(rule, scenario_));
     inspector_.add(step);
   }
@@ -210,8 +210,8 @@ void ProgramRun::heal() {
 }
 
 void ProgramRun::replace_faults(const std::vector<scenario::Fault>& faults) {
-  last_acted_ = std::max(last_acted_, std::min(cued_until(), now()));
-  cues_.replace(faults);
+  last_acted_ = std::max(last_acted_, std::min(triggered_until(), now()));
+  triggers_.replace(faults);
   cuts_.replace(faults, scenario_);
   network_.faults().replace(faults, now(), control_);
   if (scenario::has_members(scenario_)) note_cuts();
@@ -226,7 +226,7 @@ void ProgramRun::add_windows() {
     if (fault.effect == scenario::Effect::settles) end = std::min(end, fault.window.at);
   events_.add_windows(network_.faults(), now(), end);
   for (const scenario::Fault& fault : ahead_)
-    if (inspector_.is_on() && fault.window.at <= end && !scenario::is_cued(fault)) {
+    if (inspector_.is_on() && fault.window.at <= end && !scenario::has_trigger(fault)) {
       const auto place =
           std::ranges::find(scenario_.faults, fault.name, &scenario::Fault::name) - scenario_.faults.begin();
       inspector_.add(metrics::RunLog::Step{static_cast<FaultId>(place + 1), fault.window.at});

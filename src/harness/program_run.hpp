@@ -20,7 +20,7 @@
 #include "faults/cuts.hpp"
 #include "gossip/engine/observer.hpp"
 #include "harness/control.hpp"
-#include "harness/cues.hpp"
+#include "harness/fault_triggers.hpp"
 #include "harness/log_visibility.hpp"
 #include "harness/timeline.hpp"
 #include "harness/transport.hpp"
@@ -77,11 +77,11 @@ class ProgramRun final : private Cluster::Listener, private history::Observer {
 
   /// Whether no fault will act on a node any more, until `end`.
   bool is_fault_free_until(Tick end) const {
-    return network_.faults().next_action() > end && !has_departures() && !cues_.may_open(now(), end);
+    return network_.faults().next_action() > end && !has_departures() && !triggers_.may_open(now(), end);
   }
 
   /// When the faults that waited for a cue are over, as far as they have had it.
-  Tick cued_until() const { return cues_.busy_until(); }
+  Tick triggered_until() const { return triggers_.busy_until(); }
 
   Tick last_acted() const { return last_acted_; }
 
@@ -142,7 +142,7 @@ class ProgramRun final : private Cluster::Listener, private history::Observer {
   void count_exposed_traffic();
   void replace_faults(const std::vector<scenario::Fault>& faults);
   void add_windows();
-  void open_cued();
+  void open_triggered();
   bool misses_a_node() const;
   bool is_right() const;
   void note_build(NodeId node);
@@ -192,7 +192,7 @@ class ProgramRun final : private Cluster::Listener, private history::Observer {
   Control control_;
   std::unique_ptr<Transport> transport_;
   faults::Cuts cuts_;
-  FaultTriggers cues_{scenario_};
+  FaultTriggers triggers_{scenario_};
   std::set<std::pair<NodeId, NodeId>> cut_;
   Tick next_cuts_ = kNever;  // when partitions may next change
   std::set<FaultId> open_;   // These lasting faults were open when a window last changed.

@@ -55,7 +55,7 @@ Tolerances::Tolerances(const scenario::Scenario& scenario, const NodeLifecycles&
   for (std::size_t i = 0; i < scenario.faults.size(); ++i)
     if (const scenario::Fault& fault = scenario.faults[i];
         fault.effect == scenario::Effect::skews || fault.effect == scenario::Effect::steps)
-      (scenario::is_cued(fault) ? cued_ : all_)
+      (scenario::has_trigger(fault) ? awaiting_trigger_ : all_)
           .push_back({Tolerance::Cause::wrong_clock,
                       {static_cast<FaultId>(i + 1)},
                       {},
@@ -73,7 +73,7 @@ void Tolerances::observe(const HistoryEvent& record) {
     for (Tolerance& each : all_)
       if (each.cause == Tolerance::Cause::outsider)
         each.has_rejoined |= lifecycles_.of(each.node.value()).has_rejoined;
-  if (const auto* cue = std::get_if<FaultOpened>(&record)) return take(*cue);
+  if (const auto* trigger = std::get_if<FaultOpened>(&record)) return take(*trigger);
   if (const auto* hint = std::get_if<Hint>(&record); hint != nullptr && !hint->seeds.empty())
     return add_dead_seeds(*hint);
   if (const auto* right = std::get_if<ClusterRecovered>(&record)) return take(*right);
@@ -88,11 +88,11 @@ void Tolerances::observe(const HistoryEvent& record) {
   }
 }
 
-void Tolerances::take(const FaultOpened& cue) {
-  const auto own = std::ranges::find(cued_, std::vector{cue.fault}, &Tolerance::faults);
-  if (own == cued_.end()) return;
-  all_.emplace_back(std::move(*own)).from = cue.at;
-  cued_.erase(own);
+void Tolerances::take(const FaultOpened& trigger) {
+  const auto own = std::ranges::find(awaiting_trigger_, std::vector{trigger.fault}, &Tolerance::faults);
+  if (own == awaiting_trigger_.end()) return;
+  all_.emplace_back(std::move(*own)).from = trigger.at;
+  awaiting_trigger_.erase(own);
 }
 
 void Tolerances::take(const Message& message) {

@@ -61,7 +61,7 @@ class Tolerances {
 
  private:
   void take(const NodeChange& change);
-  void take(const FaultOpened& cue);
+  void take(const FaultOpened& trigger);
   void take(const Message& message);
   void take(const ClusterRecovered& right);
   void add_start(NodeId node, Tick now);
@@ -73,7 +73,7 @@ class Tolerances {
   const NodeLifecycles& lifecycles_;
   const Outages& outages_;
   std::vector<Tolerance> all_;
-  std::vector<Tolerance> cued_;   // of faults that have not opened yet
+  std::vector<Tolerance> awaiting_trigger_;   // of faults that have not opened yet
   std::vector<Tick> written_;  // by node: when the last write began that it acknowledged
   NodeId paused_ = 0;
   Tick last_hit_ = 0;

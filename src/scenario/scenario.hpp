@@ -231,7 +231,7 @@ std::vector<const Selector*> selectors_in(const Fault& fault);
 std::set<std::string> roles_in(const Fault& fault);
 
 /// Whether only the run can tell when a fault opens, or whom it hits.
-inline bool is_cued(const Fault& fault) { return fault.when || !roles_in(fault).empty(); }
+inline bool has_trigger(const Fault& fault) { return fault.when || !roles_in(fault).empty(); }
 
 /// The name of the request that a fault with the effect `asks` makes.
 inline const std::string& action_of(const Fault& fault) { return fault.get<std::string>("do"); }

@@ -55,8 +55,8 @@ TestStep& TestStep::set_length(Duration length) {
 
 Duration TestStep::end(NodeId nodes) const {
   const Duration repeats = static_cast<Duration>(limit.value_or(1) - 1) * window.every;
-  const Duration cue = when ? when->after + (when->within == kNever ? 0 : when->within) : 0;
-  return at() + cue + repeats + length().value_or(0) +
+  const Duration trigger = when ? when->after + (when->within == kNever ? 0 : when->within) : 0;
+  return at() + trigger + repeats + length().value_or(0) +
          (declaration->outlasts == nullptr ? 0 : declaration->outlasts(*this, nodes));
 }
 

@@ -48,7 +48,7 @@ std::vector<std::string> TimelineWording::lines_of(const TimelinePassage& passag
 
 std::string TimelineWording::words_of_window(const Event& event) const {
   const scenario::Fault& rule = scenario_.faults.at(event.fault - 1U);
-  return scenario::is_cued(rule) ? event.type : faults::narration_of(rule, scenario_);
+  return scenario::has_trigger(rule) ? event.type : faults::narration_of(rule, scenario_);
 }
 
 std::string TimelineWording::sentence(const TimelinePassage& passage) const {

@@ -28,7 +28,7 @@ std::string cause_on_nodes(const FaultHits& fault, Duration first_publish) {
 
 std::string cause(const FaultHits& fault, const scenario::Fault& rule, Duration first_publish) {
   const Tick opens = rule.window.at;
-  if (!fault.opened && scenario::is_cued(rule)) {
+  if (!fault.opened && scenario::has_trigger(rule)) {
     const bool has_roles = !scenario::roles_in(rule).empty();
     return fmt::format("{}{}{}", rule.when ? "no log line matched \"when\"" : "",
                        rule.when && has_roles ? ", or " : "", has_roles ? "no node had its role" : "");

@@ -22,7 +22,7 @@ std::vector<Generator::FaultSpan> spans_to_meet(const scenario::Scenario& scenar
   std::vector<Generator::FaultSpan> spans;
   for (const scenario::Fault& fault : scenario.faults)
     if (const Duration length = scenario::length_of_turn(fault);
-        scenario.publish.has_default_versions && length != kNever && !scenario::is_cued(fault))
+        scenario.publish.has_default_versions && length != kNever && !scenario::has_trigger(fault))
       spans.push_back({fault.window.at, fault.window.at + length});
   std::ranges::sort(spans, std::greater<>(), &Generator::FaultSpan::until);
   return spans;

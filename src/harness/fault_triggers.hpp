@@ -45,7 +45,7 @@ class FaultTriggers {
   std::vector<Opening> take(Tick now, workload::Client& client);
 
  private:
-  struct Cue {
+  struct Trigger {
     scenario::Fault rule;
     FaultId fault;
     Tick due;  // kNever: it waits for its line
@@ -56,12 +56,12 @@ class FaultTriggers {
     std::uint64_t openings = 0;
   };
 
-  std::optional<metrics::RunLog::Step> step_of(const Cue& cue, Tick now,
+  std::optional<metrics::RunLog::Step> step_of(const Trigger& trigger, Tick now,
                                                const workload::Client& client) const;
   void note_end(const scenario::Fault& rule, Tick opens);
 
   const scenario::Scenario& scenario_;
-  std::list<Cue> cues_;
+  std::list<Trigger> triggers_;
   Tick busy_until_ = 0;
 };
 

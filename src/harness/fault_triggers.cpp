@@ -1,4 +1,4 @@
-#include "harness/cues.hpp"
+#include "harness/fault_triggers.hpp"
 
 #include <algorithm>
 #include <set>
@@ -26,29 +26,29 @@ Tick last_chance_of(const scenario::Fault& rule) {
 }  // namespace
 
 void FaultTriggers::replace(const std::vector<scenario::Fault>& faults) {
-  cues_.clear();
+  triggers_.clear();
   busy_until_ = 0;
   for (const scenario::Fault& rule : faults) {
-    if (!scenario::is_cued(rule)) continue;
+    if (!scenario::has_trigger(rule)) continue;
     const auto place =
         std::ranges::find(scenario_.faults, rule.name, &scenario::Fault::name) - scenario_.faults.begin();
-    Cue& cue =
-        cues_.emplace_back(Cue{rule, static_cast<FaultId>(place + 1), rule.when ? kNever : rule.window.at});
+    Trigger& trigger =
+        triggers_.emplace_back(Trigger{rule, static_cast<FaultId>(place + 1), rule.when ? kNever : rule.window.at});
     if (!rule.when) continue;
-    cue.pattern.emplace(rule.when->log);
-    cue.on.emplace(rule.when->on, faults::context_of(rule, scenario_.seed, scenario_.cluster.nodes), "on");
+    trigger.pattern.emplace(rule.when->log);
+    trigger.on.emplace(rule.when->on, faults::context_of(rule, scenario_.seed, scenario_.cluster.nodes), "on");
   }
 }
 
 void FaultTriggers::hear(const history::LogLine& line) {
-  for (Cue& cue : cues_) {
-    if (cue.due != kNever || line.at < cue.rule.window.at || line.at > last_chance_of(cue.rule) ||
-        !cue.on.value().matches(line.node, 0))
+  for (Trigger& trigger : triggers_) {
+    if (trigger.due != kNever || line.at < trigger.rule.window.at || line.at > last_chance_of(trigger.rule) ||
+        !trigger.on.value().matches(line.node, 0))
       continue;
-    const scenario::Pattern& pattern = cue.pattern.value();
-    if (!pattern.is_in(cue.windows[line.node].add(pattern, line.text))) continue;
-    cue.due = line.at + cue.rule.when.value().after;
-    note_end(cue.rule, cue.due);
+    const scenario::Pattern& pattern = trigger.pattern.value();
+    if (!pattern.is_in(trigger.windows[line.node].add(pattern, line.text))) continue;
+    trigger.due = line.at + trigger.rule.when.value().after;
+    note_end(trigger.rule, trigger.due);
   }
 }
 
@@ -58,47 +58,47 @@ void FaultTriggers::note_end(const scenario::Fault& rule, Tick opens) {
 
 Tick FaultTriggers::next() const {
   Tick next = kNever;
-  for (const Cue& cue : cues_)
-    if (!cue.has_asked) next = std::min(next, cue.due);
+  for (const Trigger& trigger : triggers_)
+    if (!trigger.has_asked) next = std::min(next, trigger.due);
   return next;
 }
 
 bool FaultTriggers::may_open(Tick now, Tick end) const {
-  return std::ranges::any_of(cues_, [&](const Cue& cue) {
-    return cue.due == kNever ? now <= last_chance_of(cue.rule) : cue.due <= end;
+  return std::ranges::any_of(triggers_, [&](const Trigger& trigger) {
+    return trigger.due == kNever ? now <= last_chance_of(trigger.rule) : trigger.due <= end;
   });
 }
 
 /// A fault with roles asks for them again at each opening.
 std::vector<FaultTriggers::Opening> FaultTriggers::take(Tick now, workload::Client& client) {
   std::vector<Opening> openings;
-  std::erase_if(cues_, [&](Cue& cue) {
-    if (cue.due > now) return false;
-    const std::set<std::string> roles = scenario::roles_in(cue.rule);
-    if (!std::exchange(cue.has_asked, true))
+  std::erase_if(triggers_, [&](Trigger& trigger) {
+    if (trigger.due > now) return false;
+    const std::set<std::string> roles = scenario::roles_in(trigger.rule);
+    if (!std::exchange(trigger.has_asked, true))
       for (const std::string& role : roles) client.ask_for(role);
     if (std::ranges::any_of(roles, [&](const std::string& role) { return client.holders(role) == nullptr; }))
       return false;
-    if (std::optional<metrics::RunLog::Step> step = step_of(cue, now, client))
-      openings.push_back({*std::move(step), cue.openings});
-    if (cue.openings++ == 0) note_end(cue.rule, now);
-    const Duration every = cue.rule.window.every;
+    if (std::optional<metrics::RunLog::Step> step = step_of(trigger, now, client))
+      openings.push_back({*std::move(step), trigger.openings});
+    if (trigger.openings++ == 0) note_end(trigger.rule, now);
+    const Duration every = trigger.rule.window.every;
     if (roles.empty() || every == 0) return true;
-    cue.due += ((now - cue.due) / every + 1) * every;
-    cue.has_asked = false;
+    trigger.due += ((now - trigger.due) / every + 1) * every;
+    trigger.has_asked = false;
     return false;
   });
   return openings;
 }
 
 /// Nothing if some role has no node.
-std::optional<metrics::RunLog::Step> FaultTriggers::step_of(const Cue& cue, Tick now,
+std::optional<metrics::RunLog::Step> FaultTriggers::step_of(const Trigger& trigger, Tick now,
                                                             const workload::Client& client) const {
   using Kind = scenario::Selector::Kind;
-  const scenario::Fault& rule = cue.rule;
+  const scenario::Fault& rule = trigger.rule;
   const faults::Context context = faults::context_of(rule, scenario_.seed, scenario_.cluster.nodes);
   const std::vector<const scenario::Selector*> selectors = scenario::selectors_in(rule);
-  metrics::RunLog::Step step = {cue.fault, now};
+  metrics::RunLog::Step step = {trigger.fault, now};
   for (std::size_t index = 0; index < selectors.size(); ++index) {
     const scenario::Selector& selector = *selectors[index];
     const bool acts = !rule.role.empty() && &selector == rule.traits().nodes;
@@ -109,12 +109,12 @@ std::optional<metrics::RunLog::Step> FaultTriggers::step_of(const Cue& cue, Tick
          *client.holders(selector.kind == Kind::role ? selector.role : rule.role)) {
       const bool fits = selector.kind == Kind::role
                             ? !selector.of || selector.of == owner
-                            : selector.kind == Kind::count || written.matches(node, cue.openings);
+                            : selector.kind == Kind::count || written.matches(node, trigger.openings);
       if (fits && (!acts || client.holders(rule.role)->contains(node))) nodes.push_back(node);
     }
     if (nodes.empty()) return {};
     step.chosen[index] =
-        some_of(std::move(nodes), selector.count, context.key.with(index).with(cue.openings));
+        some_of(std::move(nodes), selector.count, context.key.with(index).with(trigger.openings));
   }
   return step;
 }
