@@ -22,7 +22,7 @@
 #include "checks/evaluation/evaluate.hpp"
 #include "checks/unseen.hpp"
 #include "harness/checker.hpp"
-#include "harness/learnings.hpp"
+#include "harness/deliveries.hpp"
 #include "harness/program_run.hpp"
 #include "harness/stale_links.hpp"
 

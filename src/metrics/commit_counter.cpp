@@ -56,7 +56,7 @@ std::optional<VersionIndex> CommitCounter::find(Version version) const {
   return found == indices_.end() ? std::nullopt : std::optional(found->second);
 }
 
-bool CommitCounter::record_learning(VersionIndex index, NodeId node, Tick at, NodeId from, Tick left) {
+bool CommitCounter::record_delivery(VersionIndex index, NodeId node, Tick at, NodeId from, Tick left) {
   Entry& entry = entries_[index];
   HEARSAY_CHECK(!entry.held.empty(), "a node learned a version that was released");
   HEARSAY_CHECK(!entry.held.test(node) && is_up(node), "a node learned what it held, or while down");
@@ -73,7 +73,7 @@ bool CommitCounter::record_learning(VersionIndex index, NodeId node, Tick at, No
                std::uint64_t{incarnations_[node]} << 32 | node);
   ++entry.holders;
   entry.missing -= was_missing ? 1 : 0;
-  ++entry.record.learnings;
+  ++entry.record.deliveries;
   entry.record.last_learned = at;
   if (was_missing && recovery_.counts(index)) {
     recovery_.hold(1);

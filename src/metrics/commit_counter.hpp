@@ -57,7 +57,7 @@ class CommitCounter {
 
   /// A node that is up learned a version that it did not hold, from a message that `from` sent at `left`.
   /// Returns whether this committed the version.
-  bool record_learning(VersionIndex index, NodeId node, Tick at, NodeId from = kInitiator, Tick left = 0);
+  bool record_delivery(VersionIndex index, NodeId node, Tick at, NodeId from = kInitiator, Tick left = 0);
 
   /// A node went down, came up, or forgot all that it held and began its next incarnation.
   void record_down(NodeId node, Tick at = 0, FaultId by = kNoFault);

@@ -135,18 +135,18 @@ bool is_late(const VersionRecord& version) {
 Summary summarize(const Outcome& outcome) {
   Summary summary;
   std::uint64_t told = 0;
-  std::uint64_t learnings = 0;
+  std::uint64_t deliveries = 0;
   for (const VersionRecord& version : outcome.versions) {
     count(summary, version);
     if (is_late(version))
       summary.late.push_back(version.arrived == kNever ? kNever : version.arrived - version.published);
     told += version.sent;
-    learnings += version.learnings;
+    deliveries += version.deliveries;
   }
   const std::uint64_t settled = summary.committed + summary.lost;
   summary.coverage = settled == 0 ? 1 : summary.coverage / static_cast<double>(settled);
   if (summary.published > 0) summary.per_version = ratio(outcome.messages.sent, summary.published);
-  if (learnings > 0) summary.redundancy = std::max(ratio(told, learnings) - 1, 0.0);
+  if (deliveries > 0) summary.redundancy = std::max(ratio(told, deliveries) - 1, 0.0);
   std::sort(summary.latencies.begin(), summary.latencies.end());
   std::ranges::sort(summary.late);
   return summary;

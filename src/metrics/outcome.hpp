@@ -39,7 +39,7 @@ struct VersionRecord {
   Tick committed = kNever;     ///< kNever unless it ended committed
   std::uint32_t required = 0;  ///< how many nodes had to hold it when it settled
   std::uint32_t holding = 0;   ///< how many of these nodes held it then
-  std::uint64_t learnings = 0;
+  std::uint64_t deliveries = 0;
   std::uint64_t sent = 0;      ///< messages that carry it
   Tick last_learned = kNever;  ///< the last time a node learned it; kNever: it never entered the cluster
   std::vector<DroppedMessages> dropped = {};  ///< if lost: dropped messages to nodes that lack it, by fault
@@ -70,7 +70,7 @@ struct VersionRecord {
   /// Whether a late machine or an external client may have changed which nodes the version reached.
   bool is_outcome_uncertain() const { return unsure || latest == kNever; }
 
-  bool never_entered() const { return learnings == 0; }
+  bool never_entered() const { return deliveries == 0; }
 
   /// The time from publish to commit; kNever unless the version committed.
   Duration latency() const { return end == VersionEnd::committed ? committed - published : kNever; }

@@ -170,7 +170,7 @@ Samples all_but_pace(const scenario::Scenario& scenario, const metrics::Outcome&
   samples.reached = count_good(scenario, outcome, outcome.nodes, [&](const auto& version) {
     return std::llround(metrics::share_holding(version) * outcome.nodes);
   });
-  samples.learned = count_by_run(outcome, [](const auto& version) { return version.learnings; });
+  samples.learned = count_by_run(outcome, [](const auto& version) { return version.deliveries; });
   samples.sent = sent_by_run(outcome);
   if (outcome.programs) samples.acknowledged = count_by_run(outcome, [](const auto&) { return 1; });
   add_results(outcome, samples);

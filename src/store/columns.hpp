@@ -107,7 +107,7 @@ void each_column(Record& totals, Each&& each, Schema schema = Schema::present) {
 template <Of<metrics::VersionRecord> Record, typename Each>
 void each_column(Record& version, Each&& each, Schema schema = Schema::present) {
   for_all(each, version.run, version.version, version.published, OrNever{version.committed}, version.required,
-          version.holding, version.learnings, version.sent, OrNever{version.last_learned}, version.refused);
+          version.holding, version.deliveries, version.sent, OrNever{version.last_learned}, version.refused);
   if (schema == Schema::first) return;
   for_all(each, version.down, OrNever{version.earliest}, version.latest, version.unsure, version.overtaken);
   if (schema >= Schema::third) each(version.coverage);

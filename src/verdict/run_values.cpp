@@ -59,7 +59,7 @@ double observed_staleness(const std::string& field, const metrics::DurationQuant
 
 bool anything_learned(const Outcome& outcome) {
   return std::ranges::any_of(outcome.versions,
-                             [](const metrics::VersionRecord& version) { return version.learnings > 0; });
+                             [](const metrics::VersionRecord& version) { return version.deliveries > 0; });
 }
 
 const MessageField& message_field(const std::string& name) {

@@ -31,7 +31,7 @@ void lose(VersionRecord& version) {
   version.holding = std::min(version.holding, version.sure);
   if (version.coverage && version.sure < version.required)
     version.coverage = std::min(*version.coverage, static_cast<double>(version.sure) / version.required);
-  version.learnings = std::min<std::uint64_t>(version.learnings, version.sure);
+  version.deliveries = std::min<std::uint64_t>(version.deliveries, version.sure);
 }
 
 /// An upper bound on the messages that foreign clients caused by helping to spread versions.

@@ -25,7 +25,7 @@ using Teller = std::function<void(metrics::EventSink&)>;
 
 /// At each instant i below `count`, node i learns a version. Only at the last instant, node `last` does
 /// instead.
-Teller learnings(NodeId count, NodeId last) {
+Teller deliveries(NodeId count, NodeId last) {
   return [=](metrics::EventSink& sink) {
     for (NodeId node = 0; node < count; ++node)
       sink.happened(
@@ -34,12 +34,12 @@ Teller learnings(NodeId count, NodeId last) {
 }
 
 TEST(FirstDifference, OfTheSameEventsIsNone) {
-  EXPECT_FALSE(runner::first_difference({}, learnings(0, 0), learnings(0, 0)));
-  EXPECT_FALSE(runner::first_difference({}, learnings(1'000, 7), learnings(1'000, 7)));
+  EXPECT_FALSE(runner::first_difference({}, deliveries(0, 0), deliveries(0, 0)));
+  EXPECT_FALSE(runner::first_difference({}, deliveries(1'000, 7), deliveries(1'000, 7)));
 }
 
 TEST(FirstDifference, IsShownWithBothLines) {
-  const auto difference = runner::first_difference({}, learnings(1'000, 7), learnings(1'000, 8));
+  const auto difference = runner::first_difference({}, deliveries(1'000, 7), deliveries(1'000, 8));
   ASSERT_TRUE(difference);
   EXPECT_EQ(difference->line, 1'000U);
   EXPECT_EQ(difference->first,
@@ -49,11 +49,11 @@ TEST(FirstDifference, IsShownWithBothLines) {
 }
 
 TEST(FirstDifference, MayBeThatOneTraceHasEnded) {
-  const auto longer = runner::first_difference({}, learnings(2, 1), learnings(1, 0));
+  const auto longer = runner::first_difference({}, deliveries(2, 1), deliveries(1, 0));
   ASSERT_TRUE(longer);
   EXPECT_EQ(longer->line, 2U);
   EXPECT_EQ(longer->second, "");
-  const auto shorter = runner::first_difference({}, learnings(0, 0), learnings(1, 0));
+  const auto shorter = runner::first_difference({}, deliveries(0, 0), deliveries(1, 0));
   ASSERT_TRUE(shorter);
   EXPECT_EQ(shorter->line, 1U);
   EXPECT_EQ(shorter->first, "");
@@ -103,8 +103,8 @@ metrics::Outcome check(Planned& world) {
   return runner::checked(world.run(), world.run())(scenario, observer);
 }
 
-const Teller kOne = learnings(3, 8);
-const Teller kOther = learnings(3, 9);
+const Teller kOne = deliveries(3, 8);
+const Teller kOther = deliveries(3, 9);
 
 TEST(Checked, TheSameEventsGiveTheOutcomeWithTheirDigest) {
   Planned world({{kOne}, {kOne}});
@@ -128,7 +128,7 @@ TEST(Checked, ADifferenceIsABugAndShown) {
 }
 
 TEST(Checked, AnEndOfATraceIsShown) {
-  Planned world({{kOne}, {kOther}, {learnings(1, 0)}, {learnings(0, 0)}});
+  Planned world({{kOne}, {kOther}, {deliveries(1, 0)}, {deliveries(0, 0)}});
   EXPECT_THAT([&] { check(world); }, ThrowsMessage<Bug>(EndsWith("(the trace has ended)")));
 }
 

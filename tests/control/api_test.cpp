@@ -237,13 +237,13 @@ TEST_F(ApiTest, HasNoLatencyBeforeTheFirstCommit) {
 TEST_F(ApiTest, TellsTheCommitLatency) {
   metrics::CommitCounter ledger(1, metrics::RequiredNodes::every_node, 5 * kSecond);
   ledger.open(1, 0);  // misses its deadline
-  ledger.record_learning(ledger.open(2, 0), 0, kSecond);
+  ledger.record_delivery(ledger.open(2, 0), 0, kSecond);
   ledger.settle(ledger.open(3, 0), kSecond);  // dies out
   const VersionIndex slow = ledger.open(4, kSecond);
   cluster_.measured.update(ledger, kSecond);
   EXPECT_EQ(cluster_.measured.lost(), 1U);
-  ledger.record_learning(ledger.open(5, kSecond), 0, kSecond + 2'500);
-  ledger.record_learning(slow, 0, kSecond + 2'501);
+  ledger.record_delivery(ledger.open(5, kSecond), 0, kSecond + 2'500);
+  ledger.record_delivery(slow, 0, kSecond + 2'501);
   ledger.open(6, 2 * kSecond);  // is still on its way
   cluster_.measured.update(ledger, 6 * kSecond);
 

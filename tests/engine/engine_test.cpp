@@ -78,9 +78,9 @@ RC_GTEST_PROP(Engine, EveryNodeThatLearnedSentAllItsRounds, ()) {
   const std::uint64_t a_node =
       scenario.gossip.get<std::uint64_t>("fanout") * scenario.gossip.get<std::uint64_t>("rounds");
   for (const metrics::VersionRecord& version : outcome.versions) {
-    RC_ASSERT(version.sent == scenario.publish.fanout + version.learnings * a_node);
+    RC_ASSERT(version.sent == scenario.publish.fanout + version.deliveries * a_node);
     RC_ASSERT((version.end == metrics::VersionEnd::committed) ==
-              (version.learnings == scenario.cluster.nodes));
+              (version.deliveries == scenario.cluster.nodes));
   }
   RC_ASSERT(outcome.messages.in_flight == 0U);
   RC_ASSERT(outcome.messages.sent == outcome.messages.delivered + outcome.messages.dropped);
@@ -156,7 +156,7 @@ TEST(Engine, TheObserverIsToldOfEveryPublishAndLearning) {
   world.run();
   EXPECT_THAT(world.publishes(), ElementsAre(1, 2));
   std::map<Version, std::vector<NodeId>> counts;
-  for (const Learned& learned : world.learnings()) {
+  for (const Learned& learned : world.deliveries()) {
     counts[learned.version].push_back(learned.holders);
     EXPECT_EQ(learned.commits, learned.holders == 3);
   }

@@ -25,7 +25,7 @@ RC_GTEST_PROP(Holdings, AgreeWithTheLedger, ()) {
     const VersionIndex slot = *rc::gen::resize(rc::kNominalSize, rc::gen::inRange<VersionIndex>(0, kSlots));
     const int what = *rc::gen::weightedElement<int>({{10, 0}, {10, 1}, {2, 2}, {1, 3}});
     if (what == 0 && !ledger.is_settled(slot) && !ledger.holds(slot, node)) {
-      ledger.record_learning(slot, node, 0);
+      ledger.record_delivery(slot, node, 0);
       holdings.learned(slot, node);
     } else if (what == 1) {
       holdings.note(slot, node) = notes[node][slot] = *rc::gen::element(0U, 7U);

@@ -61,7 +61,7 @@ TEST(KillInARun, OneThatKeptItsStateStartsNoNewRounds) {
   const metrics::Outcome outcome = world.run();
   EXPECT_THAT(batches_of_node_0(world), IsEmpty());
   EXPECT_EQ(outcome.messages.failed, 2U);
-  EXPECT_EQ(outcome.versions[0].learnings, 3U);
+  EXPECT_EQ(outcome.versions[0].deliveries, 3U);
   EXPECT_EQ(outcome.versions[0].holding, 3U);
   EXPECT_THAT(world.changes(),
               ElementsAre(Change{1005 * kMillisecond, 0, false}, Change{1015 * kMillisecond, 0, true}));
@@ -72,7 +72,7 @@ TEST(KillInARun, OneThatWasWipedLearnsAfreshInItsNextLife) {
   const metrics::Outcome outcome = world.run();
   EXPECT_THAT(batches_of_node_0(world), ElementsAre(std::pair(1032, 1), std::pair(1042, 1)));
   EXPECT_EQ(outcome.messages.failed, 2U);
-  EXPECT_EQ(outcome.versions[0].learnings, 4U);
+  EXPECT_EQ(outcome.versions[0].deliveries, 4U);
   EXPECT_EQ(outcome.versions[0].latency(), kMillisecond) << "a commit is final";
   EXPECT_EQ(world.engine().commit_counter().incarnation(0), 1U);
 }
@@ -93,7 +93,7 @@ restart_after = "100ms"
 )");
   world.pass(80 * kSecond - 1);
   EXPECT_EQ(world.changes().size(), 2U * 400);
-  EXPECT_GE(world.engine().commit_counter().record(0).learnings, 380U)
+  EXPECT_GE(world.engine().commit_counter().record(0).deliveries, 380U)
       << "it lacked the version most of the time";
 }
 
@@ -112,7 +112,7 @@ TEST(KillInARun, WhatItHasSentIsOnTheWireAndArrives) {
 // In each instant, faults on nodes act first.
 TEST(KillInARun, ComesBeforeTheArrivalsAndRoundsOfItsInstant) {
   const metrics::Outcome arrival = VirtualWorld(kill("1001ms", "")).run();
-  EXPECT_EQ(arrival.versions[0].learnings, 2U);
+  EXPECT_EQ(arrival.versions[0].deliveries, 2U);
   EXPECT_EQ(arrival.messages.failed, 1U + 4);
   VirtualWorld round(kill("1011ms", ""));
   round.run();

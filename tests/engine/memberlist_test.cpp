@@ -103,7 +103,7 @@ TEST(Memberlist, GossipToDeadNodesEnds) {
 TEST(Memberlist, ANodeThatWasCutOffGetsOnlyTheLast512Versions) {
   const auto learned_by_all = [](const std::string& gossip) {
     const metrics::Outcome outcome = like_serf(5, gossip, one_writer(1'000, "10ms", "3m"), cut_off(4, "60s"));
-    return std::ranges::count(outcome.versions, 5U, &metrics::VersionRecord::learnings);
+    return std::ranges::count(outcome.versions, 5U, &metrics::VersionRecord::deliveries);
   };
   EXPECT_EQ(learned_by_all(""), 512);
   EXPECT_EQ(learned_by_all("buffer = 1000"), 1'000);

@@ -36,8 +36,8 @@ class Replay {
     for (const metrics::VersionRecord& version : outcome.versions) {
       const auto committed = committed_.find(version.version);
       RC_ASSERT(version.committed == (committed == committed_.end() ? kNever : committed->second));
-      const auto learnings = learnings_.find(version.version);
-      RC_ASSERT(version.learnings == (learnings == learnings_.end() ? 0 : learnings->second));
+      const auto deliveries = deliveries_.find(version.version);
+      RC_ASSERT(version.deliveries == (deliveries == deliveries_.end() ? 0 : deliveries->second));
     }
   }
 
@@ -73,7 +73,7 @@ class Replay {
       return;
     }
     ++delivered_;
-    if (holders_[message.version].insert(message.to).second) ++learnings_[message.version];
+    if (holders_[message.version].insert(message.to).second) ++deliveries_[message.version];
   }
 
   void commit(Tick at) {
@@ -104,7 +104,7 @@ class Replay {
   std::map<NodeId, Incarnation> lives_;
   std::map<Version, std::set<NodeId>> holders_;
   std::map<Version, Tick> committed_;
-  std::map<Version, std::uint64_t> learnings_;
+  std::map<Version, std::uint64_t> deliveries_;
   std::uint64_t delivered_ = 0;
   std::uint64_t failed_ = 0;
 };

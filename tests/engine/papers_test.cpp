@@ -31,7 +31,7 @@ Figures means_of(const std::string& gossip, NodeId nodes, const std::string& dea
   Observer observer;
   for (int run = 0; run < runs; ++run, ++scenario.seed) {
     const metrics::VersionRecord version = sim::run(scenario, observer).versions.front();
-    sum.residue += 1 - static_cast<double>(version.learnings) / nodes;
+    sum.residue += 1 - static_cast<double>(version.deliveries) / nodes;
     sum.traffic += static_cast<double>(version.sent - 1) / nodes;  // without the publish
     sum.t_last += static_cast<double>((version.last_learned - version.published) / kSecond);
   }

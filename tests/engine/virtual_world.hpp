@@ -56,7 +56,7 @@ class VirtualWorld final : private Observer, private metrics::EventSink {
   std::vector<metrics::Event> all(metrics::Event::Kind kind) const;
   std::vector<metrics::Event> sent() const { return all(metrics::Event::Kind::send); }
 
-  const std::vector<Learned>& learnings() const { return learned_; }
+  const std::vector<Learned>& deliveries() const { return learned_; }
   const std::vector<Version>& publishes() const { return published_; }
   std::vector<Change> changes() const;
 

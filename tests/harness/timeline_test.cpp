@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "gossip/engine/finish.hpp"
-#include "harness/learnings.hpp"
+#include "harness/deliveries.hpp"
 #include "runner/load.hpp"
 #include "sim/simulation.hpp"
 

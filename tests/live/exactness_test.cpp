@@ -71,8 +71,8 @@ TEST_P(PushLiveStatistics, AgreeWithTheExactLaw) {
   EXPECT_EQ(loss.eligible, loss.off ? 0 : outcome.messages.sent);
 
   for (const metrics::VersionRecord& version : outcome.versions) {
-    EXPECT_EQ(version.sent, setting.fanout + version.learnings * batches_of_nodes()) << version.version;
-    EXPECT_EQ(version.end == VersionEnd::committed, version.learnings == setting.nodes) << version.version;
+    EXPECT_EQ(version.sent, setting.fanout + version.deliveries * batches_of_nodes()) << version.version;
+    EXPECT_EQ(version.end == VersionEnd::committed, version.deliveries == setting.nodes) << version.version;
   }
   EXPECT_EQ(outcome.messages.failed, 0U);
   EXPECT_EQ(outcome.messages.in_flight, 0U);

@@ -28,7 +28,7 @@ TEST(Foreign, AVersionPutToOneNodeIsGossipedToAll) {
   const metrics::Outcome outcome = cluster.stop();
   ASSERT_EQ(outcome.foreign.size(), 1U);
   EXPECT_EQ(outcome.foreign[0].version, 777);
-  EXPECT_EQ(outcome.foreign[0].learnings, 6U);
+  EXPECT_EQ(outcome.foreign[0].deliveries, 6U);
   expect_balanced(outcome);
 }
 

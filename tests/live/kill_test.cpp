@@ -101,9 +101,9 @@ TEST(Kill, WhatIsSentToADeadNodeFails) {
 /// Counts learnings as they happen.
 class Counter final : public engine::Observer {
  public:
-  void learned(Version, Tick, NodeId, bool) override { ++learnings; }
+  void learned(Version, Tick, NodeId, bool) override { ++deliveries; }
 
-  std::uint64_t learnings = 0;
+  std::uint64_t deliveries = 0;
 };
 
 metrics::Outcome run_under_fire(const std::string& state, Counter& counter) {
@@ -123,9 +123,9 @@ void expect_each_counted_once(const metrics::Outcome& outcome, const Counter& co
   EXPECT_GT(outcome.messages.delivered, outcome.messages.failed);
   EXPECT_EQ(outcome.messages.dropped, outcome.faults.at(1).hit);
   EXPECT_GT(outcome.faults.at(0).hit, 50U);
-  std::uint64_t learnings = 0;
-  for (const metrics::VersionRecord& version : outcome.versions) learnings += version.learnings;
-  EXPECT_EQ(learnings, counter.learnings);
+  std::uint64_t deliveries = 0;
+  for (const metrics::VersionRecord& version : outcome.versions) deliveries += version.deliveries;
+  EXPECT_EQ(deliveries, counter.deliveries);
 }
 
 TEST(KillUnderFire, EachMessageIsCountedOnce) {

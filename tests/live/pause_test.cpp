@@ -41,12 +41,12 @@ TEST(Pause, WhatReachesANodeWaitsForItToGoOnAndIsHandledInOrder) {
       "cluster.nodes = 2\ngossip.rounds = 0\n"
       "publish = { versions = 5, interval = \"10ms\", fanout = 2, deadline = \"1h\" }\n" +
       paused("0", ", for = \"150ms\""));
-  Learnings learnings;
-  const metrics::Outcome outcome = run(scenario, learnings);
+  Learnings deliveries;
+  const metrics::Outcome outcome = run(scenario, deliveries);
   expect_balanced(outcome);
   EXPECT_EQ(outcome.messages.delivered, 10U);
   Version next = 1;
-  for (const Event& event : learnings.all) {
+  for (const Event& event : deliveries.all) {
     if (event.to != 0) continue;
     EXPECT_GE(event.at, 150 * kMillisecond);
     EXPECT_EQ(event.version, next++);
@@ -61,10 +61,10 @@ TEST(Pause, ManyNodesThatAreStoppedHoldUpNoOther) {
       "cluster.nodes = 50\ngossip.rounds = 0\n"
       "publish = { versions = 1, interval = \"1ms\", fanout = 50, deadline = \"1h\" }\n" +
       paused("\"0..44\"", ", for = \"300ms\""));
-  Learnings learnings;
-  const metrics::Outcome outcome = run(scenario, learnings);
-  ASSERT_EQ(learnings.all.size(), 50U);
-  for (std::size_t i = 0; i < 5; ++i) EXPECT_GE(learnings.all[i].to, 45U);
+  Learnings deliveries;
+  const metrics::Outcome outcome = run(scenario, deliveries);
+  ASSERT_EQ(deliveries.all.size(), 50U);
+  for (std::size_t i = 0; i < 5; ++i) EXPECT_GE(deliveries.all[i].to, 45U);
   EXPECT_EQ(outcome.messages.delivered, 50U);
 }
 

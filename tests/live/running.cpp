@@ -86,14 +86,14 @@ void expect_balanced(const metrics::Outcome& outcome) {
   const metrics::MessageCounts& messages = outcome.messages;
   EXPECT_EQ(messages.sent, messages.delivered + messages.dropped + messages.failed + messages.in_flight);
   std::uint64_t sent = 0;
-  std::uint64_t learnings = 0;
+  std::uint64_t deliveries = 0;
   for (const auto* versions : {&outcome.versions, &outcome.foreign})
     for (const metrics::VersionRecord& record : *versions) {
       sent += record.sent;
-      learnings += record.learnings;
+      deliveries += record.deliveries;
     }
   EXPECT_EQ(messages.sent, sent);
-  EXPECT_GE(messages.delivered + messages.foreign, learnings);
+  EXPECT_GE(messages.delivered + messages.foreign, deliveries);
 }
 
 }  // namespace hearsay::http_nodes

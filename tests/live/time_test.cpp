@@ -39,11 +39,11 @@ class Stopwatch final : public engine::Observer {
   void published(Version version) override { published_[version] = Clock::now(); }
   void learned(Version version, Tick, NodeId, bool) override {
     shortest = std::min(shortest, Clock::now() - published_.at(version));
-    ++learnings;
+    ++deliveries;
   }
 
   Clock::duration shortest = Clock::duration::max();
-  int learnings = 0;
+  int deliveries = 0;
 
  private:
   std::map<Version, Clock::time_point> published_;
@@ -53,7 +53,7 @@ TEST(Delay, NoMessageArrivesBeforeItsDelay) {
   const scenario::Scenario scenario = scenario_of(delayed_by("60ms"));
   Stopwatch stopwatch;
   const metrics::Outcome outcome = Cluster(scenario, stopwatch, ClockMode::wall).run();
-  EXPECT_EQ(stopwatch.learnings, 50);
+  EXPECT_EQ(stopwatch.deliveries, 50);
   // The delay counts from the instant at which the message was judged, just before `published` was told.
   EXPECT_GE(stopwatch.shortest, milliseconds(59));
   for (const metrics::VersionRecord& version : outcome.versions)

@@ -143,9 +143,9 @@ TEST(Account, ALostVersionNamesWhatKeptItFromTheNodesThatLackIt) {
   send(ledger, {{0}, {1, kFirstFault}, {2, kThirdFault}, {3, kThirdFault}});
   send(ledger, {{1}, {2, kThirdFault}, {3}, {0, kFirstFault}});
   deliver(ledger, 0);
-  ledger.record_learning(0, 0, 10);
+  ledger.record_delivery(0, 0, 10);
   deliver(ledger, 0);
-  ledger.record_learning(0, 1, 20);
+  ledger.record_delivery(0, 1, 20);
   fail(ledger, 0, 3);
   const VersionRecord record = outcome_of(ledger).versions[0];
   ASSERT_EQ(record.dropped.size(), 1U);
@@ -158,7 +158,7 @@ TEST(Account, MessagesToNodesThatHoldItKeptItFromNobody) {
   CommitCounter ledger = account_of(2);
   send(ledger, {{0}});
   deliver(ledger, 0);
-  ledger.record_learning(0, 0, 10);
+  ledger.record_delivery(0, 0, 10);
   send(ledger, {{0, kFirstFault}, {0}});
   fail(ledger, 0, 0);
   ledger.record_wipe(0);
@@ -170,7 +170,7 @@ TEST(Account, MessagesToNodesThatHoldItKeptItFromNobody) {
 TEST(Account, OnlyALostVersionIsExplained) {
   CommitCounter ledger = account_of(1);
   send(ledger, {{0, kFirstFault}, {0}});
-  ledger.record_learning(0, 0, 10);
+  ledger.record_delivery(0, 0, 10);
   ledger.record_wipe(0);
   CommitCounter open = account_of(1);
   send(open, {{0, kFirstFault}});

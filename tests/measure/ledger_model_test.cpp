@@ -84,7 +84,7 @@ class Both {
 
   void tell(VersionIndex slot, NodeId node, Tick now) {
     if (!model_.is_up(node) || model_.holds(slot, node) || ledger_.is_settled(slot)) return;
-    ledger_.record_learning(slot, node, now);
+    ledger_.record_delivery(slot, node, now);
     model_.learn(slot, node);
     model_.commit(now);
   }

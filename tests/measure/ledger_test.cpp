@@ -27,17 +27,17 @@ VersionRecord record_of(CommitCounter& ledger, Tick at = 2 * kDeadline, bool int
 
 TEST(Ledger, CommitsWithTheLastNode) {
   CommitCounter ledger = ledger_of(3);
-  EXPECT_FALSE(ledger.record_learning(0, 2, 10));
-  EXPECT_FALSE(ledger.record_learning(0, 0, 20));
+  EXPECT_FALSE(ledger.record_delivery(0, 2, 10));
+  EXPECT_FALSE(ledger.record_delivery(0, 0, 20));
   EXPECT_FALSE(ledger.is_committed(0));
-  EXPECT_TRUE(ledger.record_learning(0, 1, 30));
+  EXPECT_TRUE(ledger.record_delivery(0, 1, 30));
   EXPECT_TRUE(ledger.is_committed(0));
   EXPECT_EQ(ledger.holders(0), 3U);
   EXPECT_EQ(ledger.commits(), 1U);
   const VersionRecord record = record_of(ledger);
   EXPECT_EQ(record.end, VersionEnd::committed);
   EXPECT_EQ(record.latency(), 30);
-  EXPECT_EQ(record.learnings, 3U);
+  EXPECT_EQ(record.deliveries, 3U);
   EXPECT_EQ(record.last_learned, 30);
   EXPECT_EQ(record.holding, 3U);
 }
@@ -45,10 +45,10 @@ TEST(Ledger, CommitsWithTheLastNode) {
 TEST(Ledger, CountsVersionsApart) {
   CommitCounter ledger = ledger_of(2);
   EXPECT_EQ(ledger.open(7, 500), 1U);
-  ledger.record_learning(0, 0, 10);
-  ledger.record_learning(1, 1, 510);
+  ledger.record_delivery(0, 0, 10);
+  ledger.record_delivery(1, 1, 510);
   EXPECT_FALSE(ledger.is_committed(0));
-  EXPECT_TRUE(ledger.record_learning(1, 0, 520));
+  EXPECT_TRUE(ledger.record_delivery(1, 0, 520));
   EXPECT_FALSE(ledger.is_committed(0));
   EXPECT_EQ(ledger.version(1), 7);
   EXPECT_EQ(ledger.deadline(1), 1500);
@@ -56,33 +56,33 @@ TEST(Ledger, CountsVersionsApart) {
 
 TEST(Ledger, AtTheDeadlineStillCountsAndAfterItNoMore) {
   CommitCounter in_time = ledger_of(1);
-  EXPECT_TRUE(in_time.record_learning(0, 0, kDeadline));
+  EXPECT_TRUE(in_time.record_delivery(0, 0, kDeadline));
   EXPECT_EQ(record_of(in_time).end, VersionEnd::committed);
   CommitCounter late = ledger_of(1);
-  EXPECT_FALSE(late.record_learning(0, 0, kDeadline + 1));
+  EXPECT_FALSE(late.record_delivery(0, 0, kDeadline + 1));
   EXPECT_EQ(record_of(late).end, VersionEnd::lost);
 }
 
 TEST(Ledger, OfAllADeadNodeMustHoldItToo) {
   CommitCounter ledger = ledger_of(2);
-  ledger.record_learning(0, 0, 10);
+  ledger.record_delivery(0, 0, 10);
   ledger.record_down(1);
   EXPECT_EQ(newly_committed(ledger, 20), 0U);
   ledger.record_up(1);
-  EXPECT_TRUE(ledger.record_learning(0, 1, 30));
+  EXPECT_TRUE(ledger.record_delivery(0, 1, 30));
 }
 
 TEST(Ledger, OfAllADeadNodeThatKeptItHoldsIt) {
   CommitCounter ledger = ledger_of(2);
-  ledger.record_learning(0, 0, 10);
+  ledger.record_delivery(0, 0, 10);
   ledger.record_down(0);
-  EXPECT_TRUE(ledger.record_learning(0, 1, 20));
+  EXPECT_TRUE(ledger.record_delivery(0, 1, 20));
 }
 
 TEST(Ledger, OfTheLivingTheDeathOfTheLastThatLacksItCommits) {
   CommitCounter ledger = ledger_of(3, RequiredNodes::nodes_up);
-  ledger.record_learning(0, 0, 10);
-  ledger.record_learning(0, 1, 20);
+  ledger.record_delivery(0, 0, 10);
+  ledger.record_delivery(0, 1, 20);
   ledger.record_down(2);
   EXPECT_FALSE(ledger.is_committed(0));
   EXPECT_EQ(newly_committed(ledger, 30), 1U);
@@ -93,7 +93,7 @@ TEST(Ledger, OfTheLivingTheDeathOfTheLastThatLacksItCommits) {
 TEST(Ledger, OfTheLivingADeathAtTheDeadlineStillCountsAndAfterItNoMore) {
   for (const bool late : {false, true}) {
     CommitCounter ledger = ledger_of(2, RequiredNodes::nodes_up);
-    ledger.record_learning(0, 0, 10);
+    ledger.record_delivery(0, 0, 10);
     ledger.record_down(1);
     EXPECT_EQ(newly_committed(ledger, kDeadline + (late ? 1 : 0)), late ? 0U : 1U);
   }
@@ -105,7 +105,7 @@ TEST(Ledger, OfTheLivingThereMustBeOne) {
   EXPECT_EQ(newly_committed(ledger, 10), 0U);
   ledger.record_up(0);
   EXPECT_EQ(newly_committed(ledger, 20), 0U);
-  EXPECT_TRUE(ledger.record_learning(0, 0, 30));
+  EXPECT_TRUE(ledger.record_delivery(0, 0, 30));
 }
 
 TEST(Ledger, OfTheLivingOneThatComesBackEmptyMustBeTold) {
@@ -114,8 +114,8 @@ TEST(Ledger, OfTheLivingOneThatComesBackEmptyMustBeTold) {
   ledger.record_wipe(1);
   ledger.commit_due(5);
   ledger.record_up(1);
-  EXPECT_FALSE(ledger.record_learning(0, 0, 10));
-  EXPECT_TRUE(ledger.record_learning(0, 1, 20));
+  EXPECT_FALSE(ledger.record_delivery(0, 0, 10));
+  EXPECT_TRUE(ledger.record_delivery(0, 1, 20));
 }
 
 // The changes of one instant count together. Node 1, which lacks the version, goes down, but node 2, which
@@ -124,7 +124,7 @@ TEST(Ledger, ChangesOfOneInstantCountTogether) {
   CommitCounter ledger = ledger_of(3, RequiredNodes::nodes_up);
   ledger.record_down(2);
   ledger.commit_due(5);
-  ledger.record_learning(0, 0, 10);
+  ledger.record_delivery(0, 0, 10);
   ledger.record_down(1);
   ledger.record_up(2);
   EXPECT_EQ(newly_committed(ledger, 20), 0U);
@@ -132,32 +132,32 @@ TEST(Ledger, ChangesOfOneInstantCountTogether) {
 
 TEST(Ledger, ACommitIsFinal) {
   CommitCounter ledger = ledger_of(2);
-  ledger.record_learning(0, 0, 10);
-  ledger.record_learning(0, 1, 20);
+  ledger.record_delivery(0, 0, 10);
+  ledger.record_delivery(0, 1, 20);
   ledger.record_down(1);
   ledger.record_wipe(1);
   ledger.commit_due(30);
   ledger.record_up(1);
-  EXPECT_FALSE(ledger.record_learning(0, 1, 40));
+  EXPECT_FALSE(ledger.record_delivery(0, 1, 40));
   const VersionRecord record = record_of(ledger);
   EXPECT_EQ(record.latency(), 20);
-  EXPECT_EQ(record.learnings, 3U);
+  EXPECT_EQ(record.deliveries, 3U);
 }
 
 TEST(Ledger, ANodeThatIsWipedAndToldAgainCountsOnce) {
   CommitCounter ledger = ledger_of(2);
-  ledger.record_learning(0, 0, 10);
+  ledger.record_delivery(0, 0, 10);
   ledger.record_wipe(0);
   EXPECT_EQ(ledger.holders(0), 0U);
-  EXPECT_FALSE(ledger.record_learning(0, 0, 20));
+  EXPECT_FALSE(ledger.record_delivery(0, 0, 20));
   EXPECT_EQ(ledger.holders(0), 1U);
-  EXPECT_TRUE(ledger.record_learning(0, 1, 30));
+  EXPECT_TRUE(ledger.record_delivery(0, 1, 30));
 }
 
 TEST(Ledger, HoldersAreThoseOfTheSettlingAndCoverageIsThatOfTheEnd) {
   CommitCounter ledger = ledger_of(4, RequiredNodes::nodes_up);
-  ledger.record_learning(0, 0, 10);
-  ledger.record_learning(0, 1, 20);
+  ledger.record_delivery(0, 0, 10);
+  ledger.record_delivery(0, 1, 20);
   ledger.record_down(1);
   ledger.settle(0, 0);
   ledger.record_down(0);
@@ -178,7 +178,7 @@ TEST(Ledger, WhatNeverEnteredHasNoLearning) {
 TEST(Ledger, WhatSettledAsLostStaysLost) {
   CommitCounter ledger = ledger_of(1, RequiredNodes::nodes_up);
   ledger.settle(0, 0);
-  EXPECT_FALSE(ledger.record_learning(0, 0, 10));
+  EXPECT_FALSE(ledger.record_delivery(0, 0, 10));
   EXPECT_EQ(newly_committed(ledger, 10), 0U);
   EXPECT_EQ(record_of(ledger).end, VersionEnd::lost);
 }
@@ -200,8 +200,8 @@ TEST(Ledger, IsSettledWhenAllThatWasOpenedIs) {
 TEST(Ledger, AnInterruptionLeavesOpenWhatMayStillCommit) {
   CommitCounter ledger(1, RequiredNodes::every_node, kDeadline);
   for (const Tick published : {0, 1, 2, 3}) ledger.open(published + 1, published);
-  ledger.record_learning(0, 0, 10);
-  ledger.record_learning(2, 0, 10);
+  ledger.record_delivery(0, 0, 10);
+  ledger.record_delivery(2, 0, 10);
   Outcome outcome;
   ledger.close(kDeadline + 1, true, outcome);
   EXPECT_EQ(outcome.versions[0].end, VersionEnd::committed);
@@ -220,7 +220,7 @@ TEST(Ledger, TheLearnedDigestIsWhoLearnedWhatInWhichLifeNotWhen) {
   const auto digest = [](Version version, NodeId node, Incarnation life, Tick at) {
     CommitCounter ledger(3, RequiredNodes::every_node, kDeadline);
     for (Incarnation lived = 0; lived < life; ++lived) ledger.record_wipe(node);
-    ledger.record_learning(ledger.open(version, 0), node, at);
+    ledger.record_delivery(ledger.open(version, 0), node, at);
     Outcome outcome;
     ledger.close(at, false, outcome);
     return to_string(outcome.learned_digest);
@@ -234,12 +234,12 @@ TEST(Ledger, TheLearnedDigestIsWhoLearnedWhatInWhichLifeNotWhen) {
 
 TEST(Ledger, ToldWhatCannotBeItSaysSo) {
   CommitCounter ledger = ledger_of(2);
-  ledger.record_learning(0, 0, 10);
-  EXPECT_THROW(ledger.record_learning(0, 0, 20), Bug);
+  ledger.record_delivery(0, 0, 10);
+  EXPECT_THROW(ledger.record_delivery(0, 0, 20), Bug);
   EXPECT_THROW(ledger.record_up(0), Bug);
   ledger.record_down(1);
   EXPECT_THROW(ledger.record_down(1), Bug);
-  EXPECT_THROW(ledger.record_learning(0, 1, 20), Bug);
+  EXPECT_THROW(ledger.record_delivery(0, 1, 20), Bug);
 }
 
 }  // namespace

@@ -17,7 +17,7 @@ VersionRecord version(VersionEnd end, std::uint32_t holding, Duration latency = 
   if (end == VersionEnd::committed) record.committed = record.published + latency;
   record.required = 10;
   record.holding = holding;
-  record.learnings = holding;
+  record.deliveries = holding;
   return record;
 }
 

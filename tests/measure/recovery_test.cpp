@@ -28,7 +28,7 @@ std::optional<Recovery> recovery_of(CommitCounter& ledger) {
 Duration longest(CommitCounter& ledger) { return recovery_of(ledger).value().longest; }
 
 void all_learn(CommitCounter& ledger, VersionIndex slot, Tick at) {
-  for (NodeId node = 0; node < 3; ++node) ledger.record_learning(slot, node, at);
+  for (NodeId node = 0; node < 3; ++node) ledger.record_delivery(slot, node, at);
 }
 
 TEST(Recovery, IsMeasuredOnlyWhereItIsAsked) {
@@ -40,10 +40,10 @@ TEST(Recovery, IsMeasuredOnlyWhereItIsAsked) {
 TEST(Recovery, LastsFromTheHealingToTheLastLearning) {
   CommitCounter ledger = asked();
   all_learn(ledger, 0, 50);
-  ledger.record_learning(1, 0, 150);
+  ledger.record_delivery(1, 0, 150);
   ledger.record_healing(200);
-  ledger.record_learning(1, 1, 230);
-  ledger.record_learning(1, 2, 270);
+  ledger.record_delivery(1, 1, 230);
+  ledger.record_delivery(1, 2, 270);
   EXPECT_EQ(longest(ledger), 70);
 }
 
@@ -59,14 +59,14 @@ TEST(Recovery, NeverCameWhereANodeLacksAVersionToTheEnd) {
   CommitCounter ledger = asked();
   all_learn(ledger, 0, 50);
   ledger.record_healing(200);
-  ledger.record_learning(1, 0, 300);
+  ledger.record_delivery(1, 0, 300);
   EXPECT_EQ(longest(ledger), kNever);
 }
 
 // Only node 0 holds version 1. That was so before the faults began, so they have no part in it.
 TEST(Recovery, WhatWasLostBeforeTheFaultsBeganDoesNotCount) {
   CommitCounter ledger = asked(RequiredNodes::every_node, 60);
-  ledger.record_learning(0, 0, 10);
+  ledger.record_delivery(0, 0, 10);
   ledger.settle(0, 50);
   all_learn(ledger, 1, 150);
   ledger.record_healing(200);
@@ -81,9 +81,9 @@ TEST(Recovery, WhatWasOverCountsIfAFaultWipedANodeThatHeldIt) {
   ledger.record_down(2);
   ledger.record_wipe(2);
   ledger.record_up(2);
-  ledger.record_learning(1, 2, 190);
+  ledger.record_delivery(1, 2, 190);
   ledger.record_healing(200);
-  ledger.record_learning(0, 2, 240);
+  ledger.record_delivery(0, 2, 240);
   EXPECT_EQ(longest(ledger), 40);
 }
 
@@ -96,7 +96,7 @@ TEST(Recovery, BeginsAnewIfANodeDropsAVersionAfterTheHealing) {
   ledger.record_healing(200);
   for (const VersionIndex slot : {0U, 1U}) ledger.record_forgetting(slot, 2);
   EXPECT_EQ(longest(ledger), kNever);
-  ledger.record_learning(0, 2, 240);
+  ledger.record_delivery(0, 2, 240);
   EXPECT_EQ(longest(ledger), 40);
 }
 
@@ -115,7 +115,7 @@ TEST(Recovery, AsksNothingOfNodesThatAreDown) {
   CommitCounter ledger = asked();
   ledger.record_down(2);
   for (VersionIndex slot = 0; slot < 2; ++slot)
-    for (NodeId node = 0; node < 2; ++node) ledger.record_learning(slot, node, 160);
+    for (NodeId node = 0; node < 2; ++node) ledger.record_delivery(slot, node, 160);
   ledger.record_healing(200);
   EXPECT_EQ(longest(ledger), 0);
 }
@@ -125,20 +125,20 @@ TEST(Recovery, ANodeThatComesUpAtTheHealingCounts) {
   CommitCounter ledger = asked();
   ledger.record_down(2);
   for (VersionIndex slot = 0; slot < 2; ++slot)
-    for (NodeId node = 0; node < 2; ++node) ledger.record_learning(slot, node, 160);
+    for (NodeId node = 0; node < 2; ++node) ledger.record_delivery(slot, node, 160);
   ledger.record_up(2);
   ledger.commit_due(200);
   ledger.record_healing(200);
-  ledger.record_learning(0, 2, 240);
-  ledger.record_learning(1, 2, 260);
+  ledger.record_delivery(0, 2, 240);
+  ledger.record_delivery(1, 2, 260);
   EXPECT_EQ(longest(ledger), 60);
 }
 
 TEST(Recovery, GoesOnThroughLaterDeathsAndWipes) {
   CommitCounter ledger = asked();
   all_learn(ledger, 0, 50);
-  ledger.record_learning(1, 0, 150);
-  ledger.record_learning(1, 1, 150);
+  ledger.record_delivery(1, 0, 150);
+  ledger.record_delivery(1, 1, 150);
   ledger.record_healing(200);
   // Node 0 dies and comes back empty: it lacks both versions, and node 2 still one.
   ledger.record_down(0);
@@ -146,17 +146,17 @@ TEST(Recovery, GoesOnThroughLaterDeathsAndWipes) {
   ledger.commit_due(210);
   ledger.record_up(0);
   ledger.commit_due(220);
-  ledger.record_learning(1, 2, 230);
-  ledger.record_learning(0, 0, 240);
-  ledger.record_learning(1, 0, 250);
+  ledger.record_delivery(1, 2, 230);
+  ledger.record_delivery(0, 0, 240);
+  ledger.record_delivery(1, 0, 250);
   EXPECT_EQ(longest(ledger), 50);
 }
 
 TEST(Recovery, TheDeathOfTheLastNodeThatLacksAVersionEndsIt) {
   CommitCounter ledger = asked();
   all_learn(ledger, 0, 50);
-  ledger.record_learning(1, 0, 150);
-  ledger.record_learning(1, 1, 150);
+  ledger.record_delivery(1, 0, 150);
+  ledger.record_delivery(1, 1, 150);
   ledger.record_healing(200);
   ledger.record_down(2);
   ledger.commit_due(280);
@@ -186,7 +186,7 @@ TEST(Recovery, IsFinal) {
 // The memory of a settled version is released, unless the version still counts for recovery.
 TEST(Recovery, KnowsWhoHoldsVersionsThatSettledBefore) {
   CommitCounter ledger = asked();
-  ledger.record_learning(0, 0, 50);
+  ledger.record_delivery(0, 0, 50);
   ledger.settle(0, 60);
   ledger.release(0, true);
   all_learn(ledger, 1, 150);

@@ -14,7 +14,7 @@ inline metrics::VersionRecord committed(Version version, Duration latency) {
   record.committed = record.published + latency;
   record.required = 50;
   record.holding = 50;
-  record.learnings = 50;
+  record.deliveries = 50;
   record.sent = 750;
   return record;
 }
@@ -26,7 +26,7 @@ inline metrics::VersionRecord lost(Version version, std::uint32_t holding) {
   record.published = version * kSecond;
   record.required = 50;
   record.holding = holding;
-  record.learnings = holding;
+  record.deliveries = holding;
   record.sent = 780;
   return record;
 }

@@ -210,7 +210,7 @@ TEST(Text, TellsOfAVersionThatEveryHolderForgot) {
   Result result = unsettled();
   result.outcome.nodes = 50;
   result.outcome.versions = {lost(1, 0), lost(2, 49)};
-  result.outcome.versions[0].learnings = 50;
+  result.outcome.versions[0].deliveries = 50;
   result.outcome.versions[0].down = 50;
   EXPECT_THAT(to_text(result, {.width = 200}),
               AllOf(HasSubstr("lost version 1: every node that had it lost its data\n"),
@@ -228,7 +228,7 @@ TEST(SummaryTable, OneLineAResult) {
             "fail          thirty percent loss  live      1      19/20   95%  3.11s  lost     15030\n"
             "inconclusive  empty                sim       1        0/1     -      -     -         0\n");
   Result result = lossy();
-  result.outcome.versions.back().learnings = 0;
+  result.outcome.versions.back().deliveries = 0;
   EXPECT_THAT(summary_table({result}, {.width = 200}), HasSubstr("19/20, 1 reached no node"));
 }
 

@@ -64,13 +64,13 @@ TEST(Events, TellEveryLearningAndCommitOfEveryVersion) {
       metrics::VersionRecord& version = told[event.version];
       if (event.kind == Event::Kind::commit) version.committed = event.at;
       if (event.kind != Event::Kind::learn) continue;
-      ++version.learnings;
+      ++version.deliveries;
       version.last_learned = event.at;
       EXPECT_LT(event.left, event.at) << "when the message with the version was sent";
     }
     for (const metrics::VersionRecord& version : heard.outcome.versions) {
       EXPECT_EQ(told[version.version].committed, version.committed);
-      EXPECT_EQ(told[version.version].learnings, version.learnings);
+      EXPECT_EQ(told[version.version].deliveries, version.deliveries);
       EXPECT_EQ(told[version.version].last_learned, version.last_learned);
     }
   });

@@ -58,7 +58,7 @@ class PushSimStatistics : public ::testing::TestWithParam<Setting> {};
 /// (Bonferroni).
 double p_value(const metrics::Outcome& outcome, const std::vector<double>& law) {
   std::vector<std::uint64_t> counts(law.size());
-  for (const metrics::VersionRecord& version : outcome.versions) ++counts.at(version.learnings);
+  for (const metrics::VersionRecord& version : outcome.versions) ++counts.at(version.deliveries);
   double least = 1;
   for (std::size_t reach = 0; reach < law.size(); ++reach) {
     const double probability = std::clamp(static_cast<double>(law[reach]), 0.0, 1.0);
@@ -70,8 +70,8 @@ double p_value(const metrics::Outcome& outcome, const std::vector<double>& law) 
 void expect_costs(const metrics::Outcome& outcome, const Setting& setting) {
   const std::uint64_t of_a_node = std::uint64_t{setting.rounds} * setting.fanout;
   for (const metrics::VersionRecord& version : outcome.versions) {
-    ASSERT_EQ(version.sent, version.learnings * of_a_node + setting.fanout) << version.version;
-    ASSERT_EQ(version.end == metrics::VersionEnd::committed, version.learnings == setting.nodes)
+    ASSERT_EQ(version.sent, version.deliveries * of_a_node + setting.fanout) << version.version;
+    ASSERT_EQ(version.end == metrics::VersionEnd::committed, version.deliveries == setting.nodes)
         << version.version;
   }
   EXPECT_EQ(outcome.messages.in_flight, 0U);

@@ -71,7 +71,7 @@ std::vector<double> scores(const Spread& spread) {
   const Limit limit = limit_of(spread);
   std::vector<double> all;
   for (const metrics::VersionRecord& version : outcome.versions)
-    all.push_back((static_cast<double>(version.learnings) / spread.nodes - limit.share) / limit.deviation);
+    all.push_back((static_cast<double>(version.deliveries) / spread.nodes - limit.share) / limit.deviation);
   return all;
 }
 

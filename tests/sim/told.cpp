@@ -27,7 +27,7 @@ std::string told(const metrics::VersionRecord& version) {
       "version {} end {} published {} committed {} required {} holding {} learnings {} sent {} last_learned "
       "{} refused {} coverage {}",
       version.version, static_cast<int>(version.end), version.published, version.committed, version.required,
-      version.holding, version.learnings, version.sent, version.last_learned, version.refused,
+      version.holding, version.deliveries, version.sent, version.last_learned, version.refused,
       version.coverage.value());
   for (const metrics::DroppedMessages& taken : version.dropped)
     line += fmt::format(" fault {} took {}", taken.fault, taken.messages);

@@ -59,7 +59,7 @@ inline StoredRow all_kinds(std::uint64_t seed = 7) {
     committed.published = 1'000'000;
     committed.committed = 3'000'001 + run;
     committed.required = committed.holding = 50;
-    committed.learnings = 52;
+    committed.deliveries = 52;
     committed.sent = 753;
     committed.overtaken = 3;
     committed.last_learned = 3'000'001;

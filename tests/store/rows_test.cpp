@@ -23,7 +23,7 @@ auto parts(const metrics::DroppedMessages& taken) {
 }
 
 auto parts(const metrics::VersionRecord& record) {
-  const auto& [run, version, end, published, committed, required, holding, learnings, sent, last_learned,
+  const auto& [run, version, end, published, committed, required, holding, deliveries, sent, last_learned,
                taken, refused, foreign, down, overtaken, write, coverage, arrived, earliest, latest, unsure,
                sure, down_nodes, returned, kills] = record;
   static_cast<void>(write);
@@ -32,7 +32,7 @@ auto parts(const metrics::VersionRecord& record) {
   static_cast<void>(down_nodes);
   std::vector<decltype(parts(taken[0]))> by_fault;
   for (const metrics::DroppedMessages& each : taken) by_fault.push_back(parts(each));
-  return std::tuple(run, version, end, published, committed, required, holding, learnings, sent, last_learned,
+  return std::tuple(run, version, end, published, committed, required, holding, deliveries, sent, last_learned,
                     by_fault, refused, down, overtaken, earliest, latest, unsure, coverage, arrived, returned,
                     kills);
 }

@@ -83,7 +83,7 @@ inline metrics::Outcome outcome_with(const scenario::Scenario& scenario, std::ui
                                 .committed = is_lost ? kNever : 5 * kMillisecond,
                                 .required = outcome.nodes,
                                 .holding = outcome.nodes - (is_lost ? 1 : 0),
-                                .learnings = 1});
+                                .deliveries = 1});
     if (!is_lost) continue;
     ++programs.missing;
     programs.add("missing",

@@ -109,7 +109,7 @@ TEST(Judge, SaysWhatWasSeenAndHowMuchMoreItTakes) {
             "99 of 100 versions committed: 99%; too close to 99% to tell. To judge the measured value, add "
             "--set run.bounds=measured");
   Outcome outcome = outcome_of(0, 20);
-  outcome.versions.front().learnings = 0;
+  outcome.versions.front().deliveries = 0;
   EXPECT_EQ(judge_one("commit_rate >= 99%", outcome).why,
             "0 of 20 versions committed: 0%; 1 reached no node");
 }
@@ -288,7 +288,7 @@ TEST(Judge, EachRunCounts_OfBuiltInNodesAsOfAProgram) {
 
 TEST(Judge, NothingPassesOnNothing) {
   Outcome outcome = outcome_of(0, 20);
-  for (metrics::VersionRecord& version : outcome.versions) version.learnings = 0;
+  for (metrics::VersionRecord& version : outcome.versions) version.deliveries = 0;
   outcome.messages.sent = outcome.messages.dropped = 90;
   for (const char* that :
        {"messages.redundancy <= 20", "messages.per_version <= 400", "messages.sent <= 1500"}) {

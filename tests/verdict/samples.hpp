@@ -29,7 +29,7 @@ inline metrics::VersionRecord committed_after(Duration latency, std::uint32_t ru
   version.end = metrics::VersionEnd::committed;
   version.committed = latency;
   version.required = version.holding = 10;
-  version.learnings = 10;
+  version.deliveries = 10;
   return version;
 }
 
@@ -39,7 +39,7 @@ inline metrics::VersionRecord lost(std::uint32_t run = 0) {
   version.end = metrics::VersionEnd::lost;
   version.required = 10;
   version.holding = 9;
-  version.learnings = 9;
+  version.deliveries = 9;
   return version;
 }
 

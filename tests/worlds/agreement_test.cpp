@@ -80,7 +80,7 @@ TEST_P(SameSeed, SameLearningsMessagesAndHits) {
   ASSERT_EQ(live.versions.size(), sim.versions.size());
   for (std::size_t version = 0; version < live.versions.size(); ++version) {
     EXPECT_EQ(live.versions[version].end, sim.versions[version].end) << version;
-    EXPECT_EQ(live.versions[version].learnings, sim.versions[version].learnings) << version;
+    EXPECT_EQ(live.versions[version].deliveries, sim.versions[version].deliveries) << version;
     EXPECT_EQ(live.versions[version].sent, sim.versions[version].sent) << version;
   }
 }

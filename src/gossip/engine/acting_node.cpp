@@ -56,10 +56,10 @@ protocol::PeerOutage Engine::ActingNode::silence(NodeId peer) {
 }
 
 void Engine::ActingNode::refuse(VersionIndex version) {
-  std::vector<Learning>& learnings = engine_.learnings_;
-  const auto of_message = learnings.begin() + static_cast<std::ptrdiff_t>(engine_.learnings_before_);
-  const auto found = std::ranges::find(of_message, learnings.end(), version, &Learning::version);
-  if (found != learnings.end()) learnings.erase(found);
+  std::vector<VersionDelivery>& deliveries = engine_.deliveries_;
+  const auto of_message = deliveries.begin() + static_cast<std::ptrdiff_t>(engine_.deliveries_before_);
+  const auto found = std::ranges::find(of_message, deliveries.end(), version, &VersionDelivery::version);
+  if (found != deliveries.end()) deliveries.erase(found);
 }
 
 }  // namespace hearsay::engine

@@ -68,9 +68,9 @@ void Engine::finish_instant() {
   }
   if (open_until_ != kNever) return;
   // If several nodes sent the same version, the sender with the lowest id counts.
-  if (learnings_.size() > 1) std::ranges::sort(learnings_);
-  for (const Learning& learning : learnings_) learn(learning);
-  learnings_.clear();
+  if (deliveries_.size() > 1) std::ranges::sort(deliveries_);
+  for (const VersionDelivery& delivery : deliveries_) learn(delivery);
+  deliveries_.clear();
   for (const Event& answer : heard_answers_) handle_answer(answer);
   heard_answers_.clear();
   if (may_end_versions()) end_versions();

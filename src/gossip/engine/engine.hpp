@@ -173,13 +173,13 @@ class Engine final : private faults::NodeControl {
     Round round = 0;                              // the timer's round
     std::uint32_t name = 0;  // the name of the message or answer that the node heard, if any
   };
-  struct Learning {
+  struct VersionDelivery {
     VersionIndex version;
     NodeId node;
     NodeId from;  // the sender of the message
     Tick left;    // when that message left
 
-    friend auto operator<=>(const Learning&, const Learning&) = default;
+    friend auto operator<=>(const VersionDelivery&, const VersionDelivery&) = default;
   };
   class ActingNode;
 
@@ -199,7 +199,7 @@ class Engine final : private faults::NodeControl {
   void read(const Event& message);
   void answer(const Event& message);
   void acknowledge(const Event& request, ContentId what);
-  void learn(const Learning& learning);
+  void learn(const VersionDelivery& delivery);
   void handle_answer(const Event& answer);
 
   // receive.cpp: what comes from a socket
@@ -307,8 +307,8 @@ class Engine final : private faults::NodeControl {
   Duration transfer_time_ = 0;  // of the request that a node handles
   bool is_in_request_ = false;  // an answer goes into `reply_`, and not into the queue
   std::vector<NodeChange> changes_;
-  std::vector<Learning> learnings_;   // this and the lists below are for one instant
-  std::size_t learnings_before_ = 0;  // how many of them came before the message that a node reads
+  std::vector<VersionDelivery> deliveries_;   // this and the lists below are for one instant
+  std::size_t deliveries_before_ = 0;  // how many of them came before the message that a node reads
   std::vector<Event> heard_answers_;
   std::vector<Event> due_timers_;
   std::vector<Event> publishing_;

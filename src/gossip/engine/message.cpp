@@ -175,12 +175,12 @@ void Engine::on_answer_ended(ContentId answer) {
 }
 
 void Engine::read(const Event& message) {
-  learnings_before_ = learnings_.size();
+  deliveries_before_ = deliveries_.size();
   for (const VersionIndex version : payloads_.carried(message.content))
     if (!commit_counter_.holds(version, message.node))
-      learnings_.push_back({version, message.node, message.from, message.sent_at()});
+      deliveries_.push_back({version, message.node, message.from, message.sent_at()});
   if (!message.is_answer) {
-    reply_.known = learnings_.size() == learnings_before_;
+    reply_.known = deliveries_.size() == deliveries_before_;
     if (protocol_->uses_answers || message.expects_answer) answer(message);
   } else if (message.downs == static_cast<std::uint16_t>(downs_[message.node])) {
     payloads_.use(message.content);
@@ -235,10 +235,10 @@ void Engine::acknowledge(const Event& request, ContentId what) {
 
 // ---- 5. The commit counter notes what the nodes learned. Then they hear the answers to what they sent.
 
-void Engine::learn(const Learning& learning) {
-  const auto [version, node, from, left] = learning;
+void Engine::learn(const VersionDelivery& delivery) {
+  const auto [version, node, from, left] = delivery;
   if (commit_counter_.holds(version, node)) return;  // two messages of this instant carried it
-  const bool commits = commit_counter_.record_learning(version, node, now_, from, left);
+  const bool commits = commit_counter_.record_delivery(version, node, now_, from, left);
   held_versions_.learned(version, node);
   if (slack_ && now_ <= commit_counter_.completed_at(version)) slack_->learned(version, node, from);
   if (!measured_)

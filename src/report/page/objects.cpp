@@ -100,7 +100,7 @@ void add_losses(Json& version, const VersionSpread& spread, std::uint64_t every,
   std::string receivers;
   for (const auto& [at, from, to, fate] : losses) {
     if (--left[fate] % every != 0) {  // the last one is always shown
-      unshown[fate].resize(spread.learnings.size());
+      unshown[fate].resize(spread.deliveries.size());
       ++unshown[fate][to];
       continue;
     }
@@ -172,7 +172,7 @@ Json version_object(const metrics::VersionRecord& record, const VersionSpread& s
   Json learned = Json::array();
   Json flight = Json::array();
   std::string from;
-  for (const auto& [at, left, sent_by] : spread.learnings) {
+  for (const auto& [at, left, sent_by] : spread.deliveries) {
     learned.push_back(at == kNever ? -1 : ticks(at));
     if (spread.sent == 0) continue;  // the entries are shares
     flight.push_back(at == kNever ? 0 : (at - left) / scale.tick);

@@ -19,12 +19,12 @@ metrics::EventSink* Recorder::events() {
 void Recorder::learned(Version version, Tick at, NodeId holders, bool commits) {
   observer_.learned(version, at, holders, commits);
   if (nodes_ <= kMaxNodes) return;
-  if (holders == 1) spreads_[version].learnings.resize(kShares);
+  if (holders == 1) spreads_[version].deliveries.resize(kShares);
   const auto found = spreads_.find(version);
   if (found == spreads_.end()) return;  // nodes that were wiped learn a version that was taken already
   VersionSpread& spread = found->second;
   const std::uint64_t shares = std::uint64_t{holders} * kShares / nodes_;
-  if (shares > 0 && spread.learnings[shares - 1].at == kNever) spread.learnings[shares - 1].at = at;
+  if (shares > 0 && spread.deliveries[shares - 1].at == kNever) spread.deliveries[shares - 1].at = at;
 }
 
 VersionSpread Recorder::take(Version version) {
@@ -54,7 +54,7 @@ void Recorder::reached(Tick now) {
 void Recorder::note(const Event& event, Version version) {
   if (event.kind == Event::Kind::publish) {
     spreads_[version] = {.version = version, .published = event.at};
-    spreads_[version].learnings.resize(nodes_);
+    spreads_[version].deliveries.resize(nodes_);
     spreads_[version].has_in_time.resize(nodes_);
     while (!deadlines_.empty() && deadlines_.front().first < event.at) deadlines_.pop_front();
     deadlines_.emplace_back(event.at + deadline_, version);
@@ -63,7 +63,7 @@ void Recorder::note(const Event& event, Version version) {
   const auto found = spreads_.find(version);
   if (found == spreads_.end()) return;
   VersionSpread& spread = found->second;
-  const auto is_missing = [&] { return spread.learnings[event.to].at == kNever; };
+  const auto is_missing = [&] { return spread.deliveries[event.to].at == kNever; };
   note_fate(event, spread);
   switch (event.kind) {
     case Event::Kind::learn:
@@ -73,7 +73,7 @@ void Recorder::note(const Event& event, Version version) {
       else if (!spread.has_in_time[event.to])
         spread.late.insert(event.to);
       if (is_missing()) {
-        spread.learnings[event.to] = {event.at, event.left, event.from};
+        spread.deliveries[event.to] = {event.at, event.left, event.from};
         return;
       }
       if (spread.again.size() == kMaxAgain) spread.again.erase(spread.again.begin());

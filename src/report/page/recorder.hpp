@@ -20,7 +20,7 @@ namespace hearsay::page {
 
 /// How one version spread. Times count from the start of the run.
 struct VersionSpread {
-  struct Learning {
+  struct VersionDelivery {
     Tick at = kNever;  ///< kNever: the node never learned the version
     Tick left = 0;     ///< when the message that told it was sent
     NodeId from = kInitiator;
@@ -45,7 +45,7 @@ struct VersionSpread {
   Version version = 0;
   Tick published = 0;
   std::uint64_t sent = 0;                ///< messages that tell it
-  std::vector<Learning> learnings = {};  ///< by node, the first time; or by share of the nodes
+  std::vector<VersionDelivery> deliveries = {};  ///< by node, the first time; or by share of the nodes
   std::vector<std::pair<NodeId, Tick>> again =
       {};                     ///< nodes that forgot the version and learned it once more: the last 10,000
   std::uint64_t learned = 0;  ///< how often a node learned it, for the first time or again
@@ -70,7 +70,7 @@ struct ViewChange {
 };
 
 /// An observer that passes everything on to another observer. It asks for all events of a run, unless the run
-/// has more than kMaxNodes nodes. Then each entry of `learnings` stands for a share of the nodes, and has no
+/// has more than kMaxNodes nodes. Then each entry of `deliveries` stands for a share of the nodes, and has no
 /// sender.
 class Recorder final : public engine::Observer, private metrics::EventSink {
  public:

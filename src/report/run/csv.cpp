@@ -28,7 +28,7 @@ std::string row(const Result& result, const VersionRecord& version) {
   return fmt::format("{},{},{},{},{},{},{},{},{},{},{},{},{},{},{}\r\n", csv_field(result.scenario.name),
                      csv_field(result.outcome.world), version.run, result.outcome.seed + version.run,
                      version.version, to_string(version.end), milliseconds(version.published),
-                     latency_field(version), version.required, version.holding, version.learnings,
+                     latency_field(version), version.required, version.holding, version.deliveries,
                      version.sent, taken(version), version.refused, milliseconds(result.outcome.waited()));
 }
 

@@ -377,7 +377,7 @@ class Columns final : private faults::NodeControl {
       const NodeId node = arrival.to();
       if (commit_counter_.holds(version, node)) continue;  // another message came first
       const Tick at = begin + arrival.offset();
-      const bool commits = commit_counter_.record_learning(version, node, at);
+      const bool commits = commit_counter_.record_delivery(version, node, at);
       rounds_.learned(version, node, at);
       observer_.learned(commit_counter_.version(version), at, commit_counter_.holders(version), commits);
     }

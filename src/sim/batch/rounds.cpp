@@ -6,15 +6,15 @@ void Rounds::learned(VersionIndex version, NodeId node, Tick at) {
   if (schedule_.rounds == 0) return;
   Log& log = *logs_[version];
   if (log.passed.empty()) log.passed.resize(schedule_.rounds);
-  log.learnings.push_back(static_cast<std::uint64_t>(at - log.published) << 28 | node);
+  log.deliveries.push_back(static_cast<std::uint64_t>(at - log.published) << 28 | node);
   if (log.passed.front() + 1 == log.end()) schedule(version, 1);
 }
 
 /// Makes the round due for the next node that has not had it.
 void Rounds::schedule(VersionIndex version, Round round) {
   const Log& log = *logs_[version];
-  const std::uint64_t learning = log.learnings[log.passed[round - 1] - log.gone];
-  due_.push({log.time_of(learning) + schedule_.offset(round), version, round});
+  const std::uint64_t delivery = log.deliveries[log.passed[round - 1] - log.gone];
+  due_.push({log.time_of(delivery) + schedule_.offset(round), version, round});
 }
 
 }  // namespace hearsay::batch

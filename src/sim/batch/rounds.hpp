@@ -59,24 +59,24 @@ class Rounds {
   template <typename Sends>
   bool pending(VersionIndex version, Sends sends) const {
     const Log& log = *logs_[version];
-    return std::ranges::any_of(log.learnings, [&](std::uint64_t learning) {
-      return sends(node_of(learning), log.time_of(learning));
+    return std::ranges::any_of(log.deliveries, [&](std::uint64_t delivery) {
+      return sends(node_of(delivery), log.time_of(delivery));
     });
   }
 
  private:
-  static NodeId node_of(std::uint64_t learning) { return static_cast<NodeId>(learning & (kMaxNodes - 1)); }
+  static NodeId node_of(std::uint64_t delivery) { return static_cast<NodeId>(delivery & (kMaxNodes - 1)); }
 
   struct Log {
     explicit Log(Tick at) : published(at) {}
 
     Tick published;
-    std::deque<std::uint64_t> learnings = {};  // of nodes whose last round is to come, 8 bytes each
+    std::deque<std::uint64_t> deliveries = {};  // of nodes whose last round is to come, 8 bytes each
     std::uint64_t gone = 0;                    // how many learnings were removed before them
     std::vector<std::uint64_t> passed = {};    // by round - 1: how many learnings had that round
 
-    Tick time_of(std::uint64_t learning) const { return published + static_cast<Tick>(learning >> 28); }
-    std::uint64_t end() const { return gone + learnings.size(); }
+    Tick time_of(std::uint64_t delivery) const { return published + static_cast<Tick>(delivery >> 28); }
+    std::uint64_t end() const { return gone + deliveries.size(); }
   };
 
   void schedule(VersionIndex version, Round round);
@@ -96,9 +96,9 @@ void Rounds::take(const Due& due, Tick until, std::size_t max, Sends sends) {
   const std::uint64_t begin = passed;
   const std::uint64_t space = std::min<std::uint64_t>(end - begin, max);
   std::uint64_t taken = 0;  // a local stays in a register
-  for (auto learning = log.learnings.begin() + static_cast<std::ptrdiff_t>(begin - log.gone);
-       taken < space && log.time_of(*learning) <= last; ++taken, ++learning)
-    sends(node_of(*learning), log.time_of(*learning));
+  for (auto delivery = log.deliveries.begin() + static_cast<std::ptrdiff_t>(begin - log.gone);
+       taken < space && log.time_of(*delivery) <= last; ++taken, ++delivery)
+    sends(node_of(*delivery), log.time_of(*delivery));
   passed += taken;
   due_.pop();
   if (passed < end) schedule(due.version, due.round);
@@ -107,8 +107,8 @@ void Rounds::take(const Due& due, Tick until, std::size_t max, Sends sends) {
     if (log.passed[due.round] == begin && passed != begin) schedule(due.version, due.round + 1);
     return;
   }
-  log.learnings.erase(log.learnings.begin(),
-                      log.learnings.begin() + static_cast<std::ptrdiff_t>(passed - log.gone));
+  log.deliveries.erase(log.deliveries.begin(),
+                      log.deliveries.begin() + static_cast<std::ptrdiff_t>(passed - log.gone));
   log.gone = passed;
 }
 

@@ -1,4 +1,4 @@
-#include "harness/learnings.hpp"
+#include "harness/deliveries.hpp"
 
 #include <algorithm>
 #include <map>
@@ -28,7 +28,7 @@ class Replay {
       if (spread_.writes[index]) commit_counter_.set_write(index, spread_.writes[index]);
     for (VersionIndex index = 0; index < spread_.entries.size(); ++index) {
       if (spread_.acknowledged[index])
-        add_learning({commit_counter_.record(index).published, Type::learns, spread_.entries[index], index});
+        add_delivery({commit_counter_.record(index).published, Type::learns, spread_.entries[index], index});
       if (commit_counter_.record(index).published < healed_) ++before_heal_;
     }
     for (const TimelineEvent& each : spread_.events) {
@@ -89,15 +89,15 @@ class Replay {
   }
 
   void learn(const TimelineEvent& each) {
-    if (each.is_reported && (each.from != kInitiator || !spread_.acknowledged[each.index])) add_learning(each);
-    const bool commits = commit_counter_.record_learning(each.index, each.node, each.at);
+    if (each.is_reported && (each.from != kInitiator || !spread_.acknowledged[each.index])) add_delivery(each);
+    const bool commits = commit_counter_.record_delivery(each.index, each.node, each.at);
     books_.observer.learned(commit_counter_.version(each.index), each.at, commit_counter_.holders(each.index),
                             commits);
     if (commits) note_commit(each.index);
     has_changed_ |= !spread_.writes.empty();  // it may have overwritten others
   }
 
-  void add_learning(const TimelineEvent& each) const {
+  void add_delivery(const TimelineEvent& each) const {
     books_.events.add({.at = each.at,
                        .kind = metrics::Event::Kind::learn,
                        .version = commit_counter_.version(each.index),
@@ -176,7 +176,7 @@ metrics::Outcome outcome_of(const scenario::Scenario& scenario, const VersionHis
   if (outcome.served) outcome.served->beaten = 0;  // nobody sees the clocks that a program uses
   if (spread.share_fate) outcome.unit = metrics::SamplingUnit::run;
   for (metrics::VersionRecord& version : outcome.versions) {
-    if (version.never_entered()) version.learnings = 1;  // the node that acknowledged it has lost it
+    if (version.never_entered()) version.deliveries = 1;  // the node that acknowledged it has lost it
     version.unsure |= found.busy;
   }
   outcome.programs = std::move(found);
