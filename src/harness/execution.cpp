@@ -103,7 +103,7 @@ void Execution::detect_own_numbers() {
           (age + seen) / (index + 1) >= (age + now()) / (observed.versions() + 2))
         latest = std::max(latest, seen);
   if (latest == 0 && !observed.has_repeats()) return;
-  if (const auto ambiguity = answers_.to(questions::calm_numbers(scenario_, latest)).measured.own_numbers;
+  if (const auto ambiguity = answers_.to(questions::fault_free_numbers(scenario_, latest)).measured.own_numbers;
       ambiguity && !ambiguity->text.empty())
     world_.history().add(*ambiguity);
 }
@@ -139,7 +139,7 @@ std::optional<history::FaultFreeReference> Execution::traffic_without_faults(boo
   NodeId joined = 0;
   for (NodeId node = 0; node < scenario_.cluster.nodes; ++node)
     joined += world_.history().lifecycles().of(node).has_joined ? 1U : 0U;
-  return answers_.to(questions::calm_traffic(scenario_, std::max<NodeId>(joined, 1), has_writes, now()))
+  return answers_.to(questions::fault_free_traffic(scenario_, std::max<NodeId>(joined, 1), has_writes, now()))
       .measured.traffic;
 }
 

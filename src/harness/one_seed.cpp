@@ -222,11 +222,11 @@ class SeedRunner {
   std::optional<bool> stores_writes(HeldRun& failed) {
     if (!failed.found().has_changed_files) return false;
     if (!is_virtual_ || scenario::makes_messages(scenario_)) return true;
-    const std::optional<UseOfDisk> with = answers_.to(questions::calm_files(scenario_, true)).measured.disks;
+    const std::optional<UseOfDisk> with = answers_.to(questions::fault_free_files(scenario_, true)).measured.disks;
     if (!with || with->serves_again) return true;
     if (with->synced_files.empty()) return false;
     const std::optional<UseOfDisk> without =
-        answers_.to(questions::calm_files(scenario_, false)).measured.disks;
+        answers_.to(questions::fault_free_files(scenario_, false)).measured.disks;
     if (without && std::ranges::includes(without->synced_files, with->synced_files)) return {};
     return true;
   }
@@ -258,8 +258,8 @@ class SeedRunner {
     if (run.why_blind.empty()) return;
     if (scenario_.faults.empty() && run.do_writes_fail) throw WritesFail(run.why_blind);
     if (scenario_.faults.empty()) throw CannotRun(run.why_blind);
-    const OneRun calm = answers_.to(questions::calm_reads(scenario_));
-    if (const std::string why = calm.refusal + calm.why_blind; !why.empty()) throw CannotRun(why);
+    const OneRun reference = answers_.to(questions::fault_free_reads(scenario_));
+    if (const std::string why = reference.refusal + reference.why_blind; !why.empty()) throw CannotRun(why);
   }
 
   /// The rows after this one change no verdict.

@@ -34,7 +34,7 @@ Scenario unseen(Scenario scenario, RunLimits limits) {
   return scenario;
 }
 
-Scenario calm(const Scenario& asking, std::string_view name, Yardstick yardstick) {
+Scenario fault_free_scenario(const Scenario& asking, std::string_view name, Yardstick yardstick) {
   Scenario made = unseen(asking, {.name = name, .yardstick = yardstick});
   made.faults.clear();
   made.expectations.clear();
@@ -73,9 +73,9 @@ void take_back_early_ends(RunLimits& limits) {
 
 }  // namespace
 
-Scenario calm_traffic(const Scenario& asking, NodeId nodes, bool has_writes, Duration age,
+Scenario fault_free_traffic(const Scenario& asking, NodeId nodes, bool has_writes, Duration age,
                       std::optional<std::uint64_t> budget) {
-  Scenario made = calm(asking, "calm_traffic", Yardstick::traffic);
+  Scenario made = fault_free_scenario(asking, "calm_traffic", Yardstick::traffic);
   if (made.programs.groups.empty() && made.network.groups.empty()) made.cluster.nodes = nodes;
   if (std::exchange(made.run.age, {})) age += workload::idle_time(asking);
   if (has_writes) made.run.length = next_minute(age);
@@ -92,24 +92,24 @@ Scenario calm_traffic(const Scenario& asking, NodeId nodes, bool has_writes, Dur
   return made;
 }
 
-Scenario calm_writers(const Scenario& asking) {
-  Scenario made = calm(asking, "calm_writers", Yardstick::writers);
+Scenario fault_free_writers(const Scenario& asking) {
+  Scenario made = fault_free_scenario(asking, "calm_writers", Yardstick::writers);
   made.seed = 1;
   made.publish.versions = 1;
   made.publish.interval = kSecond;
   return made;
 }
 
-Scenario calm_writes(const Scenario& asking, Duration wait) {
-  Scenario made = calm(asking, "calm_writes", Yardstick::writes);
+Scenario fault_free_writes(const Scenario& asking, Duration wait) {
+  Scenario made = fault_free_scenario(asking, "calm_writes", Yardstick::writes);
   made.run.length = length_with_faults(asking);
   made.clients.recovery_period = wait;
   return made;
 }
 
-Scenario calm_numbers(const Scenario& asking, Tick until) {
+Scenario fault_free_numbers(const Scenario& asking, Tick until) {
   constexpr std::uint64_t kWrites = 3;
-  Scenario made = calm(asking, "calm_numbers", Yardstick::own_numbers);
+  Scenario made = fault_free_scenario(asking, "calm_numbers", Yardstick::own_numbers);
   made.seed = 1;
   made.plan.unused_numbers = asking.publish.versions + 1;
   made.publish.versions = kWrites;
@@ -119,9 +119,9 @@ Scenario calm_numbers(const Scenario& asking, Tick until) {
   return made;
 }
 
-Scenario calm_files(const Scenario& asking, bool has_writes) {
+Scenario fault_free_files(const Scenario& asking, bool has_writes) {
   constexpr std::uint64_t kWrites = 10;
-  Scenario made = calm(asking, "calm_files", Yardstick::disks);
+  Scenario made = fault_free_scenario(asking, "calm_files", Yardstick::disks);
   made.seed = 1;
   made.publish.versions = kWrites;
   made.run.length = next_minute(length_with_faults(asking));
@@ -129,9 +129,9 @@ Scenario calm_files(const Scenario& asking, bool has_writes) {
   return made;
 }
 
-Scenario calm_reads(const Scenario& asking) {
+Scenario fault_free_reads(const Scenario& asking) {
   constexpr std::uint64_t kEnough = 3;
-  Scenario made = calm(asking, "calm_reads", Yardstick::none);
+  Scenario made = fault_free_scenario(asking, "calm_reads", Yardstick::none);
   made.publish.versions = std::min(made.publish.versions, kEnough);
   return made;
 }

@@ -25,23 +25,23 @@ inline bool is_answer(const Scenario& scenario) { return scenario.plan.limits.as
 
 /// Is the traffic a storm, or does a node grow? The cluster has this size and the same links. It has either
 /// no writes, or the same ones and at least the age that ours has at this time of its run.
-Scenario calm_traffic(const Scenario& asking, NodeId nodes, bool has_writes, Duration age,
+Scenario fault_free_traffic(const Scenario& asking, NodeId nodes, bool has_writes, Duration age,
                       std::optional<std::uint64_t> budget = {});
 
 /// A node refuses writes. How many nodes take one at all?
-Scenario calm_writers(const Scenario& asking);
+Scenario fault_free_writers(const Scenario& asking);
 
 /// New writes are lost or slow. Where do they arrive within this wait, and how soon?
-Scenario calm_writes(const Scenario& asking, Duration wait);
+Scenario fault_free_writes(const Scenario& asking, Duration wait);
 
 /// A write shows late, or twice. Has the program made such a number itself by this time?
-Scenario calm_numbers(const Scenario& asking, Tick until);
+Scenario fault_free_numbers(const Scenario& asking, Tick until);
 
 /// A restart has lost writes. Do the nodes serve any again after a restart, and which files do they sync?
-Scenario calm_files(const Scenario& asking, bool has_writes);
+Scenario fault_free_files(const Scenario& asking, bool has_writes);
 
 /// Clients have seen nothing. Is the description wrong, or are the faults to blame?
-Scenario calm_reads(const Scenario& asking);
+Scenario fault_free_reads(const Scenario& asking);
 
 // ---- Controls test a cause under the same seed, and last as long as the run with all faults.
 

@@ -72,7 +72,7 @@ void Stepper::check_flood() {
   if (!(has_spent_budget() ? flood_meter_.is_high(now()) : flood_meter_.has_become_plain(now()))) return;
   const std::optional<history::FaultFreeReference> fault_free =
       answers_
-          .to(questions::calm_traffic(scenario_, scenario_.cluster.nodes, true, now(),
+          .to(questions::fault_free_traffic(scenario_, scenario_.cluster.nodes, true, now(),
                                       scenario_.clients.budget))
           .measured.traffic;
   std::optional<metrics::Finding> flood =

@@ -18,7 +18,7 @@ History::History(const scenario::Scenario& scenario, bool is_virtual)
   for (NodeId node = 0; node < nodes(); ++node)
     duties_.push_back(scenario::duties_of(scenario.programs, node));
   for (const scenario::RequestSpecs::value_type* action : scenario::requested_actions(scenario))
-    has_fault_free_actions_ |= action->second.calm.has_value();
+    has_fault_free_actions_ |= action->second.fault_free_time.has_value();
 }
 
 bool History::is_any_down() const {

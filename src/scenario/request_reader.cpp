@@ -114,7 +114,7 @@ class RequestReader {
 
   void read_bound() {
     read_within();
-    read_own(keys_.calm, request_.calm);
+    read_own(keys_.fault_free_time, request_.fault_free_time);
     read_own(keys_.except, request_.except);
     read_own(keys_.needs_all, request_.needs_all);
     read_own(keys_.needs_any, request_.needs_any);

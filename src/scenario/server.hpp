@@ -67,7 +67,7 @@ struct RequestSpec {
   std::shared_ptr<const RequestSpec> effect = {};
   bool only_warns = false;
   std::string text_of_within = {};    ///< It may have placeholders.
-  std::optional<Duration> calm = {};  ///< It takes the place of kCalmBeforeAction.
+  std::optional<Duration> fault_free_time = {};  ///< It takes the place of kFaultFreeTimeBeforeAction.
   std::vector<std::string> except =
       {};  ///< These kinds of fault, and these actions, may break the invariant.
 
@@ -80,7 +80,7 @@ struct RequestSpec {
 using RequestSpecs = std::map<std::string, RequestSpec, std::less<>>;  ///< by name
 
 /// The bound of an action is judged only if no fault has acted for so long before it.
-inline constexpr Duration kCalmBeforeAction = 30 * kSecond;
+inline constexpr Duration kFaultFreeTimeBeforeAction = 30 * kSecond;
 
 /// The action that tells a node of another one which is gone. It has a key of its own in [nodes].
 inline constexpr std::string_view kRemove = "remove";

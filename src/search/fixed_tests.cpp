@@ -97,12 +97,12 @@ std::optional<std::vector<Test>> FixedTests::begin() {
   for (Test& test : tests) tester_.pace.fit(tester_.pace.lengthen_faults(test.test));
   add_chosen(tests, seen);
   plan(tests);
-  const Test calm = tests.front();
+  const Test fault_free_test = tests.front();
   if (const auto death = std::ranges::find(tests, kDeadNode, &Test::name); death != tests.end())
     death_ = *death;
   slow_membership_.plan(tests);
   keep_chosen(tests);
-  check_pair(tests, calm);
+  check_pair(tests, fault_free_test);
   if (trial_.has_virtual_time && is_slow_) tester_.confirmer.raise_recovery_period(2 * kUsualDeadline);
   for (Test& test : tests) {
     test.test.budget =
@@ -167,11 +167,11 @@ void FixedTests::add_chosen(std::vector<Test>& tests, const ProgramUnderTest& se
       std::back_inserter(tests));
 }
 
-void FixedTests::check_pair(std::vector<Test>& tests, const Test& calm) const {
+void FixedTests::check_pair(std::vector<Test>& tests, const Test& fault_free_test) const {
   std::optional<std::string> why_not;
   for (Test& test : tests) {
     if (!test.is_pair || !test.why_not.empty()) continue;
-    if (!why_not) why_not = why_no_pair(calm, tester_).value_or("");
+    if (!why_not) why_not = why_no_pair(fault_free_test, tester_).value_or("");
     test.why_not = *why_not;
   }
 }

@@ -35,7 +35,7 @@ class FixedTests {
   void plan(const std::vector<Test>& tests);
   void note_detection(const TestResult& result);
   void add_chosen(std::vector<Test>& tests, const ProgramUnderTest& seen) const;
-  void check_pair(std::vector<Test>& tests, const Test& calm) const;
+  void check_pair(std::vector<Test>& tests, const Test& fault_free_test) const;
   void keep_chosen(std::vector<Test>& tests) const;
   void end(const std::string& name, record::TestRecord test);
   std::optional<metrics::Outcome> run_fault_free(const Test& entry);

@@ -122,7 +122,7 @@ std::vector<ListedTest> listed_tests() {
                                            {.role = "any",
                                             .within = kSecond,
                                             .effect = std::make_shared<scenario::RequestSpec>(),
-                                            .calm = kSecond}},
+                                            .fault_free_time = kSecond}},
                                           {"other", {.within = kSecond, .only_warns = true}}};
   server.file.programs.server->roles = {{"any", {.match = "(.+)"}}};
   server.file.programs.server->invariants = {{"any", {.needs_any = scenario::Selector::of_nodes({1})}}};

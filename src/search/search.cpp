@@ -171,19 +171,19 @@ std::optional<Confirmation> Search::result_of(const Turn& turn, runner::Runs run
 /// Repeats the test without faults, with the nodes and the knobs of a run that did not start. If that does
 /// not start either, the search cannot test such a cluster, and has no verdict.
 bool Search::can_start(const Test& refused) {
-  Test calm = fixed_tests(tester_.program, plan_.seed).front();
+  Test fault_free_test = fixed_tests(tester_.program, plan_.seed).front();
   std::vector<std::string> changes;
   std::vector<std::string> suggestions;
-  if (std::exchange(calm.test.nodes, refused.test.nodes) != refused.test.nodes) {
+  if (std::exchange(fault_free_test.test.nodes, refused.test.nodes) != refused.test.nodes) {
     changes.push_back(format_count(refused.test.nodes, "node"));
     suggestions.emplace_back(R"(set "nodes" in [cluster], or give --nodes)");
   }
   for (const testgen::Knob& knob : refused.test.knobs()) {
     const scenario::Node* const choice = refused.test.choice_of(knob);
-    if (choice == nullptr || !is_open(knob, calm.test) ||
+    if (choice == nullptr || !is_open(knob, fault_free_test.test) ||
         scenario::describe(*choice) == scenario::describe(knob.choices.front()))
       continue;
-    calm.test.pin(knob, *choice);
+    fault_free_test.test.pin(knob, *choice);
     changes.push_back(fmt::format("{} = {}", knob.name, scenario::describe(*choice)));
     suggestions.push_back(fmt::format("take that value out of the knob {}", quote(knob.name)));
   }
@@ -191,9 +191,9 @@ bool Search::can_start(const Test& refused) {
 
   const std::string cluster = fmt::format("{}", fmt::join(changes, " and "));
   if (const auto known = starts_.find(cluster); known != starts_.end()) return known->second;
-  calm.test.budget = tester_.budget_by_time(calm);
+  fault_free_test.test.budget = tester_.budget_by_time(fault_free_test);
   const std::optional<Confirmation> run =
-      Confirmer(tester_.runner, tester_.program, runner::nobody(), false).test(calm);
+      Confirmer(tester_.runner, tester_.program, runner::nobody(), false).test(fault_free_test);
   if (tester_.runner.interrupted()) return true;
   const bool starts = run && !has_not_formed(run->result);
   if (!starts)

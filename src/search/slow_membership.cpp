@@ -160,7 +160,7 @@ void SlowMembership::try_longer_uptime(Confirmation& restart) {
 /// without the healed faults. They lie half of the slow time apart, so a timer that explains that time makes
 /// one of them wait at least half as long.
 void SlowMembership::check_for_damage(Confirmation& healed) {
-  constexpr Duration kToCalmDown = 10 * kMinute;
+  constexpr Duration kTimeToStabilize = 10 * kMinute;
   const std::vector<testgen::TestStep>& steps = healed.test.test.steps;
   const Tick end_of_faults = steps[steps.size() - 2].end(healed.test.test.nodes);
   const auto is_slow = [&](const Speed& speed, Duration time) {
@@ -175,7 +175,7 @@ void SlowMembership::check_for_damage(Confirmation& healed) {
   };
   if (std::ranges::none_of(kSpeeds, is_suspect)) return;
 
-  const Tick death = end_of_faults + kToCalmDown;
+  const Tick death = end_of_faults + kTimeToStabilize;
   Test test = with_death_at(healed.test, death, tester_.pace);
   test.about = "One node is cut off, comes back, and is paused. Ten minutes later it dies for good.";
   std::optional<Confirmation> late = run_test(test);
@@ -185,7 +185,7 @@ void SlowMembership::check_for_damage(Confirmation& healed) {
     return;
   }
 
-  const Tick from = death - kToCalmDown / 2;
+  const Tick from = death - kTimeToStabilize / 2;
   test.test.steps = {test.test.steps.back()};
   for (const Speed& speed : kSpeeds) {
     const Duration time = speed.p90_in(late->result, from);

@@ -165,10 +165,10 @@ class Generator {
     for (std::uint64_t i = 0; i < odds().steps_at_rest.drawn(random, "steps"); ++i) {
       const RandomSource own = i == 0 ? random : random.of(std::to_string(i));
       TestStep step = any_of(all, own, "way")->step(own, builder_.stage(focus, 0), 0);
-      const std::optional<Duration> calm =
-          catalog_.program.programs.server.value().actions.at(scenario::action_of(step)).calm;
-      if (i > 0 && !calm) return;
-      builder_.add(step.set_at(test_.steps_end() + calm.value_or(scenario::kCalmBeforeAction) +
+      const std::optional<Duration> fault_free_time =
+          catalog_.program.programs.server.value().actions.at(scenario::action_of(step)).fault_free_time;
+      if (i > 0 && !fault_free_time) return;
+      builder_.add(step.set_at(test_.steps_end() + fault_free_time.value_or(scenario::kFaultFreeTimeBeforeAction) +
                                (i == 0 ? scale_.turn : builder_.exchange)));
     }
   }

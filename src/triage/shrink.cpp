@@ -172,15 +172,15 @@ class Runs final : public testgen::Oracle, private runner::RunWatcher {
            fails_without_faults(test, test.nodes) && !fails_without_faults(test, all);
   }
 
-  bool fails_without_faults(testgen::TestCase calm, NodeId nodes) {
+  bool fails_without_faults(testgen::TestCase fault_free_test, NodeId nodes) {
     // Until the answer is there, the run below must not count as too small.
-    const auto [answer, is_new] = calm_failures_.try_emplace(nodes, false);
+    const auto [answer, is_new] = fault_free_failures_.try_emplace(nodes, false);
     if (!is_new) return answer->second;
-    calm.nodes = nodes;
-    calm.length = std::max(calm.length.value_or(0), calm.steps_end());
-    calm.steps.clear();
+    fault_free_test.nodes = nodes;
+    fault_free_test.length = std::max(fault_free_test.length.value_or(0), fault_free_test.steps_end());
+    fault_free_test.steps.clear();
     const verdict::Failure target = target_;
-    const bool fails = run({calm}).front() == Result::fails;
+    const bool fails = run({fault_free_test}).front() == Result::fails;
     target_ = target;
     return answer->second = fails;
   }
@@ -222,7 +222,7 @@ class Runs final : public testgen::Oracle, private runner::RunWatcher {
       .has_short_hangs = plan_.hints.has_short_hangs || (target_.is_hang() && !plan_.hints.computes_long),
       .ends_at_failure = true,
       .wanted = target_.signature()};
-  std::map<NodeId, bool> calm_failures_;  // by the number of nodes
+  std::map<NodeId, bool> fault_free_failures_;  // by the number of nodes
   runner::ProgressLine progress_;
   std::uint32_t count_ = 1;  // with the one that showed the failure
   std::uint64_t work_ = 0;

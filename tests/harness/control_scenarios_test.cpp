@@ -34,7 +34,7 @@ fault = [{ name = "off", kind = "power-off", nodes = 1, at = "1s", restart_after
 };
 
 TEST_F(ControlScenarios, AYardstickHasTheSameLinksSizeLoadAndAge) {
-  const scenario::Scenario calm = questions::calm_traffic(first_, 4, true, 100 * kSecond);
+  const scenario::Scenario calm = questions::fault_free_traffic(first_, 4, true, 100 * kSecond);
   EXPECT_THAT(calm.faults, ::testing::IsEmpty());
   EXPECT_EQ(calm.network.latency.value().low, 170 * kMillisecond);
   EXPECT_EQ(calm.cluster.nodes, 4U);

@@ -26,7 +26,7 @@ void ActionBounds::observe(const history::HistoryEvent& record) {
   const auto* const change = std::get_if<history::NodeChange>(&record);
   if (change != nullptr && change->what == history::NodeChange::Type::asked) {
     for (auto& [number, timed] : timed_)
-      timed.overlaps |= timed.by != change->by || (timed.request->calm && timed.asked < change->at);
+      timed.overlaps |= timed.by != change->by || (timed.request->fault_free_time && timed.asked < change->at);
     if (change->at > last_action_at_) previous_action_at_ = std::exchange(last_action_at_, change->at);
   } else if (change != nullptr || std::holds_alternative<history::OpenFaults>(record)) {
     give_up("a fault acted meanwhile");
@@ -53,15 +53,15 @@ void ActionBounds::observe_fault_free_time() {
 /// step.
 std::optional<std::string> ActionBounds::why_not_evaluated(const scenario::RequestSpec& request) const {
   const history::Disturbances& steps = history_.disturbances();
-  const Duration calm = request.calm.value_or(scenario::kCalmBeforeAction);
+  const Duration fault_free_time = request.fault_free_time.value_or(scenario::kFaultFreeTimeBeforeAction);
   const Tick last =
-      std::max({round_began_, request.calm ? previous_action_at_ : kEver,
+      std::max({round_began_, request.fault_free_time ? previous_action_at_ : kEver,
                 steps.last_change([this](FaultId step) { return step != faults_.acting_fault(); })});
-  if (request.calm > now()) return fmt::format("the run had lasted less than {}", format_duration(calm));
+  if (request.fault_free_time > now()) return fmt::format("the run had lasted less than {}", format_duration(fault_free_time));
   if (last == kEver) return std::nullopt;
-  if (steps.has_open_window() || (request.calm && steps.fault_free_since() == kNever) || last > now() - calm)
-    return fmt::format("a fault had acted less than {} before", format_duration(calm));
-  if (!is_right_() || (request.calm && wrong_at_ > now() - calm)) return "the cluster had not settled";
+  if (steps.has_open_window() || (request.fault_free_time && steps.fault_free_since() == kNever) || last > now() - fault_free_time)
+    return fmt::format("a fault had acted less than {} before", format_duration(fault_free_time));
+  if (!is_right_() || (request.fault_free_time && wrong_at_ > now() - fault_free_time)) return "the cluster had not settled";
   return std::nullopt;
 }
 

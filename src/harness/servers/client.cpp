@@ -124,7 +124,7 @@ Tick ServerClient::next() const {
 
 void ServerClient::act(NodeId node, const std::string& action, std::optional<NodeId> target) {
   for (Invariant& invariant : invariants_)
-    invariant.note_action(cluster_.server(node).actions.find(action)->second.calm);
+    invariant.note_action(cluster_.server(node).actions.find(action)->second.fault_free_time);
   operator_.act(node, action, target);
 }
 

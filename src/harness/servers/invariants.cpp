@@ -98,14 +98,14 @@ void Invariant::follow_exception(NodeId node, bool holds) {
 
 /// An action with "calm" says by itself how long the cluster must have been right. But a step may break the
 /// invariant late, so the invariant must have broken since the step.
-void Invariant::note_action(std::optional<Duration> calm) {
+void Invariant::note_action(std::optional<Duration> fault_free_time) {
   acted_ = cluster_.run_time();
   std::vector<NodeId> suspended;
   for (NodeId node = 0; node < excepted_.size(); ++node)
     if (is_excepted(node)) suspended.push_back(node);
   const auto is_fault_free = [&](NodeId node) {
     return broken_at_ >= last_excepted_step(node) && right_for(node) > 0 &&
-           right_for(node) >= calm.value_or(kNever) && looks_right(node);
+           right_for(node) >= fault_free_time.value_or(kNever) && looks_right(node);
   };
   if (suspended.empty() || !std::ranges::all_of(suspended, is_fault_free)) return;
   right_again_ = cluster_.run_time() - 1;

@@ -32,7 +32,7 @@ class Invariant {
   void note_pause(NodeId node) { paused_[node] = cluster_.now(); }
 
   /// A node is told an action now. That may end an exception.
-  void note_action(std::optional<Duration> calm);
+  void note_action(std::optional<Duration> fault_free_time);
 
  private:
   bool can_answer(NodeId node) const;

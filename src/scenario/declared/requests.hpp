@@ -162,7 +162,7 @@ struct RequestKeys : KeysOfTable {
                       "the last step of each round. A restart ends when the node is ready",
            .fallback = "none",
            .only_in = {"actions", "remove", "invariants"}});
-  TypedKey<Duration> calm =
+  TypedKey<Duration> fault_free_time =
       add("calm", duration(0, "3s"),
           {.meaning = "the time of an action is checked only if the cluster has been "
                       "converged for this long, with no other step; needs \"within\". No fault may be active",

@@ -111,11 +111,11 @@ class ActionSteps {
 
   /// A cluster that has just formed may need longer than a short "calm" until its nodes agree.
   void wait_for_fault_free(const std::string& name) {
-    if (steps.empty() && ask(name).calm)
+    if (steps.empty() && ask(name).fault_free_time)
       add("settle", "settle", "");
     else
       end_round();
-    at_ += steps.empty() ? kSecond : ask(name).calm.value_or(scenario::kCalmBeforeAction) + kSecond / 4;
+    at_ += steps.empty() ? kSecond : ask(name).fault_free_time.value_or(scenario::kFaultFreeTimeBeforeAction) + kSecond / 4;
   }
 
   void add_action(const std::string& name, std::size_t index = 0) {
@@ -152,9 +152,9 @@ constexpr auto kActionTests = std::to_array<ActionTest>({
      false, "Each action with a bound comes once, without any fault."},
     {"slow actions", [](const scenario::RequestSpec& each) { return each.only_warns; }, &ActionSteps::once,
      true, "Each action whose bound only warns comes once, without any fault."},
-    {"action series", [](const scenario::RequestSpec& each) { return each.calm.has_value(); },
+    {"action series", [](const scenario::RequestSpec& each) { return each.fault_free_time.has_value(); },
      &ActionSteps::in_a_row, false, "Actions follow each other as soon as their \"calm\" allows."},
-    {"role swaps", [](const scenario::RequestSpec& each) { return each.calm && !each.role.empty(); },
+    {"role swaps", [](const scenario::RequestSpec& each) { return each.fault_free_time && !each.role.empty(); },
      &ActionSteps::there_and_back, false,
      "The bootstrap node and the nodes that belong to it get an action in turn."},
     {"action overlap", [](const scenario::RequestSpec&) { return true; }, &ActionSteps::at_once, true,
