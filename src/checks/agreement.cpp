@@ -208,7 +208,7 @@ Kind agreement() {
                        .meaning =
                            "1 if nodes that are up give different answers to \"agree\" at the end of the run",
                        .plain = "all nodes give the same answer",
-                       .may_mend = true,
+                       .may_recover = true,
                        .title = "Nodes do not agree",
                        .is_symptom = true,
                        .state = MetricSpec::State::asked},

@@ -74,8 +74,8 @@ bool changes_cluster(const scenario::Scenario& scenario) {
 
 Kind changes() {
   static constexpr std::string_view kNoChange = "it does not apply to the faults of this scenario";
-  const auto mends = [](MetricSpec metric) {
-    metric.may_mend = true;
+  const auto recoverable = [](MetricSpec metric) {
+    metric.may_recover = true;
     metric.none = kNoChange;
     return metric;
   };
@@ -83,18 +83,18 @@ Kind changes() {
       .name = "changes",
       .metrics = {wished(kOverdue, "nodes that were asked to leave, and still ran after the grace period",
                          "nodes shut down in time", "Node {node} does not leave", kNoChange),
-                  mends(wished(kBehind,
+                  recoverable(wished(kBehind,
                                "new or wiped nodes that never exchange the writes from before they joined",
                                "new nodes get older writes", "Node {node} lacks older writes")),
-                  mends(wished(kOutsiders,
+                  recoverable(wished(kOutsiders,
                                "failures because a node does not rejoin after it gets a new address or an "
                                "empty data directory",
                                "moved or wiped nodes rejoin", "A node does not rejoin")),
-                  mends(wished(kUnsynced, "lost writes and failed starts that only a power loss causes",
+                  recoverable(wished(kUnsynced, "lost writes and failed starts that only a power loss causes",
                                "data survives a power loss", "A power loss destroys needed data")),
-                  mends(wished(kDamaged, "failures after a node received a corrupt datagram",
+                  recoverable(wished(kDamaged, "failures after a node received a corrupt datagram",
                                "corrupt packets do no harm", "A node accepts a corrupt datagram")),
-                  mends(wished(kUnrelayed,
+                  recoverable(wished(kUnrelayed,
                                "with durable = false: writes that a node lacks although it stayed up, but "
                                "only if another node goes down",
                                "writes spread past a dead node", "Node {node} lacks a write after a death"))},

@@ -123,8 +123,8 @@ OpenProblems Checks::open() const {
   for (const metrics::Finding& finding : kept_) kept.insert(signature_of(finding));
   OpenProblems open;
   for (EvaluatedFinding& each : evaluate_now().all) {
-    open.has_lasting_failure |= each.status == FindingStatus::fails && !each.spec->may_mend;
-    if (each.status <= FindingStatus::known && each.spec->may_mend &&
+    open.has_lasting_failure |= each.status == FindingStatus::fails && !each.spec->may_recover;
+    if (each.status <= FindingStatus::known && each.spec->may_recover &&
         (kept.empty() || !kept.contains(signature_of(each.finding))))
       open.failures.push_back(std::move(each));
   }

@@ -91,7 +91,7 @@ Kind durable_owners() {
                        .plain = "owners keep writes across restarts",
                        .zero = MetricSpec::Zero::wished,
                        .gravity = 2,
-                       .may_mend = true,
+                       .may_recover = true,
                        .timeline = MetricSpec::TimelineKind::version,
                        .title = "Node {node} forgets its write {version}",
                        .none = "this needs owned = true in [nodes], and writes"}},

@@ -280,7 +280,7 @@ Kind invariants() {
                    .meaning = "invariants that a node violates at the end of the run, once for each node",
                    .plain = "invariants hold eventually",
                    .gravity = 2,
-                   .may_mend = true,
+                   .may_recover = true,
                    .title = "Node {node} violates an invariant",
                    .state = MetricSpec::State::asked},
                   time_to_hold(kInvariantTime,

@@ -83,7 +83,7 @@ const MetricSpec* metric_named(std::string_view name) {
 
 Tick shows_at(const metrics::Finding& finding, Tick end) {
   const MetricSpec* const metric = metric_named(finding.metric);
-  return finding.at == kNever || (metric != nullptr && metric->may_mend) ? std::min(end, finding.scope.until)
+  return finding.at == kNever || (metric != nullptr && metric->may_recover) ? std::min(end, finding.scope.until)
                                                                          : finding.at;
 }
 

@@ -194,7 +194,7 @@ Kind membership() {
             .meaning = "nodes that others wrongly mark as dead or alive, at the end of the run or repeatedly",
             .plain = "membership converges",
             .gravity = 3,
-            .may_mend = true,
+            .may_recover = true,
             .timeline = Timeline::members,
             .title = "Node {node} has the wrong membership",
             .breach = "the cluster is wrong about",

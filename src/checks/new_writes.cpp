@@ -212,7 +212,7 @@ Kind new_writes() {
                                   "faults, it must be 0 by default",
                        .plain = "new writes arrive after the faults",
                        .zero = MetricSpec::Zero::wished,
-                       .may_mend = true,
+                       .may_recover = true,
                        .title = "New writes of node {node} do not arrive",
                        .none = "this needs \"write\" and \"read\" in [nodes], and writes",
                        .is_optional = true}},

@@ -69,7 +69,7 @@ Kind owners() {
                                   "or no longer serves them",
                        .plain = "no write outlives its owner",
                        .gravity = 1,
-                       .may_mend = true,
+                       .may_recover = true,
                        .timeline = MetricSpec::TimelineKind::version,
                        .title = "Node {node} still serves write {version}",
                        .breach = "it is",

@@ -46,7 +46,7 @@ void RecoveryWait::follow(const std::vector<EvaluatedFinding>& failures) {
     repeats_wanted_ |= has_signature(each.finding, limits_.wanted);
   }
   for (const auto& [stem, began] : std::exchange(open_since_, std::move(since)))
-    mended_after_[stem] = waited_;
+    recovered_after_[stem] = waited_;
   repeats_all_ = repeated > 0 && repeated == open_since_.size();
 }
 
@@ -70,8 +70,8 @@ void RecoveryWait::extend(const OpenProblems& open, std::uint64_t work) {
 void RecoveryWait::report(metrics::RecoveryWaits& waits) const {
   if (is_outlasted_) waits.outlasted = extension_.value().overtime();
   if (right_since_ == kNever) return;
-  for (const auto& [stem, after] : mended_after_)
-    waits.mended_after[stem] = std::max(waits.mended_after[stem], after);
+  for (const auto& [stem, after] : recovered_after_)
+    waits.recovered_after[stem] = std::max(waits.recovered_after[stem], after);
   constexpr Duration kUnit = 5 * kSecond;
   const metrics::ExtendedWait needed = {(right_since_ + kShortStabilityWindow + kUnit - 1) / kUnit * kUnit,
                                         wrong_at_ / kUnit * kUnit, true};

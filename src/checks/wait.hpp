@@ -63,7 +63,7 @@ class RecoveryWait {
   Duration right_since_ = kNever;
 
   std::map<std::string, Duration> open_since_;  // by the stems of the failures that are left
-  std::map<std::string, Duration> mended_after_;
+  std::map<std::string, Duration> recovered_after_;
   std::optional<WaitExtension> extension_;
 
   bool repeats_wanted_ = false;

@@ -146,7 +146,7 @@ Kind writes() {
                   {.name = kStaysReadOnly,
                    .meaning = "how many fewer nodes take writes long after the faults than without faults",
                    .plain = "nodes take writes after the faults",
-                   .may_mend = true,
+                   .may_recover = true,
                    .title = "Node {node} takes no writes",
                    .is_optional = true},
                   wished(kFewerWriters,

@@ -211,7 +211,7 @@ void CheckedRuns::note_lasting_findings() {
   const metrics::ProgramResult& found = outcome().programs.value();
   for (const metrics::Finding& finding : found.findings)
     if (const checks::MetricSpec* const metric = checks::metric_named(finding.metric);
-        metric != nullptr && metric->may_mend &&
+        metric != nullptr && metric->may_recover &&
         !found.stats.at(finding.run).contains(checks::kShortenedWait) &&
         !may_have_stem(work_.before->samples, checks::stem_of(finding)))
       lasting_.insert(checks::stem_of(finding));

@@ -14,7 +14,7 @@ namespace hearsay::harness {
 
 /// Whether `durable = false` may excuse such a failure. What nodes believe of each other needs no disk.
 inline bool may_need_a_disk(const checks::MetricSpec& metric) {
-  return metric.may_mend && metric.timeline != checks::MetricSpec::TimelineKind::members;
+  return metric.may_recover && metric.timeline != checks::MetricSpec::TimelineKind::members;
 }
 
 /// Tells the observer that the run has failed. No fault gets the blame yet.

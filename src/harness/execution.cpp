@@ -148,7 +148,7 @@ std::optional<history::FaultFreeReference> Execution::traffic_without_faults(boo
 bool Execution::explains_blind_clients() {
   const metrics::ProgramResult& found = world_.found();
   const auto is_safety_violation = [](const checks::EvaluatedFinding& each) {
-    return each.status == checks::FindingStatus::fails && !each.spec->may_mend;
+    return each.status == checks::FindingStatus::fails && !each.spec->may_recover;
   };
   return found.count_of(checks::kCrashes) > 0 ||
          std::ranges::any_of(world_.evaluate_so_far().all, is_safety_violation) ||

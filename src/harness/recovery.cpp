@@ -131,7 +131,7 @@ bool Recovery::shortens_wait(Duration waited) {
   const std::optional<scenario::ShortWait>& brief = scenario_.plan.short_wait;
   if (!brief || waited < brief->length || !stepper_.is_running()) return false;
   std::vector<checks::EvaluatedFinding> open = world_.checks().evaluate_now().all;
-  std::erase_if(open, [](const checks::EvaluatedFinding& each) { return !each.spec->may_mend; });
+  std::erase_if(open, [](const checks::EvaluatedFinding& each) { return !each.spec->may_recover; });
   if (open.empty() || !std::ranges::all_of(open, [&](const checks::EvaluatedFinding& each) {
         return brief->stems.contains(checks::stem_of(each.finding));
       }))

@@ -83,7 +83,7 @@ void name_stale_links(const std::vector<StaleLink>& links, std::vector<metrics::
   constexpr std::size_t kMaxNamed = 2;
   for (metrics::Finding& finding : findings) {
     const checks::MetricSpec* const metric = checks::metric_named(finding.metric);
-    if (metric == nullptr || !(metric->may_mend || finding.kind.name == checks::kDeadlock.name ||
+    if (metric == nullptr || !(metric->may_recover || finding.kind.name == checks::kDeadlock.name ||
                                finding.scope.symptoms.front() == metrics::Symptom::silence))
       continue;
     std::set<NodeId> about = {finding.node};

@@ -99,7 +99,7 @@ void Stepper::announce_failure(const checks::EvaluatedFindings& findings, bool h
     if (each.status != checks::FindingStatus::fails) return false;
     const bool may_be_in_memory = may_need_a_disk(*each.spec) && scenario_.programs.is_durable_by_default &&
                                   world_.history().has_any_gone_down();
-    return !each.spec->may_mend || (has_waited && scenario_.programs.server && !may_be_in_memory);
+    return !each.spec->may_recover || (has_waited && scenario_.programs.server && !may_be_in_memory);
   });
   if (scenario_.plan.limits.asks == scenario::Asks::all && failure != findings.all.end() &&
       world_.history().has_begun() && !world_.transport().later_date())

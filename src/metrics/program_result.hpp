@@ -48,7 +48,7 @@ struct ExtendedWait {
 /// How a run waited for its cluster.
 struct RecoveryWaits {
   /// How long a failure lasted at most that time then mended, by the stem of its signature.
-  std::map<std::string, Duration> mended_after = {};
+  std::map<std::string, Duration> recovered_after = {};
 
   std::optional<ExtendedWait> needed = {};     ///< the longest that ended with a cluster that was right
   std::optional<ExtendedWait> outlasted = {};  ///< one that ended with a failure

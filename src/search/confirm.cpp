@@ -16,7 +16,7 @@ using scenario::RunEnding;
 
 bool has_lasting_failure(const TestResult& result) {
   return std::ranges::any_of(result.bugs,
-                             [](const verdict::Failure& bug) { return bug.is_new() && !bug.may_mend(); });
+                             [](const verdict::Failure& bug) { return bug.is_new() && !bug.may_recover(); });
 }
 
 /// Returns the longer wait that a run has made by itself.
@@ -44,7 +44,7 @@ std::optional<Confirmation> Confirmer::confirm(const Test& test, TestResult firs
     std::optional<TestResult> full = run(test, questions::full_ending(scenario_for(test)));
     // Full waits shift the later rounds. A crash that they then miss has still happened.
     if (waits.has_short_round && has_lasting_failure(*result) && full && !has_news(*full)) {
-      std::erase_if(result->bugs, [](const verdict::Failure& bug) { return bug.may_mend(); });
+      std::erase_if(result->bugs, [](const verdict::Failure& bug) { return bug.may_recover(); });
     } else {
       early.reset();
       result = std::move(full);
@@ -73,7 +73,7 @@ Confirmation::End Confirmer::end_of(const Confirmation& run) const {
     return End::fails;  // Real time has no longer wait.
   if (run.waited && !run.waited->is_progressing && !runner_.interrupted()) return End::fails;
   if (has_lasting_failure(run.result)) return End::not_awaited;
-  if (run.waited && run.waited->has_progress) return End::still_mending;
+  if (run.waited && run.waited->has_progress) return End::still_recovering;
   // A wait that costs too much fails a fixed test, and leaves any other run without a verdict.
   return run.test.is_fixed() ? End::fails : End::not_awaited;
 }
@@ -192,8 +192,8 @@ void Confirmer::wait_longer(Confirmation& confirmed) {
 
 void Confirmer::learn(const TestResult& result) {
   const metrics::ProgramResult& found = result.found();
-  for (const auto& [stem, after] : found.waits.mended_after)
-    mended_after_[stem] = std::max(mended_after_[stem], after);
+  for (const auto& [stem, after] : found.waits.recovered_after)
+    recovered_after_[stem] = std::max(recovered_after_[stem], after);
   if (found.waits.needed) learn_slowness(found.waits.needed->recovery_period);
   learn_slowness(found.waits.of_controls);
   learned_.upheld.insert_range(found.upheld);
@@ -235,7 +235,7 @@ bool Confirmer::has_seen(const verdict::Failure& bug, const TestResult& result) 
 
 /// How long a failure with this stem of a signature must last to count again.
 Duration Confirmer::to_show(const std::string& stem) const {
-  return mended_after_.contains(stem) ? triage::to_show_again(mended_after_.at(stem)) : triage::kToShowAgain;
+  return recovered_after_.contains(stem) ? triage::to_show_again(recovered_after_.at(stem)) : triage::kToShowAgain;
 }
 
 triage::ShrinkHints Confirmer::hints_for(const metrics::Finding& finding) const {

@@ -30,7 +30,7 @@ struct Confirmation {
   enum class End : std::uint8_t {
     passes,  ///< It has no new failure, maybe only after a longer wait.
     fails,
-    still_mending,  ///< The longer wait has mended something, and has ended before the cluster was right.
+    still_recovering,  ///< The longer wait has mended something, and has ended before the cluster was right.
     not_awaited,  ///< Time may mend a failure, but a longer wait was too costly, or would have shown no news.
   };
 
@@ -110,7 +110,7 @@ class Confirmer {
   std::set<std::pair<std::string, bool>> seen_;  // Each has a signature, and whether it is new.
   std::vector<std::string> with_kinds_;          // These signatures of new failures have kinds of fault.
   std::set<std::string> true_hangs_;  // The hangs with these signatures have outlasted the full bound.
-  std::map<std::string, Duration> mended_after_;  // See metrics::Waits.
+  std::map<std::string, Duration> recovered_after_;  // See metrics::Waits.
   Duration recovery_period_ = std::max(kDefaultRecoveryPeriod, program_.server() ? 0 : program_.file.clients.recovery_period.value_or(0));
   bool computes_long_ = false;  // A node has outlasted the short bound of a hang, but not the full one.
 };

@@ -327,7 +327,7 @@ record::TestRecord FixedTests::evaluate(Confirmation run) {
   record::TestRecord test = {TestEnd::flawed};
   if (!last.fails()) {
     test = evaluate_passed(run);
-  } else if (run.end == Confirmation::End::still_mending) {
+  } else if (run.end == Confirmation::End::still_recovering) {
     test = {entry.only_warns() ? TestEnd::untested : TestEnd::undecided,
             fmt::format("not tested: after {} without faults, nodes were still catching up",
                         format_duration(run.waited.value().recovery_period))};

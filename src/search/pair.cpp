@@ -44,7 +44,7 @@ std::optional<std::string> why_no_pair(const Confirmation& failed, const Tester&
   Test test = failed.test;
   Duration length = failed.before_wait.outcome.duration;
   for (const verdict::Failure& bug : failed.result.bugs)
-    if (!bug.may_mend() && bug.finding.at != kNever) length = std::max(length, bug.finding.at);
+    if (!bug.may_recover() && bug.finding.at != kNever) length = std::max(length, bug.finding.at);
   test.test.length = (length / kSecond + 1) * kSecond;
   return why_no_pair(std::move(test), tester);
 }

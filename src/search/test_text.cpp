@@ -172,7 +172,7 @@ std::string what_failed(const verdict::Failure& failure, const TestResult& resul
   if (first.has_untested_attribution) return failure_in_brief(failure, result);
   std::set<std::string> different;
   for (const metrics::Finding& finding : result.found().findings_of(first.metric))
-    if (failure.may_mend() || checks::signature_of(finding) == failure.signature())
+    if (failure.may_recover() || checks::signature_of(finding) == failure.signature())
       different.insert(finding.text);
   const bool advises = failure.spec->timeline == checks::MetricSpec::TimelineKind::members;
   return first.text +

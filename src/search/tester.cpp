@@ -113,7 +113,7 @@ Counterexample Tester::counterexample_of(const verdict::Failure& bug, const Conf
                             .run = runs_noted};
   for (const metrics::Finding& each : run.result.found().findings)
     if (each.counts_as == bug.finding.counts_as) failure.finding.places.insert_range(each.places);
-  if (run.waited && bug.may_mend()) {
+  if (run.waited && bug.may_recover()) {
     failure.waited = test.recovery_period();
     if (!run.waited->has_progress && confirmer.recovery_period() <= kDefaultRecoveryPeriod)
       failure.test.test.recovery_period = run.before_wait.scenario.clients.recovery_period;
@@ -163,7 +163,7 @@ bool Tester::note_bugs(const Confirmation& run) {
   const Test& test = run.test;
   std::vector<verdict::Failure> bugs = run.result.bugs;
   std::erase_if(bugs, [&](const verdict::Failure& bug) {
-    return bug.may_mend() && bug.is_new() && !confirmer.has_seen(bug, run.result) &&
+    return bug.may_recover() && bug.is_new() && !confirmer.has_seen(bug, run.result) &&
            run.end != Confirmation::End::fails;
   });
   ++runs_noted;

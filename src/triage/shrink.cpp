@@ -96,7 +96,7 @@ class Runs final : public testgen::Oracle, private runner::RunWatcher {
                                                  const metrics::Outcome& outcome) const {
     if (std::optional<verdict::Failure> same = same_in(scenario, outcome)) return same;
     for (const verdict::Failure& each : verdict::bugs_of(scenario, outcome))
-      if (each.may_mend() && each.finding.has_new_kind &&
+      if (each.may_recover() && each.finding.has_new_kind &&
           checks::is_same_symptom(each.finding, target_.finding) && each.finding.mark == target_.finding.mark)
         return each;
     return {};
@@ -110,7 +110,7 @@ class Runs final : public testgen::Oracle, private runner::RunWatcher {
     std::vector<OtherFailure>& others = plan_.notes->others;
     for (const verdict::Failure& bug : bugs)
       if (const std::string signature = bug.signature();
-          bug.is_new() && signature != own && !(has_ended_early && bug.may_mend()) &&
+          bug.is_new() && signature != own && !(has_ended_early && bug.may_recover()) &&
           !std::ranges::contains(others, signature, &OtherFailure::signature))
         others.push_back({signature, test});
   }
@@ -168,7 +168,7 @@ class Runs final : public testgen::Oracle, private runner::RunWatcher {
   /// Whether a cluster of this size shows the target without faults, although the original needs one.
   bool is_too_small(const testgen::TestCase& test) {
     const NodeId all = original_.cluster.nodes;
-    return test.nodes < all && !original_.faults.empty() && target_.may_mend() && !target_.is_loss &&
+    return test.nodes < all && !original_.faults.empty() && target_.may_recover() && !target_.is_loss &&
            fails_without_faults(test, test.nodes) && !fails_without_faults(test, all);
   }
 
@@ -250,8 +250,8 @@ testgen::TestCase without_idle_steps(const testgen::TestCase& test, const metric
 /// for their whole quiet time.
 Duration longer_to_show(Duration before, const verdict::Failure& target,
                         const metrics::RecoveryWaits& waits) {
-  const auto mended = waits.mended_after.find(checks::stem_of(target.finding));
-  return mended == waits.mended_after.end() ? kNever : std::max(2 * before, to_show_again(mended->second));
+  const auto recovered = waits.recovered_after.find(checks::stem_of(target.finding));
+  return recovered == waits.recovered_after.end() ? kNever : std::max(2 * before, to_show_again(recovered->second));
 }
 
 }  // namespace

@@ -47,8 +47,8 @@ struct ShrinkResult {
 inline constexpr Duration kToShowAgain = 20 * kSecond;
 
 /// The same if time has mended a failure with that signature after this long.
-inline Duration to_show_again(Duration mended_after) {
-  return std::max(kToShowAgain / 2, mended_after * 3 / 2);
+inline Duration to_show_again(Duration recovered_after) {
+  return std::max(kToShowAgain / 2, recovered_after * 3 / 2);
 }
 
 /// What the candidates have cost and shown, whether or not a smaller run was found.

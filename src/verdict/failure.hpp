@@ -30,7 +30,7 @@ struct Failure {
   bool is_hang() const;
 
   /// Whether more time might mend it.
-  bool may_mend() const { return spec != nullptr && spec->may_mend; }
+  bool may_recover() const { return spec != nullptr && spec->may_recover; }
 
   /// Whether the finding is a mistake by itself, and not only a metric beyond a bound.
   bool is_violation() const;

@@ -242,7 +242,7 @@ Story story_of(const Condition& condition, const Outcome& outcome, std::size_t r
             checks::finding_with(condition.field, outcome.programs->findings, run))
       return {own->text, 1};
   if (condition.spec == nullptr || !outcome.programs) return {};  // early stores did not keep them
-  const std::size_t max = condition.spec->may_mend ? 1 : 4;
+  const std::size_t max = condition.spec->may_recover ? 1 : 4;
   std::set<std::string> signatures;
   Story story;
   for (const metrics::Finding& finding : outcome.programs->findings) {

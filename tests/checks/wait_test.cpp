@@ -80,7 +80,7 @@ TEST(Wait, EndsOnceAFailureThatWasSeenHasLastedLongEnough) {
 TEST(Wait, NotesHowSoonTimeMendsAFailure) {
   const metrics::RecoveryWaits waits =
       waited(patient(), [](Duration time) { return time < 7 * kSecond ? 1U : 0U; }).second;
-  EXPECT_THAT(waits.mended_after, ::testing::ElementsAre(::testing::Pair(::testing::_, 7 * kSecond)));
+  EXPECT_THAT(waits.recovered_after, ::testing::ElementsAre(::testing::Pair(::testing::_, 7 * kSecond)));
   EXPECT_FALSE(waits.needed);
 }
 

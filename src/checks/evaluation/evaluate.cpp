@@ -69,7 +69,7 @@ std::optional<Tick> find_consequences(const std::vector<EvaluatedFinding*>& eval
     if (const Finding& finding = evaluated_finding->finding;
         evaluated_finding->status <= FindingStatus::known &&
         ((finding.part_of && causes.contains(*finding.part_of)) ||
-         (evaluated_finding->spec->may_mend && fell_at && *fell_at <= finding.scope.until) ||
+         (evaluated_finding->spec->may_recover && fell_at && *fell_at <= finding.scope.until) ||
          (!finding.takes_out && !tolerances_for(finding, absences).empty())))
       evaluated_finding->status = FindingStatus::follows;
   return fell_at;

@@ -160,7 +160,7 @@ class Packets final : public Transport {
   void refuse_nodes_that_cannot_meet(const metrics::ProgramResult& found) const {
     const std::vector<metrics::Finding> violations = checks::violations_in(found);
     const auto is_of_connection = [](const metrics::Finding& each) {
-      return checks::metric_named(each.metric)->may_mend;
+      return checks::metric_named(each.metric)->may_recover;
     };
     if (!has_baseline_ && !violations.empty() && std::ranges::all_of(violations, is_of_connection) &&
         !has_any_packet() && !(causes_.other_localhost(false) + causes_.unshared_file(false)).empty())

@@ -127,7 +127,7 @@ TestResult::TestResult(const Test& test, const ProgramUnderTest& program, metric
 
 bool is_grave(const verdict::Failure& bug) {
   const metrics::Symptom symptom = bug.finding.scope.symptoms.front();
-  return bug.is_new() && bug.spec != nullptr && bug.is_violation() && !bug.may_mend() &&
+  return bug.is_new() && bug.spec != nullptr && bug.is_violation() && !bug.may_recover() &&
          (symptom == metrics::Symptom::crash || symptom == metrics::Symptom::other);
 }
 
@@ -165,7 +165,7 @@ std::uint64_t TestResult::missing() const {
   std::uint64_t versions = 0;
   std::set<const checks::MetricSpec*> others;
   for (const verdict::Failure& bug : bugs) {
-    if (!bug.is_new() || !bug.may_mend()) continue;
+    if (!bug.is_new() || !bug.may_recover()) continue;
     if (bug.is_loss)
       versions = std::max<std::uint64_t>(found().missing, 1);
     else
