@@ -228,7 +228,7 @@ std::string apart(const Outcome& outcome, std::size_t run, double keys) {
 }
 
 /// What programs did wrong in one run.
-struct Story {
+struct RunExplanation {
   std::string text;
   std::size_t findings = 0;  ///< how many it covers
   bool names_write = false;
@@ -236,7 +236,7 @@ struct Story {
 
 /// The first thing that programs did wrong, for a condition on programs. Of crashes, lines and the like, it
 /// also tells a few with other signatures.
-Story story_of(const Condition& condition, const Outcome& outcome, std::size_t run) {
+RunExplanation explanation_of(const Condition& condition, const Outcome& outcome, std::size_t run) {
   if (condition.metric == MetricId::signature && outcome.programs)
     if (const metrics::Finding* const own =
             checks::finding_with(condition.field, outcome.programs->findings, run))
@@ -244,39 +244,39 @@ Story story_of(const Condition& condition, const Outcome& outcome, std::size_t r
   if (condition.spec == nullptr || !outcome.programs) return {};  // early stores did not keep them
   const std::size_t max = condition.spec->may_recover ? 1 : 4;
   std::set<std::string> signatures;
-  Story story;
+  RunExplanation explanation;
   for (const metrics::Finding& finding : outcome.programs->findings) {
     if (finding.run != run || finding.metric != condition.spec->name) continue;
-    if (!story.text.empty() && finding.part_of && finding.part_of->first == finding.metric) {
-      ++story.findings;  // Its cause came before it.
+    if (!explanation.text.empty() && finding.part_of && finding.part_of->first == finding.metric) {
+      ++explanation.findings;  // Its cause came before it.
     } else if (signatures.size() < max && signatures.insert(checks::signature_of(finding)).second) {
-      story.text += (story.text.empty() ? "" : ". Besides, ") + finding.text;
-      story.names_write |= finding.version > 0 && finding.mark != checks::kMarkOfSums;
-      ++story.findings;
+      explanation.text += (explanation.text.empty() ? "" : ". Besides, ") + finding.text;
+      explanation.names_write |= finding.version > 0 && finding.mark != checks::kMarkOfSums;
+      ++explanation.findings;
     }
   }
-  return story.text.empty() ? Story{outcome.programs->worst_case_of(condition.spec->name, run)} : story;
+  return explanation.text.empty() ? RunExplanation{outcome.programs->worst_case_of(condition.spec->name, run)} : explanation;
 }
 
 /// Joins the value that fails a condition with its story. A count says what it counts. It is left out if it
 /// only counts the findings that follow.
-std::string with_story(const Condition& condition, double value, const std::string& seen,
-                       const Story& story) {
-  if (story.text.empty()) return seen;
+std::string with_explanation(const Condition& condition, double value, const std::string& seen,
+                       const RunExplanation& explanation) {
+  if (explanation.text.empty()) return seen;
   const checks::MetricSpec* const metric = condition.spec;
   if (metric == nullptr || metric->unit != checks::MetricSpec::Unit::count ||
       condition.metric == MetricId::converged)
-    return seen + ": " + story.text;
+    return seen + ": " + explanation.text;
   if (metric->breach.empty() && !metric->counts_findings())
-    return fmt::format("{} is {:.15g}: {}", metric->name, value, story.text);
+    return fmt::format("{} is {:.15g}: {}", metric->name, value, explanation.text);
   const auto count = static_cast<std::uint64_t>(value);
-  const bool lists_all = count <= story.findings;
+  const bool lists_all = count <= explanation.findings;
   // For a counter, the metrics of lost writes may count nodes, or adds that count twice.
-  const bool has_words = !metric->breach.empty() && (story.names_write || !metric->is_loss);
-  if (!has_words && lists_all && condition.bound == 0) return story.text;
+  const bool has_words = !metric->breach.empty() && (explanation.names_write || !metric->is_loss);
+  if (!has_words && lists_all && condition.bound == 0) return explanation.text;
   return (has_words ? fmt::format("{} {}", metric->breach, format_count(count, metric->item))
                     : "Hearsay found " + format_count(count, "violation")) +
-         (lists_all ? ". " + capitalized(story.text) : ". For example, " + story.text);
+         (lists_all ? ". " + capitalized(explanation.text) : ". For example, " + explanation.text);
 }
 
 /// Returns "" if a count of 0 shows that a check has held.
@@ -375,7 +375,7 @@ void evaluate_per_run_bound(const Scenario& scenario, std::size_t expectation, c
   evaluated.why = condition.metric == MetricId::converged ? apart(outcome, worst.run, value)
                                                        : seen(condition, worst, outcome);
   if (worst.verdict == Verdict::fail)
-    evaluated.why = with_story(condition, value, evaluated.why, story_of(condition, outcome, worst.run));
+    evaluated.why = with_explanation(condition, value, evaluated.why, explanation_of(condition, outcome, worst.run));
   std::vector<std::string> which;
   if (outcome.runs > 1 && knows_each_run(outcome))
     which.push_back(fmt::format("seed {}", outcome.seed + worst.run));

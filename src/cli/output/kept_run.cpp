@@ -217,7 +217,7 @@ void TrialOutputs::keep_scenario(record::Reproducer& failure,
 
 metrics::SearchEffort TrialOutputs::keep_run_of(record::Reproducer& failure, triage::RecordedRun recorded,
                                                 const triage::ShrinkReport& shrinking,
-                                                const std::string& story) const {
+                                                const std::string& explanation) const {
   const std::string& path = failure.directory;
   std::optional<KeptRun> kept;
   try {
@@ -233,7 +233,7 @@ metrics::SearchEffort TrialOutputs::keep_run_of(record::Reproducer& failure, tri
     failure.log = finding.log;
     say(report::end_of_log(finding, style().has_details));
   }
-  say(story);
+  say(explanation);
   if (!kept) return {};
   if (kept->is_not_reproduced) say('\n' + report::wrapped(triage::kNotReproduced, 0, columns_of(1)) + '\n');
   if (kept->has_real_time) say("\nIn real time no run reproduces exactly, so the saved run may differ.\n");

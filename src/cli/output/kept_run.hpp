@@ -62,11 +62,11 @@ class TrialOutputs : public Outputs {
                      const std::map<record::CoverageItem, record::Reproducer>& others = {}) const;
 
   /// Replaces the files in the folder of a failure by those of a run of its scenario. It makes that run,
-  /// unless `recorded` has it. Shows what the program said, and then `story`. A failure without a folder gets
+  /// unless `recorded` has it. Shows what the program said, and then `explanation`. A failure without a folder gets
   /// only the story. Returns the effort of its runs.
   metrics::SearchEffort keep_run_of(record::Reproducer& failure, triage::RecordedRun recorded = {},
                                     const triage::ShrinkReport& shrinking = {},
-                                    const std::string& story = "") const;
+                                    const std::string& explanation = "") const;
 
   /// With --keep, saves why `try` cannot go on, and the logs if this scenario cannot be judged either.
   void keep_error(const scenario::Scenario& scenario, const std::string& why) const;

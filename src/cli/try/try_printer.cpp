@@ -108,7 +108,7 @@ void TryPrinter::print_new(const std::vector<record::TestSummary>& lines) {
   // The summary of a search that goes on may be hours away, so its failures get their signatures at once.
   if (!fresh.empty())
     heartbeat_.between([&] {
-      outputs_.say((std::exchange(has_told_story_, false) ? "\n" : "") +
+      outputs_.say((std::exchange(has_printed_explanation_, false) ? "\n" : "") +
                    report::text_of_lines(fresh, outputs_.style(), options_.keeps_going));
     });
 }
@@ -228,7 +228,7 @@ void TryPrinter::examined(const search::Counterexample& failure, record::Reprodu
   heartbeat_.advance_aside({});
   unnamed_.erase(failure.symptom());
   save_part();
-  const std::string story = report::text_of_failure(reproducer, outputs_.style());
+  const std::string explanation = report::text_of_failure(reproducer, outputs_.style());
   triage::RecordedRun played = std::exchange(played_, {});
   if (failure.has_run)
     effort_of_reports_ += outputs_.keep_run_of(
@@ -236,10 +236,10 @@ void TryPrinter::examined(const search::Counterexample& failure, record::Reprodu
         {failure.original,
          failure.smallest ? failure.smallest->thresholds : std::vector<testgen::Threshold>(),
          failure.work_left, failure.finding.places, !failure.smallest},
-        story);
+        explanation);
   else
-    outputs_.say(story);
-  has_told_story_ = true;
+    outputs_.say(explanation);
+  has_printed_explanation_ = true;
 }
 
 void TryPrinter::renamed(record::Reproducer& reproducer) {

@@ -71,7 +71,7 @@ class TryPrinter final : public search::TryListener {
   metrics::SearchEffort effort_of_reports_;
   std::set<std::string>
       unnamed_;  // These symptoms await their kinds of fault. A saved part would keep them as they are.
-  bool has_told_story_ = false;  // No line of a test has come since.
+  bool has_printed_explanation_ = false;  // No line of a test has come since.
   triage::RecordedRun played_;
 };
 
