@@ -68,7 +68,7 @@ class ReorderBehind final : public RandomFault {
   /// The held messages of one scope, in the order in which they will go.
   struct Line {
     struct Place {
-      std::uint64_t goes_at;  // the message is released when `came` reaches this
+      std::uint64_t release_at;  // the message is released when `came` reaches this
       HeldMessages::Number number;
     };
     std::uint64_t came = 0;
@@ -83,7 +83,7 @@ class ReorderBehind final : public RandomFault {
       if (hits_[i] == 0 && !lines_.contains(scope)) continue;
       Line& line = lines_[scope];
       ++line.came;
-      for (; !line.places.empty() && line.places.front().goes_at <= line.came; line.places.pop())
+      for (; !line.places.empty() && line.places.front().release_at <= line.came; line.places.pop())
         effects.holds().let_go(line.places.front().number, at);
       if (hits_[i] != 0)
         line.places.push({line.came + behind_, effects.holds().hold(batch, i, at + at_most_)});

@@ -182,12 +182,12 @@ bool CheckedRuns::has_shortened_runs() const {
 void CheckedRuns::run_with_limits(std::uint32_t runs, const LastingFindings& lasting) {
   Side newer = {scenario_to_check(work_, lasting), &now_};
   if (!newer.scenario.clients.budget) newer.scenario.clients.budget = budget_;
-  bool goes_on = true;
+  bool continues = true;
   for (runner::Runs& run : std::exchange(supplied_, {})) {
     spent_ += run.spent;
-    goes_on = add_run(now_, std::move(run));
+    continues = add_run(now_, std::move(run));
   }
-  if (goes_on && now_.runs() < runs) run_in_turns({newer}, runs);
+  if (continues && now_.runs() < runs) run_in_turns({newer}, runs);
   note_lasting_findings();
 }
 
@@ -223,9 +223,9 @@ void CheckedRuns::run_in_turns(const std::vector<Side>& sides, std::uint32_t run
   std::uint32_t left = 0;
   for (const Side& side : sides) left += runs - std::min(runs, made(side));
   runner::Progress progress(plan_, part_, left, title_);
-  bool goes_on = true;
+  bool continues = true;
   std::uint32_t next = made(sides.back());
-  for (std::uint32_t done = 0; done < left && goes_on && !runner_.interrupted();) {
+  for (std::uint32_t done = 0; done < left && continues && !runner_.interrupted();) {
     std::vector<scenario::Scenario> scenarios;
     std::vector<const Side*> owners;
     for (; next < runs && owners.size() < kRunsOfBatch; ++next)
@@ -235,7 +235,7 @@ void CheckedRuns::run_in_turns(const std::vector<Side>& sides, std::uint32_t run
         owners.push_back(&side);
       }
     const auto take = [&](std::size_t i, runner::Runs run) {
-      return goes_on = goes_on && add_run(*owners[i]->made, std::move(run));
+      return continues = continues && add_run(*owners[i]->made, std::move(run));
     };
     runner::LaterBatch batch(progress, done);
     (sides.back().made == &older_ ? of_older_ : runner_).run_each(scenarios, take, batch);

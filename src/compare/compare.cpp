@@ -59,8 +59,8 @@ class ComparedRows {
         wanted[reference] = std::max(wanted[reference], wanted[row]);
       }
       if (wanted == made) break;
-      if (plan.goes_on && std::ranges::max(wanted) > std::ranges::max(made))
-        plan.goes_on(std::ranges::max(made), std::ranges::max(wanted));
+      if (plan.on_more_runs && std::ranges::max(wanted) > std::ranges::max(made))
+        plan.on_more_runs(std::ranges::max(made), std::ranges::max(wanted));
     }
     return std::move(merged_);
   }

@@ -118,7 +118,7 @@ class LimitSearch {
     try {
       probe_neighbors();
       do {
-        goes_by_likelihood() ? make_steady() : make_sure();
+        uses_likelihood() ? make_steady() : make_sure();
       } while (!spent() && close_in());
       return true;
     } catch (const Interruption&) {
@@ -148,7 +148,7 @@ class LimitSearch {
   }
 
   /// Whether versions share messages, but count as independent.
-  bool ignores_coupling() const { return are_coupled_ && goes_by_likelihood(); }
+  bool ignores_coupling() const { return are_coupled_ && uses_likelihood(); }
 
   /// Messages a version.
   double messages_at(std::size_t row) {
@@ -199,7 +199,7 @@ class LimitSearch {
     const auto gap = this->gap();
     const bool is_wide = gap && stride_of(gap->second) - stride_of(gap->first) > near_;
     if (is_wide && measure_around_turn(gap->first, gap->second)) return true;
-    if (goes_by_likelihood()) return make_ends_sure();
+    if (uses_likelihood()) return make_ends_sure();
     return confirm_ends() || (gap && search_for_jump(gap->first, gap->second));
   }
 
@@ -215,7 +215,7 @@ class LimitSearch {
     bool any = false;
     for (const std::size_t end : {begin, begin + near_}) {
       const std::size_t row = row_at(end);
-      if (end <= from || end >= to || (goes_by_likelihood() && tried_.contains(row) && is_left_open(row)))
+      if (end <= from || end >= to || (uses_likelihood() && tried_.contains(row) && is_left_open(row)))
         continue;
       measure(row);
       any = true;
@@ -283,14 +283,14 @@ class LimitSearch {
   }
 
   /// Whether rows far from the breaking point need no certain verdict: it would take too many runs.
-  bool goes_by_likelihood() const { return options_.few_runs || (are_coupled_ && !share_fate_); }
+  bool uses_likelihood() const { return options_.few_runs || (are_coupled_ && !share_fate_); }
 
   /// Versions that share messages are not independent. It would take hundreds of runs to show that 99 % of
   /// them commit. So here they count as independent all the same.
   Verdict sure_verdict(std::size_t row) const {
     const Tried& result = tried_.at(row);
     const Verdict verdict = result.verdict();
-    if (verdict != Verdict::inconclusive || !goes_by_likelihood() || !result.demand.goal.at_least)
+    if (verdict != Verdict::inconclusive || !uses_likelihood() || !result.demand.goal.at_least)
       return verdict;
     const verdict::CommitRate& rate = result.demand.at_worst;
     const double chance =
@@ -313,8 +313,8 @@ class LimitSearch {
   /// many runs have left it open.
   Verdict verdict_at(std::size_t row) const {
     constexpr double kSeemingly = 0.25;
-    if (goes_by_likelihood() && !is_sure(row) && !is_left_open(row)) return tried_.at(row).likelier_verdict();
-    const bool may_seem = !goes_by_likelihood() && spent() && !is_sure(row);
+    if (uses_likelihood() && !is_sure(row) && !is_left_open(row)) return tried_.at(row).likelier_verdict();
+    const bool may_seem = !uses_likelihood() && spent() && !is_sure(row);
     return may_seem ? tried_.at(row).verdict(kSeemingly) : sure_verdict(row);
   }
 

@@ -36,13 +36,13 @@ void run_ahead(runner::Runner& runner, const std::vector<CheckJob>& all,
     watch.current.emplace(plan, job, end - first, title_of_job(all, job));
   };
   const auto take_run = [&](std::size_t /*index*/, runner::Runs run) {
-    const bool goes_on =
+    const bool continues =
         run.outcome && !run.outcome->interrupted && checks::storm_in(*run.outcome) == nullptr;
     made.push_back(std::move(run));
     watch.current.value().count(made.size());
-    if (goes_on && stages[stage].first + made.size() < stages[stage].end) return true;
+    if (continues && stages[stage].first + made.size() < stages[stage].end) return true;
     watch.current.reset();
-    if (!take(stage, std::exchange(made, {})) || !goes_on || ++stage == stages.size()) return false;
+    if (!take(stage, std::exchange(made, {})) || !continues || ++stage == stages.size()) return false;
     show_stage();
     return true;
   };

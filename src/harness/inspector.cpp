@@ -18,7 +18,7 @@ namespace hearsay::harness {
 namespace {
 
 /// Waits briefly for a letter of standard input. Returns whether its line, or the input, has ended.
-bool user_goes_on() {
+bool user_continues() {
   constexpr int kMilliseconds = 10;
   pollfd input = {STDIN_FILENO, POLLIN, 0};
   char letter = 0;
@@ -186,7 +186,7 @@ void Inspector::stop_if_due(Tick now) {
     if (programs[node] != nullptr && programs[node]->runs())
       text += fmt::format("  n{}  gdb -p {}\n", node, programs[node]->process());
   fmt::print(stderr, "{}Then press Enter here to go on.\n", text);
-  while (!user_goes_on())
+  while (!user_continues())
     for (host::Node* program : programs)
       if (program != nullptr) program->serve_debugger();
 }

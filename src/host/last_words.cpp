@@ -52,15 +52,15 @@ std::string last_words_in(std::istream& log) {
   std::string words;
   std::string error;
   std::size_t after_error = 0;
-  bool goes_on = false;  // the words end with a colon, as in "Caused by:"
-  for (std::string line; (goes_on || !is_panic(words)) && std::getline(log, line);) {
+  bool continues = false;  // the words end with a colon, as in "Caused by:"
+  for (std::string line; (continues || !is_panic(words)) && std::getline(log, line);) {
     if (std::ranges::none_of(line, [](unsigned char letter) { return std::isalpha(letter); })) continue;
-    if (goes_on && (is_panic(words) || is_of_stack_trace(line))) {
+    if (continues && (is_panic(words) || is_of_stack_trace(line))) {
       words.append(" ").append(trimmed(line));
-      goes_on = false;
+      continues = false;
     } else if (!is_of_stack_trace(line)) {
       words = line;
-      goes_on = line.ends_with(':') || (is_panic(line) && line.ends_with("==="));
+      continues = line.ends_with(':') || (is_panic(line) && line.ends_with("==="));
       ++after_error;
     }
     if (!has_error_word(words) && !is_panic(words)) continue;

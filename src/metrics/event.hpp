@@ -62,7 +62,7 @@ struct Event {
 
 /// The `type` of a change of a built-in node.
 inline constexpr const char* kIsPaused = "is paused";
-inline constexpr const char* kGoesOn = "goes on";
+inline constexpr const char* kResumes = "goes on";
 
 /// Receives all events of a run, on the thread of the run.
 class EventSink {

@@ -56,7 +56,7 @@ bool Search::has_done_enough() const { return work_ >= enough_work_; }
 /// A verdict needs all fixed rows. So until those are done, the search only takes turns in the first third.
 bool Search::is_out_of_time() { return tester_.runner.share_of_time() * (are_rows_done_ ? 1 : 3) >= 1; }
 
-bool Search::goes_on() {
+bool Search::should_continue() {
   return rounds_done_ < max_rounds_ && !tester_.must_stop() && !has_done_enough() && !is_out_of_time() &&
          !tester_.runner.interrupted();
 }
@@ -81,7 +81,7 @@ bool Search::skips() { return is_held_ || has_done_enough() || is_out_of_time();
 std::vector<Turn> Search::draw(std::size_t max) {
   std::vector<Turn> turns;
   is_held_ = false;
-  if (max == 0 || !goes_on()) return turns;
+  if (max == 0 || !should_continue()) return turns;
   constexpr std::uint64_t kMaxSkipped = 1'000;  // All runs may have the faults of a failure.
   const std::uint64_t end =
       rounds_done_ + std::min<std::uint64_t>(max_rounds_ - rounds_done_, max + kMaxSkipped);

@@ -33,7 +33,7 @@ class Search {
   /// left of the usual work, or what --for and --runs ask for.
   void go_on_after_rows(std::uint64_t work_of_rows);
 
-  bool goes_on();
+  bool should_continue();
 
   /// About how much of the whole trial is done, if this share of the fixed rows is.
   double share_done(std::uint64_t work_of_rows, double share_of_rows) const;

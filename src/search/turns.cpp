@@ -70,7 +70,7 @@ class Turns final : private runner::RunWatcher {
 
   void search() {
     constexpr std::size_t kAtATime = 64;
-    while (search_ && search_->goes_on()) run_all(search_->draw(kAtATime));
+    while (search_ && search_->should_continue()) run_all(search_->draw(kAtATime));
   }
 
   /// The smallest run of a failure decides its signature, or the runs after it. Any other failure waits while

@@ -38,7 +38,7 @@ struct Changed {
 };
 
 /// Whether nodes go on until all have every version.
-bool goes_on(const Scenario& scenario) {
+bool continues(const Scenario& scenario) {
   const auto protocol = std::ranges::find(protocol::protocols(), scenario.gossip.protocol,
                                           [](const protocol::Kind& kind) { return kind.declaration.name; });
   return scenario.programs.command.empty() && (protocol->delivers || scenario.gossip.has("exchange"));
@@ -134,7 +134,7 @@ std::vector<Changed> other_changes(const Scenario& scenario, const Outcome& befo
   }
   const bool came_late = any_lost(before, [](const auto& lost) { return lost.holding == lost.required; });
   const bool may_come =
-      goes_on(scenario) && any_lost(before, [](const auto& lost) { return lost.deliveries > 0; });
+      continues(scenario) && any_lost(before, [](const auto& lost) { return lost.deliveries > 0; });
   if (came_late || may_come) {
     const Duration deadline = 2 * scenario.publish.deadline;
     all.push_back({"publish.deadline = " + format_duration(deadline), scenario, !came_late});

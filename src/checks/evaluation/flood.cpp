@@ -72,8 +72,8 @@ std::optional<std::int64_t> FloodMeter::last_flood(std::uint64_t usual, Tick now
   const auto is_busy = [max](std::uint64_t in_second) { return in_second > max / kSecondsOfWindow; };
   std::array<std::uint64_t, 2> packets = {};  // in quiet seconds, and in busy ones
   for (const std::uint64_t each : arrivals_) packets.at(is_busy(each) ? 1 : 0) += each;
-  const bool goes_on = is_busy(arrivals_in(now / kSecond)) || is_busy(arrivals_in(now / kSecond - 1));
-  const std::int64_t first = goes_on && packets[1] > packets[0] ? 0 : now / kSecond;
+  const bool continues = is_busy(arrivals_in(now / kSecond)) || is_busy(arrivals_in(now / kSecond - 1));
+  const std::int64_t first = continues && packets[1] > packets[0] ? 0 : now / kSecond;
   for (std::int64_t second = now / kSecond; second >= first; --second) {
     const std::uint64_t arrived = arrivals_up_to(second);
     bool lasts = true;

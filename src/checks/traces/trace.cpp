@@ -39,7 +39,7 @@ std::vector<std::string_view> prefixes_of_traces(Lines lines) {
   static const Pattern heading(
       R"(^(.+?)(?:panic: |fatal error: |SIG[A-Z]+: |goroutine \d+ (?:\[|gp=)|thread '.*panicked at|Exception in thread "|)"
       R"(Unhandled exception\. |(?:  \+ Exception Group )?Traceback \(most|Node\.js v\d)|^(.*\s)\S+:\d+:in [`'].*\)$)");
-  static const Pattern goes_on(R"(^(?:\s|$|goroutine |\[signal |note: |stack backtrace:|\S+\.rb: ))");
+  static const Pattern continuation(R"(^(?:\s|$|goroutine |\[signal |note: |stack backtrace:|\S+\.rb: ))");
   std::vector<std::string_view> prefixes;
   for (std::size_t i = lines.size(); i-- > 0;) {
     const std::string_view prefix = heading.first_in(lines[i]);
@@ -48,7 +48,7 @@ std::vector<std::string_view> prefixes_of_traces(Lines lines) {
     const Lines near = lines.first(std::min(i + 1 + kNear, lines.size())).subspan(i - std::min(i, kNear));
     if (std::ranges::any_of(near, [&](std::string_view line) {
           const std::optional<std::string_view> rest = after_prefix(line, prefix);
-          return rest && goes_on.is_in(*rest);
+          return rest && continuation.is_in(*rest);
         }))
       prefixes.push_back(prefix);
   }

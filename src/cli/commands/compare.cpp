@@ -88,13 +88,13 @@ std::vector<runner::Runs> run_variants(const std::vector<Variant>& variants, std
   runner::Listener& listener = progress_line(options.quiet);
   host::watch_build();
   runner::LocalRunner local(options.jobs, listener, host::refuse_changed_build);
-  const auto goes_on = [&](std::uint32_t made, std::uint32_t next) {
+  const auto on_more_runs = [&](std::uint32_t made, std::uint32_t next) {
     if (!options.quiet)
       options.rows.outputs.say_line(fmt::format("undecided after {} runs; going on to {}", made, next));
   };
   if (adds_runs(variants, options))
     return compare::run_until_decided(
-        local, variants, {.reference = reference, .has_gate = options.rows.gate, .goes_on = goes_on},
+        local, variants, {.reference = reference, .has_gate = options.rows.gate, .on_more_runs = on_more_runs},
         listener);
 
   std::vector<runner::Runs> first;

@@ -98,12 +98,12 @@ void Engine::enqueue(MessageBatch& batch, const Event* request) {
   const std::uint32_t downs = request ? request->downs : is_answered ? downs_[batch.from()[0]] : 0;
   for (std::size_t i = 0; i < batch.size(); ++i) {
     const MessageMarks marks = batch.marks(i);
-    const bool goes_on = batch.dropped_by()[i] == kNoFault;
+    const bool is_forwarded = batch.dropped_by()[i] == kNoFault;
     const bool cut = has_sockets_ && request == nullptr && (marks & kCut) != 0;
-    if (is_try && !goes_on) fail_attempt(batch.content());
-    if (!goes_on && !cut) continue;
+    if (is_try && !is_forwarded) fail_attempt(batch.content());
+    if (!is_forwarded && !cut) continue;
     payloads_.use(batch.content());
-    if (goes_on && (marks & kHeldBack) != 0) continue;
+    if (is_forwarded && (marks & kHeldBack) != 0) continue;
     const Tick due = due_after(batch.delay()[i]);
     Event& message = add_message(due, request != nullptr);
     message = {.at = due,
@@ -119,7 +119,7 @@ void Engine::enqueue(MessageBatch& batch, const Event* request) {
                .expects_answer = is_answered && (marks & kUnanswered) == 0,
                .loses_response = (marks & kUnanswered) != 0,
                .is_answer = request != nullptr,
-               .is_publish_attempt = is_try && goes_on};
+               .is_publish_attempt = is_try && is_forwarded};
   }
 }
 

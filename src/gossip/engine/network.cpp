@@ -77,13 +77,13 @@ void Network::count_by_phase(const MessageBatch& batch) {
   for (std::size_t phase = 0; phase < phases_.size(); ++phase)
     for (std::size_t i = 0; i < batch.size(); ++i) {
       if (!phases_[phase].open(batch.at()[i])) continue;
-      const bool goes_on = batch.dropped_by()[i] == kNoFault;
+      const bool is_forwarded = batch.dropped_by()[i] == kNoFault;
       const bool late = batch.delay()[i] > 0 || (batch.marks(i) & kHeldBack) != 0;
       metrics::PhaseMessages& messages = by_phase_[phase];
       ++messages.sent;
       messages.duplicated += batch.copy() != 0 ? 1 : 0;
-      messages.dropped += goes_on ? 0 : 1;
-      messages.delayed += goes_on && late ? 1 : 0;
+      messages.dropped += is_forwarded ? 0 : 1;
+      messages.delayed += is_forwarded && late ? 1 : 0;
     }
 }
 

@@ -96,7 +96,7 @@ void Engine::pause(NodeId node) {
 void Engine::resume(NodeId node) {
   nodes_.resume(node);
   if (nodes_.is_paused(node)) return;
-  emit({.at = now_, .kind = metrics::Event::Kind::change, .to = node, .type = metrics::kGoesOn});
+  emit({.at = now_, .kind = metrics::Event::Kind::change, .to = node, .type = metrics::kResumes});
   on_attention_changed(node);
   if (has_sockets_) open_until_ = now_ + 1;
   for (const Event& timer : std::exchange(paused_timers_[node], {})) due_timers_.push_back(timer);

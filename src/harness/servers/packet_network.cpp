@@ -122,7 +122,7 @@ void PacketNetwork::send(Packet packet, Tick now) {
   if (packet.protocol == host::net::Protocol::tcp) {
     const std::string whole = run_log_.is_on() ? packet.bytes : "";
     const Streams::Reading reading = streams_.read(
-        packet, [&] { return is_evaluated ? apply_faults_to_request(packet, link, now) : Streams::Verdict::goes_on; },
+        packet, [&] { return is_evaluated ? apply_faults_to_request(packet, link, now) : Streams::Verdict::forward; },
         now);
     if (run_log_.is_on() && (reading.is_cut || packet.vanished > 0))
       run_log_.add_taken(packet, whole.substr(reading.is_cut ? 0 : packet.bytes.size()),
@@ -205,7 +205,7 @@ Streams::Verdict PacketNetwork::apply_faults_to_request(const Packet& packet, co
     if (run_log_.is_on()) run_log_.takes(packet, batch_.dropped_by()[0]);
     return (batch_.marks(0) & kCut) != 0 ? Streams::Verdict::is_cut : Streams::Verdict::vanishes;
   }
-  if ((batch_.marks(0) & kUnanswered) == 0) return Streams::Verdict::goes_on;
+  if ((batch_.marks(0) & kUnanswered) == 0) return Streams::Verdict::forward;
   const Link back = link.back();
   if (run_log_.is_on()) run_log_.takes(packet, static_cast<FaultId>(network_.faults().last_to_hit() + 1));
   if (hooks_.lost) hooks_.lost(back.from, back.to, network_.faults().last_to_hit());

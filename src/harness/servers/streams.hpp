@@ -24,7 +24,7 @@ class Streams {
  public:
   /// What becomes of a request. HTTP/1 answers in order. So all that follows a vanished request or response
   /// in its direction vanishes, too. Only the end of the stream still passes.
-  enum class Verdict : std::uint8_t { goes_on, vanishes, is_unanswered, is_cut };
+  enum class Verdict : std::uint8_t { forward, vanishes, is_unanswered, is_cut };
 
   struct Options {
     bool keeps_bodies = false;

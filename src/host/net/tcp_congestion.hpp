@@ -39,15 +39,15 @@ class CongestionWindow {
     threshold_ = threshold_before_;
   }
 
-  /// Sets the window during a recovery. If it `goes_well`, that may send one more segment.
-  void reduce(std::int64_t delivered, std::int64_t under_way, bool goes_well) {
+  /// Sets the window during a recovery. If it `is_progressing`, that may send one more segment.
+  void reduce(std::int64_t delivered, std::int64_t under_way, bool is_progressing) {
     delivered_ += delivered;
     const std::int64_t room = static_cast<std::int64_t>(threshold_) - under_way;
     const auto share =
         static_cast<std::int64_t>(std::ceil(threshold_ * static_cast<double>(delivered_) / size_before_));
     const std::int64_t allowed =
         room < 0 ? share - sent_
-                 : std::min(room, std::max(delivered_ - sent_, delivered) + (goes_well ? 1 : 0));
+                 : std::min(room, std::max(delivered_ - sent_, delivered) + (is_progressing ? 1 : 0));
     set(under_way + std::max<std::int64_t>(allowed, sent_ == 0 ? 1 : 0));
   }
   void count_sent() { ++sent_; }

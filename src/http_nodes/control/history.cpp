@@ -131,8 +131,8 @@ void ControlHistory::replace_faults(const Array& rules, const std::vector<scenar
   std::vector<std::size_t> places;  // of the rules in `done_`
   for (std::size_t i = 0; i < rules.size(); ++i) {
     std::string written = scenario::to_toml(rules[i].table());
-    const auto goes_on = [&](const Done& done) { return done.until == kNever && done.written == written; };
-    const auto place = static_cast<std::size_t>(std::ranges::find_if(done_, goes_on) - done_.begin());
+    const auto continues = [&](const Done& done) { return done.until == kNever && done.written == written; };
+    const auto place = static_cast<std::size_t>(std::ranges::find_if(done_, continues) - done_.begin());
     if (place == done_.size()) done_.push_back({rules[i].table(), std::move(written), faults.at(i), now});
     // Faults of one instant act in their order.
     if (!places.empty() && place < std::ranges::max(places)) interfere(faults[i].effect);

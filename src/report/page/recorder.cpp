@@ -36,7 +36,7 @@ void Recorder::happened(const Event& event) {
   if (its_sink_ != nullptr) its_sink_->happened(event);
   if (event.kind == Event::Kind::up || event.kind == Event::Kind::down) return note_node(event);
   if (event.kind == Event::Kind::change &&
-      (event.type == metrics::kIsPaused || event.type == metrics::kGoesOn))
+      (event.type == metrics::kIsPaused || event.type == metrics::kResumes))
     node_events_.push_back(
         {event.type == metrics::kIsPaused ? NodeEvent::Type::paused : NodeEvent::Type::resumed, event.at,
          event.to});

@@ -52,9 +52,9 @@ HEARSAY_WIDE Certain find_certain(const MessageBatch& batch, Tick first, std::ui
   std::uint32_t latest = 0;
   for (std::size_t i = 0; i < size; ++i) {
     const std::uint32_t arrives = static_cast<std::uint32_t>(at[i] - first) + delay[i];
-    const std::uint32_t goes_on = dropped_by[i] == kNoFault ? 1 : 0;
-    const std::uint32_t certain = goes_on & known[i] & static_cast<std::uint32_t>(arrives < horizon);
-    travels[i] = static_cast<std::uint8_t>(goes_on ^ certain);
+    const std::uint32_t is_forwarded = dropped_by[i] == kNoFault ? 1 : 0;
+    const std::uint32_t certain = is_forwarded & known[i] & static_cast<std::uint32_t>(arrives < horizon);
+    travels[i] = static_cast<std::uint8_t>(is_forwarded ^ certain);
     count += certain;
     latest = std::max(latest, (0 - certain) & arrives);
   }
