@@ -46,7 +46,7 @@ void Checks::take_sample(Tick now) {
     }
 }
 
-bool Checks::has_fresh_complaint(Tick now, Duration stability_window) const {
+bool Checks::has_recent_violation(Tick now, Duration stability_window) const {
   return std::ranges::any_of(all_, [&](const Entry& entry) {
     return entry.content_since == kNever && entry.was_content_for >= stability_window &&
            entry.relapsed_at > now - stability_window;

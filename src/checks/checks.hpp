@@ -48,7 +48,7 @@ class Checks {
   std::uint64_t relapses() const { return relapses_; }
 
   /// Whether a check has complained for less than `stability_window`, after it had been content for at least as long.
-  bool has_fresh_complaint(Tick now, Duration stability_window) const;
+  bool has_recent_violation(Tick now, Duration stability_window) const;
 
   /// Judges all that would be wrong if the run ended now.
   EvaluatedFindings evaluate_now() const;

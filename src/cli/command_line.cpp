@@ -116,11 +116,11 @@ int run_command(int argc, char** argv, const char* version, const char* commit) 
 
 [[noreturn]] void end_at_memory_limit(const std::string& why) {
   progress_line().progress("");
-  complain("cannot run here: " + why + "\n");
+  print_error("cannot run here: " + why + "\n");
   std::_Exit(kCannotRun);
 }
 
-void warn_of_memory(const std::string& why) { complain("warning: " + why + "\n"); }
+void warn_of_memory(const std::string& why) { print_error("warning: " + why + "\n"); }
 
 /// If an exception leaves the nested initializers of these tables, the code of GCC 16 frees memory twice.
 void make_tables() {
@@ -135,7 +135,7 @@ void make_tables() {
   if (!std::current_exception()) std::abort();
   try {
     const Failure thrown = failure();
-    complain(thrown.why + "\n");
+    print_error(thrown.why + "\n");
     std::_Exit(thrown.exit_code);
   } catch (const std::bad_alloc&) {
     end_without_memory();
@@ -177,7 +177,7 @@ int run_command_line(int argc, char** argv, const char* version, const char* com
     exit_code = run_command(argc, argv, version, commit);
   } catch (...) {
     const Failure thrown = failure();
-    complain(thrown.why + "\n");
+    print_error(thrown.why + "\n");
     print_notice(annotations_of_failure());
     exit_code = thrown.exit_code;
   }

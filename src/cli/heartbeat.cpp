@@ -60,7 +60,7 @@ void Heartbeat::progress(const std::string& line) {
 }
 
 void Heartbeat::notice(const std::string& line) {
-  between([&] { complain(line + '\n'); });
+  between([&] { print_error(line + '\n'); });
 }
 
 void Heartbeat::completed(const std::optional<runner::Completion>& completion) {

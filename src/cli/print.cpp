@@ -90,7 +90,7 @@ void print_notice(const VerbatimText& verbatim) {
   std::fflush(stderr);
 }
 
-void complain(std::string_view problems) {
+void print_error(std::string_view problems) {
   if (isatty(STDERR_FILENO) != 1) return print_notice(problems);
   while (!problems.empty()) {
     const std::size_t end = std::min(problems.find('\n'), problems.size());

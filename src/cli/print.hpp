@@ -34,7 +34,7 @@ void print_notice(const VerbatimText& verbatim);
 
 /// Prints problems to stderr, one per line. Wraps the lines only on a terminal: editors and logs need whole
 /// ones.
-void complain(std::string_view problems);
+void print_error(std::string_view problems);
 
 /// Whether the descriptor is a terminal that understands escape codes. With TERM=dumb, none does.
 bool takes_escape_codes(int descriptor);

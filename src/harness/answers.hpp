@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "checks/complaints.hpp"
+#include "checks/error_lines.hpp"
 #include "checks/evaluation/same_failure.hpp"
 #include "harness/one_run.hpp"
 #include "history/tolerances.hpp"

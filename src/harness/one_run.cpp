@@ -20,7 +20,7 @@ namespace hearsay::harness {
 namespace {
 
 /// The program's own error is a likelier cause than the description, so it comes first.
-std::string with_complaint(const std::string& why, const checks::Logged& logged) {
+std::string with_error_line(const std::string& why, const checks::Logged& logged) {
   metrics::Finding failure;
   checks::add_quote(logged, failure);
   if (failure.log.empty()) return why;
@@ -43,7 +43,7 @@ OneRun execute(const scenario::Scenario& scenario, engine::Observer& observer, T
                      {.runs = 1, .work = found.work, .calls = world.cluster().calls()});
     execution.answers().report(found);
     made.logged = world.take_logged();
-    if (!made.why_blind.empty()) made.why_blind = with_complaint(made.why_blind, made.logged);
+    if (!made.why_blind.empty()) made.why_blind = with_error_line(made.why_blind, made.logged);
     if (!questions::is_answer(scenario) &&
         (!checks::violations_in(found).empty() || !found.description_error.empty() ||
          has_lost_versions(made.outcome)))

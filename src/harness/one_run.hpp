@@ -8,7 +8,7 @@
 #include <set>
 #include <string>
 
-#include "checks/complaints.hpp"
+#include "checks/error_lines.hpp"
 #include "checks/forgetting.hpp"
 #include "gossip/engine/observer.hpp"
 #include "harness/transcript.hpp"

@@ -16,7 +16,7 @@
 #include "base/errors.hpp"
 #include "base/formatting.hpp"
 #include "base/units.hpp"
-#include "checks/complaints.hpp"
+#include "checks/error_lines.hpp"
 #include "checks/crashes.hpp"
 #include "checks/finding_kinds.hpp"
 #include "checks/evaluation/evaluate.hpp"

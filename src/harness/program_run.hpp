@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "checks/checks.hpp"
-#include "checks/complaints.hpp"
+#include "checks/error_lines.hpp"
 #include "checks/evaluation/deadlock.hpp"
 #include "checks/evaluation/apply_tolerances.hpp"
 #include "checks/evaluation/evaluate.hpp"
@@ -102,7 +102,7 @@ class ProgramRun final : private Cluster::Listener, private history::Observer {
   /// Since when all has been well; kNever: it is not.
   Tick right_since() const { return std::max(checks_.right_since(), last_absence_); }
   const checks::Checks& checks() const { return checks_; }
-  checks::Logged take_logged() { return complaints_.take(now()); }
+  checks::Logged take_logged() { return error_lines_.take(now()); }
 
   history::History& history() { return history_; }
   Transport& transport() { return *transport_; }
@@ -182,7 +182,7 @@ class ProgramRun final : private Cluster::Listener, private history::Observer {
   history::History history_;
   metrics::ProgramResult found_;
   checks::Checks checks_;
-  checks::Complaints complaints_{history_};
+  checks::ErrorLines error_lines_{history_};
   workload::Generator generator_;
   workload::LastWrites last_writes_;
   Timeline timeline_;

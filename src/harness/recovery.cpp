@@ -161,7 +161,7 @@ void Recovery::wait_for_late_failure() {
   const Duration stability_window = transport_of(scenario_).pace(scenario_).stays_right;
   const checks::Checks& checks = world_.checks();
   if (stability_window == 0 || pace_.recovery_period == 0 || world_.client().is_blind() ||
-      !(has_time_left_ || checks.has_fresh_complaint(now(), stability_window)) || checks.open().failures.empty())
+      !(has_time_left_ || checks.has_recent_violation(now(), stability_window)) || checks.open().failures.empty())
     return;
   has_ended_early_ = false;
   pace_.stays_right = stability_window;

@@ -73,7 +73,7 @@ struct Finding {
   Tick at = kNever;          ///< the moment that matters; kNever: there is none
   std::vector<std::string> log =
       {};  ///< the end of the log at a crash, or a detector's report. Stores do not keep it
-  std::string heading_of_log = {};  ///< It is set if `log` is only a hint: see checks/complaints.hpp.
+  std::string heading_of_log = {};  ///< It is set if `log` is only a hint: see checks/error_lines.hpp.
 
   /// The metric that counts it, or whose worst case it tells. Empty: it is a plain warning, which no
   /// expectation judges. A run has at most one of those for each kind of finding and each request.

@@ -1,6 +1,6 @@
 // Which line of a log heads a failure.
 
-#include "checks/complaints.hpp"
+#include "checks/error_lines.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -26,7 +26,7 @@ using LogEntries = std::vector<std::pair<NodeId, std::string>>;
 /// Each second has one entry, which may have several lines.
 Logged logged_of(const LogEntries& entries) {
   history::History history(written_scenario(), true);
-  Complaints complaints(history);
+  ErrorLines complaints(history);
   history.add(history::PhaseChange{0, history::Phase::load});
   for (Tick at = 0; const auto& [node, entry] : entries) {
     at += kSecond;

@@ -147,7 +147,7 @@ std::string place_of(const ProcessExit& exit) {
                               R"(abort|assert|panic|fatal|crash|(?:^|[_:.])(?:check|fail(?:ed|ure)?)$)");
   // Such a helper always prints its reason. It may also end the program by a write to null.
   static const Pattern crasher(R"((?i)(?:^|[_:.])(?:die|bug)(?:$|[_:])|abort|assert|panic|fatal|crash)");
-  static const Pattern complaint(
+  static const Pattern error_line(
       R"((?i)fail|fatal|error|panic|abort|assert|\bbug\b|invalid|unexpected|corrupt)");
   std::string location = own_frame_in(exit.stack);
   if (location.empty() || exit.by != ProcessExit::Cause::signal) return location;
@@ -157,7 +157,7 @@ std::string place_of(const ProcessExit& exit) {
   std::span<const Frame> callers = callers_of_own_frame(exit.stack);
   while (helper.is_in(own_frame_in(callers))) callers = callers_of_own_frame(callers);
   if (const std::string caller = own_frame_in(callers); !caller.empty()) location += ", called by " + caller;
-  const bool has_message = complaint.is_in(line) || (!line.empty() && !exit.has_signal(SIGSEGV) &&
+  const bool has_message = error_line.is_in(line) || (!line.empty() && !exit.has_signal(SIGSEGV) &&
                                                      crasher.is_in(own_frame_in(exit.stack)));
   return has_message ? fmt::format("{}: {}", location, without_data(line)) : location;
 }

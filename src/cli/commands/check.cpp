@@ -99,7 +99,7 @@ void report_or_refuse_added(const std::vector<CheckJob>& all, const CheckOptions
     if (work.is_missing_baseline()) problems.push_back({{work.scenario.file}, why_not_in_baseline(work, options)});
   if (problems.empty()) return;
   if (options.dry_run || problems.size() == all.size()) throw InputError(std::move(problems));
-  complain(std::string(InputError(std::move(problems)).what()) + '\n');
+  print_error(std::string(InputError(std::move(problems)).what()) + '\n');
 }
 
 /// Throws before anything is measured if the baseline could not be written, or not be read again.

@@ -140,7 +140,7 @@ int measure_rows(std::vector<Variant> variants, std::size_t reference, const Com
       if (i == reference) reference_row = comparison.rows.size() - 1;
     } catch (...) {
       const Failure thrown = failure();
-      complain(fmt::format("{}: {}\n", variant.scenario.file, thrown.why));
+      print_error(fmt::format("{}: {}\n", variant.scenario.file, thrown.why));
       comparison.missing.push_back({variant.scenario, command_of(options), thrown.why, name});
       exit_code = thrown.exit_code;
     }
@@ -213,7 +213,7 @@ std::vector<Variant> with_both_builds(const std::vector<Variant>& variants, cons
       settings.insert(settings.begin(), {std::string(report::kBuildKey), std::string(build)});
     }
   }
-  for (const std::string& notice : notices) complain(notice + '\n');
+  for (const std::string& notice : notices) print_error(notice + '\n');
   return all;
 }
 

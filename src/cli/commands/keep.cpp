@@ -92,7 +92,7 @@ class Keeper {
     const std::optional<triage::ReproductionRate> strength =
         triage::strength_of(runner_, load_program(path_), signature, progress_line());
     if (!strength) {
-      complain(fmt::format("interrupted; {} is written, but not checked\n", path_.string()));
+      print_error(fmt::format("interrupted; {} is written, but not checked\n", path_.string()));
       return kInterrupted;
     }
     write(about + as_comment(fmt::format("Before the fix, {} of its {} runs failed this way.",

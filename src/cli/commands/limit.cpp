@@ -87,7 +87,7 @@ int search(const LimitOptions& options) {
   compare::validate_search(rows, options.search);
   print_notices(rows.front().scenario);
   if (rows.front().scenario.run.uses_measured_rate)
-    complain(
+    print_error(
         "notice: `limit` proves the rate of each row, so run.bounds = \"measured\" has no effect on its "
         "search\n");
   runner::catch_interrupts();

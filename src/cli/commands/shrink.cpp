@@ -42,12 +42,12 @@ int shrink(const ShrinkOptions& options) {
   if (!found && !saved.empty() && !runner::interrupted()) {
     found = shrunk_to("");
     if (found)
-      complain(fmt::format("{} does not fail with its saved signature {}. The result shows {} instead\n",
+      print_error(fmt::format("{} does not fail with its saved signature {}. The result shows {} instead\n",
                            printable(options.path), quote(saved), quote(found->failure.signature())));
   }
   if (!found && runner::interrupted()) return kInterrupted;
   if (!found) {
-    complain(fmt::format("{}: no expectation fails, and no version is lost with seed {}\n", options.path,
+    print_error(fmt::format("{}: no expectation fails, and no version is lost with seed {}\n", options.path,
                          scenarios.front().seed));
     return kInconclusive;
   }

@@ -169,7 +169,7 @@ Failure try_filling(const std::function<void()>& fill) {
     return {kPass, ""};
   } catch (...) {
     Failure thrown = failure();
-    complain(thrown.why + "\n");
+    print_error(thrown.why + "\n");
     return thrown;
   }
 }

@@ -82,7 +82,7 @@ int try_on_slurm(const TryOptions& options, const std::vector<std::string>& inpu
     search_on_slurm(search, options_of(options), options.command, inputs, options.shards);
   } catch (const CannotRun& error) {
     if (search.parts.empty()) throw;
-    complain(fmt::format("cannot run here: {}\n", error.what()));
+    print_error(fmt::format("cannot run here: {}\n", error.what()));
     exit_code = kCannotRun;
   }
   if (!options.store.empty()) search = with_names_in(options.store, save_search(search, options.store));

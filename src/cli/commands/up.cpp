@@ -132,7 +132,7 @@ class Printer final : public engine::Observer, private metrics::EventSink {
     if (lag < next_warning_) return;
     next_warning_ = 2 * lag;
     progress_line().progress("");
-    complain(
+    print_error(
         fmt::format("This machine fell {}s behind, so versions may be late or lost. If that goes on, use "
                     "fewer nodes or a longer --interval.\n",
                     lag / kSecond));
@@ -334,7 +334,7 @@ void up(const UpOptions& options) {
   const scenario::Scenario scenario = read(options);
   runner::validate(scenario);
   if (!scenario.expectations.empty())
-    complain(fmt::format("{}: up does not check the expectations of this scenario\n", scenario.file));
+    print_error(fmt::format("{}: up does not check the expectations of this scenario\n", scenario.file));
   runner::catch_interrupts();
   Printer printer(scenario.cluster.commit == scenario::CommitRule::all);
   page::Recorder recorder(printer, scenario);

@@ -87,14 +87,14 @@ std::vector<std::string> notices_on_lists(const scenario::Scenario& scenario) {
 
 void print_notices_on_command(const std::string& command) {
   if (const std::string notice = notice_on_list(command, true); !notice.empty())
-    complain(fmt::format("notice: {}\n", printable(notice)));
+    print_error(fmt::format("notice: {}\n", printable(notice)));
 }
 
 void print_notices(const scenario::Scenario& scenario) {
   static std::set<std::string> notes;
   const auto notify = [&](const std::string& notice) {
     const std::string line = fmt::format("{}: notice: {}\n", printable(scenario.file), printable(notice));
-    if (!notice.empty() && notes.insert(line).second) complain(line);
+    if (!notice.empty() && notes.insert(line).second) print_error(line);
   };
   notify(notice_on_world(scenario));
   std::ranges::for_each(notices_on_lists(scenario), notify);

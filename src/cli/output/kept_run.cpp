@@ -212,7 +212,7 @@ void TrialOutputs::keep_scenario(record::Reproducer& failure,
   failure.directory = path;
   failure.repeat = command_to_run(path + '/' + kScenarioFile);
 } catch (const CannotRun& error) {
-  complain(fmt::format("the failure is not kept: {}; --keep names another folder\n", error.what()));
+  print_error(fmt::format("the failure is not kept: {}; --keep names another folder\n", error.what()));
 }
 
 metrics::SearchEffort TrialOutputs::keep_run_of(record::Reproducer& failure, triage::RecordedRun recorded,
@@ -224,7 +224,7 @@ metrics::SearchEffort TrialOutputs::keep_run_of(record::Reproducer& failure, tri
     const runner::InterruptShield undisturbed;
     if (!path.empty()) kept = run_and_keep(failure, std::move(recorded), shrinking);
   } catch (const CannotRun& error) {
-    complain(fmt::format("{} has only the scenario that failed first: {}\n", path, error.what()));
+    print_error(fmt::format("{} has only the scenario that failed first: {}\n", path, error.what()));
   }
 
   if (kept && !kept->is_not_reproduced && !kept->failures.empty()) {
@@ -268,7 +268,7 @@ void TrialOutputs::keep_warnings(std::map<record::CoverageItem, record::Reproduc
   for (const auto& [name, example] : saved)
     example->repeat = command_to_run(std::filesystem::path(directory) / name);
 } catch (const CannotRun& error) {
-  complain(fmt::format("the warnings are not saved: {}\n", error.what()));
+  print_error(fmt::format("the warnings are not saved: {}\n", error.what()));
 }
 
 void TrialOutputs::save(report::SearchResult result) const {

@@ -219,7 +219,7 @@ int Outputs::write(const std::function<std::string(std::size_t)>& text) const {
       if (name == kStdout) {
         print(VerbatimText{written});
       } else if (const auto result = write_file(name, written); !result) {
-        complain(fmt::format("cannot write {}: {}\n", name, result.error()));
+        print_error(fmt::format("cannot write {}: {}\n", name, result.error()));
         exit_code = kCannotRun;
       }
   }

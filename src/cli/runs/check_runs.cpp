@@ -25,12 +25,12 @@ namespace {
 using compare::CheckJob;
 
 /// Complains of an exception that a scenario ended with.
-Failure complained(const CheckJob& work, const std::exception_ptr& thrown) {
+Failure report_exception(const CheckJob& work, const std::exception_ptr& thrown) {
   try {
     std::rethrow_exception(thrown);
   } catch (...) {
     Failure failed = failure();
-    complain(fmt::format("{}: {}\n", work.scenario.file, failed.why));
+    print_error(fmt::format("{}: {}\n", work.scenario.file, failed.why));
     return failed;
   }
 }
@@ -51,7 +51,7 @@ int add_to_report(const CheckJob& work, compare::CheckJobResult checked, const C
   Failure failed = {kPass,
                     runner::interrupted() && !runner::was_signalled() ? "the time of --for ran out" : ""};
   if (!options.update && work.is_missing_baseline()) failed.why = why_not_in_baseline(work, options);
-  if (checked.thrown) failed = complained(work, checked.thrown);
+  if (checked.thrown) failed = report_exception(work, checked.thrown);
   checks.missing.push_back({work.scenario, command, failed.why});
   return failed.exit_code;
 }
@@ -109,7 +109,7 @@ int run_update(const std::vector<CheckJob>& all, const CheckOptions& options) {
   }
   for (const report::CheckResult& check : checks.all)
     for (const std::string& why : check.reasons) {
-      complain(fmt::format("{}: this result cannot be a baseline: {}\n", check.result.scenario.file, why));
+      print_error(fmt::format("{}: this result cannot be a baseline: {}\n", check.result.scenario.file, why));
       exit_code = worse(exit_code, kInconclusive);
     }
   const report::Conclusion conclusion = report::conclude(checks);
@@ -121,7 +121,7 @@ int run_update(const std::vector<CheckJob>& all, const CheckOptions& options) {
                     count > all.size() ? "; it keeps " + format_count(count - all.size(), "other") : ""));
     print_notice(scenario::new_notes_on_given_secrets());
   } else {
-    complain(fmt::format("{} was not {}{}\n", options.baseline, exists ? "changed" : "written",
+    print_error(fmt::format("{} was not {}{}\n", options.baseline, exists ? "changed" : "written",
                          is_cut_short && !runner::was_signalled() ? ": the time of --for ran out" : ""));
   }
   return worse(exit_code, options.outputs.write(report::check_formats(), checks, conclusion));

@@ -160,7 +160,7 @@ void OlderRunner::save() const try {
   if (std::ranges::any_of(all_ | std::views::values, &CachedRuns::has_grown))
     remove_oldest_runs(host::cache_directory("runs"));
 } catch (const std::exception& error) {
-  complain(fmt::format("notice: the runs of the older build are not cached: {}\n", error.what()));
+  print_error(fmt::format("notice: the runs of the older build are not cached: {}\n", error.what()));
 }
 
 }  // namespace hearsay::cli

@@ -119,7 +119,7 @@ class Suite {
       run_one(scenario);
     } catch (...) {
       const Failure thrown = failure();
-      complain(fmt::format("{}: {}\n", scenario.file, thrown.why));
+      print_error(fmt::format("{}: {}\n", scenario.file, thrown.why));
       leave_out(scenario, thrown.why);
       evidence_.add_error(scenario, thrown.why);
       exit_code_ = worse(exit_code_, thrown.exit_code);

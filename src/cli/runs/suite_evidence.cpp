@@ -141,7 +141,7 @@ void SuiteEvidence::add_error(const scenario::Scenario& scenario, const std::str
   files["error.txt"] = why + '\n';
   fill_output_directory(directory, std::move(files));
 } catch (const CannotRun& error) {
-  complain(fmt::format("{}\n", error.what()));
+  print_error(fmt::format("{}\n", error.what()));
 }
 
 std::string SuiteEvidence::finish(const report::Results& results, const report::Conclusion& conclusion) {

@@ -168,7 +168,7 @@ std::string TestFiles::text_of(const search::Test& test, const std::filesystem::
   const bool move_together =
       !path.empty() && (!is_absolute || (is_in_working_directory(name_) && is_in_working_directory(path)));
   if (is_lost_in_pipe)
-    complain(
+    print_error(
         fmt::format("notice: this test names {} by its absolute path, so it always tests this folder. For a "
                     "test to commit, give `init` the name of its file\n",
                     printable(name_)));

@@ -66,7 +66,7 @@ void TryPrinter::save_part() try {
   record_.identity.build.insert_range(host::build_so_far());
   if (saves_a_part()) save_search(record_, options_.store);
 } catch (const CannotRun& error) {
-  complain(fmt::format("{}\n", error.what()));
+  print_error(fmt::format("{}\n", error.what()));
 }
 
 void TryPrinter::found(const record::CoverageItem& bug, const search::Test& test,
@@ -258,7 +258,7 @@ void TryPrinter::joined(record::Reproducer& symptom, const record::Reproducer& f
   try {
     append_to_output_file(failure.directory, "report.md", triage::entry_to_accept(symptom.signature));
   } catch (const CannotRun& error) {
-    complain(fmt::format("{}\n", error.what()));
+    print_error(fmt::format("{}\n", error.what()));
   }
 }
 
@@ -294,7 +294,7 @@ int TryPrinter::keep_warning() {
   if (runner::was_signalled()) return kInterrupted;
   const auto found = record_.examples.find({record::CoverageItem::Category::warning, options_.warning});
   if (found == record_.examples.end() || found->second.scenario.empty()) {
-    complain(fmt::format("no run showed the warning {}\n", hearsay::quoted_output(options_.warning)));
+    print_error(fmt::format("no run showed the warning {}\n", hearsay::quoted_output(options_.warning)));
     return kInconclusive;
   }
   record::Reproducer warning = found->second;

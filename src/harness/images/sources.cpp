@@ -20,7 +20,7 @@ namespace fs = std::filesystem;
 
 void download(const std::vector<std::string>& words) {
   if (const ToolResult result = run_tool(words, ToolUse::download); !result.has_succeeded)
-    throw CannotRun(result.complaint);
+    throw CannotRun(result.error_line);
 }
 
 ToolResult id_in(const std::string& engine, const std::string& name) {
@@ -61,7 +61,7 @@ ImageSource engine_source(const std::string& engine, const std::string& name) {
     const ToolResult pulled = run_tool({engine, "pull", name}, ToolUse::download);
     found = pulled.has_succeeded ? id_in(engine, name) : pulled;
   }
-  if (!found.has_succeeded) return {.why_not = found.complaint};
+  if (!found.has_succeeded) return {.why_not = found.error_line};
   return source_by_id(engine, found);
 }
 
@@ -81,7 +81,7 @@ ImageSource skopeo_source(const std::string& name) {
       (digest == std::string::npos || tag > digest ? name : name.substr(0, tag) + name.substr(digest));
   const std::string tls = fmt::format("tls-verify={}", !is_on_loopback(name));
   const ToolResult found = run_tool({"skopeo", "inspect", "--raw", "--" + tls, location});
-  if (!found.has_succeeded) return {.why_not = found.complaint};
+  if (!found.has_succeeded) return {.why_not = found.error_line};
   return {digest_of(found.output), [location, tls](const fs::path& scratch) {
             download({"skopeo", "copy", "--src-" + tls, location, "dir:" + (scratch / "parts").string()});
             return packed_in_directory(scratch / "parts");
@@ -114,7 +114,7 @@ void note_built(const std::string& engine, const std::vector<std::string>& names
   if (!found.has_succeeded)
     throw CannotRun(printable(fmt::format(
         "{0} has built {1}, but does not have that image. Use a builder that loads its images into {0}. {2}",
-        engine, names.front(), found.complaint)));
+        engine, names.front(), found.error_line)));
   for (const std::string& name : names) built_sources()[name] = source_by_id(engine, found);
 }
 

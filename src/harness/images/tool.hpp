@@ -18,7 +18,7 @@ struct ToolResult {
   bool is_installed = false;
   bool has_succeeded = false;
   std::string output = {};
-  std::string complaint = {};  ///< It is the last line of standard error.
+  std::string error_line = {};  ///< It is the last line of standard error.
 };
 
 ToolResult run_tool(const std::vector<std::string>& words, ToolUse use = ToolUse::question);

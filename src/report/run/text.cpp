@@ -8,7 +8,7 @@
 #include "base/formatting.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
-#include "checks/complaints.hpp"
+#include "checks/error_lines.hpp"
 #include "checks/finding_kinds.hpp"
 #include "checks/evaluation/evaluate.hpp"
 #include "checks/kinds.hpp"

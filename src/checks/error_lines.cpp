@@ -1,4 +1,4 @@
-#include "checks/complaints.hpp"
+#include "checks/error_lines.hpp"
 
 #include <fmt/format.h>
 
@@ -219,7 +219,7 @@ void hide_secrets(std::span<Finding> findings) {
 
 }  // namespace
 
-void Complaints::observe(const history::HistoryEvent& record) {
+void ErrorLines::observe(const history::HistoryEvent& record) {
   constexpr std::size_t kMaxLines = 100;
   constexpr std::size_t kMaxKept = 8 * kMaxBytes;
   static const scenario::Pattern stack(R"(^\s+at \S|^goroutine \d+ \[)");
@@ -252,7 +252,7 @@ void Complaints::observe(const history::HistoryEvent& record) {
 }
 
 /// A heading such as "=ERROR REPORT====" says nothing without the lines that are written with it.
-void Complaints::count(const history::LogLine& line, bool is_in_trace, Writing& writing) {
+void ErrorLines::count(const history::LogLine& line, bool is_in_trace, Writing& writing) {
   constexpr std::size_t kMaxForms = 2'000;
   constexpr std::size_t kMaxLines = 5;
   std::erase_if(writing.new_messages, [&](const Logged::Message* each) {
@@ -272,7 +272,7 @@ void Complaints::count(const history::LogLine& line, bool is_in_trace, Writing& 
   writing.new_messages.push_back(&message);
 }
 
-Logged Complaints::take(Tick now) {
+Logged ErrorLines::take(Tick now) {
   const history::ObservedVersions& observed = history_.observed_versions();
   for (VersionIndex index = 0; index < observed.versions(); ++index)
     logged_.writers.push_back(observed.write(index).node);

@@ -47,10 +47,10 @@ struct Logged {
   Tick until = kNever;  ///< It has no message that came first after this time.
 };
 
-class Complaints final : public history::Observer {
+class ErrorLines final : public history::Observer {
  public:
   /// The history must outlive this object.
-  explicit Complaints(history::History& history) : history_(history) { history.add_observer(*this); }
+  explicit ErrorLines(history::History& history) : history_(history) { history.add_observer(*this); }
 
   void observe(const history::HistoryEvent& record) override;
 
