@@ -20,7 +20,7 @@ namespace hearsay::harness {
 namespace {
 
 using scenario::Scenario;
-using scenario::Yardstick;
+using scenario::ReferenceKind;
 
 /// All that a yardstick with a fixed seed depends on.
 std::string identity_of(Scenario fault_free) {
@@ -61,8 +61,8 @@ OneRun Answers::attempt(const Scenario& question) const try {
 }
 
 OneRun Answers::to(const Scenario& question) {
-  const Yardstick yardstick = question.plan.limits.yardstick;
-  if (yardstick != Yardstick::none && yardstick != Yardstick::writes) return shared(question);
+  const ReferenceKind reference_kind = question.plan.limits.reference_kind;
+  if (reference_kind != ReferenceKind::none && reference_kind != ReferenceKind::writes) return shared(question);
   OneRun made = attempt(question);
   effort_ += made.found().effort;
   return made;
@@ -70,16 +70,16 @@ OneRun Answers::to(const Scenario& question) {
 
 /// A thread that needs the yardstick meanwhile waits for the answer. If the run has no measurement, the next
 /// call tries again.
-OneRun Answers::shared(const Scenario& yardstick) {
+OneRun Answers::shared(const Scenario& reference_kind) {
   static std::mutex of_all;
   static std::map<std::string, std::pair<std::mutex, OneRun>> all;
-  const std::string identity = identity_of(yardstick);
+  const std::string identity = identity_of(reference_kind);
   std::unique_lock lock(of_all);
   auto& [own, made] = all[identity];
   lock.unlock();
   const std::scoped_lock measuring(own);
-  if (!made.measured.has_any()) made = attempt(yardstick);
-  effort_.add(yardstick.plan.limits.name, made.found().effort.total(),
+  if (!made.measured.has_any()) made = attempt(reference_kind);
+  effort_.add(reference_kind.plan.limits.name, made.found().effort.total(),
               std::hash<std::string>()(identity) | 1);
   return {.refusal = made.refusal, .measured = made.measured};
 }

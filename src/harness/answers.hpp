@@ -41,7 +41,7 @@ class Answers {
   using Changes = std::pair<std::set<FaultId>, std::set<FaultId>>;
 
   OneRun attempt(const scenario::Scenario& question) const;
-  OneRun shared(const scenario::Scenario& yardstick);
+  OneRun shared(const scenario::Scenario& reference_scenario);
   const checks::ControlResult& control(const scenario::Scenario& asking, const Changes& changes,
                                        const scenario::Scenario& question);
 

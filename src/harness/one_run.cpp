@@ -35,7 +35,7 @@ OneRun execute(const scenario::Scenario& scenario, engine::Observer& observer, T
   ReferenceRun reference(scenario, execution);
   ProgramRun& world = execution.world();
   try {
-    OneRun made = scenario.plan.limits.yardstick == scenario::Yardstick::none
+    OneRun made = scenario.plan.limits.reference_kind == scenario::ReferenceKind::none
                       ? execution.run()
                       : OneRun{.measured = reference.measure()};
     metrics::ProgramResult& found = made.outcome.programs.emplace(world.found());

@@ -13,7 +13,7 @@ namespace {
 using scenario::Asks;
 using scenario::RunEnding;
 using scenario::RunLimits;
-using scenario::Yardstick;
+using scenario::ReferenceKind;
 
 Scenario named(Scenario scenario, std::string_view name) {
   scenario.plan.limits.name = name;
@@ -34,8 +34,8 @@ Scenario unseen(Scenario scenario, RunLimits limits) {
   return scenario;
 }
 
-Scenario fault_free_scenario(const Scenario& asking, std::string_view name, Yardstick yardstick) {
-  Scenario made = unseen(asking, {.name = name, .yardstick = yardstick});
+Scenario fault_free_scenario(const Scenario& asking, std::string_view name, ReferenceKind reference_kind) {
+  Scenario made = unseen(asking, {.name = name, .reference_kind = reference_kind});
   made.faults.clear();
   made.expectations.clear();
   made.run = {.age = asking.run.age};
@@ -75,7 +75,7 @@ void take_back_early_ends(RunLimits& limits) {
 
 Scenario fault_free_traffic(const Scenario& asking, NodeId nodes, bool has_writes, Duration age,
                       std::optional<std::uint64_t> budget) {
-  Scenario made = fault_free_scenario(asking, "calm_traffic", Yardstick::traffic);
+  Scenario made = fault_free_scenario(asking, "calm_traffic", ReferenceKind::traffic);
   if (made.programs.groups.empty() && made.network.groups.empty()) made.cluster.nodes = nodes;
   if (std::exchange(made.run.age, {})) age += workload::idle_time(asking);
   if (has_writes) made.run.length = next_minute(age);
@@ -93,7 +93,7 @@ Scenario fault_free_traffic(const Scenario& asking, NodeId nodes, bool has_write
 }
 
 Scenario fault_free_writers(const Scenario& asking) {
-  Scenario made = fault_free_scenario(asking, "calm_writers", Yardstick::writers);
+  Scenario made = fault_free_scenario(asking, "calm_writers", ReferenceKind::writers);
   made.seed = 1;
   made.publish.versions = 1;
   made.publish.interval = kSecond;
@@ -101,7 +101,7 @@ Scenario fault_free_writers(const Scenario& asking) {
 }
 
 Scenario fault_free_writes(const Scenario& asking, Duration wait) {
-  Scenario made = fault_free_scenario(asking, "calm_writes", Yardstick::writes);
+  Scenario made = fault_free_scenario(asking, "calm_writes", ReferenceKind::writes);
   made.run.length = length_with_faults(asking);
   made.clients.recovery_period = wait;
   return made;
@@ -109,7 +109,7 @@ Scenario fault_free_writes(const Scenario& asking, Duration wait) {
 
 Scenario fault_free_numbers(const Scenario& asking, Tick until) {
   constexpr std::uint64_t kWrites = 3;
-  Scenario made = fault_free_scenario(asking, "calm_numbers", Yardstick::own_numbers);
+  Scenario made = fault_free_scenario(asking, "calm_numbers", ReferenceKind::own_numbers);
   made.seed = 1;
   made.plan.unused_numbers = asking.publish.versions + 1;
   made.publish.versions = kWrites;
@@ -121,7 +121,7 @@ Scenario fault_free_numbers(const Scenario& asking, Tick until) {
 
 Scenario fault_free_files(const Scenario& asking, bool has_writes) {
   constexpr std::uint64_t kWrites = 10;
-  Scenario made = fault_free_scenario(asking, "calm_files", Yardstick::disks);
+  Scenario made = fault_free_scenario(asking, "calm_files", ReferenceKind::disks);
   made.seed = 1;
   made.publish.versions = kWrites;
   made.run.length = next_minute(length_with_faults(asking));
@@ -131,7 +131,7 @@ Scenario fault_free_files(const Scenario& asking, bool has_writes) {
 
 Scenario fault_free_reads(const Scenario& asking) {
   constexpr std::uint64_t kEnough = 3;
-  Scenario made = fault_free_scenario(asking, "calm_reads", Yardstick::none);
+  Scenario made = fault_free_scenario(asking, "calm_reads", ReferenceKind::none);
   made.publish.versions = std::min(made.publish.versions, kEnough);
   return made;
 }

@@ -10,14 +10,14 @@
 namespace hearsay::harness {
 
 Measurements ReferenceRun::measure() try {
-  switch (scenario_.plan.limits.yardstick) {
-    case scenario::Yardstick::traffic:
+  switch (scenario_.plan.limits.reference_kind) {
+    case scenario::ReferenceKind::traffic:
       return {.traffic = measure_traffic()};
-    case scenario::Yardstick::writers:
+    case scenario::ReferenceKind::writers:
       return {.writers = count_writers()};
-    case scenario::Yardstick::writes:
+    case scenario::ReferenceKind::writes:
       return {.writes = measure_writes()};
-    case scenario::Yardstick::own_numbers:
+    case scenario::ReferenceKind::own_numbers:
       return {.own_numbers = read_own_numbers()};
     default:
       return {.disks = watch_disks()};

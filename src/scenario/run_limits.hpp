@@ -50,12 +50,12 @@ enum class RunEnding : std::uint8_t {
 };
 
 /// A yardstick has no faults, and only takes one of these measurements.
-enum class Yardstick : std::uint8_t { none, traffic, writers, writes, own_numbers, disks };
+enum class ReferenceKind : std::uint8_t { none, traffic, writers, writes, own_numbers, disks };
 
 struct RunLimits {
   std::string_view name = "plain";  ///< The work of the run counts under this name, which decides nothing.
   Asks asks = Asks::all;
-  Yardstick yardstick = Yardstick::none;
+  ReferenceKind reference_kind = ReferenceKind::none;
 
   // ---- How long the run waits.
 
