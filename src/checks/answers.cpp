@@ -18,7 +18,7 @@
 namespace hearsay::checks {
 namespace {
 
-class Answers final : public Check {
+class ResponseCheck final : public Check {
  public:
   using Check::Check;
 
@@ -87,6 +87,6 @@ class Answers final : public Check {
 
 }  // namespace
 
-Kind answers() { return {.name = "answers", .make = make<Answers>}; }
+Kind answers() { return {.name = "answers", .make = make<ResponseCheck>}; }
 
 }  // namespace hearsay::checks

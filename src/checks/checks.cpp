@@ -98,7 +98,7 @@ void Checks::conclude() {
   has_concluded_ = true;
   if (!found_.waits.is_short) {
     for (auto each = found_.findings.begin() + earlier; each != found_.findings.end(); ++each)
-      found_.concluded.insert(question_on(*each, history_.tolerances().all()));
+      found_.concluded.insert(control_key_for(*each, history_.tolerances().all()));
     return;
   }
   std::set<std::string> failing;
@@ -143,7 +143,7 @@ bool Checks::needs_full_ending() const {
              std::span(found.findings).subspan(found_.findings.size()), [&](const metrics::Finding& each) {
                return limits.wanted.empty()
                           ? limits.ending == scenario::RunEnding::brief_unless_news &&
-                                !limits.concluded.contains(question_on(each, history_.tolerances().all()))
+                                !limits.concluded.contains(control_key_for(each, history_.tolerances().all()))
                           : has_signature(each, limits.wanted);
              });
 }

@@ -150,7 +150,7 @@ class Contrast {
   /// Whether a control run lacks the failure, and could have logged a message at this time.
   bool has_passed(const Finding& failure, Tick at) const {
     return std::ranges::any_of(controls_, [&](const LoggedControl* each) {
-      return each->result.answer_on(failure) == ControlResult::Answer::failure_gone &&
+      return each->result.reproduction_of(failure) == ControlResult::Reproduction::failure_gone &&
              at <= each->logged.until;
     });
   }

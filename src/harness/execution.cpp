@@ -9,7 +9,7 @@
 #include "checks/finding_kinds.hpp"
 #include "checks/evaluation/evaluate.hpp"
 #include "checks/kinds.hpp"
-#include "harness/questions.hpp"
+#include "harness/follow_ups.hpp"
 #include "host/errors.hpp"
 
 namespace hearsay::harness {
@@ -18,7 +18,7 @@ Execution::Execution(const scenario::Scenario& scenario, engine::Observer& obser
     : scenario_(scenario),
       observer_(observer),
       world_(scenario, observer, transcript),
-      answers_(unobserved_runs(observer, transcript != nullptr)) {}
+      follow_up_runs_(unobserved_runs(observer, transcript != nullptr)) {}
 
 OneRun Execution::run() {
   try {
@@ -57,7 +57,7 @@ OneRun Execution::run() {
   // The findings become final. See evaluation.cpp.
   if (explains_blind_clients()) why_blind.reset();
   world_.finish(outcome, why_broken_off(),
-                std::bind_front(&Answers::without_tolerances, &answers_, std::cref(scenario_)));
+                std::bind_front(&FollowUpRuns::without_tolerances, &follow_up_runs_, std::cref(scenario_)));
   outcome.interrupted |= stepper_.is_interrupted() || observer_.interrupted();
   return {std::move(outcome), std::move(why_blind).value_or(""), world_.client().do_writes_fail(),
           checks::forgetting_in(scenario_, world_.history())};
@@ -91,7 +91,7 @@ void Execution::start(Duration idle) try {
 void Execution::detect_own_numbers() {
   const history::ObservedVersions& observed = world_.history().observed_versions();
   if (!scenario_.programs.server || scenario::makes_messages(scenario_) || scenario::is_map(scenario_) ||
-      questions::is_answer(scenario_) || !world_.history().ambiguity().empty())
+      follow_ups::is_follow_up(scenario_) || !world_.history().ambiguity().empty())
     return;
   const Duration age = world_.cluster().began();
   const bool may_count = scenario::reads_any_number(scenario_) && !scenario_.faults.empty();
@@ -103,7 +103,7 @@ void Execution::detect_own_numbers() {
           (age + seen) / (index + 1) >= (age + now()) / (observed.versions() + 2))
         latest = std::max(latest, seen);
   if (latest == 0 && !observed.has_repeats()) return;
-  if (const auto ambiguity = answers_.to(questions::fault_free_numbers(scenario_, latest)).measured.own_numbers;
+  if (const auto ambiguity = follow_up_runs_.to(follow_ups::fault_free_numbers(scenario_, latest)).measured.own_numbers;
       ambiguity && !ambiguity->text.empty())
     world_.history().add(*ambiguity);
 }
@@ -128,7 +128,7 @@ void Execution::rest() {
 }
 
 void Execution::add_last_reference() {
-  if (stepper_.is_interrupted() || questions::is_answer(scenario_) || !world_.checks().need_reference())
+  if (stepper_.is_interrupted() || follow_ups::is_follow_up(scenario_) || !world_.checks().need_reference())
     return;
   if (const auto fault_free = traffic_without_faults(false)) world_.history().add(*fault_free);
 }
@@ -139,7 +139,7 @@ std::optional<history::FaultFreeReference> Execution::traffic_without_faults(boo
   NodeId joined = 0;
   for (NodeId node = 0; node < scenario_.cluster.nodes; ++node)
     joined += world_.history().lifecycles().of(node).has_joined ? 1U : 0U;
-  return answers_.to(questions::fault_free_traffic(scenario_, std::max<NodeId>(joined, 1), has_writes, now()))
+  return follow_up_runs_.to(follow_ups::fault_free_traffic(scenario_, std::max<NodeId>(joined, 1), has_writes, now()))
       .measured.traffic;
 }
 

@@ -31,7 +31,7 @@ class Execution {
   LoadPhase& load() { return load_; }
   Recovery& recovery() { return recovery_; }
   NewWritesPhase& new_writes() { return new_writes_; }
-  const Answers& answers() const { return answers_; }
+  const FollowUpRuns& follow_up_runs() const { return follow_up_runs_; }
 
  private:
   Tick now() const { return world_.now(); }
@@ -45,11 +45,11 @@ class Execution {
   const scenario::Scenario& scenario_;
   engine::Observer& observer_;
   ProgramRun world_;
-  Answers answers_;
-  Stepper stepper_{scenario_, observer_, world_, answers_};
+  FollowUpRuns follow_up_runs_;
+  Stepper stepper_{scenario_, observer_, world_, follow_up_runs_};
   Recovery recovery_{scenario_, world_, stepper_};
   LoadPhase load_{scenario_, world_, stepper_, recovery_};
-  NewWritesPhase new_writes_{scenario_, world_, stepper_, recovery_, answers_};
+  NewWritesPhase new_writes_{scenario_, world_, stepper_, recovery_, follow_up_runs_};
 };
 
 }  // namespace hearsay::harness

@@ -8,7 +8,7 @@
 #include "checks/evaluation/shortfall.hpp"
 #include "checks/new_writes.hpp"
 #include "faults/heal.hpp"
-#include "harness/questions.hpp"
+#include "harness/follow_ups.hpp"
 
 namespace hearsay::harness {
 
@@ -49,7 +49,7 @@ void NewWritesPhase::write_once() {
 void NewWritesPhase::await_writers() {
   const workload::LastWrites& writes = world_.last_writes();
   if (writes.takers() >= writes.nodes() || scenario_.faults.empty()) return;
-  const OneRun reference = answers_.to(questions::fault_free_writers(scenario_));
+  const OneRun reference = follow_up_runs_.to(follow_ups::fault_free_writers(scenario_));
   if (!reference.refusal.empty()) throw CannotRun(reference.refusal);
   const NodeId writers = reference.measured.writers.value_or(0);
   world_.history().add(history::PhaseChange{.at = now(), .phase = history::Phase::after, .writers = writers});
@@ -142,7 +142,7 @@ void NewWritesPhase::compare_delay(Duration wait) {
   const history::Arrivals::Delay& delay = world_.history().arrivals().longest_delay();
   if (!delay.is_long_beside(0)) return;
   const std::optional<history::FaultFreeReference> fault_free =
-      answers_.to(questions::fault_free_traffic(scenario_, nodes_up(), true, now())).measured.traffic;
+      follow_up_runs_.to(follow_ups::fault_free_traffic(scenario_, nodes_up(), true, now())).measured.traffic;
   if (!fault_free) return;
   world_.history().add(*fault_free);
   if (!fault_free->loses_writes && delay.is_long_beside(fault_free->spread)) measure_fault_free_writes(wait);
@@ -150,7 +150,7 @@ void NewWritesPhase::compare_delay(Duration wait) {
 
 void NewWritesPhase::measure_fault_free_writes(Duration wait) {
   if (fault_free_writes_ || scenario_.faults.empty()) return;
-  fault_free_writes_ = answers_.to(questions::fault_free_writes(scenario_, wait)).measured.writes;
+  fault_free_writes_ = follow_up_runs_.to(follow_ups::fault_free_writes(scenario_, wait)).measured.writes;
   if (fault_free_writes_) world_.history().add(*fault_free_writes_);
 }
 

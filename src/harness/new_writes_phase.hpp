@@ -15,8 +15,8 @@ class NewWritesPhase {
  public:
   /// All arguments must outlive this object.
   NewWritesPhase(const scenario::Scenario& scenario, ProgramRun& world, Stepper& stepper,
-                 const Recovery& recovery, Answers& answers)
-      : scenario_(scenario), world_(world), stepper_(stepper), recovery_(recovery), answers_(answers) {}
+                 const Recovery& recovery, FollowUpRuns& follow_up_runs)
+      : scenario_(scenario), world_(world), stepper_(stepper), recovery_(recovery), follow_up_runs_(follow_up_runs) {}
 
   void run();
 
@@ -45,7 +45,7 @@ class NewWritesPhase {
   ProgramRun& world_;
   Stepper& stepper_;
   const Recovery& recovery_;
-  Answers& answers_;
+  FollowUpRuns& follow_up_runs_;
   std::optional<history::FaultFreeWrites> fault_free_writes_;
 };
 

@@ -11,7 +11,7 @@
 #include "base/unicode.hpp"
 #include "checks/kinds.hpp"
 #include "harness/execution.hpp"
-#include "harness/questions.hpp"
+#include "harness/follow_ups.hpp"
 #include "harness/reference_run.hpp"
 #include "host/errors.hpp"
 #include "host/file_limit.hpp"
@@ -41,10 +41,10 @@ OneRun execute(const scenario::Scenario& scenario, engine::Observer& observer, T
     metrics::ProgramResult& found = made.outcome.programs.emplace(world.found());
     found.effort.add(scenario.plan.limits.name,
                      {.runs = 1, .work = found.work, .calls = world.cluster().calls()});
-    execution.answers().report(found);
+    execution.follow_up_runs().report(found);
     made.logged = world.take_logged();
     if (!made.why_blind.empty()) made.why_blind = with_error_line(made.why_blind, made.logged);
-    if (!questions::is_answer(scenario) &&
+    if (!follow_ups::is_follow_up(scenario) &&
         (!checks::violations_in(found).empty() || !found.description_error.empty() ||
          has_lost_versions(made.outcome)))
       made.later_date = world.transport().later_date();

@@ -23,10 +23,10 @@
 #include "checks/evaluation/signature.hpp"
 #include "checks/evaluation/verify.hpp"
 #include "checks/kinds.hpp"
-#include "harness/answers.hpp"
+#include "harness/follow_up_runs.hpp"
 #include "harness/certain_failure.hpp"
 #include "harness/held_run.hpp"
-#include "harness/questions.hpp"
+#include "harness/follow_ups.hpp"
 #include "harness/time_modes.hpp"
 #include "harness/transport.hpp"
 #include "host/filter.hpp"
@@ -37,7 +37,7 @@ namespace {
 
 using checks::FindingStatus;
 using metrics::Finding;
-using scenario::Asks;
+using scenario::FollowUpLevel;
 using scenario::Scenario;
 
 bool is_whole(HeldRun& run) { return !run.outcome.interrupted && !run.found().cut_short; }
@@ -114,17 +114,17 @@ class SeedRunner {
     // clang-format off
     static constexpr auto kRows = std::to_array<Row>({
         // asked from     explains  asks the question, and lets its answer decide
-        {Asks::least,      false,   &SeedRunner::wait_longer},
-        {Asks::least,      false,   &SeedRunner::run_untimed},
-        {Asks::signatures, false,   &SeedRunner::check_date},
-        {Asks::signatures, false,   &SeedRunner::check_durability},
-        {Asks::least,      false,   &SeedRunner::check_description},
-        {Asks::all,        false,   &SeedRunner::announce_failure},
-        {Asks::signatures, true,    &SeedRunner::repeat},
-        {Asks::signatures, true,    &SeedRunner::stop_for_debugger},
-        {Asks::signatures, true,    &SeedRunner::add_stacks},
-        {Asks::signatures, true,    &SeedRunner::verify_causes},
-        {Asks::causes,     true,    &SeedRunner::contrast_logs},
+        {FollowUpLevel::least,      false,   &SeedRunner::wait_longer},
+        {FollowUpLevel::least,      false,   &SeedRunner::run_untimed},
+        {FollowUpLevel::signatures, false,   &SeedRunner::check_date},
+        {FollowUpLevel::signatures, false,   &SeedRunner::check_durability},
+        {FollowUpLevel::least,      false,   &SeedRunner::check_description},
+        {FollowUpLevel::all,        false,   &SeedRunner::announce_failure},
+        {FollowUpLevel::signatures, true,    &SeedRunner::repeat},
+        {FollowUpLevel::signatures, true,    &SeedRunner::stop_for_debugger},
+        {FollowUpLevel::signatures, true,    &SeedRunner::add_stacks},
+        {FollowUpLevel::signatures, true,    &SeedRunner::verify_causes},
+        {FollowUpLevel::causes,     true,    &SeedRunner::contrast_logs},
     });
     // clang-format on
     if (stop_ && !is_virtual_)
@@ -132,9 +132,9 @@ class SeedRunner {
     HeldRun reported = decided(scenario_, kRows);
     metrics::ProgramResult& found = reported.found();
     found.effort = effort_;
-    answers_.report(found);
+    follow_up_runs_.report(found);
     found.measure(metrics::kSentMessages).add(static_cast<std::int64_t>(reported.outcome.messages.sent));
-    checks::add_quotes(reported.scenario, reported.logged, answers_.controls(), found.findings);
+    checks::add_quotes(reported.scenario, reported.logged, follow_up_runs_.controls(), found.findings);
     checks::hide_secrets_in_signatures(reported.scenario, found.findings);
     reported.release();
     return std::move(reported.outcome);
@@ -147,7 +147,7 @@ class SeedRunner {
   /// `decide` does nothing unless the run has left its question open. An answer that may stand in for the run
   /// goes through the `earlier` rows first.
   struct Row {
-    Asks level;
+    FollowUpLevel level;
     bool explains;  // The question needs a run that can be repeated, and that is worth it.
     void (SeedRunner::*decide)(HeldRun& run, Rows earlier);
   };
@@ -156,7 +156,7 @@ class SeedRunner {
     HeldRun run(std::move(scenario), observer_, sink_, is_virtual_);
     effort_ += run.found().effort;
     for (std::size_t i = 0; i < rows.size(); ++i)
-      if (run.scenario.plan.limits.asks >= rows[i].level &&
+      if (run.scenario.plan.limits.follow_up_level >= rows[i].level &&
           (!rows[i].explains ||
            (is_virtual_ && !run.outcome.interrupted && checks::storm_in(run.outcome) == nullptr)))
         (this->*rows[i].decide)(run, rows.first(i));
@@ -168,11 +168,11 @@ class SeedRunner {
     if (transport_of(run.scenario).pace(run.scenario).is_watched || run.found().missing == 0 ||
         run.found().count_of(checks::kCrashes) > 0 || run.scenario.clients.recovery_period)
       return;
-    Scenario question = questions::longer_recovery_period(run.scenario);
-    const Duration longer = question.clients.recovery_period.value();
+    Scenario follow_up = follow_ups::longer_recovery_period(run.scenario);
+    const Duration longer = follow_up.clients.recovery_period.value();
     if (longer <= workload::kMaelstromWaits) return;
     const metrics::MaelstromMetrics maelstrom = run.found().maelstrom;
-    run = decided(std::move(question), earlier);
+    run = decided(std::move(follow_up), earlier);
     run.found().maelstrom = maelstrom;
     if (is_whole(run) && run.found().missing == 0)
       run.found().add(
@@ -189,9 +189,9 @@ class SeedRunner {
     if (!transport_of(timed.scenario).pace(timed.scenario).reads_may_help || !is_whole(timed) ||
         standing_of(timed) == FindingStatus::fails || (!is_virtual_ && !timed.scenario.clients.recovery_period))
       return;
-    Scenario question = questions::untimed(timed.scenario);
-    if (is_virtual_) question.programs.logs.clear();
-    HeldRun second = decided(std::move(question), earlier);
+    Scenario follow_up = follow_ups::untimed(timed.scenario);
+    if (is_virtual_) follow_up.programs.logs.clear();
+    HeldRun second = decided(std::move(follow_up), earlier);
     if (const std::optional<FindingStatus> standing = standing_of(second);
         !is_whole(second) || (standing && (!standing_of(timed) || standing < standing_of(timed)))) {
       timed = std::move(second);
@@ -208,7 +208,7 @@ class SeedRunner {
   /// Throws CannotRun if the seed passes once its certificates are valid.
   void check_date(HeldRun& run, Rows /*earlier*/) {
     if (!run.later_date || !is_virtual_ || passes(run)) return;
-    if (HeldRun later = decided(questions::later_date(run.scenario, *run.later_date)); passes(later))
+    if (HeldRun later = decided(follow_ups::later_date(run.scenario, *run.later_date)); passes(later))
       throw CannotRun(
           fmt::format("a certificate of the nodes is not yet valid when their clocks start. The same run "
                       "passes at a later date. Set date = {:%FT%TZ} in [nodes]",
@@ -222,11 +222,11 @@ class SeedRunner {
   std::optional<bool> stores_writes(HeldRun& failed) {
     if (!failed.found().has_changed_files) return false;
     if (!is_virtual_ || scenario::makes_messages(scenario_)) return true;
-    const std::optional<UseOfDisk> with = answers_.to(questions::fault_free_files(scenario_, true)).measured.disks;
+    const std::optional<UseOfDisk> with = follow_up_runs_.to(follow_ups::fault_free_files(scenario_, true)).measured.disks;
     if (!with || with->serves_again) return true;
     if (with->synced_files.empty()) return false;
     const std::optional<UseOfDisk> without =
-        answers_.to(questions::fault_free_files(scenario_, false)).measured.disks;
+        follow_up_runs_.to(follow_ups::fault_free_files(scenario_, false)).measured.disks;
     if (without && std::ranges::includes(without->synced_files, with->synced_files)) return {};
     return true;
   }
@@ -244,7 +244,7 @@ class SeedRunner {
       return;
     }
     const std::string text = run.evaluate().failures().front().text;
-    run = decided(questions::in_memory(scenario_), earlier);
+    run = decided(follow_ups::in_memory(scenario_), earlier);
     run.found().seems_in_memory = stores == false;
     if (!run.evaluate().has_new_failure())
       run.found().description_error = fmt::format(
@@ -258,7 +258,7 @@ class SeedRunner {
     if (run.why_blind.empty()) return;
     if (scenario_.faults.empty() && run.do_writes_fail) throw WritesFail(run.why_blind);
     if (scenario_.faults.empty()) throw CannotRun(run.why_blind);
-    const OneRun reference = answers_.to(questions::fault_free_reads(scenario_));
+    const OneRun reference = follow_up_runs_.to(follow_ups::fault_free_reads(scenario_));
     if (const std::string why = reference.refusal + reference.why_blind; !why.empty()) throw CannotRun(why);
   }
 
@@ -271,22 +271,22 @@ class SeedRunner {
 
   /// The first failure of a scenario is repeated. So is a run without the logs that the user wants.
   void repeat(HeldRun& run, Rows /*earlier*/) {
-    const bool is_first = scenario_.plan.limits.asks == Asks::all && standing_of(run) &&
+    const bool is_first = scenario_.plan.limits.follow_up_level == FollowUpLevel::all && standing_of(run) &&
                           is_cheap_to_repeat(run) && time_modes().is_first_failure(scenario_);
-    Scenario question = questions::replay(run.scenario);
-    if (run.scenario.programs.logs.empty()) question.programs.logs = scenario_.programs.logs;
-    if (!is_first && question.programs.logs.empty()) return;
-    question.plan.keeps_run_log = false;
-    HeldRun second(std::move(question), observer_, nullptr, true);
+    Scenario follow_up = follow_ups::replay(run.scenario);
+    if (run.scenario.programs.logs.empty()) follow_up.programs.logs = scenario_.programs.logs;
+    if (!is_first && follow_up.programs.logs.empty()) return;
+    follow_up.plan.keeps_run_log = false;
+    HeldRun second(std::move(follow_up), observer_, nullptr, true);
     effort_ += second.found().effort;
     if (is_first && !second.outcome.interrupted) run.found().repeats = how_it_repeats(run, second);
   }
 
   void stop_for_debugger(HeldRun& run, Rows /*earlier*/) {
     if (!stop_) return;
-    Scenario question = questions::replay(run.scenario);
-    question.plan.stop = stop_;
-    decided(std::move(question));
+    Scenario follow_up = follow_ups::replay(run.scenario);
+    follow_up.plan.stop = stop_;
+    decided(std::move(follow_up));
   }
 
   /// Gives each crash and each hang its stack. If its log names no frame, it gets the one of the stack.
@@ -303,7 +303,7 @@ class SeedRunner {
     }
     if (ends.empty()) return;
 
-    OneRun traced = answers_.to(questions::stacks(run.scenario, std::move(ends), has_hang));
+    OneRun traced = follow_up_runs_.to(follow_ups::stacks(run.scenario, std::move(ends), has_hang));
     run.outcome.interrupted |= traced.outcome.interrupted;  // Its signatures are then unfinished.
     std::vector<Finding>& others = traced.found().findings;
     std::set<std::string> seen;
@@ -322,7 +322,7 @@ class SeedRunner {
 
   void verify_causes(HeldRun& run, Rows /*earlier*/) {
     checks::verify_causes(run.scenario,
-                          std::bind_front(&Answers::without_faults, &answers_, std::cref(run.scenario)),
+                          std::bind_front(&FollowUpRuns::without_faults, &follow_up_runs_, std::cref(run.scenario)),
                           run.found());
   }
 
@@ -337,7 +337,7 @@ class SeedRunner {
       return;
     std::set<FaultId> all;
     for (std::size_t id = 1; id <= run.scenario.faults.size(); ++id) all.insert(static_cast<FaultId>(id));
-    answers_.without_faults(run.scenario, all);
+    follow_up_runs_.without_faults(run.scenario, all);
   }
 
   Scenario scenario_;
@@ -345,8 +345,8 @@ class SeedRunner {
   engine::Observer& observer_;
   metrics::EventSink* sink_ = observer_.events();
   bool is_virtual_;
-  Answers answers_{unobserved_runs(observer_, is_virtual_)};
-  metrics::SearchEffort effort_;  // of the runs that `answers_` has not made
+  FollowUpRuns follow_up_runs_{unobserved_runs(observer_, is_virtual_)};
+  metrics::SearchEffort effort_;  // of the runs that `follow_up_runs_` has not made
 };
 
 }  // namespace

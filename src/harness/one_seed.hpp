@@ -1,6 +1,6 @@
 #pragma once
 
-// Runs one seed, and answers the questions that the finished run leaves open: see questions.hpp.
+// Runs one seed, and answers the questions that the finished run leaves open: see follow_ups.hpp.
 
 #include "gossip/engine/observer.hpp"
 #include "metrics/outcome.hpp"

@@ -9,7 +9,7 @@
 #include "checks/wait.hpp"
 #include "gossip/engine/finish.hpp"
 #include "harness/certain_failure.hpp"
-#include "harness/questions.hpp"
+#include "harness/follow_ups.hpp"
 
 namespace hearsay::harness {
 namespace {
@@ -31,15 +31,15 @@ std::optional<scenario::TrafficLimit> traffic_limit_of(const scenario::Scenario&
 }  // namespace
 
 Stepper::Stepper(const scenario::Scenario& scenario, engine::Observer& observer, ProgramRun& world,
-                 Answers& answers)
+                 FollowUpRuns& follow_up_runs)
     : scenario_(scenario),
       observer_(observer),
       world_(world),
-      answers_(answers),
+      follow_up_runs_(follow_up_runs),
       flood_meter_(world.history(), world.commit_counter().messages()),
       traffic_limit_(traffic_limit_of(scenario)) {
   // A flood is traffic far above that of a fault-free run, so such a run cannot have one itself.
-  if (scenario.programs.server && !scenario.faults.empty() && !questions::is_answer(scenario))
+  if (scenario.programs.server && !scenario.faults.empty() && !follow_ups::is_follow_up(scenario))
     world.history().add_observer(flood_meter_);
 }
 
@@ -71,8 +71,8 @@ bool Stepper::has_spent_budget() const {
 void Stepper::check_flood() {
   if (!(has_spent_budget() ? flood_meter_.is_high(now()) : flood_meter_.has_become_plain(now()))) return;
   const std::optional<history::FaultFreeReference> fault_free =
-      answers_
-          .to(questions::fault_free_traffic(scenario_, scenario_.cluster.nodes, true, now(),
+      follow_up_runs_
+          .to(follow_ups::fault_free_traffic(scenario_, scenario_.cluster.nodes, true, now(),
                                       scenario_.clients.budget))
           .measured.traffic;
   std::optional<metrics::Finding> flood =
@@ -101,7 +101,7 @@ void Stepper::announce_failure(const checks::EvaluatedFindings& findings, bool h
                                   world_.history().has_any_gone_down();
     return !each.spec->may_recover || (has_waited && scenario_.programs.server && !may_be_in_memory);
   });
-  if (scenario_.plan.limits.asks == scenario::Asks::all && failure != findings.all.end() &&
+  if (scenario_.plan.limits.follow_up_level == scenario::FollowUpLevel::all && failure != findings.all.end() &&
       world_.history().has_begun() && !world_.transport().later_date())
     announce(failure->finding, scenario_, observer_);
 }

@@ -10,7 +10,7 @@
 #include <optional>
 
 #include "checks/evaluation/flood.hpp"
-#include "harness/answers.hpp"
+#include "harness/follow_up_runs.hpp"
 #include "harness/program_run.hpp"
 #include "harness/timeout.hpp"
 
@@ -20,7 +20,7 @@ class Stepper {
  public:
   /// All arguments must outlive this object.
   Stepper(const scenario::Scenario& scenario, engine::Observer& observer, ProgramRun& world,
-          Answers& answers);
+          FollowUpRuns& follow_up_runs);
 
   Tick now() const { return world_.now(); }
 
@@ -82,7 +82,7 @@ class Stepper {
   const scenario::Scenario& scenario_;
   engine::Observer& observer_;
   ProgramRun& world_;
-  Answers& answers_;
+  FollowUpRuns& follow_up_runs_;
   checks::FloodMeter flood_meter_;
   std::optional<scenario::TrafficLimit> traffic_limit_;
   bool is_interrupted_ = false;

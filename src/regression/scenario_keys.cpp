@@ -83,7 +83,7 @@ Keys scale_of(const scenario::Scenario& scenario) {
 }
 
 bool asks_the_same(const Keys& before, const Keys& now) {
-  return agree_in({KeyRole::fault, KeyRole::question}, before, now);
+  return agree_in({KeyRole::fault, KeyRole::semantics}, before, now);
 }
 
 bool has_same_load(const Keys& before, const Keys& now) {

@@ -27,10 +27,10 @@ const DeclaredKey* declaration_of(std::string_view key) {
 /// The checks declare further keys of [nodes].
 KeyRole role_of(std::string_view key) {
   if (const DeclaredKey* const own = declaration_of(key)) return own->role.value();
-  return key.starts_with("nodes.") ? KeyRole::question : KeyRole::neutral;
+  return key.starts_with("nodes.") ? KeyRole::semantics : KeyRole::neutral;
 }
 
-bool is_of_program(std::string_view key) { return role_of(key) >= KeyRole::question; }
+bool is_of_program(std::string_view key) { return role_of(key) >= KeyRole::semantics; }
 
 std::map<std::string, std::string> keys_with(std::initializer_list<KeyRole> roles,
                                              std::map<std::string, std::string> keys) {

@@ -32,8 +32,8 @@
 
 namespace hearsay::scenario {
 
-/// Which open questions of a run get an answer: see harness/questions.hpp. A level includes those before it.
-enum class Asks : std::uint8_t {
+/// Which open questions of a run get an answer: see harness/follow_ups.hpp. A level includes those before it.
+enum class FollowUpLevel : std::uint8_t {
   least,       ///< The run is itself an answer, so further runs do not nest.
   signatures,  ///< It asks what decides its verdict and its signatures. It names no cause of a lost version.
   causes,      ///< It tests and names that cause if the loss fails.
@@ -54,7 +54,7 @@ enum class ReferenceKind : std::uint8_t { none, traffic, writers, writes, own_nu
 
 struct RunLimits {
   std::string_view name = "plain";  ///< The work of the run counts under this name, which decides nothing.
-  Asks asks = Asks::all;
+  FollowUpLevel follow_up_level = FollowUpLevel::all;
   ReferenceKind reference_kind = ReferenceKind::none;
 
   // ---- How long the run waits.

@@ -6,12 +6,12 @@
 #include "checks/evaluation/same_failure.hpp"
 #include "checks/evaluation/signature.hpp"
 #include "checks/wait_extension.hpp"
-#include "harness/questions.hpp"
+#include "harness/follow_ups.hpp"
 
 namespace hearsay::search {
 namespace {
 
-namespace questions = harness::questions;
+namespace follow_ups = harness::follow_ups;
 using scenario::RunEnding;
 
 bool has_lasting_failure(const TestResult& result) {
@@ -41,7 +41,7 @@ std::optional<Confirmation> Confirmer::confirm(const Test& test, TestResult firs
   std::optional<TestResult> result = std::move(first);
   if (const metrics::RecoveryWaits& waits = result->found().waits;
       (waits.is_short || waits.has_short_round) && has_news(*result)) {
-    std::optional<TestResult> full = run(test, questions::full_ending(scenario_for(test)));
+    std::optional<TestResult> full = run(test, follow_ups::full_ending(scenario_for(test)));
     // Full waits shift the later rounds. A crash that they then miss has still happened.
     if (waits.has_short_round && has_lasting_failure(*result) && full && !has_news(*full)) {
       std::erase_if(result->bugs, [](const verdict::Failure& bug) { return bug.may_recover(); });
@@ -86,7 +86,7 @@ scenario::RunLimits Confirmer::limits_for(const Test& test, std::optional<RunEnd
   scenario::RunLimits limits = {.name = !test.is_fixed()          ? "generated"
                                         : test.test.steps.empty() ? "calm_test"
                                                                   : "fixed_test",
-                                .asks = test.is_fixed() ? scenario::Asks::causes : scenario::Asks::signatures,
+                                .follow_up_level = test.is_fixed() ? scenario::FollowUpLevel::causes : scenario::FollowUpLevel::signatures,
                                 .is_patient = is_server,
                                 .longest_wait = is_server ? learned_.longest_wait : 0,
                                 .has_short_hangs = has_short_hangs(),
@@ -127,7 +127,7 @@ bool Confirmer::are_hangs_true(const Test& test, const scenario::Scenario& scena
     if (!has_short_hangs() || !bug.is_hang() || true_hangs_.contains(bug.signature())) continue;
     runner::ProgressLine line(listener_);
     line.say_now(test.name + ": confirming a hang");
-    const std::optional<TestResult> again = run(test, questions::confirm_hang(scenario, bug.finding.node));
+    const std::optional<TestResult> again = run(test, follow_ups::confirm_hang(scenario, bug.finding.node));
     const auto is_same = [&bug](const metrics::Finding& each) {
       return checks::is_same_event(each, bug.finding);
     };
@@ -164,9 +164,9 @@ void Confirmer::wait_longer(Confirmation& confirmed) {
   test.test.budget = extension.budget();
   const auto run_with = [&](Duration recovery_period) {
     test.test.recovery_period = recovery_period;
-    const auto question = [&] { return questions::longer_wait(scenario_for(test)); };
-    std::optional<TestResult> result = run(test, question());
-    if (result && !are_hangs_true(test, question(), *result)) result = run(test, question());
+    const auto follow_up = [&] { return follow_ups::longer_wait(scenario_for(test)); };
+    std::optional<TestResult> result = run(test, follow_up());
+    if (result && !are_hangs_true(test, follow_up(), *result)) result = run(test, follow_up());
     return result && !result->found().cut_short ? result : std::nullopt;
   };
 

@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "base/errors.hpp"
-#include "harness/questions.hpp"
+#include "harness/follow_ups.hpp"
 #include "scenario/written.hpp"
 #include "search/one_bug.hpp"
 
@@ -36,7 +36,7 @@ testgen::TestStep milder_step(const testgen::TestStep& step, Milder milder, bool
 bool shows_symptom(Tester& tester, Test test, const metrics::Finding& symptom) {
   test.test.budget = tester.program.server() ? std::optional(tester.budget_by_time(test)) : test.test.budget;
   const std::optional<TestResult> result =
-      tester.confirmer.run(test, harness::questions::milder_faults(tester.confirmer.scenario_for(test)));
+      tester.confirmer.run(test, harness::follow_ups::milder_faults(tester.confirmer.scenario_for(test)));
   return result && std::ranges::any_of(result->bugs, [&](const verdict::Failure& bug) {
            return looks_alike(bug.finding, symptom);
          });

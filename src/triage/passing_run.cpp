@@ -11,7 +11,7 @@
 #include "base/units.hpp"
 #include "checks/evaluation/same_failure.hpp"
 #include "checks/evaluation/signature.hpp"
-#include "harness/questions.hpp"
+#include "harness/follow_ups.hpp"
 #include "triage/shrink.hpp"
 
 namespace hearsay::triage {
@@ -95,7 +95,7 @@ class MilderRuns {
     std::optional<scenario::Scenario> scenario = variant_of(failing_, test);
     if (!scenario || runner_.interrupted()) return {};
     const Schedule& schedule = outcome_.programs.value().run_log->schedule;
-    scenario = harness::questions::nearest_pass(*std::move(scenario), failure_.is_hang());
+    scenario = harness::follow_ups::nearest_pass(*std::move(scenario), failure_.is_hang());
     scenario->plan.keeps_run_log = true;
     scenario->plan.follows = schedule;
     runner::RunWatcher watch;

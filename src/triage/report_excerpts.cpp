@@ -39,7 +39,7 @@ std::vector<NodeId> nodes_concerned(const metrics::Finding& finding) {
 }
 
 /// The requests whose answers may show a finding, by their keys. The first one does.
-std::vector<std::pair<std::string, const scenario::RequestSpec*>> questions_about(
+std::vector<std::pair<std::string, const scenario::RequestSpec*>> requests_about(
     const metrics::Finding& finding, const scenario::Server& server) {
   const checks::MetricSpec* const metric =
       checks::metric_named(finding.tolerated ? finding.tolerated->metric : finding.metric);
@@ -135,7 +135,7 @@ std::string ReportExcerpts::answers() const {
                : "\n## Answers\n\nClients send `read`. These are the answers.\n" + quoted_block(text);
   }
   for (const auto& [key, ask] :
-       questions_about(finding, nodes.empty() ? *scenario.programs.server
+       requests_about(finding, nodes.empty() ? *scenario.programs.server
                                               : scenario::server_of(scenario.programs, nodes.front()))) {
     std::string answers;
     for (const NodeId node : nodes) {

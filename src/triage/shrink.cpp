@@ -12,7 +12,7 @@
 #include "checks/evaluation/fault_kinds.hpp"
 #include "checks/evaluation/same_failure.hpp"
 #include "checks/evaluation/signature.hpp"
-#include "harness/questions.hpp"
+#include "harness/follow_ups.hpp"
 #include "runner/load.hpp"
 #include "runner/progress.hpp"
 #include "triage/failure_timeline.hpp"
@@ -46,7 +46,7 @@ class Runs final : public testgen::Oracle, private runner::RunWatcher {
     for (testgen::Threshold& each : thresholds)
       if (each.passes) {
         scenarios.push_back(
-            harness::questions::candidate(variant_of(original_, each.passing.value()).value(), limits_));
+            harness::follow_ups::candidate(variant_of(original_, each.passing.value()).value(), limits_));
         passes.emplace_back(&each, *std::exchange(each.passes, {}));
       }
     const auto take = [&](std::size_t i, const runner::Runs& run) {
@@ -132,7 +132,7 @@ class Runs final : public testgen::Oracle, private runner::RunWatcher {
     std::vector<std::size_t> indices;
     for (std::size_t i = 0; i < tests.size() && !is_spent(); ++i)
       if (std::optional<scenario::Scenario> valid = variant_of(original_, tests[i])) {
-        scenarios.push_back(harness::questions::candidate(*std::move(valid), limits_));
+        scenarios.push_back(harness::follow_ups::candidate(*std::move(valid), limits_));
         indices.push_back(i);
       }
     std::vector<Result> results(tests.size(), Result::unknown);
@@ -269,7 +269,7 @@ std::optional<scenario::Scenario> variant_of(const scenario::Scenario& original,
 std::optional<ShrinkResult> shrink(runner::Runner& runner, const scenario::Scenario& scenario,
                                    runner::Listener& listener, const ShrinkPlan& plan) {
   testgen::TestCase test = testgen::TestCase::of(scenario);
-  const scenario::Scenario first = harness::questions::original(variant_of(scenario, test).value());
+  const scenario::Scenario first = harness::follow_ups::original(variant_of(scenario, test).value());
   const metrics::Outcome outcome = plan.failed != nullptr ? *plan.failed : runner::run_once(runner, first);
   if (outcome.interrupted || (runner.interrupted() && !plan.undisturbed)) return {};
   const std::optional<verdict::Failure> target = target_of(first, outcome, plan.signature);
@@ -300,7 +300,7 @@ std::optional<ShrinkResult> shrink(runner::Runner& runner, const scenario::Scena
   };
   minimal.test = be_patient(minimal.test);
   const scenario::Scenario smallest =
-      harness::questions::smallest(variant_of(scenario, minimal.test).value(), runs.limits_of_result());
+      harness::follow_ups::smallest(variant_of(scenario, minimal.test).value(), runs.limits_of_result());
   FailureTimeline timeline;
   runner::WithSink watch(&timeline);
   const runner::Runs played =

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "harness/answers.hpp"
-#include "harness/questions.hpp"
+#include "harness/follow_up_runs.hpp"
+#include "harness/follow_ups.hpp"
 #include "runner/load.hpp"
 
 namespace hearsay::harness {
@@ -25,7 +25,7 @@ fault = [{ name = "off", kind = "power-off", nodes = 1, at = "1s", restart_after
          { name = "noise", kind = "corrupt", probability = 1, at = "9s", for = "3s" }])",
                                                       "it.toml", {});
   std::vector<scenario::Scenario> started_;
-  Answers answers_ = Answers([this](const scenario::Scenario& scenario) {
+  FollowUpRuns follow_up_runs_ = FollowUpRuns([this](const scenario::Scenario& scenario) {
     started_.push_back(scenario);
     OneRun made;
     made.outcome.programs.emplace();
@@ -34,7 +34,7 @@ fault = [{ name = "off", kind = "power-off", nodes = 1, at = "1s", restart_after
 };
 
 TEST_F(ControlScenarios, AYardstickHasTheSameLinksSizeLoadAndAge) {
-  const scenario::Scenario calm = questions::fault_free_traffic(first_, 4, true, 100 * kSecond);
+  const scenario::Scenario calm = follow_ups::fault_free_traffic(first_, 4, true, 100 * kSecond);
   EXPECT_THAT(calm.faults, ::testing::IsEmpty());
   EXPECT_EQ(calm.network.latency.value().low, 170 * kMillisecond);
   EXPECT_EQ(calm.cluster.nodes, 4U);
@@ -44,7 +44,7 @@ TEST_F(ControlScenarios, AYardstickHasTheSameLinksSizeLoadAndAge) {
 }
 
 TEST_F(ControlScenarios, ALossOfPowerKeepsItsFilesAndTheOtherFaultsStay) {
-  answers_.without_tolerances(
+  follow_up_runs_.without_tolerances(
       first_, std::vector<history::Tolerance>{{history::Tolerance::Cause::lost_data, {1}, 1, "", 3 * kSecond}});
   const scenario::Scenario& control = started_.at(0);
   EXPECT_EQ(control.seed, 7U);

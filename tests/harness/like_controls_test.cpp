@@ -4,8 +4,8 @@
 
 #include <vector>
 
-#include "harness/answers.hpp"
-#include "harness/questions.hpp"
+#include "harness/follow_up_runs.hpp"
+#include "harness/follow_ups.hpp"
 #include "runner/load.hpp"
 #include "workload/generator.hpp"
 
@@ -39,10 +39,10 @@ read = { run = "get", match = '(.+)', every = "1s" })",
 };
 
 TEST_F(LikeControls, ARunOfTheSameSeedIdlesAsLongAsTheFirst) {
-  Answers answers(script());
-  answers.without_tolerances(first_,
+  FollowUpRuns follow_up_runs(script());
+  follow_up_runs.without_tolerances(first_,
                           std::vector<history::Tolerance>{{history::Tolerance::Cause::damage, {1}, {}, "", 0}});
-  answers.to(questions::fault_free_writes(first_, kMinute));
+  follow_up_runs.to(follow_ups::fault_free_writes(first_, kMinute));
   ASSERT_EQ(started_.size(), 2U);
   for (const scenario::Scenario& control : started_)
     EXPECT_EQ(workload::idle_time(control), workload::idle_time(first_));
@@ -50,19 +50,19 @@ TEST_F(LikeControls, ARunOfTheSameSeedIdlesAsLongAsTheFirst) {
 
 TEST_F(LikeControls, ClientsWaitAsLongInARunThatAsksWhatTheySee) {
   for (const scenario::Scenario& calm :
-       {questions::fault_free_reads(first_), questions::fault_free_writers(first_), questions::fault_free_files(first_, true)})
+       {follow_ups::fault_free_reads(first_), follow_ups::fault_free_writers(first_), follow_ups::fault_free_files(first_, true)})
     EXPECT_GE(workload::idle_time(calm), 10 * kMinute) << calm.plan.limits.name;
 }
 
 TEST_F(LikeControls, TheAgeOfAYardstickIncludesTheIdleTime) {
-  EXPECT_GE(questions::fault_free_traffic(first_, 3, true, 100 * kSecond).run.length,
+  EXPECT_GE(follow_ups::fault_free_traffic(first_, 3, true, 100 * kSecond).run.length,
             workload::idle_time(first_) + 100 * kSecond);
 }
 
 TEST_F(LikeControls, RunsWithOtherClientsDoNotShareTheirWriters) {
   for (const NodeId clients : {1U, 3U}) {
     first_.clients.count = clients;
-    EXPECT_EQ(Answers(script()).to(questions::fault_free_writers(first_)).measured.writers, clients);
+    EXPECT_EQ(FollowUpRuns(script()).to(follow_ups::fault_free_writers(first_)).measured.writers, clients);
   }
 }
 

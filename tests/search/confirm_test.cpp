@@ -12,7 +12,7 @@
 #include "checks/evaluation/apply_tolerances.hpp"
 #include "checks/evaluation/signature.hpp"
 #include "checks/wait.hpp"
-#include "harness/answers.hpp"
+#include "harness/follow_up_runs.hpp"
 #include "runner/load.hpp"
 #include "tests/support/scripted_runner.hpp"
 
@@ -57,11 +57,11 @@ struct RepairingServer {
     metrics::ProgramResult& found = outcome.programs.value();
     wait.report(found.waits);
     if (waited < right_after) found.findings.push_back(missing_data);
-    harness::Answers answers(
+    harness::FollowUpRuns follow_up_runs(
         [&](const scenario::Scenario& control) { return harness::OneRun{(*this)(control)}; });
     checks::apply_tolerances(scenario, tolerances,
-                          std::bind_front(&harness::Answers::without_tolerances, &answers, scenario), found);
-    answers.report(found);
+                          std::bind_front(&harness::FollowUpRuns::without_tolerances, &follow_up_runs, scenario), found);
+    follow_up_runs.report(found);
     found.missing = found.count_of("missing");
     found.measure("missing").add(static_cast<std::int64_t>(found.missing));
     return outcome;

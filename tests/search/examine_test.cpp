@@ -176,7 +176,7 @@ TEST_F(AfterAFailure, OnlyTheSmallestRunNamesTheCauseOfAGeneratedOne) {
     Outcome outcome = outcome_with(scenario, scenario.name == kSearch && !scenario.faults.empty() ? 1 : 0);
     for (metrics::Finding& finding : outcome.programs->findings) {
       finding.text = "a fault took it";
-      finding.has_untested_attribution = scenario.plan.limits.asks < scenario::Asks::causes;
+      finding.has_untested_attribution = scenario.plan.limits.follow_up_level < scenario::FollowUpLevel::causes;
     }
     return outcome;
   });

@@ -159,7 +159,7 @@ void limit_repairs(const scenario::Scenario& scenario, std::span<const Tolerance
   }
 }
 
-std::string question_on(const Finding& finding, std::span<const Tolerance> tolerances) {
+std::string control_key_for(const Finding& finding, std::span<const Tolerance> tolerances) {
   const std::vector<const Tolerance*> used = tolerances_for(finding, tolerances);
   return used.empty() ? stem_of(finding)
                       : fmt::format("{} {} {}", static_cast<int>(used.front()->cause), used.front()->mark,
@@ -185,17 +185,17 @@ void apply_tolerances(const scenario::Scenario& scenario, std::span<const Tolera
     if (tolerances_for(finding, valid).empty() || !is_violation(finding)) continue;
     const scenario::RunLimits& limits = scenario.plan.limits;
     const bool would_fail = failing.contains(finding.metric);
-    const bool is_tested = limits.wanted.empty() ? !limits.upheld.contains(question_on(finding, valid))
+    const bool is_tested = limits.wanted.empty() ? !limits.upheld.contains(control_key_for(finding, valid))
                                                  : has_signature(finding, limits.wanted);
-    using Answer = ControlResult::Answer;
-    const Answer answer = is_tested ? run_without(valid).answer_on(finding) : Answer::unknown;
-    if (answer == Answer::same_failure) continue;
-    if (answer == Answer::failure_gone) {
+    using Reproduction = ControlResult::Reproduction;
+    const Reproduction answer = is_tested ? run_without(valid).reproduction_of(finding) : Reproduction::unknown;
+    if (answer == Reproduction::same_failure) continue;
+    if (answer == Reproduction::failure_gone) {
       valid = without_needless_causes(finding, std::move(valid), run_without);
-      found.upheld.insert(question_on(finding, valid));
+      found.upheld.insert(control_key_for(finding, valid));
     }
     // Without an answer, a program gets the benefit of the doubt, but a warning names no cause.
-    if (would_fail || !is_tested || answer == Answer::failure_gone)
+    if (would_fail || !is_tested || answer == Reproduction::failure_gone)
       tolerance(finding, tolerances_for(finding, valid), scenario);
   }
 }

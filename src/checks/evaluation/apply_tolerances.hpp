@@ -23,7 +23,7 @@ void limit_repairs(const scenario::Scenario& scenario, std::span<const history::
 
 /// Names a finding for scenario::RunLimits: by its signature, and by the kind of the likeliest excuse that
 /// explains it.
-std::string question_on(const metrics::Finding& finding, std::span<const history::Tolerance> tolerances);
+std::string control_key_for(const metrics::Finding& finding, std::span<const history::Tolerance> tolerances);
 
 /// Runs the same seed without these excuses.
 using RunWithout = std::function<const ControlResult&(std::span<const history::Tolerance> tolerances)>;

@@ -58,13 +58,13 @@ const metrics::Finding* ControlResult::counterpart_of(const metrics::Finding& fi
   return found;
 }
 
-ControlResult::Answer ControlResult::answer_on(const metrics::Finding& finding) const {
+ControlResult::Reproduction ControlResult::reproduction_of(const metrics::Finding& finding) const {
   const bool is_repeated =
       finding.scope.may_need_an_end()
           ? std::ranges::any_of(findings, [&](const auto& other) { return is_same_missing_data(finding, other); })
           : counterpart_of(finding) != nullptr;
-  if (is_repeated) return Answer::same_failure;
-  return has_run ? Answer::failure_gone : Answer::unknown;
+  if (is_repeated) return Reproduction::same_failure;
+  return has_run ? Reproduction::failure_gone : Reproduction::unknown;
 }
 
 }  // namespace hearsay::checks

@@ -30,7 +30,7 @@ bool is_same_symptom(const metrics::Finding& one, const metrics::Finding& other)
 
 /// What a run with one thing changed has shown.
 struct ControlResult {
-  enum class Answer : std::uint8_t { same_failure, failure_gone, unknown };
+  enum class Reproduction : std::uint8_t { same_failure, failure_gone, unknown };
 
   bool has_run = false;  ///< It is false if the cluster did not form, or if the run spent its budget.
   Duration recovery_period = 0;    ///< The run needed this quiet time, if it waited longer.
@@ -39,7 +39,7 @@ struct ControlResult {
   /// Returns the finding with the same symptom, or null. It prefers one with the same mark.
   const metrics::Finding* counterpart_of(const metrics::Finding& finding) const;
 
-  Answer answer_on(const metrics::Finding& finding) const;
+  Reproduction reproduction_of(const metrics::Finding& finding) const;
 };
 
 }  // namespace hearsay::checks

@@ -116,7 +116,7 @@ void verify_causes(const scenario::Scenario& scenario, const RunWithoutFaults& r
     // The test may give a failure another kind. Only the signature of a loss does not have the kind.
     const bool is_failure = evaluated_finding.status <= FindingStatus::known;
     const bool tests_attribution = !evaluated_finding.spec->is_loss ||
-                             limits.asks >= (is_failure ? scenario::Asks::causes : scenario::Asks::all);
+                             limits.follow_up_level >= (is_failure ? scenario::FollowUpLevel::causes : scenario::FollowUpLevel::all);
     if (is_failure) {  // A result tells the first one of each metric.
       if (!limits.seen.contains(signature_of(finding)) && verified.insert(finding.metric + stem).second)
         verify_cause(finding, all, tests_attribution, run_without, found.findings);

@@ -112,7 +112,7 @@ int measure_rows(std::vector<Variant> variants, std::size_t reference, const Com
     if (options.rows.gate)
       added[i] = compare::watch_traffic(variants[i].scenario);
     else
-      variants[i].scenario.plan.limits = {.name = "row", .asks = scenario::Asks::signatures};
+      variants[i].scenario.plan.limits = {.name = "row", .follow_up_level = scenario::FollowUpLevel::signatures};
     if (!options.against.empty()) compare::vary_ages(variants[i].scenario, added[i]);
   }
   std::vector<runner::Runs> all = run_variants(variants, reference, options);

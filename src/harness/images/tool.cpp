@@ -30,7 +30,7 @@ std::optional<int> status_of(pid_t process, const std::vector<std::string>& word
     if (waited > 10s && !std::exchange(has_reported_ready, true))
       fmt::print(stderr, "Hearsay is waiting for `{}`\n",
                  printable(fmt::format("{}", fmt::join(words, " "))));
-    if (use != ToolUse::question || waited < 2min) continue;
+    if (use != ToolUse::query || waited < 2min) continue;
     kill(process, SIGKILL);
     waitpid(process, nullptr, 0);
     return {};

@@ -9,7 +9,7 @@
 namespace hearsay::images {
 
 enum class ToolUse : std::uint8_t {
-  question,  ///< It may take two minutes.
+  query,  ///< It may take two minutes.
   download,  ///< Its standard output goes to our standard error.
   build,     ///< Its standard error is part of its output.
 };
@@ -21,6 +21,6 @@ struct ToolResult {
   std::string error_line = {};  ///< It is the last line of standard error.
 };
 
-ToolResult run_tool(const std::vector<std::string>& words, ToolUse use = ToolUse::question);
+ToolResult run_tool(const std::vector<std::string>& words, ToolUse use = ToolUse::query);
 
 }  // namespace hearsay::images

@@ -287,7 +287,7 @@ std::string identity_of_run(const scenario::Scenario& scenario) {
   if (const scenario::Member* faults = scenario.written ? scenario.written->find("fault") : nullptr;
       faults != nullptr && !scenario.faults.empty())
     text += scenario::toml_lines({{*faults}});
-  if (scenario.plan.limits.asks == scenario::Asks::least && scenario.plan.traced.empty())
+  if (scenario.plan.limits.follow_up_level == scenario::FollowUpLevel::least && scenario.plan.traced.empty())
     text += " again";  // the first run may still have its folder
   return text;
 }

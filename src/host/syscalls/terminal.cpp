@@ -74,7 +74,7 @@ std::optional<struct statx> status_of_terminal(Syscall& call, int descriptor) {
 }
 
 bool asks_about_terminal(int request) {
-  return std::ranges::contains(kQuestionsAboutTerminals, static_cast<std::uint32_t>(request));
+  return std::ranges::contains(kTerminalQueries, static_cast<std::uint32_t>(request));
 }
 
 /// musl asks for the size. A program asks for the attributes of its output to choose colours and formats, so
@@ -98,7 +98,7 @@ SyscallResult on_terminal(Syscall& call) {
 SyscallFamily terminal_calls() {
   return {{HEARSAY_CALL(ioctl),
            on_terminal,
-           {1, {kQuestionsAboutTerminals.begin(), kQuestionsAboutTerminals.end()}}}};
+           {1, {kTerminalQueries.begin(), kTerminalQueries.end()}}}};
 }
 
 }  // namespace hearsay::host

@@ -19,7 +19,7 @@ namespace hearsay::host {
 std::optional<struct statx> status_of_terminal(Syscall& call, int descriptor);
 
 /// The requests of ioctl for the attributes and the size of a terminal. The second is TCGETS2.
-inline constexpr std::array<std::uint32_t, 3> kQuestionsAboutTerminals = {TCGETS, 0x802C542A, TIOCGWINSZ};
+inline constexpr std::array<std::uint32_t, 3> kTerminalQueries = {TCGETS, 0x802C542A, TIOCGWINSZ};
 bool asks_about_terminal(int request);
 
 SyscallResult on_terminal(Syscall& call);

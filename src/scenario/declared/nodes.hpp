@@ -96,7 +96,7 @@ struct NodesKeys : KeysWithRoles {
            "virtual if the program allows it, else real"});
   TypedKey<std::string> logs = add("logs", KeyRole::neutral, plain_text("logs"),
                                    {"the folder that keeps the log of each node, up to 64 MiB", "none"});
-  TypedKey<bool> durable = add("durable", KeyRole::question, yes_or_no(),
+  TypedKey<bool> durable = add("durable", KeyRole::semantics, yes_or_no(),
                                {"false: a node may lose its writes when it goes down", "true"});
   TypedKey<bool> build = add("build", KeyRole::operation, yes_or_no(),
                              {"whether Docker or Podman builds the services that have \"build\"", "true"});
@@ -138,7 +138,7 @@ struct NodesKeys : KeysWithRoles {
                            .is_of_servers = true,
                            .may_differ = true});
   DeclaredKey write = add(
-      "write", KeyRole::question,
+      "write", KeyRole::semantics,
       "a table with run, http, send, stdin or log, such as { run = \"serf event v{version}\" }",
       {.meaning =
            "how to write to a server; {version} is the number of the write; with {key}, the server is a map",
@@ -147,7 +147,7 @@ struct NodesKeys : KeysWithRoles {
        .variant = "write",
        .is_of_servers = true,
        .may_differ = true});
-  DeclaredKey erase = add("delete", KeyRole::question,
+  DeclaredKey erase = add("delete", KeyRole::semantics,
                           "a table with run, http, send or stdin, such as { http = \"DELETE /keys/{key}\" }",
                           {.meaning = "how to delete a key of a map; \"write\" must have {key}, too",
                            .fallback = "none",
@@ -156,7 +156,7 @@ struct NodesKeys : KeysWithRoles {
                            .is_of_servers = true,
                            .may_differ = true});
   DeclaredKey read =
-      add("read", KeyRole::question,
+      add("read", KeyRole::semantics,
           "a table with run, http, send, stdin, log or wire, such as { log = 'event: v(\\d+)' }",
           {.meaning = "how to see which writes a server has. With {key}, the status 404 or 410, or the exit "
                       "code 1, means that the key has no value",
@@ -166,7 +166,7 @@ struct NodesKeys : KeysWithRoles {
            .is_of_servers = true,
            .may_differ = true});
   DeclaredKey members = add(
-      "members", KeyRole::question,
+      "members", KeyRole::semantics,
       "a table with run, http, send, stdin or log, such as { log = 'join: (\\S+)', gone = 'failed: (\\S+)' }",
       {.meaning = "how to see which nodes a server marks as alive",
        .fallback = "none",
@@ -202,7 +202,7 @@ struct NodesKeys : KeysWithRoles {
            .is_of_servers = true,
            .may_differ = true});
   DeclaredKey agree = add(
-      "agree", KeyRole::question,
+      "agree", KeyRole::semantics,
       "a table with run, http, send or stdin, such as { run = \"serf members\", match = '^(\\S+) .* alive' }",
       {.meaning = "a request to which all servers must eventually give the same answer",
        .fallback = "none",
@@ -358,7 +358,7 @@ struct NodesKeys : KeysWithRoles {
           {"addresses outside of the cluster that servers are known "
            "to try. They stay unreachable, but give no warning",
            "none"});
-  TypedKey<Duration> expires = add("expires", KeyRole::question, duration(1, "20s"),
+  TypedKey<Duration> expires = add("expires", KeyRole::semantics, duration(1, "20s"),
                                    {"nodes may drop a write that is older than this", "never"});
   TypedKey<Duration> stop_within =
       add("stop_within", KeyRole::operation, duration(0, "1s"),
@@ -373,7 +373,7 @@ struct NodesKeys : KeysWithRoles {
            "sees no log, since that may go to a file or wait in a buffer",
            "false"});
   TypedKey<bool> owned =
-      add("owned", KeyRole::question, yes_or_no(),
+      add("owned", KeyRole::semantics, yes_or_no(),
           {"a write belongs to the node that acknowledged it: eventually, all nodes must "
            "serve exactly the writes that their owners serve. With {key}, all writes of a key go to one node",
            "false"});

@@ -326,7 +326,7 @@ Nanos timeout_of(const File& file, int option) {
 
 SyscallFamily network_option_calls() {
   std::vector<std::uint32_t> requests = {FIONREAD, SIOCOUTQ};
-  requests.append_range(kQuestionsAboutTerminals);
+  requests.append_range(kTerminalQueries);
   return {{HEARSAY_CALL(setsockopt), for_socket<set_option>},
           {HEARSAY_CALL(getsockopt), for_socket<get_option>},
           {HEARSAY_CALL(ioctl), on_ioctl, {1, requests, false, SIOCADDRT & ~0xFFU}}};

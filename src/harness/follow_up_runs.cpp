@@ -1,4 +1,4 @@
-#include "harness/answers.hpp"
+#include "harness/follow_up_runs.hpp"
 
 #include <fmt/format.h>
 
@@ -11,7 +11,7 @@
 
 #include "base/errors.hpp"
 #include "faults/kinds.hpp"
-#include "harness/questions.hpp"
+#include "harness/follow_ups.hpp"
 #include "scenario/key_role.hpp"
 #include "scenario/keys.hpp"
 #include "workload/generator.hpp"
@@ -42,35 +42,35 @@ std::string identity_of(Scenario fault_free) {
 
 }  // namespace
 
-void Answers::report(metrics::ProgramResult& found) const {
+void FollowUpRuns::report(metrics::ProgramResult& found) const {
   found.effort += effort_;
   for (const checks::LoggedControl* const each : controls())
     found.waits.of_controls = std::max(found.waits.of_controls, each->result.recovery_period);
 }
 
-std::vector<const checks::LoggedControl*> Answers::controls() const {
+std::vector<const checks::LoggedControl*> FollowUpRuns::controls() const {
   std::vector<const checks::LoggedControl*> all;
   for (const checks::LoggedControl& each : controls_ | std::views::values) all.push_back(&each);
   return all;
 }
 
-OneRun Answers::attempt(const Scenario& question) const try {
-  return run_(question);
+OneRun FollowUpRuns::attempt(const Scenario& follow_up) const try {
+  return run_(follow_up);
 } catch (const CannotRun& error) {
   return {.refusal = error.what()};
 }
 
-OneRun Answers::to(const Scenario& question) {
-  const ReferenceKind reference_kind = question.plan.limits.reference_kind;
-  if (reference_kind != ReferenceKind::none && reference_kind != ReferenceKind::writes) return shared(question);
-  OneRun made = attempt(question);
+OneRun FollowUpRuns::to(const Scenario& follow_up) {
+  const ReferenceKind reference_kind = follow_up.plan.limits.reference_kind;
+  if (reference_kind != ReferenceKind::none && reference_kind != ReferenceKind::writes) return shared(follow_up);
+  OneRun made = attempt(follow_up);
   effort_ += made.found().effort;
   return made;
 }
 
 /// A thread that needs the yardstick meanwhile waits for the answer. If the run has no measurement, the next
 /// call tries again.
-OneRun Answers::shared(const Scenario& reference_kind) {
+OneRun FollowUpRuns::shared(const Scenario& reference_kind) {
   static std::mutex of_all;
   static std::map<std::string, std::pair<std::mutex, OneRun>> all;
   const std::string identity = identity_of(reference_kind);
@@ -84,12 +84,12 @@ OneRun Answers::shared(const Scenario& reference_kind) {
   return {.refusal = made.refusal, .measured = made.measured};
 }
 
-const checks::ControlResult& Answers::control(const Scenario& asking, const Changes& changes,
-                                              const Scenario& question) {
+const checks::ControlResult& FollowUpRuns::control(const Scenario& parent, const Changes& changes,
+                                              const Scenario& follow_up) {
   const auto [answer, is_new] = controls_.try_emplace(changes);
   checks::ControlResult& result = answer->second.result;
-  if (!is_new || asking.plan.limits.asks == scenario::Asks::least) return result;
-  OneRun made = to(question);
+  if (!is_new || parent.plan.limits.follow_up_level == scenario::FollowUpLevel::least) return result;
+  OneRun made = to(follow_up);
   metrics::ProgramResult& found = made.found();
   result = {.has_run = made.refusal.empty() && !found.cut_short && !made.outcome.interrupted,
             .recovery_period = found.waits.needed ? found.waits.needed->recovery_period : 0,
@@ -97,30 +97,30 @@ const checks::ControlResult& Answers::control(const Scenario& asking, const Chan
   answer->second.logged = std::move(made.logged);
 
   std::vector<FaultId> our_ids;  // by the id that a fault has in the other run
-  for (std::size_t id = kNoFault; id <= asking.faults.size(); ++id)
+  for (std::size_t id = kNoFault; id <= parent.faults.size(); ++id)
     if (!changes.first.contains(static_cast<FaultId>(id))) our_ids.push_back(static_cast<FaultId>(id));
   for (metrics::Finding& finding : result.findings)
     for (const FaultId id : std::exchange(finding.attributed_faults, {})) finding.attributed_faults.insert(our_ids.at(id));
   return result;
 }
 
-const checks::ControlResult& Answers::without_tolerances(const Scenario& asking,
+const checks::ControlResult& FollowUpRuns::without_tolerances(const Scenario& parent,
                                                       std::span<const history::Tolerance> tolerances) {
   Changes changes;
   for (const history::Tolerance& tolerance : tolerances)
     for (const FaultId fault : tolerance.faults)
       if (fault != kNoFault) {
         const bool can_stay = tolerance.node && tolerance.cause != history::Tolerance::Cause::dead_seed &&
-                              faults::kind_of(asking.faults.at(fault - 1U)).without_tolerance != nullptr;
+                              faults::kind_of(parent.faults.at(fault - 1U)).without_tolerance != nullptr;
         (can_stay ? changes.second : changes.first).insert(fault);
       }
-  return control(asking, changes, questions::without_tolerance(asking, changes.first, changes.second));
+  return control(parent, changes, follow_ups::without_tolerance(parent, changes.first, changes.second));
 }
 
-const checks::ControlResult& Answers::without_faults(const Scenario& asking, const std::set<FaultId>& gone) {
+const checks::ControlResult& FollowUpRuns::without_faults(const Scenario& parent, const std::set<FaultId>& gone) {
   Changes changes = {gone, {}};
   changes.first.erase(kNoFault);
-  return control(asking, changes, questions::without_attributed_faults(asking, gone));
+  return control(parent, changes, follow_ups::without_attributed_faults(parent, gone));
 }
 
 }  // namespace hearsay::harness

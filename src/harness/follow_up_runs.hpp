@@ -15,19 +15,19 @@
 
 namespace hearsay::harness {
 
-class Answers {
+class FollowUpRuns {
  public:
-  explicit Answers(RunOnce run) : run_(std::move(run)) {}
+  explicit FollowUpRuns(RunOnce run) : run_(std::move(run)) {}
 
-  /// Takes a scenario from questions.hpp. A yardstick with a fixed seed is measured once for all runs of the
+  /// Takes a scenario from follow_ups.hpp. A yardstick with a fixed seed is measured once for all runs of the
   /// process.
-  OneRun to(const scenario::Scenario& question);
+  OneRun to(const scenario::Scenario& follow_up);
 
-  /// These two answer each question about `asking` once, so all calls must pass the same scenario. Their
+  /// These two answer each question about `parent` once, so all calls must pass the same scenario. Their
   /// findings name the faults by their places in it. A dead bootstrap node stays alive in the first.
-  const checks::ControlResult& without_tolerances(const scenario::Scenario& asking,
+  const checks::ControlResult& without_tolerances(const scenario::Scenario& parent,
                                                std::span<const history::Tolerance> tolerances);
-  const checks::ControlResult& without_faults(const scenario::Scenario& asking,
+  const checks::ControlResult& without_faults(const scenario::Scenario& parent,
                                               const std::set<FaultId>& gone);
 
   /// The control runs that these two have made.
@@ -40,10 +40,10 @@ class Answers {
   /// The faults that a run lacks, and those that it has without their excuse.
   using Changes = std::pair<std::set<FaultId>, std::set<FaultId>>;
 
-  OneRun attempt(const scenario::Scenario& question) const;
+  OneRun attempt(const scenario::Scenario& follow_up) const;
   OneRun shared(const scenario::Scenario& reference_scenario);
-  const checks::ControlResult& control(const scenario::Scenario& asking, const Changes& changes,
-                                       const scenario::Scenario& question);
+  const checks::ControlResult& control(const scenario::Scenario& parent, const Changes& changes,
+                                       const scenario::Scenario& follow_up);
 
   RunOnce run_;
   std::map<Changes, checks::LoggedControl> controls_;

@@ -1,4 +1,4 @@
-#include "harness/questions.hpp"
+#include "harness/follow_ups.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -7,10 +7,10 @@
 #include "faults/kinds.hpp"
 #include "workload/generator.hpp"
 
-namespace hearsay::harness::questions {
+namespace hearsay::harness::follow_ups {
 namespace {
 
-using scenario::Asks;
+using scenario::FollowUpLevel;
 using scenario::RunEnding;
 using scenario::RunLimits;
 using scenario::ReferenceKind;
@@ -22,7 +22,7 @@ Scenario named(Scenario scenario, std::string_view name) {
 
 /// Nobody sees such a run, and it asks nothing that it can do without.
 Scenario unseen(Scenario scenario, RunLimits limits) {
-  limits.asks = Asks::least;
+  limits.follow_up_level = FollowUpLevel::least;
   limits.writes_after_loss = false;
   scenario.plan.limits = std::move(limits);
   scenario.programs.logs.clear();
@@ -34,11 +34,11 @@ Scenario unseen(Scenario scenario, RunLimits limits) {
   return scenario;
 }
 
-Scenario fault_free_scenario(const Scenario& asking, std::string_view name, ReferenceKind reference_kind) {
-  Scenario made = unseen(asking, {.name = name, .reference_kind = reference_kind});
+Scenario fault_free_scenario(const Scenario& parent, std::string_view name, ReferenceKind reference_kind) {
+  Scenario made = unseen(parent, {.name = name, .reference_kind = reference_kind});
   made.faults.clear();
   made.expectations.clear();
-  made.run = {.age = asking.run.age};
+  made.run = {.age = parent.run.age};
   made.plan.follows.reset();
   made.programs.checks.parameters.erase("check");
   return made;
@@ -57,8 +57,8 @@ Duration length_with_faults(const Scenario& scenario) {
 Duration next_minute(Duration time) { return (time / kMinute + 1) * kMinute; }
 
 /// The minimizer belongs to a search, so its runs judge as the search does.
-Scenario in_minimizer(Scenario scenario, RunLimits limits, std::string_view name, Asks asks) {
-  limits.asks = asks;
+Scenario in_minimizer(Scenario scenario, RunLimits limits, std::string_view name, FollowUpLevel follow_up_level) {
+  limits.follow_up_level = follow_up_level;
   limits.writes_after_loss = false;
   limits.checks_overlapping_actions = true;
   scenario.plan.limits = std::move(limits);
@@ -73,15 +73,15 @@ void take_back_early_ends(RunLimits& limits) {
 
 }  // namespace
 
-Scenario fault_free_traffic(const Scenario& asking, NodeId nodes, bool has_writes, Duration age,
+Scenario fault_free_traffic(const Scenario& parent, NodeId nodes, bool has_writes, Duration age,
                       std::optional<std::uint64_t> budget) {
-  Scenario made = fault_free_scenario(asking, "calm_traffic", ReferenceKind::traffic);
+  Scenario made = fault_free_scenario(parent, "calm_traffic", ReferenceKind::traffic);
   if (made.programs.groups.empty() && made.network.groups.empty()) made.cluster.nodes = nodes;
-  if (std::exchange(made.run.age, {})) age += workload::idle_time(asking);
+  if (std::exchange(made.run.age, {})) age += workload::idle_time(parent);
   if (has_writes) made.run.length = next_minute(age);
   made.seed = 1;
   made.plan.meters_usage = has_writes;
-  made.clients = {.count = asking.clients.count, .reads = 0};
+  made.clients = {.count = parent.clients.count, .reads = 0};
   made.clients.budget = budget;
   made.programs.durable = true;
   made.publish.deadline = kMinute;
@@ -92,139 +92,139 @@ Scenario fault_free_traffic(const Scenario& asking, NodeId nodes, bool has_write
   return made;
 }
 
-Scenario fault_free_writers(const Scenario& asking) {
-  Scenario made = fault_free_scenario(asking, "calm_writers", ReferenceKind::writers);
+Scenario fault_free_writers(const Scenario& parent) {
+  Scenario made = fault_free_scenario(parent, "calm_writers", ReferenceKind::writers);
   made.seed = 1;
   made.publish.versions = 1;
   made.publish.interval = kSecond;
   return made;
 }
 
-Scenario fault_free_writes(const Scenario& asking, Duration wait) {
-  Scenario made = fault_free_scenario(asking, "calm_writes", ReferenceKind::writes);
-  made.run.length = length_with_faults(asking);
+Scenario fault_free_writes(const Scenario& parent, Duration wait) {
+  Scenario made = fault_free_scenario(parent, "calm_writes", ReferenceKind::writes);
+  made.run.length = length_with_faults(parent);
   made.clients.recovery_period = wait;
   return made;
 }
 
-Scenario fault_free_numbers(const Scenario& asking, Tick until) {
+Scenario fault_free_numbers(const Scenario& parent, Tick until) {
   constexpr std::uint64_t kWrites = 3;
-  Scenario made = fault_free_scenario(asking, "calm_numbers", ReferenceKind::own_numbers);
+  Scenario made = fault_free_scenario(parent, "calm_numbers", ReferenceKind::own_numbers);
   made.seed = 1;
-  made.plan.unused_numbers = asking.publish.versions + 1;
+  made.plan.unused_numbers = parent.publish.versions + 1;
   made.publish.versions = kWrites;
   made.run.age.reset();
   made.run.length =
-      next_minute(workload::idle_time(asking) + until + Duration{kWrites + 1} * made.publish.interval);
+      next_minute(workload::idle_time(parent) + until + Duration{kWrites + 1} * made.publish.interval);
   return made;
 }
 
-Scenario fault_free_files(const Scenario& asking, bool has_writes) {
+Scenario fault_free_files(const Scenario& parent, bool has_writes) {
   constexpr std::uint64_t kWrites = 10;
-  Scenario made = fault_free_scenario(asking, "calm_files", ReferenceKind::disks);
+  Scenario made = fault_free_scenario(parent, "calm_files", ReferenceKind::disks);
   made.seed = 1;
   made.publish.versions = kWrites;
-  made.run.length = next_minute(length_with_faults(asking));
+  made.run.length = next_minute(length_with_faults(parent));
   made.publish.interval = has_writes ? kSecond : kHour + made.run.length * 2;  // The run ends before a write.
   return made;
 }
 
-Scenario fault_free_reads(const Scenario& asking) {
+Scenario fault_free_reads(const Scenario& parent) {
   constexpr std::uint64_t kEnough = 3;
-  Scenario made = fault_free_scenario(asking, "calm_reads", ReferenceKind::none);
+  Scenario made = fault_free_scenario(parent, "calm_reads", ReferenceKind::none);
   made.publish.versions = std::min(made.publish.versions, kEnough);
   return made;
 }
 
-Scenario without_tolerance(const Scenario& asking, const std::set<FaultId>& gone,
+Scenario without_tolerance(const Scenario& parent, const std::set<FaultId>& gone,
                         const std::set<FaultId>& harmless) {
-  const RunLimits& own = asking.plan.limits;
-  Scenario made = unseen(asking, {.name = "without_excuse",
+  const RunLimits& own = parent.plan.limits;
+  Scenario made = unseen(parent, {.name = "without_excuse",
                                   .is_patient = own.is_patient,
                                   .longest_wait = own.longest_wait,
                                   .open_until = own.open_until,
                                   .has_short_hangs = own.has_short_hangs,
                                   .checks_overlapping_actions = own.checks_overlapping_actions});
-  made.run = {.length = length_with_faults(asking), .age = asking.run.age};
+  made.run = {.length = length_with_faults(parent), .age = parent.run.age};
   std::erase_if(made.expectations,
                 [](const auto& each) { return each.condition.metric == scenario::MetricId::recovery; });
   made.faults.clear();
   FaultId id = kNoFault;
-  for (const scenario::Fault& fault : asking.faults)
+  for (const scenario::Fault& fault : parent.faults)
     if (!gone.contains(++id))
       made.faults.push_back(harmless.contains(id) ? faults::kind_of(fault).without_tolerance(fault) : fault);
   return made;
 }
 
-Scenario without_attributed_faults(const Scenario& asking, const std::set<FaultId>& gone) {
-  return named(without_tolerance(asking, gone, {}), "without_blamed");
+Scenario without_attributed_faults(const Scenario& parent, const std::set<FaultId>& gone) {
+  return named(without_tolerance(parent, gone, {}), "without_blamed");
 }
 
-Scenario longer_recovery_period(Scenario asking) {
-  asking.clients.recovery_period = 2 * asking.publish.deadline;
-  return named(std::move(asking), "longer_quiet");
+Scenario longer_recovery_period(Scenario parent) {
+  parent.clients.recovery_period = 2 * parent.publish.deadline;
+  return named(std::move(parent), "longer_quiet");
 }
 
 /// The timed run has judged what faults without an end do in the long run.
-Scenario untimed(Scenario asking) {
-  asking.clients.timed = false;
-  asking.plan.limits.open_until = scenario::last_deadline(asking) - asking.publish.deadline + kSecond;
-  return named(std::move(asking), "untimed");
+Scenario untimed(Scenario parent) {
+  parent.clients.timed = false;
+  parent.plan.limits.open_until = scenario::last_deadline(parent) - parent.publish.deadline + kSecond;
+  return named(std::move(parent), "untimed");
 }
 
-Scenario in_memory(Scenario asking) {
-  asking.programs.durable = false;
-  return named(std::move(asking), "in_memory");
+Scenario in_memory(Scenario parent) {
+  parent.programs.durable = false;
+  return named(std::move(parent), "in_memory");
 }
 
-Scenario later_date(Scenario asking, std::int64_t date) {
-  asking.programs.date = date;
-  asking.programs.logs.clear();
-  asking.plan.stop.reset();
-  return named(std::move(asking), "later_date");
+Scenario later_date(Scenario parent, std::int64_t date) {
+  parent.programs.date = date;
+  parent.programs.logs.clear();
+  parent.plan.stop.reset();
+  return named(std::move(parent), "later_date");
 }
 
-Scenario replay(Scenario asking) {
-  asking.programs.logs.clear();
-  asking.plan.stop.reset();
-  return named(std::move(asking), "replay");
+Scenario replay(Scenario parent) {
+  parent.programs.logs.clear();
+  parent.plan.stop.reset();
+  return named(std::move(parent), "replay");
 }
 
-Scenario stacks(Scenario asking, std::vector<scenario::TracedExit> ends, bool has_hang) {
-  RunLimits limits = asking.plan.limits;
+Scenario stacks(Scenario parent, std::vector<scenario::TracedExit> ends, bool has_hang) {
+  RunLimits limits = parent.plan.limits;
   limits.name = "stacks";
   limits.has_short_hangs |= has_hang;
   limits.confirms_hang_of.reset();
-  asking.plan.traced = std::move(ends);
-  return unseen(std::move(asking), std::move(limits));
+  parent.plan.traced = std::move(ends);
+  return unseen(std::move(parent), std::move(limits));
 }
 
-Scenario full_ending(Scenario asking) {
-  take_back_early_ends(asking.plan.limits);
-  return named(std::move(asking), "full_ending");
+Scenario full_ending(Scenario parent) {
+  take_back_early_ends(parent.plan.limits);
+  return named(std::move(parent), "full_ending");
 }
 
-Scenario confirm_hang(Scenario asking, NodeId node) {
-  asking.plan.limits.confirms_hang_of = node;
-  return named(std::move(asking), "confirm_hang");
+Scenario confirm_hang(Scenario parent, NodeId node) {
+  parent.plan.limits.confirms_hang_of = node;
+  return named(std::move(parent), "confirm_hang");
 }
 
-Scenario milder_faults(Scenario asking) { return named(std::move(asking), "milder_faults"); }
+Scenario milder_faults(Scenario parent) { return named(std::move(parent), "milder_faults"); }
 
-Scenario longer_wait(Scenario asking) {
-  take_back_early_ends(asking.plan.limits);
-  asking.plan.limits.is_patient = false;
-  return named(std::move(asking), "longer_wait");
+Scenario longer_wait(Scenario parent) {
+  take_back_early_ends(parent.plan.limits);
+  parent.plan.limits.is_patient = false;
+  return named(std::move(parent), "longer_wait");
 }
 
-Scenario original(Scenario failing) { return in_minimizer(std::move(failing), {}, "original", Asks::causes); }
+Scenario original(Scenario failing) { return in_minimizer(std::move(failing), {}, "original", FollowUpLevel::causes); }
 
 Scenario candidate(Scenario smaller, RunLimits limits) {
-  return in_minimizer(std::move(smaller), std::move(limits), "candidate", Asks::signatures);
+  return in_minimizer(std::move(smaller), std::move(limits), "candidate", FollowUpLevel::signatures);
 }
 
 Scenario smallest(Scenario found, RunLimits limits) {
-  return in_minimizer(std::move(found), std::move(limits), "smallest", Asks::causes);
+  return in_minimizer(std::move(found), std::move(limits), "smallest", FollowUpLevel::causes);
 }
 
 Scenario nearest_pass(Scenario similar, bool has_short_hangs) {
