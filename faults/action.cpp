@@ -145,7 +145,7 @@ Kind action() {
                      .worlds = "servers"},
                 .on_messages = false,
                 .lasting = false,
-                .effect = Effect::asks,
+                .effect = Effect::requests,
                 .changes_cluster = [](const scenario::Fault&) { return true; }},
       .generators = generators_of_action(),
       .length_key = "",

@@ -134,7 +134,7 @@ void check_world(const scenario::Fault& fault, const scenario::Scenario& scenari
     refuse("when", "needs programs in [nodes]: a built-in protocol has no log");
   if (fault.when && fault.effect == Effect::settles)
     refuse("when", "is not for settle: a round ends at a fixed time");
-  if (fault.when && scenario::asks_recovery(scenario))
+  if (fault.when && scenario::expects_recovery(scenario))
     refuse("when", "moves the end of the faults, so no expectation can have \"recovery\"");
   if (fault.when && std::ranges::contains(scenario.expectations, fault.name, &scenario::Expectation::during))
     refuse("when", "moves the fault, so no expectation can have it in \"during\"");

@@ -28,7 +28,7 @@ std::vector<scenario::ParameterConflict> misfits_of_settle(const scenario::Fault
   if (rule.window.every != 0)
     return {{"every", "is not for settle: write one for each round", "no \"every\""}};
   const auto is_of_phase = [](const scenario::Expectation& each) { return !each.during.empty(); };
-  if (scenario::asks_recovery(scenario) || std::ranges::any_of(scenario.expectations, is_of_phase))
+  if (scenario::expects_recovery(scenario) || std::ranges::any_of(scenario.expectations, is_of_phase))
     return {{"", "moves the times of later faults, so no expectation can have \"during\" or \"recovery\"",
              "other expectations"}};
   return {};

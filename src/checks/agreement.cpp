@@ -49,8 +49,8 @@ class Circle {
   }
 
   bool are_alike() const { return are_alike_; }
-  bool has_answers() const { return !matches_.empty(); }
-  bool are_all_empty() const { return has_answers() && are_alike_ && matches_.begin()->second.empty(); }
+  bool has_responses() const { return !matches_.empty(); }
+  bool are_all_empty() const { return has_responses() && are_alike_ && matches_.begin()->second.empty(); }
 
   void conclude(metrics::ProgramResult& found) const {
     if (are_alike_) return;
@@ -102,14 +102,14 @@ class Circle {
 
   /// The groups of nodes that give the same of these matches.
   std::vector<std::vector<NodeId>> sides(const Givers& givers) const {
-    std::map<std::set<std::string>, std::vector<NodeId>> by_answer;
+    std::map<std::set<std::string>, std::vector<NodeId>> by_response;
     for (auto [node, matches] : matches_) {
       std::erase_if(matches, [&](const std::string& match) { return !givers.contains(match); });
-      by_answer[matches].push_back(node);
+      by_response[matches].push_back(node);
     }
     std::vector<std::vector<NodeId>> all;
-    all.reserve(by_answer.size());
-    for (const auto& [answer, nodes] : by_answer) all.push_back(nodes);
+    all.reserve(by_response.size());
+    for (const auto& [answer, nodes] : by_response) all.push_back(nodes);
     return all;
   }
 
@@ -187,7 +187,7 @@ class Agreement final : public Check {
   }
 
   void conclude(metrics::ProgramResult& found) const override {
-    if (std::ranges::none_of(circles_, &Circle::has_answers))
+    if (std::ranges::none_of(circles_, &Circle::has_responses))
       found.cannot_evaluate(kDisagreements, "no node that is up answered \"agree\"");
     if (std::ranges::any_of(circles_, &Circle::are_all_empty))
       found.cannot_evaluate(kDisagreements, "all answers to \"agree\" are empty");

@@ -35,14 +35,14 @@ bool has_invariants(const scenario::Scenario& scenario,
 /// differs from run to run, and is no part of the signature.
 metrics::Finding finding_of(const history::InvariantReply& reply, const scenario::RequestSpec& request,
                             const std::string& when) {
-  const std::string_view first = reply.answer.substr(0, reply.answer.find('\n'));
+  const std::string_view first = reply.response.substr(0, reply.response.find('\n'));
   const bool is_command = request.form == scenario::RequestSpec::Form::run && request.match.empty();
   const bool has_reason = !first.empty() && (is_command || 2 * phrase_of(first).size() > first.size());
-  std::string answer(reply.answer);
-  std::ranges::replace(answer, '\n', ' ');
+  std::string response(reply.response);
+  std::ranges::replace(response, '\n', ' ');
   return {
       .text = fmt::format("node {} violates the invariant {} {}: {}", reply.node, quote(reply.invariant),
-                          when, answer.empty() ? std::string(reply.failure) : quoted_output(answer)),
+                          when, response.empty() ? std::string(reply.failure) : quoted_output(response)),
       .kind = {"invariant", request.is_always
                                 ? "the invariant should hold on each node at any time"
                                 : "the invariant should hold on each node once the cluster has converged"},

@@ -88,7 +88,7 @@ report::CheckResult evaluated_check(const CheckJob& work, metrics::Outcome outco
   }
   // A few runs may lack a metric by chance.
   const bool needs_all_metrics =
-      now.runs >= work.runs && regression::asks_the_same(work.before->keys, work.keys);
+      now.runs >= work.runs && regression::needs_same_metrics(work.before->keys, work.keys);
   const std::size_t stops_before = work.stops_early ? work.runs : 0;
   check.changes =
       regression::compare(before, {work.scenario, now, check.result.evaluation},

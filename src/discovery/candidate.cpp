@@ -16,8 +16,8 @@ using scenario::Table;
 
 /// Returns the [nodes] of a shipped description for one node: with its ports, and without what it cannot
 /// answer.
-Table requests_for(Table asks, const NodeAccess& access) {
-  const std::int64_t usual = std::get<std::int64_t>(asks.find("port")->node.value);
+Table requests_for(Table request_tables, const NodeAccess& access) {
+  const std::int64_t usual = std::get<std::int64_t>(request_tables.find("port")->node.value);
   const auto is_out_of_reach = [&](Member& request) {
     Table* const table = std::get_if<Table>(&request.node.value);
     if (table == nullptr || (table->find("http") == nullptr && table->find("send") == nullptr)) return false;
@@ -26,21 +26,21 @@ Table requests_for(Table asks, const NodeAccess& access) {
     if (own != access.ports.end() && port != nullptr) port->node.value = own->second;
     return own == access.ports.end();
   };
-  const bool needs_identity = asks.find("identity") != nullptr;
+  const bool needs_identity = request_tables.find("identity") != nullptr;
   for (const char* const key : {"invariants", "actions", "roles"})
-    std::erase_if(asks.table_at(key).members, [&](Member& each) {
+    std::erase_if(request_tables.table_at(key).members, [&](Member& each) {
       return is_out_of_reach(each) || access.refused.contains(key + ('.' + each.key));
     });
-  std::erase_if(asks.members, is_out_of_reach);
-  std::erase_if(asks.members, [&](const Member& each) {
+  std::erase_if(request_tables.members, is_out_of_reach);
+  std::erase_if(request_tables.members, [&](const Member& each) {
     return access.refused.contains(each.key) || (each.node.is<Table>() && each.node.table().members.empty());
   });
-  if (asks.find("write") == nullptr) asks.erase("read");
-  if (needs_identity && asks.find("identity") == nullptr) asks.erase("members");
-  access.ports.contains(usual) ? static_cast<void>(asks.set("port", access.ports.at(usual)))
-                               : asks.erase("port");
-  scenario::merge_nodes(asks, Table(access.keys));
-  return asks;
+  if (request_tables.find("write") == nullptr) request_tables.erase("read");
+  if (needs_identity && request_tables.find("identity") == nullptr) request_tables.erase("members");
+  access.ports.contains(usual) ? static_cast<void>(request_tables.set("port", access.ports.at(usual)))
+                               : request_tables.erase("port");
+  scenario::merge_nodes(request_tables, Table(access.keys));
+  return request_tables;
 }
 
 /// Replaces the name of each set of nodes by their ids. If a set is empty, the invariant survives no death.
@@ -61,11 +61,11 @@ void name_needed_nodes(Table& invariant, const std::map<NodeId, NodeAccess>& acc
 }
 
 /// Returns the recovery period that a node needs, and takes out the values that only this uses.
-std::optional<Duration> take_recovery_period(const Table& shipped, Table& asks) {
+std::optional<Duration> take_recovery_period(const Table& shipped, Table& request_tables) {
   const auto sum = shipped.find_text("quiet");
   if (sum == nullptr) return {};
   scenario::Values values;
-  std::erase_if(asks.table_at("values").members, [&](const Member& each) {
+  std::erase_if(request_tables.table_at("values").members, [&](const Member& each) {
     return sum->text.contains('{' + each.key + '}') && values.emplace(each.key, each.node.text()).second;
   });
   const scenario::ParsedValue<scenario::Bound> bound = scenario::bound_with(values, {}).read({{}, *sum});
@@ -76,21 +76,21 @@ std::optional<Duration> take_recovery_period(const Table& shipped, Table& asks) 
 
 ServerCandidate probed(runner::Runner& runner, const Table& tree, const scenario::Scenario& read,
                        const KnownServer& known, const std::vector<NodeId>& nodes, const Services& services) {
-  ServerCandidate server = {std::string(known.program), asking_of(known)};
+  ServerCandidate server = {std::string(known.program), description_in_image(known)};
   Table& usual = server.shipped.table_at("nodes");
   const std::int64_t port = std::get<std::int64_t>(usual.find("port")->node.value);
   const std::map<NodeId, NodeAccess> accesses = probe(runner, tree, read, server.shipped, nodes, services);
   for (Member& each : usual.table_at("invariants").members)
     name_needed_nodes(std::get<Table>(each.node.value), accesses, read.programs.groups_differ);
   for (const auto& [node, access] : accesses)
-    if (Table asks = requests_for(usual, access);
-        asks.find("members") != nullptr || asks.find("write") != nullptr) {
+    if (Table request_tables = requests_for(usual, access);
+        request_tables.find("members") != nullptr || request_tables.find("write") != nullptr) {
       if (!access.refusal.empty())
         throw CannotRun(printable(name_of_service(read, node)) + ": " + access.refusal);
       server.caveats.insert_range(access.caveats);
-      server.recovery_period = std::max(server.recovery_period, take_recovery_period(server.shipped, asks));
+      server.recovery_period = std::max(server.recovery_period, take_recovery_period(server.shipped, request_tables));
       server.has_refused_checks |= !access.refused.empty();
-      server.asks[node] = std::move(asks);
+      server.request_tables[node] = std::move(request_tables);
       server.is_as_shipped &= !access.needs_credentials && !scenario::server_of(read.programs, node).login &&
                               access.ports.contains(port) && access.ports.at(port) == port;
     }

@@ -17,7 +17,7 @@ namespace hearsay::discovery {
 struct ServerCandidate {
   std::string program;
   scenario::Table shipped;
-  std::map<NodeId, scenario::Table> asks =
+  std::map<NodeId, scenario::Table> request_tables =
       {};                     ///< It has the nodes that can show their members or their data.
   bool is_as_shipped = true;  ///< All nodes answer on the usual port, and without credentials.
   bool has_refused_checks = false;

@@ -35,7 +35,7 @@ class Recognition {
   /// Returns false, and adds nothing, if neither members nor data can be checked.
   bool add() {
     for (NodeId node = 0; node < read_.cluster.nodes; ++node)
-      if (!server_.asks.contains(node)) table_of_node(tree_, read_, node).set("member", false);
+      if (!server_.request_tables.contains(node)) table_of_node(tree_, read_, node).set("member", false);
     add_access();
     if (first_.is_silent) form_cluster();
     if (const Keys all = {"members", "identity", "write", "read", "agree", "invariants"};
@@ -70,8 +70,8 @@ class Recognition {
 
  private:
   void add_access() {
-    for (const auto& [node, asks] : server_.asks)
-      if (const Member* const port = asks.find("port");
+    for (const auto& [node, request_tables] : server_.request_tables)
+      if (const Member* const port = request_tables.find("port");
           port != nullptr && scenario::server_of(read_.programs, node).port == 0)
         table_of_node(tree_, read_, node).put(*port);
     tree_ = with(tree_, {"values", "files", "absent", "outside", "login", "headers"});
@@ -81,7 +81,7 @@ class Recognition {
     if (server_.recovery_period)
       tree_.table_at("clients").set_missing("quiet", scenario::Text{format_duration(*server_.recovery_period), {}});
     scenario::conceal_secrets(tree_);
-    for (const auto& [node, asks] : server_.asks)
+    for (const auto& [node, request_tables] : server_.request_tables)
       refer_to_mounted_passwords(tree_, read_, server_.shipped, node);
     done_.tree = std::move(tree_);
     done_.caveats.append_range(server_.caveats);
@@ -89,10 +89,10 @@ class Recognition {
 
   bool has(const char* key) const { return std::ranges::contains(taken_, key); }
   std::ptrdiff_t nodes_with(std::string_view key) const {
-    return std::ranges::count_if(server_.asks,
+    return std::ranges::count_if(server_.request_tables,
                                  [key](const auto& each) { return each.second.find(key) != nullptr; });
   }
-  bool is_everywhere(std::string_view key) const { return nodes_with(key) == std::ssize(server_.asks); }
+  bool is_everywhere(std::string_view key) const { return nodes_with(key) == std::ssize(server_.request_tables); }
 
   bool has_job() const {
     return std::ranges::any_of(first_.services, &metrics::ProgramResult::Service::has_finished);
@@ -105,14 +105,14 @@ class Recognition {
             "The usual {} of {} is left out on {} of {} nodes: its port is closed, it needs a password, or "
             "their configuration does not allow it. A password from \"secrets\" needs \"login\" or "
             "\"headers\" in a description",
-            quote(key), server_.program, std::ssize(server_.asks) - nodes_with(key), server_.asks.size()));
+            quote(key), server_.program, std::ssize(server_.request_tables) - nodes_with(key), server_.request_tables.size()));
   }
 
   /// Returns the tree with these keys of the known server on its nodes.
   Table with(Table tree, const Keys& keys) const {
-    for (const auto& [node, asks] : server_.asks)
+    for (const auto& [node, request_tables] : server_.request_tables)
       for (const std::string& key : keys) {
-        const Member* const member = asks.find(key);
+        const Member* const member = request_tables.find(key);
         if (member == nullptr) continue;
         Table added = {{*member}};
         Table& service =
@@ -205,7 +205,7 @@ class Recognition {
       const auto run = request.node.table().find_text("run");
       const std::string program = run == nullptr ? "" : run->text.substr(0, run->text.find(' '));
       if (run == nullptr ||
-          (server_.is_as_shipped && std::ranges::all_of(server_.asks, [&](const auto& each) {
+          (server_.is_as_shipped && std::ranges::all_of(server_.request_tables, [&](const auto& each) {
              return first_.has_program(each.first, program);
            })))
         return false;
@@ -213,9 +213,9 @@ class Recognition {
       left_out.insert(request.key);
       return true;
     };
-    for (auto& [node, asks] : server_.asks) {
-      std::erase_if(asks.members, cannot_run);
-      std::erase_if(asks.table_at("actions").members, cannot_run);
+    for (auto& [node, request_tables] : server_.request_tables) {
+      std::erase_if(request_tables.members, cannot_run);
+      std::erase_if(request_tables.table_at("actions").members, cannot_run);
     }
     tree_ = with(tree_, {"join", "leave", "remove", "roles", "actions"});
     if (!left_out.empty())
@@ -277,7 +277,7 @@ void name_unchecked_services(const ServerCandidate& server, const scenario::Scen
                              const Services& services, CompletedDescription& done) {
   std::set<std::string> names;
   for (const NodeId node : nodes_with_images(read))
-    if (!server.asks.contains(node) && !services[node].has_finished &&
+    if (!server.request_tables.contains(node) && !services[node].has_finished &&
         scenario::server_of(read.programs, node).is_member)
       names.insert(name_of_service(read, node));
   if (!names.empty())
@@ -292,7 +292,7 @@ void check_other_clusters(const std::vector<NodeId>& members, runner::Runner& ru
     if (nodes != members && talk_to_each_other(nodes, first.services))
       for (const KnownServer* known : servers_behind(first.services[nodes.front()].program))
         if (ServerCandidate server = probed(runner, done.tree, read, *known, nodes, first.services);
-            server.asks.size() > 1)
+            server.request_tables.size() > 1)
           Recognition(runner, done, read, first, std::move(server)).add_invariants();
 }
 
@@ -308,9 +308,9 @@ RecognitionLevel recognize(runner::Runner& runner, CompletedDescription& done, c
     CompletedDescription marked = done;
     mark_recognized(nodes, read, first.services, marked);
     for (const KnownServer* known : servers_behind(first.services[nodes.front()].program)) {
-      if (are_idle && asking_of(*known).table_at("nodes").find("setup") == nullptr) continue;
+      if (are_idle && description_in_image(*known).table_at("nodes").find("setup") == nullptr) continue;
       const ServerCandidate server = probed(runner, marked.tree, read, *known, nodes, first.services);
-      if (server.asks.size() < 2 || !Recognition(runner, marked, read, first, server).add()) continue;
+      if (server.request_tables.size() < 2 || !Recognition(runner, marked, read, first, server).add()) continue;
       done = std::move(marked);
       for (const NodeId node : gossiping)
         if (!std::ranges::contains(nodes, node))

@@ -39,7 +39,7 @@ std::vector<const KnownServer*> servers_behind(std::string_view process) {
   return all;
 }
 
-scenario::Table asking_of(const KnownServer& known) {
+scenario::Table description_in_image(const KnownServer& known) {
   scenario::Table tree = shipped_tree(known.like);
   scenario::merge(tree, shipped_tree(fmt::format("images/{}", known.like)));
   const scenario::Table premises = tree.table_at("premises");

@@ -46,6 +46,6 @@ std::string_view program_called(std::string_view word);
 std::vector<const KnownServer*> servers_behind(std::string_view process);
 
 /// Returns the description of a known server as it holds in an image. Its knobs have become values.
-scenario::Table asking_of(const KnownServer& known);
+scenario::Table description_in_image(const KnownServer& known);
 
 }  // namespace hearsay::discovery

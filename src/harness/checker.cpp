@@ -81,7 +81,7 @@ int wait_for_checker(pid_t process, const std::array<std::string, 2>& outputs,
 
 }  // namespace
 
-std::optional<metrics::Finding> ask_checker(const scenario::ProgramConfig& programs,
+std::optional<metrics::Finding> run_checker(const scenario::ProgramConfig& programs,
                                             const history::JsonLines& history,
                                             const std::function<bool()>& is_abandoned) {
   constexpr std::size_t kMaxOfReason = 1'000;

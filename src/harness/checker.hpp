@@ -11,7 +11,7 @@ namespace hearsay::harness {
 
 /// Runs the command `check` of [nodes] on a history, in real time. Returns its objection, if it has one.
 /// Throws CannotRun if it hangs or breaks, and host::Abandoned once `is_abandoned` returns true.
-std::optional<metrics::Finding> ask_checker(const scenario::ProgramConfig& programs,
+std::optional<metrics::Finding> run_checker(const scenario::ProgramConfig& programs,
                                             const history::JsonLines& history,
                                             const std::function<bool()>& is_abandoned);
 

@@ -249,7 +249,7 @@ bool Control::has_exited(NodeId node, const ProcessExit& exit) {
 void Control::go_down(NodeId node, const Departure& departure, bool has_exited) {
   const bool is_between_lives = orchestrator_.cancel_restart(node);
   if (!cluster_.runs(node) && !has_exited && !is_between_lives) return;
-  transport_->client().read_sent_answers(node);
+  transport_->client().read_sent_responses(node);
   orchestrator_.forget_exits(node);
   const faults::Takedown& way = down_[node] = departure.way;
   NodeChange change = {.at = now(),

@@ -35,8 +35,8 @@ checks::EvaluatedFindings ProgramRun::evaluate_so_far() const {
   return checks::evaluate(scenario_, found_.findings, history_.tolerances().all());
 }
 
-void ProgramRun::ask_checker(bool& interrupted) try {
-  if (const auto objection = harness::ask_checker(scenario_.programs, lines_.value(),
+void ProgramRun::run_checker(bool& interrupted) try {
+  if (const auto objection = harness::run_checker(scenario_.programs, lines_.value(),
                                                   [this] { return observer_.interrupted(); }))
     history_.add(*objection);
 } catch (const host::Abandoned&) {
@@ -50,7 +50,7 @@ metrics::Outcome ProgramRun::conclude(bool interrupted, bool is_whole, Tick faul
   cluster_.flush_logs(*this);
   history_.add(PhaseChange{
       .at = end, .phase = Phase::end, .fault_free_since = std::max(fault_free_since, last_acted_)});
-  if (is_whole && scenario_.programs.checks.has("check")) ask_checker(interrupted);
+  if (is_whole && scenario_.programs.checks.has("check")) run_checker(interrupted);
   found_.too_many_nodes_crashed = too_many_nodes_crashed();
   found_.has_changed_files = !cluster_.changed_files().empty();
   if (is_whole) checks_.conclude();

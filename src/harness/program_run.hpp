@@ -135,7 +135,7 @@ class ProgramRun final : private Cluster::Listener, private history::Observer {
 
  private:
   void note(const history::NodeChange& change);
-  void ask_checker(bool& interrupted);
+  void run_checker(bool& interrupted);
   void note_cuts();
   void note_windows();
   void note_done();

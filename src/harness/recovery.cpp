@@ -149,10 +149,10 @@ void Recovery::read() {
   workload::Client& client = world_.client();
   world_.history().add(history::PhaseChange{now(), history::Phase::read});
   for (int tries = 0;
-       tries < kLastReads && stepper_.is_running() && (tries == 0 || !client.has_last_answers()); ++tries) {
+       tries < kLastReads && stepper_.is_running() && (tries == 0 || !client.has_last_responses()); ++tries) {
     const Tick asked = now();
     client.ask_last();
-    stepper_.await(workload::kClientWaits, [&] { return client.has_last_answers() ? 0 : kNever; });
+    stepper_.await(workload::kClientWaits, [&] { return client.has_last_responses() ? 0 : kNever; });
     world_.found().busy |= !world_.cluster().is_virtual() && now() - asked > kBusy;
   }
 }

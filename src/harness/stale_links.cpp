@@ -34,10 +34,10 @@ std::set<NodeId> add_stale_connections(const Cluster& cluster, NodeId node, std:
         fmt::format("between its port {} and port {} of node {}", held.local.port, held.remote.port, peer);
     const std::string loss = is_lost ? fmt::format("; node {} no longer has that connection", peer) : "";
     const StaleLink::Kind lost = held.has_dialled ? lost_by_listener : lost_by_caller;
-    if (held.awaits_answer <= long_ago && (is_lost || held.awaits_answer >= cluster.began()))
+    if (held.awaits_response <= long_ago && (is_lost || held.awaits_response >= cluster.began()))
       links.push_back({unanswered, node, peer,
                        fmt::format("node {} still waits for an answer on the connection {}, since {}{}", node,
-                                   ports, time_in_run(cluster, held.awaits_answer), loss)});
+                                   ports, time_in_run(cluster, held.awaits_response), loss)});
     else if (is_lost && held.heard <= long_ago)
       links.push_back(
           {cluster.runs(peer) ? lost : to_dead_machine, node, peer,

@@ -61,7 +61,7 @@ void ProgramRun::looped(NodeId node, const host::BusyLoop& loop) {
 }
 
 void ProgramRun::ended(NodeId node, const ProcessExit& exit) {
-  client().read_sent_answers(node);
+  client().read_sent_responses(node);
   if (control_.has_left(node, exit)) return;
   cluster_.check_space();
   if (control_.has_exited(node, exit)) return;

@@ -59,7 +59,7 @@ class History {
   bool needs_state() const { return is_waiting() || tolerances_.may_end() || watches_fault_free(); }
 
   /// Whether nodes are asked for "agree" and the invariants. Their times count from the end of the faults.
-  bool asks_for_answers() const {
+  bool queries_state() const {
     return phase_.phase < Phase::end && (needs_state() || disturbances_.fault_free_since() != kNever);
   }
 

@@ -141,7 +141,7 @@ struct InvariantReply {
   NodeId node;
   std::string_view invariant;
   std::optional<bool> holds;  ///< nothing: no answer came
-  std::string_view answer = {};
+  std::string_view response = {};
   std::string_view failure = {};  ///< of the request
   Tick asked = at;
   bool is_excepted = false;          ///< The cluster is not yet right after a step that "except" names.

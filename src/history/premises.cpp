@@ -51,7 +51,7 @@ bool hits_link(const scenario::Fault& fault, NodeId one, NodeId other) {
 bool spares(const scenario::Fault& fault, const std::vector<NodeId>& deciders,
             const std::vector<NodeId>& lost, const NodeLifecycles& lifecycles) {
   if (const scenario::Selector* const nodes = fault.traits().nodes; !fault.is_on_messages)
-    return fault.effect != scenario::Effect::asks && nodes != nullptr && is_fixed(*nodes) &&
+    return fault.effect != scenario::Effect::requests && nodes != nullptr && is_fixed(*nodes) &&
            std::ranges::none_of(deciders, [&](NodeId node) { return scenario::selects(*nodes, node); });
   if (!has_fixed_links(fault)) return false;
   const auto links_hit = [&](NodeId node) {

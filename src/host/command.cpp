@@ -35,7 +35,7 @@ void keep_reports_in_log(std::vector<std::string>& environment) {
 }
 
 /// Only a backtrace names the function of a panic. The second variable keeps ordinary errors cheap.
-void ask_rust_for_backtraces(std::vector<std::string>& environment) {
+void enable_rust_backtraces(std::vector<std::string>& environment) {
   if (!variable_in(environment, "RUST_BACKTRACE").empty()) return;
   set_variable(environment, "RUST_BACKTRACE=1");
   if (variable_in(environment, "RUST_LIB_BACKTRACE").empty())
@@ -106,7 +106,7 @@ std::vector<Launch> launches_of(const Command& command, const std::string& node_
   add_options(shell.environment, "LSAN_OPTIONS", "", ":detect_leaks=0");
   add_options(shell.environment, "UBSAN_OPTIONS", "print_stacktrace=1:", "");
   keep_reports_in_log(shell.environment);
-  ask_rust_for_backtraces(shell.environment);
+  enable_rust_backtraces(shell.environment);
   if (command.container) return launches_in_image(command, shell);
   const std::optional<std::vector<std::string>> words = plain_words(command.line);
   if (!words || sets_variable(words->front())) return {shell};

@@ -28,7 +28,7 @@ std::optional<fs::path> obstacle_in_layer(const NodeDirectory& directory, fs::pa
 
 /// What Linux would answer on the real machine: 0 if it would change nothing, an error, or nothing if it
 /// would make the change.
-std::optional<int> answer_without_change(const fs::path& seen, Change change) {
+std::optional<int> result_without_change(const fs::path& seen, Change change) {
   struct stat is = {};
   const bool exists = lstat(seen.c_str(), &is) == 0;
   const int why_missing = errno;
@@ -49,7 +49,7 @@ int check_change(const NodeDirectory& directory, const fs::path& seen, Change ch
   if (directory.is_in_image() || (area != Area::real && area != Area::layer)) return 0;
   const std::optional<fs::path> obstacle = area == Area::layer ? obstacle_in_layer(directory, seen) : seen;
   if (!obstacle) return 0;
-  if (const std::optional<int> answer = answer_without_change(seen, change)) return *answer;
+  if (const std::optional<int> answer = result_without_change(seen, change)) return *answer;
   if (is_within(seen, directory.of_run()))
     throw CannotRun(
         printable(fmt::format("{} tried to change {{dir}}/{}, which is not on its disk. Name a folder in "

@@ -146,7 +146,7 @@ ProcessStatus Supervisor::await_sleep(const Thread& thread) const {
   ProcessStatus status;
   await(thread, [&] {
     status = status_of(thread.id);
-    if (ask_listener(machine_.listener.number(), SECCOMP_IOCTL_NOTIF_ID_VALID, &thread.call.id) != 0)
+    if (listener_ioctl(machine_.listener.number(), SECCOMP_IOCTL_NOTIF_ID_VALID, &thread.call.id) != 0)
       status = {};
     return status.state != 'R';
   });

@@ -87,7 +87,7 @@ std::optional<seccomp_notif> wait_for_call(int listener, int milliseconds) {
 
 void stop_waiting_for_calls() { alarm_of_thread().clear(); }
 
-int ask_listener(int listener, unsigned long request, const void* argument) {
+int listener_ioctl(int listener, unsigned long request, const void* argument) {
   return static_cast<int>(TEMP_FAILURE_RETRY(ioctl(listener, request, argument)));
 }
 

@@ -17,6 +17,6 @@ void stop_waiting_for_calls();
 
 /// Makes an ioctl about a call that was received, and repeats it after EINTR. The kernel returns that error
 /// if a signal, such as the timer's SIGURG, comes while the ioctl waits for the listener's lock.
-int ask_listener(int listener, unsigned long request, const void* argument);
+int listener_ioctl(int listener, unsigned long request, const void* argument);
 
 }  // namespace hearsay::host

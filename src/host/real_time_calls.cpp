@@ -88,7 +88,7 @@ void RealTimeCalls::receive() {
 bool RealTimeCalls::tries_to_answer(Thread& thread) {
   const ProcessStatus status = status_of(thread.id);
   if (status.has_ended() ||
-      ask_listener(machine_.listener.number(), SECCOMP_IOCTL_NOTIF_ID_VALID, &thread.call.id) != 0)
+      listener_ioctl(machine_.listener.number(), SECCOMP_IOCTL_NOTIF_ID_VALID, &thread.call.id) != 0)
     return true;
   thread.process = &process_with(status.process);
   thread.has_signal = status.state == 'D';
@@ -102,7 +102,7 @@ bool RealTimeCalls::tries_to_answer(Thread& thread) {
     answer.error = static_cast<std::int32_t>(result->result);
   else
     answer.val = result->result;
-  ask_listener(machine_.listener.number(), SECCOMP_IOCTL_NOTIF_SEND, &answer);
+  listener_ioctl(machine_.listener.number(), SECCOMP_IOCTL_NOTIF_SEND, &answer);
   return true;
 }
 

@@ -281,7 +281,7 @@ bool Supervisor::send(const Thread& thread, const SyscallResult& answer) const {
     response.error = static_cast<std::int32_t>(answer.result);
   else
     response.val = answer.result;
-  return ask_listener(machine_.listener.number(), SECCOMP_IOCTL_NOTIF_SEND, &response) == 0;
+  return listener_ioctl(machine_.listener.number(), SECCOMP_IOCTL_NOTIF_SEND, &response) == 0;
 }
 
 void Supervisor::resume(Thread& thread, const SyscallResult& answer) {

@@ -199,7 +199,7 @@ const Thread* Supervisor::looping_thread() const {
 
 void Supervisor::release(const Thread& thread) const {
   seccomp_notif_resp response = {.id = thread.call.id, .val = 0, .error = -EINTR, .flags = 0};
-  ask_listener(machine_.listener.number(), SECCOMP_IOCTL_NOTIF_SEND, &response);
+  listener_ioctl(machine_.listener.number(), SECCOMP_IOCTL_NOTIF_SEND, &response);
 }
 
 /// The thread that spins may wait for one that sleeps briefly, as when Erlang starts. A server cannot fall

@@ -132,9 +132,9 @@ void Cluster::apply_due_events() {
       else if (event.kind != EventKind::message)
         lag_.add(clock_.lag(event.at));
     const auto requests = std::ranges::partition(
-        due, [](const engine::Event& event) { return event.kind != EventKind::message || event.is_answer; });
+        due, [](const engine::Event& event) { return event.kind != EventKind::message || event.is_response; });
     for (const engine::Event& message : requests) send_request(message);
-    apply_events(at, defer_answers(at, {due.begin(), requests.begin()}));
+    apply_events(at, defer_responses(at, {due.begin(), requests.begin()}));
   }
 }
 
@@ -171,9 +171,9 @@ void Cluster::apply_node_changes() {
         deferred_.attention_changed(node, engine_.now());
     }
   }
-  if (lost_answers_.empty()) return;
-  std::vector<engine::Event> lost = std::exchange(lost_answers_, {});
-  deferred_answers_ -= lost.size();
+  if (lost_responses_.empty()) return;
+  std::vector<engine::Event> lost = std::exchange(lost_responses_, {});
+  deferred_responses_ -= lost.size();
   engine_.apply_events(engine_.now(), lost);
 }
 
@@ -181,7 +181,7 @@ void Cluster::apply_node_changes() {
 void Cluster::stop_node(NodeId node) {
   deferred_.clear(node, [this](const Waiting& waiting) {
     if (const auto* const answer = std::get_if<engine::Event>(&waiting))
-      lost_answers_.emplace_back(*answer).cut = true;
+      lost_responses_.emplace_back(*answer).cut = true;
   });
   nodes_[node].server->stop();
   if (!engine_.nodes().handles_at_once(node)) client_.cancel_queued(node);
@@ -248,7 +248,7 @@ void Cluster::check_accounts() {
       nodes_, [](const Node& node) { return node.answer && node.answer->is_in_flight(); }));
   HEARSAY_CHECK(
       engine_.commit_counter().messages().in_flight ==
-          engine_.count_queued_messages() + client_.count_undelivered() + answers + deferred_answers_ + taken,
+          engine_.count_queued_messages() + client_.count_undelivered() + answers + deferred_responses_ + taken,
       "the messages in flight are not those that the world carries");
 }
 

@@ -93,7 +93,7 @@ class Cluster final : private NodeHandler {
   // cluster_messages.cpp
   void send_request(const engine::Event& message);
   bool defer(NodeId node, evhttp_request* request) override;
-  std::span<engine::Event> defer_answers(Tick at, std::span<engine::Event> events);
+  std::span<engine::Event> defer_responses(Tick at, std::span<engine::Event> events);
   void serve_deferred_requests();
   bool is_from_peer(NodeId node, std::string_view ticket) const override {
     return client_.awaits(node, ticket);
@@ -122,8 +122,8 @@ class Cluster final : private NodeHandler {
   BodyDecoder decoder_{engine_};
   using Waiting = std::variant<evhttp_request*, engine::Event>;  // a request, or an answer at a slow node
   engine::Inbox<Waiting> deferred_{engine_.nodes()};
-  std::size_t deferred_answers_ = 0;
-  std::vector<engine::Event> lost_answers_;  // waited at a node that has just gone down
+  std::size_t deferred_responses_ = 0;
+  std::vector<engine::Event> lost_responses_;  // waited at a node that has just gone down
   std::span<engine::Event> taken_;           // These events of the next instant wait for earlier requests.
   ScenarioClock clock_;
   metrics::LagMeter lag_;

@@ -36,7 +36,7 @@ bool Cluster::defer(NodeId node, evhttp_request* request) {
 }
 
 /// A slow node handles one message at a time, so answers wait in the same line. Returns the other events.
-std::span<engine::Event> Cluster::defer_answers(Tick at, std::span<engine::Event> events) {
+std::span<engine::Event> Cluster::defer_responses(Tick at, std::span<engine::Event> events) {
   const auto answers = std::ranges::partition(events, [this](const engine::Event& event) {
     return !event.is_in_flight() || !engine_.nodes().is_slow(event.node) ||
            !engine_.nodes().is_up(event.node);
@@ -45,7 +45,7 @@ std::span<engine::Event> Cluster::defer_answers(Tick at, std::span<engine::Event
     answer.has_waited = true;
     deferred_.put(answer.node, at, answer);
   }
-  deferred_answers_ += answers.size();
+  deferred_responses_ += answers.size();
   return events.first(events.size() - answers.size());
 }
 
@@ -54,7 +54,7 @@ void Cluster::serve_deferred_requests() {
   deferred_.serve(event_time(), [this](NodeId node, Tick due, Waiting waiting) {
     nodes_[node].held_until = due;
     if (auto* const answer = std::get_if<engine::Event>(&waiting)) {
-      --deferred_answers_;
+      --deferred_responses_;
       return apply_events(event_time(), {answer, 1});
     }
     evhttp_request* const request = std::get<evhttp_request*>(waiting);

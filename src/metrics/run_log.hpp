@@ -62,10 +62,10 @@ struct RunLog {
     std::string key;  ///< "members", "join", or the name of an action
     std::string
         operation;        ///< the request itself, if Hearsay made it as an operator; empty: it is a question
-    std::string answer;   ///< its first kMaxAnswer bytes
+    std::string answer;   ///< its first kMaxResponse bytes
     std::string failure;  ///< empty: it succeeded
   };
-  static constexpr std::size_t kMaxAnswer = 4'096;
+  static constexpr std::size_t kMaxResponse = 4'096;
 
   /// What a fault or an operator did to a node.
   struct Change {

@@ -186,7 +186,7 @@ void add_alarms(const Samples& before, const Samples& samples, const NewRuns& no
   alarms.note_latency_bounds();
   alarms.add_failures();
   alarms.note_waivers();
-  if (terms.asks_the_same) alarms.add_vanished_metrics();
+  if (terms.needs_same_metrics) alarms.add_vanished_metrics();
   if (checks::storm_in(now.outcome) != nullptr) alarms.add_storm();
 }
 

@@ -82,12 +82,12 @@ Keys scale_of(const scenario::Scenario& scenario) {
                   scenario.publish.versions);
 }
 
-bool asks_the_same(const Keys& before, const Keys& now) {
+bool needs_same_metrics(const Keys& before, const Keys& now) {
   return agree_in({KeyRole::fault, KeyRole::semantics}, before, now);
 }
 
 bool has_same_load(const Keys& before, const Keys& now) {
-  return asks_the_same(before, now) && agree_in({KeyRole::network, KeyRole::load}, before, now);
+  return needs_same_metrics(before, now) && agree_in({KeyRole::network, KeyRole::load}, before, now);
 }
 
 bool have_same_faults_and_network(const scenario::Scenario& one, const scenario::Scenario& other) {

@@ -24,7 +24,7 @@ Keys scale_of(const scenario::Scenario& scenario);
 Keys scale_of(const std::string& world, NodeId nodes, const std::string& commit, std::uint64_t versions);
 
 /// Whether the faults and the requests of two scenarios are the same. The program itself may differ.
-bool asks_the_same(const Keys& before, const Keys& now);
+bool needs_same_metrics(const Keys& before, const Keys& now);
 
 /// Whether the clients, the network and the length of the runs are the same, too.
 bool has_same_load(const Keys& before, const Keys& now);

@@ -19,7 +19,7 @@ namespace {
 
 /// Runs a command without a shell, and returns its standard output. The command has its own process group, so
 /// that ^C does not end it halfway.
-std::string ask_slurm(const std::vector<std::string>& words) {
+std::string run_slurm_command(const std::vector<std::string>& words) {
   std::vector<char*> variables;  // those of squeue and scancel would narrow or widen which jobs they see
   for (char** each = environ; *each != nullptr; ++each)
     if (const std::string_view variable = *each;
@@ -54,11 +54,11 @@ void SlurmClient::submit(const std::string& script, const std::vector<std::uint3
                          std::vector<std::string> options) const {
   options.insert(options.begin(), {"sbatch", "--no-requeue"});
   options.insert(options.end(), {"--parsable", "--job-name=" + name_, "--array=" + as_ranges(tasks), script});
-  ask_slurm(options);
+  run_slurm_command(options);
 }
 
 std::map<std::uint32_t, SlurmClient::Task> SlurmClient::queue() const {
-  std::istringstream lines(ask_slurm(
+  std::istringstream lines(run_slurm_command(
       {"squeue", "--all", "--noheader", "--array", this_user(), "--name=" + name_, "--format=%K %T %r"}));
   std::map<std::uint32_t, Task> tasks;
   for (std::string line; std::getline(lines, line);) {
@@ -73,6 +73,6 @@ std::map<std::uint32_t, SlurmClient::Task> SlurmClient::queue() const {
   return tasks;
 }
 
-void SlurmClient::cancel() const { ask_slurm({"scancel", this_user(), "--name=" + name_}); }
+void SlurmClient::cancel() const { run_slurm_command({"scancel", this_user(), "--name=" + name_}); }
 
 }  // namespace hearsay::runner

@@ -156,7 +156,7 @@ class CompiledFilter {
 
 /// Runs in a worker. A request has a filter, and perhaps a text for it. Compiling takes far longer than a run
 /// of a filter, so a worker compiles each filter once.
-WorkerProcess::Message answer_filter_call(const WorkerProcess::Message& request) {
+WorkerProcess::Message handle_filter_call(const WorkerProcess::Message& request) {
   static std::map<std::string, CompiledFilter> compiled;
   CompiledFilter& filter = compiled.try_emplace(request[0], request[0]).first->second;
   FilterOutput made =
@@ -166,7 +166,7 @@ WorkerProcess::Message answer_filter_call(const WorkerProcess::Message& request)
   return std::move(made.lines);
 }
 
-FilterOutput read_filter_answer(WorkerProcess::Message answer) {
+FilterOutput read_filter_response(WorkerProcess::Message answer) {
   const std::size_t lines = answer.size() - 2;
   FilterOutput made = {
       .has_null = answer.back()[0] != 0, .is_json = answer.back()[1] != 0, .error = answer[lines]};
@@ -182,7 +182,7 @@ class FilterWorkers {
   std::unique_ptr<WorkerProcess> take() {
     const std::lock_guard lock(mutex_);
     while (!idle_.empty() && idle_.back()->has_ended()) idle_.pop_back();
-    if (idle_.empty()) return std::make_unique<WorkerProcess>(answer_filter_call, kFilterLimits);
+    if (idle_.empty()) return std::make_unique<WorkerProcess>(handle_filter_call, kFilterLimits);
     std::unique_ptr<WorkerProcess> worker = std::move(idle_.back());
     idle_.pop_back();
     return worker;
@@ -205,7 +205,7 @@ std::optional<FilterOutput> call_filter_worker(const WorkerProcess::Message& req
   std::optional<WorkerProcess::Message> answer = worker->call(request);
   if (!answer) return std::nullopt;
   workers.give_back(std::move(worker));
-  return read_filter_answer(*std::move(answer));
+  return read_filter_response(*std::move(answer));
 }
 
 std::string why_filter_stopped() {

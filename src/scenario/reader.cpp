@@ -131,7 +131,7 @@ class ScenarioReader {
     for (Fault& fault : scenario_.faults) {
       if (!scenario_.programs.command.empty() && fault.has("state") && fault.written.find("state") == nullptr)
         fault.parameters["state"] = "keep";  // Only programs have a disk.
-      if (fault.effect == Effect::asks && fault.has("do"))
+      if (fault.effect == Effect::requests && fault.has("do"))
         if (const auto action = server.actions.find(fault.get<std::string>("do"));
             action != server.actions.end())
           fault.role = action->second.role;

@@ -14,7 +14,7 @@
 namespace hearsay::scenario {
 namespace {
 
-bool asks(const Scenario& scenario, MetricId metric) {
+bool requests(const Scenario& scenario, MetricId metric) {
   return std::ranges::any_of(scenario.expectations,
                              [metric](const Expectation& each) { return each.condition.metric == metric; });
 }
@@ -68,11 +68,11 @@ const Expectation* expectation_on(std::string_view metric, const Scenario& scena
   return found == scenario.expectations.end() ? nullptr : &*found;
 }
 
-bool is_regression_test(const Scenario& scenario) { return asks(scenario, MetricId::signature); }
+bool is_regression_test(const Scenario& scenario) { return requests(scenario, MetricId::signature); }
 
-bool asks_recovery(const Scenario& scenario) { return asks(scenario, MetricId::recovery); }
-bool asks_convergence(const Scenario& scenario) {
-  return asks(scenario, MetricId::converged) || asks(scenario, MetricId::staleness);
+bool expects_recovery(const Scenario& scenario) { return requests(scenario, MetricId::recovery); }
+bool expects_convergence(const Scenario& scenario) {
+  return requests(scenario, MetricId::converged) || requests(scenario, MetricId::staleness);
 }
 
 void set_seed(Scenario& scenario, std::uint64_t seed) {
@@ -152,20 +152,20 @@ std::vector<const RequestSpecs::value_type*> requested_actions(const Scenario& s
   for (const Server* server : servers_in(scenario.programs))
     for (const RequestSpecs::value_type& action : server->actions)
       if (std::ranges::any_of(scenario.faults, [&](const Fault& step) {
-            return step.effect == Effect::asks && step.has("do") && action_of(step) == action.first;
+            return step.effect == Effect::requests && step.has("do") && action_of(step) == action.first;
           }))
         all.push_back(&action);
   return all;
 }
 
 Duration recovery_period_for_bounds(const Scenario& scenario, Duration usual) {
-  constexpr Duration kToAnswer = 10 * kSecond;
+  constexpr Duration kResponseTime = 10 * kSecond;
   Duration longest = 0;
   for (const RequestSpecs::value_type* action : requested_actions(scenario))
     longest = std::max(longest, action->second.within);
   for (const Server* server : servers_in(scenario.programs))
     for (const auto& [name, ask] : server->invariants) longest = std::max(longest, ask.within);
-  return std::clamp(longest + kToAnswer, usual, kLongest);
+  return std::clamp(longest + kResponseTime, usual, kLongest);
 }
 
 bool has_restart_policy(const ProgramConfig& programs) {

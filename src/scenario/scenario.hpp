@@ -163,7 +163,7 @@ enum class Effect : std::uint8_t {
   steps,     ///< wall clocks
   misleads,  ///< their lookups of names
   joins,
-  asks,     ///< as an operator
+  requests,     ///< as an operator
   settles,  ///< it ends a round
 };
 
@@ -233,7 +233,7 @@ std::set<std::string> roles_in(const Fault& fault);
 /// Whether only the run can tell when a fault opens, or whom it hits.
 inline bool has_trigger(const Fault& fault) { return fault.when || !roles_in(fault).empty(); }
 
-/// The name of the request that a fault with the effect `asks` makes.
+/// The name of the request that a fault with the effect `requests` makes.
 inline const std::string& action_of(const Fault& fault) { return fault.get<std::string>("do"); }
 
 /// The most faults of a scenario.
@@ -399,10 +399,10 @@ const Expectation* expectation_on(std::string_view metric, const Scenario& scena
 bool is_regression_test(const Scenario& scenario);
 
 /// Whether an expectation is about recovery. Then recovery must be measured.
-bool asks_recovery(const Scenario& scenario);
+bool expects_recovery(const Scenario& scenario);
 
 /// Whether an expectation is about what nodes serve.
-bool asks_convergence(const Scenario& scenario);
+bool expects_convergence(const Scenario& scenario);
 
 /// The last instant at which a version of the initiator can commit. A run ends then at the latest. An endless
 /// run has kNever.

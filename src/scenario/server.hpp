@@ -58,7 +58,7 @@ struct RequestSpec {
   std::string until = {};  ///< a pattern for the last line of an answer that has no other end
   std::string role = {};   ///< of an action: its node must have this role
 
-  bool asks_each_key = false;  ///< The `read` of a map has {key}, so it is one request for each key.
+  bool reads_each_key = false;  ///< The `read` of a map has {key}, so it is one request for each key.
 
   // These belong to actions and invariants.
   /// An action and its effect must succeed in this time. An invariant must hold so long after the faults.

@@ -101,7 +101,7 @@ void isolate_worker(int socket, rlim_t max_mapped_bytes) {
   sigprocmask(SIG_SETMASK, &blocked, nullptr);
 }
 
-[[noreturn]] void answer_calls(const std::function<WorkerMessage(const WorkerMessage&)>& handle,
+[[noreturn]] void serve_calls(const std::function<WorkerMessage(const WorkerMessage&)>& handle,
                                Duration limit) try {
   const itimerval timer = {.it_interval = {}, .it_value = {limit / kSecond, limit % kSecond}};
   send_message(STDIN_FILENO, {});
@@ -126,7 +126,7 @@ WorkerProcess::WorkerProcess(const std::function<Message(const Message&)>& handl
   child_ = fork();
   if (child_ == 0) {
     isolate_worker(sockets[1], max_mapped_bytes);
-    answer_calls(handle, limits.processor_time);
+    serve_calls(handle, limits.processor_time);
   }
   const int error = errno;
   socket_ = sockets[0];

@@ -60,9 +60,9 @@ void want_choices_of(const ProgramUnderTest& program, Recorder& recorder) {
 
 void want_bounds_of(const ProgramUnderTest& program, Recorder& recorder) {
   for (const scenario::Server* server : scenario::servers_in(program.file.programs))
-    for (const auto& [asks, name_of] : {std::pair(&server->actions, &checks::bound_of_action),
+    for (const auto& [requests, name_of] : {std::pair(&server->actions, &checks::bound_of_action),
                                         std::pair(&server->invariants, &checks::bound_of_invariant)})
-      for (const auto& [name, ask] : *asks)
+      for (const auto& [name, ask] : *requests)
         if (ask.within > 0)
           recorder.want({Category::feature, name_of(name)},
                         {name_of(name), "a run that checks it on a stable cluster", kPlaceOfUnused});
@@ -233,7 +233,7 @@ void note_coverage(const Test& test, const TestResult& result, const TryPlan& pl
     const scenario::Fault& step = result.scenario.faults.at(i);
     if (result.outcome.faults[i].hit == 0 || step.effect == scenario::Effect::settles) continue;
     counts.counts[{Category::fault, step.kind}] = 1;
-    if (step.effect == scenario::Effect::asks)
+    if (step.effect == scenario::Effect::requests)
       counts.counts[{Category::action, scenario::action_of(step)}] = 1;
     for (const std::string& role : scenario::roles_in(step)) counts.counts[{Category::role, role}] = 1;
   }

@@ -42,7 +42,7 @@ std::optional<std::string> why_no_bound(const Test& test, const TestResult& resu
   const std::map<std::string, std::string>& bounds = result.found().bounds;
   std::string why;
   for (const testgen::TestStep& step : test.test.steps) {
-    if (!test.times_actions || step.effect != scenario::Effect::asks) continue;
+    if (!test.times_actions || step.effect != scenario::Effect::requests) continue;
     if (const auto own = bounds.find(checks::bound_of_action(scenario::action_of(step))); own != bounds.end())
       why = own->second;
     if (why.empty()) break;

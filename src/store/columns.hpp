@@ -62,7 +62,7 @@ struct Totals {
   Duration duration = 0;
   bool by_run = false;
   metrics::MessageCounts messages = {};
-  bool asks_recovery = false;
+  bool expects_recovery = false;
   metrics::Recovery recovery = {};
   bool has_lag = false;
   metrics::DurationQuantiles lag = {};
@@ -85,7 +85,7 @@ void each_column(Record& totals, Each&& each, Schema schema = Schema::present) {
   for_all(each, messages.sent, messages.delivered, messages.dropped, messages.failed, messages.in_flight,
           messages.duplicated, messages.delayed, messages.rejected, messages.foreign);
   if (schema >= Schema::second) each(messages.bytes);
-  for_all(each, totals.asks_recovery, OrNever{totals.recovery.longest}, totals.recovery.unhealed,
+  for_all(each, totals.expects_recovery, OrNever{totals.recovery.longest}, totals.recovery.unhealed,
           totals.has_lag, totals.lag.p50, totals.lag.p99, totals.lag.max);
   auto& stale = totals.served.staleness;
   if (schema >= Schema::second)

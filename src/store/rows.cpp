@@ -45,7 +45,7 @@ Totals totals_of(const StoredRow& measured) {
                 .duration = outcome.duration,
                 .by_run = outcome.unit == metrics::SamplingUnit::run,
                 .messages = outcome.messages,
-                .asks_recovery = outcome.recovery.has_value(),
+                .expects_recovery = outcome.recovery.has_value(),
                 .recovery = outcome.recovery.value_or(metrics::Recovery{}),
                 .has_lag = outcome.lag.has_value(),
                 .lag = outcome.lag.value_or(metrics::DurationQuantiles{}),
@@ -75,7 +75,7 @@ StoredRow measured_of(const Totals& totals) {
   outcome.duration = totals.duration;
   outcome.unit = totals.by_run ? metrics::SamplingUnit::run : metrics::SamplingUnit::version;
   outcome.messages = totals.messages;
-  if (totals.asks_recovery) outcome.recovery = totals.recovery;
+  if (totals.expects_recovery) outcome.recovery = totals.recovery;
   if (totals.has_lag) outcome.lag = totals.lag;
   if (totals.serves) outcome.served = totals.served;
   if (totals.has_programs) outcome.programs = totals.programs;

@@ -14,7 +14,7 @@ using scenario::Effect;
 /// 0 for the effects that share one weight.
 std::uint64_t weight_of(Effect effect, const FaultCatalog& catalog) {
   const std::uint64_t actions =
-      effect == Effect::asks ? catalog.program.programs.server.value().actions.size() : 0;
+      effect == Effect::requests ? catalog.program.programs.server.value().actions.size() : 0;
   for (const auto& [each, weight] : odds().effects)
     if (each == effect) return weight + odds().each_action * actions;
   return 0;
@@ -64,7 +64,7 @@ class DeepBurstGenerator {
          i < burst_.steps && !kinds_.empty() && (made_.empty() || made_.back().at < burst_.until); ++i)
       draw_step(draw.of(fmt::format("step {}", i)));
     if (odds().background.comes(draw, "has background")) draw_background(draw.of("background"));
-    if (by_effect_.contains(Effect::asks) && !odds().no_work.comes(burst_.kinds, "no work"))
+    if (by_effect_.contains(Effect::requests) && !odds().no_work.comes(burst_.kinds, "no work"))
       draw_work(draw.of("work"));
   }
 
@@ -127,7 +127,7 @@ class DeepBurstGenerator {
                                                     faults::FaultGenerator::Position::anywhere
                                    ? nullptr
                                    : &made_.back();
-    if (last != nullptr && last->generator->kind->known.effect == Effect::asks &&
+    if (last != nullptr && last->generator->kind->known.effect == Effect::requests &&
         odds().rival.comes(random, "rival")) {
       const auto other = static_cast<NodeId>(
           (last->node + random.number("other", 1, std::max<NodeId>(builder_.members - 1, 1))) %
@@ -227,7 +227,7 @@ class DeepBurstGenerator {
       const RandomSource own = random.of(std::to_string(worker));
       if (!cuts_.empty() && !odds().work_is_heard.comes(random, "is heard"))
         add({any_of(cuts_, own, "cut"), own.of("cut"), worker, at, kSecond});
-      add({way_with(Effect::asks, own), own, worker, at + soon(own), 0});
+      add({way_with(Effect::requests, own), own, worker, at + soon(own), 0});
     }
   }
 

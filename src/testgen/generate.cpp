@@ -21,7 +21,7 @@ using faults::RandomSource;
 using Place = faults::FaultGenerator::Position;
 
 constexpr std::uint64_t kRunsOfSeed = 1'000'000;
-constexpr Duration kToAnswer = 150 * kMillisecond;  // until the next tick of a server
+constexpr Duration kResponseTime = 150 * kMillisecond;  // until the next tick of a server
 constexpr Duration kTripsOfHandshake = 7;
 bool joins(const StepGenerator* generator) {
   return generator->kind->known.effect == scenario::Effect::joins;
@@ -213,7 +213,7 @@ class Generator {
       if (const std::string_view topology = any_of(scale_.topologies, random_, "topology"); !topology.empty())
         test_.set_text("nodes", "topology", std::string(topology));
     builder_.exchange =
-        kToAnswer +
+        kResponseTime +
         kTripsOfHandshake * test_.latency.emplace(any_of(odds().latencies, random_, "latency")).high;
 
     const StepGenerators ordinary = placed(Place::anywhere);

@@ -184,7 +184,7 @@ class Minimizer {
     constexpr std::ptrdiff_t kMinSteps = 3;
     constexpr std::size_t kMinKinds = 6;  // of fewer, most are needed
     const auto kind_of = [](const TestStep& step) {
-      return step.effect == scenario::Effect::asks ? scenario::action_of(step) : step.kind;
+      return step.effect == scenario::Effect::requests ? scenario::action_of(step) : step.kind;
     };
     std::map<std::string, std::ptrdiff_t> counts;
     for (const TestStep& step : test_.steps) ++counts[kind_of(step)];

@@ -21,7 +21,7 @@ std::vector<SimpleStep> simple_steps_of(const FaultCatalog& catalog) {
   for (std::size_t i = 0; catalog.program.programs.server && i < catalog.generators.size(); ++i) {
     const StepGenerator& generator = catalog.generators[i];
     if (!generator.generator->is_simple) continue;
-    if (generator.kind->known.effect == Effect::asks) {
+    if (generator.kind->known.effect == Effect::requests) {
       for (const auto& [name, action] : catalog.program.programs.server->actions)
         if (name != scenario::kRemove) all.push_back({.way = i, .action = name});
     } else if (generator.generator
@@ -43,7 +43,7 @@ bool is_possible(const StepPair& pair, const FaultCatalog& catalog) {
   if (second == Effect::joins && (!pair.is_on_peer || first == Effect::joins)) return false;
   if (!catalog.generators[pair.first.way].generator->has_length) return pair.moment != Moment::before_end;
   if (pair.is_on_peer || pair.moment == Moment::after_end) return true;
-  if (pair.first == pair.second || (first == Effect::pauses && second == Effect::asks)) return false;
+  if (pair.first == pair.second || (first == Effect::pauses && second == Effect::requests)) return false;
   return first != Effect::stops ||
          (catalog.generators[pair.second.way].kind->known.on_messages && pair.moment == Moment::before_end);
 }
@@ -111,7 +111,7 @@ class PairGenerator {
       return generator.kind->known.effect == Effect::drops && generator.kind->known.is_uniform;
     });
     const auto action = std::ranges::find_if(catalog_.generators, [](const StepGenerator& generator) {
-      return generator.generator->is_simple && generator.kind->known.effect == Effect::asks;
+      return generator.generator->is_simple && generator.kind->known.effect == Effect::requests;
     });
     const Duration interval = builder_.test.interval;
     if (interval == 0 && action == catalog_.generators.end()) return;

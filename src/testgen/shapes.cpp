@@ -229,7 +229,7 @@ const SharedOdds& odds() {
   static const SharedOdds all = {
       .latencies = {milliseconds_from(1, 5), milliseconds_from(1, 5), milliseconds_from(1, 1),
                     milliseconds_from(20, 20), milliseconds_from(1, 100), milliseconds_from(100, 100)},
-      .effects = {{Effect::asks, 4},
+      .effects = {{Effect::requests, 4},
                   {Effect::stops, 8},
                   {Effect::separates, 6},
                   {Effect::pauses, 4},

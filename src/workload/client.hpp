@@ -36,7 +36,7 @@ class Client : public history::Observer {
 
   /// Reads the answers to writes that a node has already sent. Call it before the history records that the
   /// node goes down, since that cancels all its requests.
-  virtual void read_sent_answers(NodeId /*node*/) {}
+  virtual void read_sent_responses(NodeId /*node*/) {}
 
   /// What an operator does. `ask_to_leave` returns false if the program has no way but SIGTERM.
   virtual bool ask_to_leave(NodeId /*node*/) { return false; }
@@ -62,9 +62,9 @@ class Client : public history::Observer {
   virtual void ask_again() {}
 
   /// Asks each node for its final state, unless it has given that. The run may ask a few times, until
-  /// `has_last_answers`. Then `end_last_read` adds which nodes stayed silent.
+  /// `has_last_responses`. Then `end_last_read` adds which nodes stayed silent.
   virtual void ask_last() = 0;
-  virtual bool has_last_answers() const = 0;
+  virtual bool has_last_responses() const = 0;
   virtual void end_last_read() = 0;
 
   /// Whether no read has ever shown a version, so that the description of the program may be wrong. If a run

@@ -56,7 +56,7 @@ class AnyWorld {
     for (auto taken = engine_.take_due(clock_); !taken.empty(); taken = engine_.take_due(clock_)) {
       std::vector<Event> due(taken.begin(), taken.end());
       const auto messages = std::partition(due.begin(), due.end(), [](const Event& event) {
-        return event.kind != Event::Kind::message || event.is_answer;
+        return event.kind != Event::Kind::message || event.is_response;
       });
       for (auto message = messages; message != due.end(); ++message)
         if (!message->cut) under_way_.emplace_back(clock_ + 1 + below(most_late_), *message);

@@ -47,7 +47,7 @@ metrics::Outcome run_live(const scenario::Scenario& scenario, Observer& observer
   for (; !engine.is_done() && clock <= engine.end(); clock += 1 + Tick(random()) % most_late) {
     for (std::span<Event> due = engine.take_due(clock); !due.empty(); due = engine.take_due(clock)) {
       const auto messages = std::partition(due.begin(), due.end(), [](const Event& event) {
-        return event.kind != Event::Kind::message || event.is_answer;
+        return event.kind != Event::Kind::message || event.is_response;
       });
       for (auto message = messages; message != due.end(); ++message) network.send(*message, clock);
       engine.apply_events(clock, {due.begin(), messages});

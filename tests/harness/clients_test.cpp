@@ -127,7 +127,7 @@ TEST(WorkloadClients, AskOnlyTheNodeAgainThatOwesItsLastRead) {
   };
   cluster.ask_last();
   cluster.run_until(2 * kSecond);
-  EXPECT_FALSE(cluster.client.has_last_answers());
+  EXPECT_FALSE(cluster.client.has_last_responses());
   cluster.asked.clear();
   EXPECT_FALSE(fails(cluster.finish()));
   ASSERT_EQ(cluster.asked.size(), 1U);

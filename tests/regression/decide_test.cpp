@@ -28,7 +28,7 @@ metrics::Outcome runs_with(const Tallied& figures, const scenario::Scenario& sce
 std::vector<Change> changes_of_check(const Tallied& before, const Tallied& now,
                                      const scenario::Scenario& scenario = expecting({})) {
   return compare(samples_of(scenario, runs_with(before)), {scenario, runs_with(now), {}},
-                 {.error = 1e-5, .asks_the_same = true});
+                 {.error = 1e-5, .needs_same_metrics = true});
 }
 
 std::pair<Status, Reason> decision_on(const std::string& subject, const Tallied& before, const Tallied& now,

@@ -40,9 +40,9 @@ TEST(KeyRoles, OnlyTheProgramMayDifferAmongRivals) {
 }
 
 TEST(KeyRoles, AKeyIsNotTakenForAnotherThatItBeginsWith) {
-  EXPECT_TRUE(asks_the_same({{"nodes.ready.log", "up"}}, {}));
-  EXPECT_FALSE(asks_the_same({{"nodes.read.log", "got"}}, {}));
-  EXPECT_FALSE(asks_the_same({{"nodes.forbid", "panic"}}, {}));
+  EXPECT_TRUE(needs_same_metrics({{"nodes.ready.log", "up"}}, {}));
+  EXPECT_FALSE(needs_same_metrics({{"nodes.read.log", "got"}}, {}));
+  EXPECT_FALSE(needs_same_metrics({{"nodes.forbid", "panic"}}, {}));
 }
 
 }  // namespace

@@ -18,7 +18,7 @@ constexpr std::string_view kBetweenKinds = ", ";
 void add_kinds_of(const scenario::Fault& fault, FaultKinds& kinds) {
   if (fault.effect == scenario::Effect::settles) return;
   const scenario::FaultTraits traits = fault.traits();
-  kinds.insert(fault.effect == scenario::Effect::asks ? scenario::action_of(fault)
+  kinds.insert(fault.effect == scenario::Effect::requests ? scenario::action_of(fault)
                : !traits.gap                          ? fault.kind
                : traits.grace                         ? "stop"
                                                       : "kill");

@@ -26,7 +26,7 @@ namespace hearsay::cli {
 namespace {
 
 /// A script is not asked, since it might take that word for something else.
-std::string ask_for_version(const std::filesystem::path& file) {
+std::string query_version(const std::filesystem::path& file) {
   constexpr std::size_t kMaxBytes = 120;
   static const scenario::Pattern number(R"(\d\.\d)");
   std::string magic(4, '\0');
@@ -39,7 +39,7 @@ std::string ask_for_version(const std::filesystem::path& file) {
 
 std::string version_in(const std::filesystem::path& file) {
   static std::map<std::filesystem::path, std::string> known;
-  if (!known.contains(file)) known[file] = ask_for_version(file);
+  if (!known.contains(file)) known[file] = query_version(file);
   return known[file];
 }
 

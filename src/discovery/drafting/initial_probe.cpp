@@ -28,9 +28,9 @@ using harness::FailureCauses;
 using host::net::Protocol;
 
 /// A line of a log may have that word, too.
-bool answers_init(std::string_view line) {
-  static const scenario::Pattern answer(R"(^\s*\{.*"type"\s*:\s*"init_ok")");
-  return answer.is_in(line) && line.contains("\"body\"");
+bool responds_to_init(std::string_view line) {
+  static const scenario::Pattern response(R"(^\s*\{.*"type"\s*:\s*"init_ok")");
+  return response.is_in(line) && line.contains("\"body\"");
 }
 
 class InitialProbeTrial final : ServerTrial {
@@ -64,7 +64,7 @@ class InitialProbeTrial final : ServerTrial {
     InitialProbe seen = conclude();
     if (!cluster().runs(0)) return seen;
     std::ranges::copy_if(seen.tcp, std::back_inserter(seen.http),
-                         [this](std::uint16_t port) { return answers_in_http(port); });
+                         [this](std::uint16_t port) { return responds_in_http(port); });
     if (!cluster().runs(0)) return seen;
     seen_.log = seen.log;  // without its complaints about those requests
     cluster().send(0, "help");
@@ -77,7 +77,7 @@ class InitialProbeTrial final : ServerTrial {
  private:
   void logged(NodeId node, std::string_view line, bool) override {
     constexpr std::size_t kMaxLines = 200;
-    speaks_maelstrom_ |= answers_init(line);
+    speaks_maelstrom_ |= responds_to_init(line);
     if (node == 0 && seen_.log.size() < kMaxLines) seen_.log.emplace_back(line);
   }
 
@@ -97,7 +97,7 @@ class InitialProbeTrial final : ServerTrial {
     pass(time, [this] { return speaks_maelstrom_; });
   }
 
-  bool answers_in_http(std::uint16_t port) {
+  bool responds_in_http(std::uint16_t port) {
     return ask(0, {.form = scenario::RequestSpec::Form::http, .text = "GET /", .port = port}).status != 0;
   }
 

@@ -14,7 +14,7 @@
 namespace hearsay::drafting {
 namespace {
 
-using Answer = harness::Requests::Answer;
+using Response = harness::Requests::Response;
 using Form = scenario::RequestSpec::Form;
 
 constexpr std::array<std::string_view, 4> kPrefixes = {"/", "/api/", "/v1/", "/api/v1/"};
@@ -23,7 +23,7 @@ constexpr std::array<std::string_view, 10> kPathsOfState = {
 constexpr std::array<std::string_view, 9> kPathsOfData = {
     "gossip", "versions", "items", "values", "messages", "events", "data", "broadcast", "publish"};
 
-bool wants_credentials(const Answer& answer) { return answer.status == 401 || answer.status == 403; }
+bool wants_credentials(const Response& response) { return response.status == 401 || response.status == 403; }
 
 class Observer final : ServerTrial {
  public:
@@ -81,18 +81,18 @@ class Observer final : ServerTrial {
   }
 
   /// A server that refuses a request gets each secret of its own command, in the usual headers.
-  Answer ask_with_credentials(scenario::RequestSpec request) {
-    Answer answer = ask(0, request);
-    if (!wants_credentials(answer) || std::exchange(is_refused_, true)) return answer;
+  Response ask_with_credentials(scenario::RequestSpec request) {
+    Response response = ask(0, request);
+    if (!wants_credentials(response) || std::exchange(is_refused_, true)) return response;
     for (const std::string& secret : scenario::secrets_in(command_))
       for (const auto& [name, scheme] : {std::pair("Authorization", "Bearer "), {"X-Api-Key", ""}}) {
         request.headers = {{name, scheme + secret}};
-        if (Answer next = ask(0, request); next.status != 0 && !wants_credentials(next)) {
+        if (Response next = ask(0, request); next.status != 0 && !wants_credentials(next)) {
           headers_ = request.headers;
           return next;
         }
       }
-    return answer;
+    return response;
   }
 
   /// Paths that the log names come first. A path that answers as an unknown one does adds nothing.
@@ -109,25 +109,25 @@ class Observer final : ServerTrial {
       for (const std::string_view name : kPathsOfData) paths.push_back(std::string(prefix).append(name));
     }
     paths.emplace_back("/");
-    const Answer unknown = ask_with_credentials(http(port, "GET /no-such-path"));
+    const Response unknown = ask_with_credentials(http(port, "GET /no-such-path"));
     for (const std::string& path : paths) {
-      const Answer answer = ask_with_credentials(http(port, "GET " + path));
+      const Response response = ask_with_credentials(http(port, "GET " + path));
       const bool is_of_data = std::ranges::contains(kPathsOfData, path.substr(path.rfind('/') + 1));
-      if (is_of_data && (path.rfind('/') == 0 || answer.status != unknown.status))
+      if (is_of_data && (path.rfind('/') == 0 || response.status != unknown.status))
         paths_for_writes_.emplace_back(port, path);
-      if (answer.is == Answer::Status::yes &&
-          (unknown.is != Answer::Status::yes || answer.text != unknown.text) &&
+      if (response.is == Response::Status::yes &&
+          (unknown.is != Response::Status::yes || response.text != unknown.text) &&
           observed_.polled.size() < kMaxPolled)
         observed_.polled.push_back({http(port, "GET " + path)});
     }
-    if (unknown.is == Answer::Status::yes) observed_.polled.push_back({http(port, "GET /")});
+    if (unknown.is == Response::Status::yes) observed_.polled.push_back({http(port, "GET /")});
   }
 
   void poll_and_begin(ObservationPhase next) {
     for (PolledRequest& polled : observed_.polled)
       for (NodeId node = 0; node < kNodes; ++node)
-        if (Answer answer = ask(node, polled.request); answer.is == Answer::Status::yes)
-          polled.answers.push_back({node, when_, std::move(answer.text)});
+        if (Response response = ask(node, polled.request); response.is == Response::Status::yes)
+          polled.answers.push_back({node, when_, std::move(response.text)});
     std::erase_if(observed_.polled, [](const PolledRequest& polled) { return polled.answers.empty(); });
     when_ = next;
     lines_of_phase_ = 0;
@@ -144,8 +144,8 @@ class Observer final : ServerTrial {
     Version version = 73'100;
     for (const scenario::RequestSpec& write : writes) {
       version += 2;
-      if (ask(0, write, version).is == Answer::Status::yes &&
-          ask(1, write, version + 1).is == Answer::Status::yes)
+      if (ask(0, write, version).is == Response::Status::yes &&
+          ask(1, write, version + 1).is == Response::Status::yes)
         observed_.writes.push_back({write, {std::to_string(version), std::to_string(version + 1)}});
     }
   }

@@ -37,13 +37,13 @@ class OwnNameFinder {
     for (const PolledRequest& polled : observed.polled) add(polled.answers);
   }
 
-  std::optional<OwnNames> in_answers() const {
+  std::optional<OwnNames> in_responses() const {
     for (const PolledRequest& polled : observed_.polled) {
       std::map<std::string, NamesOfLives> by_filter;
-      for (const NodeOutput& answer : polled.answers) {
-        by_filter[""][incarnation_of(answer)].emplace(trimmed(answer.text));
-        for (const auto& [path, field] : history::fields_of_line(answer.text))
-          by_filter[path][incarnation_of(answer)].insert(field.text);
+      for (const NodeOutput& response : polled.answers) {
+        by_filter[""][incarnation_of(response)].emplace(trimmed(response.text));
+        for (const auto& [path, field] : history::fields_of_line(response.text))
+          by_filter[path][incarnation_of(response)].insert(field.text);
       }
       for (const auto& [filter, names] : by_filter) {
         scenario::RequestSpec request = polled.request;
@@ -123,7 +123,7 @@ class OwnNameFinder {
 
 std::optional<OwnNames> own_names_in(const ServerObservations& observed, const NodeNaming& plain) {
   const OwnNameFinder finder(observed, plain);
-  std::optional<OwnNames> found = finder.in_answers();
+  std::optional<OwnNames> found = finder.in_responses();
   return found ? found : finder.in_lines();
 }
 

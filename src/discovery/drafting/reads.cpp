@@ -54,23 +54,23 @@ void add_paths_to(const std::string& version, const nlohmann::json& value, const
         paths);
 }
 
-std::optional<scenario::RequestSpec> read_in_answers(const PolledRequest& polled,
+std::optional<scenario::RequestSpec> read_in_responses(const PolledRequest& polled,
                                                      const AcknowledgedWrite& written,
                                                      const ServerObservations& observed) {
   constexpr std::size_t kMaxDepth = 20;
   std::set<std::string> filters;
-  for (const NodeOutput& answer : polled.answers)
-    if (answer.text.contains(written.versions[0]) && extent_of_json(answer.text).depth <= kMaxDepth) {
-      const auto document = nlohmann::json::parse(answer.text, nullptr, false);
+  for (const NodeOutput& response : polled.answers)
+    if (response.text.contains(written.versions[0]) && extent_of_json(response.text).depth <= kMaxDepth) {
+      const auto document = nlohmann::json::parse(response.text, nullptr, false);
       document.is_structured() ? add_paths_to(written.versions[0], document, "", filters)
                                : static_cast<void>(filters.emplace());
     }
   for (const std::string& filter : filters) {
     NumbersOfNodes found;
-    for (const NodeOutput& answer : polled.answers)
+    for (const NodeOutput& response : polled.answers)
       for (const std::string& line :
-           filter.empty() ? std::vector{answer.text} : scenario::filtered(filter, answer.text).lines)
-        for (const std::string_view number : any_number().all_in(line)) found.at(answer.node).emplace(number);
+           filter.empty() ? std::vector{response.text} : scenario::filtered(filter, response.text).lines)
+        for (const std::string_view number : any_number().all_in(line)) found.at(response.node).emplace(number);
     scenario::RequestSpec request = polled.request;
     request.jq = filter;
     request.match = R"(\d+)";
@@ -115,7 +115,7 @@ std::vector<scenario::RequestSpec> reads_for(const AcknowledgedWrite& written,
                                              const ServerObservations& observed) {
   std::vector<scenario::RequestSpec> reads;
   for (const PolledRequest& polled : observed.polled)
-    if (const std::optional<scenario::RequestSpec> read = read_in_answers(polled, written, observed))
+    if (const std::optional<scenario::RequestSpec> read = read_in_responses(polled, written, observed))
       reads.push_back(*read);
   const auto has_it = [&](std::string_view text) { return text.contains(written.versions[0]); };
   for (const LogProjection& projection : projections_of(observed.lines, has_it))

@@ -45,7 +45,7 @@ std::vector<scenario::RequestSpec> requests_for_members(const ServerObservations
   std::vector<scenario::RequestSpec> all;
   for (const PolledRequest& polled : observed.polled)
     if (const std::optional<scenario::RequestSpec> view =
-            all.empty() ? view_in_answers(polled, naming) : std::nullopt)
+            all.empty() ? view_in_responses(polled, naming) : std::nullopt)
       all.push_back(*view);
   const std::vector<LogProjection> projections = projections_of(observed.lines, [&](std::string_view text) {
     return std::ranges::any_of(harness::words_for_nodes(text),

@@ -36,20 +36,20 @@ void ServerTrial::pass(Duration time, const std::function<bool()>& is_done) {
   }
 }
 
-harness::Requests::Answer ServerTrial::ask(NodeId node, const scenario::RequestSpec& request,
+harness::Requests::Response ServerTrial::ask(NodeId node, const scenario::RequestSpec& request,
                                            Version version) {
-  std::optional<harness::Requests::Answer> answer;
+  std::optional<harness::Requests::Response> response;
   if (cluster_.runs(node)) {
-    requests_.inquire("init", request, node, kSecond, [&](const auto& given) { answer = given; },
+    requests_.inquire("init", request, node, kSecond, [&](const auto& given) { response = given; },
                       {.version = version});
     try {
-      pass(2 * kSecond, [&] { return answer || !cluster_.runs(node); });
+      pass(2 * kSecond, [&] { return response || !cluster_.runs(node); });
     } catch (const CannotRun& error) {
-      answer = {harness::Requests::Answer::Status::missing, "", error.what()};
+      response = {harness::Requests::Response::Status::missing, "", error.what()};
     }
     requests_.cancel(node);
   }
-  return answer.value_or(harness::Requests::Answer{harness::Requests::Answer::Status::missing, "", ""});
+  return response.value_or(harness::Requests::Response{harness::Requests::Response::Status::missing, "", ""});
 }
 
 bool ServerTrial::carry_packets() {

@@ -24,7 +24,7 @@ class ServerTrial : public harness::Cluster::Listener {
   void pass(Duration time, const std::function<bool()>& is_done = {});
 
   /// The answer is missing if the node does not run, or if this machine lacks the command.
-  harness::Requests::Answer ask(NodeId node, const scenario::RequestSpec& request, Version version = 0);
+  harness::Requests::Response ask(NodeId node, const scenario::RequestSpec& request, Version version = 0);
 
   harness::Cluster& cluster() { return cluster_; }
   bool have_talked() const { return have_talked_; }

@@ -119,7 +119,7 @@ std::optional<scenario::RequestSpec> view_in_lines(const std::vector<NodeOutput>
   return best;
 }
 
-std::optional<scenario::RequestSpec> view_in_answers(const PolledRequest& polled, const NodeNaming& naming) {
+std::optional<scenario::RequestSpec> view_in_responses(const PolledRequest& polled, const NodeNaming& naming) {
   constexpr std::size_t kMaxDepth = 20;
   constexpr std::size_t kMaxTries = 60;
   const std::string& first = polled.answers.at(0).text;
@@ -132,10 +132,10 @@ std::optional<scenario::RequestSpec> view_in_answers(const PolledRequest& polled
     if (scenario::syntax_error_in_filter(filter)) continue;
     ViewsOfPhases views;
     bool has_failed = false;
-    for (const NodeOutput& answer : polled.answers) {
-      const scenario::FilterOutput results = scenario::filtered(filter, answer.text);
+    for (const NodeOutput& response : polled.answers) {
+      const scenario::FilterOutput results = scenario::filtered(filter, response.text);
       has_failed |= !results.error.empty();
-      views[{answer.when, answer.node}] = nodes_among(results.lines, naming);
+      views[{response.when, response.node}] = nodes_among(results.lines, naming);
     }
     if (has_failed || !follows_the_kill(std::move(views))) continue;
     scenario::RequestSpec request = polled.request;

@@ -13,6 +13,6 @@ namespace hearsay::drafting {
 /// none that is down.
 std::optional<scenario::RequestSpec> view_in_lines(const std::vector<NodeOutput>& lines,
                                                    const NodeNaming& naming);
-std::optional<scenario::RequestSpec> view_in_answers(const PolledRequest& polled, const NodeNaming& naming);
+std::optional<scenario::RequestSpec> view_in_responses(const PolledRequest& polled, const NodeNaming& naming);
 
 }  // namespace hearsay::drafting

@@ -71,7 +71,7 @@ void Engine::finish_instant() {
   if (deliveries_.size() > 1) std::ranges::sort(deliveries_);
   for (const VersionDelivery& delivery : deliveries_) learn(delivery);
   deliveries_.clear();
-  for (const Event& answer : heard_answers_) handle_answer(answer);
+  for (const Event& answer : heard_answers_) handle_response(answer);
   heard_answers_.clear();
   if (may_end_versions()) end_versions();
   fire_timers();
@@ -173,7 +173,7 @@ bool Engine::may_recover() const {
 
 /// Whether the scenario expects nodes to serve the same values in the end, and they do not yet.
 bool Engine::may_converge() const {
-  return scenario::asks_convergence(scenario_) &&
+  return scenario::expects_convergence(scenario_) &&
          !commit_counter_.state().apart(now_, commit_counter_.holds_function(), 1).empty();
 }
 

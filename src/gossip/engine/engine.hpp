@@ -119,7 +119,7 @@ class Engine final : private faults::NodeControl {
   void free_message(const Event& message) { payloads_.drop(message.content); }
 
   /// Whether a timer may do something else if its node has heard a message before.
-  bool timers_depend_on_messages() const { return protocol_->uses_answers; }
+  bool timers_depend_on_messages() const { return protocol_->uses_responses; }
 
   /// A peer has sent this external version, so nobody has written it.
   void mark_unpublished(VersionIndex version) { commit_counter_.mark_unpublished(version); }
@@ -190,17 +190,17 @@ class Engine final : private faults::NodeControl {
   void record_sent(const MessageBatch& batch);
   void enqueue(MessageBatch& batch, const Event* request = nullptr);
   Tick due_after(Duration delay) const { return now_ + std::max<Duration>(delay - transfer_time_, 0); }
-  Event& add_message(Tick due, bool is_answer);
+  Event& add_message(Tick due, bool is_response);
   void enqueue_released(MessageBatch& held);
   void arrive(const Event& message);
   void handle_message(const Event& message);
   void end_attempt(const Event& message, bool fails);
-  void on_answer_ended(ContentId answer);
+  void on_response_ended(ContentId answer);
   void read(const Event& message);
   void answer(const Event& message);
   void acknowledge(const Event& request, ContentId what);
   void learn(const VersionDelivery& delivery);
-  void handle_answer(const Event& answer);
+  void handle_response(const Event& answer);
 
   // receive.cpp: what comes from a socket
   void replace_content(Event& message, ContentId received);

@@ -11,14 +11,14 @@ metrics::CommitCounter make_commit_counter(const scenario::Scenario& scenario) {
   metrics::CommitCounter commit_counter(
       scenario.cluster.nodes, all ? metrics::RequiredNodes::every_node : metrics::RequiredNodes::nodes_up,
       scenario.publish.deadline);
-  if (scenario::asks_recovery(scenario))
+  if (scenario::expects_recovery(scenario))
     commit_counter.measure_recovery(
         faults::outage(scenario).value_or(faults::Outage{.begins = 0, .heals = 0}).begins);
   return commit_counter;
 }
 
 Tick heal_of(const scenario::Scenario& scenario) {
-  if (!scenario::asks_recovery(scenario) && !scenario::asks_convergence(scenario)) return kNever;
+  if (!scenario::expects_recovery(scenario) && !scenario::expects_convergence(scenario)) return kNever;
   const std::optional<faults::Outage> outage = faults::outage(scenario);
   return outage ? outage->heals : kNever;
 }

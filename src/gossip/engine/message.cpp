@@ -93,8 +93,8 @@ void Engine::record_sent(const MessageBatch& batch) {
 void Engine::enqueue(MessageBatch& batch, const Event* request) {
   const bool is_original = request == nullptr && batch.copy() == 0;
   const bool is_try = is_original && batch.from()[0] == kInitiator;
-  const bool is_answered = is_original && !is_try && protocol_->uses_answers && !protocol_->one_way;
-  if (request == nullptr && protocol_->uses_answers) batch.draw(names_);
+  const bool is_answered = is_original && !is_try && protocol_->uses_responses && !protocol_->one_way;
+  if (request == nullptr && protocol_->uses_responses) batch.draw(names_);
   const std::uint32_t downs = request ? request->downs : is_answered ? downs_[batch.from()[0]] : 0;
   for (std::size_t i = 0; i < batch.size(); ++i) {
     const MessageMarks marks = batch.marks(i);
@@ -116,16 +116,16 @@ void Engine::enqueue(MessageBatch& batch, const Event* request) {
                .kind = Event::Kind::message,
                .is_corrupted = (marks & kCorrupted) != 0,
                .cut = cut,
-               .expects_answer = is_answered && (marks & kUnanswered) == 0,
+               .expects_response = is_answered && (marks & kUnanswered) == 0,
                .loses_response = (marks & kUnanswered) != 0,
-               .is_answer = request != nullptr,
+               .is_response = request != nullptr,
                .is_publish_attempt = is_try && is_forwarded};
   }
 }
 
 /// The answer to a request travels in its response, and enters the queue only when the sender has read that.
-Event& Engine::add_message(Tick due, bool is_answer) {
-  return is_answer && is_in_request_ ? reply_.answer.emplace() : queue_.add(due);
+Event& Engine::add_message(Tick due, bool is_response) {
+  return is_response && is_in_request_ ? reply_.answer.emplace() : queue_.add(due);
 }
 
 /// A message that a fault held leaves.
@@ -157,7 +157,7 @@ void Engine::handle_message(const Event& message) {
   if (message.is_publish_attempt) end_attempt(message, fails);
   for (const VersionIndex version : carried)
     if (commit_counter_.in_flight(version) == 0) maybe_over_.push_back(version);
-  if (message.is_answer) on_answer_ended(message.content);
+  if (message.is_response) on_response_ended(message.content);
   payloads_.drop(message.content);
 }
 
@@ -168,7 +168,7 @@ void Engine::end_attempt(const Event& message, bool fails) {
 }
 
 /// Call this when an answer has arrived or failed. The versions that its request carried may be over now.
-void Engine::on_answer_ended(ContentId answer) {
+void Engine::on_response_ended(ContentId answer) {
   const ContentId request = payloads_.request(answer);
   const std::span<const VersionIndex> carried = payloads_.carried(request);
   maybe_over_.append_range(carried);
@@ -179,9 +179,9 @@ void Engine::read(const Event& message) {
   for (const VersionIndex version : payloads_.carried(message.content))
     if (!commit_counter_.holds(version, message.node))
       deliveries_.push_back({version, message.node, message.from, message.sent_at()});
-  if (!message.is_answer) {
+  if (!message.is_response) {
     reply_.known = deliveries_.size() == deliveries_before_;
-    if (protocol_->uses_answers || message.expects_answer) answer(message);
+    if (protocol_->uses_responses || message.expects_response) answer(message);
   } else if (message.downs == static_cast<std::uint16_t>(downs_[message.node])) {
     payloads_.use(message.content);
     heard_answers_.push_back(message);
@@ -193,7 +193,7 @@ void Engine::answer(const Event& message) {
   ActingNode node(*this, cause);
   const protocol::Payload payload = payloads_.read(message.content);
   protocol::Payload answer = protocol_->hear(node, message.from, payload);
-  if (!message.expects_answer) return;
+  if (!message.expects_response) return;
   if (!payload.wants.empty()) answer.carries = answer.carries | (payload.wants & node.held());
   const bool is_free = answer.carries.empty() && answer.wants.empty();
   if (is_free && PayloadTable::is_version(message.content) && !has_sockets_)
@@ -217,7 +217,7 @@ void Engine::answer(const Event& message) {
 /// this answer.
 void Engine::acknowledge(const Event& request, ContentId what) {
   if (request.from == kInitiator) return;
-  const auto latency = network_.answer_latency(request.node, request.from, now_, request.number);
+  const auto latency = network_.response_latency(request.node, request.from, now_, request.number);
   reply_.heard = latency.has_value();
   if (!latency) return;
   payloads_.use(what);
@@ -229,7 +229,7 @@ void Engine::acknowledge(const Event& request, ContentId what) {
                             .number = request.number,
                             .downs = request.downs,
                             .kind = Event::Kind::message,
-                            .is_answer = true,
+                            .is_response = true,
                             .is_uncounted = true};
 }
 
@@ -249,7 +249,7 @@ void Engine::learn(const VersionDelivery& delivery) {
 }
 
 /// The wanted versions are sent as round 1, so that their random draws differ from the protocol's own.
-void Engine::handle_answer(const Event& answer) {
+void Engine::handle_response(const Event& answer) {
   ActingNode me(*this, {.node = answer.node, .at = now_, .name = answer.number});
   const protocol::Payload payload = payloads_.read(answer.content);
   protocol_->answered(me, answer.from, payloads_.read(payloads_.request(answer.content)), payload);
@@ -258,7 +258,7 @@ void Engine::handle_answer(const Event& answer) {
     const Versions found = payload.wants & me.held();
     if (!found.empty()) giver.send(answer.from, {.carries = found});
   }
-  on_answer_ended(answer.content);
+  on_response_ended(answer.content);
   payloads_.drop(answer.content);
 }
 

@@ -95,7 +95,7 @@ void Network::add_latency(MessageBatch& batch) {
         static_cast<std::uint32_t>(latency_between(batch.from()[i], batch.to()[i]).of(batch.drawn()[i]));
 }
 
-std::optional<Duration> Network::answer_latency(NodeId from, NodeId to, Tick at, std::uint32_t drawn) {
+std::optional<Duration> Network::response_latency(NodeId from, NodeId to, Tick at, std::uint32_t drawn) {
   if (faults_.cuts(from, to, at)) return std::nullopt;
   return latency_between(from, to).of(drawn);
 }

@@ -71,7 +71,7 @@ class Network {
 
   /// The latency of an answer that does not count as a message. `drawn` is its random word. Returns nothing
   /// if a fault cuts the link.
-  std::optional<Duration> answer_latency(NodeId from, NodeId to, Tick at, std::uint32_t drawn);
+  std::optional<Duration> response_latency(NodeId from, NodeId to, Tick at, std::uint32_t drawn);
 
   /// The least time that any message can take, whatever faults add; 0 if some have no latency.
   Duration min_latency() const;

@@ -50,7 +50,7 @@ void Engine::receive_request(Tick now, Event request, std::optional<protocol::Pa
 void Engine::receive_response(Tick now, const Event& request, Event answer,
                               std::optional<protocol::Payload> body) {
   answer.is_corrupted = !body;
-  on_answer_ended(answer.content);
+  on_response_ended(answer.content);
   protocol::Payload received = body ? *std::move(body) : payloads_.read(answer.content);  // for the accounts
   replace_content(answer, payloads_.keep(std::move(received), request.content));
   payloads_.drop(request.content);
@@ -82,7 +82,7 @@ void Engine::receive_external(Tick now, NodeId node, const protocol::Payload& pa
                    .from = kInitiator,
                    .content = payloads_.keep(payload),
                    .kind = Event::Kind::message,
-                   .expects_answer = true,
+                   .expects_response = true,
                    .is_uncounted = true,
                    .has_waited = true};
   apply_events(now, {&message, 1});

@@ -130,7 +130,7 @@ void MaelstromClient::ask_last() {
   }
 }
 
-bool MaelstromClient::has_last_answers() const {
+bool MaelstromClient::has_last_responses() const {
   for (NodeId node = 0; node < history_.nodes(); ++node)
     if (owes_state(node)) return false;
   return true;

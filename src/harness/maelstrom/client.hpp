@@ -50,7 +50,7 @@ class MaelstromClient final : public workload::Client {
   void invoke(const history::Operation& operation) override;
   void ask_all() override;
   void ask_last() override;
-  bool has_last_answers() const override;
+  bool has_last_responses() const override;
   void end_last_read() override;
 
  private:

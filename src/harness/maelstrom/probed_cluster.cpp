@@ -62,13 +62,13 @@ bool ProbedCluster::await(const std::string& type, Duration max) {
   constexpr Duration kToListen = 3 * kSecond;  // a silent program with an open port speaks another protocol
   const auto is_asked = [](const Node& node) { return node.awaits != 0; };
   const auto has_ended = [](const Node& node) { return !node.symptoms.ended.empty(); };
-  const auto never_answers = [&](const Node& node) {
+  const auto never_responds = [&](const Node& node) {
     return is_asked(node) && (has_ended(node) || !node.symptoms.refusal.empty() || node.symptoms.port != 0);
   };
   Timeout patience(max, cluster_.now());
   const auto work = [this] { return cluster_.is_virtual() ? 0 : cluster_.work(); };
   Tick looks = type == "init" ? cluster_.now() + kToListen : kNever;
-  while (first_that(is_asked) && !first_that(never_answers) && !patience.is_over(cluster_.now(), work)) {
+  while (first_that(is_asked) && !first_that(never_responds) && !patience.is_over(cluster_.now(), work)) {
     flow(std::min(patience.next(), looks) - cluster_.now());
     if (cluster_.now() < looks) continue;
     looks += kSecond;
@@ -76,7 +76,7 @@ bool ProbedCluster::await(const std::string& type, Duration max) {
   }
   const std::optional<NodeId> silent = first_that(is_asked);
   if (!silent || failed_) return !silent;
-  const NodeId node = first_that(never_answers).value_or(first_that(has_ended).value_or(*silent));
+  const NodeId node = first_that(never_responds).value_or(first_that(has_ended).value_or(*silent));
   failed_ = {node, nodes_[node].symptoms};
   Symptoms& symptoms = failed_->symptoms;
   symptoms.request = type;
@@ -159,7 +159,7 @@ Silence ProbedCluster::why_silent(std::string_view program) {
     cluster_.program(node).standard().close();
     for (const Tick end = cluster_.now() + kSecond; cluster_.now() < end && cluster_.runs(node);)
       flow(end - cluster_.now());
-    symptoms.answers_at_exit = nodes_[node].awaits == 0 && !cluster_.runs(node);
+    symptoms.responds_at_exit = nodes_[node].awaits == 0 && !cluster_.runs(node);
   }
   return explain_silence(
       node == 0 ? std::string(program) : fmt::format("{} (node {} of {})", program, node, nodes()), symptoms);

@@ -43,12 +43,12 @@ class ServiceLinks {
   void deliver(Tick now, const auto& give) {
     while (next() <= now) {
       Call call = std::move(under_way_.extract(under_way_.begin()).mapped());
-      if (call.is_answer) {
+      if (call.is_response) {
         if (call.is_wanted) give(call.service, call.node, call.body);
         continue;
       }
       call.body = services_.answer(call.service, call.node, call.body);
-      call.is_answer = true;
+      call.is_response = true;
       leave(std::move(call), now);
     }
   }
@@ -73,16 +73,16 @@ class ServiceLinks {
     NodeId node;
     std::string service;
     Json body;
-    bool is_answer = false;
+    bool is_response = false;
     bool is_wanted = true;
   };
 
   void leave(Call call, Tick now) {
     const std::uint32_t drawn = key_.block(static_cast<std::uint32_t>(++sent_), 0, 0, 0)[0];
-    Tick& arrival = last_arrivals_[{call.node, call.is_answer}];
+    Tick& arrival = last_arrivals_[{call.node, call.is_response}];
     arrival = std::max(arrival, now + latency_.of(drawn));
     if (const std::string node = left_ ? name_of(call.node) : ""; left_)
-      left_(call.is_answer ? call.service : node, call.is_answer ? node : call.service, call.body,
+      left_(call.is_response ? call.service : node, call.is_response ? node : call.service, call.body,
             arrival - now);
     under_way_.emplace(arrival, std::move(call));
   }

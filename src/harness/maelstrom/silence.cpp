@@ -33,7 +33,7 @@ std::string protocol_error_in_output(const Symptoms& seen) {
                ? "it writes its JSON over several lines; each message must be one line, so do not indent it"
                : "it wrote JSON without a newline; each message must end with one";
   if (!seen.misdirected.empty()) return seen.misdirected;
-  if (seen.answers_at_exit)
+  if (seen.responds_at_exit)
     return "its answer came only when its input ended; it must read line by line, and flush its output after "
            "each message";
   return "";

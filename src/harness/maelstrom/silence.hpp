@@ -20,7 +20,7 @@ struct Symptoms {
   std::string unfinished = {};   ///< what it wrote after its last line end
   std::string log = {};          ///< the line of its log that may say what went wrong
   int port = 0;                  ///< on which it listens
-  bool answers_at_exit = false;  ///< the answer came when its input was closed
+  bool responds_at_exit = false;  ///< the answer came when its input was closed
 };
 
 struct Silence {

@@ -77,11 +77,11 @@ Requests::Done ActionBounds::begin(NodeId node, std::string_view name, const sce
     else if (std::optional<std::string> why = timed.overlaps ? std::nullopt : why_not_evaluated(request))
       end(number, Verdict::not_evaluated, std::move(*why));
   }
-  return [this, number](const std::string& failure) { take_answer(number, failure); };
+  return [this, number](const std::string& failure) { take_response(number, failure); };
 }
 
 /// Takes the answer to an action, or then to a request for its effect.
-void ActionBounds::take_answer(std::uint64_t number, const std::string& failure) {
+void ActionBounds::take_response(std::uint64_t number, const std::string& failure) {
   const auto found = timed_.find(number);
   if (found == timed_.end()) return;
   Timed& timed = found->second;
@@ -115,7 +115,7 @@ void ActionBounds::work() {
       timed.next_poll = left >= Requests::kTimeout ? now() + Requests::kTimeout : kNever;
       requests_.send_command("effect", *timed.request->effect, timed.node, timed.details,
                      std::max(left, std::min(Requests::kTimeout, timed.request->within)),
-                     [this, own = number](const std::string& failure) { take_answer(own, failure); });
+                     [this, own = number](const std::string& failure) { take_response(own, failure); });
     }
   }
 }

@@ -52,7 +52,7 @@ class ActionBounds {
   std::optional<std::string> why_not_evaluated(const scenario::RequestSpec& request) const;
   void give_up(const std::string& why);
   void observe_fault_free_time();
-  void take_answer(std::uint64_t number, const std::string& failure);
+  void take_response(std::uint64_t number, const std::string& failure);
   void end(std::uint64_t number, history::BoundAction::Status is, std::string why);
 
   const Cluster& cluster_;

@@ -201,7 +201,7 @@ void ServerClient::ask_last() {
   if (versions_) versions_->ask_last();
 }
 
-bool ServerClient::has_last_answers() const {
+bool ServerClient::has_last_responses() const {
   return std::ranges::all_of(watchers_, &Watcher::is_current) && !startup_.identifier().is_asking_again() &&
          (!versions_ || (!versions_->has_open_writes() && versions_->mute().empty())) &&
          (!statements_ || statements_->mute().empty());

@@ -51,7 +51,7 @@ class ServerClient final : public workload::Client {
   void prepare() override { startup_.act(); }
   void invoke(const history::Operation& operation) override { versions_.value().write(operation); }
   std::uint64_t work() override;
-  void read_sent_answers(NodeId node) override { requests_.read_sent_answers(node); }
+  void read_sent_responses(NodeId node) override { requests_.read_sent_responses(node); }
   bool ask_to_leave(NodeId node) override { return operator_.ask_to_leave(node); }
   void act(NodeId node, const std::string& action, std::optional<NodeId> target) override;
   void ask_for(const std::string& role) override { roles_.ask(role); }
@@ -61,7 +61,7 @@ class ServerClient final : public workload::Client {
   void ask_all() override;
   void ask_again() override;
   void ask_last() override;
-  bool has_last_answers() const override;
+  bool has_last_responses() const override;
   void end_last_read() override;
   bool is_blind() const override { return has_load() && !versions_.value().has_read(); }
   std::optional<std::string> why_blind() const override;

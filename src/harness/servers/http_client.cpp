@@ -32,7 +32,7 @@ std::string http_request(std::string_view line, std::string_view host, std::stri
   return text.append("\r\n").append(body);
 }
 
-struct HttpAnswer::Parser {
+struct HttpResponse::Parser {
   http_parser state = {};
   http_parser_settings settings = {};
   bool is_to_head = false;
@@ -55,7 +55,7 @@ struct HttpAnswer::Parser {
   static Parser& of(http_parser* state) { return *static_cast<Parser*>(state->data); }
 };
 
-HttpAnswer::HttpAnswer(bool is_to_head) : parser_(std::make_unique<Parser>()) {
+HttpResponse::HttpResponse(bool is_to_head) : parser_(std::make_unique<Parser>()) {
   constexpr unsigned kFirstFinal = 200;  // a lower status only announces the answer
   http_parser_init(&parser_->state, HTTP_RESPONSE);
   parser_->state.data = parser_.get();
@@ -88,26 +88,26 @@ HttpAnswer::HttpAnswer(bool is_to_head) : parser_(std::make_unique<Parser>()) {
   };
 }
 
-HttpAnswer::~HttpAnswer() = default;
+HttpResponse::~HttpResponse() = default;
 
-std::string HttpAnswer::take(std::string_view bytes) {
+std::string HttpResponse::take(std::string_view bytes) {
   http_parser_execute(&parser_->state, &parser_->settings, bytes.data(), bytes.size());
   return std::exchange(parser_->body, {});
 }
 
-bool HttpAnswer::is_whole() const { return parser_->is_whole; }
+bool HttpResponse::is_whole() const { return parser_->is_whole; }
 
-unsigned HttpAnswer::status() const { return parser_->status; }
+unsigned HttpResponse::status() const { return parser_->status; }
 
-const std::string& HttpAnswer::encoding() const { return parser_->encoding; }
+const std::string& HttpResponse::encoding() const { return parser_->encoding; }
 
-std::string HttpAnswer::refusal() const {
+std::string HttpResponse::refusal() const {
   const bool redirects = status() / 100 == 3 && !parser_->location.empty();
   return fmt::format("the answer has status {}{}", status(),
                      redirects ? fmt::format(", and redirects to {}", quoted_output(parser_->location)) : "");
 }
 
-std::optional<std::string> HttpAnswer::protocol_error() const {
+std::optional<std::string> HttpResponse::protocol_error() const {
   const auto error = static_cast<http_errno>(parser_->state.http_errno);
   if (error == HPE_OK || is_whole()) return std::nullopt;
   return http_errno_description(error);

@@ -15,13 +15,13 @@ namespace hearsay::harness {
 std::string http_request(std::string_view line, std::string_view host, std::string_view body,
                          const std::map<std::string, std::string>& headers = {});
 
-class HttpAnswer {
+class HttpResponse {
  public:
   /// The answer to a request HEAD has no body.
-  explicit HttpAnswer(bool is_to_head);
-  ~HttpAnswer();
-  HttpAnswer(const HttpAnswer&) = delete;
-  HttpAnswer& operator=(const HttpAnswer&) = delete;
+  explicit HttpResponse(bool is_to_head);
+  ~HttpResponse();
+  HttpResponse(const HttpResponse&) = delete;
+  HttpResponse& operator=(const HttpResponse&) = delete;
 
   /// Takes the next bytes of the connection; none: it has ended. Returns the bytes of the body among them.
   std::string take(std::string_view bytes);

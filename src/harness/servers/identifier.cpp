@@ -50,9 +50,9 @@ void IdentityReader::request(NodeId node) {
   const Duration pause = (own.form == scenario::RequestSpec::Form::run ? 500 : 100) * kMillisecond;
   nodes_[node].again = kNever;
   requests_.inquire("identity", own, node, Requests::kTimeout,
-                    [this, node, pause](const Requests::Answer& answer) {
-                      nodes_[node] = {cluster_.now() + pause, answer.failure};
-                      std::istringstream lines(answer.failure.empty() ? answer.text : "");
+                    [this, node, pause](const Requests::Response& response) {
+                      nodes_[node] = {cluster_.now() + pause, response.failure};
+                      std::istringstream lines(response.failure.empty() ? response.text : "");
                       std::string identity;
                       for (std::string line; identity.empty() && std::getline(lines, line);)
                         identity = find_in(node, line);

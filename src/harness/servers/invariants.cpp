@@ -19,7 +19,7 @@ std::set<FaultId> steps_excepted_by(const scenario::RequestSpec& request,
   if (has("kill")) steps.insert(kNoFault);
   for (std::size_t i = 0; i < scenario.faults.size(); ++i)
     if (const scenario::Fault& step = scenario.faults[i];
-        has(step.kind) || (step.effect == scenario::Effect::asks && has(scenario::action_of(step))))
+        has(step.kind) || (step.effect == scenario::Effect::requests && has(scenario::action_of(step))))
       steps.insert(static_cast<FaultId>(i + 1));
   return steps;
 }
@@ -46,7 +46,7 @@ Invariant::Invariant(const std::string& name, const scenario::Scenario& scenario
                cluster, requests,
                {.wants = [this](NodeId node) { return wants(node); },
                 .answered = [this](NodeId node, Tick asked,
-                                   const Requests::Answer& answer) { take(node, asked, answer); },
+                                   const Requests::Response& response) { take(node, asked, response); },
                 .min_period = [this](NodeId node) { return is_excepted(node) ? 2 * kSecond : 0; }}) {
   for (NodeId node = 0; node < cluster.nodes(); ++node)
     if (watcher_.watches(node)) excepted_[node] = steps_excepted_by(watcher_.ask(node), scenario);
@@ -113,26 +113,26 @@ void Invariant::note_action(std::optional<Duration> fault_free_time) {
 }
 
 /// A command may exit with 1 only because its node does not answer.
-bool Invariant::can_answer(NodeId node) const {
+bool Invariant::can_respond(NodeId node) const {
   return !cluster_.faults().is_paused(node) && !history_.lifecycles().of(node).is_leaving;
 }
 
 bool Invariant::wants(NodeId node) const {
-  if (!history_.has_formed() || !can_answer(node)) return false;
+  if (!history_.has_formed() || !can_respond(node)) return false;
   if (may_relapse_ && history_.phase().phase == history::Phase::end) return true;
-  return watcher_.ask(node).is_always || history_.asks_for_answers();
+  return watcher_.ask(node).is_always || history_.queries_state();
 }
 
-void Invariant::take(NodeId node, Tick asked, const Requests::Answer& answer) {
-  using Status = Requests::Answer::Status;
-  if (!can_answer(node) || paused_[node] > asked) return;
+void Invariant::take(NodeId node, Tick asked, const Requests::Response& response) {
+  using Status = Requests::Response::Status;
+  if (!can_respond(node) || paused_[node] > asked) return;
   const std::optional<std::string> why_waived =
-      answer.is == Status::yes ? std::nullopt
+      response.is == Status::yes ? std::nullopt
                                : history::why_waived(watcher_.ask(node), node, scenario_, history_);
-  const Status is = why_waived ? Status::yes : answer.is;
+  const Status is = why_waived ? Status::yes : response.is;
   may_relapse_ |=
       history_.phase().phase == history::Phase::wait && is == Status::no && !watcher_.ask(node).only_warns;
-  const std::string_view text = trimmed(answer.text);
+  const std::string_view text = trimmed(response.text);
   // While a node is down, any step that "except" does not name counts. Otherwise only an action does.
   const Tick other_step =
       !history_.is_any_down() ? acted_ : history_.disturbances().last_change([&](FaultId step) {
@@ -143,15 +143,15 @@ void Invariant::take(NodeId node, Tick asked, const Requests::Answer& answer) {
       .node = node,
       .invariant = name_,
       .holds = is == Status::missing ? std::nullopt : std::optional(is == Status::yes),
-      .answer = text,
-      .failure = answer.failure,
+      .response = text,
+      .failure = response.failure,
       .asked = asked - cluster_.began(),
       .is_excepted = is_excepted(node),
       .follows_other_step = is_excepted(node) && other_step > last_excepted_step(node),
       .has_filter_error = history_.filter_errors().has(key_, node),
       .why_waived = why_waived.value_or("")});
   if (is_excepted(node)) follow_exception(node, is == Status::yes);
-  if (is != Status::no || !history_.asks_for_answers())
+  if (is != Status::no || !history_.queries_state())
     wrong_since_.erase(node);
   else
     watcher_.hurry(node, wrong_since_.try_emplace(node, cluster_.now()).first->second);

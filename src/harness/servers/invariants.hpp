@@ -35,7 +35,7 @@ class Invariant {
   void note_action(std::optional<Duration> fault_free_time);
 
  private:
-  bool can_answer(NodeId node) const;
+  bool can_respond(NodeId node) const;
   Tick deadline(NodeId node) const;
   Tick last_excepted_step(NodeId node) const;
   bool is_excepted(NodeId node) const;
@@ -43,7 +43,7 @@ class Invariant {
   Duration right_for(NodeId node) const;
   void follow_exception(NodeId node, bool holds);
   bool wants(NodeId node) const;
-  void take(NodeId node, Tick asked, const Requests::Answer& answer);
+  void take(NodeId node, Tick asked, const Requests::Response& response);
 
   const scenario::Scenario& scenario_;
   const std::string& name_;

@@ -14,7 +14,7 @@ constexpr std::size_t kSeriesOfLink = 5;
 
 Streams::Options stream_options(const scenario::Scenario& scenario, bool keeps_bodies) {
   const scenario::Server& server = *scenario.programs.server;
-  const auto asks_by_http = [&](const std::optional<scenario::RequestSpec>& request) {
+  const auto uses_http = [&](const std::optional<scenario::RequestSpec>& request) {
     return request && request->form == scenario::RequestSpec::Form::http &&
            (request->port == 0 || request->port == server.port);
   };
@@ -23,7 +23,7 @@ Streams::Options stream_options(const scenario::Scenario& scenario, bool keeps_b
       .port = server.port,
       .ports = static_cast<std::uint16_t>(server.one_process || server.one_host ? scenario.cluster.nodes : 1),
       .expects_http =
-          asks_by_http(server.write) || asks_by_http(server.read) || asks_by_http(server.members)};
+          uses_http(server.write) || uses_http(server.read) || uses_http(server.members)};
 }
 
 std::uint64_t hash_of_packet(const host::net::Packet& packet) {
@@ -231,7 +231,7 @@ void PacketNetwork::cut(const Packet& packet, const Link& link, Tick now) {
   metrics::Connection connection = streams_.read(onward, {}, now).connection;
   if (connection.is_event()) connection.what = metrics::Connection::Type::loses;
   send_without_faults(std::move(onward), link, now, connection);
-  send_without_faults(host::net::reset_in_answer_to(packet), link.back(), now);
+  send_without_faults(host::net::reset_in_response_to(packet), link.back(), now);
 }
 
 void PacketNetwork::note_sent(const MessageBatch& batch, const metrics::Connection& connection) {

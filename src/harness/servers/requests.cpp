@@ -36,7 +36,7 @@ void Requests::listen(std::string_view key, const scenario::RequestSpec& request
 }
 
 void Requests::inquire(std::string_view key, const scenario::RequestSpec& request, NodeId node,
-                       Duration timeout, std::function<void(const Answer&)> answered,
+                       Duration timeout, std::function<void(const Response&)> answered,
                        const Cluster::Details& details) {
   send_command(key, request, node, details, timeout, {});
   requests_.back().inquirer = std::move(answered);
@@ -82,7 +82,7 @@ std::uint64_t Requests::work() {
   return std::exchange(steps_, 0);
 }
 
-void Requests::read_sent_answers(NodeId node) {
+void Requests::read_sent_responses(NodeId node) {
   for (auto request = requests_.begin(); request != requests_.end();) {
     const bool is_write = request->key == "write" || request->key == "delete";
     // A `send` without `match` is acknowledged by the end of its connection, which an exit causes, too.
@@ -126,7 +126,7 @@ void Requests::complete(Request& request) {
   request.socket.reset();
   if (on_filtered_ && !request.request->jq.empty())
     on_filtered_(request.key, request.node, request.filter_error);
-  using Status = Answer::Status;
+  using Status = Response::Status;
   if (request.inquirer)
     request.inquirer({request.failure.empty() ? Status::yes
                       : request.says_no       ? Status::no
@@ -165,7 +165,7 @@ void Requests::add_to_run_log(const Request& request) {
                                     : scenario::filled(spec.text + ' ' + spec.body, with);
   inspector_.add(metrics::RunLog::Request{
       request.began - cluster_.began(), request.node, std::string(request.key), operation,
-      request.text.substr(0, metrics::RunLog::kMaxAnswer), request.failure});
+      request.text.substr(0, metrics::RunLog::kMaxResponse), request.failure});
 }
 
 // ---- Commands.
@@ -183,7 +183,7 @@ void Requests::work_on_command(Request& request, bool has_run) {
                               request.key == fmt::format("invariants.{}", scenario::kHealthcheck);
   request.says_no = is_healthcheck ? !exit->has_status(0) : exit->has_status(1);
   end(request,
-      exit->has_status(0) || (request.says_no && request.request->asks_each_key) ? "" : "it " + exit->words);
+      exit->has_status(0) || (request.says_no && request.request->reads_each_key) ? "" : "it " + exit->words);
   if (exit->could_not_start() && !is_healthcheck)
     throw CannotRun(fmt::format("the command of {} in [nodes] cannot be started: {}", quote(request.key),
                                 request.failure));
@@ -202,7 +202,7 @@ void Requests::work_on_input(Request& request) {
       request.answered != kNever || !cluster_.program(request.node).standard().has_read_all())
     return;
   if (!request.line) return end(request, "");
-  request.answered = cluster_.now() + kAnswerInLog;
+  request.answered = cluster_.now() + kResponseInLog;
 }
 
 // ---- Connections.
@@ -225,7 +225,7 @@ void Requests::connect(Request& request) {
     request.login = &patterns_.try_emplace(server.login->match, server.login->match).first->second;
   }
   if (spec.form == scenario::RequestSpec::Form::http) {
-    request.http = std::make_unique<HttpAnswer>(spec.text.starts_with("HEAD "));
+    request.http = std::make_unique<HttpResponse>(spec.text.starts_with("HEAD "));
     std::map<std::string, std::string> headers = spec.headers;
     for (const auto& [name, value] : server.headers)
       if (!std::ranges::contains(spec.headers, lower_case(name),
@@ -259,7 +259,7 @@ void Requests::work_on_socket(Request& request) {
     else
       take(request, received.bytes);
     if (!request.is_over && !request.http && request.login == nullptr && request.must_fit != nullptr &&
-        !request.needs_whole_answer() &&
+        !request.needs_complete_response() &&
         (request.fits || (!request.partial.empty() &&
                           request.must_fit->is_in(
                               scenario::LineWindow(request.window).add(*request.must_fit, request.partial)))))
@@ -268,9 +268,9 @@ void Requests::work_on_socket(Request& request) {
 }
 
 void Requests::take_http(Request& request, std::string_view bytes) {
-  HttpAnswer& http = *request.http;
+  HttpResponse& http = *request.http;
   const std::string body = http.take(bytes);
-  if (request.request->asks_each_key &&
+  if (request.request->reads_each_key &&
       (http.status() == 404 || http.status() == 410)) {  // The key has no value.
     request.is_over = http.is_whole() || bytes.empty();
     return;
@@ -315,7 +315,7 @@ void Requests::hear(Request& request, std::string_view line) {
     return request.said.clear();
   }
   request.has_last_line = request.last_line != nullptr && request.last_line->is_in(line);
-  if (request.needs_whole_answer()) {
+  if (request.needs_complete_response()) {
     if (request.document.size() <= kMaxLine) request.document.append(line) += '\n';
   } else if (request.request->json) {
     hear_json(request, line);
@@ -338,16 +338,16 @@ void Requests::hear_results(Request& request, const scenario::FilterOutput& resu
   for (const std::string& line : results.lines) hear_text(request, line);
 }
 
-void Requests::filter_answer(Request& request) {
+void Requests::filter_response(Request& request) {
   if (request.document.size() > kMaxLine) {
     request.failure = "the answer is longer than 16 MiB";
     return;
   }
   const auto [last, is_first] = filtered_.try_emplace({request.request, request.node});
-  auto& [answer, results] = last->second;
-  if (is_first || answer != request.document) {
+  auto& [response, results] = last->second;
+  if (is_first || response != request.document) {
     results = scenario::filtered(request.request->jq, request.document);
-    answer = std::move(request.document);
+    response = std::move(request.document);
   }
   if (results.error.empty()) return hear_results(request, results);
   if (results.is_json) request.filter_error = printable(results.error.substr(0, 200));
@@ -367,8 +367,8 @@ void Requests::hear_text(Request& request, std::string_view line) {
   request.fits =
       request.fits || (request.must_fit != nullptr && !(request.request->needs_truth && line == "false") &&
                        request.must_fit->is_in(request.window.add(*request.must_fit, line)));
-  if ((request.inquirer || request.is_journaled) && request.text.size() < kMaxAnswer)
-    request.text.append(line.substr(0, kMaxAnswer - request.text.size() - 1)) += '\n';
+  if ((request.inquirer || request.is_journaled) && request.text.size() < kMaxResponse)
+    request.text.append(line.substr(0, kMaxResponse - request.text.size() - 1)) += '\n';
   if (request.line) request.line(line);
 }
 
@@ -379,8 +379,8 @@ void Requests::end(Request& request, const std::string& failure) {
   const bool is_locked_out = request.login != nullptr && (failure.empty() || !request.said.empty());
   request.failure = is_locked_out ? "the server did not accept \"login\"" : failure;
   if (request.failure.empty()) have_worked_.insert(request.request);
-  if (request.failure.empty() && request.needs_whole_answer())
-    request.request->json ? hear_json(request, request.document) : filter_answer(request);
+  if (request.failure.empty() && request.needs_complete_response())
+    request.request->json ? hear_json(request, request.document) : filter_response(request);
   const bool misfits =
       request.failure.empty() && request.must_fit != nullptr && (!request.fits || request.has_untruth);
   request.says_no |=

@@ -27,7 +27,7 @@ class Requests {
  public:
   /// How long a client waits for an answer.
   static constexpr Duration kTimeout = 5 * kSecond;
-  static constexpr Duration kAnswerInLog =
+  static constexpr Duration kResponseInLog =
       100 * kMillisecond;  ///< how long one lasts after the server has read its input
   static constexpr std::size_t kMaxLine = std::size_t{16} << 20;  ///< a longer line fails the request
 
@@ -62,7 +62,7 @@ class Requests {
               Line line, Done done, const Cluster::Details& details = kNoDetails);
 
   /// What a node answered to a question.
-  struct Answer {
+  struct Response {
     enum class Status : std::uint8_t {
       yes,      ///< the request succeeded, as for `send_command`
       no,       ///< a command exited with 1, a healthcheck failed, HTTP refused, or the answer does not fit
@@ -70,15 +70,15 @@ class Requests {
     };
 
     Status is;
-    std::string text;     ///< its first kMaxAnswer bytes
+    std::string text;     ///< its first kMaxResponse bytes
     std::string failure;  ///< as for `Done`
     unsigned status = 0;  ///< It is 0 unless an answer of HTTP has come.
   };
-  static constexpr std::size_t kMaxAnswer = 65'536;
+  static constexpr std::size_t kMaxResponse = 65'536;
 
   /// A request that succeeds only if something is true of the node.
   void inquire(std::string_view key, const scenario::RequestSpec& request, NodeId node, Duration timeout,
-               std::function<void(const Answer&)> answered, const Cluster::Details& details = kNoDetails);
+               std::function<void(const Response&)> answered, const Cluster::Details& details = kNoDetails);
 
   /// A line of a node's log. It may answer a request to standard input.
   void hear_log(NodeId node, std::string_view line);
@@ -88,7 +88,7 @@ class Requests {
 
   /// Completes the writes that a node has acknowledged, but whose answers no client has read yet. A write
   /// that has not succeeded stays open, since the end of the node may be the cause. Call `cancel` next.
-  void read_sent_answers(NodeId node);
+  void read_sent_responses(NodeId node);
 
   /// Ends the requests to a node. Do not call this from `Done` or `Line`.
   void cancel(NodeId node);
@@ -118,13 +118,13 @@ class Requests {
     Line line = {};
     const scenario::Pattern* must_fit = nullptr;
     const scenario::Pattern* last_line = nullptr;
-    std::function<void(const Answer&)> inquirer = {};
+    std::function<void(const Response&)> inquirer = {};
 
     const scenario::Pattern* login = nullptr;  // The answer begins after a line that matches this.
     Tick began = kNever;
     std::unique_ptr<host::Node> command = {};
     std::shared_ptr<host::net::Socket> socket = {};
-    std::unique_ptr<HttpAnswer> http = {};
+    std::unique_ptr<HttpResponse> http = {};
     std::string unsent = {};
     std::string partial = {};   // the last line of the answer, without its end
     std::string said = {};      // the last line that had any text, for errors
@@ -143,7 +143,7 @@ class Requests {
     std::string failure = {};
 
     bool is_input() const { return request->form == scenario::RequestSpec::Form::input; }
-    bool needs_whole_answer() const {
+    bool needs_complete_response() const {
       return (request->json || !request->jq.empty()) && !follows() && !is_input();
     }
     bool follows() const { return line && timeout == kNever; }
@@ -162,7 +162,7 @@ class Requests {
   void hear(Request& request, std::string_view line);
   static void hear_json(Request& request, std::string_view text);
   void filter_line(Request& request, std::string_view line);
-  void filter_answer(Request& request);
+  void filter_response(Request& request);
   static void hear_results(Request& request, const scenario::FilterOutput& results);
   static void hear_text(Request& request, std::string_view line);
   void end(Request& request, const std::string& failure);

@@ -25,10 +25,10 @@ void Roles::ask(const std::string& name) {
       continue;
     const scenario::RequestSpec& request = own.at(name);
     requests_.inquire(role.key, request, node, kTimeout,
-                      [this, &role, &request, node](const Requests::Answer& answer) {
+                      [this, &role, &request, node](const Requests::Response& response) {
                         role.awaited.erase(node);
-                        if (answer.is == Requests::Answer::Status::yes)
-                          role.holders[node] = owner_in(request, answer.text);
+                        if (response.is == Requests::Response::Status::yes)
+                          role.holders[node] = owner_in(request, response.text);
                       });
   }
 }
@@ -45,10 +45,10 @@ void Roles::went_down(NodeId node) {
   }
 }
 
-std::optional<NodeId> Roles::owner_in(const scenario::RequestSpec& request, std::string_view answer) {
+std::optional<NodeId> Roles::owner_in(const scenario::RequestSpec& request, std::string_view response) {
   const scenario::Pattern& pattern = patterns_.try_emplace(request.match, request.match).first->second;
   if (pattern.groups() == 0) return {};
-  std::istringstream lines{std::string(answer)};
+  std::istringstream lines{std::string(response)};
   scenario::LineWindow window;
   for (std::string line; std::getline(lines, line);)
     for (const std::string_view text : pattern.all_in(window.add(pattern, line))) {

@@ -36,7 +36,7 @@ class Roles {
     workload::Client::Holders holders = {};
   };
 
-  std::optional<NodeId> owner_in(const scenario::RequestSpec& request, std::string_view answer);
+  std::optional<NodeId> owner_in(const scenario::RequestSpec& request, std::string_view response);
 
   std::string names_;  // as in `members`
   const Cluster& cluster_;

@@ -80,7 +80,7 @@ Tick Startup::next() const {
     if (!own.is_starting) continue;
     if (own.has_news)
       next = cluster_.now();
-    else if (asks(node) && !own.has_reported_ready)
+    else if (has_ready_request(node) && !own.has_reported_ready)
       next = std::min(next, own.due);
   }
   return next;
@@ -97,7 +97,7 @@ void Startup::act() {
       const bool is_set_up = ready_(node);
       if (owing_.contains(node) || (has_set_up_ && !is_set_up && server.setup && !server.setup->on_first))
         set_up(node, owing_.contains(node));
-    } else if (asks(node) && !nodes_[node].has_reported_ready && nodes_[node].due <= cluster_.now()) {
+    } else if (has_ready_request(node) && !nodes_[node].has_reported_ready && nodes_[node].due <= cluster_.now()) {
       ask(ready_of(node).value(), node);
     }
   }

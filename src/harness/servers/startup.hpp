@@ -82,7 +82,7 @@ class Startup {
     return cluster_.server(node).ready || history_.has_begun() ? cluster_.server(node).ready
                                                                : healthchecks_[node];
   }
-  bool asks(NodeId node) const { return ready_of(node) && !log_patterns_[node]; }
+  bool has_ready_request(NodeId node) const { return ready_of(node) && !log_patterns_[node]; }
   bool listens(NodeId node) const;
   bool is_serving(NodeId node) const {
     return !is_job(cluster_.server(node)) && (ready_of(node) ? nodes_[node].has_reported_ready : listens(node));

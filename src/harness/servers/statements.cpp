@@ -9,38 +9,38 @@ Statements::Statements(const Cluster& cluster, Requests& requests, history::Hist
       watcher_("agree", Watcher::single(&scenario::Server::agree), cluster, requests,
                {.saw =
                     [this, &cluster, &history](const Matches& matches) {
-                      answers_[matches.node] = {matches.found.begin(), matches.found.end()};
+                      responses_[matches.node] = {matches.found.begin(), matches.found.end()};
                       hurry_while_apart(cluster.now());
                       has_found_ |= !matches.found.empty();
                       history.add(history::AgreementReply{
                           cluster.run_time(), matches.node, {matches.found.begin(), matches.found.end()}});
                     },
-                .wants = [this](NodeId) { return history_.asks_for_answers(); }}) {}
+                .wants = [this](NodeId) { return history_.queries_state(); }}) {}
 
 void Statements::hurry_while_apart(Tick now) {
   const bool agree = std::ranges::all_of(
-      answers_, [this](const auto& each) { return each.second == answers_.begin()->second; });
-  apart_since_ = agree || !history_.asks_for_answers() ? kNever : std::min(apart_since_, now);
+      responses_, [this](const auto& each) { return each.second == responses_.begin()->second; });
+  apart_since_ = agree || !history_.queries_state() ? kNever : std::min(apart_since_, now);
   if (apart_since_ == kNever) return;
-  for (const auto& [node, answer] : answers_) watcher_.hurry(node, apart_since_);
+  for (const auto& [node, response] : responses_) watcher_.hurry(node, apart_since_);
 }
 
 void Statements::went_down(NodeId node) {
   watcher_.stop(node);
-  answers_.erase(node);
+  responses_.erase(node);
 }
 
 std::vector<NodeId> Statements::mute() const {
   std::vector<NodeId> nodes;
   for (NodeId node = 0; node < history_.nodes(); ++node)
     if (history_.is_up(node) && watcher_.watches(node) &&
-        (!answers_.contains(node) || !watcher_.failure(node).empty()))
+        (!responses_.contains(node) || !watcher_.failure(node).empty()))
       nodes.push_back(node);
   return nodes;
 }
 
 std::optional<std::string> Statements::why_nothing() const {
-  if (has_found_ || mute().size() + answers_.size() == 0) return std::nullopt;
+  if (has_found_ || mute().size() + responses_.size() == 0) return std::nullopt;
   return "nodes have nothing to agree on: " + watcher_.why_nothing("anything");
 }
 

@@ -33,7 +33,7 @@ class Statements {
 
   const history::History& history_;
   Watcher watcher_;
-  std::map<NodeId, std::set<std::string>> answers_;  // the last one of each node that is up
+  std::map<NodeId, std::set<std::string>> responses_;  // the last one of each node that is up
   Tick apart_since_ = kNever;
   bool has_found_ = false;
 };

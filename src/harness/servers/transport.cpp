@@ -56,7 +56,7 @@ class Packets final : public Transport {
     if (history::enters(record, history::Phase::load)) packet_network_.begin(cluster_.now());
     if (const auto* reply = std::get_if<history::InvariantReply>(&record);
         reply != nullptr && has_containers_ && reply->holds == true)
-      answers_[reply->node].emplace(reply->invariant, reply->answer);
+      responses_[reply->node].emplace(reply->invariant, reply->response);
     if (const auto* line = std::get_if<history::LogLine>(&record)) {
       causes_.hear(line->text);
       note_phrase(line->text);
@@ -185,7 +185,7 @@ class Packets final : public Transport {
       const bool has_finished = lifecycles_.of(node).has_finished;
       auto& service = services.emplace_back(metrics::ProgramResult::Service{
           has_finished, !has_finished && !cluster_.runs(node), packet_network_.senders_to(node)});
-      if (answers_.contains(node)) service.answers = answers_.at(node);
+      if (responses_.contains(node)) service.answers = responses_.at(node);
       if (!cluster_.runs(node)) continue;
       service.program =
           trimmed(host::read_small_file(fmt::format("/proc/{}/comm", cluster_.program(node).main_process())));
@@ -265,7 +265,7 @@ class Packets final : public Transport {
   bool has_clients_;
   bool has_containers_;
   bool shares_files_;
-  std::map<NodeId, std::map<std::string, std::string>> answers_;
+  std::map<NodeId, std::map<std::string, std::string>> responses_;
   FailureCauses causes_;
   ServerClient client_;
   PacketNetwork packet_network_;

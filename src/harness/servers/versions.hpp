@@ -78,7 +78,7 @@ class Versions {
   const scenario::Scenario& scenario_;
   const Cluster& cluster_;
   Version unused_ = static_cast<Version>(scenario_.plan.unused_numbers);
-  bool may_lose_ = scenario::is_map(scenario_) || scenario::asks_recovery(scenario_);
+  bool may_lose_ = scenario::is_map(scenario_) || scenario::expects_recovery(scenario_);
   Requests& requests_;
   history::History& history_;
   Watcher watcher_;

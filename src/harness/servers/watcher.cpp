@@ -162,7 +162,7 @@ void Watcher::request(NodeId node) {
   watched.due = watched.sooner = kNever;
   watched.is_open = true;
   watched.windows = {};
-  watched.answer = {.node = node,
+  watched.response = {.node = node,
                     .is_whole = true,
                     .asked = cluster_.now(),
                     .stirred = std::exchange(watched.stirred, kNever)};
@@ -170,11 +170,11 @@ void Watcher::request(NodeId node) {
   if (follows(node)) watched.failure.clear();
   if (hooks_.answered)
     return requests_.inquire(key_, ask(node), node, Requests::kTimeout,
-                             [this, node](const Requests::Answer& answer) {
-                               hooks_.answered(node, nodes_[node].answer.asked, answer);
+                             [this, node](const Requests::Response& response) {
+                               hooks_.answered(node, nodes_[node].response.asked, response);
                                ended(node, "");
                              });
-  if (ask(node).asks_each_key) return request_key(node, 1);
+  if (ask(node).reads_each_key) return request_key(node, 1);
   requests_.listen(
       key_, ask(node), node, follows(node) ? kNever : Requests::kTimeout,
       [this, node](std::string_view line) { take_line(node, line); },
@@ -185,8 +185,8 @@ void Watcher::request(NodeId node) {
 void Watcher::request_key(NodeId node, std::uint32_t key) {
   nodes_[node].windows = {};
   const auto done = [this, node, key](const std::string& failure) {
-    Matches& answer = nodes_[node].answer;
-    answer.keys.resize(answer.found.size(), std::to_string(key));
+    Matches& response = nodes_[node].response;
+    response.keys.resize(response.found.size(), std::to_string(key));
     failure.empty() && key < hooks_.keys ? request_key(node, key + 1) : ended(node, failure);
   };
   requests_.listen(key_, ask(node), node, Requests::kTimeout,
@@ -206,8 +206,8 @@ void Watcher::take_line(NodeId node, std::string_view line) {
     return take_shared_line(match, text);
   if (own.has_keys) {
     for (const std::vector<std::string_view>& groups : match.groups_in(text)) {
-      nodes_[node].answer.keys.emplace_back(groups.front());
-      last_found_ = nodes_[node].answer.found.emplace_back(groups.back());
+      nodes_[node].response.keys.emplace_back(groups.front());
+      last_found_ = nodes_[node].response.found.emplace_back(groups.back());
     }
     return;
   }
@@ -221,7 +221,7 @@ void Watcher::take_line(NodeId node, std::string_view line) {
   if (found.empty()) return;
   last_found_ = found.back();
   for (const std::string_view each : found)
-    (follows(node) ? change : nodes_[node].answer).found.emplace_back(each);
+    (follows(node) ? change : nodes_[node].response).found.emplace_back(each);
   if (follows(node)) hooks_.saw(change);
 }
 
@@ -250,20 +250,20 @@ void Watcher::ended(NodeId node, const std::string& failure) {
   constexpr Duration kMaxWhileForming = 5 * kSecond;
   Watched& watched = nodes_[node];
   watched.is_open = false;
-  watched.is_stale &= watched.answer.asked < asked_again_;
+  watched.is_stale &= watched.response.asked < asked_again_;
   const Duration every = std::max(ask(node).every, hooks_.min_period ? hooks_.min_period(node) : 0);
   const Duration period = has_formed_ ? every : std::min(every, kMaxWhileForming);
   watched.due = cluster_.now() + (follows(node) ? kToFollowAgain : watched.is_stale ? 0 : period);
   follow(node, kNever);
   watched.failure = failure;
   if (!failure.empty()) {
-    watched.stirred = std::min(watched.stirred, watched.answer.stirred);
+    watched.stirred = std::min(watched.stirred, watched.response.stirred);
     watched.sooner = kNever;
     last_failure_ = fmt::format("{} in [nodes] failed on node {}: {}", quote(key_), node, failure);
   } else if (follows(node)) {
     saw_an_end_ = true;
   } else if (hooks_.saw) {
-    hooks_.saw(watched.answer);
+    hooks_.saw(watched.response);
   }
   const Tick now = cluster_.now();
   watched.rests_until =

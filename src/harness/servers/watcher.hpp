@@ -42,7 +42,7 @@ class Watcher {
 
     /// In place of `saw`: the request is a question, and this gets each answer, with the time of the
     /// question.
-    std::function<void(NodeId, Tick, const Requests::Answer&)> answered = {};
+    std::function<void(NodeId, Tick, const Requests::Response&)> answered = {};
     std::function<Duration(NodeId)> min_period = {};  ///< It may lengthen "every" for a while.
     std::function<bool()> is_stuck = {};  ///< Whether the cluster waits for a repair. Polls then get rarer.
     std::uint32_t keys = 0;               ///< A request that asks for each key of a map asks for so many.
@@ -84,7 +84,7 @@ class Watcher {
   void hurry(NodeId node, Tick since);
 
   bool is_stirred(NodeId node) const { return nodes_[node].stirred != kNever; }
-  Tick last_asked(NodeId node) const { return nodes_[node].answer.asked; }
+  Tick last_asked(NodeId node) const { return nodes_[node].response.asked; }
 
   /// When `act` next has something to ask.
   Tick next() const;
@@ -134,7 +134,7 @@ class Watcher {
     bool is_open = false;   // a request
     bool is_stale = false;  // no request has begun and ended since `ask_again`
     std::string failure = {};
-    Matches answer = {};
+    Matches response = {};
     std::array<scenario::LineWindow, 2> windows = {};  // for `gone`, and for the other pattern
   };
 

@@ -2,7 +2,7 @@
 
 namespace hearsay::host::net {
 
-Packet reset_in_answer_to(const Packet& packet) {
+Packet reset_in_response_to(const Packet& packet) {
   return {.protocol = Protocol::tcp,
           .from = packet.to,
           .to = packet.from,

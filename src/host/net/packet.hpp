@@ -57,7 +57,7 @@ inline std::uint64_t end_of(const Packet& packet) {
 
 /// The RST that the receiver of a TCP packet answers if it has no such connection. Give the sender's machine
 /// this, and the receiver's machine `reset_in_place_of`, to cut a connection.
-Packet reset_in_answer_to(const Packet& packet);
+Packet reset_in_response_to(const Packet& packet);
 Packet reset_in_place_of(const Packet& packet);
 
 }  // namespace hearsay::host::net

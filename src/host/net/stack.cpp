@@ -366,7 +366,7 @@ void Stack::take_in(const Packet& packet) {
   if (is_first)
     take_syn(packet);
   else if (!packet.rst)
-    send(reset_in_answer_to(packet));
+    send(reset_in_response_to(packet));
 }
 
 /// As in Linux, all sockets of a port get a multicast once any socket has joined its group on that interface.
@@ -399,7 +399,7 @@ void Stack::take_syn(const Packet& packet) {
       note_outside(on_localhost(packet.to.port));
       Remarks::add(remarks.unheard, packet.to.port);
     }
-    return send(reset_in_answer_to(packet));
+    return send(reset_in_response_to(packet));
   }
   if (listener->waiting_.size() > listener->max_waiting_) return;
   const std::shared_ptr<Connection> connection =

@@ -112,7 +112,7 @@ class Stack {
 
     /// Since then the program waits for an answer to what it has sent, without a timeout. kNever: it does
     /// not.
-    Tick awaits_answer;
+    Tick awaits_response;
   };
   std::vector<Held> held_connections() const;
 

@@ -65,7 +65,7 @@ void Tcp::send_syn(Tick now) {
 /// connect at once, each sends its SYN again, which then acknowledges the other one.
 void Tcp::receive_first(const Packet& packet, Tick now) {
   if (packet.acknowledged != 0 && packet.acknowledged != first_ + 1)
-    return packets_.push_back(reset_in_answer_to(packet));
+    return packets_.push_back(reset_in_response_to(packet));
   if (packet.syn) {
     peer_first_ = packet.sequence;
     receiver_.begin(packet);

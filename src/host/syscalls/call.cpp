@@ -62,12 +62,12 @@ int Syscall::add_file(const std::shared_ptr<File>& added, int flags, std::option
   request.srcfd = static_cast<std::uint32_t>(added->ours.number());
   request.newfd = static_cast<std::uint32_t>(as.value_or(0));
   request.newfd_flags = static_cast<std::uint32_t>(flags & O_CLOEXEC);
-  const int descriptor = ask_listener(machine.listener.number(), SECCOMP_IOCTL_NOTIF_ADDFD, &request);
+  const int descriptor = listener_ioctl(machine.listener.number(), SECCOMP_IOCTL_NOTIF_ADDFD, &request);
   if (descriptor < 0) return -errno;
   process.files.set(descriptor, added);
   return descriptor;
 }
 
-SyscallResult answer_of(long result) { return SyscallResult::give(result < 0 ? -errno : result); }
+SyscallResult syscall_result_of(long result) { return SyscallResult::give(result < 0 ? -errno : result); }
 
 }  // namespace hearsay::host

@@ -69,6 +69,6 @@ class Syscall {
 };
 
 /// The result of a call that this process made in place of the node.
-SyscallResult answer_of(long result);
+SyscallResult syscall_result_of(long result);
 
 }  // namespace hearsay::host

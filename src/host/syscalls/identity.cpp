@@ -40,7 +40,7 @@ SyscallResult on_call_about_process(Syscall& call) {
   const pid_t process = real_id(call.machine, call.integer(0));
   if (call.number() == SYS_getpgid && call.machine.process_table != nullptr)
     return SyscallResult::give(status_of(process).local_group);
-  return answer_of(syscall(call.number(), process));
+  return syscall_result_of(syscall(call.number(), process));
 }
 
 /// A node leads its process group from the start.
@@ -53,7 +53,7 @@ SyscallResult on_setpgid(Syscall& call) {
 SyscallResult on_priority(Syscall& call) {
   if (call.integer(0) != PRIO_PROCESS || !is_alias(call.machine, call.integer(1)))
     return SyscallResult::go_on();
-  return answer_of(
+  return syscall_result_of(
       syscall(call.number(), PRIO_PROCESS, real_id(call.machine, call.integer(1)), call.integer(2)));
 }
 
@@ -62,7 +62,7 @@ SyscallResult on_prlimit(Syscall& call) {
   const pid_t process = real_id(call.machine, call.integer(0));
   const auto wanted = call.get<rlimit>(2);
   rlimit old = {};
-  const SyscallResult answer = answer_of(
+  const SyscallResult answer = syscall_result_of(
       syscall(SYS_prlimit64, process, call.integer(1), call.argument(2) == 0 ? nullptr : &wanted, &old));
   call.put(3, old);
   return answer;

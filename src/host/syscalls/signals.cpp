@@ -61,18 +61,18 @@ pid_t process_of_descriptor(const Syscall& call) {
 
 /// Sends a signal to a process that the call names by its alias.
 SyscallResult signal_on_behalf(Syscall& call, pid_t process) {
-  if (call.number() == SYS_kill) return answer_of(kill(process, call.integer(1)));
+  if (call.number() == SYS_kill) return syscall_result_of(kill(process, call.integer(1)));
   if (call.number() == SYS_rt_sigqueueinfo) {
     auto info = call.get<siginfo_t>(2);
-    return answer_of(syscall(SYS_rt_sigqueueinfo, process, call.integer(1), &info));
+    return syscall_result_of(syscall(SYS_rt_sigqueueinfo, process, call.integer(1), &info));
   }
   const pid_t thread = real_thread_id(call.machine, call.integer(1));
   if (call.number() == SYS_tgkill) {
     note_sender(call.machine, thread, call.integer(2));
-    return answer_of(tgkill(process, thread, call.integer(2)));
+    return syscall_result_of(tgkill(process, thread, call.integer(2)));
   }
   auto info = call.get<siginfo_t>(3);
-  return answer_of(syscall(SYS_rt_tgsigqueueinfo, process, thread, call.integer(2), &info));
+  return syscall_result_of(syscall(SYS_rt_tgsigqueueinfo, process, thread, call.integer(2), &info));
 }
 
 /// No signal leaves the node: other processes seem not to exist. Hearsay, the node's parent, exists but

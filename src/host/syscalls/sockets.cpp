@@ -100,7 +100,7 @@ SyscallResult bind_free_port(const Syscall& call) {
   if (!file || !file->is<KernelSocket>() || !call.process.read(call.argument(1), &address, size))
     return SyscallResult::go_on();
   address.sin6_port = 0;
-  return answer_of(bind(file->ours.number(), reinterpret_cast<sockaddr*>(&address), size));
+  return syscall_result_of(bind(file->ours.number(), reinterpret_cast<sockaddr*>(&address), size));
 }
 
 /// A name that is taken cannot be bound, so it stays that of another program.

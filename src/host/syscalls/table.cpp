@@ -59,7 +59,7 @@ bool is_immediate(const Machine& machine, const TrappedCall& row, const seccomp_
   const bool has_network = machine.network != nullptr;
   const auto argument = [&](int which) { return static_cast<int>(call.args[which]); };
   if (call.nr == SYS_fcntl) return argument(1) == F_SETLKW || argument(1) == F_OFD_SETLKW;
-  if (call.nr == SYS_ioctl) return asks_about_terminal(argument(1));
+  if (call.nr == SYS_ioctl) return is_terminal_query(argument(1));
   if (row.is_write && !has_network)
     return !machine.traps_files && argument(0) != STDOUT_FILENO && argument(0) != STDERR_FILENO;
   if (row.files == OnFiles::none || (row.files == OnFiles::names && has_network)) return false;

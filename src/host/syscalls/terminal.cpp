@@ -73,7 +73,7 @@ std::optional<struct statx> status_of_terminal(Syscall& call, int descriptor) {
   return is;
 }
 
-bool asks_about_terminal(int request) {
+bool is_terminal_query(int request) {
   return std::ranges::contains(kTerminalQueries, static_cast<std::uint32_t>(request));
 }
 

@@ -20,7 +20,7 @@ std::optional<struct statx> status_of_terminal(Syscall& call, int descriptor);
 
 /// The requests of ioctl for the attributes and the size of a terminal. The second is TCGETS2.
 inline constexpr std::array<std::uint32_t, 3> kTerminalQueries = {TCGETS, 0x802C542A, TIOCGWINSZ};
-bool asks_about_terminal(int request);
+bool is_terminal_query(int request);
 
 SyscallResult on_terminal(Syscall& call);
 

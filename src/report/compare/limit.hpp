@@ -85,7 +85,7 @@ std::optional<BreakingPoint> breaking(const std::vector<LimitRow>& rows);
 std::string answer(const LimitResult& limit);
 
 /// What a greater fanout would gain and cost, in a sentence. Empty if none was tried.
-std::string next_answer(const LimitResult& limit);
+std::string describe_next_fanout(const LimitResult& limit);
 
 /// One line for each row, then the answer in a sentence, and the notes.
 std::string to_text(const LimitResult& limit, const WriteContext& context);

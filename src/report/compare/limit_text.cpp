@@ -171,7 +171,7 @@ std::string time_limit_of(const LimitResult& limit) {
                                : "within " + format_duration(limit.goal->within);
 }
 
-std::string next_answer(const LimitResult& limit) {
+std::string describe_next_fanout(const LimitResult& limit) {
   if (!limit.next) return "";
   if (next_fanout_is_no_better(limit))
     return fmt::format("Fanout {} does not help. `hearsay explain` looks for what does.", limit.next->fanout);
@@ -227,7 +227,7 @@ std::string to_text(const LimitResult& limit, const WriteContext& context) {
   }
 
   return table.text("", style.width) + on_loss + "\n" + paragraph(answer(limit)) +
-         paragraph(next_answer(limit)) + notes;
+         paragraph(describe_next_fanout(limit)) + notes;
 }
 
 }  // namespace hearsay::report

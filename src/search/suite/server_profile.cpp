@@ -129,7 +129,7 @@ class ServerTests {
   /// A fault on the first or the last member also hits the first or the last node of each further cluster,
   /// and so on.
   void hit_further_clusters(TestStep& step) const {
-    if (step.traits().nodes == nullptr || step.effect == scenario::Effect::asks ||
+    if (step.traits().nodes == nullptr || step.effect == scenario::Effect::requests ||
         step.effect == scenario::Effect::joins)
       return;
     const scenario::Selector& chosen = *step.traits().nodes;
@@ -206,7 +206,7 @@ class ServerTests {
       Test& test = add(name, about, 50 * kSecond, {std::move(step)}, kWrites);
       test.test.set("clients", "count", std::int64_t{owners.front()} + 1);
       if (blank_.find("publish", "keys") == nullptr)
-        test.test.set("publish", "keys", std::int64_t{server.read.value().asks_each_key ? 25 : 500});
+        test.test.set("publish", "keys", std::int64_t{server.read.value().reads_each_key ? 25 : 500});
     };
     add_with("many deletes", "One node is cut off for {45 seconds}, while an owner deletes many keys.",
              step_of("cut", "partition", fmt::format("between = [{}, \"*\"]", members_.back()), kAway,
@@ -271,7 +271,7 @@ class ServerTests {
     Test& test = add("large join", "The last node joins a cluster that has taken a thousand writes.",
                      kWriting, {join_of_last_node(kWriting + kSecond)}, kWrites);
     if (program_.is_map() && blank_.find("publish", "keys") == nullptr &&
-        !program_.server().value().read.value().asks_each_key)
+        !program_.server().value().read.value().reads_each_key)
       test.test.set("publish", "keys", std::int64_t{kWrites});
     test.may_not_apply = test.ignores_detection = true;
     return test;

@@ -239,7 +239,7 @@ class Columns final : private faults::NodeControl {
 
   /// Finds out which of the initiator's messages fail. This is not known yet for a message that arrives after
   /// faults have acted on nodes again.
-  void await_answers(const MessageBatch& batch) {
+  void await_responses(const MessageBatch& batch) {
     for (std::size_t i = 0; i < batch.size(); ++i) {
       const Tick arrives = batch.at()[i] + batch.delay()[i];
       const bool known = arrives < next_action();
@@ -310,7 +310,7 @@ class Columns final : private faults::NodeControl {
   void send_batch(std::size_t senders) {
     targets_.address(batch_, senders);
     network_.apply_faults(batch_);
-    if (batch_.from()[0] == kInitiator) await_answers(batch_);
+    if (batch_.from()[0] == kInitiator) await_responses(batch_);
     leave(batch_);
     while (const MessageBatch* copies = network_.next_copies()) leave(*copies);
     settle_if_over(batch_.content(), batch_.at().back());

@@ -86,7 +86,7 @@ std::array<Interface, 2> interfaces_of(const net::Stack& stack) {
         static_cast<std::uint8_t>(stack.address_book().prefix())}}};
 }
 
-SyscallResult ask_about_interfaces(Syscall& call) {
+SyscallResult handle_interface_ioctl(Syscall& call) {
   constexpr int kFirstOfDevices = 0x890B;  // the earlier ones are about the socket itself
   const int request = call.integer(1);
   if (request < kFirstOfDevices) return SyscallResult::go_on();

@@ -45,7 +45,7 @@ struct Interface {
 std::array<Interface, 2> interfaces_of(const net::Stack& stack);
 
 /// Handles an ioctl of the family SIOC. None reaches the real kernel.
-SyscallResult ask_about_interfaces(Syscall& call);
+SyscallResult handle_interface_ioctl(Syscall& call);
 
 /// The text of a file in /proc/net or /sys/class/net that describes them; nothing: it is none.
 std::optional<std::string> text_of_interfaces(const net::Stack& stack, const std::string& path);

@@ -89,7 +89,7 @@ std::string route_message(const Interface& it) {
          NetlinkReply::attribute(RTA_PREFSRC, bytes_of_value(it.address));
 }
 
-std::string answer_netlink(net::Stack& stack, const nlmsghdr& request, const std::string& body) {
+std::string netlink_response(net::Stack& stack, const nlmsghdr& request, const std::string& body) {
   NetlinkReply reply(request);
   const bool is_for_v4 = body.empty() || body[0] == AF_UNSPEC || body[0] == AF_INET;
   ifinfomsg link = {};
@@ -126,7 +126,7 @@ SyscallResult send_netlink(Syscall& call, const File& file) {
     std::memcpy(&request, &bytes[at], sizeof request);
     if (request.nlmsg_len < sizeof request || request.nlmsg_len > bytes.size() - at) break;
     const std::string reply =
-        answer_netlink(*call.machine.network, request,
+        netlink_response(*call.machine.network, request,
                        bytes.substr(at + sizeof request, request.nlmsg_len - sizeof request));
     send(file.as<KernelSocket>().kernel.number(), reply.data(), reply.size(), MSG_DONTWAIT | MSG_NOSIGNAL);
   }

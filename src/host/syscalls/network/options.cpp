@@ -283,9 +283,9 @@ SyscallResult count_bytes(Syscall& call, File& file) {
 }
 
 SyscallResult on_ioctl(Syscall& call) {
-  if (asks_about_terminal(call.integer(1))) return on_terminal(call);
+  if (is_terminal_query(call.integer(1))) return on_terminal(call);
   return call.integer(1) == FIONREAD || call.integer(1) == SIOCOUTQ ? for_socket<count_bytes>(call)
-                                                                    : ask_about_interfaces(call);
+                                                                    : handle_interface_ioctl(call);
 }
 
 }  // namespace

@@ -30,7 +30,7 @@ SyscallResult on_fcntl(Syscall& call) {
   });
   if (owner != 0 && !is_of_node) return SyscallResult::give(-ESRCH);
   auto* const socket = file_as<VirtualSocket>(file);
-  if (socket == nullptr) return answer_of(fcntl(file->ours.number(), F_SETOWN, owner));
+  if (socket == nullptr) return syscall_result_of(fcntl(file->ours.number(), F_SETOWN, owner));
   if (std::exchange(socket->owner, owner) == 0) call.machine.owned.push_back(file);
   socket->signalled = socket_of(*file).edges().in;
   return SyscallResult::give(0);

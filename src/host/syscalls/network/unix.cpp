@@ -83,11 +83,11 @@ SyscallResult use_abstract_name(Syscall& call, const File& file, std::string nam
       static_cast<socklen_t>(kBeforeName + real.copy(address.sun_path, sizeof address.sun_path));
   if (call.number() == SYS_bind) {
     stack.abstract_names[real] = name;
-    return answer_of(bind(file.ours.number(), reinterpret_cast<sockaddr*>(&address), size));
+    return syscall_result_of(bind(file.ours.number(), reinterpret_cast<sockaddr*>(&address), size));
   }
   const int flags = fcntl(file.ours.number(), F_GETFL);
   fcntl(file.ours.number(), F_SETFL, flags | O_NONBLOCK);
-  const SyscallResult answer = answer_of(
+  const SyscallResult answer = syscall_result_of(
       call.number() == SYS_connect ? connect(file.ours.number(), reinterpret_cast<sockaddr*>(&address), size)
                                    : send_in_place(call, file, address, size));
   fcntl(file.ours.number(), F_SETFL, flags);
@@ -178,7 +178,7 @@ std::optional<SyscallResult> receive_from_abstract_name(Syscall& call) {
   const socklen_t size = ours.msg_namelen;
   ours = {nullptr, 0, &part, 1, nullptr, 0, 0};
   const SyscallResult answer =
-      answer_of(recvmsg(file->ours.number(), &ours, flags_of_transfer(call) | MSG_DONTWAIT));
+      syscall_result_of(recvmsg(file->ours.number(), &ours, flags_of_transfer(call) | MSG_DONTWAIT));
   std::string_view rest =
       std::string_view(bytes).substr(0, static_cast<std::size_t>(std::max<std::int64_t>(answer.result, 0)));
   for (const Buffer& buffer : buffers) {
