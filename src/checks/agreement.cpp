@@ -42,7 +42,7 @@ class Circle {
         matches_, [this](const auto& each) { return each.second == matches_.begin()->second; });
   }
 
-  bool is_right() const {
+  bool is_correct() const {
     for (NodeId node = 0; node < history_.nodes(); ++node)
       if (has(node) && history_.is_up(node) && !matches_.contains(node)) return false;
     return are_alike_ && !are_all_empty();
@@ -177,13 +177,13 @@ class Agreement final : public Check {
     time_.observe(record);
     if (const auto* reply = std::get_if<history::AgreementReply>(&record))
       time_.take_sample(reply->at, !std::ranges::all_of(circles_, &Circle::are_alike),
-                 std::ranges::all_of(circles_, &Circle::is_right));
+                 std::ranges::all_of(circles_, &Circle::is_correct));
   }
 
   /// Nodes are asked only after the faults, or to end an excuse.
   Tick settles() const override {
     if (!history_.needs_state()) return 0;
-    return std::ranges::all_of(circles_, &Circle::is_right) ? 0 : kNever;
+    return std::ranges::all_of(circles_, &Circle::is_correct) ? 0 : kNever;
   }
 
   void conclude(metrics::ProgramResult& found) const override {

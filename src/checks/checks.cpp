@@ -57,7 +57,7 @@ void Checks::reset_stability_windows() {
   for (Entry& entry : all_) entry.content_since = kNever;
 }
 
-Tick Checks::right_since() const {
+Tick Checks::correct_since() const {
   return std::ranges::max_element(all_, {}, &Entry::content_since)->content_since;
 }
 

@@ -39,7 +39,7 @@ class Checks {
   void reset_stability_windows();
 
   /// Since when all checks have been content; kNever: some check is not.
-  Tick right_since() const;
+  Tick correct_since() const;
 
   /// When the last of the checks that are content now became so; 0 if none is.
   Tick content_since() const;

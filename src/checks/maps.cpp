@@ -32,13 +32,13 @@ class Maps final : public Check {
         std::holds_alternative<history::NodeChange>(record) ||
         std::holds_alternative<history::Operation>(record) ||
         std::holds_alternative<history::EarlierWritesAwaited>(record))
-      is_right_.reset();
+      is_correct_.reset();
     returning_.observe(record);
   }
 
   Tick settles() const override {
-    if (!is_right_) is_right_ = is_right();
-    return *is_right_ ? 0 : kNever;
+    if (!is_correct_) is_correct_ = is_correct();
+    return *is_correct_ ? 0 : kNever;
   }
 
   void conclude(metrics::ProgramResult& found) const override {
@@ -136,7 +136,7 @@ class Maps final : public Check {
     return all;
   }
 
-  bool is_right() const {
+  bool is_correct() const {
     const std::vector<NodeId> nodes = history_.witnesses();
     const auto is_current = [this](NodeId node) { return entries_.is_current(node); };
     if (observed_.acknowledged() == 0 || nodes.empty() || !std::ranges::all_of(nodes, is_current))
@@ -303,7 +303,7 @@ class Maps final : public Check {
   const history::Entries& entries_;
   history::RequiredWrites required_ = history_.required_writes();
   ReturningValues returning_{scenario_, history_};
-  mutable std::optional<bool> is_right_;  // nothing: something has changed
+  mutable std::optional<bool> is_correct_;  // nothing: something has changed
 };
 
 }  // namespace

@@ -256,19 +256,19 @@ void MembershipViews::take_sample(Tick now) {
   if (are_partial_) find_parts();
   const bool is_watched = std::ranges::any_of(nodes_, &Node::watches);
   bool all_see_all = true;
-  bool all_are_right = true;
+  bool all_are_correct = true;
   for (NodeId about = 0; about < count(); ++about) {
     Node& own = nodes_[about];
     if (std::exchange(own.is_stale, false) || has_changed || are_partial_)
-      own.is_seen_right = wrong_about(about).empty();
-    const bool is_right = own.is_seen_right && (!own.runs || own.watches());
-    all_are_right &= is_right && !has_evicted_itself(about);
-    if (own.runs) all_see_all &= is_right;
-    if (is_right && own.is_awaited)
+      own.is_seen_correct = wrong_about(about).empty();
+    const bool is_correct = own.is_seen_correct && (!own.runs || own.watches());
+    all_are_correct &= is_correct && !has_evicted_itself(about);
+    if (own.runs) all_see_all &= is_correct;
+    if (is_correct && own.is_awaited)
       own.is_awaited = is_watched && !end_wait(about, own.killed, now, waits_.detections, waits_.detection);
-    if (is_right && own.is_new) own.is_new = !end_wait(about, own.joined, now, waits_.joins, waits_.join);
+    if (is_correct && own.is_new) own.is_new = !end_wait(about, own.joined, now, waits_.joins, waits_.join);
   }
-  right_since_ = all_are_right ? std::min(right_since_, now) : kNever;
+  correct_since_ = all_are_correct ? std::min(correct_since_, now) : kNever;
   if (!merge_) return;
   if (all_see_all)
     merge_->until = std::min(merge_->until, now);
@@ -277,11 +277,11 @@ void MembershipViews::take_sample(Tick now) {
 }
 
 Tick MembershipViews::settles() const {
-  if (right_since_ == kNever) return kNever;
+  if (correct_since_ == kNever) return kNever;
   const Tick merged = merge_ ? merge_->from + kGrace : 0;
   if (std::ranges::all_of(nodes_, [](const Node& each) { return each.runs || each.is_absent; }))
     return merged;
-  return std::max(merged, right_since_ + (returns_ > 0 ? 3 : 1) * kGrace);
+  return std::max(merged, correct_since_ + (returns_ > 0 ? 3 : 1) * kGrace);
 }
 
 }  // namespace hearsay::checks

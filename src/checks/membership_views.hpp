@@ -125,7 +125,7 @@ class MembershipViews {
     Tick joined = kNever;        // when it started, if it came late and has not gone down since
     bool is_new = false;         // not all have seen that yet
     bool is_stale = true;        // A belief about it has changed since the last look.
-    bool is_seen_right = false;  // at the last look
+    bool is_seen_correct = false;  // at the last look
     Tick stepped = kLongAgo;
     Tick evicted = kNever;              // since when it no longer lists itself
     Tick paused = kLongAgo;             // when its last pause began
@@ -203,7 +203,7 @@ class MembershipViews {
   bool has_begun_ = false;
   bool has_changed_ = true;
   bool has_view_change_ = false;  // This changes only the view of one node.
-  Tick right_since_ = kNever;    // all beliefs
+  Tick correct_since_ = kNever;    // all beliefs
   std::optional<Case> merge_;    // since the last healing
   Waits waits_;
   std::int64_t deaths_ = 0;

@@ -20,14 +20,14 @@ class TimeToHold {
     if (history::enters(record, history::Phase::wait)) healed_ = std::min(healed_, history_.phase().at);
   }
 
-  /// A node has answered. `is_right` needs the answers of all nodes, and `is_wrong` does not.
-  void take_sample(Tick at, bool is_wrong, bool is_right) {
+  /// A node has answered. `is_correct` needs the answers of all nodes, and `is_wrong` does not.
+  void take_sample(Tick at, bool is_wrong, bool is_correct) {
     const Tick fault_free = history_.disturbances().fault_free_since();
     const Tick start = fault_free != kNever ? fault_free : healed_;
     if (start == kNever) return;
-    if (is_right && std::exchange(is_wrong_, false)) longest_ = std::max(longest_, at - start);
+    if (is_correct && std::exchange(is_wrong_, false)) longest_ = std::max(longest_, at - start);
     is_wrong_ |= is_wrong;
-    has_sampled_ |= is_wrong || is_right;
+    has_sampled_ |= is_wrong || is_correct;
   }
 
   void measure(std::string_view metric, metrics::ProgramResult& found) const {

@@ -18,16 +18,16 @@ bool has_what_it_wants(const scenario::RunLimits& limits, const EvaluatedFinding
 }
 
 bool RecoveryWait::is_due(Duration waited) const {
-  const bool has_settled = is_right_for(kShortStabilityWindow);
-  const Duration pause = right_since_ == kNever || extension_ ? waited_ / 8 : has_settled ? waited_ / 4 : 0;
+  const bool has_settled = is_correct_for(kShortStabilityWindow);
+  const Duration pause = correct_since_ == kNever || extension_ ? waited_ / 8 : has_settled ? waited_ / 4 : 0;
   return waited > waited_ && waited >= std::min(recovery_period_, waited_ + pause);
 }
 
 void RecoveryWait::take_sample(Duration waited, const OpenProblems& open, bool is_busy, std::uint64_t work) {
   waited_ = waited;
-  const bool is_right = !is_busy && open.failures.empty();
-  if (!is_right) wrong_at_ = waited;
-  right_since_ = is_right ? std::min(right_since_, waited) : kNever;
+  const bool is_correct = !is_busy && open.failures.empty();
+  if (!is_correct) wrong_at_ = waited;
+  correct_since_ = is_correct ? std::min(correct_since_, waited) : kNever;
   follow(open.failures);
   if (waited >= recovery_period_ && limits_.is_patient) extend(open, work);
 }
@@ -69,11 +69,11 @@ void RecoveryWait::extend(const OpenProblems& open, std::uint64_t work) {
 
 void RecoveryWait::report(metrics::RecoveryWaits& waits) const {
   if (is_outlasted_) waits.outlasted = extension_.value().overtime();
-  if (right_since_ == kNever) return;
+  if (correct_since_ == kNever) return;
   for (const auto& [stem, after] : recovered_after_)
     waits.recovered_after[stem] = std::max(waits.recovered_after[stem], after);
   constexpr Duration kUnit = 5 * kSecond;
-  const metrics::ExtendedWait needed = {(right_since_ + kShortStabilityWindow + kUnit - 1) / kUnit * kUnit,
+  const metrics::ExtendedWait needed = {(correct_since_ + kShortStabilityWindow + kUnit - 1) / kUnit * kUnit,
                                         wrong_at_ / kUnit * kUnit, true};
   if (extension_ && (!waits.needed || needed.recovery_period > waits.needed->recovery_period)) waits.needed = needed;
 }

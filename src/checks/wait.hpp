@@ -38,7 +38,7 @@ class RecoveryWait {
   void take_sample(Duration waited, const OpenProblems& open, bool is_busy, std::uint64_t work);
 
   /// Whether the looks of so long a time have shown no failure, up to the last one.
-  bool is_right_for(Duration stability_window) const { return right_since_ <= waited_ - stability_window; }
+  bool is_correct_for(Duration stability_window) const { return correct_since_ <= waited_ - stability_window; }
 
   /// Whether failures of earlier runs have lasted long enough to count again: the wanted one, or all that are
   /// left.
@@ -60,7 +60,7 @@ class RecoveryWait {
   Duration busy_;
   Duration waited_ = 0;    // at the last look
   Duration wrong_at_ = 0;  // the last look that was not right
-  Duration right_since_ = kNever;
+  Duration correct_since_ = kNever;
 
   std::map<std::string, Duration> open_since_;  // by the stems of the failures that are left
   std::map<std::string, Duration> recovered_after_;

@@ -21,7 +21,7 @@ LoadPhase::LoadPhase(const scenario::Scenario& scenario, ProgramRun& world, Step
       std::ranges::any_of(scenario.faults, [](const auto& fault) { return fault.window.every != 0; }))
     fault_free_since_ = last_;
   stepper.set_expected_end(std::max(lasts_until_ == kNever ? last_ : lasts_until_, writes_end_) +
-                           pace_.stays_right);
+                           pace_.min_correct_time);
 }
 
 void LoadPhase::run() {
@@ -79,7 +79,7 @@ void LoadPhase::follow_own_messages() {
   const Tick last = std::max(last_, writes_end_ + scenario_.publish.deadline);
   if (fault_free_since_ == last_) fault_free_since_ = last;
   last_ = last;
-  stepper_.set_expected_end(std::max(stepper_.expected_end(), writes_end_ + pace_.stays_right));
+  stepper_.set_expected_end(std::max(stepper_.expected_end(), writes_end_ + pace_.min_correct_time));
 }
 
 /// Waits until the next round begins in the schedule that this run follows.

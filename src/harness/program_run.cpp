@@ -56,7 +56,7 @@ ProgramRun::ProgramRun(const scenario::Scenario& scenario, engine::Observer& obs
       control_(scenario, cluster_, history_, network_.faults(), transport_),
       transport_(transport_of(scenario).make({scenario, cluster_, history_, generator_, network_,
                                               commit_counter_, events_, inspector_, control_, transcript,
-                                              [this] { return is_right(); }})),
+                                              [this] { return is_correct(); }})),
       cuts_(scenario, network_.faults()) {
   if (scenario.plan.keeps_run_log || scenario.programs.checks.has("check"))
     history_.add_observer(lines_.emplace(scenario));
@@ -156,7 +156,7 @@ void ProgramRun::take_sample() {
   if (history_.phase().phase >= Phase::end || (!is_in_stability_window_ && !may_end_tolerance)) return;
   checks_.take_sample(now());
   if (misses_a_node()) last_absence_ = now();
-  if (const Tick since = checks_.right_since(); may_end_tolerance && since != kNever)
+  if (const Tick since = checks_.correct_since(); may_end_tolerance && since != kNever)
     history_.add(history::ClusterRecovered{now(), std::max(since, last_absence_)});
 }
 
@@ -267,7 +267,7 @@ bool ProgramRun::misses_a_node() const {
 }
 
 /// A version that was just written need not have spread.
-bool ProgramRun::is_right() const {
+bool ProgramRun::is_correct() const {
   constexpr Duration kToSpread = 10 * kSecond;
   return !misses_a_node() &&
          std::ranges::all_of(checks_.open().failures, [this](const checks::EvaluatedFinding& each) {

@@ -100,7 +100,7 @@ class ProgramRun final : private Cluster::Listener, private history::Observer {
   /// From now on, each step notes which checks are content.
   void begin_stability_window();
   /// Since when all has been well; kNever: it is not.
-  Tick right_since() const { return std::max(checks_.right_since(), last_absence_); }
+  Tick correct_since() const { return std::max(checks_.correct_since(), last_absence_); }
   const checks::Checks& checks() const { return checks_; }
   checks::Logged take_logged() { return error_lines_.take(now()); }
 
@@ -144,7 +144,7 @@ class ProgramRun final : private Cluster::Listener, private history::Observer {
   void add_windows();
   void open_triggered();
   bool misses_a_node() const;
-  bool is_right() const;
+  bool is_correct() const;
   void note_build(NodeId node);
   void note_silent_nodes();
   void take_stacks(NodeId node);

@@ -39,10 +39,10 @@ bool Recovery::settle() {
       world_.found().waits.has_short_round = true;
       break;
     }
-  } while (stepper_.is_running() && now() < began + wait.recovery_period() && !wait.is_right_for(stability_window));
+  } while (stepper_.is_running() && now() < began + wait.recovery_period() && !wait.is_correct_for(stability_window));
   if (!stepper_.is_running()) return false;
   wait.report(world_.found().waits);
-  if (wait.is_right_for(0)) return true;
+  if (wait.is_correct_for(0)) return true;
   world_.give_up_round();
   return !stepper_.has_what_it_wants(world_.checks().evaluate_now());
 }
@@ -65,7 +65,7 @@ void Recovery::recheck(std::uint64_t polls) {
 /// Leaves out the last stretch, and all phases after the last read.
 void Recovery::end_early() {
   has_ended_early_ = true;
-  pace_.stays_right = 0;
+  pace_.min_correct_time = 0;
 }
 
 void Recovery::wait(Tick fault_free_since) {
@@ -76,7 +76,7 @@ void Recovery::wait(Tick fault_free_since) {
     wait_began_ = now();
     history.add(history::PhaseChange{now(), history::Phase::wait});
     world_.begin_stability_window();
-    watch_until_right(pace_.recovery_period);
+    watch_until_correct(pace_.recovery_period);
   } else {
     while (stepper_.is_running() && world_.transport().last_arrival() == kNever)
       stepper_.step_until(now() + kSecond);
@@ -94,13 +94,13 @@ void Recovery::wait(Tick fault_free_since) {
 }
 
 /// `recovery_period` counts from the end of the faults.
-void Recovery::watch_until_right(Duration recovery_period) {
+void Recovery::watch_until_correct(Duration recovery_period) {
   constexpr std::uint64_t kPollsToShorten = 5;
   const Tick began = wait_began_;
   const auto may_end = [&] {
     if (scenario_.faults.empty() && world_.client().is_blind()) return Tick{0};
     const Tick settles = world_.settles();
-    return settles == kNever ? kNever : std::max(settles, world_.right_since() + pace_.stays_right);
+    return settles == kNever ? kNever : std::max(settles, world_.correct_since() + pace_.min_correct_time);
   };
   checks::RecoveryWait wait(scenario_.plan.limits, recovery_period, began - round_began_);
   metrics::RecoveryWaits& waits = world_.found().waits;
@@ -116,11 +116,11 @@ void Recovery::watch_until_right(Duration recovery_period) {
     }
     if (!stepper_.is_running() || !(wait.is_due(now() - began) || is_over())) continue;
     take_sample(wait, began);
-    const bool has_settled = wait.is_right_for(checks::RecoveryWait::kShortStabilityWindow);
+    const bool has_settled = wait.is_correct_for(checks::RecoveryWait::kShortStabilityWindow);
     waits.has_settled |= has_settled;
     waits.is_short = has_settled && !world_.checks().needs_full_ending();
     if (waits.is_short || wait.repeats()) end_early();
-    if (has_ended_early_ || (wait.recovery_period() > recovery_period && wait.is_right_for(pace_.stays_right))) break;
+    if (has_ended_early_ || (wait.recovery_period() > recovery_period && wait.is_correct_for(pace_.min_correct_time))) break;
   }
   wait.report(waits);
   has_time_left_ = now() < began + wait.recovery_period() && !wait.repeats();
@@ -158,31 +158,31 @@ void Recovery::read() {
 }
 
 void Recovery::wait_for_late_failure() {
-  const Duration stability_window = transport_of(scenario_).pace(scenario_).stays_right;
+  const Duration stability_window = transport_of(scenario_).pace(scenario_).min_correct_time;
   const checks::Checks& checks = world_.checks();
   if (stability_window == 0 || pace_.recovery_period == 0 || world_.client().is_blind() ||
       !(has_time_left_ || checks.has_recent_violation(now(), stability_window)) || checks.open().failures.empty())
     return;
   has_ended_early_ = false;
-  pace_.stays_right = stability_window;
-  watch_until_right(now() - wait_began_ + pace_.recovery_period);
+  pace_.min_correct_time = stability_window;
+  watch_until_correct(now() - wait_began_ + pace_.recovery_period);
   if (stepper_.is_running()) read();
 }
 
 void Recovery::await_earlier_writes() {
   if (!pace_.is_watched || has_ended_early_ || !has_time_left_) return;
-  const bool was_right = world_.settles() != kNever;
+  const bool was_correct = world_.settles() != kNever;
   world_.history().add(history::EarlierWritesAwaited{});
-  if (!was_right || world_.settles() != kNever) return;
-  watch_until_right(pace_.recovery_period);
+  if (!was_correct || world_.settles() != kNever) return;
+  watch_until_correct(pace_.recovery_period);
   if (stepper_.is_running()) read();
 }
 
 void Recovery::complete_stability_window() {
-  if (pace_.stays_right == 0) return;
+  if (pace_.min_correct_time == 0) return;
   const checks::Checks& checks = world_.checks();
-  stepper_.step_until(now() + pace_.stays_right, [&, relapses = checks.relapses()] {
-    return checks.relapses() > relapses ? 0 : checks.content_since() + pace_.stays_right;
+  stepper_.step_until(now() + pace_.min_correct_time, [&, relapses = checks.relapses()] {
+    return checks.relapses() > relapses ? 0 : checks.content_since() + pace_.min_correct_time;
   });
 }
 

@@ -61,7 +61,7 @@ class Recovery {
   void take_sample(checks::RecoveryWait& wait, Tick began);
   void recheck(std::uint64_t polls);
   void end_early();
-  void watch_until_right(Duration recovery_period);
+  void watch_until_correct(Duration recovery_period);
   bool shortens_wait(Duration waited);
 
   const scenario::Scenario& scenario_;

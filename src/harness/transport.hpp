@@ -37,7 +37,7 @@ struct TransportContext {
   Inspector& inspector;
   faults::NodeControl& control;
   Transcript* transcript;          ///< gets what nodes write; null in real time
-  std::function<bool()> is_right;  ///< whether no check has a complaint now
+  std::function<bool()> is_correct;  ///< whether no check has a complaint now
 };
 
 /// What is known of a node that has fallen silent.
@@ -119,7 +119,7 @@ struct PhaseTiming {
   bool is_watched;
   bool reads_may_help = false;  ///< watching may make a program converge, so a run without it must pass, too
   Duration recovery_period;               ///< between the end of the faults and the last read
-  Duration stays_right = 0;     ///< a watched run ends only when all has been well for so long
+  Duration min_correct_time = 0;     ///< a watched run ends only when all has been well for so long
 };
 
 struct TransportKind {

@@ -76,7 +76,7 @@ void Tolerances::observe(const HistoryEvent& record) {
   if (const auto* trigger = std::get_if<FaultOpened>(&record)) return take(*trigger);
   if (const auto* hint = std::get_if<Hint>(&record); hint != nullptr && !hint->seeds.empty())
     return add_dead_seeds(*hint);
-  if (const auto* right = std::get_if<ClusterRecovered>(&record)) return take(*right);
+  if (const auto* recovered = std::get_if<ClusterRecovered>(&record)) return take(*recovered);
   if (const auto* write = std::get_if<Operation>(&record);
       write != nullptr && write->writes() && write->result == Operation::Result::ok)
     written_[write->node] = write->invoked;
@@ -213,12 +213,12 @@ void Tolerances::add_lost_quorum() {
 }
 
 /// As long as clients write, a node has shown that it is back only when it has taken a write.
-void Tolerances::take(const ClusterRecovered& right) {
+void Tolerances::take(const ClusterRecovered& recovered) {
   for (Tolerance& tolerance : all_) {
     const bool is_shown = phase_ >= Phase::done || !tolerance.node || written_[*tolerance.node] >= tolerance.from;
     if (awaits_its_end(tolerance) && is_shown && paused_ == 0 &&
-        std::max(right.since, last_hit_) + kToEnd <= right.at)
-      tolerance.until = right.at;
+        std::max(recovered.since, last_hit_) + kToEnd <= recovered.at)
+      tolerance.until = recovered.at;
   }
 }
 

@@ -63,7 +63,7 @@ class Tolerances {
   void take(const NodeChange& change);
   void take(const FaultOpened& trigger);
   void take(const Message& message);
-  void take(const ClusterRecovered& right);
+  void take(const ClusterRecovered& recovered);
   void add_start(NodeId node, Tick now);
   void add_outsider(NodeId node, FaultId by, Tick now, const char* mark);
   void add_deaths();

@@ -28,8 +28,8 @@ void read_entries(Fields& fields, const DeclaredKey& key, const ValueType<std::s
   const Member* const member = fields.take(key);
   if (member == nullptr) return;
   const auto table = member->node.as<Table>();
-  const auto is_right = [&](const Member& each) { return type.read(each.node).has_value(); };
-  if (table == nullptr || !std::ranges::all_of(table->members, is_right))
+  const auto is_valid = [&](const Member& each) { return type.read(each.node).has_value(); };
+  if (table == nullptr || !std::ranges::all_of(table->members, is_valid))
     return fields.refuse(*member, "must be " + key.allowed({}).text);
   for (const Member& each : table->members) take(each.key, type.read(each.node).value());
 }

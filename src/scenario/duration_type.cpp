@@ -82,13 +82,13 @@ class DistributionReader {
     fields_.read(keys_.min, model_.low);
     fields_.read(keys_.max, model_.high);
     fields_.finish();
-    if (right()) check();
-    if (!right()) return std::unexpected(std::move(wrong_));
+    if (is_valid()) check();
+    if (!is_valid()) return std::unexpected(std::move(wrong_));
     return model_;
   }
 
  private:
-  bool right() const { return wrong_.inside.empty() && wrong_.why.empty(); }
+  bool is_valid() const { return wrong_.inside.empty() && wrong_.why.empty(); }
 
   void read_jitter(bool shaped) {
     const Member* jitter = fields_.take(keys_.jitter);
@@ -104,7 +104,7 @@ class DistributionReader {
     refuse_above("mean", model_.mean, kMaxMean, "");
     refuse_above("jitter", model_.jitter, kMaxMean, "");
     refuse_above("min", model_.low, model_.high, "\"max\", ");
-    if (!right()) return;
+    if (!is_valid()) return;
     refuse_above("mean", model_.mean, model_.high, "\"max\", ");
     if (model_.mean < model_.low) refuse("mean", "must be at least \"min\", ", model_.low, model_.mean);
     if (model_.high == kNever && RandomDuration(model_).max() > kHour)

@@ -27,11 +27,11 @@ void read_environment(Fields& fields, std::vector<std::string>& environment) {
   Member* const member = fields.take(key);
   if (member == nullptr) return;
   auto* const table = std::get_if<Table>(&member->node.value);
-  const auto is_right = [](const Member& variable) {
+  const auto is_valid = [](const Member& variable) {
     return (variable.node.is<Text>() || text_of_value(variable.node)) && !variable.key.empty() &&
            !variable.key.contains('=');
   };
-  if (table == nullptr || !std::ranges::all_of(table->members, is_right))
+  if (table == nullptr || !std::ranges::all_of(table->members, is_valid))
     return fields.refuse(*member, "must be " + key.allowed({}).text);
   for (Member& variable : table->members) {
     if (!variable.node.is<Text>())

@@ -203,8 +203,8 @@ class RequestReader {
         R"(cannot be combined with always = true, unless "except" names steps that may break the invariant)");
   }
 
-  void refuse_unless(std::string_view key, bool is_right, const std::string& why) {
-    if (const Member* member = table_.find(key); member != nullptr && !is_right) fields_.refuse(*member, why);
+  void refuse_unless(std::string_view key, bool is_valid, const std::string& why) {
+    if (const Member* member = table_.find(key); member != nullptr && !is_valid) fields_.refuse(*member, why);
   }
 
   void report(const std::string& why) {
@@ -229,13 +229,13 @@ std::map<std::string, std::string> read_headers(Fields& fields, const DeclaredKe
   if (written == nullptr) return {};
   static const Pattern name(R"(^[\w!#$%&'*+.^`|~-]+$)");
   const auto table = written->node.as<Table>();
-  const auto is_right = [](const Member& header) {
+  const auto is_valid = [](const Member& header) {
     const auto value = header.node.as<Text>();
     return name.is_in(header.key) && value != nullptr &&
            value->text.find_first_of("\r\n") == std::string::npos;
   };
   std::map<std::string, std::string> headers;
-  if (table == nullptr || !std::ranges::all_of(table->members, is_right))
+  if (table == nullptr || !std::ranges::all_of(table->members, is_valid))
     fields.refuse(*written, "must be " + key.allowed({}).text);
   else
     for (const Member& header : table->members) headers[header.key] = header.node.text();

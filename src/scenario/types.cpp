@@ -193,10 +193,10 @@ ValueType<std::string> plain_text(std::string_view example) {
   return converted<std::string>(placed_text(example), [](Text placed) { return std::move(placed.text); });
 }
 
-ValueType<std::string> text_that(const std::string& allowed, bool (*is_right)(std::string_view text)) {
-  return type_of<std::string>(allowed, [is_right](const Node& node) {
+ValueType<std::string> text_that(const std::string& allowed, bool (*is_valid)(std::string_view text)) {
+  return type_of<std::string>(allowed, [is_valid](const Node& node) {
     const auto text = node.as<Text>();
-    return text != nullptr && is_right(text->text) ? std::optional(text->text) : std::nullopt;
+    return text != nullptr && is_valid(text->text) ? std::optional(text->text) : std::nullopt;
   });
 }
 

@@ -95,8 +95,8 @@ ValueType<bool> yes_or_no();
 
 ValueType<std::string> choice(std::vector<std::string_view> words);
 
-/// A text for which `is_right` holds.
-ValueType<std::string> text_that(const std::string& allowed, bool (*is_right)(std::string_view text));
+/// A text for which `is_valid` holds.
+ValueType<std::string> text_that(const std::string& allowed, bool (*is_valid)(std::string_view text));
 
 /// Not empty, no control characters, so at most one line.
 ValueType<std::string> plain_text(std::string_view example);

@@ -81,9 +81,9 @@ class WindowReader {
   }
 
   void read_every() {
-    const bool right = fields_.read(keys_.every, window_.every);
+    const bool is_valid = fields_.read(keys_.every, window_.every);
     const Member* every = fields_.find("every");
-    if (!right || !lasting_) return;
+    if (!is_valid || !lasting_) return;
     const bool until = fields_.find("until") != nullptr;
     if (!until && fields_.find("for") == nullptr)
       fields_.refuse(*every, "needs a \"for\": without one, the first window lasts to the end", kEither);

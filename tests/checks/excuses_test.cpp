@@ -112,12 +112,12 @@ RC_GTEST_PROP(Excuses, AnAddedFaultExcusesNothingOutsideOfItsScope, ()) {
 }
 
 TEST(Excuses, EndWhenTheClusterHasBeenRightForAWhile) {
-  for (const Tick right_since : {40 * kSecond, 60 * kSecond}) {
+  for (const Tick correct_since : {40 * kSecond, 60 * kSecond}) {
     Harmed run(Harm::move, 2, 5 * kSecond);
     run.harm();
-    run.run().add(history::ClusterRecovered{80 * kSecond, right_since});
+    run.run().add(history::ClusterRecovered{80 * kSecond, correct_since});
     run.show(Bug::exit, 2, 90 * kSecond);
-    EXPECT_EQ(run.end().count_of(kCrashes), right_since == 40 * kSecond ? 1U : 0U);
+    EXPECT_EQ(run.end().count_of(kCrashes), correct_since == 40 * kSecond ? 1U : 0U);
   }
 }
 

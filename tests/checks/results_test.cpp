@@ -170,13 +170,13 @@ TEST(Results, AComplaintBeginsTheStretchAnew) {
   Written run(written_server());
   run.read_all(2 * kSecond, {run.write(kSecond, 0)});
   run.checks().take_sample(2 * kSecond);
-  EXPECT_EQ(run.checks().right_since(), 2 * kSecond);
+  EXPECT_EQ(run.checks().correct_since(), 2 * kSecond);
   run.read(5 * kSecond, 1, {});
   run.checks().take_sample(5 * kSecond);
-  EXPECT_EQ(run.checks().right_since(), kNever);
+  EXPECT_EQ(run.checks().correct_since(), kNever);
   run.read(7 * kSecond, 1, {0});
   run.checks().take_sample(7 * kSecond);
-  EXPECT_EQ(run.checks().right_since(), 7 * kSecond);
+  EXPECT_EQ(run.checks().correct_since(), 7 * kSecond);
   EXPECT_EQ(run.checks().relapses(), 1U);
 }
 

@@ -24,7 +24,7 @@ std::pair<Duration, metrics::RecoveryWaits> waited(const RunLimits& limits,
                                                    FindingStatus standing = FindingStatus::fails) {
   RecoveryWait wait(limits, kQuietOfWait, 10 * kSecond);
   Duration time = 0;
-  while (time < wait.recovery_period() && !wait.repeats() && !wait.is_right_for(RecoveryWait::kShortStabilityWindow)) {
+  while (time < wait.recovery_period() && !wait.repeats() && !wait.is_correct_for(RecoveryWait::kShortStabilityWindow)) {
     if (time += kSecond; !wait.is_due(time)) continue;
     OpenProblems open;
     if (const std::uint64_t left = missing(time); left > 0)

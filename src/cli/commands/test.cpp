@@ -283,8 +283,8 @@ int test_program(const TestOptions& options) {
 CLI::Validator number_from(double min, double max) {
   return {[min, max](const std::string& text) {
             double number = 0;
-            const bool is_right = CLI::detail::lexical_cast(text, number) && number >= min && number <= max;
-            return is_right ? "" : fmt::format("takes a number from {} to {}, not {}", min, max, quote(text));
+            const bool is_valid = CLI::detail::lexical_cast(text, number) && number >= min && number <= max;
+            return is_valid ? "" : fmt::format("takes a number from {} to {}, not {}", min, max, quote(text));
           },
           ""};
 }

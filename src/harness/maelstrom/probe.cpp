@@ -28,7 +28,7 @@ enum class Fit : std::uint8_t {
   prepared,    ///< it took the topology
   written,     ///< it acknowledged a write
   read_null,   ///< a read then had the key of the result, but no result
-  read_right,  ///< a read then had a result of the right type: the program solves the workload
+  read_valid,  ///< a read then had a result of the right type: the program solves the workload
 };
 
 struct Guess {
@@ -60,7 +60,7 @@ Fit fit_of(const workload::Kind& kind, ProbedCluster& cluster) {
   const auto result = read.find(words.result);
   if (result == read.end()) return Fit::written;
   if (result->is_null()) return Fit::read_null;
-  return (kind.is_sum() ? result->is_number() : result->is_array()) ? Fit::read_right : Fit::written;
+  return (kind.is_sum() ? result->is_number() : result->is_array()) ? Fit::read_valid : Fit::written;
 }
 
 /// The names of all workloads that the program solves. If there is none, the one with which it came furthest:
@@ -68,7 +68,7 @@ Fit fit_of(const workload::Kind& kind, ProbedCluster& cluster) {
 std::vector<std::string> best_of(const std::vector<Guess>& guesses) {
   std::vector<std::string> names;
   for (const Guess& guess : guesses)
-    if (guess.fit == Fit::read_right) names.emplace_back(guess.kind->name);
+    if (guess.fit == Fit::read_valid) names.emplace_back(guess.kind->name);
   // "add" without a read fits sets and counters alike. Gossip Glomers has only the counter.
   const Guess& furthest = *std::ranges::max_element(guesses, {}, [](const Guess& guess) {
     return std::tuple(guess.fit, guess.kind->words.topology, guess.kind->is_sum());
@@ -95,7 +95,7 @@ class Probe {
     }
     std::vector<Guess> guesses = all_guesses();
     for (Guess& guess : guesses) attempt(guess, kShortPatience);
-    if (!std::ranges::contains(guesses, Fit::read_right, &Guess::fit))
+    if (!std::ranges::contains(guesses, Fit::read_valid, &Guess::fit))
       for (Guess& guess : guesses) attempt(guess, kLongPatience);
     std::vector<std::string> workloads = best_of(guesses);
     if (workloads.empty()) return {.why_not = why_none()};

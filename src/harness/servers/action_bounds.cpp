@@ -12,12 +12,12 @@ namespace hearsay::harness {
 using Verdict = history::BoundAction::Status;
 
 ActionBounds::ActionBounds(const Cluster& cluster, Requests& requests, history::History& history,
-                           const faults::FaultLayer& faults, std::function<bool()> is_right)
+                           const faults::FaultLayer& faults, std::function<bool()> is_correct)
     : cluster_(cluster),
       requests_(requests),
       history_(history),
       faults_(faults),
-      is_right_(std::move(is_right)) {}
+      is_correct_(std::move(is_correct)) {}
 
 /// One step may tell an action to several nodes at once. That is no overlap. Its repetitions count as other
 /// steps only if the action has "calm".
@@ -46,7 +46,7 @@ void ActionBounds::give_up(const std::string& why) {
 void ActionBounds::observe_fault_free_time() {
   if (!history_.watches_fault_free() || history_.is_waiting() || last_polled_at_ > now() - kSecond / 2) return;
   last_polled_at_ = now();
-  if (!is_right_()) wrong_at_ = now();
+  if (!is_correct_()) wrong_at_ = now();
 }
 
 /// Returns an empty text if an action that is told now can be judged. The beginning of a round counts as a
@@ -61,7 +61,7 @@ std::optional<std::string> ActionBounds::why_not_evaluated(const scenario::Reque
   if (last == kEver) return std::nullopt;
   if (steps.has_open_window() || (request.fault_free_time && steps.fault_free_since() == kNever) || last > now() - fault_free_time)
     return fmt::format("a fault had acted less than {} before", format_duration(fault_free_time));
-  if (!is_right_() || (request.fault_free_time && wrong_at_ > now() - fault_free_time)) return "the cluster had not settled";
+  if (!is_correct_() || (request.fault_free_time && wrong_at_ > now() - fault_free_time)) return "the cluster had not settled";
   return std::nullopt;
 }
 

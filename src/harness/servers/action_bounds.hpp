@@ -16,9 +16,9 @@ namespace hearsay::harness {
 
 class ActionBounds {
  public:
-  /// `is_right` says whether no check has a complaint now. All arguments must outlive this object.
+  /// `is_correct` says whether no check has a complaint now. All arguments must outlive this object.
   ActionBounds(const Cluster& cluster, Requests& requests, history::History& history,
-               const faults::FaultLayer& faults, std::function<bool()> is_right);
+               const faults::FaultLayer& faults, std::function<bool()> is_correct);
 
   void observe(const history::HistoryEvent& record);
 
@@ -59,7 +59,7 @@ class ActionBounds {
   Requests& requests_;
   history::History& history_;
   const faults::FaultLayer& faults_;
-  std::function<bool()> is_right_;
+  std::function<bool()> is_correct_;
   std::map<std::uint64_t, Timed> timed_;
   std::uint64_t count_ = 0;
   Tick round_began_ = kEver;

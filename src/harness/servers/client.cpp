@@ -20,14 +20,14 @@ namespace hearsay::harness {
 
 ServerClient::ServerClient(const scenario::Scenario& scenario, Cluster& cluster, history::History& history,
                            Inspector& inspector, const faults::FaultLayer& faults,
-                           const std::function<bool()>& is_right)
+                           const std::function<bool()>& is_correct)
     : scenario_(scenario),
       programs_(scenario.programs),
       server_(programs_.server.value()),
       cluster_(cluster),
       history_(history),
       requests_(cluster, inspector, std::bind_front(&ServerClient::note_filtered, this)),
-      bounds_(cluster, requests_, history, faults, is_right),
+      bounds_(cluster, requests_, history, faults, is_correct),
       operator_(scenario, cluster, requests_, history, bounds_),
       roles_(server_, cluster, requests_, history),
       startup_(programs_, cluster, requests_, history, [this](NodeId node) {
@@ -40,7 +40,7 @@ ServerClient::ServerClient(const scenario::Scenario& scenario, Cluster& cluster,
   if (server_.agree) watchers_.push_back(&statements_.emplace(cluster, requests_, history).watcher());
   for (const auto& [name, ask] : server_.invariants)
     watchers_.push_back(
-        &invariants_.emplace_back(name, scenario, cluster, requests_, history, is_right).watcher());
+        &invariants_.emplace_back(name, scenario, cluster, requests_, history, is_correct).watcher());
 }
 
 void ServerClient::observe(const history::HistoryEvent& record) {

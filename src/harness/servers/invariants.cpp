@@ -27,14 +27,14 @@ std::set<FaultId> steps_excepted_by(const scenario::RequestSpec& request,
 }  // namespace
 
 Invariant::Invariant(const std::string& name, const scenario::Scenario& scenario, const Cluster& cluster,
-                     Requests& requests, history::History& history, std::function<bool()> is_right)
+                     Requests& requests, history::History& history, std::function<bool()> is_correct)
     : scenario_(scenario),
       name_(name),
       key_("invariants." + name),
       cluster_(cluster),
       history_(history),
       paused_(cluster.nodes(), -1),
-      is_right_(std::move(is_right)),
+      is_correct_(std::move(is_correct)),
       deadlines_(cluster.nodes(), kNever),
       excepted_(cluster.nodes()),
       may_relapse_(scenario.clients.watch >= checks::kToRelapse),
@@ -76,24 +76,24 @@ Tick Invariant::last_excepted_step(NodeId node) const {
   return history_.disturbances().last_change([&](FaultId step) { return excepted_[node].contains(step); });
 }
 
-bool Invariant::is_excepted(NodeId node) const { return last_excepted_step(node) > right_again_; }
+bool Invariant::is_excepted(NodeId node) const { return last_excepted_step(node) > correct_again_; }
 
 /// Without "members", nothing shows that a node has noticed a death.
-bool Invariant::looks_right(NodeId node) const {
+bool Invariant::looks_correct(NodeId node) const {
   return (!history_.is_any_down() || cluster_.server(node).members) &&
          !history_.disturbances().is_acting([&](FaultId step) { return excepted_[node].contains(step); }) &&
-         is_right_();
+         is_correct_();
 }
 
-Duration Invariant::right_for(NodeId node) const {
+Duration Invariant::correct_for(NodeId node) const {
   return cluster_.run_time() - std::max(wrong_at_, last_excepted_step(node));
 }
 
 /// An exception ends as an excuse does: the cluster has been right for a stretch of time.
 void Invariant::follow_exception(NodeId node, bool holds) {
   if (!holds) broken_at_ = cluster_.run_time();
-  if (!holds || !looks_right(node)) wrong_at_ = cluster_.run_time();
-  if (right_for(node) >= history::Tolerances::kToEnd) right_again_ = cluster_.run_time() - 1;
+  if (!holds || !looks_correct(node)) wrong_at_ = cluster_.run_time();
+  if (correct_for(node) >= history::Tolerances::kToEnd) correct_again_ = cluster_.run_time() - 1;
 }
 
 /// An action with "calm" says by itself how long the cluster must have been right. But a step may break the
@@ -104,11 +104,11 @@ void Invariant::note_action(std::optional<Duration> fault_free_time) {
   for (NodeId node = 0; node < excepted_.size(); ++node)
     if (is_excepted(node)) suspended.push_back(node);
   const auto is_fault_free = [&](NodeId node) {
-    return broken_at_ >= last_excepted_step(node) && right_for(node) > 0 &&
-           right_for(node) >= fault_free_time.value_or(kNever) && looks_right(node);
+    return broken_at_ >= last_excepted_step(node) && correct_for(node) > 0 &&
+           correct_for(node) >= fault_free_time.value_or(kNever) && looks_correct(node);
   };
   if (suspended.empty() || !std::ranges::all_of(suspended, is_fault_free)) return;
-  right_again_ = cluster_.run_time() - 1;
+  correct_again_ = cluster_.run_time() - 1;
   for (const NodeId node : suspended) watcher_.stir(node, 0);
 }
 

@@ -40,7 +40,7 @@ class Packets final : public Transport {
         shares_files_(!parts.scenario.programs.shared.empty()),
         causes_(parts.scenario.programs.server.value(), parts.cluster),
         client_(parts.scenario, parts.cluster, parts.history, parts.inspector, parts.network.faults(),
-                parts.is_right),
+                parts.is_correct),
         packet_network_(parts.scenario, cluster_.stacks(), parts.network, parts.commit_counter, parts.events,
                         hooks(parts)) {
     for (host::net::Stack* stack : cluster_.stacks())
@@ -306,7 +306,7 @@ void equip_servers(const scenario::Scenario& scenario, Cluster::Options& options
 /// Real servers repair slowly: some try a lost peer only every 30 s, and only by chance.
 PhaseTiming pace_of_servers(const scenario::Scenario& scenario) {
   const Duration recovery_period = scenario.clients.recovery_period.value_or(scenario::recovery_period_for_bounds(scenario, 180 * kSecond));
-  return {.is_watched = true, .recovery_period = recovery_period, .stays_right = std::min(30 * kSecond, recovery_period / 2)};
+  return {.is_watched = true, .recovery_period = recovery_period, .min_correct_time = std::min(30 * kSecond, recovery_period / 2)};
 }
 
 }  // namespace
