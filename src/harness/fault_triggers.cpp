@@ -40,7 +40,7 @@ void FaultTriggers::replace(const std::vector<scenario::Fault>& faults) {
   }
 }
 
-void FaultTriggers::hear(const history::LogLine& line) {
+void FaultTriggers::on_output(const history::LogLine& line) {
   for (Trigger& trigger : triggers_) {
     if (trigger.due != kNever || line.at < trigger.rule.window.at || line.at > last_chance_of(trigger.rule) ||
         !trigger.on.value().matches(line.node, 0))

@@ -25,7 +25,7 @@ class FaultTriggers {
   /// From now on, it waits for those of these faults that need a cue. They have their times in the run.
   void replace(const std::vector<scenario::Fault>& faults);
 
-  void hear(const history::LogLine& line);
+  void on_output(const history::LogLine& line);
 
   /// When `take` next has something to do, besides after each answer of a node.
   Tick next() const;

@@ -38,12 +38,12 @@ std::set<NodeId> add_stale_connections(const Cluster& cluster, NodeId node, std:
       links.push_back({unanswered, node, peer,
                        fmt::format("node {} still waits for an answer on the connection {}, since {}{}", node,
                                    ports, time_in_run(cluster, held.awaits_response), loss)});
-    else if (is_lost && held.heard <= long_ago)
+    else if (is_lost && held.last_received <= long_ago)
       links.push_back(
           {cluster.runs(peer) ? lost : to_dead_machine, node, peer,
            fmt::format(
                "node {} still holds a half-open connection {}, and has heard nothing on it since {}{}", node,
-               ports, time_in_run(cluster, held.heard), loss)});
+               ports, time_in_run(cluster, held.last_received), loss)});
   }
   return peers;
 }

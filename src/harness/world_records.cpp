@@ -137,7 +137,7 @@ void ProgramRun::observe(const history::HistoryEvent& record) {
   if (change != nullptr && change->what == NodeChange::Type::ready) note_build(change->node);
   if (change != nullptr && change->goes_down()) take_stacks(change->node);
   if (!history_.has_begun()) return;
-  if (const auto* line = std::get_if<history::LogLine>(&record)) triggers_.hear(*line);
+  if (const auto* line = std::get_if<history::LogLine>(&record)) triggers_.on_output(*line);
   if (const auto* peer_view = std::get_if<history::ViewChange>(&record))
     events_.add({.at = peer_view->at,
                  .kind = peer_view->is_alive ? Kind::sees_alive : Kind::sees_dead,

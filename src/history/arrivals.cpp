@@ -92,15 +92,15 @@ ArrivedShares Arrivals::shares() const {
     const std::vector<NodeId> readers = readers_of(writer);
     if (readers.empty() || !has_share(writer)) continue;
     const double writes = taken(writer);
-    const auto heard = static_cast<double>(std::ranges::count_if(writers_[writer].writes, [&](Version each) {
+    const auto at_any_peer = static_cast<double>(std::ranges::count_if(writers_[writer].writes, [&](Version each) {
       return writes_.at(each).is_taken && !writes_.at(each).readers.empty();
     }));
     double arrivals = 0;
     for (const NodeId reader : readers) {
       arrivals += shown(writer, reader);
-      if (heard > 0) by_reader[reader].push_back({shown(writer, reader) / writes, writer, taken(writer)});
+      if (at_any_peer > 0) by_reader[reader].push_back({shown(writer, reader) / writes, writer, taken(writer)});
     }
-    all.heard.push_back({heard / writes, writer, taken(writer)});
+    all.at_any_peer.push_back({at_any_peer / writes, writer, taken(writer)});
     all.spread.push_back({arrivals / writes / static_cast<double>(readers.size()), writer, taken(writer)});
   }
   for (const auto& [reader, parts] : by_reader) {
@@ -112,7 +112,7 @@ ArrivedShares Arrivals::shares() const {
     share.value /= static_cast<double>(parts.size());
     all.received.push_back(share);
   }
-  for (std::vector<ArrivedShare>* list : {&all.heard, &all.spread, &all.received})
+  for (std::vector<ArrivedShare>* list : {&all.at_any_peer, &all.spread, &all.received})
     std::ranges::stable_sort(*list, {}, &ArrivedShare::value);
   return all;
 }

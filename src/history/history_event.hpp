@@ -209,7 +209,7 @@ struct ArrivedShare {
 
 /// Each list has one share for each node, the lowest first.
 struct ArrivedShares {
-  std::vector<ArrivedShare> heard = {};     ///< of its writes, at any other node
+  std::vector<ArrivedShare> at_any_peer = {};     ///< of its writes, at any other node
   std::vector<ArrivedShare> spread = {};    ///< of its writes, at the average other node
   std::vector<ArrivedShare> received = {};  ///< of the writes of the average other node that is heard
 };

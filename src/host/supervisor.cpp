@@ -95,7 +95,7 @@ void Supervisor::work() {
   await_debugger();
   while (!machine_.processes.empty() && !machine_.has_stopped) {
     if (is_running())
-      hear_call();
+      receive_notification();
     else if (machine_.has_new_signals)
       notice_signals();
     else if (std::exchange(machine_.has_written, false))
@@ -135,15 +135,15 @@ bool Supervisor::is_running(const Thread* except) const {
          });
 }
 
-void Supervisor::hear_call() {
+void Supervisor::receive_notification() {
   if (!early_calls_.empty()) {
     const seccomp_notif call = early_calls_.back();
     early_calls_.pop_back();
-    return hear(call);
+    return handle_notification(call);
   }
   if (silence_.in_a_row == 0 && !machine_.has_debugger)
     if (const std::optional<seccomp_notif> call = wait_for_call(machine_.listener.number(), kPatience))
-      return hear(*call);
+      return handle_notification(*call);
   watched_.assign(1, {machine_.listener.number(), POLLIN, 0});
   for (const auto& process : machine_.processes) watched_.push_back({process->handle(), POLLIN, 0});
   if (poll(watched_.data(), watched_.size(), kPatience) == 0) return bear_silence();
@@ -151,7 +151,7 @@ void Supervisor::hear_call() {
   seccomp_notif call = {};
   if (ioctl(machine_.listener.number(), SECCOMP_IOCTL_NOTIF_RECV, &call) == 0 &&
       !(machine_.has_debugger && takes_back(call)))
-    hear(call);
+    handle_notification(call);
 }
 
 /// A thread that makes only quiet calls may wait for another one in a loop. So after many, they count.
@@ -179,7 +179,7 @@ bool Supervisor::handle_immediately(Thread& thread, const seccomp_notif& call) {
 
 /// While several threads run, the order of their calls is chance. So no handler sees a call until all others
 /// have stopped.
-void Supervisor::hear(const seccomp_notif& call) {
+void Supervisor::handle_notification(const seccomp_notif& call) {
   silence_.in_a_row = silence_.idle = 0;
   count_call(call.data.nr);
   const auto id = static_cast<pid_t>(call.pid);

@@ -114,9 +114,9 @@ class Supervisor {
   void count_work();
   void rest();
   bool is_running(const Thread* except = nullptr) const;
-  void hear_call();
+  void receive_notification();
   bool handle_immediately(Thread& thread, const seccomp_notif& call);
-  void hear(const seccomp_notif& call);
+  void handle_notification(const seccomp_notif& call);
   bool loses_turn(const Thread& thread);
   Nanos stall_before(const TrappedCall& row) const;
   void handle(Thread& thread);

@@ -84,8 +84,8 @@ GossipResponse Cluster::on_peer_gossip(NodeId node, const std::optional<wire::Bo
       clock_waits_ ? std::clamp<Duration>(at - client_.oldest_due(node), 0, kSlack) : 0;
   engine_.receive_request(at, message, std::move(payload), transfer_time);
   nodes_[node].answer = engine_.reply().answer;
-  nodes_[node].has_dropped_response = !engine_.reply().heard;
-  if (!engine_.reply().heard) return {GossipResponse::Kind::dropped};
+  nodes_[node].has_dropped_response = !engine_.reply().is_delivered;
+  if (!engine_.reply().is_delivered) return {GossipResponse::Kind::dropped};
   if (!is_accepted) return {body ? GossipResponse::Kind::full : GossipResponse::Kind::invalid};
   return response_to(*body);
 }

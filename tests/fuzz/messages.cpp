@@ -17,9 +17,9 @@ using namespace hearsay::harness;
 
 constexpr NodeId kNodes = 2;
 
-void hear(Played& cluster, NodeId node, const std::string& line) {
+void on_reply(Played& cluster, NodeId node, const std::string& line) {
   const Envelope envelope = open_envelope(line, node, kNodes);
-  if (envelope.to == Envelope::To::client) cluster.client.hear(node, envelope.name, envelope.body);
+  if (envelope.to == Envelope::To::client) cluster.client.on_reply(node, envelope.name, envelope.body);
   if (envelope.to == Envelope::To::service)
     line_of(envelope.name, name_of(node), cluster.services.answer(envelope.name, node, envelope.body));
   if (envelope.to != Envelope::To::node) return;
@@ -41,7 +41,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   NodeId node = 0;
   for (std::string line; std::getline(lines, line);) {
     if (!line.empty()) {
-      hear(cluster, node++ % kNodes, line);
+      on_reply(cluster, node++ % kNodes, line);
       continue;
     }
     if (cluster.written.size() == scenario.publish.versions) cluster.ask_last();

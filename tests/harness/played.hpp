@@ -139,14 +139,14 @@ class Played {
   void take(const std::string& from, NodeId node, const Json& body) {
     const std::string type = type_of(body);
     Json answer = {{"type", type + "_ok"}, {"in_reply_to", body["msg_id"]}};
-    if (type == "init" || type == "topology") return at(now_, [=, this] { client.hear(node, from, answer); });
+    if (type == "init" || type == "topology") return at(now_, [=, this] { client.on_reply(node, from, answer); });
     asked.push_back({now_, from, node, body});
     if (type == "read")
       answer[kind_.words.result] = state_of(node);
     else
       written.push_back({now_, node, body[kind_.words.value].get<std::int64_t>()});
     alters(asked.back(), answer);
-    if (!answer.is_null()) at(now_ + answers_after, [=, this] { client.hear(node, from, answer); });
+    if (!answer.is_null()) at(now_ + answers_after, [=, this] { client.on_reply(node, from, answer); });
   }
 
   Json state_of(NodeId node) const {

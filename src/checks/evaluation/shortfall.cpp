@@ -47,7 +47,7 @@ Shortfall shortfall_of(const scenario::Scenario& scenario, const history::Arriva
   Shortfall found;
   std::set<NodeId> mute;
   std::set<NodeId> deaf;
-  for (const auto list : {&ArrivedShares::heard, &ArrivedShares::received, &ArrivedShares::spread})
+  for (const auto list : {&ArrivedShares::at_any_peer, &ArrivedShares::received, &ArrivedShares::spread})
     for (std::size_t rank = 0; rank < (shares.*list).size(); ++rank) {
       const history::ArrivedShare& now = (shares.*list)[rank];
       const history::ArrivedShare usual = !is_lossy ? lossless
@@ -59,7 +59,7 @@ Shortfall shortfall_of(const scenario::Scenario& scenario, const history::Arriva
       if (now.value == 0)
         (!is_lower ? found.cut_off : is_of_reader ? deaf : mute).insert(now.node);
       else if (is_lower && (!found.lower || now.value < found.lower->now.value) &&
-               list != &ArrivedShares::heard)
+               list != &ArrivedShares::at_any_peer)
         found.lower = {now, usual.value, is_of_reader};
     }
   const bool needs_all =

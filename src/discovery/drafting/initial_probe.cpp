@@ -105,7 +105,7 @@ class InitialProbeTrial final : ServerTrial {
     host::net::Stack& stack = cluster().stack(0);
     if (!seen_.any())
       seen_.tcp.assign(stack.had_listener().begin(), stack.had_listener().end());  // it has ended at once
-    seen_.sought.assign(stack.remarks.unheard.begin(), stack.remarks.unheard.end());
+    seen_.sought.assign(stack.remarks.refused_ports.begin(), stack.remarks.refused_ports.end());
     seen_.only_localhost =
         cluster().runs(0) && !seen_.tcp.empty() && std::ranges::all_of(seen_.tcp, [&](std::uint16_t port) {
           const auto client = stack.open(Protocol::tcp, false, true);

@@ -71,8 +71,8 @@ void Engine::finish_instant() {
   if (deliveries_.size() > 1) std::ranges::sort(deliveries_);
   for (const VersionDelivery& delivery : deliveries_) learn(delivery);
   deliveries_.clear();
-  for (const Event& answer : heard_answers_) handle_response(answer);
-  heard_answers_.clear();
+  for (const Event& answer : received_responses_) handle_response(answer);
+  received_responses_.clear();
   if (may_end_versions()) end_versions();
   fire_timers();
   for (std::size_t i = 0; i < publishing_.size(); ++i) publish(Event(publishing_[i]));  // this may add more

@@ -88,7 +88,7 @@ class Engine final : private faults::NodeControl {
   /// What a node answered to the last message that happened.
   struct Reply {
     bool known = false;  ///< the node already held all versions in the message
-    bool heard = true;   ///< false: a fault drops the response
+    bool is_delivered = true;   ///< false: a fault drops the response
     protocol::Payload payload = {};
     std::optional<Event> answer = {};  ///< The sender awaits this. Pass it to `receive_response`.
   };
@@ -309,7 +309,7 @@ class Engine final : private faults::NodeControl {
   std::vector<NodeChange> changes_;
   std::vector<VersionDelivery> deliveries_;   // this and the lists below are for one instant
   std::size_t deliveries_before_ = 0;  // how many of them came before the message that a node reads
-  std::vector<Event> heard_answers_;
+  std::vector<Event> received_responses_;
   std::vector<Event> due_timers_;
   std::vector<Event> publishing_;
   std::vector<VersionIndex> maybe_over_;  // versions that this instant may have ended

@@ -163,8 +163,8 @@ void Engine::handle_message(const Event& message) {
 
 /// The initiator tries again unless it hears that a node has taken its message.
 void Engine::end_attempt(const Event& message, bool fails) {
-  const bool heard = !message.loses_response && !network_.faults().cuts(message.node, kInitiator, now_);
-  if (fails || message.is_corrupted || !heard) fail_attempt(message.content);
+  const bool is_delivered = !message.loses_response && !network_.faults().cuts(message.node, kInitiator, now_);
+  if (fails || message.is_corrupted || !is_delivered) fail_attempt(message.content);
 }
 
 /// Call this when an answer has arrived or failed. The versions that its request carried may be over now.
@@ -184,7 +184,7 @@ void Engine::read(const Event& message) {
     if (protocol_->uses_responses || message.expects_response) answer(message);
   } else if (message.downs == static_cast<std::uint16_t>(downs_[message.node])) {
     payloads_.use(message.content);
-    heard_answers_.push_back(message);
+    received_responses_.push_back(message);
   }
 }
 
@@ -192,7 +192,7 @@ void Engine::answer(const Event& message) {
   const Cause cause = {.node = message.node, .at = now_, .name = message.number};
   ActingNode node(*this, cause);
   const protocol::Payload payload = payloads_.read(message.content);
-  protocol::Payload answer = protocol_->hear(node, message.from, payload);
+  protocol::Payload answer = protocol_->on_message(node, message.from, payload);
   if (!message.expects_response) return;
   if (!payload.wants.empty()) answer.carries = answer.carries | (payload.wants & node.held());
   const bool is_free = answer.carries.empty() && answer.wants.empty();
@@ -208,7 +208,7 @@ void Engine::answer(const Event& message) {
     start_batch(cause, what, 1);
     batch_.to()[0] = message.from;
     apply_network(&message);
-    reply_.heard = batch_.dropped_by()[0] == kNoFault;
+    reply_.is_delivered = batch_.dropped_by()[0] == kNoFault;
   }
   payloads_.drop(what);
 }
@@ -218,7 +218,7 @@ void Engine::answer(const Event& message) {
 void Engine::acknowledge(const Event& request, ContentId what) {
   if (request.from == kInitiator) return;
   const auto latency = network_.response_latency(request.node, request.from, now_, request.number);
-  reply_.heard = latency.has_value();
+  reply_.is_delivered = latency.has_value();
   if (!latency) return;
   payloads_.use(what);
   const Tick due = due_after(*latency);

@@ -22,7 +22,7 @@ std::optional<VersionIndex> only_version(const protocol::Payload& payload) {
 void Engine::receive_request(Tick now, Event request, std::optional<protocol::Payload> body,
                              Duration transfer_time) {
   now_ = now;
-  reply_ = {.heard = !request.loses_response};
+  reply_ = {.is_delivered = !request.loses_response};
   request.has_waited = true;
   request.is_corrupted = !body;
   if (request.is_publish_attempt)

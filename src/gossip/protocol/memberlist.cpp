@@ -85,10 +85,10 @@ class Memberlist final : public Protocol {
     }
   }
 
-  Payload hear(Node& me, NodeId from, const Payload& said) override {
+  Payload on_message(Node& me, NodeId from, const Payload& said) override {
     if (from == kInitiator) return rounds_.compare(me, said);
     if (said.transport == Transport::tcp) {
-      hear_segment(me, from, said);
+      on_segment(me, from, said);
       return {};
     }
     refuse_old(me, said.carries);
@@ -222,7 +222,7 @@ class Memberlist final : public Protocol {
 
   /// The receiver takes the segment from its sender. That stands for an acknowledgement. A lost one would
   /// only cause a copy, which changes nothing.
-  void hear_segment(Node& me, NodeId from, const Payload& payload) {
+  void on_segment(Node& me, NodeId from, const Payload& payload) {
     std::vector<Segment>& segments = members_[from].segments;
     const auto found =
         std::ranges::find(segments, payload.tag, [](const Segment& each) { return each.payload.tag; });

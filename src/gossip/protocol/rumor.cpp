@@ -39,7 +39,7 @@ class Rumor final : public Protocol {
 
   /// The versions go as a message, not as the answer. Only a message is answered, and the answer tells
   /// whether they were needed.
-  Payload hear(Node& me, NodeId from, const Payload& payload) override {
+  Payload on_message(Node& me, NodeId from, const Payload& payload) override {
     if (!contacts_.pull || !payload.carries.empty()) return {};
     const Versions interesting = me.noted();
     if (!interesting.empty()) me.send(from, {.carries = interesting});

@@ -48,7 +48,7 @@ class Swim final : public Protocol {
     rounds_.go_on(me, first, round);
   }
 
-  Payload hear(Node& me, NodeId, const Payload& payload) override {
+  Payload on_message(Node& me, NodeId, const Payload& payload) override {
     if (!pings_ || !payload.holds.empty() || payload.transport == Transport::tcp)
       return exchanges(me).compare(me, payload);
     return {.carries = me.noted()};

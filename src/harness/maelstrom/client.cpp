@@ -155,17 +155,17 @@ void MaelstromClient::end_last_read() {
 
 // ---- Nodes answer.
 
-void MaelstromClient::hear(NodeId node, const std::string& client, const Json& body) {
-  using Type = Rpc::Heard::Type;
-  const Rpc::Heard heard = rpc_.hear(node, client, body);
-  if (heard.what == Type::answer)
-    return heard.operation.writes() ? hear_write(heard.operation, body) : hear_read(heard.operation, body);
-  if (heard.what == Type::refused_init) {
+void MaelstromClient::on_reply(NodeId node, const std::string& client, const Json& body) {
+  using Type = Rpc::ParsedReply::Type;
+  const Rpc::ParsedReply parsed = rpc_.on_reply(node, client, body);
+  if (parsed.what == Type::answer)
+    return parsed.operation.writes() ? on_write_reply(parsed.operation, body) : on_read_reply(parsed.operation, body);
+  if (parsed.what == Type::refused_init) {
     const std::string refusal = "refused \"init\": " + quoted_output(body.dump());
     if (!history_.has_begun()) throw CannotRun(fmt::format("node {} {}", node, refusal));
     nodes_.report_violation(node, refusal, checks::kInitRefused);
   }
-  if (heard.what != Type::ready) return;
+  if (parsed.what != Type::ready) return;
   readers_[node] = {};
   if (history_.operations() > 0) sampler_.reset(node, nodes_.now());
   history_.add(history::NodeChange{nodes_.now(), node, history::NodeChange::Type::ready});
@@ -178,7 +178,7 @@ void MaelstromClient::complete(Operation operation, Operation::Result result, st
   history_.add(std::move(operation));
 }
 
-void MaelstromClient::hear_write(const Operation& write, const Json& body) {
+void MaelstromClient::on_write_reply(const Operation& write, const Json& body) {
   if (is_last_read() && write.purpose == history::Purpose::load)
     return complete(write, Operation::Result::unknown);  // the last reads may have come before it
   const std::string type = type_of(body);
@@ -209,7 +209,7 @@ std::optional<std::string> MaelstromClient::wrong_in(const Operation& read, cons
   return std::nullopt;
 }
 
-void MaelstromClient::hear_read(const Operation& read, const Json& body) {
+void MaelstromClient::on_read_reply(const Operation& read, const Json& body) {
   static const Json kNothing;
   const NodeId node = read.node;
   const bool is_error = type_of(body) == "error";

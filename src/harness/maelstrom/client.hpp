@@ -33,7 +33,7 @@ class MaelstromClient final : public workload::Client {
                   const workload::Generator& generator, Nodes nodes);
 
   /// A node sent a client this body. Throws CannotRun if it refuses its first "init".
-  void hear(NodeId node, const std::string& client, const Json& body);
+  void on_reply(NodeId node, const std::string& client, const Json& body);
 
   /// A node wrote something, to anybody.
   void spoke(NodeId node) { readers_[node].has_spoken = true; }
@@ -70,8 +70,8 @@ class MaelstromClient final : public workload::Client {
   bool wants_sample(NodeId node) const;
   void read(NodeId node, history::Purpose purpose);
   void complete(history::Operation operation, history::Operation::Result result, std::string error = "");
-  void hear_write(const history::Operation& write, const Json& body);
-  void hear_read(const history::Operation& read, const Json& body);
+  void on_write_reply(const history::Operation& write, const Json& body);
+  void on_read_reply(const history::Operation& read, const Json& body);
   std::optional<std::string> wrong_in(const history::Operation& read, const Json& body,
                                       const Json& result) const;
   std::vector<VersionIndex> versions_in(NodeId node, const Json& list) const;

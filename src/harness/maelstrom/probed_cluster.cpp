@@ -106,7 +106,7 @@ void ProbedCluster::carry(NodeId to, std::string line) {
 void ProbedCluster::wrote(NodeId node, std::string&& line) {
   const Json message = parse(line);
   if (!message.contains("body") || !message.value("dest", Json()).is_string())
-    return hear_nonsense(node, line);
+    return on_malformed_line(node, line);
   const std::string to = message["dest"];
   const Json& body = message["body"];
   if (const auto peer = names_.find(to); peer != names_.end()) {
@@ -116,15 +116,15 @@ void ProbedCluster::wrote(NodeId node, std::string&& line) {
           fmt::format(R"(its answer has "dest" {}, but must go to the "src" of the request)", quote(to));
     if (++carried_ < 10'000) early_.push_back({0, peer->second, line});
   } else if (!body.is_object()) {
-    hear_nonsense(node, line);
+    on_malformed_line(node, line);
   } else if (!Services::is_service(to)) {
-    hear_answer(node, body);
+    on_response(node, body);
   } else if (body.value("type", Json()).is_string()) {
     carry(node, line_of(to, name_of(node), services_.answer(to, node, body)));
   }
 }
 
-void ProbedCluster::hear_answer(NodeId node, const Json& body) {
+void ProbedCluster::on_response(NodeId node, const Json& body) {
   Node& own = nodes_[node];
   const Json id = body.value("in_reply_to", Json());
   if (own.awaits == 0) return;
@@ -140,7 +140,7 @@ void ProbedCluster::hear_answer(NodeId node, const Json& body) {
   }
 }
 
-void ProbedCluster::hear_nonsense(NodeId node, const std::string& line) {
+void ProbedCluster::on_malformed_line(NodeId node, const std::string& line) {
   constexpr int kMaxLines = 1'000;
   constexpr std::size_t kMaxKept = 10'000;  // bytes
   Symptoms& symptoms = nodes_[node].symptoms;

@@ -60,8 +60,8 @@ class ProbedCluster final : private Cluster::Listener {
   void flow(Duration max);
   void wrote(NodeId node, std::string&& line) override;
   void ended(NodeId node, const ProcessExit& exit) override { nodes_[node].symptoms.ended = exit.words; }
-  void hear_answer(NodeId node, const Json& body);
-  void hear_nonsense(NodeId node, const std::string& line);
+  void on_response(NodeId node, const Json& body);
+  void on_malformed_line(NodeId node, const std::string& line);
   void carry(NodeId to, std::string line);
   std::optional<NodeId> first_that(const std::function<bool(const Node&)>& is) const;
 

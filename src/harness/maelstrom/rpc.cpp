@@ -68,23 +68,23 @@ std::vector<history::Operation> Rpc::forget(NodeId node) {
   return lost;
 }
 
-Rpc::Heard Rpc::hear(NodeId node, const std::string& client, const Json& body) {
+Rpc::ParsedReply Rpc::on_reply(NodeId node, const std::string& client, const Json& body) {
   const Json id = body.is_object() ? body.value("in_reply_to", Json()) : Json();
   const auto found = id.is_number_integer() ? open_.find({client, id.get<std::int64_t>()}) : open_.end();
   if (found == open_.end() || found->second.operation.node != node) {
     if (!strays_.contains(node))
       strays_[node] = fmt::format("{} with \"in_reply_to\" {} to {}", quoted_output(type_of(body)),
                                   id.dump().substr(0, 100), client.substr(0, 100));
-    return {Heard::Type::nothing_new};
+    return {ParsedReply::Type::nothing_new};
   }
   const Open open = open_.extract(found).mapped();
   check_schema(open, body);
-  if (open.of == Open::Category::workload) return {Heard::Type::answer, open.operation};
-  if (open.of == Open::Category::init && type_of(body) != "init_ok") return {Heard::Type::refused_init};
-  if (open.of == Open::Category::topology || !words_.topology) return {Heard::Type::ready};
+  if (open.of == Open::Category::workload) return {ParsedReply::Type::answer, open.operation};
+  if (open.of == Open::Category::init && type_of(body) != "init_ok") return {ParsedReply::Type::refused_init};
+  if (open.of == Open::Category::topology || !words_.topology) return {ParsedReply::Type::ready};
   send({Open::Category::topology, open.operation},
        topology(scenario_.programs.topology, scenario_.cluster.nodes));
-  return {Heard::Type::nothing_new};
+  return {ParsedReply::Type::nothing_new};
 }
 
 void Rpc::check_schema(const Open& open, const Json& body) {

@@ -37,13 +37,13 @@ class Rpc {
   /// The node went down. Returns its open operations, which get no answer.
   std::vector<history::Operation> forget(NodeId node);
 
-  struct Heard {
+  struct ParsedReply {
     enum class Type { nothing_new, ready, refused_init, answer } what;
     history::Operation operation = {};  ///< that it answers
   };
 
   /// Handles the body that a node sent to a client; any JSON is allowed.
-  Heard hear(NodeId node, const std::string& client, const Json& body);
+  ParsedReply on_reply(NodeId node, const std::string& client, const Json& body);
 
   /// Describes the node's first answer that matched no request, as the end of a sentence. Empty if there was
   /// none.

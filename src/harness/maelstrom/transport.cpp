@@ -81,7 +81,7 @@ class Lines final : public Transport {
     if (envelope.protocol_error) report_violation(node, envelope.protocol_error->text, envelope.protocol_error->kind);
     if (envelope.to == Envelope::To::client) {
       add_to_run_log(name_of(node), envelope.name, envelope.body, 0);
-      client_.hear(node, envelope.name, envelope.body);
+      client_.on_reply(node, envelope.name, envelope.body);
     } else if (envelope.to == Envelope::To::service) {
       history_.add(history::Message{now(), node, kInitiator, history::Message::Type::sent});
       service_links_.send(node, std::move(envelope.name), std::move(envelope.body), cluster_.now());

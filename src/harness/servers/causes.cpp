@@ -28,7 +28,7 @@ bool is_about_dates(std::string_view line) {
 
 }  // namespace
 
-void FailureCauses::hear(std::string_view line) {
+void FailureCauses::on_output(std::string_view line) {
   suspects_certificate_ = suspects_certificate_ || is_about_dates(line);
 }
 
@@ -124,10 +124,10 @@ std::string FailureCauses::other_localhost(bool has_any_packet) const {
                                         std::ranges::contains(other->ports(host::net::Protocol::udp), port));
            });
   };
-  for (const auto ports : {&host::net::Remarks::unheard, &host::net::Remarks::called})
+  for (const auto ports : {&host::net::Remarks::refused_ports, &host::net::Remarks::called})
     for (const host::net::Stack* stack : stacks)
       for (const std::uint16_t port : stack->remarks.*ports)
-        if (is_of_a_peer(stack, port) && (!has_any_packet || stack->remarks.unheard.contains(port)))
+        if (is_of_a_peer(stack, port) && (!has_any_packet || stack->remarks.refused_ports.contains(port)))
           return fmt::format(
               "node {} calls port {} of localhost, perhaps for a peer. Each node has its own localhost. To "
               "share it, set one_host = true in [nodes]. Node i then listens on \"port\" + i; {}",
@@ -141,7 +141,7 @@ std::string FailureCauses::address_of_host() const {
       R"(^(?:10|172\.(?:1[6-9]|2\d|3[01])|192\.168)\.[\d.]+:|\.(?:docker|containers)\.internal\b)");
   for (NodeId node = 0; server_.container && node < cluster_.nodes(); ++node) {
     std::string location;
-    for (const std::uint16_t port : cluster_.stack(node).remarks.unheard)
+    for (const std::uint16_t port : cluster_.stack(node).remarks.refused_ports)
       if (!cluster_.stack(node).listener_at(port) &&
           std::ranges::any_of(cluster_.stacks(), [port](const host::net::Stack* other) {
             return other->listener_at(port).has_value();

@@ -20,7 +20,7 @@ class FailureCauses {
       : server_(server), cluster_(cluster) {}
 
   /// A line of any log.
-  void hear(std::string_view line);
+  void on_output(std::string_view line);
 
   /// The error of a run that could not be judged, with the causes that may explain it. If nodes
   /// `have_talked`, they probably work without what the machines lack, so that comes last.

@@ -69,11 +69,11 @@ void ServerClient::observe(const history::HistoryEvent& record) {
   const auto* line = std::get_if<history::LogLine>(&record);
   if (line == nullptr) return;
   for (NodeId node = line->node; node < cluster_.end_of_machine(line->node); ++node) {
-    startup_.hear(node, line->text);
-    requests_.hear_log(node, line->text);
+    startup_.on_output(node, line->text);
+    requests_.on_log_line(node, line->text);
   }
-  if (own_messages() != nullptr) own_messages()->hear(line->node, line->text);
-  for (Watcher* watcher : watchers_) watcher->hear(scenario::RequestSpec::Form::log, line->node, line->text);
+  if (own_messages() != nullptr) own_messages()->on_output(line->node, line->text);
+  for (Watcher* watcher : watchers_) watcher->on_output(scenario::RequestSpec::Form::log, line->node, line->text);
 }
 
 void ServerClient::note_event(const history::HistoryEvent& record) {
@@ -91,8 +91,8 @@ void ServerClient::woke(NodeId first) {
     if (versions_->watcher().last_asked(node) < cluster_.now()) versions_->stir(node);
 }
 
-void ServerClient::hear_wire(NodeId node, std::string_view bytes) {
-  if (versions_) versions_->watcher().hear(scenario::RequestSpec::Form::wire, node, bytes);
+void ServerClient::on_wire_bytes(NodeId node, std::string_view bytes) {
+  if (versions_) versions_->watcher().on_output(scenario::RequestSpec::Form::wire, node, bytes);
 }
 
 void ServerClient::take(const history::NodeChange& change) {
@@ -319,7 +319,7 @@ void ServerClient::stop_servers(const metrics::ProgramResult& found) {
   struct LastLines final : Cluster::Listener {
     explicit LastLines(Watcher& of_read) : watcher(of_read) {}
     void logged(NodeId node, std::string_view line, bool) override {
-      watcher.hear(scenario::RequestSpec::Form::log, node, line);
+      watcher.on_output(scenario::RequestSpec::Form::log, node, line);
     }
     Watcher& watcher;
   } last_lines(versions_.value().watcher());

@@ -29,7 +29,7 @@ class ServerClient final : public workload::Client {
                Inspector& inspector, const faults::FaultLayer& faults, const std::function<bool()>& is_correct);
 
   /// Bytes that the network delivered to a node.
-  void hear_wire(NodeId node, std::string_view bytes);
+  void on_wire_bytes(NodeId node, std::string_view bytes);
 
   /// The program on the machine of a node has worked.
   void woke(NodeId first);

@@ -11,7 +11,7 @@
 
 namespace hearsay::harness {
 
-void IdentityReader::hear(NodeId node, std::string_view line) {
+void IdentityReader::on_output(NodeId node, std::string_view line) {
   if (!cluster_.server(node).identity) return;
   const scenario::RequestSpec& own = cluster_.server(node).identity.value();
   if (own.form != scenario::RequestSpec::Form::log) return;

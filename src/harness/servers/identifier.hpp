@@ -22,7 +22,7 @@ class IdentityReader {
   void started(NodeId node) { nodes_[node] = {}; }
 
   /// Takes a line of the node's log.
-  void hear(NodeId node, std::string_view line);
+  void on_output(NodeId node, std::string_view line);
 
   /// Asks a node that has not told its identity, unless it was asked only just now.
   void ask(NodeId node);

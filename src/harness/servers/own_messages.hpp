@@ -21,8 +21,8 @@ class OwnMessages {
   OwnMessages(const scenario::Scenario& scenario, const Cluster& cluster, Requests& requests,
               history::History& history, std::function<void()> on_write);
 
-  void hear(NodeId node, std::string_view line) {
-    watcher_.hear(scenario::RequestSpec::Form::log, node, line);
+  void on_output(NodeId node, std::string_view line) {
+    watcher_.on_output(scenario::RequestSpec::Form::log, node, line);
   }
 
   std::optional<VersionIndex> find(const std::string& name) const;

@@ -174,7 +174,7 @@ void Requests::work_on_command(Request& request, bool has_run) {
   host::Node& command = *request.command;
   if (!has_run) cluster_.let_work(request.node, command);
   ++steps_;
-  while (const std::optional<std::string> line = command.standard().take_line()) hear(request, *line);
+  while (const std::optional<std::string> line = command.standard().take_line()) on_output(request, *line);
   request.partial = command.standard().untaken();
   const std::optional<ProcessExit> exit = command.ending();
   if (!exit) return;
@@ -191,9 +191,9 @@ void Requests::work_on_command(Request& request, bool has_run) {
 
 // ---- Standard input.
 
-void Requests::hear_log(NodeId node, std::string_view line) {
+void Requests::on_log_line(NodeId node, std::string_view line) {
   for (Request& request : requests_)
-    if (request.is_input() && request.node == node && request.began != kNever) hear(request, line);
+    if (request.is_input() && request.node == node && request.began != kNever) on_output(request, line);
 }
 
 void Requests::work_on_input(Request& request) {
@@ -296,7 +296,7 @@ void Requests::take_http(Request& request, std::string_view bytes) {
 
 void Requests::take(Request& request, std::string_view bytes) {
   for (std::size_t end = bytes.find('\n'); end != std::string_view::npos; end = bytes.find('\n')) {
-    hear(request, request.partial.append(bytes.substr(0, end)));
+    on_output(request, request.partial.append(bytes.substr(0, end)));
     request.partial.clear();
     bytes.remove_prefix(end + 1);
   }
@@ -304,7 +304,7 @@ void Requests::take(Request& request, std::string_view bytes) {
   if (request.partial.size() > kMaxLine) end(request, "a line of the answer is longer than 16 MiB");
 }
 
-void Requests::hear(Request& request, std::string_view line) {
+void Requests::on_output(Request& request, std::string_view line) {
   constexpr std::size_t kMaxSaid = 400;
   if (request.has_last_line) return;
   if (line.ends_with('\r')) line.remove_suffix(1);
@@ -318,24 +318,24 @@ void Requests::hear(Request& request, std::string_view line) {
   if (request.needs_complete_response()) {
     if (request.document.size() <= kMaxLine) request.document.append(line) += '\n';
   } else if (request.request->json) {
-    hear_json(request, line);
+    on_json(request, line);
   } else if (!request.request->jq.empty()) {
     filter_line(request, line);
   } else {
-    hear_text(request, line);
+    on_text(request, line);
   }
 }
 
 void Requests::filter_line(Request& request, std::string_view line) {
   const scenario::FilterOutput results = scenario::filtered_line(request.request->jq, line);
   if (!results.error.empty()) errors_of_lines_.emplace(request.request, results.error);
-  hear_results(request, results);
+  on_filter_results(request, results);
 }
 
-void Requests::hear_results(Request& request, const scenario::FilterOutput& results) {
+void Requests::on_filter_results(Request& request, const scenario::FilterOutput& results) {
   request.has_untruth |= request.request->needs_only_truths && !results.lines.empty() &&
                          (results.has_null || std::ranges::contains(results.lines, "false"));
-  for (const std::string& line : results.lines) hear_text(request, line);
+  for (const std::string& line : results.lines) on_text(request, line);
 }
 
 void Requests::filter_response(Request& request) {
@@ -349,21 +349,21 @@ void Requests::filter_response(Request& request) {
     results = scenario::filtered(request.request->jq, request.document);
     response = std::move(request.document);
   }
-  if (results.error.empty()) return hear_results(request, results);
+  if (results.error.empty()) return on_filter_results(request, results);
   if (results.is_json) request.filter_error = printable(results.error.substr(0, 200));
   request.failure = results.is_json ? "the jq filter fails: " + request.filter_error
                                     : fmt::format("the answer is not JSON ({})", results.error);
 }
 
 /// An endless answer has one document in each line. Its other lines are passed over.
-void Requests::hear_json(Request& request, std::string_view text) {
+void Requests::on_json(Request& request, std::string_view text) {
   const auto lines = lines_at(text, request.request->json.value());
   if (!lines && !request.follows())
     request.failure = text.size() > kMaxLine ? "the answer is longer than 16 MiB" : "the answer is not JSON";
-  for (const std::string& line : lines.value_or(std::vector<std::string>())) hear_text(request, line);
+  for (const std::string& line : lines.value_or(std::vector<std::string>())) on_text(request, line);
 }
 
-void Requests::hear_text(Request& request, std::string_view line) {
+void Requests::on_text(Request& request, std::string_view line) {
   request.fits =
       request.fits || (request.must_fit != nullptr && !(request.request->needs_truth && line == "false") &&
                        request.must_fit->is_in(request.window.add(*request.must_fit, line)));
@@ -374,13 +374,13 @@ void Requests::hear_text(Request& request, std::string_view line) {
 
 void Requests::end(Request& request, const std::string& failure) {
   if (!failure.empty()) request.line = {};  // its last line may be cut
-  if (!request.partial.empty()) hear(request, std::exchange(request.partial, {}));
+  if (!request.partial.empty()) on_output(request, std::exchange(request.partial, {}));
   request.is_over = true;
   const bool is_locked_out = request.login != nullptr && (failure.empty() || !request.said.empty());
   request.failure = is_locked_out ? "the server did not accept \"login\"" : failure;
   if (request.failure.empty()) have_worked_.insert(request.request);
   if (request.failure.empty() && request.needs_complete_response())
-    request.request->json ? hear_json(request, request.document) : filter_response(request);
+    request.request->json ? on_json(request, request.document) : filter_response(request);
   const bool misfits =
       request.failure.empty() && request.must_fit != nullptr && (!request.fits || request.has_untruth);
   request.says_no |=

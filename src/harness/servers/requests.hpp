@@ -81,7 +81,7 @@ class Requests {
                std::function<void(const Response&)> answered, const Cluster::Details& details = kNoDetails);
 
   /// A line of a node's log. It may answer a request to standard input.
-  void hear_log(NodeId node, std::string_view line);
+  void on_log_line(NodeId node, std::string_view line);
 
   /// Whether a request with this key has got the status 401 or 403.
   bool was_denied(std::string_view key) const { return denied_.contains(key); }
@@ -159,12 +159,12 @@ class Requests {
   void work_on_socket(Request& request);
   void take(Request& request, std::string_view bytes);
   void take_http(Request& request, std::string_view bytes);
-  void hear(Request& request, std::string_view line);
-  static void hear_json(Request& request, std::string_view text);
+  void on_output(Request& request, std::string_view line);
+  static void on_json(Request& request, std::string_view text);
   void filter_line(Request& request, std::string_view line);
   void filter_response(Request& request);
-  static void hear_results(Request& request, const scenario::FilterOutput& results);
-  static void hear_text(Request& request, std::string_view line);
+  static void on_filter_results(Request& request, const scenario::FilterOutput& results);
+  static void on_text(Request& request, std::string_view line);
   void end(Request& request, const std::string& failure);
   void give_up(Request& request);
   void add_to_run_log(const Request& request);

@@ -32,8 +32,8 @@ Startup::Startup(const scenario::ProgramConfig& programs, Cluster& cluster, Requ
       log_patterns_[node].emplace(own->match);
 }
 
-void Startup::hear(NodeId node, std::string_view line) {
-  identifier_.hear(node, line);
+void Startup::on_output(NodeId node, std::string_view line) {
+  identifier_.on_output(node, line);
   const std::optional<scenario::Pattern>& pattern = log_patterns_[node];
   if (!pattern || !is_starting(node)) return;
   const auto take = [&](std::string_view text) {

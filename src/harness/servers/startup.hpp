@@ -41,7 +41,7 @@ class Startup {
   const IdentityReader& identifier() const { return identifier_; }
 
   /// A line of the node's log.
-  void hear(NodeId node, std::string_view line);
+  void on_output(NodeId node, std::string_view line);
 
   /// When `act` next has something to do, besides after each work of a server.
   Tick next() const;

@@ -58,7 +58,7 @@ class Packets final : public Transport {
         reply != nullptr && has_containers_ && reply->holds == true)
       responses_[reply->node].emplace(reply->invariant, reply->response);
     if (const auto* line = std::get_if<history::LogLine>(&record)) {
-      causes_.hear(line->text);
+      causes_.on_output(line->text);
       note_phrase(line->text);
     }
   }
@@ -253,7 +253,7 @@ class Packets final : public Transport {
         .inspector = &parts.inspector,
         .date = cluster_.date()};
     if (scenario::form_of_read(parts.scenario) == "wire")
-      hooks.payload = [this](NodeId to, std::string_view bytes) { client_.hear_wire(to, bytes); };
+      hooks.payload = [this](NodeId to, std::string_view bytes) { client_.on_wire_bytes(to, bytes); };
     return hooks;
   }
 

@@ -80,7 +80,7 @@ void Watcher::follow(NodeId node, Tick since) {
   if (hooks_.follows) hooks_.follows(node);
 }
 
-void Watcher::hear(scenario::RequestSpec::Form form, NodeId node, std::string_view text) {
+void Watcher::on_output(scenario::RequestSpec::Form form, NodeId node, std::string_view text) {
   while (watches(node) && form == ask(node).form && !text.empty()) {
     std::string_view line = text.substr(0, text.find('\n'));
     text.remove_prefix(std::min(line.size() + 1, text.size()));
@@ -91,8 +91,8 @@ void Watcher::hear(scenario::RequestSpec::Form form, NodeId node, std::string_vi
 
 void Watcher::filter_line(NodeId node, std::string_view line) {
   const scenario::FilterOutput results = scenario::filtered_line(ask(node).jq, line);
-  has_heard_ = true;
-  has_heard_json_ |= results.is_json;
+  has_output_ = true;
+  has_json_output_ |= results.is_json;
   if (!results.error.empty() && error_of_a_line_.empty())
     error_of_a_line_ =
         fmt::format("{}; the line is {}", printable(results.error.substr(0, 200)), quoted_output(line));
@@ -297,10 +297,10 @@ std::string Watcher::why_nothing(std::string_view wanted) const {
                                              : "");
   if (lines_.empty() && !last_failure_.empty()) return last_failure_;
   if (std::optional<std::string> inconclusive_reason = filter_inconclusive_reason()) return *inconclusive_reason;
-  if (lines_.empty() && has_heard_ && !has_heard_json_)
+  if (lines_.empty() && has_output_ && !has_json_output_)
     return fmt::format("{} in [nodes] has a jq filter, but no line that it watches is JSON{}", quote(key_),
                        cluster_.log(0).tail());
-  if (lines_.empty() && !own.jq.empty() && (has_heard_ || needs_requests(own)))
+  if (lines_.empty() && !own.jq.empty() && (has_output_ || needs_requests(own)))
     return fmt::format("the jq filter of {} in [nodes], '{}', gives nothing but null", quote(key_),
                        shortened(own.jq));
   if (!lines_.empty() && list)

@@ -70,7 +70,7 @@ class Watcher {
   void stop(NodeId node);
 
   /// A line of the node's log, or bytes that the network delivered to it.
-  void hear(scenario::RequestSpec::Form form, NodeId node, std::string_view text);
+  void on_output(scenario::RequestSpec::Form form, NodeId node, std::string_view text);
 
   /// A write, a fault or a phase has begun or ended. A metric may count from now, so polls get frequent
   /// again.
@@ -159,8 +159,8 @@ class Watcher {
   std::string last_found_;
   std::string last_failure_;
   std::string error_of_a_line_;
-  bool has_heard_ = false;
-  bool has_heard_json_ = false;
+  bool has_output_ = false;
+  bool has_json_output_ = false;
   Tick last_event_ = 0;
   Tick asked_again_ = -1;
   bool has_formed_ = false;

@@ -46,7 +46,7 @@ class Socket {
     bool loops_multicast = true;
     std::optional<bool> multicasts_on_loopback =
         {};                        ///< by IP_MULTICAST_IF; nothing: the bound address decides
-    bool hears_all_groups = true;  ///< that other sockets have joined: IP_MULTICAST_ALL
+    bool receives_all_groups = true;  ///< that other sockets have joined: IP_MULTICAST_ALL
     std::uint8_t time_to_live = 64;
     std::uint8_t multicast_time_to_live = 1;
     bool is_corked = false;    ///< UDP_CORK

@@ -87,7 +87,7 @@ std::vector<Stack::Held> Stack::held_connections() const {
     const bool has_dialled = !had_listener_.contains(ends.first.port);
     const bool has_asked = has_dialled && each->has_sent_last && each->tcp.unread().empty();
     all.push_back(
-        {ends.first, ends.second, each->tcp.heard(), has_dialled, has_asked ? each->waits_since : kNever});
+        {ends.first, ends.second, each->tcp.last_received(), has_dialled, has_asked ? each->waits_since : kNever});
   }
   return all;
 }
@@ -379,14 +379,14 @@ void Stack::take_datagram(const Packet& packet) {
       if (Socket& socket = *each->second;
           socket.protocol() == Protocol::udp && socket.peer_.value_or(packet.from) == packet.from &&
           socket.takes(*group) &&
-          (group->is_broadcast() || socket.options().hears_all_groups || socket.groups_.contains(membership)))
+          (group->is_broadcast() || socket.options().receives_all_groups || socket.groups_.contains(membership)))
         socket.take_datagram(packet);
     return;
   }
   if (Socket* socket = find(Protocol::udp, packet.to, packet.from)) return socket->take_datagram(packet);
   if (packet.is_refusal) return;
   if (!packet.is_of_client && packet.from != NameServer::address() && !address_book_.is_for_machines(packet.to))
-    Remarks::add(remarks.unheard, packet.to.port);
+    Remarks::add(remarks.refused_ports, packet.to.port);
   send({.from = packet.to, .to = packet.from, .is_refusal = true, .is_of_client = packet.is_of_client});
 }
 
@@ -397,7 +397,7 @@ void Stack::take_syn(const Packet& packet) {
     if (!packet.is_of_client && !address_book_.is_for_machines(packet.to) &&
         !had_listener_.contains(packet.to.port)) {
       note_outside(on_localhost(packet.to.port));
-      Remarks::add(remarks.unheard, packet.to.port);
+      Remarks::add(remarks.refused_ports, packet.to.port);
     }
     return send(reset_in_response_to(packet));
   }

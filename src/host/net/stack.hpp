@@ -107,7 +107,7 @@ class Stack {
   struct Held {
     Address local;
     Address remote;
-    Tick heard;        ///< when its last packet came
+    Tick last_received;        ///< when its last packet came
     bool has_dialled;  ///< The program has opened it.
 
     /// Since then the program waits for an answer to what it has sent, without a timeout. kNever: it does

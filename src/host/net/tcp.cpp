@@ -141,9 +141,9 @@ void Tcp::receive_reset(const Packet& packet) {
 }
 
 void Tcp::receive_acknowledgement(const Packet& packet, Tick now) {
-  heard_ = now;
+  last_received_ = now;
   probes_ = 0;
-  sender_.hear(packet.acknowledged, packet.window);
+  sender_.on_ack(packet.acknowledged, packet.window);
   if (!recovery_.acknowledge(packet, now)) return;
   grown_buffer_ = std::max(grown_buffer_, send_buffer_for(recovery_.window(), segment_));
   waits_since_ = now;
@@ -193,7 +193,7 @@ void Tcp::close(Tick now) {
 
 void Tcp::abort() {
   if (state_ == State::open || state_ == State::syn_received) {
-    send_acknowledgement(heard_);
+    send_acknowledgement(last_received_);
     packets_.back() = reset_in_place_of(packets_.back());
   }
   fail(ECONNRESET);
@@ -265,7 +265,7 @@ Tick Tcp::next_probe() const {
   if (sender_.unsent() > 0)
     return std::max(waits_since_, probed_) + backed_off(recovery_.round_trip().timeout(), window_probes_);
   if (!options_.keeps_alive) return kNever;
-  return probes_ == 0 ? heard_ + options_.idle : probed_ + options_.interval;
+  return probes_ == 0 ? last_received_ + options_.idle : probed_ + options_.interval;
 }
 
 void Tcp::probe(Tick now) {
@@ -277,7 +277,7 @@ void Tcp::probe(Tick now) {
     return fail(ETIMEDOUT);
   const bool is_overdue = options_.user_timeout <= 0
                               ? probes_ >= (is_window_full ? kRetries : options_.probes)
-                              : !is_window_full && probes_ > 0 && now - heard_ >= options_.user_timeout;
+                              : !is_window_full && probes_ > 0 && now - last_received_ >= options_.user_timeout;
   if (is_overdue) {
     abort();
     return fail(ETIMEDOUT);

@@ -95,7 +95,7 @@ class Tcp {
   std::size_t segment() const { return segment_; }
   std::int64_t congestion_window() const { return recovery_.window(); }
   std::uint64_t expected() const { return receiver_.expected(); }  ///< It has all bytes before this one.
-  Tick heard() const { return heard_; }                            ///< when the other side last sent a packet
+  Tick last_received() const { return last_received_; }                            ///< when the other side last sent a packet
   bool has_opened() const { return has_opened_; }
   bool is_finished() const { return sender_.is_finished(); }
   bool peer_has_finished() const { return receiver_.is_finished(); }
@@ -151,7 +151,7 @@ class Tcp {
 
   Tick ends_ = kNever;    // TIME_WAIT ends, or an orphan stops waiting for FIN
   Tick waits_since_ = 0;  // for an acknowledgement, or for room in the window
-  Tick heard_ = 0;
+  Tick last_received_ = 0;
   Tick probed_ = 0;
   int probes_ = 0;         // without an answer
   int window_probes_ = 0;  // since the last bytes have left

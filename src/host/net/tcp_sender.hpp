@@ -26,7 +26,7 @@ class TcpSender {
   void discard() { unsent_ = {}; }
 
   /// The other side has all before `acknowledged`, and takes `window` more bytes.
-  void hear(std::uint64_t acknowledged, std::uint32_t window) {
+  void on_ack(std::uint64_t acknowledged, std::uint32_t window) {
     acknowledged_ = std::max(acknowledged_, acknowledged);
     window_end_ = std::max(window_end_, acknowledged + window);
   }

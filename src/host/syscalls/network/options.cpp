@@ -96,7 +96,7 @@ net::Socket::Options effects_of(const net::Stack& stack, const File& file) {
           .may_broadcast = is_set(SOL_SOCKET, SO_BROADCAST),
           .loops_multicast = option_of<char>(file, {SOL_IP, IP_MULTICAST_LOOP}, 1) != 0,
           .multicasts_on_loopback = interface == 0 ? std::nullopt : std::optional(interface == kLoopback),
-          .hears_all_groups = option_of<char>(file, {SOL_IP, IP_MULTICAST_ALL}, 1) != 0,
+          .receives_all_groups = option_of<char>(file, {SOL_IP, IP_MULTICAST_ALL}, 1) != 0,
           .time_to_live = option_of<std::uint8_t>(file, {SOL_IP, IP_TTL}, 64),
           .multicast_time_to_live = option_of<std::uint8_t>(file, {SOL_IP, IP_MULTICAST_TTL}, 1),
 
