@@ -34,7 +34,7 @@ bool Supervisor::takes_back(const seccomp_notif& call) {
 }
 
 bool Supervisor::serve_debugger(int milliseconds) {
-  mind_caller();
+  throw_if_abandoned();
   set_calls_aside();
   if (std::ranges::none_of(machine_.threads, &Thread::is_set_aside)) return false;
   pollfd calls = {machine_.listener.number(), POLLIN, 0};

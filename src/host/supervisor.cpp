@@ -164,13 +164,13 @@ bool Supervisor::handle_immediately(Thread& thread, const seccomp_notif& call) {
       thread.state != Thread::State::running)
     return false;
   if (immediate_calls_ % kSome == 0) {
-    mind_caller();
-    mind_work();
+    throw_if_abandoned();
+    enforce_cpu_limit();
   }
   thread.call = call;
   Syscall immediate(machine_, thread);
   note_last_change(machine_);
-  mind_write(immediate);
+  track_write(immediate);
   const SyscallResult answer = row.is_write ? SyscallResult::go_on() : row.handle(immediate);
   if (answer.kind == SyscallResult::Kind::wait) return false;
   send(thread, answer);
@@ -194,7 +194,7 @@ void Supervisor::handle_notification(const seccomp_notif& call) {
   if (!machine_.born) machine_.born = machine_.now;
   thread.earlier_clock_reads = std::exchange(thread.clock_reads, 0);
   if (spinner_ == &thread) spinner_ = nullptr;
-  mind_loops();
+  detect_loops();
   check_log_burst(call.data);
   await_debugger();
   if (thread.process->may_be_new()) begin_program(thread);
@@ -237,7 +237,7 @@ void Supervisor::handle(Thread& thread) {
   Syscall call(machine_, thread);
   const TrappedCall& row = trapped_call(call.number(), machine_.network != nullptr);
   thread.process->last_caller = thread.id;
-  mind_busy_loop(thread, row);
+  detect_busy_loop(thread, row);
   note_last_change(machine_);
   note_bound_socket(machine_);
   take_passed_files(machine_);
@@ -248,7 +248,7 @@ void Supervisor::handle(Thread& thread) {
     return settle(thread, SyscallResult::wait({.until = call.after(stall)}));
   }
   machine_.has_stopped |= machine_.stops_before && is_stop_before(call, row);
-  if (!machine_.has_stopped) mind_write(call);
+  if (!machine_.has_stopped) track_write(call);
   settle(thread, machine_.has_stopped ? SyscallResult::wait({}) : row.handle(call));
 }
 

@@ -144,13 +144,13 @@ class Supervisor {
   bool lets_time_pass();
   void await(const Thread& thread, const std::function<bool()>& is_done) const;
   Nanos max_idle_time() const;
-  void mind_loops();
+  void detect_loops();
   void check_log_burst(const seccomp_data& call);
-  void mind_busy_loop(const Thread& thread, const TrappedCall& row);
-  void mind_work();
+  void detect_busy_loop(const Thread& thread, const TrappedCall& row);
+  void enforce_cpu_limit();
   void end_instant(std::uint64_t bytes_of_output);
-  void mind_memory() const;
-  void mind_caller() const;
+  void enforce_memory_limit() const;
+  void throw_if_abandoned() const;
   Nanos computed() const;
 
   // ---- A debugger stops threads (debugger.cpp).

@@ -87,14 +87,14 @@ void Supervisor::await(const Thread& thread, const std::function<bool()>& is_don
       sched_yield();
       continue;
     }
-    mind_caller();
+    throw_if_abandoned();
     if (!machine_.has_debugger && (tries - kYields) * kNanosInMillisecond > max_idle_time())
       throw_no_progress(max_idle_time(), &thread);
     usleep(1'000);
   }
 }
 
-void Supervisor::mind_caller() const {
+void Supervisor::throw_if_abandoned() const {
   if (is_abandoned_ && is_abandoned_()) throw Abandoned();
 }
 
@@ -104,7 +104,7 @@ Nanos Supervisor::computed() const {
   return sum;
 }
 
-void Supervisor::mind_memory() const {
+void Supervisor::enforce_memory_limit() const {
   double sum = 0;
   for (const auto& process : machine_.processes) sum += memory_of_its_own(process->id());
   if (sum > max_memory_of_node())
@@ -115,7 +115,7 @@ void Supervisor::mind_memory() const {
 
 /// A loop that computes much in each turn would need hours for kMaxCalls. So the processor time of the whole
 /// instant has a limit, too. It is well above `hangs_after`, since a correct program may work in steps.
-void Supervisor::mind_work() {
+void Supervisor::enforce_cpu_limit() {
   const double scale = std::max(1.0, static_cast<double>(machine_.hangs_after) / kUsualHang);
   const Nanos now = computed();
   if (!instant_.computed) instant_.computed = now;
@@ -126,15 +126,15 @@ void Supervisor::mind_work() {
 }
 
 /// Call this at each call. After many calls, the node may compute only for `hangs_after` more.
-void Supervisor::mind_loops() {
+void Supervisor::detect_loops() {
   constexpr std::uint64_t kSome = 100;
   constexpr std::uint64_t kForMemory = 256;
   if (machine_.network != nullptr && machine_.network->is_flooded()) throw Floods();
-  if (machine_.calls % kForMemory == 0) mind_memory();
+  if (machine_.calls % kForMemory == 0) enforce_memory_limit();
   const std::uint64_t calls = ++instant_.calls;
   if (calls % kSome != 0) return;
-  mind_caller();
-  mind_work();
+  throw_if_abandoned();
+  enforce_cpu_limit();
   if (calls % kManyCalls != 0) return;
   if (calls == kManyCalls) instant_.computed_in_calls = computed();
   if (computed() - instant_.computed_in_calls > machine_.hangs_after) throw NeverPauses();
@@ -157,7 +157,7 @@ void Supervisor::check_log_burst(const seccomp_data& call) {
 }
 
 /// Each wait of a polling thread is a little longer than the last, so these add up to about a second.
-void Supervisor::mind_busy_loop(const Thread& thread, const TrappedCall& row) {
+void Supervisor::detect_busy_loop(const Thread& thread, const TrappedCall& row) {
   constexpr int kManyWaits = 450;
   if (thread.busy_waits < kManyWaits) return;
   ++machine_.busy_loop.calls;
@@ -220,11 +220,11 @@ bool Supervisor::lets_time_pass() {
 /// No trapped call came for a while. The running thread computes, or waits for room to write, or has ended.
 /// Or it waits in a call that is not trapped, or a signal has stopped it.
 void Supervisor::bear_silence() {
-  mind_caller();
-  mind_memory();
+  throw_if_abandoned();
+  enforce_memory_limit();
   const std::uint64_t written = machine_.standard.written();
   machine_.standard.drain();
-  mind_work();
+  enforce_cpu_limit();
   const auto is_traced = [](const auto& thread) { return status_of(thread->id).is_traced; };
   if (machine_.has_debugger && (serve_debugger(0) || std::ranges::any_of(machine_.threads, is_traced)))
     return;

@@ -155,7 +155,7 @@ class JobArray {
     const bool has_news = collect(task);
     if (work_.is_done({task, shards_})) return false;
     if (!started_.contains(task)) return true;
-    mind_inputs();
+    check_inputs_unchanged();
     const TaskLog log = read_task_log(log_of(task));
     if (log.machine.empty())
       listener_.notice(
@@ -179,7 +179,7 @@ class JobArray {
       return work_.collect({task, shards_}, part_of(task));
     } catch (const InputError& refused) {
       std::filesystem::remove(part_of(task), error);
-      if (!interrupted()) mind_inputs();
+      if (!interrupted()) check_inputs_unchanged();
       const std::string machine = read_task_log(log_of(task)).machine;
       if (machine.empty() || !started_.contains(task))
         listener_.notice(refused.what());
@@ -190,7 +190,7 @@ class JobArray {
   }
 
   /// Call this when a task has failed: no machine is to blame if the work itself has changed.
-  void mind_inputs() const {
+  void check_inputs_unchanged() const {
     std::optional<std::string> change = change_since(work_.build(), MissingFile::is_fine);
     for (const auto& [path, hash] : inputs_)
       if (content_hash(path) != hash) change = path + " has changed";

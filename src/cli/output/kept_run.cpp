@@ -89,7 +89,7 @@ std::optional<KeptRun> run_and_keep(const record::Reproducer& reproducer, triage
 }
 
 /// The record of a search says by itself whether that has come to its end.
-void mind_interruption(report::SearchResult& result) {
+void note_interruption(report::SearchResult& result) {
   if (!runner::was_signalled()) return;
   record::Summary& summary = result.summary;
   summary.lines.push_back({record::TestSummary::End::untested, "interrupted", "not all runs were made"});
@@ -272,7 +272,7 @@ void TrialOutputs::keep_warnings(std::map<record::CoverageItem, record::Reproduc
 }
 
 void TrialOutputs::save(report::SearchResult result) const {
-  mind_interruption(result);
+  note_interruption(result);
   const report::Conclusion conclusion = report::conclude(result.summary);
   write([&](std::size_t format) {
     return is_regular(format) ? text_of(format, report::search_formats(), result, conclusion) : "";
@@ -280,7 +280,7 @@ void TrialOutputs::save(report::SearchResult result) const {
 }
 
 int TrialOutputs::conclude(report::SearchResult result) const {
-  mind_interruption(result);
+  note_interruption(result);
   const report::Conclusion conclusion = report::conclude(result.summary);
   const int written = write(report::search_formats(), result, conclusion);
   say(annotations_of(result, conclusion));

@@ -234,7 +234,7 @@ void note_last_change(Machine& machine) {
     machine.disk->cache()->sync(each.place, {each.from, each.to});
 }
 
-void mind_write(const Syscall& call) {
+void track_write(const Syscall& call) {
   const int descriptor = written_descriptor(call);
   if (descriptor < 0 || !stamp_written(call, descriptor)) return;
   const Write write = write_in(call, descriptor);

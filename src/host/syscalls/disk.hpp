@@ -10,7 +10,7 @@ namespace hearsay::host {
 /// Call these before each handler. The first tells the disk what the last call has done, such as a write with
 /// O_DSYNC. The second tells it which bytes this call is about to write.
 void note_last_change(Machine& machine);
-void mind_write(const Syscall& call);
+void track_write(const Syscall& call);
 
 /// Whether the call sends or changes a file, and Machine::stops_before wants the node to stop there.
 bool is_stop_before(const Syscall& call, const TrappedCall& row);

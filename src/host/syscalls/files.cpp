@@ -172,7 +172,7 @@ SyscallResult on_open(Syscall& call) {
   if (path == "/proc/cpuinfo") return open_text(call, text_of_processors(), flags);
   if (path.ends_with("/clocksource0/current_clocksource")) return open_text(call, "hpet\n", flags);
   if (call.machine.network != nullptr) {
-    if (const std::optional<SyscallResult> refusal = mind_opening(call, path, opening)) return *refusal;
+    if (const std::optional<SyscallResult> refusal = intercept_open(call, path, opening)) return *refusal;
     if (const std::optional<std::string> text = text_of_machine(call, path, flags))
       return open_text(call, *text, flags);
   }

@@ -96,7 +96,7 @@ std::optional<std::string> text_of_machine(const Syscall& call, const std::strin
                      call.machine.date_of_boot / kNanosInSecond);
 }
 
-std::optional<SyscallResult> mind_opening(const Syscall& call, const std::string& path,
+std::optional<SyscallResult> intercept_open(const Syscall& call, const std::string& path,
                                           const OpenRequest& opening) {
   constexpr std::array kOfSystem = {"/usr/", "/lib", "/proc/", "/sys/", "/dev/"};
   const bool reads = (opening.flags & O_ACCMODE) == O_RDONLY;
