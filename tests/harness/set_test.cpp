@@ -147,7 +147,7 @@ TEST(Sets, HaveTheFiguresOfMaelstrom) {
 }
 
 /// A timed run of one version, which node 1 serves from 3 s on.
-TimelineEvent learning_at_three_seconds(bool is_stirred, std::size_t& reads) {
+TimelineEvent learning_at_three_seconds(bool is_dirty, std::size_t& reads) {
   scenario::Scenario scenario = OneLacks::scenario();
   scenario.clients.timed = true;
   Played cluster(scenario);
@@ -155,7 +155,7 @@ TimelineEvent learning_at_three_seconds(bool is_stirred, std::size_t& reads) {
     return node == 0 || cluster.now() >= 3 * kSecond;
   };
   cluster.at(11 * kMillisecond, [&] { cluster.send(0, 1, {{"announces", 0}}); });
-  if (is_stirred) cluster.at(3 * kSecond, [&] { cluster.client.stirred(1); });
+  if (is_dirty) cluster.at(3 * kSecond, [&] { cluster.client.saw_activity(1); });
   cluster.run_until(60 * kSecond);
   EXPECT_TRUE(cluster.has_settled());
   reads = cluster.asked.size();
@@ -164,9 +164,9 @@ TimelineEvent learning_at_three_seconds(bool is_stirred, std::size_t& reads) {
 
 TEST(Sets, ReachANodeWhenItServesThemAndKnowHowExactThatIs) {
   std::size_t reads = 0;
-  const TimelineEvent stirred = learning_at_three_seconds(true, reads);
-  EXPECT_EQ(stirred.earliest, 3 * kSecond);
-  EXPECT_LE(stirred.at, 3'060 * kMillisecond);
+  const TimelineEvent saw_activity = learning_at_three_seconds(true, reads);
+  EXPECT_EQ(saw_activity.earliest, 3 * kSecond);
+  EXPECT_LE(saw_activity.at, 3'060 * kMillisecond);
   const TimelineEvent polled = learning_at_three_seconds(false, reads);
   EXPECT_LT(polled.earliest, 3 * kSecond);
   EXPECT_GE(polled.at, 3 * kSecond);

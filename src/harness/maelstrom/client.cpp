@@ -37,7 +37,7 @@ void MaelstromClient::observe(const history::HistoryEvent& record) {
   if (const auto* change = std::get_if<history::NodeChange>(&record)) take(*change);
   if (const auto* message = std::get_if<history::Message>(&record);
       message != nullptr && message->what == history::Message::Type::delivered)
-    stirred(message->to);
+    saw_activity(message->to);
   if (history::enters(record, history::Phase::end)) add_hints();
 }
 
@@ -76,8 +76,8 @@ std::string MaelstromClient::why_not_back(NodeId node) const {
 
 // ---- Clients ask.
 
-void MaelstromClient::stirred(NodeId node) {
-  if (history_.has_begun()) sampler_.stirred(node, nodes_.now());
+void MaelstromClient::saw_activity(NodeId node) {
+  if (history_.has_begun()) sampler_.saw_activity(node, nodes_.now());
 }
 
 bool MaelstromClient::wants_sample(NodeId node) const {
@@ -109,7 +109,7 @@ void MaelstromClient::read(NodeId node, history::Purpose purpose) {
 void MaelstromClient::invoke(const Operation& operation) {
   if (operation.writes()) {
     sampler_.wrote(operation.invoked);
-    sampler_.stirred(operation.node, operation.invoked);
+    sampler_.saw_activity(operation.node, operation.invoked);
   } else {
     sampler_.asked(operation.node, operation.number, operation.invoked);
   }

@@ -39,7 +39,7 @@ class MaelstromClient final : public workload::Client {
   void spoke(NodeId node) { readers_[node].has_spoken = true; }
 
   /// Something other than a client reached the node, or it woke by itself. So its state may have changed.
-  void stirred(NodeId node);
+  void saw_activity(NodeId node);
 
   void observe(const history::HistoryEvent& record) override;
   Tick forms() const override { return history_.is_any_starting() ? kNever : 0; }

@@ -26,36 +26,36 @@ Sampler::Sampler(const scenario::Scenario& scenario, bool is_virtual)
       min_gap_(precision_.value_or(gap_for_size(scenario))),
       nodes_(scenario.cluster.nodes) {}
 
-void Sampler::stirred(NodeId node, Tick now) {
+void Sampler::saw_activity(NodeId node, Tick now) {
   Node& own = nodes_[node];
-  own.stirred = std::min(own.stirred, now);
-  own.stirred_since_known = std::min(own.stirred_since_known, now);
+  own.saw_activity = std::min(own.saw_activity, now);
+  own.first_activity_since_known = std::min(own.first_activity_since_known, now);
 }
 
 void Sampler::reset(NodeId node, Tick now) {
   nodes_[node].open.reset();
   nodes_[node].was_news = true;
-  stirred(node, now);
+  saw_activity(node, now);
 }
 
 void Sampler::asked(NodeId node, std::uint64_t number, Tick now) {
   Node& own = nodes_[node];
   own.open = number;
   own.asked = now;
-  own.stirred = kNever;
+  own.saw_activity = kNever;
 }
 
 /// A node that needs time to answer may have asked others. Then its own rest says nothing.
 Tick Sampler::unchanged_until(NodeId node, Tick asked, Tick now) const {
   const Node& own = nodes_[node];
-  const bool rested = is_virtual_ && asked == now && own.stirred_since_known != kNever;
-  return rested ? own.stirred_since_known : own.known;
+  const bool rested = is_virtual_ && asked == now && own.first_activity_since_known != kNever;
+  return rested ? own.first_activity_since_known : own.known;
 }
 
 void Sampler::answered(NodeId node, std::uint64_t number, Tick asked, bool is_news) {
   Node& own = nodes_[node];
   own.known = asked;
-  own.stirred_since_known = own.open == number ? own.stirred : asked;
+  own.first_activity_since_known = own.open == number ? own.saw_activity : asked;
   own.was_news = is_news;
   if (own.open == number) own.open.reset();
 }
@@ -70,10 +70,10 @@ Tick Sampler::due(NodeId node) const {
   constexpr Duration kUnstirred = 50 * kMillisecond;
   const Node& own = nodes_[node];
   if (own.open) return own.asked + workload::kClientWaits;
-  if (precision_ && (own.stirred == kNever || !own.was_news))
+  if (precision_ && (own.saw_activity == kNever || !own.was_news))
     return own.asked + std::max(*precision_, kMillisecond);
   const Duration age = own.asked - last_write_;
-  if (own.stirred == kNever)
+  if (own.saw_activity == kNever)
     return std::max(own.asked + std::max({min_gap_, kUnstirred, age / 8}), last_write_ + kMillisecond);
   return own.asked + (own.was_news ? min_gap_ : std::max({min_gap_, kMillisecond, age / 50}));
 }

@@ -23,7 +23,7 @@ class Sampler {
   /// A client wrote a version.
   void wrote(Tick now) { last_write_ = now; }
 
-  void stirred(NodeId node, Tick now);
+  void saw_activity(NodeId node, Tick now);
 
   /// The node went down, or came up. Its open reads get no answer.
   void reset(NodeId node, Tick now);
@@ -45,9 +45,9 @@ class Sampler {
   struct Node {
     std::optional<std::uint64_t> open = {};  // the latest read, until it is answered
     Tick asked = 0;                          // when that was sent
-    Tick stirred = kNever;                   // first since then
+    Tick saw_activity = kNever;                   // first since then
     Tick known = 0;                          // when the last read that got an answer was sent
-    Tick stirred_since_known = kNever;
+    Tick first_activity_since_known = kNever;
     bool was_news = true;
   };
 

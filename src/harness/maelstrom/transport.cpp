@@ -70,7 +70,7 @@ class Lines final : public Transport {
       cluster_.send(early_.front().second.to, with_id(early_.front().second.line, next_id_++));
     service_links_.deliver(cluster_.now(), [this](const std::string& service, NodeId node, const Json& body) {
       cluster_.send(node, line_of(service, name_of(node), body, next_id_++));
-      client_.stirred(node);
+      client_.saw_activity(node);
     });
   }
 
@@ -90,7 +90,7 @@ class Lines final : public Transport {
     }
   }
 
-  void woke(NodeId node) override { client_.stirred(node); }
+  void woke(NodeId node) override { client_.saw_activity(node); }
 
   /// After every second answer to a client, and after every eighth other message.
   Duration stop_at_a_write(NodeId node, std::function<bool(std::uint32_t)> one_in) override {

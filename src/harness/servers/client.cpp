@@ -54,7 +54,7 @@ void ServerClient::observe(const history::HistoryEvent& record) {
   if (const auto* message = std::get_if<history::Message>(&record);
       message != nullptr && message->what == history::Message::Type::delivered && versions_ &&
       versions_->watcher().last_asked(message->to) == cluster_.now())
-    versions_->stir(message->to);  // `woke` would miss it
+    versions_->mark_dirty(message->to);  // `woke` would miss it
   if (const auto* change = std::get_if<history::PhaseChange>(&record)) {
     if (change->phase == history::Phase::idle)
       for (Watcher* watcher : watchers_) watcher->slow_down();
@@ -88,7 +88,7 @@ void ServerClient::note_event(const history::HistoryEvent& record) {
 /// A read itself wakes the program, so a wake in the instant of a read does not count.
 void ServerClient::woke(NodeId first) {
   for (NodeId node = first; versions_ && node < cluster_.end_of_machine(first); ++node)
-    if (versions_->watcher().last_asked(node) < cluster_.now()) versions_->stir(node);
+    if (versions_->watcher().last_asked(node) < cluster_.now()) versions_->mark_dirty(node);
 }
 
 void ServerClient::on_wire_bytes(NodeId node, std::string_view bytes) {

@@ -69,7 +69,7 @@ Tick Invariant::next() const {
 void Invariant::work() {
   for (NodeId node = 0; node < deadlines_.size(); ++node)
     if (const Tick due = deadline(node); due <= cluster_.now() && std::exchange(deadlines_[node], due) != due)
-      watcher_.stir(node, 0);
+      watcher_.mark_dirty(node, 0);
 }
 
 Tick Invariant::last_excepted_step(NodeId node) const {
@@ -109,7 +109,7 @@ void Invariant::note_action(std::optional<Duration> fault_free_time) {
   };
   if (suspended.empty() || !std::ranges::all_of(suspended, is_fault_free)) return;
   correct_again_ = cluster_.run_time() - 1;
-  for (const NodeId node : suspended) watcher_.stir(node, 0);
+  for (const NodeId node : suspended) watcher_.mark_dirty(node, 0);
 }
 
 /// A command may exit with 1 only because its node does not answer.

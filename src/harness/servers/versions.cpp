@@ -31,7 +31,7 @@ Versions::Versions(const scenario::Scenario& scenario, const Cluster& cluster, R
                 .keys = scenario.publish.keys}),
       answered_(cluster.nodes(), -1) {
   if (scenario::makes_messages(scenario))
-    own_.emplace(scenario, cluster, requests, history, [this] { stir_all(); });
+    own_.emplace(scenario, cluster, requests, history, [this] { mark_all_dirty(); });
 }
 
 bool Versions::are_needed(const scenario::Scenario& scenario) {
@@ -108,9 +108,9 @@ void Versions::write(const Operation& operation) {
   history_.add(open_[operation.number] = operation);
   for (NodeId node = 0; node < cluster_.nodes(); ++node)
     if (operation.purpose == history::Purpose::after && !watcher_.follows(node))
-      watcher_.stir(node, cluster_.now() - watcher_.last_asked(node) + kToSpread);
-    else if (watcher_.is_stirred(node))
-      stir(node);
+      watcher_.mark_dirty(node, cluster_.now() - watcher_.last_asked(node) + kToSpread);
+    else if (watcher_.is_dirty(node))
+      mark_dirty(node);
   const scenario::Server& server = cluster_.server(operation.node);
   if (operation.deletes && !server.erase)
     return complete(operation.number, Operation::Result::failed, "its group has no \"delete\"");
@@ -122,7 +122,7 @@ void Versions::write(const Operation& operation) {
         complete(operation.number, failure.empty() ? Operation::Result::ok : Operation::Result::failed,
                  failure);
         if (failure.empty()) {
-          stir(node);
+          mark_dirty(node);
           if (watcher_.watches(node) && !watcher_.ask(node).shows_own &&
               operation.purpose == history::Purpose::load &&
               history_.observed_versions()
@@ -157,7 +157,7 @@ void Versions::went_down(NodeId node) {
 
 // ---- Reads.
 
-void Versions::stir(NodeId node) {
+void Versions::mark_dirty(NodeId node) {
   const history::ObservedVersions& observed = history_.observed_versions();
   if (!scenario_.clients.timed || !watcher_.watches(node) || watcher_.follows(node) ||
       !history_.is_up(node) || history_.phase().phase >= history::Phase::read ||
@@ -165,14 +165,14 @@ void Versions::stir(NodeId node) {
     return;
   VersionIndex youngest = observed.versions() - 1;
   while (youngest > 0 && observed.trail(youngest, node).held) --youngest;
-  watcher_.stir(node, gap_of_reads(cluster_.run_time() - observed.write(youngest).asked));
+  watcher_.mark_dirty(node, gap_of_reads(cluster_.run_time() - observed.write(youngest).asked));
 }
 
 /// The program has made a write. Its maker has just worked, and other nodes may have.
-void Versions::stir_all() {
+void Versions::mark_all_dirty() {
   const history::ObservedVersions& observed = history_.observed_versions();
   for (NodeId node = 0; node < cluster_.nodes(); ++node)
-    if (watcher_.is_stirred(node) || node == observed.write(observed.versions() - 1).node) stir(node);
+    if (watcher_.is_dirty(node) || node == observed.write(observed.versions() - 1).node) mark_dirty(node);
 }
 
 /// The least time between two reads of a node that lacks a version of this age. A latency is then at most 3 %
@@ -225,7 +225,7 @@ void Versions::see(const Matches& matches) {
   if (matches.is_whole) {
     sample.asked = matches.asked - cluster_.began();
     const Tick before = std::exchange(answered_[matches.node], matches.asked);
-    sample.unchanged_until = (matches.stirred == kNever ? before : matches.stirred) - cluster_.began();
+    sample.unchanged_until = (matches.dirty_since == kNever ? before : matches.dirty_since) - cluster_.began();
   }
   history_.add(std::move(sample));
 }

@@ -43,7 +43,7 @@ class Versions {
 
   /// The node has worked, or has got a packet, so it may show more. If it lacks a version, a timed run reads
   /// it soon, whatever "every" says. That gives true latencies.
-  void stir(NodeId node);
+  void mark_dirty(NodeId node);
 
   /// The node's requests are cancelled by others.
   void went_down(NodeId node);
@@ -61,7 +61,7 @@ class Versions {
 
  private:
   void complete(std::uint64_t number, history::Operation::Result result, const std::string& error);
-  void stir_all();
+  void mark_all_dirty();
   void see(const Matches& matches);
   std::vector<VersionIndex> numbers_in(const Matches& matches);
   std::vector<VersionIndex> names_in(const Matches& matches, OwnMessages& own);

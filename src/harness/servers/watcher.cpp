@@ -109,16 +109,16 @@ std::optional<std::string> Watcher::filter_inconclusive_reason() const {
       error);
 }
 
-void Watcher::stir(NodeId node, Duration gap) {
+void Watcher::mark_dirty(NodeId node, Duration gap) {
   Watched& watched = nodes_[node];
-  watched.stirred = std::min(watched.stirred, cluster_.now());
+  watched.dirty_since = std::min(watched.dirty_since, cluster_.now());
   watched.sooner = std::min(watched.sooner, std::max(cluster_.now(), last_asked(node) + gap));
 }
 
 void Watcher::hurry(NodeId node, Tick since) {
   constexpr Duration kMin = 400 * kMillisecond;
   const std::uint32_t drawn = cluster_.randomness().with("polls").block(0, 0, 0, 0)[0];
-  stir(node, std::max(kMin, cluster_.now() - since) / 800 * (100 + drawn % 200));
+  mark_dirty(node, std::max(kMin, cluster_.now() - since) / 800 * (100 + drawn % 200));
 }
 
 void Watcher::note_event() {
@@ -165,7 +165,7 @@ void Watcher::request(NodeId node) {
   watched.response = {.node = node,
                     .is_whole = true,
                     .asked = cluster_.now(),
-                    .stirred = std::exchange(watched.stirred, kNever)};
+                    .dirty_since = std::exchange(watched.dirty_since, kNever)};
   follow(node, cluster_.now());
   if (follows(node)) watched.failure.clear();
   if (hooks_.answered)
@@ -257,7 +257,7 @@ void Watcher::ended(NodeId node, const std::string& failure) {
   follow(node, kNever);
   watched.failure = failure;
   if (!failure.empty()) {
-    watched.stirred = std::min(watched.stirred, watched.response.stirred);
+    watched.dirty_since = std::min(watched.dirty_since, watched.response.dirty_since);
     watched.sooner = kNever;
     last_failure_ = fmt::format("{} in [nodes] failed on node {}: {}", quote(key_), node, failure);
   } else if (follows(node)) {

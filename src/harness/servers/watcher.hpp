@@ -27,7 +27,7 @@ struct Matches {
   Tick asked = 0;                      ///< on the clock of the machines
   std::vector<std::string> keys = {};  ///< of a map: one for each of `found`, if the pattern finds them
   std::string incarnation = {};        ///< The group "life" of the pattern has found this.
-  Tick stirred = kNever;  ///< when `stir` was first called since the answer before; kNever: it was not
+  Tick dirty_since = kNever;  ///< when `mark_dirty` was first called since the answer before; kNever: it was not
 };
 
 class Watcher {
@@ -77,13 +77,13 @@ class Watcher {
   void note_event();
 
   /// What the node shows may have changed. So it is asked again, at least `gap` after the last time.
-  void stir(NodeId node, Duration gap);
+  void mark_dirty(NodeId node, Duration gap);
   /// Something has been wrong since this time, and a metric says for how long. So the node is asked again
   /// after about a quarter of that time. The seed varies the share, so that the errors of many runs average
   /// out.
   void hurry(NodeId node, Tick since);
 
-  bool is_stirred(NodeId node) const { return nodes_[node].stirred != kNever; }
+  bool is_dirty(NodeId node) const { return nodes_[node].dirty_since != kNever; }
   Tick last_asked(NodeId node) const { return nodes_[node].response.asked; }
 
   /// When `act` next has something to ask.
@@ -128,7 +128,7 @@ class Watcher {
   struct Watched {
     Tick due = kNever;  // of the next request; kNever: one is open, or none is needed
     Tick since = kNever;
-    Tick stirred = kNever;
+    Tick dirty_since = kNever;
     Tick sooner = kNever;   // when that makes the next request due
     Tick rests_until = 0;   // A stuck cluster needs no poll before this time.
     bool is_open = false;   // a request
