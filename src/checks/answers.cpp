@@ -48,7 +48,7 @@ class ResponseCheck final : public Check {
       found.add(of_writes, {.text = "no node accepted any write: " + refusal_, .kind = kWritesRefused});
     for (const auto& [node, error] : last_errors_)
       if (!error.empty() && history_.is_up(node) &&
-          history_.observed_versions().holder(node).blind_until == kNever)
+          history_.observed_versions().holder(node).unobserved_until == kNever)
         found.add(kCrashes, {.text = fmt::format("node {} answered the last read, again and again, with {}",
                                                  node, error),
                              .kind = kUnreadable,

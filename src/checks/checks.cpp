@@ -183,7 +183,7 @@ void Checks::mark_unevaluated(const Kind& kind, const std::string& why) {
 }
 
 /// While a jq filter failed, no answer could show a change. So the times of a check may be far too long.
-void Checks::drop_blind_times(const Kind& kind) {
+void Checks::drop_unobserved_times(const Kind& kind) {
   const std::optional<std::string> error = history_.filter_errors().first_error(kind.request);
   for (const MetricSpec& metric : kind.metrics)
     if (error && metric.unit == MetricSpec::Unit::time) {
@@ -200,7 +200,7 @@ void Checks::finish(const std::optional<std::string>& why_broken_off) {
       mark_unevaluated(*entry.kind,
                     why_broken_off.value_or("this run was not compared with one without faults"));
     if (!is_blinded(*entry.kind, found_)) entry.check->finish(found_);
-    drop_blind_times(*entry.kind);
+    drop_unobserved_times(*entry.kind);
   }
   limit_repairs(scenario_, history_.tolerances().all(), found_.findings);
   if (!has_concluded_ && std::ranges::any_of(found_.findings, is_flood)) warn_of_open_violations();

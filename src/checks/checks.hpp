@@ -96,7 +96,7 @@ class Checks {
 
   void add_kept(std::vector<metrics::Finding>& findings) const;
   bool is_blinded(const Kind& kind, metrics::ProgramResult& found) const;
-  void drop_blind_times(const Kind& kind);
+  void drop_unobserved_times(const Kind& kind);
   void warn_of_open_violations();
   void mark_unevaluated(const Kind& kind, const std::string& why);
 

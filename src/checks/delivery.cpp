@@ -31,7 +31,7 @@ class Delivery final : public Check {
     const Tick first = history_.awaits_earlier_writes() ? 0 : history_.lifecycles().last_gap();
     for (NodeId node = 0; node < history_.nodes(); ++node)
       if (history_.serves_versions(node) &&
-          (observed_.holder(node).blind_until == kNever || history_.required_writes().is_missing_any(node, first)))
+          (observed_.holder(node).unobserved_until == kNever || history_.required_writes().is_missing_any(node, first)))
         return kNever;
     return 0;
   }
@@ -133,7 +133,7 @@ class Delivery final : public Check {
         fmt::format(
             R"(node {} {} at {}, and has not shown {} since. This "read" cannot tell whether the node has {}. Poll it with "every" in "read", or let the node log what it loads{})",
             node, started > 0 ? "restarted" : "lost its subscription",
-            format_time(started > 0 ? started : observed_.holder(node).blind_until),
+            format_time(started > 0 ? started : observed_.holder(node).unobserved_until),
             format_count(versions, "older write"), versions == 1 ? "it" : "them",
             started > 0 ? ". If it keeps its data in memory, set durable = false in [nodes]" : ""));
     for (const std::string_view metric : {kGone, kMissing})

@@ -15,10 +15,10 @@ void DeliveryGaps::add(VersionIndex index, bool has_finding) {
   std::optional<NodeId> unseen;
   for (NodeId node = 0; node < history_.nodes(); ++node) {
     if (!history_.serves_versions(node)) continue;
-    const Tick blind_until = observed.holder(node).blind_until;
+    const Tick unobserved_until = observed.holder(node).unobserved_until;
     if (observed.is_shown_since_kill(index, node))
       is_shown = true;
-    else if (observed.trail(index, node).held || observed.write(index).asked < blind_until)
+    else if (observed.trail(index, node).held || observed.write(index).asked < unobserved_until)
       unseen = unseen.value_or(node);
     else
       missing = missing.value_or(node);
@@ -37,11 +37,11 @@ void DeliveryGaps::add(VersionIndex index, bool has_finding) {
 
 std::string DeliveryGaps::why_unseen(NodeId node) const {
   const history::ObservedVersions::Holder& holder = history_.observed_versions().holder(node);
-  if (holder.blind_until == kNever) return fmt::format("node {} could not be read at the end", node);
+  if (holder.unobserved_until == kNever) return fmt::format("node {} could not be read at the end", node);
   const Tick started = history_.lifecycles().of(node).started;
   return fmt::format("node {} {} at {}, and only a \"read\" with \"every\" shows what it had by then", node,
                      started > 0 ? "started" : "lost its subscription",
-                     format_time(started > 0 ? started : holder.blind_until));
+                     format_time(started > 0 ? started : holder.unobserved_until));
 }
 
 void DeliveryGaps::report(metrics::ProgramResult& found) const {

@@ -75,7 +75,7 @@ class DurableOwners final : public Check {
     return observed_.is_acknowledged(index) && end.goes_down() && end.at >= write.asked &&
            write.asked >= history_.lifecycles().expired_before() &&
            (!wiped_.contains(write.node) || wiped_.at(write.node) < write.asked) &&
-           history_.serves_versions(write.node) && observed_.holder(write.node).blind_until != kNever;
+           history_.serves_versions(write.node) && observed_.holder(write.node).unobserved_until != kNever;
   }
 
   std::map<NodeId, Tick> wiped_;

@@ -59,7 +59,7 @@ class NewWrites final : public Check {
   /// A loss that needs no fault is blamed on none, and may only be slow. But it breaks no promise in silence.
   /// In a map, another write may have overwritten the value.
   void flag_lossy_writes(metrics::ProgramResult& found) const {
-    if (!fault_free_ || !fault_free_->loses_any || arrivals_.misses().empty() || arrivals_.has_blind_spot() ||
+    if (!fault_free_ || !fault_free_->loses_any || arrivals_.misses().empty() || arrivals_.has_observation_gap() ||
         scenario::is_map(scenario_) || !promises_delivery(scenario_))
       return;
     const auto [writer, reader] = *arrivals_.misses().begin();

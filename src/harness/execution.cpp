@@ -38,14 +38,14 @@ OneRun Execution::run() {
 
   // The checks conclude, and the metrics are taken.
   const bool is_whole = stepper_.is_running();
-  std::optional<std::string> why_blind = is_whole ? world_.client().why_blind() : std::nullopt;
-  if (why_blind) why_blind = world_.transport().explained(*why_blind);  // This inspects running nodes.
+  std::optional<std::string> why_nothing_observed = is_whole ? world_.client().why_nothing_observed() : std::nullopt;
+  if (why_nothing_observed) why_nothing_observed = world_.transport().explained(*why_nothing_observed);  // This inspects running nodes.
   metrics::Outcome outcome =
       world_.conclude(stepper_.is_interrupted(), is_whole, std::min(load_.fault_free_since(), now()));
-  if (is_whole && !why_blind) stepper_.announce_failure(world_.evaluate_so_far(), true);
+  if (is_whole && !why_nothing_observed) stepper_.announce_failure(world_.evaluate_so_far(), true);
 
   // A cluster that still works must come to rest, and must accept new writes.
-  if (!world_.has_lost_a_node() && !world_.found().busy && !why_blind) try {
+  if (!world_.has_lost_a_node() && !world_.found().busy && !why_nothing_observed) try {
       if (stepper_.is_running()) recovery_.keep_watching();
       if (stepper_.is_running()) rest();
       if (stepper_.is_running()) new_writes_.run();
@@ -55,11 +55,11 @@ OneRun Execution::run() {
   add_last_reference();
 
   // The findings become final. See evaluation.cpp.
-  if (explains_blind_clients()) why_blind.reset();
+  if (explains_empty_reads()) why_nothing_observed.reset();
   world_.finish(outcome, why_broken_off(),
                 std::bind_front(&FollowUpRuns::without_tolerances, &follow_up_runs_, std::cref(scenario_)));
   outcome.interrupted |= stepper_.is_interrupted() || observer_.interrupted();
-  return {std::move(outcome), std::move(why_blind).value_or(""), world_.client().do_writes_fail(),
+  return {std::move(outcome), std::move(why_nothing_observed).value_or(""), world_.client().do_writes_fail(),
           checks::forgetting_in(scenario_, world_.history())};
 }
 
@@ -145,7 +145,7 @@ std::optional<history::FaultFreeReference> Execution::traffic_without_faults(boo
 
 /// If clients saw nothing, the description is usually wrong. But a crash, another safety violation, or
 /// containers that do not serve explain that, too.
-bool Execution::explains_blind_clients() {
+bool Execution::explains_empty_reads() {
   const metrics::ProgramResult& found = world_.found();
   const auto is_safety_violation = [](const checks::EvaluatedFinding& each) {
     return each.status == checks::FindingStatus::fails && !each.spec->may_recover;

@@ -39,7 +39,7 @@ class Execution {
   void rest();
   void add_last_reference();
   std::optional<history::FaultFreeReference> traffic_without_faults(bool has_writes);
-  bool explains_blind_clients();
+  bool explains_empty_reads();
   std::optional<std::string> why_broken_off();
 
   const scenario::Scenario& scenario_;

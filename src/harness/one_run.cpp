@@ -43,7 +43,7 @@ OneRun execute(const scenario::Scenario& scenario, engine::Observer& observer, T
                      {.runs = 1, .work = found.work, .calls = world.cluster().calls()});
     execution.follow_up_runs().report(found);
     made.logged = world.take_logged();
-    if (!made.why_blind.empty()) made.why_blind = with_error_line(made.why_blind, made.logged);
+    if (!made.why_nothing_observed.empty()) made.why_nothing_observed = with_error_line(made.why_nothing_observed, made.logged);
     if (!follow_ups::is_follow_up(scenario) &&
         (!checks::violations_in(found).empty() || !found.description_error.empty() ||
          has_lost_versions(made.outcome)))

@@ -38,7 +38,7 @@ struct OneRun {
   metrics::Outcome outcome = {};
 
   /// If no write was acknowledged, or no read showed anything: the error, should faults not be the reason.
-  std::string why_blind = {};
+  std::string why_nothing_observed = {};
   bool do_writes_fail = false;
   checks::Forgetting forgetting = checks::Forgetting::none;
   std::optional<std::int64_t> later_date =

@@ -49,7 +49,7 @@ std::optional<FindingStatus> standing_of(HeldRun& run) {
 }
 
 bool passes(HeldRun& run) {
-  return is_whole(run) && !has_lost_versions(run.outcome) && run.why_blind.empty() &&
+  return is_whole(run) && !has_lost_versions(run.outcome) && run.why_nothing_observed.empty() &&
          run.found().description_error.empty() && standing_of(run) != FindingStatus::fails;
 }
 
@@ -255,11 +255,11 @@ class SeedRunner {
 
   /// Throws CannotRun if clients see nothing even without faults.
   void check_description(HeldRun& run, Rows /*earlier*/) {
-    if (run.why_blind.empty()) return;
-    if (scenario_.faults.empty() && run.do_writes_fail) throw WritesFail(run.why_blind);
-    if (scenario_.faults.empty()) throw CannotRun(run.why_blind);
+    if (run.why_nothing_observed.empty()) return;
+    if (scenario_.faults.empty() && run.do_writes_fail) throw WritesFail(run.why_nothing_observed);
+    if (scenario_.faults.empty()) throw CannotRun(run.why_nothing_observed);
     const OneRun reference = follow_up_runs_.to(follow_ups::fault_free_reads(scenario_));
-    if (const std::string why = reference.refusal + reference.why_blind; !why.empty()) throw CannotRun(why);
+    if (const std::string why = reference.refusal + reference.why_nothing_observed; !why.empty()) throw CannotRun(why);
   }
 
   /// The rows after this one change no verdict.

@@ -98,7 +98,7 @@ void Recovery::watch_until_correct(Duration recovery_period) {
   constexpr std::uint64_t kPollsToShorten = 5;
   const Tick began = wait_began_;
   const auto may_end = [&] {
-    if (scenario_.faults.empty() && world_.client().is_blind()) return Tick{0};
+    if (scenario_.faults.empty() && world_.client().has_observed_nothing()) return Tick{0};
     const Tick settles = world_.settles();
     return settles == kNever ? kNever : std::max(settles, world_.correct_since() + pace_.min_correct_time);
   };
@@ -160,7 +160,7 @@ void Recovery::read() {
 void Recovery::wait_for_late_failure() {
   const Duration stability_window = transport_of(scenario_).pace(scenario_).min_correct_time;
   const checks::Checks& checks = world_.checks();
-  if (stability_window == 0 || pace_.recovery_period == 0 || world_.client().is_blind() ||
+  if (stability_window == 0 || pace_.recovery_period == 0 || world_.client().has_observed_nothing() ||
       !(has_time_left_ || checks.has_recent_violation(now(), stability_window)) || checks.open().failures.empty())
     return;
   has_ended_early_ = false;

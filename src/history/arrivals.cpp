@@ -14,7 +14,7 @@ void Arrivals::observe(const HistoryEvent& record) {
     misses_.clear();
     for (const NodeId writer : wait->nodes) update_misses_of(writer);
   }
-  has_blind_spot_ |= !writes_.empty() && std::holds_alternative<Subscription>(record);
+  has_observation_gap_ |= !writes_.empty() && std::holds_alternative<Subscription>(record);
   if (const auto* arrival = std::get_if<Arrival>(&record)) take(*arrival);
   if (const NodeChange* const end = going_down(record); end != nullptr && wait_) {
     wait_->nodes.erase(end->node);

@@ -59,7 +59,7 @@ class Arrivals {
   Tick last_arrival() const { return last_arrival_; }
 
   /// Whether a client may have missed a write, because its subscription was broken off.
-  bool has_blind_spot() const { return has_blind_spot_; }
+  bool has_observation_gap() const { return has_observation_gap_; }
 
   /// A reader showed none of the last writes of a writer in this time, and then showed one.
   struct Delay {
@@ -104,7 +104,7 @@ class Arrivals {
   Delay longest_delay_;
   std::uint32_t waits_ = 0;
   Tick last_arrival_ = 0;
-  bool has_blind_spot_ = false;
+  bool has_observation_gap_ = false;
 };
 
 }  // namespace hearsay::history

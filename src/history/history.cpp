@@ -90,7 +90,7 @@ void History::set_view(NodeId node, NodeId about, bool is_alive) {
 std::vector<NodeId> History::witnesses() const {
   std::vector<NodeId> all;
   for (NodeId node = 0; node < nodes(); ++node)
-    if (serves_versions(node) && observed_.holder(node).blind_until != kNever) all.push_back(node);
+    if (serves_versions(node) && observed_.holder(node).unobserved_until != kNever) all.push_back(node);
   return all;
 }
 

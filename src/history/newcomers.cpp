@@ -28,7 +28,7 @@ bool Newcomers::has_new_writer(VersionIndex index, NodeId reader) const {
 bool Newcomers::was_seen_alive(VersionIndex index, NodeId reader) const {
   const ObservedVersions::Write& write = observed_.write(index);
   const bool has_missed_restart = lifecycles_.has_missed_restart(write.node, reader, write.asked);
-  if (write.key == 0) return has_missed_restart && write.asked >= observed_.holder(reader).blind_until;
+  if (write.key == 0) return has_missed_restart && write.asked >= observed_.holder(reader).unobserved_until;
   const NodeLifecycles::Lifecycle& lifecycle = lifecycles_.of(reader);
   return !is_by_recent_node(index) && lifecycle.entered <= write.asked && !lifecycle.may_stay_outside &&
          (has_missed_restart || lifecycles_.knows_since(write.node, reader) <= write.asked);

@@ -11,10 +11,10 @@ void ObservedVersions::observe(const HistoryEvent& record) {
   if (const auto* sample = std::get_if<Sample>(&record)) return take(*sample);
   if (const auto* change = std::get_if<NodeChange>(&record)) return take(*change);
   if (const auto* follows = std::get_if<Subscription>(&record))
-    holders_[follows->node].blind_until = follows->since;
+    holders_[follows->node].unobserved_until = follows->since;
   if (const auto* silence = std::get_if<Silence>(&record);
       silence != nullptr && silence->about == Silence::About::versions)
-    holders_[silence->node].blind_until = kNever;
+    holders_[silence->node].unobserved_until = kNever;
   if (enters(record, Phase::load)) begin();
 }
 
@@ -144,7 +144,7 @@ ObservedVersions::MissingReplicas ObservedVersions::missing_replicas_of(VersionI
   for (const NodeId node : among)
     if (trail(index, node).held)
       missing_nodes.is_held = true;
-    else if (writes_[index].asked >= holders_[node].blind_until)
+    else if (writes_[index].asked >= holders_[node].unobserved_until)
       missing_nodes.sure.push_back(node);
   return missing_nodes;
 }

@@ -67,7 +67,7 @@ class ObservedVersions {
     bool shows_all = false;         ///< each of its samples is its whole state
 
     /// It need not show versions that were written before this. kNever: nobody knows what it holds.
-    Tick blind_until = 0;
+    Tick unobserved_until = 0;
   };
 
   /// What the latest sample changed.

@@ -25,7 +25,7 @@ NodesMissingWrite RequiredWrites::of(VersionIndex index, const std::vector<NodeI
   NodesMissingWrite missing_data;
   for (const NodeId node : among) {
     const bool is_held = observed_.trail(index, node).held;
-    missing_data.is_held |= is_held || observed_.write(index).asked < observed_.holder(node).blind_until;
+    missing_data.is_held |= is_held || observed_.write(index).asked < observed_.holder(node).unobserved_until;
     if (facts_of(index).is_shown(node)) continue;
     const Duty duty = duty_of(index, node);
     if (duty == Duty::show) missing_data.unshown.push_back(node);

@@ -29,7 +29,7 @@ bool were_strangers(const WriteFacts& facts, NodeId node) {
 bool is_hidden(const WriteFacts& facts, NodeId node) {
   const ObservedVersions::Holder& holder = facts.observed.holder(node);
   return facts.write().key == 0 && !facts.is_shown(node) &&
-         (facts.observed.trail(facts.index, node).held || facts.write().asked < holder.blind_until);
+         (facts.observed.trail(facts.index, node).held || facts.write().asked < holder.unobserved_until);
 }
 
 bool must_get_past(const NodeLifecycles::Lifecycle& lifecycle) {
@@ -39,7 +39,7 @@ bool must_get_past(const NodeLifecycles::Lifecycle& lifecycle) {
 bool can_refill(const WriteFacts& facts, NodeId node) {
   const NodeLifecycles::Lifecycle& lifecycle = facts.lifecycles.of(node);
   return lifecycle.owes_past &&
-         facts.write().asked >= std::max(lifecycle.member_since, facts.observed.holder(node).blind_until) &&
+         facts.write().asked >= std::max(lifecycle.member_since, facts.observed.holder(node).unobserved_until) &&
          (facts.write().key != 0 || is_any_node(facts, [&](NodeId other) { return facts.is_source(other); }));
 }
 

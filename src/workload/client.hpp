@@ -68,9 +68,9 @@ class Client : public history::Observer {
   virtual void end_last_read() = 0;
 
   /// Whether no read has ever shown a version, so that the description of the program may be wrong. If a run
-  /// without faults ends like that, `why_blind` is its error, if there is one.
-  virtual bool is_blind() const { return false; }
-  virtual std::optional<std::string> why_blind() const { return std::nullopt; }
+  /// without faults ends like that, `why_nothing_observed` is its error, if there is one.
+  virtual bool has_observed_nothing() const { return false; }
+  virtual std::optional<std::string> why_nothing_observed() const { return std::nullopt; }
 
   /// See WritesFail.
   virtual bool do_writes_fail() const { return false; }

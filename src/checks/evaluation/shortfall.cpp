@@ -63,7 +63,7 @@ Shortfall shortfall_of(const scenario::Scenario& scenario, const history::Arriva
         found.lower = {now, usual.value, is_of_reader};
     }
   const bool needs_all =
-      !is_lossy && !scenario.faults.empty() && !arrivals.has_blind_spot() && promises_delivery(scenario);
+      !is_lossy && !scenario.faults.empty() && !arrivals.has_observation_gap() && promises_delivery(scenario);
   for (const auto& [writer, reader] : arrivals.misses())
     if (arrivals.has_share(writer) && (needs_all || mute.contains(writer) || deaf.contains(reader)))
       found.wrong.emplace(writer, reader);

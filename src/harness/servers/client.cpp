@@ -219,7 +219,7 @@ void ServerClient::end_last_read() {
   note_mute(members_->mute(), members_->watcher());
 }
 
-std::optional<std::string> ServerClient::why_blind() const {
+std::optional<std::string> ServerClient::why_nothing_observed() const {
   const std::optional<std::string> why = versions_ ? versions_->why_nothing() : std::nullopt;
   return !why && statements_ ? statements_->why_nothing() : why;
 }
@@ -313,7 +313,7 @@ void ServerClient::stop_servers(const metrics::ProgramResult& found) {
   std::map<NodeId, VersionIndex> held;
   for (const NodeId node : history_.witnesses()) {
     held[node] = observed.holder(node).held;
-    if (cluster_.ends_within_a_line(node) && observed.is_missing_any(node, observed.holder(node).blind_until))
+    if (cluster_.ends_within_a_line(node) && observed.is_missing_any(node, observed.holder(node).unobserved_until))
       refuse(node, "it ends in the middle of a line");
   }
   struct LastLines final : Cluster::Listener {

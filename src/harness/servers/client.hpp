@@ -63,8 +63,8 @@ class ServerClient final : public workload::Client {
   void ask_last() override;
   bool has_last_responses() const override;
   void end_last_read() override;
-  bool is_blind() const override { return has_load() && !versions_.value().has_read(); }
-  std::optional<std::string> why_blind() const override;
+  bool has_observed_nothing() const override { return has_load() && !versions_.value().has_read(); }
+  std::optional<std::string> why_nothing_observed() const override;
   bool do_writes_fail() const override;
 
  private:

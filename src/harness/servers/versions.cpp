@@ -87,7 +87,7 @@ void Versions::note_subscription(NodeId node) {
   const bool are_all_overdue =
       scenario_.faults.empty() && history_.phase().phase == history::Phase::wait && observed.versions() > 0 &&
       observed.write(observed.versions() - 1).asked + scenario_.publish.deadline < cluster_.run_time();
-  if (!are_all_overdue || !history_.is_up(node) || observed.holder(node).blind_until == kNever)
+  if (!are_all_overdue || !history_.is_up(node) || observed.holder(node).unobserved_until == kNever)
     history_.add(history::Subscription{node, followed_from(node)});
 }
 
