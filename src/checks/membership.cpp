@@ -58,14 +58,14 @@ class Membership final : public Check {
     if (history::enters(record, history::Phase::load)) begin();
     if (const auto* silence = std::get_if<history::Silence>(&record);
         silence != nullptr && silence->about == history::Silence::About::members)
-      mute_.push_back(silence->node);
+      unresponsive_nodes_.push_back(silence->node);
   }
 
   Tick settles() const override { return ghosts_.empty() ? views_.settles() : kNever; }
 
   void conclude(metrics::ProgramResult& found) const override {
     const history::PhaseChange& end = context_.history.phase();
-    views_.conclude(context_.history.outages(), mute_, end.at, found, end.fault_free_since);
+    views_.conclude(context_.history.outages(), unresponsive_nodes_, end.at, found, end.fault_free_since);
     add_ghosts(end.at, found);
     if (!found.too_many_nodes_crashed && are_all_members_down())
       found.cannot_evaluate(kMembershipErrors, "no node is up at the end");
@@ -89,7 +89,7 @@ class Membership final : public Check {
   void add_ghosts(Tick end, metrics::ProgramResult& found) const {
     std::set<NodeId> reported;
     for (const history::GhostViewChange& ghost : ghosts_)
-      if (context_.history.is_up(ghost.node) && !std::ranges::contains(mute_, ghost.node) &&
+      if (context_.history.is_up(ghost.node) && !std::ranges::contains(unresponsive_nodes_, ghost.node) &&
           reported.insert(ghost.about).second)
         found.add(kMembershipErrors, {.text = fmt::format(
                                   "an earlier identity never expires: node {} has a new one, and at {} "
@@ -140,7 +140,7 @@ class Membership final : public Check {
   }
 
   MembershipViews views_;
-  std::vector<NodeId> mute_;
+  std::vector<NodeId> unresponsive_nodes_;
   std::vector<history::GhostViewChange> ghosts_;
 };
 

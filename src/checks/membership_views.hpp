@@ -92,9 +92,9 @@ class MembershipViews {
   /// old suspicion or rumor can still come true. kNever: some belief is wrong.
   Tick settles() const;
 
-  /// Adds the metrics, and what is still wrong at `end`. The beliefs of nodes that are `mute` are not known.
+  /// Adds the metrics, and what is still wrong at `end`. The beliefs of nodes that are `unresponsive_nodes` are not known.
   /// No fault has acted since `fault_free_since`.
-  void conclude(const history::Outages& outages, const std::vector<NodeId>& mute, Tick end,
+  void conclude(const history::Outages& outages, const std::vector<NodeId>& unresponsive_nodes, Tick end,
                 metrics::ProgramResult& found, Tick fault_free_since = 0) const;
 
  private:

@@ -273,7 +273,7 @@ void MembershipViews::add_deaths(const history::Outages& outages, metrics::Progr
 
 /// A rumor from before the death may still be on its way, or may wait behind a partition. So one return only
 /// warns.
-void MembershipViews::conclude(const history::Outages& outages, const std::vector<NodeId>& mute, Tick end,
+void MembershipViews::conclude(const history::Outages& outages, const std::vector<NodeId>& unresponsive_nodes, Tick end,
                        metrics::ProgramResult& found, Tick fault_free_since) const {
   Waits waits = waits_;
   std::optional<metrics::Finding> warning;
@@ -286,9 +286,9 @@ void MembershipViews::conclude(const history::Outages& outages, const std::vecto
     if (nodes_[about].is_new && !nodes.empty())
       add({nodes.front(), about, nodes_[about].joined, kNever}, false, waits.joins, waits.join);
     std::erase_if(nodes, [&](NodeId node) {
-      return is_too_soon || has_just_ended(node, end, fault_free_since) || std::ranges::contains(mute, node);
+      return is_too_soon || has_just_ended(node, end, fault_free_since) || std::ranges::contains(unresponsive_nodes, node);
     });
-    if (has_evicted_itself(about) && !is_too_soon && !std::ranges::contains(mute, about))
+    if (has_evicted_itself(about) && !is_too_soon && !std::ranges::contains(unresponsive_nodes, about))
       found.add(kMembershipErrors, eviction_of(about, nodes_[about].evicted, end));
     const bool is_starting = nodes_[about].runs && !nodes_[about].is_ready;  // that has a finding of its own
 

@@ -48,7 +48,7 @@ void Heartbeat::stop() {
   if (thread_.joinable()) thread_.join();
 }
 
-void Heartbeat::mute() {
+void Heartbeat::silence() {
   const std::lock_guard lock(mutex_);
   is_muted_ = true;
 }
@@ -141,7 +141,7 @@ Heartbeat& heartbeat() {
 }
 
 runner::Listener& progress_line(bool quiet) {
-  if (quiet) heartbeat().mute();
+  if (quiet) heartbeat().silence();
   return heartbeat();
 }
 

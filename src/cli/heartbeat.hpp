@@ -26,7 +26,7 @@ class Heartbeat final : public runner::Listener {
   void stop();
 
   /// From now on, only notices are shown.
-  void mute();
+  void silence();
 
   void progress(const std::string& line) override;
   void notice(const std::string& line) override;

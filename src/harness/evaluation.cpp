@@ -73,10 +73,10 @@ metrics::Outcome ProgramRun::conclude(bool interrupted, bool is_whole, Tick faul
 
 void ProgramRun::note_silent_nodes() {
   for (NodeId node = 0; node < cluster_.nodes(); ++node)
-    if (const std::optional<Muteness> mute = transport_->muteness(node);
-        mute && cluster_.runs(node) && history_.duties(node).is_member)
+    if (const std::optional<Unresponsiveness> unresponsiveness = transport_->unresponsiveness_of(node);
+        unresponsiveness && cluster_.runs(node) && history_.duties(node).is_member)
       suspects_.try_emplace(node, checks::SilentNode{node, history_.lifecycles().of(node).started,
-                                                     std::max<Tick>(mute->since, 0), mute->ignores_input});
+                                                     std::max<Tick>(unresponsiveness->since, 0), unresponsiveness->ignores_input});
 }
 
 /// Does nothing unless the node is a suspect, and is still silent. Taking its stacks ends its program.
@@ -84,10 +84,10 @@ void ProgramRun::take_stacks(NodeId node) {
   constexpr std::size_t kMaxInReport = 3;
   auto suspect = suspects_.extract(node);
   if (!suspect || !cluster_.runs(node) || scenario_.plan.stop) return;
-  const std::optional<Muteness> mute = transport_->muteness(node);
-  if (!mute) return;
+  const std::optional<Unresponsiveness> unresponsiveness = transport_->unresponsiveness_of(node);
+  if (!unresponsiveness) return;
   suspect.mapped().stacks = cluster_.dump_stacks(node);
-  const bool is_stuck = mute->has_timed_out || !checks::blocked_in(suspect.mapped()).empty();
+  const bool is_stuck = unresponsiveness->has_timed_out || !checks::blocked_in(suspect.mapped()).empty();
   if (inspector_.is_on() && is_stuck && stacks_in_report_++ < kMaxInReport)
     inspector_.add_stacks(node, suspect.mapped().stacks.lines);
   silent_.push_back(std::move(suspect.mapped()));

@@ -41,7 +41,7 @@ struct TransportContext {
 };
 
 /// What is known of a node that has fallen silent.
-struct Muteness {
+struct Unresponsiveness {
   Tick since;          ///< When it last sent something to a peer.
   bool ignores_input;  ///< Connections or datagrams wait for it, or a request got no answer.
   bool has_timed_out;  ///< A request got no answer.
@@ -94,7 +94,7 @@ class Transport : public history::Observer {
   virtual std::optional<metrics::Finding> flood() const = 0;
 
   /// Returns nothing unless a node no longer answers clients, or has long sent its peers nothing.
-  virtual std::optional<Muteness> muteness(NodeId /*node*/) const { return {}; }
+  virtual std::optional<Unresponsiveness> unresponsiveness_of(NodeId /*node*/) const { return {}; }
 
   /// After the checks: adds what only the transport and its client know.
   virtual void conclude(metrics::ProgramResult& /*found*/) const {}

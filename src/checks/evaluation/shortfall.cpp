@@ -45,7 +45,7 @@ Shortfall shortfall_of(const scenario::Scenario& scenario, const history::Arriva
                                           .writes = history::Arrivals::kSample * scenario.cluster.nodes};
   const ArrivedShares shares = arrivals.shares();
   Shortfall found;
-  std::set<NodeId> mute;
+  std::set<NodeId> silent_nodes;
   std::set<NodeId> deaf;
   for (const auto list : {&ArrivedShares::at_any_peer, &ArrivedShares::received, &ArrivedShares::spread})
     for (std::size_t rank = 0; rank < (shares.*list).size(); ++rank) {
@@ -57,7 +57,7 @@ Shortfall shortfall_of(const scenario::Scenario& scenario, const history::Arriva
       const bool is_lower = is_clearly_lower(now, usual);
       const bool is_of_reader = list == &ArrivedShares::received;
       if (now.value == 0)
-        (!is_lower ? found.cut_off : is_of_reader ? deaf : mute).insert(now.node);
+        (!is_lower ? found.cut_off : is_of_reader ? deaf : silent_nodes).insert(now.node);
       else if (is_lower && (!found.lower || now.value < found.lower->now.value) &&
                list != &ArrivedShares::at_any_peer)
         found.lower = {now, usual.value, is_of_reader};
@@ -65,7 +65,7 @@ Shortfall shortfall_of(const scenario::Scenario& scenario, const history::Arriva
   const bool needs_all =
       !is_lossy && !scenario.faults.empty() && !arrivals.has_observation_gap() && promises_delivery(scenario);
   for (const auto& [writer, reader] : arrivals.misses())
-    if (arrivals.has_share(writer) && (needs_all || mute.contains(writer) || deaf.contains(reader)))
+    if (arrivals.has_share(writer) && (needs_all || silent_nodes.contains(writer) || deaf.contains(reader)))
       found.wrong.emplace(writer, reader);
   return found;
 }

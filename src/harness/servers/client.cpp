@@ -203,20 +203,20 @@ void ServerClient::ask_last() {
 
 bool ServerClient::has_last_responses() const {
   return std::ranges::all_of(watchers_, &Watcher::is_current) && !startup_.identifier().is_asking_again() &&
-         (!versions_ || (!versions_->has_open_writes() && versions_->mute().empty())) &&
-         (!statements_ || statements_->mute().empty());
+         (!versions_ || (!versions_->has_open_writes() && versions_->unresponsive_nodes().empty())) &&
+         (!statements_ || statements_->unresponsive_nodes().empty());
 }
 
 void ServerClient::end_last_read() {
   using About = history::Silence::About;
   if (versions_) {
-    for (const NodeId node : versions_->mute()) history_.add(history::Silence{node, About::versions});
-    if (versions_->has_read()) note_mute(versions_->mute(), versions_->watcher());
+    for (const NodeId node : versions_->unresponsive_nodes()) history_.add(history::Silence{node, About::versions});
+    if (versions_->has_read()) note_unresponsive(versions_->unresponsive_nodes(), versions_->watcher());
   }
-  if (statements_ && !statements_->why_nothing()) note_mute(statements_->mute(), statements_->watcher());
+  if (statements_ && !statements_->why_nothing()) note_unresponsive(statements_->unresponsive_nodes(), statements_->watcher());
   if (!members_) return;
-  for (const NodeId node : members_->mute()) history_.add(history::Silence{node, About::members});
-  note_mute(members_->mute(), members_->watcher());
+  for (const NodeId node : members_->unresponsive_nodes()) history_.add(history::Silence{node, About::members});
+  note_unresponsive(members_->unresponsive_nodes(), members_->watcher());
 }
 
 std::optional<std::string> ServerClient::why_nothing_observed() const {
@@ -243,7 +243,7 @@ void ServerClient::note_filtered(std::string_view key, NodeId node, const std::s
                                   .request = record.request});
 }
 
-void ServerClient::note_mute(const std::vector<NodeId>& nodes, const Watcher& watcher) {
+void ServerClient::note_unresponsive(const std::vector<NodeId>& nodes, const Watcher& watcher) {
   for (const NodeId node : nodes)
     if (!history_.filter_errors().has(watcher.key(), node))
       history_.add(metrics::Finding{

@@ -35,7 +35,7 @@ class ServerClient final : public workload::Client {
   void woke(NodeId first);
 
   /// Whether the last request to the node got no answer in time.
-  bool is_mute(NodeId node) const { return requests_.has_timed_out(node); }
+  bool is_unresponsive(NodeId node) const { return requests_.has_timed_out(node); }
 
   /// Adds the warnings that may explain the findings.
   void conclude(metrics::ProgramResult& found) const;
@@ -56,7 +56,7 @@ class ServerClient final : public workload::Client {
   void act(NodeId node, const std::string& action, std::optional<NodeId> target) override;
   void ask_for(const std::string& role) override { roles_.ask(role); }
   const Holders* holders(const std::string& role) const override { return roles_.holders(role); }
-  bool misses_a_node() const override { return members_ && !members_->mute().empty(); }
+  bool misses_a_node() const override { return members_ && !members_->unresponsive_nodes().empty(); }
   bool is_timing() const override { return bounds_.is_waiting(); }
   void ask_all() override;
   void ask_again() override;
@@ -74,7 +74,7 @@ class ServerClient final : public workload::Client {
   void take(const history::NodeChange& change);
   void refuse_start(const history::NodeChange& crash) const;
   void note_filtered(std::string_view key, NodeId node, const std::string& error);
-  void note_mute(const std::vector<NodeId>& nodes, const Watcher& watcher);
+  void note_unresponsive(const std::vector<NodeId>& nodes, const Watcher& watcher);
   void add_hints();
   VersionIndex lost_at_first() const;
   bool shows_own_writes() const;

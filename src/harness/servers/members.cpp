@@ -149,7 +149,7 @@ void Members::went_down(NodeId node) {
   std::erase_if(last_action_at_, [node](const auto& each) { return each.first == node; });
 }
 
-std::vector<NodeId> Members::mute() const {
+std::vector<NodeId> Members::unresponsive_nodes() const {
   std::vector<NodeId> nodes;
   for (NodeId node = 0; node < cluster_.nodes(); ++node)
     if (!watcher_.failure(node).empty()) nodes.push_back(node);

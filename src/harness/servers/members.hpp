@@ -31,7 +31,7 @@ class Members {
   void identified(NodeId node);
 
   /// The nodes whose last answer failed.
-  std::vector<NodeId> mute() const;
+  std::vector<NodeId> unresponsive_nodes() const;
 
   /// Before time 0: whether all nodes see each other, or partial views connect them.
   bool has_formed() const;

@@ -30,7 +30,7 @@ void Statements::went_down(NodeId node) {
   responses_.erase(node);
 }
 
-std::vector<NodeId> Statements::mute() const {
+std::vector<NodeId> Statements::unresponsive_nodes() const {
   std::vector<NodeId> nodes;
   for (NodeId node = 0; node < history_.nodes(); ++node)
     if (history_.is_up(node) && watcher_.watches(node) &&
@@ -40,7 +40,7 @@ std::vector<NodeId> Statements::mute() const {
 }
 
 std::optional<std::string> Statements::why_nothing() const {
-  if (has_found_ || mute().size() + responses_.size() == 0) return std::nullopt;
+  if (has_found_ || unresponsive_nodes().size() + responses_.size() == 0) return std::nullopt;
   return "nodes have nothing to agree on: " + watcher_.why_nothing("anything");
 }
 

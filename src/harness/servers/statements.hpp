@@ -23,7 +23,7 @@ class Statements {
   void went_down(NodeId node);
 
   /// The nodes that are up, and have not answered, or whose last answer failed.
-  std::vector<NodeId> mute() const;
+  std::vector<NodeId> unresponsive_nodes() const;
 
   /// The error if nodes have answered, but nothing fit the pattern. Otherwise nothing.
   std::optional<std::string> why_nothing() const;

@@ -100,12 +100,12 @@ class Packets final : public Transport {
     return {};
   }
 
-  std::optional<Muteness> muteness(NodeId node) const override {
+  std::optional<Unresponsiveness> unresponsiveness_of(NodeId node) const override {
     const Tick lately = cluster_.now() - 30 * kSecond;
-    const bool ignores_input = client_.is_mute(node) || cluster_.stack(node).has_unread_input();
-    if (client_.is_mute(node) ||
+    const bool ignores_input = client_.is_unresponsive(node) || cluster_.stack(node).has_unread_input();
+    if (client_.is_unresponsive(node) ||
         (spoke_[node] < lately && (ignores_input || std::ranges::max(spoke_) >= lately)))
-      return Muteness{spoke_[node] - cluster_.began(), ignores_input, client_.is_mute(node)};
+      return Unresponsiveness{spoke_[node] - cluster_.began(), ignores_input, client_.is_unresponsive(node)};
     return {};
   }
 

@@ -290,7 +290,7 @@ void Versions::ask_last() {
   if (last_from_ < 0 && has_load()) last_from_ = cluster_.now();
 }
 
-std::vector<NodeId> Versions::mute() const {
+std::vector<NodeId> Versions::unresponsive_nodes() const {
   std::vector<NodeId> nodes;
   for (NodeId node = 0; node < cluster_.nodes(); ++node)
     if (has_load() && history_.serves_versions(node) &&

@@ -48,10 +48,10 @@ class Versions {
   /// The node's requests are cancelled by others.
   void went_down(NodeId node);
 
-  /// Reads that show all ask each node once more. `mute` are the nodes that are up, and have not answered
+  /// Reads that show all ask each node once more. `unresponsive_nodes` are the nodes that are up, and have not answered
   /// since, or that are not followed.
   void ask_last();
-  std::vector<NodeId> mute() const;
+  std::vector<NodeId> unresponsive_nodes() const;
 
   /// Whether any read has shown any version.
   bool has_read() const { return has_read_; }
