@@ -60,7 +60,7 @@ class Actions final : public Check {
     const bool is_late = action->is == Status::late;
     const std::string mark = (is_late ? "" : "the effect of ") + std::string(action->name);
     if (marks_.emplace(mark, action->overlaps ? kInitiator : action->node).second)
-      context_.found.add(
+      context_.run_result.add(
           action->overlaps ? kWarning : kMetric,
           {.text = fmt::format(
                "{}{}, and {} within {}{}: {}", notes, action->overlaps ? "" : ", while no fault acted",
@@ -77,7 +77,7 @@ class Actions final : public Check {
            .mark = mark});
   }
 
-  void finish(metrics::ProgramResult& found) const override { bounds_.report(kMetric, found); }
+  void finish(metrics::ProgramResult& run_result) const override { bounds_.report(kMetric, run_result); }
 
  private:
   static constexpr std::string_view kMetric = kWarns ? kSlowActions : kLateActions;

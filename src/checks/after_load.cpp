@@ -28,10 +28,10 @@ class TrafficAfterLoad final : public Check {
     if (const auto* step = std::get_if<history::InstantEnd>(&record)) is_whole_ = step->at >= end_;
   }
 
-  void finish(metrics::ProgramResult& found) const override {
+  void finish(metrics::ProgramResult& run_result) const override {
     if (!is_whole_) return;
-    found.measure(kPacketsAfterLoad).add(count_.packets);
-    found.measure(kBytesAfterLoad).add(count_.bytes);
+    run_result.measure(kPacketsAfterLoad).add(count_.packets);
+    run_result.measure(kBytesAfterLoad).add(count_.bytes);
   }
 
  private:

@@ -52,7 +52,7 @@ class Circle {
   bool has_responses() const { return !matches_.empty(); }
   bool are_all_empty() const { return has_responses() && are_alike_ && matches_.begin()->second.empty(); }
 
-  void conclude(metrics::ProgramResult& found) const {
+  void conclude(metrics::ProgramResult& run_result) const {
     if (are_alike_) return;
     std::map<std::string, std::vector<NodeId>> givers;
     for (const auto& [node, matches] : matches_)
@@ -71,9 +71,9 @@ class Circle {
         finding.text = fmt::format("node {} {}, and lacks what is older: {}", *node,
                                    history_.lifecycles().of(*node).novelty, finding.text);
         finding.kind = kNoCatchUp;
-        found.add(kBehind, std::move(finding));
+        run_result.add(kBehind, std::move(finding));
       } else {
-        found.add(kDisagreements, std::move(finding));
+        run_result.add(kDisagreements, std::move(finding));
       }
     }
   }
@@ -186,13 +186,13 @@ class Agreement final : public Check {
     return std::ranges::all_of(circles_, &Circle::is_correct) ? 0 : kNever;
   }
 
-  void conclude(metrics::ProgramResult& found) const override {
+  void conclude(metrics::ProgramResult& run_result) const override {
     if (std::ranges::none_of(circles_, &Circle::has_responses))
-      found.cannot_evaluate(kDisagreements, "no node that is up answered \"agree\"");
+      run_result.cannot_evaluate(kDisagreements, "no node that is up answered \"agree\"");
     if (std::ranges::any_of(circles_, &Circle::are_all_empty))
-      found.cannot_evaluate(kDisagreements, "all answers to \"agree\" are empty");
-    for (const Circle& circle : circles_) circle.conclude(found);
-    time_.measure(kAgreementTime, found);
+      run_result.cannot_evaluate(kDisagreements, "all answers to \"agree\" are empty");
+    for (const Circle& circle : circles_) circle.conclude(run_result);
+    time_.measure(kAgreementTime, run_result);
   }
 
  private:

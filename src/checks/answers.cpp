@@ -37,19 +37,19 @@ class ResponseCheck final : public Check {
       refusal_ = fmt::format("node {} {}", operation->node, operation->error);
   }
 
-  void conclude(metrics::ProgramResult& found) const override {
-    const auto is_first = [&] { return found.count_of(kCrashes) == 0; };
+  void conclude(metrics::ProgramResult& run_result) const override {
+    const auto is_first = [&] { return run_result.count_of(kCrashes) == 0; };
     const bool has_none = history_.observed_versions().acknowledged() == 0;
     const std::string_view of_writes =
         has_none && context_.scenario.faults.empty() && is_first() ? kCrashes : kWarning;
-    add_unanswered(true, of_writes, found);
-    add_unanswered(false, kWarning, found);
+    add_unanswered(true, of_writes, run_result);
+    add_unanswered(false, kWarning, run_result);
     if (has_none && !refusal_.empty() && is_first())
-      found.add(of_writes, {.text = "no node accepted any write: " + refusal_, .kind = kWritesRefused});
+      run_result.add(of_writes, {.text = "no node accepted any write: " + refusal_, .kind = kWritesRefused});
     for (const auto& [node, error] : last_errors_)
       if (!error.empty() && history_.is_up(node) &&
           history_.observed_versions().holder(node).unobserved_until == kNever)
-        found.add(kCrashes, {.text = fmt::format("node {} answered the last read, again and again, with {}",
+        run_result.add(kCrashes, {.text = fmt::format("node {} answered the last read, again and again, with {}",
                                                  node, error),
                              .kind = kUnreadable,
                              .node = node,
@@ -61,7 +61,7 @@ class ResponseCheck final : public Check {
  private:
   using Operation = history::Operation;
 
-  void add_unanswered(bool writes, std::string_view metric, metrics::ProgramResult& found) const {
+  void add_unanswered(bool writes, std::string_view metric, metrics::ProgramResult& run_result) const {
     const auto is_unanswered = [&](const auto& each) {
       return each.second.writes() == writes &&
              history_.phase().at - each.second.invoked >= workload::kClientWaits;
@@ -71,7 +71,7 @@ class ResponseCheck final : public Check {
     const Operation& first = std::ranges::find_if(open_, is_unanswered)->second;
     const history::Hint* stray = writes ? history_.hint(first.node, history::Hint::About::answers) : nullptr;
     const metrics::FindingKind& kind = writes ? kWriteUnanswered : kReadUnanswered;
-    found.add(metric, {.text = fmt::format("{} never got an answer. {} went to node {} at {}{}",
+    run_result.add(metric, {.text = fmt::format("{} never got an answer. {} went to node {} at {}{}",
                                            format_count(count, writes ? "write" : "read"),
                                            count == 1 ? "It" : "The first", first.node,
                                            format_time(first.invoked), stray == nullptr ? "" : stray->text),

@@ -95,7 +95,7 @@ class Assertions final : public Check {
     } else if (is_hit && holds == is_place && messages_.insert(unmasked(whole)).second) {
       metrics::Finding finding = finding_of(assertion, details, message, is_place, line);
       finding.mark = unmasked(whole);
-      found_.add(kViolations, std::move(finding));
+      run_result_.add(kViolations, std::move(finding));
     }
   }
 
@@ -122,7 +122,7 @@ class Assertions final : public Check {
   }
 
   void mark_inconclusive(const history::Assertion& line, const std::string& why) {
-    note_unseen(found_, scenario_, kViolations, fmt::format("node {} wrote an assertion {}", line.node, why));
+    note_unseen(run_result_, scenario_, kViolations, fmt::format("node {} wrote an assertion {}", line.node, why));
   }
 
   std::set<std::string> messages_;  // of those that are broken

@@ -23,7 +23,7 @@ class EvaluatedBounds {
   void miss(const std::string& bound, const std::string& why);
 
   /// The metric is not judged if none of its bounds was.
-  void report(std::string_view metric, metrics::ProgramResult& found) const;
+  void report(std::string_view metric, metrics::ProgramResult& run_result) const;
 
  private:
   std::map<std::string, std::string> why_not_;

@@ -37,14 +37,14 @@ class Bystanders final : public Check {
     if (deaths_++ == 0) first_ = {*peer_view, *cause};
   }
 
-  void finish(metrics::ProgramResult& found) const override {
+  void finish(metrics::ProgramResult& run_result) const override {
     if (!first_ && troubled_.empty())
-      found.cannot_evaluate(kBystanders, "the links that were cut have no node in common");
+      run_result.cannot_evaluate(kBystanders, "the links that were cut have no node in common");
     else if (!first_ && !was_half_cut_)
-      found.cannot_evaluate(kBystanders, "no node reached only a part of the cluster");
+      run_result.cannot_evaluate(kBystanders, "no node reached only a part of the cluster");
     if (!first_) return;
     const auto& [death, cause] = *first_;
-    found.add(
+    run_result.add(
         kBystanders,
         {.text = fmt::format("while node {} reached only a part of the cluster, other nodes declared a "
                              "reachable peer dead {}. First, node {} declared node {} dead at {}",

@@ -27,7 +27,7 @@ class Changes final : public Check {
                        change->comes_back;
     if (change == nullptr || !change->is_overdue) return;
     const Tick asked = asked_.at(change->node);
-    context_.found.add(
+    context_.run_result.add(
         kOverdue,
         {.text = fmt::format("node {} was asked to leave at {}, and still ran {} later, so it was killed",
                              change->node, format_time(asked), format_time(change->at - asked)),
@@ -36,26 +36,26 @@ class Changes final : public Check {
          .at = asked});
   }
 
-  void finish(metrics::ProgramResult& found) const override {
-    if (asked_.empty()) found.cannot_evaluate(kOverdue, "no node was asked to leave");
+  void finish(metrics::ProgramResult& run_result) const override {
+    if (asked_.empty()) run_result.cannot_evaluate(kOverdue, "no node was asked to leave");
     using Cause = history::Tolerance::Cause;
     if (!history_.tolerances().has(Cause::damage))
-      found.inapplicable.emplace(kDamaged, "no damaged datagram arrived");
+      run_result.inapplicable.emplace(kDamaged, "no damaged datagram arrived");
     if (!history_.tolerances().has(Cause::outsider) && !history_.tolerances().has(Cause::failed_join))
-      found.inapplicable.emplace(kOutsiders, "no node had to rejoin");
-    if (!has_lost_power_) found.inapplicable.emplace(kUnsynced, "no node came back from a loss of power");
+      run_result.inapplicable.emplace(kOutsiders, "no node had to rejoin");
+    if (!has_lost_power_) run_result.inapplicable.emplace(kUnsynced, "no node came back from a loss of power");
     if (!context_.scenario.programs.durable)
-      found.inapplicable.emplace(kUnsynced, "with durable = false, a node may lose its data");
+      run_result.inapplicable.emplace(kUnsynced, "with durable = false, a node may lose its data");
     if (!history_.tolerances().has(Cause::lost_memory))
-      found.inapplicable.emplace(kUnrelayed, "no node went down with durable = false");
+      run_result.inapplicable.emplace(kUnrelayed, "no node went down with durable = false");
     bool has_newcomer = false;
     for (NodeId node = 0; node < history_.nodes(); ++node)
       has_newcomer |= history_.lifecycles().of(node).entered != kNever;
     const std::optional<scenario::Server>& server = context_.scenario.programs.server;
     if (!has_newcomer)
-      found.inapplicable.emplace(kBehind, "no node entered the cluster as a new member");
+      run_result.inapplicable.emplace(kBehind, "no node entered the cluster as a new member");
     else if (history_.observed_versions().acknowledged() == 0 && !(server && server->agree))
-      found.inapplicable.emplace(kBehind, "the cluster had no data");
+      run_result.inapplicable.emplace(kBehind, "the cluster had no data");
   }
 
  private:

@@ -22,7 +22,7 @@ struct Context {
 
   /// Takes at once what is wrong whenever it happens. A metric without findings has held, unless the check
   /// calls `cannot_judge`.
-  metrics::ProgramResult& found;
+  metrics::ProgramResult& run_result;
 };
 
 class Check : public history::Observer {
@@ -40,7 +40,7 @@ class Check : public history::Observer {
   virtual bool is_timing() const { return false; }
 
   /// Adds what is wrong in the end, and the metrics that only measure. A run that was broken off does not
-  /// call it. `found` has the findings of the checks before it in the table.
+  /// call it. `run_result` has the findings of the checks before it in the table.
   virtual void conclude(metrics::ProgramResult& /*found*/) const {}
 
   /// After the end: until when it wants to see the cluster without writes.
@@ -62,7 +62,7 @@ class Check : public history::Observer {
   const scenario::Scenario& scenario_ = context_.scenario;
   const history::History& history_ = context_.history;
   const history::ObservedVersions& observed_ = history_.observed_versions();
-  metrics::ProgramResult& found_ = context_.found;
+  metrics::ProgramResult& run_result_ = context_.run_result;
 };
 
 struct Kind {

@@ -14,12 +14,12 @@
 
 namespace hearsay::checks {
 
-Checks::Checks(const scenario::Scenario& scenario, history::History& history, metrics::ProgramResult& found)
-    : scenario_(scenario), history_(history), found_(found) {
-  found_.stats.resize(1);
+Checks::Checks(const scenario::Scenario& scenario, history::History& history, metrics::ProgramResult& run_result)
+    : scenario_(scenario), history_(history), run_result_(run_result) {
+  run_result_.stats.resize(1);
   for (const Kind& kind : kinds())
     if (applies(kind, scenario)) {
-      all_.push_back({&kind, kind.make({scenario, history, found})});
+      all_.push_back({&kind, kind.make({scenario, history, run_result})});
       history.add_observer(*all_.back().check);
     }
 }
@@ -68,47 +68,47 @@ Tick Checks::content_since() const {
   return latest;
 }
 
-/// Whether the error of a jq filter hides the answers that a check needs. If so, this notes that in `found`.
-bool Checks::is_blinded(const Kind& kind, metrics::ProgramResult& found) const {
+/// Whether the error of a jq filter hides the answers that a check needs. If so, this notes that in `run_result`.
+bool Checks::is_blinded(const Kind& kind, metrics::ProgramResult& run_result) const {
   const std::optional<std::string> error = history_.filter_errors().open_error(kind.request);
   if (!error) return false;
-  for (const MetricSpec& metric : kind.metrics) found.cannot_evaluate(metric.name, *error);
-  note_unseen(found, *error);
+  for (const MetricSpec& metric : kind.metrics) run_result.cannot_evaluate(metric.name, *error);
+  note_unseen(run_result, *error);
   return true;
 }
 
-void Checks::conclude(metrics::ProgramResult& found) const {
-  const std::size_t earlier = found.findings.size();
+void Checks::conclude(metrics::ProgramResult& run_result) const {
+  const std::size_t earlier = run_result.findings.size();
   for (const Entry& entry : all_)
-    if (!is_blinded(*entry.kind, found)) entry.check->conclude(found);
+    if (!is_blinded(*entry.kind, run_result)) entry.check->conclude(run_result);
   const bool has_faults = std::ranges::any_of(
       scenario_.faults, [](const scenario::Fault& each) { return each.effect != scenario::Effect::settles; });
-  for (metrics::Finding& finding : std::span(found.findings).subspan(earlier)) {
+  for (metrics::Finding& finding : std::span(run_result.findings).subspan(earlier)) {
     finding.scope.until = std::min(finding.scope.until, history_.phase().at);
     if (const MetricSpec* const metric = metric_named(finding.metric);
         metric != nullptr && metric->is_symptom)
       finding.needs_a_fault = has_faults;  // until a run without faults shows it, too
   }
-  limit_repairs(scenario_, history_.tolerances().all(), found.findings);
+  limit_repairs(scenario_, history_.tolerances().all(), run_result.findings);
 }
 
 void Checks::conclude() {
-  const auto earlier = std::ssize(found_.findings);
-  conclude(found_);
+  const auto earlier = std::ssize(run_result_.findings);
+  conclude(run_result_);
   has_concluded_ = true;
-  if (!found_.waits.is_short) {
-    for (auto each = found_.findings.begin() + earlier; each != found_.findings.end(); ++each)
-      found_.concluded.insert(control_key_for(*each, history_.tolerances().all()));
+  if (!run_result_.waits.is_short) {
+    for (auto each = run_result_.findings.begin() + earlier; each != run_result_.findings.end(); ++each)
+      run_result_.concluded.insert(control_key_for(*each, history_.tolerances().all()));
     return;
   }
   std::set<std::string> failing;
   for (const metrics::Finding& failure :
-       evaluate(scenario_, found_.findings, history_.tolerances().all()).failures())
+       evaluate(scenario_, run_result_.findings, history_.tolerances().all()).failures())
     failing.insert(failure.metric);
-  found_.findings.erase(
-      std::remove_if(found_.findings.begin() + earlier, found_.findings.end(),
+  run_result_.findings.erase(
+      std::remove_if(run_result_.findings.begin() + earlier, run_result_.findings.end(),
                      [&](const metrics::Finding& each) { return !failing.contains(each.metric); }),
-      found_.findings.end());
+      run_result_.findings.end());
 }
 
 void Checks::add_kept(std::vector<metrics::Finding>& findings) const {
@@ -136,11 +136,11 @@ bool Checks::needs_full_ending() const {
   if (limits.ending == scenario::RunEnding::full ||
       (scenario_.programs.checks.has("check") && settles() == kNever))
     return true;
-  metrics::ProgramResult found = {found_.findings};
-  conclude(found);
-  return !found.description_error.empty() ||
+  metrics::ProgramResult run_result = {run_result_.findings};
+  conclude(run_result);
+  return !run_result.description_error.empty() ||
          std::ranges::any_of(
-             std::span(found.findings).subspan(found_.findings.size()), [&](const metrics::Finding& each) {
+             std::span(run_result.findings).subspan(run_result_.findings.size()), [&](const metrics::Finding& each) {
                return limits.wanted.empty()
                           ? limits.ending == scenario::RunEnding::brief_unless_news &&
                                 !limits.concluded.contains(control_key_for(each, history_.tolerances().all()))
@@ -157,10 +157,10 @@ void Checks::keep_open_failures() {
 }
 
 EvaluatedFindings Checks::evaluate_now() const {
-  metrics::ProgramResult found = {found_.findings};
-  if (settles() == kNever) conclude(found);
-  if (!kept_.empty()) add_kept(found.findings);
-  return evaluate(scenario_, found.findings, history_.tolerances().all());
+  metrics::ProgramResult run_result = {run_result_.findings};
+  if (settles() == kNever) conclude(run_result);
+  if (!kept_.empty()) add_kept(run_result.findings);
+  return evaluate(scenario_, run_result.findings, history_.tolerances().all());
 }
 
 Tick Checks::watch_until() const {
@@ -179,7 +179,7 @@ bool Checks::need_reference() const {
 
 void Checks::mark_unevaluated(const Kind& kind, const std::string& why) {
   for (const MetricSpec& metric : kind.metrics)
-    if (metric.counts_findings() || !has_concluded_) found_.cannot_evaluate(metric.name, why);
+    if (metric.counts_findings() || !has_concluded_) run_result_.cannot_evaluate(metric.name, why);
 }
 
 /// While a jq filter failed, no answer could show a change. So the times of a check may be far too long.
@@ -187,23 +187,23 @@ void Checks::drop_unobserved_times(const Kind& kind) {
   const std::optional<std::string> error = history_.filter_errors().first_error(kind.request);
   for (const MetricSpec& metric : kind.metrics)
     if (error && metric.unit == MetricSpec::Unit::time) {
-      found_.stats.front().erase(std::string(metric.name));
-      found_.cannot_evaluate(metric.name, *error);
+      run_result_.stats.front().erase(std::string(metric.name));
+      run_result_.cannot_evaluate(metric.name, *error);
     }
 }
 
 void Checks::finish(const std::optional<std::string>& why_broken_off) {
-  add_kept(found_.findings);
+  add_kept(run_result_.findings);
   for (const Entry& entry : all_) {
     if (!has_concluded_) mark_unevaluated(*entry.kind, why_broken_off.value_or(""));
     if (entry.check->is_undecided())
       mark_unevaluated(*entry.kind,
                     why_broken_off.value_or("this run was not compared with one without faults"));
-    if (!is_blinded(*entry.kind, found_)) entry.check->finish(found_);
+    if (!is_blinded(*entry.kind, run_result_)) entry.check->finish(run_result_);
     drop_unobserved_times(*entry.kind);
   }
-  limit_repairs(scenario_, history_.tolerances().all(), found_.findings);
-  if (!has_concluded_ && std::ranges::any_of(found_.findings, is_flood)) warn_of_open_violations();
+  limit_repairs(scenario_, history_.tolerances().all(), run_result_.findings);
+  if (!has_concluded_ && std::ranges::any_of(run_result_.findings, is_flood)) warn_of_open_violations();
 }
 
 /// A flood ends a run before its recovery period is over. What is wrong by then might still have mended, so
@@ -220,31 +220,31 @@ void Checks::warn_of_open_violations() {
                                format_time(history_.phase().at - fault_free_since),
                                violation.observed.empty() ? violation.text : violation.observed);
     violation.missing = 0;
-    found_.add(kWarning, std::move(violation));
+    run_result_.add(kWarning, std::move(violation));
   }
 }
 
 void Checks::count() {
   for (const MetricSpec* metric : metric_specs()) {
-    const std::uint64_t count = metric->counts_findings() ? found_.count_of(metric->name) : 0;
+    const std::uint64_t count = metric->counts_findings() ? run_result_.count_of(metric->name) : 0;
     const bool is_declared = std::ranges::any_of(all_, [&](const Entry& entry) {
       return std::ranges::contains(entry.kind->metrics, metric->name, &MetricSpec::name);
     });
-    if (count > 0) found_.unevaluated.erase(std::string(metric->name));
-    if (count > 0 || (metric->counts_findings() && is_declared && !found_.unevaluated.contains(metric->name)))
-      found_.measure(metric->name).add(static_cast<std::int64_t>(count));
+    if (count > 0) run_result_.unevaluated.erase(std::string(metric->name));
+    if (count > 0 || (metric->counts_findings() && is_declared && !run_result_.unevaluated.contains(metric->name)))
+      run_result_.measure(metric->name).add(static_cast<std::int64_t>(count));
   }
   std::set<std::pair<std::string, std::string>> notes;
   const auto is_news = [&notes](const metrics::Finding& each) {
     return notes.emplace(each.kind.name, each.tolerated ? "" : each.request).second;
   };
-  for (const metrics::Finding& warning : found_.findings_of(kWarning)) is_news(warning);
-  for (const metrics::Finding& finding : std::vector(found_.findings)) {
-    if (!finding.tolerated) found_.missing += finding.missing;
+  for (const metrics::Finding& warning : run_result_.findings_of(kWarning)) is_news(warning);
+  for (const metrics::Finding& finding : std::vector(run_result_.findings)) {
+    if (!finding.tolerated) run_result_.missing += finding.missing;
     if (const MetricSpec* metric = metric_named(finding.metric);
         metric != nullptr && metric->zero == MetricSpec::Zero::wished &&
         expectation_on(metric->name, scenario_) == nullptr && is_news(finding))
-      found_.add(kWarning, finding);
+      run_result_.add(kWarning, finding);
   }
 }
 

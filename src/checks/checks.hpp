@@ -22,7 +22,7 @@ struct OpenProblems {
 class Checks {
  public:
   /// Makes the checks that apply, and lets them observe the history. All arguments must outlive this object.
-  Checks(const scenario::Scenario& scenario, history::History& history, metrics::ProgramResult& found);
+  Checks(const scenario::Scenario& scenario, history::History& history, metrics::ProgramResult& run_result);
 
   /// From when on all checks let the run end; kNever: some check does not yet.
   Tick settles() const;
@@ -92,17 +92,17 @@ class Checks {
     Duration was_content_for = 0;  // before that relapse
   };
 
-  void conclude(metrics::ProgramResult& found) const;
+  void conclude(metrics::ProgramResult& run_result) const;
 
   void add_kept(std::vector<metrics::Finding>& findings) const;
-  bool is_blinded(const Kind& kind, metrics::ProgramResult& found) const;
+  bool is_blinded(const Kind& kind, metrics::ProgramResult& run_result) const;
   void drop_unobserved_times(const Kind& kind);
   void warn_of_open_violations();
   void mark_unevaluated(const Kind& kind, const std::string& why);
 
   const scenario::Scenario& scenario_;
   const history::History& history_;
-  metrics::ProgramResult& found_;
+  metrics::ProgramResult& run_result_;
   std::vector<Entry> all_;
   std::vector<metrics::Finding> kept_;  // the failures of earlier rounds
   std::uint64_t relapses_ = 0;

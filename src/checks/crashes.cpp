@@ -56,7 +56,7 @@ class Crashes final : public Check {
 
   void add(metrics::Finding finding) {
     if (finding.exit) name(finding, *finding.exit);
-    context_.found.findings.push_back(std::move(finding));
+    context_.run_result.findings.push_back(std::move(finding));
   }
 
   /// Names a crash by what its process has printed, or else by how it ended. A forbidden line of that report
@@ -86,7 +86,7 @@ class Crashes final : public Check {
       }
     keep_guarded_name(crash, chain, context_.scenario);
     const std::vector<std::string_view> own = exit.output ? exit.output->lines() : log;
-    for (metrics::Finding& other : context_.found.findings) {
+    for (metrics::Finding& other : context_.run_result.findings) {
       if (other.node != crash.node || crash.at - other.at >= kSecond) continue;
       const auto ends_mark = [&](const std::string& line) { return other.mark.ends_with(line); };
       const auto has_mark = [&](std::string_view line) { return line.contains(other.mark); };
@@ -127,9 +127,9 @@ class Crashes final : public Check {
     metrics::Finding finding = finding_of_end(history_, "", crash);
     finding.takes_out = crash.node;
 
-    if (const auto found = last_.find(crash.node);
-        found != last_.end() && crash.at - found->second.at < history_.crash_within()) {
-      const Last& last = found->second;
+    if (const auto run_result = last_.find(crash.node);
+        run_result != last_.end() && crash.at - run_result->second.at < history_.crash_within()) {
+      const Last& last = run_result->second;
       const nlohmann::json body = nlohmann::json::parse(last.line)["body"];
       finding.text +=
           fmt::format(", after node {} {} {}", last.from,

@@ -41,38 +41,38 @@ class DataRecovery final : public Check {
       take(*sample);
   }
 
-  void conclude(metrics::ProgramResult& found) const override {
+  void conclude(metrics::ProgramResult& run_result) const override {
     if (fault_free_since() == kNever)
-      return found.cannot_evaluate(kDataRecovery, history_.disturbances().why_never_fault_free());
-    measure_refills(found);
+      return run_result.cannot_evaluate(kDataRecovery, history_.disturbances().why_never_fault_free());
+    measure_refills(run_result);
     if (observed_.acknowledged() == 0 || observed_.write(0).asked >= fault_free_since())
-      return found.cannot_evaluate(kDataRecovery, "no node acknowledged a write before the faults ended");
-    const auto wrong = std::ranges::find_if(found.findings, [](const metrics::Finding& each) {
+      return run_result.cannot_evaluate(kDataRecovery, "no node acknowledged a write before the faults ended");
+    const auto wrong = std::ranges::find_if(run_result.findings, [](const metrics::Finding& each) {
       return (each.metric == kGone || each.metric == kMissing || each.metric == kOrphans ||
               each.metric == kDiverged || each.metric == kUndone) &&
              !each.scope.may_need_an_end();
     });
-    const bool stays_wrong = wrong != found.findings.end();
-    if (std::ranges::any_of(found.findings, [this](const auto& each) { return is_lasting_relapse(each); }))
-      found.cannot_evaluate(kSlowData, "some data is still wrong at the end");
-    found.measure(kDataRecovery).add(stays_wrong ? kNever : longest_recovery());
+    const bool stays_wrong = wrong != run_result.findings.end();
+    if (std::ranges::any_of(run_result.findings, [this](const auto& each) { return is_lasting_relapse(each); }))
+      run_result.cannot_evaluate(kSlowData, "some data is still wrong at the end");
+    run_result.measure(kDataRecovery).add(stays_wrong ? kNever : longest_recovery());
     if (const std::string text = stays_wrong ? wrong->text : last_repair_in_words(); !text.empty())
-      found.worst_cases.push_back({std::string(kDataRecovery), text});
+      run_result.worst_cases.push_back({std::string(kDataRecovery), text});
   }
 
   bool is_undecided() const override { return gone_ && !fault_free_; }
 
   /// A program that spreads news slowly may also repair slowly.
-  void finish(metrics::ProgramResult& found) const override {
-    if (!has_whole_reads_) found.cannot_evaluate(kSlowData, R"(this needs a fault, and a "read" with "every")");
-    if (const auto& back = returning_.back_after_a_fault()) found.add(kSlowData, *back);
-    if (gone_ && fault_free_ && fault_free_->spread <= longest_gap_ / 3) found.add(kSlowData, *gone_);
+  void finish(metrics::ProgramResult& run_result) const override {
+    if (!has_whole_reads_) run_result.cannot_evaluate(kSlowData, R"(this needs a fault, and a "read" with "every")");
+    if (const auto& back = returning_.back_after_a_fault()) run_result.add(kSlowData, *back);
+    if (gone_ && fault_free_ && fault_free_->spread <= longest_gap_ / 3) run_result.add(kSlowData, *gone_);
     if (!fault_free_ || fault_free_->loses_writes) return;
     // The usual time is the longer one without faults: that of the workload, or that of the same new writes.
     const Duration usual = std::max(fault_free_->spread, fault_free_delay_);
     if (const history::Arrivals::Delay& delay = history_.arrivals().longest_delay();
         delay.is_long_beside(usual))
-      found.add(kSlowData, finding_of(delay, usual));
+      run_result.add(kSlowData, finding_of(delay, usual));
   }
 
  private:
@@ -103,7 +103,7 @@ class DataRecovery final : public Check {
 
   /// A program that is not durable owes no older write. A comparison still shows if a restarted node no
   /// longer gets them. A run does not wait for them.
-  void measure_refills(metrics::ProgramResult& found) const {
+  void measure_refills(metrics::ProgramResult& run_result) const {
     const history::RequiredWrites required_writes = history_.required_writes();
     for (const NodeId node : history_.witnesses()) {
       if (observed_.holder(node).killed == kNever || may_hide_its_data(node)) continue;
@@ -115,9 +115,9 @@ class DataRecovery final : public Check {
         if (!observed_.is_shown_since_kill(version_index, node) &&
             !required_writes.sources_of(version_index).empty())
           missing.push_back(version_index);
-      found.measure(kNotRefilled).add(missing.empty() ? 0 : 1);
+      run_result.measure(kNotRefilled).add(missing.empty() ? 0 : 1);
       if (!missing.empty())
-        found.worst_cases.push_back(
+        run_result.worst_cases.push_back(
             {std::string(kNotRefilled),
              fmt::format(
                  "node {} restarted at {}, and at {} it has not shown {} again, such as write {}, which "

@@ -36,7 +36,7 @@ class Delivery final : public Check {
     return 0;
   }
 
-  void conclude(metrics::ProgramResult& found) const override {
+  void conclude(metrics::ProgramResult& run_result) const override {
     const bool is_sum = workload::kind_of(context_.scenario).is_sum();  // the check "sum" tells what is wrong
     const LossAttribution attribution(context_);
     const history::RequiredWrites required_writes = context_.history.required_writes();
@@ -58,22 +58,22 @@ class Delivery final : public Check {
       finding.scope = required_writes.scope_of(index, missing);
       finding.missing = missing.size();
       finding.ends_of_copies = ends_of_copies(index);
-      found.add(missing_nodes.is_held ? kMissing : kGone, std::move(finding));
+      run_result.add(missing_nodes.is_held ? kMissing : kGone, std::move(finding));
     }
-    gaps.report(found);
-    for (const auto& [node, indices] : older) add_behind(node, indices, found);
-    if (!context_.history.ambiguity().empty()) return note_ambiguity(found);
-    if (note_unshown(found) || has_evaluated) return;
+    gaps.report(run_result);
+    for (const auto& [node, indices] : older) add_behind(node, indices, run_result);
+    if (!context_.history.ambiguity().empty()) return note_ambiguity(run_result);
+    if (note_unshown(run_result) || has_evaluated) return;
     const char* const why = observed_.acknowledged() == 0 ? (scenario::makes_messages(context_.scenario)
                                                                  ? "the program made no message"
                                                                  : "no node acknowledged a write")
                                                           : "no node is required to keep any write";
-    for (const std::string_view metric : {kGone, kMissing}) found.cannot_evaluate(metric, why);
+    for (const std::string_view metric : {kGone, kMissing}) run_result.cannot_evaluate(metric, why);
   }
 
   /// Often only the new writes show that a node has rejoined, and therefore needs the older ones.
-  void finish(metrics::ProgramResult& found) const override {
-    if (history_.phase().phase > history::Phase::end && history_.ambiguity().empty()) note_unshown(found);
+  void finish(metrics::ProgramResult& run_result) const override {
+    if (history_.phase().phase > history::Phase::end && history_.ambiguity().empty()) note_unshown(run_result);
   }
 
  private:
@@ -116,7 +116,7 @@ class Delivery final : public Check {
 
   /// Makes the run inconclusive if a node needs writes that its log or subscription has not shown. Returns
   /// whether there is such a node.
-  bool note_unshown(metrics::ProgramResult& found) const {
+  bool note_unshown(metrics::ProgramResult& run_result) const {
     const std::vector<NodeId> witnesses = history_.witnesses();
     std::map<NodeId, std::size_t> unshown;  // the number of such writes, by node
     for (VersionIndex index = 0; index < observed_.versions(); ++index) {
@@ -129,7 +129,7 @@ class Delivery final : public Check {
     const auto [node, versions] = *unshown.begin();
     const Tick started = context_.history.lifecycles().of(node).started;
     note_unseen(
-        found,
+        run_result,
         fmt::format(
             R"(node {} {} at {}, and has not shown {} since. This "read" cannot tell whether the node has {}. Poll it with "every" in "read", or let the node log what it loads{})",
             node, started > 0 ? "restarted" : "lost its subscription",
@@ -137,14 +137,14 @@ class Delivery final : public Check {
             format_count(versions, "older write"), versions == 1 ? "it" : "them",
             started > 0 ? ". If it keeps its data in memory, set durable = false in [nodes]" : ""));
     for (const std::string_view metric : {kGone, kMissing})
-      found.cannot_evaluate(metric, "a node has not shown its older writes");
+      run_result.cannot_evaluate(metric, "a node has not shown its older writes");
     return true;
   }
 
-  void note_ambiguity(metrics::ProgramResult& found) const {
-    note_unseen(found, context_.history.ambiguity());
+  void note_ambiguity(metrics::ProgramResult& run_result) const {
+    note_unseen(run_result, context_.history.ambiguity());
     for (const std::string_view metric : {kGone, kMissing})
-      found.cannot_evaluate(metric, "the description may hide a lost write");
+      run_result.cannot_evaluate(metric, "the description may hide a lost write");
   }
 
   bool has_only_restarted(NodeId node) const {
@@ -154,7 +154,7 @@ class Delivery final : public Check {
   /// A restarted node need not have what was written while the writer believed it dead. Without `members`,
   /// nobody knows that time.
   void add_behind(NodeId node, const std::vector<VersionIndex>& indices,
-                  metrics::ProgramResult& found) const {
+                  metrics::ProgramResult& run_result) const {
     if (has_only_restarted(node) && scenario::has_members(context_.scenario)) return;
     const history::NodeLifecycles::Lifecycle& lifecycle = context_.history.lifecycles().of(node);
     const history::NodesMissingWrite first =
@@ -171,7 +171,7 @@ class Delivery final : public Check {
         .version = Version{indices.front()} + 1,
         .node = node,
         .at = lifecycle.started};
-    found.add(kBehind, std::move(finding));
+    run_result.add(kBehind, std::move(finding));
   }
 };
 

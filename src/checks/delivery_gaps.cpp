@@ -44,8 +44,8 @@ std::string DeliveryGaps::why_unseen(NodeId node) const {
                      format_time(started > 0 ? started : holder.unobserved_until));
 }
 
-void DeliveryGaps::report(metrics::ProgramResult& found) const {
-  for (const GapCount* each : {&lost_, &maybe_lost_, &missing_, &maybe_missing_}) each->report(found);
+void DeliveryGaps::report(metrics::ProgramResult& run_result) const {
+  for (const GapCount* each : {&lost_, &maybe_lost_, &missing_, &maybe_missing_}) each->report(run_result);
 }
 
 }  // namespace hearsay::checks

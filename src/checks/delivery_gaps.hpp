@@ -15,7 +15,7 @@ class DeliveryGaps {
   /// Looks at an acknowledged version. A version with a finding counts there.
   void add(VersionIndex index, bool has_finding);
 
-  void report(metrics::ProgramResult& found) const;
+  void report(metrics::ProgramResult& run_result) const;
 
  private:
   std::string why_unseen(NodeId node) const;

@@ -134,7 +134,7 @@ class Detectors final : public Check {
     if (open.is_copy && (!has_all_places(*report) || report_with(signature_of(finding), node) != nullptr))
       return {};
     std::set<std::string> marks;
-    for (metrics::Finding& other : found_.findings) {
+    for (metrics::Finding& other : run_result_.findings) {
       if (other.metric != kForbidden || other.node != node) continue;
       if (marks.empty())
         for (const std::string& line : finding.log) marks.insert(masked(line));
@@ -146,7 +146,7 @@ class Detectors final : public Check {
     if (metrics::Finding* const earlier = report_with(finding.counts_as, node))
       earlier->places.insert_range(finding.places);
     else
-      found_.add(kReports, finding);
+      run_result_.add(kReports, finding);
     return finding;
   }
 
@@ -179,10 +179,10 @@ class Detectors final : public Check {
   }
 
   metrics::Finding* report_with(const std::string& signature, NodeId node) const {
-    const auto found = std::ranges::find_if(found_.findings, [&](const metrics::Finding& each) {
+    const auto found = std::ranges::find_if(run_result_.findings, [&](const metrics::Finding& each) {
       return each.metric == kReports && each.node == node && each.counts_as == signature;
     });
-    return found == found_.findings.end() ? nullptr : &*found;
+    return found == run_result_.findings.end() ? nullptr : &*found;
   }
 
   /// A detector ends its program by a status or by SIGABRT, right after its report. That end is a part of the
@@ -194,7 +194,7 @@ class Detectors final : public Check {
     if (!last || std::abs(at - last.mapped().at) >= kSecond ||
         report_with(last.mapped().signature, node) == nullptr)
       return;
-    for (metrics::Finding& end : found_.findings)
+    for (metrics::Finding& end : run_result_.findings)
       if (end.exit && end.node == node && (end.at == at || !history_.has_begun()) && !end.exit->is_panic &&
           (end.exit->by == ProcessExit::Cause::status || end.exit->has_signal(SIGABRT))) {
         end.part_of.emplace(kReports, node);

@@ -49,18 +49,18 @@ class Duplicates final : public Check {
 
   /// A pattern may fit each delivery in several lines. So only a version counts that shows more often than
   /// others.
-  void conclude(metrics::ProgramResult& found) const override {
+  void conclude(metrics::ProgramResult& run_result) const override {
     constexpr std::uint64_t kOften = 3;
     if (whole_states_ >= kOften)
-      return found.cannot_evaluate(kDuplicates, "\"read\" shows all writes of a node again and again");
+      return run_result.cannot_evaluate(kDuplicates, "\"read\" shows all writes of a node again and again");
     std::array<Range, 2> ranges = ranges_;
     for (const auto& of_node : shown_) add(of_node, ranges);
     if (takes_any_number_ && has_strays_)
-      return found.cannot_evaluate(kDuplicates, "\"read\" also finds numbers that are not writes");
+      return run_result.cannot_evaluate(kDuplicates, "\"read\" also finds numbers that are not writes");
     for (const auto& [min, max] : ranges) {
       if (max.times <= min || (takes_any_number_ && !has_several())) continue;
       const std::string often = max.times / min == 2 ? "twice" : "more than once";
-      return found.add(
+      return run_result.add(
           kDuplicates,
           {.text = fmt::format(
                "node {} delivered write {} {}: \"read\" showed it {} times {}, but showed another write only "

@@ -28,7 +28,7 @@ class DurableOwners final : public Check {
     return 0;
   }
 
-  void conclude(metrics::ProgramResult& found) const override {
+  void conclude(metrics::ProgramResult& run_result) const override {
     bool has_evaluated = false;
     for (VersionIndex index = 0; index < observed_.versions(); ++index) {
       has_evaluated |= has_survived(index);
@@ -36,7 +36,7 @@ class DurableOwners final : public Check {
       has_evaluated = true;
       if (!is_forgotten(index)) continue;
       const history::ObservedVersions::Write& write = observed_.write(index);
-      found.add(
+      run_result.add(
           kForgotten,
           {.text = write.deletes
                        ? fmt::format("node {} deleted key {} at {}, and serves it after a restart",
@@ -49,7 +49,7 @@ class DurableOwners final : public Check {
            .at = history_.lifecycles().last_end(write.node).at,
            .scope = {{metrics::Symptom::missing_data}}});
     }
-    if (!has_evaluated) found.cannot_evaluate(kForgotten, "no owner of a write restarted with its data");
+    if (!has_evaluated) run_result.cannot_evaluate(kForgotten, "no owner of a write restarted with its data");
   }
 
  private:

@@ -63,7 +63,7 @@ class Forbid final : public Check {
     Log& log = logs_[node];
     if (log.text.size() > kMaxMebibytes << 20U)
       return note_unseen(
-          found_, scenario_, kForbidden,
+          run_result_, scenario_, kForbidden,
           fmt::format("node {} logged more than {} MiB, which is too much for a pattern that spans "
                       "lines. Let \"forbid\" match a single line",
                       node, kMaxMebibytes));
@@ -88,13 +88,13 @@ class Forbid final : public Check {
     if (marks.contains(mark)) return;
     if (marks.size() == kMaxMessages)
       return note_unseen(
-          found_, scenario_, kForbidden,
+          run_result_, scenario_, kForbidden,
           fmt::format("node {} logged more than {} different forbidden lines, and Hearsay has kept "
                       "no later ones. Narrow \"forbid\"",
                       node, kMaxMessages));
     marks.insert(mark);
     const std::string when = at ? "at " + format_time(*at) : "while it started";
-    found_.add(kForbidden, {.text = fmt::format("node {} logged a forbidden line {}: {}", node, when,
+    run_result_.add(kForbidden, {.text = fmt::format("node {} logged a forbidden line {}: {}", node, when,
                                                 quoted_output(history::readable_line(line))),
                             .kind = {"forbidden-line", "no log line should match \"forbid\""},
                             .node = node,

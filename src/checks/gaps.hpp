@@ -26,7 +26,7 @@ class GapCount {
     count_ += gaps;
   }
 
-  void report(metrics::ProgramResult& found) const;
+  void report(metrics::ProgramResult& run_result) const;
 
  private:
   std::string_view metric_;
@@ -43,10 +43,10 @@ struct Gaps {
   bool has_any() const { return tolerated + unchecked > 0; }
 };
 
-Gaps gaps_of(std::string_view metric, const metrics::ProgramResult& found);
+Gaps gaps_of(std::string_view metric, const metrics::ProgramResult& run_result);
 
 /// Returns "nodes lack 3 writes, which is tolerated", or "" if the metric has no gaps.
-std::string gaps_in_words(const scenario::MetricSpec& metric, const metrics::ProgramResult& found,
+std::string gaps_in_words(const scenario::MetricSpec& metric, const metrics::ProgramResult& run_result,
                           bool has_examples);
 
 }  // namespace hearsay::checks

@@ -70,17 +70,17 @@ class Growth final : public Check {
 
   bool is_undecided() const override { return !grown_.empty() && fault_free_.empty(); }
 
-  void finish(metrics::ProgramResult& found) const override {
-    if (fault_ == nullptr) found.cannot_evaluate(kLeaks, kNoRepeats);
+  void finish(metrics::ProgramResult& run_result) const override {
+    if (fault_ == nullptr) run_result.cannot_evaluate(kLeaks, kNoRepeats);
     if (fault_ == nullptr || context_.history.observed_versions().versions() > 0)
-      found.cannot_evaluate(kBloat, kNoRepeatsWithoutWrites);
+      run_result.cannot_evaluate(kBloat, kNoRepeatsWithoutWrites);
     if (!has_steady_node_)
       for (const std::string_view metric_name : {kLeaks, kBloat})
-        found.cannot_evaluate(metric_name, "no node stayed up while the fault repeated");
+        run_result.cannot_evaluate(metric_name, "no node stayed up while the fault repeated");
     if (fault_free_.empty()) return;
     for (const Grown& grown : grown_) {
       const bool is_by_fault = is_beyond_fault_free(grown);
-      found.add(is_by_fault ? grown.resource->metric : kWarning, finding_of(grown, is_by_fault));
+      run_result.add(is_by_fault ? grown.resource->metric : kWarning, finding_of(grown, is_by_fault));
     }
   }
 
@@ -148,7 +148,7 @@ class Growth final : public Check {
   void add_first_to_grow(const Resource& resource) {
     if (resource.metric == kBloat && history_.observed_versions().versions() > 0) return;
     if (resource.amount == &metrics::ResourceUsage::memory &&
-        context_.found.builds.contains(SanitizerBuild::with_detector))
+        context_.run_result.builds.contains(SanitizerBuild::with_detector))
       return;
     for (NodeId node = 0; node < history_.nodes(); ++node)
       if (const std::optional<Marks> marks = marks_of(usage_[node], resource);

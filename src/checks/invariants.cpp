@@ -95,15 +95,15 @@ class Settled final : public Check {
 
   Tick settles() const override { return !history_.needs_state() || all_hold() ? 0 : kNever; }
 
-  void conclude(metrics::ProgramResult& found) const override {
-    if (last_.empty()) found.cannot_evaluate(kBroken, "no node was up to answer the invariants");
-    time_.measure(kInvariantTime, found);
+  void conclude(metrics::ProgramResult& run_result) const override {
+    if (last_.empty()) run_result.cannot_evaluate(kBroken, "no node was up to answer the invariants");
+    time_.measure(kInvariantTime, run_result);
     for (const auto& [key, last] : last_) {
-      if (!last.why_not.empty()) found.cannot_evaluate(kBroken, last.why_not);
+      if (!last.why_not.empty()) run_result.cannot_evaluate(kBroken, last.why_not);
       if (!last.broken) continue;
       metrics::Finding finding = *last.broken;
       finding.at = history_.phase().at;
-      found.add(kBroken, std::move(finding));
+      run_result.add(kBroken, std::move(finding));
     }
   }
 
@@ -111,12 +111,12 @@ class Settled final : public Check {
   Tick watches_until() const override { return broken_at_ && settles() == 0 ? *broken_at_ + kToRelapse : 0; }
 
   /// A late violation has had no recovery period, so it does not fail. But one that lasts is no pass.
-  void finish(metrics::ProgramResult& found) const override {
-    for (const auto& [name, relapse] : relapses_) found.add(kWarning, relapse);
+  void finish(metrics::ProgramResult& run_result) const override {
+    for (const auto& [name, relapse] : relapses_) run_result.add(kWarning, relapse);
     for (const auto& [key, finding] : still_broken_)
       if (entry_for(finding, scenario_.search, scenario_.faults).empty())
         note_unseen(
-            found, scenario_, kBroken,
+            run_result, scenario_, kBroken,
             fmt::format("the invariant {} broke again on node {}, and was still broken at {}, when Hearsay "
                         "stopped watching. A longer \"length\" in [run] shows whether it stays so",
                         quote(key.first), key.second, format_time(finding.at)));
@@ -195,7 +195,7 @@ class Always final : public Check {
     excepted_.erase({name, reply->node});
     if (reply->is_excepted && reply->holds == false) {
       if (reply->follows_other_step && silent_[{name, reply->node}].empty())
-        note_inconclusive(context_.found, name,
+        note_inconclusive(context_.run_result, name,
                    fmt::format("node {} violated it at {}, after a step that \"except\" does not name. An "
                                "earlier step had suspended it",
                                reply->node, format_time(reply->at)));
@@ -206,13 +206,13 @@ class Always final : public Check {
       return;
     }
     if (reply->has_filter_error && !reply->is_excepted && context_.history.has_begun()) {
-      context_.found.cannot_evaluate(kMetric, why_unanswered(*reply));
-      if (kWarns) note_inconclusive(context_.found, name, why_unanswered(*reply));
+      context_.run_result.cannot_evaluate(kMetric, why_unanswered(*reply));
+      if (kWarns) note_inconclusive(context_.run_result, name, why_unanswered(*reply));
     }
     if (!kWarns && !reply->holds && history_.has_begun() && history_.is_up(reply->node) &&
         !history_.disturbances().has_any())
       note_unseen(
-          found_, scenario_, kMetric,
+          run_result_, scenario_, kMetric,
           fmt::format("at {}, without any fault, {}", format_time(reply->at), why_unanswered(*reply)));
     if (reply->holds)
       unevaluated_.erase(name);
@@ -225,7 +225,7 @@ class Always final : public Check {
         finding_of(*reply, ask, has_begun ? "at " + format_time(reply->at) : "before clients began");
     if (!has_begun) finding.at = 0;
     if (have_broken_.size() < kMax && have_broken_.emplace(finding.mark, reply->node).second)
-      context_.found.add(kMetric, std::move(finding));
+      context_.run_result.add(kMetric, std::move(finding));
   }
 
   /// No other check waits for an invariant that only warns.
@@ -236,22 +236,22 @@ class Always final : public Check {
   }
 
   /// A node that is up, and no longer answers, has not shown that the invariant holds.
-  void conclude(metrics::ProgramResult& found) const override {
+  void conclude(metrics::ProgramResult& run_result) const override {
     for (auto [key, finding] : excepted_) {
       finding.mark += ", in the end";
-      if (context_.history.is_up(key.second)) found.add(kMetric, std::move(finding));
+      if (context_.history.is_up(key.second)) run_result.add(kMetric, std::move(finding));
     }
     for (const auto& [key, why] : silent_)
       if (!why.empty() && context_.history.is_up(key.second)) {
-        found.cannot_evaluate(kMetric, why);
-        if (kWarns && !excepted_.contains(key)) note_inconclusive(found, key.first, why);
+        run_result.cannot_evaluate(kMetric, why);
+        if (kWarns && !excepted_.contains(key)) note_inconclusive(run_result, key.first, why);
       }
   }
 
-  void finish(metrics::ProgramResult& found) const override {
+  void finish(metrics::ProgramResult& run_result) const override {
     for (const auto& [name, why] : unevaluated_) {
-      found.cannot_evaluate(kMetric, why);
-      if (kWarns) note_inconclusive(found, name, why);
+      run_result.cannot_evaluate(kMetric, why);
+      if (kWarns) note_inconclusive(run_result, name, why);
     }
   }
 
@@ -260,8 +260,8 @@ class Always final : public Check {
   static constexpr std::string_view kMetric = kWarns ? kLapses : kBreaches;
 
   /// Tells the user that the invariant was not judged, since no expectation shows that.
-  static void note_inconclusive(metrics::ProgramResult& found, std::string_view name, const std::string& why) {
-    found.bounds.try_emplace("the invariant " + quote(name), why);
+  static void note_inconclusive(metrics::ProgramResult& run_result, std::string_view name, const std::string& why) {
+    run_result.bounds.try_emplace("the invariant " + quote(name), why);
   }
 
   std::map<std::string_view, std::string> unevaluated_;                   // why, by name

@@ -26,9 +26,9 @@ inline constexpr Duration kToRelapse = 70 * kSecond;
 /// waived.
 inline std::string stats_of_waivers(std::string_view metric) { return "waived_" + std::string(metric); }
 
-inline bool has_waivers(std::string_view metric, const metrics::ProgramResult& found) {
+inline bool has_waivers(std::string_view metric, const metrics::ProgramResult& run_result) {
   return std::ranges::any_of(
-      found.stats,
+      run_result.stats,
       [stats = stats_of_waivers(metric)](const metrics::StatsByMetric& run) { return run.contains(stats); });
 }
 

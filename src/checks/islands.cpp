@@ -43,10 +43,10 @@ class Islands final : public Check {
 
   bool is_undecided() const override { return !apart_.empty() && now_ < since_ + kToMerge && !why_not(); }
 
-  void finish(metrics::ProgramResult& found) const override {
+  void finish(metrics::ProgramResult& run_result) const override {
     if (apart_.empty() || is_undecided()) return;
-    if (const std::optional<std::string> why = why_not()) return found.cannot_evaluate(kIslands, *why);
-    found.add(kIslands,
+    if (const std::optional<std::string> why = why_not()) return run_result.cannot_evaluate(kIslands, *why);
+    run_result.add(kIslands,
               {.text = fmt::format("the cluster is split into islands: from {} to {}, after the faults, no "
                                    "packet passed between {} "
                                    "and the others. Without faults, packets connect all nodes within {}",
@@ -66,7 +66,7 @@ class Islands final : public Check {
 
   std::optional<std::string> why_not() const {
     if (is_silent_at_rest_) return "even without faults, packets do not connect all idle nodes";
-    if (std::ranges::contains(context_.found.findings, kMembershipErrors, &metrics::Finding::metric))
+    if (std::ranges::contains(context_.run_result.findings, kMembershipErrors, &metrics::Finding::metric))
       return "membership has not converged";
     if (history_.is_any_down() && history_.islands_since(0) == apart_)
       return "only a node that is down had connected them";

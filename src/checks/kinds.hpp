@@ -48,12 +48,12 @@ std::vector<const MetricSpec*> metrics_that_are(MetricSpec::Zero zero, const sce
 const metrics::Finding* storm_in(const metrics::Outcome& outcome);
 
 /// Returns how many packets or messages had been sent when a storm ended the last run.
-std::int64_t size_of_storm(const metrics::ProgramResult& found);
+std::int64_t size_of_storm(const metrics::ProgramResult& run_result);
 
 /// Says why a run with `cut_short` has no verdict: a storm has ended it, or its budget.
-const char* why_cut_short(const metrics::ProgramResult& found);
+const char* why_cut_short(const metrics::ProgramResult& run_result);
 
 /// How many findings tell of a version that did not arrive.
-std::uint64_t losses_in(const metrics::ProgramResult& found);
+std::uint64_t losses_in(const metrics::ProgramResult& run_result);
 
 }  // namespace hearsay::checks

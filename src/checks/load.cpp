@@ -47,12 +47,12 @@ class TrafficOfLoad final : public Check {
     count_until_delivery(record);
   }
 
-  void conclude(metrics::ProgramResult& found) const override {
-    found.measure(kPacketsOfLoad).add(count_.packets);
-    found.measure(kBytesOfLoad).add(count_.bytes);
-    found.measure(kConnectionsOfLoad).add(count_.connections);
-    found.measure(kTimeOfLoad).add(end_);
-    if (scenario_.publish.versions > 0) found.measure(kBytesUntilDelivery).add(bytes_until_delivery_);
+  void conclude(metrics::ProgramResult& run_result) const override {
+    run_result.measure(kPacketsOfLoad).add(count_.packets);
+    run_result.measure(kBytesOfLoad).add(count_.bytes);
+    run_result.measure(kConnectionsOfLoad).add(count_.connections);
+    run_result.measure(kTimeOfLoad).add(end_);
+    if (scenario_.publish.versions > 0) run_result.measure(kBytesUntilDelivery).add(bytes_until_delivery_);
   }
 
  private:

@@ -35,7 +35,7 @@ class MaelstromMetrics final : public Check {
  private:
   /// In Maelstrom each client has a last read. Here one read of each node stands for those of its clients.
   void conclude_metrics() const {
-    metrics::MaelstromMetrics& metrics = context_.found.maelstrom = metrics_;
+    metrics::MaelstromMetrics& metrics = context_.run_result.maelstrom = metrics_;
     for (std::uint32_t client = 0; has_last_read_ && client < workload::clients_of(context_.scenario);
          ++client) {
       ++metrics.operations;

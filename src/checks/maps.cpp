@@ -41,7 +41,7 @@ class Maps final : public Check {
     return *is_correct_ ? 0 : kNever;
   }
 
-  void conclude(metrics::ProgramResult& found) const override {
+  void conclude(metrics::ProgramResult& run_result) const override {
     const std::vector<NodeId> nodes = history_.witnesses();
     bool has_evaluated = false;
     GapCount differing(kDiverged, GapCount::Kind::tolerated);
@@ -53,11 +53,11 @@ class Maps final : public Check {
       if (const std::optional<VersionIndex> last = last_write(key, nodes)) {
         const std::vector<NodeId> bound = bound_to(*last, nodes);
         has_evaluated |= bound.size() > (required_.predates_end(*last) ? 1U : 0U);
-        if (!bound.empty()) broken = check_key(name, *last, bound, found);
+        if (!bound.empty()) broken = check_key(name, *last, bound, run_result);
       }
       if (const auto back = returning_.findings().find(name);
           back != returning_.findings().end() && broken.empty()) {
-        found.add(kUndone, back->second);
+        run_result.add(kUndone, back->second);
         continue;
       }
       if (broken.empty() && returning_.uncertain_keys().contains(name))
@@ -70,10 +70,10 @@ class Maps final : public Check {
       if (served.size() == 1 && broken.empty() && undone(key, served.begin()->first, Writes::acknowledged))
         undoing.add([name = name] { return fmt::format("key {} lacks its last write", name); });
     }
-    for (const GapCount* each : {&differing, &undoing, &maybe_undoing}) each->report(found);
+    for (const GapCount* each : {&differing, &undoing, &maybe_undoing}) each->report(run_result);
     if (has_evaluated) return;
     for (const std::string_view metric : {kDiverged, kUndone, kMisordered})
-      found.cannot_evaluate(metric, observed_.acknowledged() == 0 ? "no node acknowledged a write"
+      run_result.cannot_evaluate(metric, observed_.acknowledged() == 0 ? "no node acknowledged a write"
                                                                : "no node is required to keep any key");
   }
 
@@ -92,16 +92,16 @@ class Maps final : public Check {
 
   /// Adds what is wrong with a key among these nodes. Returns the metric that fails, or "".
   std::string_view check_key(std::uint32_t name, VersionIndex last, const std::vector<NodeId>& nodes,
-                         metrics::ProgramResult& found) const {
+                         metrics::ProgramResult& run_result) const {
     const Key& key = entries_.keys().at(name);
     const KeyHistory key_history(history_, name);
     const ByValues served = by_values(key, nodes);
     if (served.size() > 1 && has_owners()) {
-      add_unlike_owner(key_history, key, served, found);
+      add_unlike_owner(key_history, key, served, run_result);
       return kDiverged;
     }
     if (served.size() > 1)
-      return add_diverged(key_history.diverged(served), last, served, found) ? kDiverged : "";
+      return add_diverged(key_history.diverged(served), last, served, run_result) ? kDiverged : "";
     const std::vector<VersionIndex>& values = served.begin()->first;
     const std::optional<Undoing> undoing = undone(key, values, Writes::owed);
     if (!undoing) return "";
@@ -112,7 +112,7 @@ class Maps final : public Check {
     finding.scope = required_.scope_of(undoing->write, nodes);
     finding.scope.symptoms = {metrics::Symptom::order};
     finding.scope.is_repairable = false;
-    found.add(kUndone, std::move(finding));
+    run_result.add(kUndone, std::move(finding));
     return kUndone;
   }
 
@@ -223,7 +223,7 @@ class Maps final : public Check {
   }
 
   void add_unlike_owner(const KeyHistory& key_history, const Key& key, const ByValues& served,
-                        metrics::ProgramResult& found) const {
+                        metrics::ProgramResult& run_result) const {
     metrics::Finding finding = key_history.unlike_owner(served);
     std::vector<NodeId> others;
     for (const auto& [values, nodes] : served)
@@ -232,12 +232,12 @@ class Maps final : public Check {
                      .sides = {{owner_of(key)}, others},
                      .is_repairable = true,
                      .predates = required_.predates(key.writes.back(), others)};
-    found.add(kDiverged, std::move(finding));
+    run_result.add(kDiverged, std::move(finding));
   }
 
   /// A difference fails if it is left among the nodes that must have the last write. Returns whether it does.
   bool add_diverged(metrics::Finding finding, VersionIndex last, const ByValues& served,
-                    metrics::ProgramResult& found) const {
+                    metrics::ProgramResult& run_result) const {
     using history::Duty;
     const auto differ_among = [&served](auto is_among) {
       return std::ranges::count_if(
@@ -249,7 +249,7 @@ class Maps final : public Check {
     for (const auto& [values, nodes] : served) finding.scope.sides.push_back(nodes);
     if (differ_among(must_have)) {
       finding.scope.is_repairable = true;
-      found.add(kDiverged, std::move(finding));
+      run_result.add(kDiverged, std::move(finding));
       return true;
     }
     const NodeId newcomer = newcomer_in(last, served);
@@ -266,15 +266,15 @@ class Maps final : public Check {
         !required_.predates_end(last)) {
       finding.scope.predates = metrics::FindingScope::Predates::rejoin;
       finding.scope.why_behind = why_behind;
-      found.add(kDiverged, std::move(finding));
+      run_result.add(kDiverged, std::move(finding));
       return true;
     }
     metrics::Finding behind = finding;
     behind.text = why_behind + finding.text;
     behind.kind = kNoCatchUp;
-    found.add(kBehind, std::move(behind));
+    run_result.add(kBehind, std::move(behind));
     finding.node = newcomer;
-    if (needs_refill) found.add(kDiverged, std::move(finding));
+    if (needs_refill) run_result.add(kDiverged, std::move(finding));
     return needs_refill;
   }
 

@@ -63,13 +63,13 @@ class Membership final : public Check {
 
   Tick settles() const override { return ghosts_.empty() ? views_.settles() : kNever; }
 
-  void conclude(metrics::ProgramResult& found) const override {
+  void conclude(metrics::ProgramResult& run_result) const override {
     const history::PhaseChange& end = context_.history.phase();
-    views_.conclude(context_.history.outages(), unresponsive_nodes_, end.at, found, end.fault_free_since);
-    add_ghosts(end.at, found);
-    if (!found.too_many_nodes_crashed && are_all_members_down())
-      found.cannot_evaluate(kMembershipErrors, "no node is up at the end");
-    found.measure(kWatched).add(std::min(end.at, scenario::last_deadline(context_.scenario)));
+    views_.conclude(context_.history.outages(), unresponsive_nodes_, end.at, run_result, end.fault_free_since);
+    add_ghosts(end.at, run_result);
+    if (!run_result.too_many_nodes_crashed && are_all_members_down())
+      run_result.cannot_evaluate(kMembershipErrors, "no node is up at the end");
+    run_result.measure(kWatched).add(std::min(end.at, scenario::last_deadline(context_.scenario)));
   }
 
  private:
@@ -86,12 +86,12 @@ class Membership final : public Check {
   }
 
   /// An earlier identity that is still believed alive is a dead member.
-  void add_ghosts(Tick end, metrics::ProgramResult& found) const {
+  void add_ghosts(Tick end, metrics::ProgramResult& run_result) const {
     std::set<NodeId> reported;
     for (const history::GhostViewChange& ghost : ghosts_)
       if (context_.history.is_up(ghost.node) && !std::ranges::contains(unresponsive_nodes_, ghost.node) &&
           reported.insert(ghost.about).second)
-        found.add(kMembershipErrors, {.text = fmt::format(
+        run_result.add(kMembershipErrors, {.text = fmt::format(
                                   "an earlier identity never expires: node {} has a new one, and at {} "
                                   "node {} still marks {} as alive",
                                   ghost.about, format_time(end), ghost.node, quoted_output(ghost.identity)),
@@ -122,7 +122,7 @@ class Membership final : public Check {
     views_.update_view(peer_view.node, peer_view.about, peer_view.is_alive, peer_view.at);
     if (views_.false_deaths() > before &&
         context_.history.disturbances().is_sound_since(peer_view.at - kMinute))
-      context_.found.measure(kLateFalseDeaths).add(1);
+      context_.run_result.measure(kLateFalseDeaths).add(1);
   }
 
   void note(const history::NodeChange& change) {

@@ -95,7 +95,7 @@ class MembershipViews {
   /// Adds the metrics, and what is still wrong at `end`. The beliefs of nodes that are `unresponsive_nodes` are not known.
   /// No fault has acted since `fault_free_since`.
   void conclude(const history::Outages& outages, const std::vector<NodeId>& unresponsive_nodes, Tick end,
-                metrics::ProgramResult& found, Tick fault_free_since = 0) const;
+                metrics::ProgramResult& run_result, Tick fault_free_since = 0) const;
 
  private:
   static constexpr Tick kLongAgo = -kGrace;
@@ -186,10 +186,10 @@ class MembershipViews {
   std::string how_it_went(NodeId about, NodeId node, const history::Outages& outages) const;
   std::optional<metrics::Finding> stranger(NodeId about, NodeId node, const history::Outages& outages,
                                            Tick end) const;
-  void add_deaths(const history::Outages& outages, metrics::ProgramResult& found) const;
+  void add_deaths(const history::Outages& outages, metrics::ProgramResult& run_result) const;
   std::optional<metrics::Finding> returns_of(NodeId about, Tick since, std::size_t min,
                                              const history::Outages& outages) const;
-  void add_cases(const Waits& waits, const history::Outages& outages, metrics::ProgramResult& found) const;
+  void add_cases(const Waits& waits, const history::Outages& outages, metrics::ProgramResult& run_result) const;
 
   std::vector<Node> nodes_;
   std::vector<Pair> pairs_;

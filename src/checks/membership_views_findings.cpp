@@ -195,10 +195,10 @@ std::optional<metrics::Finding> MembershipViews::returns_of(NodeId about, Tick s
 }
 
 void MembershipViews::add_cases(const Waits& waits, const history::Outages& outages,
-                        metrics::ProgramResult& found) const {
+                        metrics::ProgramResult& run_result) const {
   std::set<FaultId> attributed_faults;
   const auto add_case = [&](std::string_view metric, const Case& of, const std::string& text) {
-    found.add(metric, {.text = text,
+    run_result.add(metric, {.text = text,
                        .kind = {std::string(metric)},
                        .node = of.about,
                        .at = of.from,
@@ -246,12 +246,12 @@ void MembershipViews::add_cases(const Waits& waits, const history::Outages& outa
   }
 }
 
-void MembershipViews::add_deaths(const history::Outages& outages, metrics::ProgramResult& found) const {
+void MembershipViews::add_deaths(const history::Outages& outages, metrics::ProgramResult& run_result) const {
   std::set<FaultId> attributed_faults;
   if (const std::optional<Case>& death = first_false_death_) {
     const std::string losses = outages.losses(death->about, history::Outages::Direction::from,
                                               death->from - kGrace, attributed_faults, death->from);
-    found.add(
+    run_result.add(
         kFalseDeaths,
         {.text = fmt::format("node {} declared node {} dead at {}, though that node was up and reachable{}{}",
                              death->node, death->about, format_time(death->from),
@@ -262,7 +262,7 @@ void MembershipViews::add_deaths(const history::Outages& outages, metrics::Progr
          .attributed_faults = attributed_faults});
   }
   if (const std::optional<Case>& death = death_after_step_)
-    found.add(kWarning, {.text = fmt::format("node {} declared node {} dead at {}, though that node was up "
+    run_result.add(kWarning, {.text = fmt::format("node {} declared node {} dead at {}, though that node was up "
                                              "and reachable. A wall clock had jumped at {}",
                                              death->node, death->about, format_time(death->until),
                                              format_time(death->from)),
@@ -274,7 +274,7 @@ void MembershipViews::add_deaths(const history::Outages& outages, metrics::Progr
 /// A rumor from before the death may still be on its way, or may wait behind a partition. So one return only
 /// warns.
 void MembershipViews::conclude(const history::Outages& outages, const std::vector<NodeId>& unresponsive_nodes, Tick end,
-                       metrics::ProgramResult& found, Tick fault_free_since) const {
+                       metrics::ProgramResult& run_result, Tick fault_free_since) const {
   Waits waits = waits_;
   std::optional<metrics::Finding> warning;
   for (NodeId about = 0; about < count(); ++about) {
@@ -289,7 +289,7 @@ void MembershipViews::conclude(const history::Outages& outages, const std::vecto
       return is_too_soon || has_just_ended(node, end, fault_free_since) || std::ranges::contains(unresponsive_nodes, node);
     });
     if (has_evicted_itself(about) && !is_too_soon && !std::ranges::contains(unresponsive_nodes, about))
-      found.add(kMembershipErrors, eviction_of(about, nodes_[about].evicted, end));
+      run_result.add(kMembershipErrors, eviction_of(about, nodes_[about].evicted, end));
     const bool is_starting = nodes_[about].runs && !nodes_[about].is_ready;  // that has a finding of its own
 
     std::optional<metrics::Finding> violation = returns_of(about, fault_free_since + kGrace, 2, outages);
@@ -300,33 +300,33 @@ void MembershipViews::conclude(const history::Outages& outages, const std::vecto
     if (violation) {
       violation->scope = {{metrics::Symptom::peer_view}, {{about}, nodes}};
       violation->mark = how_it_went(about, nodes.front(), outages);
-      found.add(kMembershipErrors, *violation);
+      run_result.add(kMembershipErrors, *violation);
     } else if (!warning) {
       warning = returns_of(about, 0, 1, outages);
     }
   }
-  if (warning) found.add(kWarning, *warning);
+  if (warning) run_result.add(kWarning, *warning);
   const bool is_unseen = merge_ && merge_->until != kNever && has_unknown_view();
   if (merge_ && !is_unseen) add(*merge_, false, waits.merges, waits.merge);
   if (is_unseen && waits.merges.count == 0)
-    found.cannot_evaluate(kMerge, "a restarted node has not logged whether it sees the others");
-  found.measure(kDetection) = waits.detections;
-  found.measure(kMerge) = waits.merges;
-  found.measure(kFalseDeaths).add(false_deaths_);
-  found.measure(kDeaths).add(deaths_);
+    run_result.cannot_evaluate(kMerge, "a restarted node has not logged whether it sees the others");
+  run_result.measure(kDetection) = waits.detections;
+  run_result.measure(kMerge) = waits.merges;
+  run_result.measure(kFalseDeaths).add(false_deaths_);
+  run_result.measure(kDeaths).add(deaths_);
   if (unnoticed_pauses_.count > 0) {
-    found.measure(kUnnoticedPause) += unnoticed_pauses_;
-    found.measure(kUnnoticedLongPause) += unnoticed_long_pauses_;
-    if (!longest_pause_.empty()) found.worst_cases.push_back({std::string(kUnnoticedPause), longest_pause_});
+    run_result.measure(kUnnoticedPause) += unnoticed_pauses_;
+    run_result.measure(kUnnoticedLongPause) += unnoticed_long_pauses_;
+    if (!longest_pause_.empty()) run_result.worst_cases.push_back({std::string(kUnnoticedPause), longest_pause_});
   }
-  found.measure(kReturns).add(returns_);
+  run_result.measure(kReturns).add(returns_);
   if (!could_return_ && returns_ == 0)
-    found.inapplicable.emplace(
+    run_result.inapplicable.emplace(
         kReturns, are_partial_ ? "the views are partial" : "no node was marked dead while it was down");
 
-  if (waits.join) found.measure(kJoining) = waits.joins;
-  add_cases(waits, outages, found);
-  add_deaths(outages, found);
+  if (waits.join) run_result.measure(kJoining) = waits.joins;
+  add_cases(waits, outages, run_result);
+  add_deaths(outages, run_result);
 }
 
 }  // namespace hearsay::checks

@@ -32,11 +32,11 @@ class Monotonic final : public Check {
     for (const auto& [index, missing_at] : observed_.change().regained) take_lapse(index, missing_at, *sample);
   }
 
-  void conclude(metrics::ProgramResult& found) const override {
+  void conclude(metrics::ProgramResult& run_result) const override {
     if (!history_.ambiguity().empty()) return;
-    if (lapse_) return found.add(kMissing, *lapse_);
-    if (first_) found.add(kWarning, *first_);
-    tolerated_.report(found);
+    if (lapse_) return run_result.add(kMissing, *lapse_);
+    if (first_) run_result.add(kWarning, *first_);
+    tolerated_.report(run_result);
   }
 
  private:

@@ -32,33 +32,33 @@ class NewWrites final : public Check {
     if (const auto* step = std::get_if<history::InstantEnd>(&record)) now_ = step->at;
   }
 
-  void finish(metrics::ProgramResult& found) const override {
-    if (found.cut_short) return found.cannot_evaluate(kUndelivered, why_cut_short(found));
-    if (!scenario_.programs.server) return evaluate_versions(found);
-    if (!arrivals_.wait()) return found.cannot_evaluate(kUndelivered, "clients did not wait for new writes");
+  void finish(metrics::ProgramResult& run_result) const override {
+    if (run_result.cut_short) return run_result.cannot_evaluate(kUndelivered, why_cut_short(run_result));
+    if (!scenario_.programs.server) return evaluate_versions(run_result);
+    if (!arrivals_.wait()) return run_result.cannot_evaluate(kUndelivered, "clients did not wait for new writes");
     const Shortfall shortfall = shortfall_of(scenario_, arrivals_, fault_free_);
     if (!shortfall.wrong.empty() && !scenario_.faults.empty() && !fault_free_)
-      return found.cannot_evaluate(kUndelivered, "this run was not compared with one without faults");
+      return run_result.cannot_evaluate(kUndelivered, "this run was not compared with one without faults");
     std::map<NodeId, std::vector<NodeId>> readers;
     for (const auto& [writer, reader] : shortfall.wrong) readers[writer].push_back(reader);
     for (const auto& [writer, its_readers] : readers)
-      found.add(kUndelivered, finding_of(writer, its_readers));
+      run_result.add(kUndelivered, finding_of(writer, its_readers));
     if (readers.empty() && shortfall.lower && fault_free_ && arrivals_.wait()->needs_all)
-      found.add(kWarning, warning_of(*shortfall.lower));
-    if (!readers.empty()) warn_beside_known_loss(found);
+      run_result.add(kWarning, warning_of(*shortfall.lower));
+    if (!readers.empty()) warn_beside_known_loss(run_result);
     for (const NodeId node : shortfall.cut_off)
-      found.cannot_evaluate(
+      run_result.cannot_evaluate(
           kUndelivered,
           fmt::format("node {} is cut off from new writes, but few of them arrive even without faults",
                       node));
-    note_gaps(found);
-    if (readers.empty() && found.count_of(kMissing) == 0) flag_lossy_writes(found);
+    note_gaps(run_result);
+    if (readers.empty() && run_result.count_of(kMissing) == 0) flag_lossy_writes(run_result);
   }
 
  private:
   /// A loss that needs no fault is blamed on none, and may only be slow. But it breaks no promise in silence.
   /// In a map, another write may have overwritten the value.
-  void flag_lossy_writes(metrics::ProgramResult& found) const {
+  void flag_lossy_writes(metrics::ProgramResult& run_result) const {
     if (!fault_free_ || !fault_free_->loses_any || arrivals_.misses().empty() || arrivals_.has_observation_gap() ||
         scenario::is_map(scenario_) || !promises_delivery(scenario_))
       return;
@@ -66,32 +66,32 @@ class NewWrites final : public Check {
     const std::string why = fmt::format(
         "node {} showed {} of {} of node {} after the faults, and some are also lost without faults", reader,
         arrivals_.shown(writer, reader), format_count(arrivals_.taken(writer), "new write"), writer);
-    found.cannot_evaluate(kUndelivered, why);
+    run_result.cannot_evaluate(kUndelivered, why);
     note_unseen(
-        found,
+        run_result,
         why +
             R"(. If the server may lose writes, add { that = "missing == 0", severity = "warn" } to "expect")");
   }
 
-  void note_gaps(metrics::ProgramResult& found) const {
+  void note_gaps(metrics::ProgramResult& run_result) const {
     for (NodeId node = 0; node < history_.nodes(); ++node)
       if (history_.is_up(node) && !arrivals_.wait().value().nodes.contains(node))
-        found.cannot_evaluate(kUndelivered,
+        run_result.cannot_evaluate(kUndelivered,
                            fmt::format("node {} has a tolerated failure or another finding", node));
       else if (arrivals_.misses_from(node) && !arrivals_.has_share(node))
-        found.cannot_evaluate(kUndelivered, fmt::format("node {} took too few new writes", node));
+        run_result.cannot_evaluate(kUndelivered, fmt::format("node {} took too few new writes", node));
     if (arrivals_.shares().received.empty())
-      found.cannot_evaluate(kUndelivered, "no node showed a new write of another one");
+      run_result.cannot_evaluate(kUndelivered, "no node showed a new write of another one");
   }
 
   /// An entry of [[known]] for a lost version accepts our findings, but must not hide them.
-  void warn_beside_known_loss(metrics::ProgramResult& found) const {
-    const EvaluatedFindings evaluated_findings = evaluate(scenario_, found.findings, history_.tolerances().all());
+  void warn_beside_known_loss(metrics::ProgramResult& run_result) const {
+    const EvaluatedFindings evaluated_findings = evaluate(scenario_, run_result.findings, history_.tolerances().all());
     const auto hidden = std::ranges::find_if(evaluated_findings.all, [](const EvaluatedFinding& each) {
       return each.spec->name == kUndelivered && each.status == FindingStatus::follows && each.entry.empty();
     });
     if (hidden != evaluated_findings.all.end() && !evaluated_findings.has_new_failure())
-      found.add(kWarning, hidden->finding);
+      run_result.add(kWarning, hidden->finding);
   }
 
   /// Any node may have had to pass the writes on, so the excuse of any node applies.
@@ -143,10 +143,10 @@ class NewWrites final : public Check {
 
   /// Nobody reads a Maelstrom program after its last read. So only a run without faults is judged, by its
   /// versions.
-  void evaluate_versions(metrics::ProgramResult& found) const {
+  void evaluate_versions(metrics::ProgramResult& run_result) const {
     constexpr std::uint32_t kSeveral = 5;
     if (!scenario_.faults.empty() || history_.witnesses().size() < 2)
-      return found.cannot_evaluate(kUndelivered,
+      return run_result.cannot_evaluate(kUndelivered,
                                 "for a Maelstrom program, this needs several nodes and no faults");
     std::map<NodeId, std::uint32_t> taken;
     std::set<NodeId> heard;
@@ -158,9 +158,9 @@ class NewWrites final : public Check {
     }
     for (const auto& [writer, count] : taken)
       if (count < kSeveral && !heard.contains(writer))
-        found.cannot_evaluate(kUndelivered, fmt::format("node {} took too few writes", writer));
+        run_result.cannot_evaluate(kUndelivered, fmt::format("node {} took too few writes", writer));
       else if (!heard.contains(writer))
-        found.add(kUndelivered,
+        run_result.add(kUndelivered,
                   {.text = fmt::format("node {} acknowledged {}, and no other node shows any of them", writer,
                                        format_count(count, "write")),
                    .kind = kNeverDelivers,
@@ -181,7 +181,7 @@ std::set<NodeId> nodes_to_await(const Context& context) {
   std::set<NodeId> nodes;
   for (NodeId node = 0; node < history.nodes(); ++node)
     if (history.is_up(node)) nodes.insert(node);
-  for (const metrics::Finding& finding : context.found.findings) {
+  for (const metrics::Finding& finding : context.run_result.findings) {
     const metrics::FindingScope& scope = finding.scope;
     if (scope.symptoms.front() == metrics::Symptom::peer_view || finding.kind.name == kReadUnanswered.name)
       nodes.erase(scope.sides.empty() ? finding.node : scope.sides.front().front());
@@ -191,7 +191,7 @@ std::set<NodeId> nodes_to_await(const Context& context) {
   // New writes show whether a node with an empty disk has rejoined, if nothing else has.
   const auto is_undecided = [&context](const history::Tolerance& tolerance) {
     return tolerance.cause == Cause::outsider && !tolerance.has_rejoined &&
-           std::ranges::any_of(context.found.findings, [&tolerance](const metrics::Finding& each) {
+           std::ranges::any_of(context.run_result.findings, [&tolerance](const metrics::Finding& each) {
              return each.scope.predates == metrics::FindingScope::Predates::wipe && each.node == tolerance.node;
            });
   };

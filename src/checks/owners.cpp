@@ -22,11 +22,11 @@ class Owners final : public Check {
     return 0;
   }
 
-  void conclude(metrics::ProgramResult& found) const override {
-    if (observed_.acknowledged() == 0) found.cannot_evaluate(kOrphans, "no node acknowledged a write");
+  void conclude(metrics::ProgramResult& run_result) const override {
+    if (observed_.acknowledged() == 0) run_result.cannot_evaluate(kOrphans, "no node acknowledged a write");
     for (VersionIndex index = 0; index < observed_.versions(); ++index)
       if (const std::vector<NodeId> keepers = keepers_of(index); !keepers.empty())
-        found.add(kOrphans, finding_of(index, keepers));
+        run_result.add(kOrphans, finding_of(index, keepers));
   }
 
  private:

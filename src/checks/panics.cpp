@@ -84,7 +84,7 @@ class Panics final : public Check {
           .mark = trace.reason,
           .frame = frame};
       keep_guarded_name(finding, trace.chain, context_.scenario);
-      if (signatures_.insert(signature_of(finding)).second) context_.found.add(kPanics, std::move(finding));
+      if (signatures_.insert(signature_of(finding)).second) context_.run_result.add(kPanics, std::move(finding));
     }
   }
 

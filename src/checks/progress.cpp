@@ -44,14 +44,14 @@ class Progress final : public Check {
   bool is_undecided() const override { return longest_.length >= kLong && !spread_; }
 
   /// Slow is not wrong.
-  void finish(metrics::ProgramResult& found) const override {
+  void finish(metrics::ProgramResult& run_result) const override {
     if (std::ranges::none_of(pauses_, [](const Pause& each) { return each.until - each.from >= kLong; }))
-      return found.cannot_evaluate(kStalled, "no pause lasted 15s");
+      return run_result.cannot_evaluate(kStalled, "no pause lasted 15s");
     if (!has_news_to_wait_for_)
-      return found.cannot_evaluate(kStalled,
+      return run_result.cannot_evaluate(kStalled,
                                 "no healthy node took a write 15s or more before the end of a pause");
     if (longest_.length < kLong || !spread_ || *spread_ > longest_.length / 2) return;
-    found.add(
+    run_result.add(
         kStalled,
         {.text = fmt::format("while node {} was paused, node {} got no new write for {}, although node {} "
                              "accepted write {} at {}. Without faults, a write arrives within {}",

@@ -13,12 +13,12 @@
 namespace hearsay::checks {
 
 /// Records that the request with this key of [nodes] has succeeded in the run.
-void note_request_succeeded(metrics::ProgramResult& found, std::string_view key);
+void note_request_succeeded(metrics::ProgramResult& run_result, std::string_view key);
 
 /// Records that the run needed the request, and that it never succeeded. `why` is shown to the user.
-void note_request_failed(metrics::ProgramResult& found, std::string_view key, std::string why);
+void note_request_failed(metrics::ProgramResult& run_result, std::string_view key, std::string why);
 
 /// Returns the requests that some run needed and that succeeded in none, each with the reason.
-std::map<std::string, std::string> broken_requests(const metrics::ProgramResult& found);
+std::map<std::string, std::string> broken_requests(const metrics::ProgramResult& run_result);
 
 }  // namespace hearsay::checks

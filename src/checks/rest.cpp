@@ -61,9 +61,9 @@ class Rest final : public Check {
       storm_ = storm(step->at);
   }
 
-  void conclude(metrics::ProgramResult& found) const override {
-    found.measure(kTraffic).add(static_cast<std::int64_t>(sent_.size()));
-    found.measure(kSteadyTraffic).add(steady_packets());
+  void conclude(metrics::ProgramResult& run_result) const override {
+    run_result.measure(kTraffic).add(static_cast<std::int64_t>(sent_.size()));
+    run_result.measure(kSteadyTraffic).add(steady_packets());
   }
 
   bool is_undecided() const override { return !why_not_ && !has_rested_ && !storm_ && is_loud(); }
@@ -72,16 +72,16 @@ class Rest final : public Check {
 
   /// A run that fails or spends its budget is not watched for minutes. It still names two nodes that alone
   /// send more than the whole cluster does without faults.
-  void finish(metrics::ProgramResult& found) const override {
-    if (why_not_) found.cannot_evaluate(kRestless, *why_not_);
+  void finish(metrics::ProgramResult& run_result) const override {
+    if (why_not_) run_result.cannot_evaluate(kRestless, *why_not_);
     if (outsider_)
-      found.cannot_evaluate(
+      run_result.cannot_evaluate(
           kRestless,
           fmt::format("node {} has moved or stays outside, so others may keep contacting it", *outsider_));
-    if (storm_) found.add(kRestless, *storm_);
+    if (storm_) run_result.add(kRestless, *storm_);
     if (exchange_ && is_undecided() && fault_free_ && exchange_->each_way > fault_free_->packets &&
-        (found.cut_short || !violations_in(found).empty()))
-      found.add(kWarning, finding_of(*exchange_));
+        (run_result.cut_short || !violations_in(run_result).empty()))
+      run_result.add(kWarning, finding_of(*exchange_));
   }
 
  private:

@@ -25,7 +25,7 @@ class Restarts final : public Check {
     if (exit == nullptr || !exit->is_supervised_exit() || !history_.has_begun()) return;
     if (exit->is_restarted) exits_[exit->node].push_back(*exit);
     if ((exit->is_restarted || history_.duties(exit->node).is_member) && !std::exchange(has_warned_, true))
-      context_.found.add(
+      context_.run_result.add(
           kWarning, {.text = fmt::format("node {} {} at {}, which its restart policy allows{}", exit->node,
                                          exit->exit.value().words, format_time(exit->at), exit->last_words),
                      .kind = {"exits", "a node should keep running"},
@@ -40,7 +40,7 @@ class Restarts final : public Check {
     return latest;
   }
 
-  void conclude(metrics::ProgramResult& found) const override {
+  void conclude(metrics::ProgramResult& run_result) const override {
     constexpr std::ptrdiff_t kAgainAndAgain = 3;
     const history::PhaseChange& end = history_.phase();
     for (const auto& [node, exits] : exits_) {
@@ -48,7 +48,7 @@ class Restarts final : public Check {
           std::ranges::count_if(exits, [&](const auto& each) { return each.at > end.fault_free_since; });
       if (count < kAgainAndAgain || may_exit_until(exits) <= end.at) continue;
       const history::NodeChange& last = exits.back();
-      found.add(
+      run_result.add(
           kCrashes,
           {.text = fmt::format(
                "node {} exits again and again: {} times since the faults ended. It last {} at {}{}", node,

@@ -41,12 +41,12 @@ class Retries final : public Check {
   }
 
   /// A program that fails may have a reason to go on.
-  void conclude(metrics::ProgramResult& found) const override {
+  void conclude(metrics::ProgramResult& run_result) const override {
     const auto link =
         std::ranges::find_if(links_, [](const auto& each) { return each.second.repeated >= kMany; });
-    if (link == links_.end() || evaluate(context_.scenario, found.findings).has_new_failure()) return;
+    if (link == links_.end() || evaluate(context_.scenario, run_result.findings).has_new_failure()) return;
     const auto [from, to] = link->first;
-    found.add(kWarning,
+    run_result.add(kWarning,
               {.text = fmt::format("retries do not end: after {} without faults and clients, node {} still "
                                    "sends node {} the same {} messages again and again",
                                    format_time(recovery_period_), from, to, link->second.repeated),

@@ -30,11 +30,11 @@ class TrafficSinceFault final : public Check {
     count_.observe(record, begin_, kNever);
   }
 
-  void finish(metrics::ProgramResult& found) const override {
+  void finish(metrics::ProgramResult& run_result) const override {
     if (history_.phase().phase < history::Phase::end || end_ <= begin_) return;
-    found.measure(kPacketsSinceFault).add(count_.packets);
-    found.measure(kBytesSinceFault).add(count_.bytes);
-    found.measure(kTimeSinceFault).add(end_ - begin_);
+    run_result.measure(kPacketsSinceFault).add(count_.packets);
+    run_result.measure(kBytesSinceFault).add(count_.bytes);
+    run_result.measure(kTimeSinceFault).add(end_ - begin_);
   }
 
  private:

@@ -17,7 +17,7 @@ class SlowestWrite final : public Check {
  public:
   using Check::Check;
 
-  void conclude(metrics::ProgramResult& found) const override {
+  void conclude(metrics::ProgramResult& run_result) const override {
     const std::vector<NodeId> nodes = context_.history.witnesses();
     const bool is_map = scenario::is_map(context_.scenario);  // It need not show a replaced value.
     std::optional<Arrival> slowest;
@@ -32,7 +32,7 @@ class SlowestWrite final : public Check {
     for (const auto& [metric, arrival] :
          {std::pair(kSlowestWrite, slowest), {kUnseenWrite, unseen ? unseen : slowest}})
       if (arrival)
-        found.worst_cases.push_back(
+        run_result.worst_cases.push_back(
             {std::string(metric), arrival_in_words(context_, arrival->index, arrival->node, seen(*arrival))});
   }
 

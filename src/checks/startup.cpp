@@ -24,8 +24,8 @@ class Startup final : public Check {
       times_.add(std::max(change->at - start.mapped(), kMicrosecond));
   }
 
-  void conclude(metrics::ProgramResult& found) const override {
-    if (times_.count > 0) found.measure(kStartup) = times_;
+  void conclude(metrics::ProgramResult& run_result) const override {
+    if (times_.count > 0) run_result.measure(kStartup) = times_;
   }
 
  private:

@@ -39,8 +39,8 @@ class Sums final : public Check {
       note(*sample, *sample->sum);
   }
 
-  void conclude(metrics::ProgramResult& found) const override {
-    if (first_fall_) found.add(kWarning, *first_fall_);
+  void conclude(metrics::ProgramResult& run_result) const override {
+    if (first_fall_) run_result.add(kWarning, *first_fall_);
     std::vector<NodeId> nodes = history_.witnesses();
     std::erase_if(nodes, [this](NodeId node) { return !sums_.contains(node); });
     const Totals all = workload::totals_of(observed_);
@@ -53,7 +53,7 @@ class Sums final : public Check {
         GapCount unchecked(kMissing, GapCount::Kind::unchecked);
         unchecked.add([node] { return fmt::format("a sum does not show which adds node {} lacks", node); },
                       observed_.acknowledged() - observed_.holder(node).acknowledged);
-        unchecked.report(found);
+        unchecked.report(run_result);
         continue;
       }
       constexpr double kMaxCounted = 0x1p40;
@@ -66,10 +66,10 @@ class Sums final : public Check {
     // If the node still has such a sum in the end, the finding on that says more.
     if (impossible_ && !(wrong.contains(impossible_->node) && demands_delivery(scenario_) &&
                          !is_possible(sums_.at(impossible_->node).value, all)))
-      found.add(kCrashes, *impossible_);
+      run_result.add(kCrashes, *impossible_);
     if (!is_distinct_) {
       for (const auto& [node, finding] : wrong)
-        found.add(wrong.size() == nodes.size() ? kGone : kMissing, finding);
+        run_result.add(wrong.size() == nodes.size() ? kGone : kMissing, finding);
       return;
     }
     for (VersionIndex index = 0; index < observed_.versions(); ++index) {
@@ -80,7 +80,7 @@ class Sums final : public Check {
       finding.version = Version{index} + 1;
       finding.scope = history_.required_writes().scope_of(index, missing_data.sure);
       finding.missing = missing_data.sure.size();
-      found.add(missing_data.is_held ? kMissing : kGone, std::move(finding));
+      run_result.add(missing_data.is_held ? kMissing : kGone, std::move(finding));
     }
   }
 

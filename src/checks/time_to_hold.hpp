@@ -30,8 +30,8 @@ class TimeToHold {
     has_sampled_ |= is_wrong || is_correct;
   }
 
-  void measure(std::string_view metric, metrics::ProgramResult& found) const {
-    if (has_faults_ && has_sampled_) found.measure(metric).add(is_wrong_ ? kNever : longest_);
+  void measure(std::string_view metric, metrics::ProgramResult& run_result) const {
+    if (has_faults_ && has_sampled_) run_result.measure(metric).add(is_wrong_ ? kNever : longest_);
   }
 
  private:

@@ -45,11 +45,11 @@ class TimedInvariants final : public Check {
            std::ranges::any_of(decided_, [this](const auto& each) { return is_open(each.first); });
   }
 
-  void finish(metrics::ProgramResult& found) const override {
-    bounds_.report(kMetric, found);
-    if (!kWarns && !unknown_.empty()) note_unseen(found, unknown_.begin()->second);
-    if (!why_unsure_.empty()) found.cannot_evaluate(kMetric, why_unsure_);
-    for (const auto& [asked, finding] : silences_) found.cannot_evaluate(kMetric, why_silent(asked));
+  void finish(metrics::ProgramResult& run_result) const override {
+    bounds_.report(kMetric, run_result);
+    if (!kWarns && !unknown_.empty()) note_unseen(run_result, unknown_.begin()->second);
+    if (!why_unsure_.empty()) run_result.cannot_evaluate(kMetric, why_unsure_);
+    for (const auto& [asked, finding] : silences_) run_result.cannot_evaluate(kMetric, why_silent(asked));
   }
 
  private:
@@ -86,7 +86,7 @@ class TimedInvariants final : public Check {
     if (reply.holds == false) broken_[own->first] = reply.asked;
     own->second = is_due || (reply.holds == true && !may_break_later(own->first)) ? reply.asked : kEver;
     if (auto silence = reply.holds ? silences_.extract(own->first) : Findings::node_type())
-      context_.found.add(kMetric, std::move(silence.mapped()));
+      context_.run_result.add(kMetric, std::move(silence.mapped()));
     if (is_due && reply.has_filter_error)
       unknown_.emplace(own->first, fmt::format("the invariant {} is unknown at its bound: {}",
                                                quote(reply.invariant), reply.failure));
@@ -101,7 +101,7 @@ class TimedInvariants final : public Check {
                                                       : "the start"));
     finding.kind = {"late-invariant", "the invariant should hold again in the time that \"within\" allows"};
     if (reply.holds)
-      context_.found.add(kMetric, std::move(finding));
+      context_.run_result.add(kMetric, std::move(finding));
     else
       silences_.emplace(own->first, std::move(finding));
   }

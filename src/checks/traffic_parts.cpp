@@ -32,13 +32,13 @@ class TrafficParts final : public Check {
     counts_[std::move(part)].add(*message);
   }
 
-  void finish(metrics::ProgramResult& found) const override {
-    for (const auto& [time, length] : lengths_) found.measure(metric_of_length(time)).add(length);
+  void finish(metrics::ProgramResult& run_result) const override {
+    for (const auto& [time, length] : lengths_) run_result.measure(metric_of_length(time)).add(length);
     for (const auto& [part, counts] : counts_)
       for (const auto& [counted, count] : {std::pair("packets", counts.packets),
                                            {"bytes", counts.bytes},
                                            {"connections", counts.connections}})
-        if (count > 0) found.measure(prefix_of_part(part.first, counted) + part.second).add(count);
+        if (count > 0) run_result.measure(prefix_of_part(part.first, counted) + part.second).add(count);
   }
 
  private:

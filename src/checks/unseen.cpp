@@ -12,16 +12,16 @@
 
 namespace hearsay::checks {
 
-void note_unseen(metrics::ProgramResult& found, const std::string& why) {
-  if (found.description_error.empty()) found.description_error = why;
+void note_unseen(metrics::ProgramResult& run_result, const std::string& why) {
+  if (run_result.description_error.empty()) run_result.description_error = why;
 }
 
-void note_unseen(metrics::ProgramResult& found, const scenario::Scenario& scenario, std::string_view metric,
+void note_unseen(metrics::ProgramResult& run_result, const scenario::Scenario& scenario, std::string_view metric,
                  const std::string& why) {
-  found.cannot_evaluate(metric, why);
+  run_result.cannot_evaluate(metric, why);
   if (status_of_count(1, *metric_named(metric), scenario) == FindingStatus::fails)
     note_unseen(
-        found, fmt::format(
+        run_result, fmt::format(
                    R"({}. Or let that check only warn: expect = [{{ that = "{} == 0", severity = "warn" }}])",
                    why, metric));
 }
@@ -32,11 +32,11 @@ bool may_lose_unsynced_writes(const scenario::Scenario& scenario) {
           status_of_count(1, *metric_named(kUnsynced), scenario) != FindingStatus::fails);
 }
 
-void note_power_failure_damage(const scenario::Scenario& scenario, metrics::ProgramResult& found) {
+void note_power_failure_damage(const scenario::Scenario& scenario, metrics::ProgramResult& run_result) {
   if (expectation_on(kUnsynced, scenario) != nullptr) return;
   std::uint64_t lost_writes = 0;
   std::set<NodeId> broken_nodes;
-  for (const metrics::Finding& each : found.findings_of(kUnsynced)) {
+  for (const metrics::Finding& each : run_result.findings_of(kUnsynced)) {
     const MetricSpec* const metric = each.tolerated ? metric_named(each.tolerated->metric) : nullptr;
     if (metric == nullptr || status_of_count(1, *metric, scenario) != FindingStatus::fails) continue;
     if (metric->name == kGone || metric->name == kUndone)
@@ -46,7 +46,7 @@ void note_power_failure_damage(const scenario::Scenario& scenario, metrics::Prog
   }
   if (lost_writes == 0 && broken_nodes.empty()) return;
   note_unseen(
-      found,
+      run_result,
       fmt::format(
           R"({}, and the description does not say whether that may happen. If it must not, add {{ that = "unsynced == 0" }} to "expect". If it may, add {{ that = "unsynced == 0", severity = "warn" }})",
           broken_nodes.empty() ? fmt::format("a loss of power has taken {} from all nodes",

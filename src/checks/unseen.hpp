@@ -12,10 +12,10 @@
 namespace hearsay::checks {
 
 /// Makes the run inconclusive, unless it fails. `why` names the key that decides. The first reason stays.
-void note_unseen(metrics::ProgramResult& found, const std::string& why);
+void note_unseen(metrics::ProgramResult& run_result, const std::string& why);
 
 /// Marks a metric as not judged. That makes the run inconclusive if a finding of it would fail the run.
-void note_unseen(metrics::ProgramResult& found, const scenario::Scenario& scenario, std::string_view metric,
+void note_unseen(metrics::ProgramResult& run_result, const scenario::Scenario& scenario, std::string_view metric,
                  const std::string& why);
 
 /// Whether the description says that a loss of power may take acknowledged writes.
@@ -23,6 +23,6 @@ bool may_lose_unsynced_writes(const scenario::Scenario& scenario);
 
 /// Makes the run inconclusive if a power failure has permanently destroyed a node or an acknowledged write,
 /// and the description does not say whether that is acceptable. Call it after `apply_excuses`.
-void note_power_failure_damage(const scenario::Scenario& scenario, metrics::ProgramResult& found);
+void note_power_failure_damage(const scenario::Scenario& scenario, metrics::ProgramResult& run_result);
 
 }  // namespace hearsay::checks

@@ -32,17 +32,17 @@ class Waivers final : public Check {
       waived_.erase({name, reply->node});
   }
 
-  void conclude(metrics::ProgramResult& found) const override {
+  void conclude(metrics::ProgramResult& run_result) const override {
     std::set<std::string_view> names;
     for (const auto& [key, waiver] : waived_) {
       const auto [name, node] = key;
       if ((!waiver.request->is_always && !history_.is_up(node)) || !names.insert(name).second) continue;
       if (!waiver.request->only_warns)
-        found.measure(stats_of_waivers(waiver.request->is_always ? kBreaches : kBroken)).add(1);
-      found.bounds.try_emplace(
+        run_result.measure(stats_of_waivers(waiver.request->is_always ? kBreaches : kBroken)).add(1);
+      run_result.bounds.try_emplace(
           "the invariant " + quote(name),
           fmt::format("node {} violates it, but that is tolerated, since {}", node, waiver.why));
-      found.add(kWaived, {.text = fmt::format(
+      run_result.add(kWaived, {.text = fmt::format(
                               "node {} violates the invariant {}. A single run tolerates that, since {}",
                               node, quote(name), waiver.why),
                           .kind = {"waived-invariant"},
@@ -50,7 +50,7 @@ class Waivers final : public Check {
                           .at = history_.phase().at,
                           .mark = std::string(name)});
     }
-    found.measure(kWaived).add(std::ssize(names));
+    run_result.measure(kWaived).add(std::ssize(names));
   }
 
  private:

@@ -46,20 +46,20 @@ class Writes final : public Check {
     }
   }
 
-  void conclude(metrics::ProgramResult& found) const override {
+  void conclude(metrics::ProgramResult& run_result) const override {
     if (context_.scenario.publish.versions == 0) return;
     const std::uint64_t taken = history_.observed_versions().acknowledged();
-    found.unanswered = context_.scenario.publish.versions - taken;
+    run_result.unanswered = context_.scenario.publish.versions - taken;
     const std::uint64_t all =
         context_.scenario.publish.versions - failed_deletes_.size();  // the key may have been absent
     if (has_deleted_)
-      note_request_succeeded(found, "delete");
+      note_request_succeeded(run_result, "delete");
     else if ((had_to_delete_ || failed_deletes_.size() > 3) && taken > 0)
       note_request_failed(
-          found, "delete",
+          run_result, "delete",
           fmt::format("\"delete\" in [nodes] failed {}, and never succeeded: {}",
                       format_count(failed_deletes_.size(), "time"), failed_deletes_.back().error));
-    found.measure(kRefused) = {all, static_cast<std::int64_t>(all - taken), taken == 0 ? 1 : 0,
+    run_result.measure(kRefused) = {all, static_cast<std::int64_t>(all - taken), taken == 0 ? 1 : 0,
                                taken < all ? 1 : 0};
     if (taken == all) return;
     metrics::Finding finding = {.text = fmt::format("nodes acknowledged {} of {} writes", taken, all),
@@ -72,24 +72,24 @@ class Writes final : public Check {
     }
     if (observed_.versions() < context_.scenario.publish.versions)
       finding.text += fmt::format(". Clients had the time to send only {}", observed_.versions());
-    found.add(kRefused, finding);
+    run_result.add(kRefused, finding);
     finding.text = "without any fault, " + finding.text;
-    if (taken > 0 && first_refusal_ && context_.scenario.faults.empty()) found.add(kWarning, finding);
+    if (taken > 0 && first_refusal_ && context_.scenario.faults.empty()) run_result.add(kWarning, finding);
   }
 
   /// Another node may have become the one that takes writes, so only their number counts.
-  void finish(metrics::ProgramResult& found) const override {
-    if (history_.phase().phase != history::Phase::after || errors_.empty() || found.cut_short ||
+  void finish(metrics::ProgramResult& run_result) const override {
+    if (history_.phase().phase != history::Phase::after || errors_.empty() || run_result.cut_short ||
         context_.scenario.faults.empty()) {
       for (const std::string_view metric : {kStaysReadOnly, kFewerWriters})
-        found.cannot_evaluate(metric, found.cut_short                    ? why_cut_short(found)
+        run_result.cannot_evaluate(metric, run_result.cut_short                    ? why_cut_short(run_result)
                                    : context_.scenario.faults.empty() ? "the run has no faults"
                                                                       : "clients did not write again");
       return;
     }
     const NodeId before = history_.phase().writers;
     if (before == 0 && takers_.empty())
-      found.add(kWarning,
+      run_result.add(kWarning,
                 {.text = fmt::format("no node takes the last writes, and none does without faults: {}",
                                      why(errors_.begin()->second)),
                  .kind = kWritesRefused});
@@ -98,7 +98,7 @@ class Writes final : public Check {
     for (const auto& [node, error] : errors_) {
       if (missing == 0 || takers_.contains(node)) continue;
       --missing;
-      found.add(kStaysReadOnly, {.text = fmt::format("node {} still accepts no write at {}: {}. Writes now "
+      run_result.add(kStaysReadOnly, {.text = fmt::format("node {} still accepts no write at {}: {}. Writes now "
                                                      "succeed at {}; without faults, they succeed at {}",
                                                      node, format_time(last_), why(error),
                                                      format_count(takers_.size(), "node"), before),

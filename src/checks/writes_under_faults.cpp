@@ -29,10 +29,10 @@ class WritesUnderFaults final : public Check {
         windows.push_back({open->at});
   }
 
-  void conclude(metrics::ProgramResult& found) const override {
+  void conclude(metrics::ProgramResult& run_result) const override {
     for (const auto& [id, windows] : windows_)
       if (const scenario::Fault& fault = context_.scenario.faults.at(id - 1U); must_meet_a_write(fault))
-        found.measure(name_of_meeting(fault))
+        run_result.measure(name_of_meeting(fault))
             .add(std::ranges::any_of(windows, [this](Span each) { return has_write_under_way(each); }) ? 1
                                                                                                        : 0);
   }
@@ -62,11 +62,11 @@ class WritesUnderFaults final : public Check {
 
 }  // namespace
 
-std::optional<std::string> why_no_write_met(const metrics::ProgramResult& found,
+std::optional<std::string> why_no_write_met(const metrics::ProgramResult& run_result,
                                             const scenario::Scenario& scenario) {
   for (const scenario::Fault& fault : scenario.faults) {
     metrics::MetricStats all;
-    for (const metrics::StatsByMetric& run : found.stats)
+    for (const metrics::StatsByMetric& run : run_result.stats)
       if (const auto met = run.find(name_of_meeting(fault)); met != run.end()) all.add(met->second.sum);
     if (all.count > 0 && all.sum == 0)
       return fmt::format(

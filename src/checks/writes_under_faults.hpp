@@ -18,7 +18,7 @@ inline bool must_meet_a_write(const scenario::Fault& fault) {
 
 /// Names a fault that has met no write in any run, and says what would help. Returns nothing if there is
 /// none.
-std::optional<std::string> why_no_write_met(const metrics::ProgramResult& found,
+std::optional<std::string> why_no_write_met(const metrics::ProgramResult& run_result,
                                             const scenario::Scenario& scenario);
 
 }  // namespace hearsay::checks

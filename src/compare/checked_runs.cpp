@@ -208,11 +208,11 @@ bool CheckedRuns::add_run(MadeRuns& made, runner::Runs run) {
 
 void CheckedRuns::note_lasting_findings() {
   if (!has_both_sides() || outcome().lag) return;
-  const metrics::ProgramResult& found = outcome().programs.value();
-  for (const metrics::Finding& finding : found.findings)
+  const metrics::ProgramResult& run_result = outcome().programs.value();
+  for (const metrics::Finding& finding : run_result.findings)
     if (const checks::MetricSpec* const metric = checks::metric_named(finding.metric);
         metric != nullptr && metric->may_recover &&
-        !found.stats.at(finding.run).contains(checks::kShortenedWait) &&
+        !run_result.stats.at(finding.run).contains(checks::kShortenedWait) &&
         !may_have_stem(work_.before->samples, checks::stem_of(finding)))
       lasting_.insert(checks::stem_of(finding));
 }

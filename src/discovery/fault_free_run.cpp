@@ -45,11 +45,11 @@ RunTrouble trouble_of(runner::Runner& runner, const std::string& description,
   const scenario::Scenario scenario = runner::load_text(description, "the draft", settings);
   const metrics::Outcome outcome = outcome_of_one_run(runner, scenario);
   const std::vector<verdict::Failure> bugs = verdict::bugs_of(scenario, outcome);
-  const metrics::ProgramResult& found = outcome.programs.value();
+  const metrics::ProgramResult& run_result = outcome.programs.value();
   if (bugs.empty())
-    return {.why_cut_short = found.cut_short ? checks::why_cut_short(found) : "",
-            .has_changed_files = found.has_changed_files,
-            .seems_in_memory = found.seems_in_memory};
+    return {.why_cut_short = run_result.cut_short ? checks::why_cut_short(run_result) : "",
+            .has_changed_files = run_result.has_changed_files,
+            .seems_in_memory = run_result.seems_in_memory};
   RunTrouble trouble = {printable(bugs.front().text()), bugs.front().finding.kind};
   for (const verdict::Failure& each : bugs) trouble.requests.insert(each.finding.request);
   return trouble;

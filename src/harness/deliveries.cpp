@@ -164,22 +164,22 @@ Duration add_latency_uncertainty(const VersionHistory& spread, const metrics::Co
 
 metrics::Outcome outcome_of(const scenario::Scenario& scenario, const VersionHistory& spread,
                             const RunAccounts& books, Tick end, bool interrupted,
-                            metrics::ProgramResult found) {
+                            metrics::ProgramResult run_result) {
   Replay(scenario, spread, books).run(end);
   metrics::Outcome outcome = engine::finish(scenario, books.network, books.commit_counter, end, interrupted);
   std::erase_if(outcome.versions, [&](const metrics::VersionRecord& version) {
     const auto index = static_cast<VersionIndex>(version.version - 1);
-    return found.cut_short || spread.is_ambiguous || !spread.acknowledged[index];
+    return run_result.cut_short || spread.is_ambiguous || !spread.acknowledged[index];
   });
-  found.precision = add_latency_uncertainty(spread, books.commit_counter, scenario.publish.deadline, outcome.versions);
-  if (outcome.recovery) outcome.recovery->late = found.precision;
+  run_result.precision = add_latency_uncertainty(spread, books.commit_counter, scenario.publish.deadline, outcome.versions);
+  if (outcome.recovery) outcome.recovery->late = run_result.precision;
   if (outcome.served) outcome.served->beaten = 0;  // nobody sees the clocks that a program uses
   if (spread.share_fate) outcome.unit = metrics::SamplingUnit::run;
   for (metrics::VersionRecord& version : outcome.versions) {
     if (version.never_entered()) version.deliveries = 1;  // the node that acknowledged it has lost it
-    version.unsure |= found.busy;
+    version.unsure |= run_result.busy;
   }
-  outcome.programs = std::move(found);
+  outcome.programs = std::move(run_result);
   books.events.flush();
   return outcome;
 }

@@ -25,7 +25,7 @@ struct RunAccounts {
 /// what was measured.
 metrics::Outcome outcome_of(const scenario::Scenario& scenario, const VersionHistory& spread,
                             const RunAccounts& books, Tick end, bool interrupted,
-                            metrics::ProgramResult found);
+                            metrics::ProgramResult run_result);
 
 /// Makes the records of `outcome_of` final. A write that nodes lack in the end is lost, also if it had
 /// reached all of them before. Any other that `is_unseen` counts only if it has committed.

@@ -32,7 +32,7 @@ using history::Phase;
 using history::PhaseChange;
 
 checks::EvaluatedFindings ProgramRun::evaluate_so_far() const {
-  return checks::evaluate(scenario_, found_.findings, history_.tolerances().all());
+  return checks::evaluate(scenario_, run_result_.findings, history_.tolerances().all());
 }
 
 void ProgramRun::run_checker(bool& interrupted) try {
@@ -51,22 +51,22 @@ metrics::Outcome ProgramRun::conclude(bool interrupted, bool is_whole, Tick faul
   history_.add(PhaseChange{
       .at = end, .phase = Phase::end, .fault_free_since = std::max(fault_free_since, last_acted_)});
   if (is_whole && scenario_.programs.checks.has("check")) run_checker(interrupted);
-  found_.too_many_nodes_crashed = too_many_nodes_crashed();
-  found_.has_changed_files = !cluster_.changed_files().empty();
+  run_result_.too_many_nodes_crashed = too_many_nodes_crashed();
+  run_result_.has_changed_files = !cluster_.changed_files().empty();
   if (is_whole) checks_.conclude();
-  found_.unevaluated_steps =
+  run_result_.unevaluated_steps =
       static_cast<std::size_t>(std::ranges::count_if(ahead_, [&](const scenario::Fault& each) {
         return each.effect != scenario::Effect::settles &&
                (fell_at_ ? each.window.at > *fell_at_ : control_.is_settling());
       }));
-  VersionHistory spread = timeline_.spread(found_.findings);
+  VersionHistory spread = timeline_.spread(run_result_.findings);
   metrics::Outcome outcome = outcome_of(scenario_, spread, {network_, commit_counter_, observer_, events_},
-                                        end, interrupted, found_);
+                                        end, interrupted, run_result_);
   is_unseen_ = std::move(spread.is_unseen);
   is_whole_ = is_whole;
   outcome.world =
       std::string(transport_of(scenario_).world) + (cluster_.is_virtual() ? " in virtual time" : "");
-  found_.precision = outcome.programs.value().precision;
+  run_result_.precision = outcome.programs.value().precision;
   transport_->complete(outcome);
   return outcome;
 }
@@ -95,9 +95,9 @@ void ProgramRun::take_stacks(NodeId node) {
 }
 
 void ProgramRun::count_writes(metrics::Outcome& outcome) {
-  apply_findings(found_.findings, is_unseen_, outcome.versions);
+  apply_findings(run_result_.findings, is_unseen_, outcome.versions);
   // A write has not reached all nodes if a node may have lost it since.
-  if (found_.unevaluated.contains(checks::kMissing))
+  if (run_result_.unevaluated.contains(checks::kMissing))
     std::erase_if(
         outcome.versions, [&, witnesses = history_.witnesses()](const metrics::VersionRecord& each) {
           const auto index = static_cast<VersionIndex>(each.version - 1);
@@ -106,12 +106,12 @@ void ProgramRun::count_writes(metrics::Outcome& outcome) {
   checks::GapCount uncounted(checks::kCommits, checks::GapCount::Kind::unchecked);
   if (is_whole_)
     uncounted.add([] { return ""; }, history_.observed_versions().acknowledged() - outcome.versions.size());
-  uncounted.report(found_);
+  uncounted.report(run_result_);
 }
 
 void ProgramRun::note_cut_log(NodeId node) {
   if (scenario_.programs.checks.has("forbid") && cluster_.ends_within_a_line(node))
-    checks::note_unseen(found_, scenario_, checks::kForbidden,
+    checks::note_unseen(run_result_, scenario_, checks::kForbidden,
                         fmt::format("the log of node {} ends in the middle of a line, so a forbidden one may "
                                     "wait in a buffer. Let the server flush each line",
                                     node));
@@ -121,28 +121,28 @@ void ProgramRun::finish(metrics::Outcome& outcome, const std::optional<std::stri
                         const checks::RunWithout& run_without) {
   cluster_.flush_logs(*this);
   for (NodeId node = 0; !why_broken_off && node < cluster_.nodes(); ++node) note_cut_log(node);
-  if (const auto why = log_visibility_.why_unseen()) found_.cannot_evaluate(checks::kForbidden, *why);
+  if (const auto why = log_visibility_.why_unseen()) run_result_.cannot_evaluate(checks::kForbidden, *why);
   checks_.finish(why_broken_off);
-  checks::apply_tolerances(scenario_, history_.tolerances().all(), run_without, found_);
-  checks::note_power_failure_damage(scenario_, found_);
+  checks::apply_tolerances(scenario_, history_.tolerances().all(), run_without, run_result_);
+  checks::note_power_failure_damage(scenario_, run_result_);
   count_writes(outcome);
-  if (!checks::violations_in(found_).empty()) {
+  if (!checks::violations_in(run_result_).empty()) {
     const auto links = scenario_.programs.server ? stale_links_in(cluster_) : std::vector<StaleLink>();
     if (!why_broken_off || has_waited_) note_silent_nodes();
     for (NodeId node = 0; node < cluster_.nodes(); ++node) take_stacks(node);
-    checks::name_deadlocks(scenario_, silent_, found_);
-    name_stale_links(links, found_.findings);
+    checks::name_deadlocks(scenario_, silent_, run_result_);
+    name_stale_links(links, run_result_.findings);
   }
   checks_.count();
-  transport_->conclude(found_);
-  if (checks::violations_in(found_).empty() && history_.observed_versions().versions() > 0)
+  transport_->conclude(run_result_);
+  if (checks::violations_in(run_result_).empty() && history_.observed_versions().versions() > 0)
     if (const std::optional<std::string> why = cluster_.why_faults_took_too_little())
-      checks::note_unseen(found_, *why);
+      checks::note_unseen(run_result_, *why);
   for (NodeId node = 0; inspector_.is_on() && node < cluster_.nodes(); node = cluster_.end_of_machine(node))
     if (const host::Disk* const disk = cluster_.disk(node)) inspector_.add_files(node, disk->list());
-  found_.run_log = inspector_.finish(lines_ ? &*lines_ : nullptr);
-  if (!checks::violations_in(found_).empty()) cluster_.check_space();
-  if (!why_broken_off) transport_->stop_programs(found_);
+  run_result_.run_log = inspector_.finish(lines_ ? &*lines_ : nullptr);
+  if (!checks::violations_in(run_result_).empty()) cluster_.check_space();
+  if (!why_broken_off) transport_->stop_programs(run_result_);
   cluster_.collect_coverage();
   cluster_.check_logs();
 }

@@ -45,7 +45,7 @@ OneRun Execution::run() {
   if (is_whole && !why_nothing_observed) stepper_.announce_failure(world_.evaluate_so_far(), true);
 
   // A cluster that still works must come to rest, and must accept new writes.
-  if (!world_.has_lost_a_node() && !world_.found().busy && !why_nothing_observed) try {
+  if (!world_.has_lost_a_node() && !world_.run_result().busy && !why_nothing_observed) try {
       if (stepper_.is_running()) recovery_.keep_watching();
       if (stepper_.is_running()) rest();
       if (stepper_.is_running()) new_writes_.run();
@@ -146,19 +146,19 @@ std::optional<history::FaultFreeReference> Execution::traffic_without_faults(boo
 /// If clients saw nothing, the description is usually wrong. But a crash, another safety violation, or
 /// containers that do not serve explain that, too.
 bool Execution::explains_empty_reads() {
-  const metrics::ProgramResult& found = world_.found();
+  const metrics::ProgramResult& run_result = world_.run_result();
   const auto is_safety_violation = [](const checks::EvaluatedFinding& each) {
     return each.status == checks::FindingStatus::fails && !each.spec->may_recover;
   };
-  return found.count_of(checks::kCrashes) > 0 ||
+  return run_result.count_of(checks::kCrashes) > 0 ||
          std::ranges::any_of(world_.evaluate_so_far().all, is_safety_violation) ||
          (scenario::has_containers(scenario_.programs) && world_.client().do_writes_fail() &&
-          found.count_of(checks::kBroken) > 0);
+          run_result.count_of(checks::kBroken) > 0);
 }
 
 std::optional<std::string> Execution::why_broken_off() {
   if (stepper_.is_running()) return std::nullopt;
-  return world_.found().cut_short ? checks::why_cut_short(world_.found()) : "the run ended early";
+  return world_.run_result().cut_short ? checks::why_cut_short(world_.run_result()) : "the run ended early";
 }
 
 }  // namespace hearsay::harness

@@ -42,10 +42,10 @@ std::string identity_of(Scenario fault_free) {
 
 }  // namespace
 
-void FollowUpRuns::report(metrics::ProgramResult& found) const {
-  found.effort += effort_;
+void FollowUpRuns::report(metrics::ProgramResult& run_result) const {
+  run_result.effort += effort_;
   for (const checks::LoggedControl* const each : controls())
-    found.waits.of_controls = std::max(found.waits.of_controls, each->result.recovery_period);
+    run_result.waits.of_controls = std::max(run_result.waits.of_controls, each->result.recovery_period);
 }
 
 std::vector<const checks::LoggedControl*> FollowUpRuns::controls() const {
@@ -64,7 +64,7 @@ OneRun FollowUpRuns::to(const Scenario& follow_up) {
   const ReferenceKind reference_kind = follow_up.plan.limits.reference_kind;
   if (reference_kind != ReferenceKind::none && reference_kind != ReferenceKind::writes) return shared(follow_up);
   OneRun made = attempt(follow_up);
-  effort_ += made.found().effort;
+  effort_ += made.run_result().effort;
   return made;
 }
 
@@ -79,7 +79,7 @@ OneRun FollowUpRuns::shared(const Scenario& reference_kind) {
   lock.unlock();
   const std::scoped_lock measuring(own);
   if (!made.measured.has_any()) made = attempt(reference_kind);
-  effort_.add(reference_kind.plan.limits.name, made.found().effort.total(),
+  effort_.add(reference_kind.plan.limits.name, made.run_result().effort.total(),
               std::hash<std::string>()(identity) | 1);
   return {.refusal = made.refusal, .measured = made.measured};
 }
@@ -90,10 +90,10 @@ const checks::ControlResult& FollowUpRuns::control(const Scenario& parent, const
   checks::ControlResult& result = answer->second.result;
   if (!is_new || parent.plan.limits.follow_up_level == scenario::FollowUpLevel::least) return result;
   OneRun made = to(follow_up);
-  metrics::ProgramResult& found = made.found();
-  result = {.has_run = made.refusal.empty() && !found.cut_short && !made.outcome.interrupted,
-            .recovery_period = found.waits.needed ? found.waits.needed->recovery_period : 0,
-            .findings = std::move(found.findings)};
+  metrics::ProgramResult& run_result = made.run_result();
+  result = {.has_run = made.refusal.empty() && !run_result.cut_short && !made.outcome.interrupted,
+            .recovery_period = run_result.waits.needed ? run_result.waits.needed->recovery_period : 0,
+            .findings = std::move(run_result.findings)};
   answer->second.logged = std::move(made.logged);
 
   std::vector<FaultId> our_ids;  // by the id that a fault has in the other run

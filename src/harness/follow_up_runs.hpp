@@ -34,7 +34,7 @@ class FollowUpRuns {
   std::vector<const checks::LoggedControl*> controls() const;
 
   /// Adds the work and the waits that the answers have needed.
-  void report(metrics::ProgramResult& found) const;
+  void report(metrics::ProgramResult& run_result) const;
 
  private:
   /// The faults that a run lacks, and those that it has without their excuse.

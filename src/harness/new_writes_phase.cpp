@@ -19,7 +19,7 @@ void NewWritesPhase::run() {
   // `check` ignores a failure that its baseline has, so a lost version must not hide a mute cluster.
   const bool has_only_losses =
       scenario_.plan.limits.writes_after_loss &&
-      std::ranges::all_of(checks::violations_in(world_.found()), [](const metrics::Finding& each) {
+      std::ranges::all_of(checks::violations_in(world_.run_result()), [](const metrics::Finding& each) {
         return checks::metric_named(each.metric)->is_loss || each.metric == checks::kDiverged;
       });
   if (scenario_.programs.server && (!world_.evaluate_so_far().has_new_failure() || has_only_losses ||
@@ -34,7 +34,7 @@ bool NewWritesPhase::needs_last_writes() {
   if (scenario_.faults.empty())
     return scenario_.programs.server && expectation_on(checks::kUndelivered, scenario_) != nullptr;
   if (!recovery_.has_ended_early()) return true;
-  return world_.found().waits.is_short &&
+  return world_.run_result().waits.is_short &&
          (scenario_.plan.limits.wanted.empty() || scenario_.plan.limits.wanted == checks::kReadOnly.name ||
           scenario_.plan.limits.wanted == checks::kNeverDelivers.name);
 }
@@ -99,7 +99,7 @@ void NewWritesPhase::await_arrivals(Duration wait, std::uint32_t min_writes, boo
   const bool share_keys = !scenario_.programs.owned && scenario_.publish.keys < scenario_.cluster.nodes;
   const bool retries = !scenario::is_map(scenario_) || share_keys || scenario_.faults.empty() ||
                        !checks::promises_delivery(scenario_);
-  history.add(history::ArrivalWait{now(), checks::nodes_to_await({scenario_, history, world_.found()}), wait,
+  history.add(history::ArrivalWait{now(), checks::nodes_to_await({scenario_, history, world_.run_result()}), wait,
                                    min_writes, needs_all, retries});
   Tick until = now() + wait;
   stepper_.step_until(kNever, [&] {
@@ -130,7 +130,7 @@ std::optional<Duration> NewWritesPhase::time_to_count(const metrics::FindingKind
 bool NewWritesPhase::has_sampled_delivery() {
   const auto is_steady = [this](const scenario::Fault& each) { return faults::is_steady(each, scenario_); };
   const scenario::Expectation* const asked = expectation_on(checks::kUndelivered, scenario_);
-  return scenario_.plan.limits.trusts_workload && world_.found().findings.empty() &&
+  return scenario_.plan.limits.trusts_workload && world_.run_result().findings.empty() &&
          !scenario_.clients.watch &&
          (asked == nullptr || asked->source != scenario::Expectation::Source::written) &&
          std::ranges::all_of(scenario_.faults, is_steady);

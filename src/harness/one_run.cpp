@@ -38,14 +38,14 @@ OneRun execute(const scenario::Scenario& scenario, engine::Observer& observer, T
     OneRun made = scenario.plan.limits.reference_kind == scenario::ReferenceKind::none
                       ? execution.run()
                       : OneRun{.measured = reference.measure()};
-    metrics::ProgramResult& found = made.outcome.programs.emplace(world.found());
-    found.effort.add(scenario.plan.limits.name,
-                     {.runs = 1, .work = found.work, .calls = world.cluster().calls()});
-    execution.follow_up_runs().report(found);
+    metrics::ProgramResult& run_result = made.outcome.programs.emplace(world.run_result());
+    run_result.effort.add(scenario.plan.limits.name,
+                     {.runs = 1, .work = run_result.work, .calls = world.cluster().calls()});
+    execution.follow_up_runs().report(run_result);
     made.logged = world.take_logged();
     if (!made.why_nothing_observed.empty()) made.why_nothing_observed = with_error_line(made.why_nothing_observed, made.logged);
     if (!follow_ups::is_follow_up(scenario) &&
-        (!checks::violations_in(found).empty() || !found.description_error.empty() ||
+        (!checks::violations_in(run_result).empty() || !run_result.description_error.empty() ||
          has_lost_versions(made.outcome)))
       made.later_date = world.transport().later_date();
     return made;

@@ -49,7 +49,7 @@ struct OneRun {
   Transcript transcript = {};  ///< It is empty in real time.
   checks::Logged logged = {};
 
-  metrics::ProgramResult& found() {
+  metrics::ProgramResult& run_result() {
     return outcome.programs ? *outcome.programs : outcome.programs.emplace();
   }
 };

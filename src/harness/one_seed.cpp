@@ -40,17 +40,17 @@ using metrics::Finding;
 using scenario::FollowUpLevel;
 using scenario::Scenario;
 
-bool is_whole(HeldRun& run) { return !run.outcome.interrupted && !run.found().cut_short; }
+bool is_whole(HeldRun& run) { return !run.outcome.interrupted && !run.run_result().cut_short; }
 
 /// The gravest standing of its mistakes; nothing if it has none.
 std::optional<FindingStatus> standing_of(HeldRun& run) {
-  if (checks::violations_in(run.found()).empty()) return {};
+  if (checks::violations_in(run.run_result()).empty()) return {};
   return run.evaluate().gravest();
 }
 
 bool passes(HeldRun& run) {
   return is_whole(run) && !has_lost_versions(run.outcome) && run.why_nothing_observed.empty() &&
-         run.found().description_error.empty() && standing_of(run) != FindingStatus::fails;
+         run.run_result().description_error.empty() && standing_of(run) != FindingStatus::fails;
 }
 
 std::string describe_transcript(const Transcript& run, Transcript::const_iterator written) {
@@ -85,8 +85,8 @@ std::string how_it_repeats(HeldRun& first, HeldRun& second) {
 bool is_cheap_to_repeat(HeldRun& failed) {
   constexpr std::uint64_t kMaxWork = 50'000;
   const auto is_hang = [](const Finding& each) { return each.kind.name == checks::kHang.name; };
-  return failed.found().work <= kMaxWork && !failed.scenario.clients.budget &&
-         (!failed.scenario.programs.server || std::ranges::none_of(failed.found().findings, is_hang));
+  return failed.run_result().work <= kMaxWork && !failed.scenario.clients.budget &&
+         (!failed.scenario.programs.server || std::ranges::none_of(failed.run_result().findings, is_hang));
 }
 
 /// Returns a failure that may come only from the lack of durable = false, if the run has one.
@@ -96,7 +96,7 @@ Finding* loss_by_restart(HeldRun& run) {
     return nullptr;
   for (const checks::EvaluatedFinding& each : run.evaluate().all)
     if (each.status == FindingStatus::fails && may_need_a_disk(*each.spec))
-      for (Finding& finding : run.found().findings)
+      for (Finding& finding : run.run_result().findings)
         if (finding.metric == each.spec->name) return &finding;
   return nullptr;
 }
@@ -130,12 +130,12 @@ class SeedRunner {
     if (stop_ && !is_virtual_)
       throw CannotRun("--stop-at needs virtual time, and this program runs in real time");
     HeldRun reported = decided(scenario_, kRows);
-    metrics::ProgramResult& found = reported.found();
-    found.effort = effort_;
-    follow_up_runs_.report(found);
-    found.measure(metrics::kSentMessages).add(static_cast<std::int64_t>(reported.outcome.messages.sent));
-    checks::add_quotes(reported.scenario, reported.logged, follow_up_runs_.controls(), found.findings);
-    checks::hide_secrets_in_signatures(reported.scenario, found.findings);
+    metrics::ProgramResult& run_result = reported.run_result();
+    run_result.effort = effort_;
+    follow_up_runs_.report(run_result);
+    run_result.measure(metrics::kSentMessages).add(static_cast<std::int64_t>(reported.outcome.messages.sent));
+    checks::add_quotes(reported.scenario, reported.logged, follow_up_runs_.controls(), run_result.findings);
+    checks::hide_secrets_in_signatures(reported.scenario, run_result.findings);
     reported.release();
     return std::move(reported.outcome);
   }
@@ -154,7 +154,7 @@ class SeedRunner {
 
   HeldRun decided(Scenario scenario, Rows rows = {}) {
     HeldRun run(std::move(scenario), observer_, sink_, is_virtual_);
-    effort_ += run.found().effort;
+    effort_ += run.run_result().effort;
     for (std::size_t i = 0; i < rows.size(); ++i)
       if (run.scenario.plan.limits.follow_up_level >= rows[i].level &&
           (!rows[i].explains ||
@@ -165,17 +165,17 @@ class SeedRunner {
 
   /// Slow is not wrong, unless the scenario sets the quiet time.
   void wait_longer(HeldRun& run, Rows earlier) {
-    if (transport_of(run.scenario).pace(run.scenario).is_watched || run.found().missing == 0 ||
-        run.found().count_of(checks::kCrashes) > 0 || run.scenario.clients.recovery_period)
+    if (transport_of(run.scenario).pace(run.scenario).is_watched || run.run_result().missing == 0 ||
+        run.run_result().count_of(checks::kCrashes) > 0 || run.scenario.clients.recovery_period)
       return;
     Scenario follow_up = follow_ups::longer_recovery_period(run.scenario);
     const Duration longer = follow_up.clients.recovery_period.value();
     if (longer <= workload::kMaelstromWaits) return;
-    const metrics::MaelstromMetrics maelstrom = run.found().maelstrom;
+    const metrics::MaelstromMetrics maelstrom = run.run_result().maelstrom;
     run = decided(std::move(follow_up), earlier);
-    run.found().maelstrom = maelstrom;
-    if (is_whole(run) && run.found().missing == 0)
-      run.found().add(
+    run.run_result().maelstrom = maelstrom;
+    if (is_whole(run) && run.run_result().missing == 0)
+      run.run_result().add(
           checks::kWarning,
           {.text = fmt::format(
                "nodes agree after {} without faults and clients, but not after the {} that Maelstrom waits",
@@ -197,12 +197,12 @@ class SeedRunner {
       timed = std::move(second);
       return;
     }
-    std::vector<Finding>& findings = timed.found().findings;
-    for (const Finding& warning : second.found().findings_of(checks::kWarning))
+    std::vector<Finding>& findings = timed.run_result().findings;
+    for (const Finding& warning : second.run_result().findings_of(checks::kWarning))
       if (std::ranges::none_of(findings,
                                [&](const Finding& each) { return each.kind.name == warning.kind.name; }))
         findings.push_back(warning);
-    timed.found().maelstrom = second.found().maelstrom;
+    timed.run_result().maelstrom = second.run_result().maelstrom;
   }
 
   /// Throws CannotRun if the seed passes once its certificates are valid.
@@ -220,7 +220,7 @@ class SeedRunner {
   /// sync files that also change without writes. Real time shows no syncs, and a program that makes its own
   /// messages has no run without writes.
   std::optional<bool> stores_writes(HeldRun& failed) {
-    if (!failed.found().has_changed_files) return false;
+    if (!failed.run_result().has_changed_files) return false;
     if (!is_virtual_ || scenario::makes_messages(scenario_)) return true;
     const std::optional<UseOfDisk> with = follow_up_runs_.to(follow_ups::fault_free_files(scenario_, true)).measured.disks;
     if (!with || with->serves_again) return true;
@@ -245,9 +245,9 @@ class SeedRunner {
     }
     const std::string text = run.evaluate().failures().front().text;
     run = decided(follow_ups::in_memory(scenario_), earlier);
-    run.found().seems_in_memory = stores == false;
+    run.run_result().seems_in_memory = stores == false;
     if (!run.evaluate().has_new_failure())
-      run.found().description_error = fmt::format(
+      run.run_result().description_error = fmt::format(
           "{}. Nothing shows that the nodes store their writes, so they may keep them in memory. If they do, "
           "set durable = false in [nodes], and this run passes. With durable = true, it fails",
           text);
@@ -278,8 +278,8 @@ class SeedRunner {
     if (!is_first && follow_up.programs.logs.empty()) return;
     follow_up.plan.keeps_run_log = false;
     HeldRun second(std::move(follow_up), observer_, nullptr, true);
-    effort_ += second.found().effort;
-    if (is_first && !second.outcome.interrupted) run.found().repeats = how_it_repeats(run, second);
+    effort_ += second.run_result().effort;
+    if (is_first && !second.outcome.interrupted) run.run_result().repeats = how_it_repeats(run, second);
   }
 
   void stop_for_debugger(HeldRun& run, Rows /*earlier*/) {
@@ -297,7 +297,7 @@ class SeedRunner {
     };
     std::vector<scenario::TracedExit> ends;
     bool has_hang = false;
-    for (const Finding& finding : run.found().findings | std::views::filter(needs_stack)) {
+    for (const Finding& finding : run.run_result().findings | std::views::filter(needs_stack)) {
       ends.push_back({finding.node, finding.at});
       has_hang |= finding.exit.value().by == ProcessExit::Cause::hang;
     }
@@ -305,9 +305,9 @@ class SeedRunner {
 
     OneRun traced = follow_up_runs_.to(follow_ups::stacks(run.scenario, std::move(ends), has_hang));
     run.outcome.interrupted |= traced.outcome.interrupted;  // Its signatures are then unfinished.
-    std::vector<Finding>& others = traced.found().findings;
+    std::vector<Finding>& others = traced.run_result().findings;
     std::set<std::string> seen;
-    for (Finding& finding : std::exchange(run.found().findings, {})) {
+    for (Finding& finding : std::exchange(run.run_result().findings, {})) {
       const auto other = std::ranges::find_if(
           others, [&](const Finding& each) { return each.exit && checks::is_same_event(each, finding); });
       if (needs_stack(finding) && other != others.end()) {
@@ -316,14 +316,14 @@ class SeedRunner {
       }
       if (!finding.exit || finding.counts_as.empty() ||
           seen.insert(finding.counts_as + checks::signature_of(finding)).second)
-        run.found().findings.push_back(std::move(finding));
+        run.run_result().findings.push_back(std::move(finding));
     }
   }
 
   void verify_causes(HeldRun& run, Rows /*earlier*/) {
     checks::verify_causes(run.scenario,
                           std::bind_front(&FollowUpRuns::without_faults, &follow_up_runs_, std::cref(run.scenario)),
-                          run.found());
+                          run.run_result());
   }
 
   /// A quote needs the logs of the run without faults. For most symptoms, that run is made by now.

@@ -48,7 +48,7 @@ ProgramRun::ProgramRun(const scenario::Scenario& scenario, engine::Observer& obs
                options_of(scenario, observer, transcript != nullptr)),
       inspector_(scenario, [this] { return cluster_.programs(); }),
       history_(scenario, cluster_.is_virtual()),
-      checks_(scenario, history_, found_),
+      checks_(scenario, history_, run_result_),
       generator_(scenario, history_),
       last_writes_(scenario, history_),
       timeline_(scenario, history_),
@@ -108,14 +108,14 @@ void ProgramRun::step(Tick until) {
   if (next_cuts_ <= now()) note_cuts();
   transport_->deliver();
   inspector_.stop_if_due(now());
-  found_.work += cluster_.run(*this);
+  run_result_.work += cluster_.run(*this);
   control_.take_down_due();
   client().prepare();
   control_.start_due();
   while (const std::optional<history::Operation> operation = generator_.take(now()))
     client().invoke(*operation);
   while (const std::optional<history::Operation> write = last_writes_.take(now())) client().invoke(*write);
-  found_.work += client().work();
+  run_result_.work += client().work();
   open_triggered();
   transport_->collect();
   if (has_begun) faults.observe_nodes(now(), control_);
@@ -188,20 +188,20 @@ void ProgramRun::note_windows() {
 void ProgramRun::count_exposed_traffic() {
   const std::optional<Sent> before = std::exchange(sent_before_round_, {});
   if (!before) return;
-  found_.measure(metrics::kExposedMessages)
+  run_result_.measure(metrics::kExposedMessages)
       .add(static_cast<std::int64_t>(commit_counter_.messages().sent - transport_->spared_packets() -
                                      before->messages));
-  found_.measure(metrics::kExposedRequests)
+  run_result_.measure(metrics::kExposedRequests)
       .add(static_cast<std::int64_t>(transport_->requests() - before->requests));
   const metrics::Loss fragments = transport_->fragments();
-  found_.measure(metrics::kFragments)
+  run_result_.measure(metrics::kFragments)
       .add(static_cast<std::int64_t>(fragments.sent.value() - before->fragments.sent.value()));
-  found_.measure(metrics::kLostFragments)
+  run_result_.measure(metrics::kLostFragments)
       .add(static_cast<std::int64_t>(fragments.dropped - before->fragments.dropped));
 }
 
 void ProgramRun::heal() {
-  found_.healed = std::min(found_.healed, now());
+  run_result_.healed = std::min(run_result_.healed, now());
   count_exposed_traffic();
   generator_.stop();
   note_done();

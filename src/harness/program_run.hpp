@@ -110,7 +110,7 @@ class ProgramRun final : private Cluster::Listener, private history::Observer {
   const Cluster& cluster() const { return cluster_; }
   const workload::Generator& generator() const { return generator_; }
   const metrics::CommitCounter& commit_counter() const { return commit_counter_; }
-  metrics::ProgramResult& found() { return found_; }
+  metrics::ProgramResult& run_result() { return run_result_; }
 
   /// Adds a finding at the current time to the metric `crashes`.
   void add_crash(const std::string& text, const metrics::FindingKind& kind, NodeId node,
@@ -180,7 +180,7 @@ class ProgramRun final : private Cluster::Listener, private history::Observer {
   Cluster cluster_;
   Inspector inspector_;
   history::History history_;
-  metrics::ProgramResult found_;
+  metrics::ProgramResult run_result_;
   checks::Checks checks_;
   checks::ErrorLines error_lines_{history_};
   workload::Generator generator_;

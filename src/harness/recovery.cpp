@@ -19,7 +19,7 @@ bool Recovery::wait_for_next_round() {
 
 void Recovery::note_round_start() {
   round_began_ = now();
-  work_before_round_ = world_.found().work;
+  work_before_round_ = world_.run_result().work;
 }
 
 bool Recovery::settle() {
@@ -36,12 +36,12 @@ bool Recovery::settle() {
     take_sample(wait, began);
     if (world_.too_many_nodes_crashed() || wait.repeats_wanted()) return false;
     if (wait.repeats() && scenario_.plan.limits.wanted.empty() && !world_.is_busy()) {
-      world_.found().waits.has_short_round = true;
+      world_.run_result().waits.has_short_round = true;
       break;
     }
   } while (stepper_.is_running() && now() < began + wait.recovery_period() && !wait.is_correct_for(stability_window));
   if (!stepper_.is_running()) return false;
-  wait.report(world_.found().waits);
+  wait.report(world_.run_result().waits);
   if (wait.is_correct_for(0)) return true;
   world_.give_up_round();
   return !stepper_.has_what_it_wants(world_.checks().evaluate_now());
@@ -50,7 +50,7 @@ bool Recovery::settle() {
 void Recovery::take_sample(checks::RecoveryWait& wait, Tick began) {
   const std::uint64_t granted = wait.extra_budget();
   wait.take_sample(now() - began, world_.checks().open(), world_.is_busy(),
-            world_.found().work - work_before_round_);
+            world_.run_result().work - work_before_round_);
   stepper_.extend_budget(wait.extra_budget() - granted);
 }
 
@@ -103,7 +103,7 @@ void Recovery::watch_until_correct(Duration recovery_period) {
     return settles == kNever ? kNever : std::max(settles, world_.correct_since() + pace_.min_correct_time);
   };
   checks::RecoveryWait wait(scenario_.plan.limits, recovery_period, began - round_began_);
-  metrics::RecoveryWaits& waits = world_.found().waits;
+  metrics::RecoveryWaits& waits = world_.run_result().waits;
   const auto is_over = [&] {
     return !stepper_.is_running() || now() >= std::min(began + wait.recovery_period(), may_end());
   };
@@ -136,8 +136,8 @@ bool Recovery::shortens_wait(Duration waited) {
         return brief->stems.contains(checks::stem_of(each.finding));
       }))
     return false;
-  world_.found().measure(checks::kShortenedWait) = {};
-  world_.found()
+  world_.run_result().measure(checks::kShortenedWait) = {};
+  world_.run_result()
       .measure(checks::kShortenedWait)
       .add(now() - std::max(std::min(fault_free_since_, wait_began_), world_.last_acted()));
   return true;
@@ -153,7 +153,7 @@ void Recovery::read() {
     const Tick asked = now();
     client.ask_last();
     stepper_.await(workload::kClientWaits, [&] { return client.has_last_responses() ? 0 : kNever; });
-    world_.found().busy |= !world_.cluster().is_virtual() && now() - asked > kBusy;
+    world_.run_result().busy |= !world_.cluster().is_virtual() && now() - asked > kBusy;
   }
 }
 

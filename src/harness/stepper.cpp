@@ -44,14 +44,14 @@ Stepper::Stepper(const scenario::Scenario& scenario, engine::Observer& observer,
 }
 
 void Stepper::after_step() {
-  world_.found().cut_short = has_spent_budget();
+  world_.run_result().cut_short = has_spent_budget();
   if (traffic_limit_) check_traffic_limit(*traffic_limit_);
   if (std::optional<metrics::Finding> flood = world_.transport().flood()) {
     world_.add_crash(flood->text + " at " + format_time(now()), flood->kind, flood->node,
                      {metrics::Symptom::crash});
     has_failed_ = true;
   }
-  if (const std::size_t count = world_.found().findings.size();
+  if (const std::size_t count = world_.run_result().findings.size();
       std::exchange(findings_seen_, count) != count) {
     const checks::EvaluatedFindings findings = world_.evaluate_so_far();
     has_failed_ |= has_what_it_wants(findings);
@@ -63,7 +63,7 @@ void Stepper::after_step() {
 }
 
 bool Stepper::has_spent_budget() const {
-  return scenario_.clients.budget && world_.found().work > *scenario_.clients.budget + extra_budget_;
+  return scenario_.clients.budget && world_.run_result().work > *scenario_.clients.budget + extra_budget_;
 }
 
 /// Fails the run if its traffic is far above that of a fault-free run. That run gets the same budget, and if
@@ -78,8 +78,8 @@ void Stepper::check_flood() {
   std::optional<metrics::Finding> flood =
       fault_free ? flood_meter_.flood_beside(*fault_free, now()) : std::nullopt;
   if (!flood) return flood_meter_.accept(now());
-  world_.found().add(checks::kCrashes, *std::move(flood));
-  world_.found().cut_short = false;  // A larger budget would not change the verdict.
+  world_.run_result().add(checks::kCrashes, *std::move(flood));
+  world_.run_result().cut_short = false;  // A larger budget would not change the verdict.
   has_failed_ = true;
 }
 
@@ -115,7 +115,7 @@ void Stepper::idle_until(Tick end) {
   sent_before_idle_ = sent_since_start();
   step_until(end);
   if (scenario_.plan.is_checked)
-    world_.found()
+    world_.run_result()
         .measure(checks::kIdlePackets)
         .add(static_cast<std::int64_t>(sent_since_start() - sent_before_idle_));
 }
@@ -129,9 +129,9 @@ void Stepper::check_traffic_limit(const scenario::TrafficLimit& limit) {
   if (is_idle ? sent <= limit.while_idle.value_or(sent)
               : !limit.is_exceeded(sent, now()) || phase.phase >= history::Phase::end)
     return;
-  world_.found().cut_short = true;
-  world_.found().measure(checks::kStormPackets).add(static_cast<std::int64_t>(sent));
-  world_.found().add(
+  world_.run_result().cut_short = true;
+  world_.run_result().measure(checks::kStormPackets).add(static_cast<std::int64_t>(sent));
+  world_.run_result().add(
       checks::kWarning,
       {.text = "the nodes sent " + format_count(sent, scenario_.programs.server ? "packet" : "message") +
                " in " +

@@ -25,7 +25,7 @@ class Stepper {
   Tick now() const { return world_.now(); }
 
   /// False once the run must stop. All functions that step then return immediately.
-  bool is_running() const { return !is_interrupted_ && !has_failed_ && !world_.found().cut_short; }
+  bool is_running() const { return !is_interrupted_ && !has_failed_ && !world_.run_result().cut_short; }
   bool is_interrupted() const { return is_interrupted_; }
 
   void interrupt() { is_interrupted_ = true; }

@@ -106,7 +106,7 @@ class Transport : public history::Observer {
   virtual std::optional<std::int64_t> later_date() const { return {}; }
 
   /// Ends the programs of a whole run. Throws CannotRun if that shows their description to be wrong.
-  virtual void stop_programs(const metrics::ProgramResult& found) = 0;
+  virtual void stop_programs(const metrics::ProgramResult& run_result) = 0;
 
   /// Adds what it has measured.
   virtual void complete(metrics::Outcome& outcome) const = 0;

@@ -24,7 +24,7 @@ using history::NodeChange;
 void ProgramRun::note_build(NodeId node) {
   const pid_t process = cluster_.program(node).main_process();
   if (const std::string path = host::program_of(process); programs_.insert(path).second)
-    found_.builds.insert(checks::is_interpreter(path) ? SanitizerBuild::other : host::build_of(process));
+    run_result_.builds.insert(checks::is_interpreter(path) ? SanitizerBuild::other : host::build_of(process));
 }
 
 void ProgramRun::logged(NodeId node, std::string_view line, bool is_about_reads) {
@@ -32,7 +32,7 @@ void ProgramRun::logged(NodeId node, std::string_view line, bool is_about_reads)
 }
 
 void ProgramRun::asserted_unseen(NodeId node, const std::string& limit) {
-  checks::note_unseen(found_, scenario_, checks::kViolations,
+  checks::note_unseen(run_result_, scenario_, checks::kViolations,
                       fmt::format("some assertions of node {} were not read, since {}", node, limit));
 }
 
@@ -90,7 +90,7 @@ void ProgramRun::crashed_inside(NodeId node, const ProcessExit& exit) {
   if (++crashes_inside_[node] <= kMaxKept || is_new)
     history_.add(finding);
   else if (finding.is_missing_frame() && !scenario_.search.known.empty())
-    checks::note_unseen(found_,
+    checks::note_unseen(run_result_,
                         fmt::format("processes of node {} crashed more than {} times, and Hearsay has taken "
                                     "no stack of the later crashes, so [[known]] cannot accept them",
                                     node, kMaxKept));

@@ -21,12 +21,12 @@ bool has_lasting_failure(const TestResult& result) {
 
 /// Returns the longer wait that a run has made by itself.
 std::optional<metrics::ExtendedWait> overtime_in(const TestResult& result) {
-  return result.missing() == 0 ? result.found().waits.needed : result.found().waits.outlasted;
+  return result.missing() == 0 ? result.run_result().waits.needed : result.run_result().waits.outlasted;
 }
 
 /// Plain `run` has no patience, so the row gets the longest wait of its rounds and of its control runs.
 void apply_needed_recovery_period(Confirmation& run) {
-  const metrics::RecoveryWaits& waits = run.result.found().waits;
+  const metrics::RecoveryWaits& waits = run.result.run_result().waits;
   const Duration needed = std::max(
       {run.waited ? run.waited->recovery_period : 0, waits.needed ? waits.needed->recovery_period : 0, waits.of_controls});
   if (needed <= run.test.recovery_period()) return;
@@ -39,7 +39,7 @@ void apply_needed_recovery_period(Confirmation& run) {
 std::optional<Confirmation> Confirmer::confirm(const Test& test, TestResult first,
                                                std::optional<RunEnding> early) {
   std::optional<TestResult> result = std::move(first);
-  if (const metrics::RecoveryWaits& waits = result->found().waits;
+  if (const metrics::RecoveryWaits& waits = result->run_result().waits;
       (waits.is_short || waits.has_short_round) && has_news(*result)) {
     std::optional<TestResult> full = run(test, follow_ups::full_ending(scenario_for(test)));
     // Full waits shift the later rounds. A crash that they then miss has still happened.
@@ -131,7 +131,7 @@ bool Confirmer::are_hangs_true(const Test& test, const scenario::Scenario& scena
     const auto is_same = [&bug](const metrics::Finding& each) {
       return checks::is_same_event(each, bug.finding);
     };
-    if (!again || std::ranges::none_of(again->found().findings, is_same)) {
+    if (!again || std::ranges::none_of(again->run_result().findings, is_same)) {
       computes_long_ = true;
       return false;
     }
@@ -158,7 +158,7 @@ void Confirmer::wait_longer(Confirmation& confirmed) {
   line.say(confirmed.test.name + ": waiting longer");
   Test test = confirmed.test;
   checks::WaitExtension extension(test.busy_until(),
-                                  {test.recovery_period(), confirmed.result.found().work, confirmed.result.missing()},
+                                  {test.recovery_period(), confirmed.result.run_result().work, confirmed.result.missing()},
                                   learned_.longest_wait);
   if (!program_.server()) test.test.is_timed = false;
   test.test.budget = extension.budget();
@@ -167,13 +167,13 @@ void Confirmer::wait_longer(Confirmation& confirmed) {
     const auto follow_up = [&] { return follow_ups::longer_wait(scenario_for(test)); };
     std::optional<TestResult> result = run(test, follow_up());
     if (result && !are_hangs_true(test, follow_up(), *result)) result = run(test, follow_up());
-    return result && !result->found().cut_short ? result : std::nullopt;
+    return result && !result->run_result().cut_short ? result : std::nullopt;
   };
 
   while (const std::optional<Duration> recovery_period = extension.next()) {
     std::optional<TestResult> result = run_with(*recovery_period);
     if (!result) break;
-    extension.note({*recovery_period, result->found().work, result->missing()});
+    extension.note({*recovery_period, result->run_result().work, result->missing()});
     confirmed.result = *std::move(result);
     confirmed.waited = extension.overtime();
   }
@@ -191,13 +191,13 @@ void Confirmer::wait_longer(Confirmation& confirmed) {
 // ---- What the search learns.
 
 void Confirmer::learn(const TestResult& result) {
-  const metrics::ProgramResult& found = result.found();
-  for (const auto& [stem, after] : found.waits.recovered_after)
+  const metrics::ProgramResult& run_result = result.run_result();
+  for (const auto& [stem, after] : run_result.waits.recovered_after)
     recovered_after_[stem] = std::max(recovered_after_[stem], after);
-  if (found.waits.needed) learn_slowness(found.waits.needed->recovery_period);
-  learn_slowness(found.waits.of_controls);
-  learned_.upheld.insert_range(found.upheld);
-  learned_.concluded.insert_range(found.concluded);
+  if (run_result.waits.needed) learn_slowness(run_result.waits.needed->recovery_period);
+  learn_slowness(run_result.waits.of_controls);
+  learned_.upheld.insert_range(run_result.upheld);
+  learned_.concluded.insert_range(run_result.concluded);
 }
 
 /// Later runs then wait longer before they fail.
@@ -221,11 +221,11 @@ void Confirmer::remember_kinds(const std::string& signature) {
 std::string Confirmer::signature_of(const verdict::Failure& bug, const TestResult& result) const {
   const std::string own = bug.signature();
   if (!bug.is_new()) return checks::without_kinds(bug.entry) == own ? bug.entry : own;
-  const auto found = std::ranges::find_if(with_kinds_, [&](const std::string& each) {
+  const auto run_result = std::ranges::find_if(with_kinds_, [&](const std::string& each) {
     return checks::without_kinds(each) == own &&
            std::ranges::includes(checks::kinds_in(result.scenario.faults), checks::kinds_named_by(each));
   });
-  return found == with_kinds_.end() ? own : *found;
+  return run_result == with_kinds_.end() ? own : *run_result;
 }
 
 bool Confirmer::has_seen(const verdict::Failure& bug, const TestResult& result) const {

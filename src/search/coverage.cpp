@@ -70,18 +70,18 @@ void want_bounds_of(const ProgramUnderTest& program, Recorder& recorder) {
 
 /// A check of the state of a cluster has judged nothing if most nodes had crashed.
 void note_checks(const TestResult& result, const ProgramUnderTest& program, Recorder& recorder) {
-  const metrics::ProgramResult& found = result.found();
+  const metrics::ProgramResult& run_result = result.run_result();
   for (const checks::Kind& kind : checks::kinds()) {
     if (kind.subject.empty() || !checks::applies(kind, result.scenario)) continue;
     const checks::MetricSpec& metric =
         *std::ranges::find_if(kind.metrics, &checks::MetricSpec::counts_findings);
     const record::CoverageItem check = {Category::check, std::string(kind.subject)};
-    const bool has_too_few_nodes = found.too_many_nodes_crashed && metric.state != checks::MetricSpec::State::none;
-    const auto unevaluated = found.unevaluated.find(metric.name);
-    const std::string why_not = unevaluated != found.unevaluated.end() ? unevaluated->second
+    const bool has_too_few_nodes = run_result.too_many_nodes_crashed && metric.state != checks::MetricSpec::State::none;
+    const auto unevaluated = run_result.unevaluated.find(metric.name);
+    const std::string why_not = unevaluated != run_result.unevaluated.end() ? unevaluated->second
                                 : has_too_few_nodes                    ? "a crash left no cluster"
                                                                  : "";
-    if (found.stats_of(metric.name) && !has_too_few_nodes) recorder.facts().counts[check] = 1;
+    if (run_result.stats_of(metric.name) && !has_too_few_nodes) recorder.facts().counts[check] = 1;
     recorder.want(check,
                   {check.name + (metric.is_loss && !program.promises_delivery() ? ", which only warn" : ""),
                    why_not.empty() || metric.is_optional ? "" : "a run that can check it; here " + why_not,
@@ -119,9 +119,9 @@ void note_requests(const TestResult& result, Recorder& recorder) {
                  fmt::format("a run in which it succeeds. Fix {} in [nodes], or remove it", quote(key)),
                  recorder);
   };
-  for (const auto& [key, has_succeeded] : result.found().requests)
+  for (const auto& [key, has_succeeded] : result.run_result().requests)
     if (has_succeeded || (key != "join" && key != "setup")) note(key, has_succeeded);
-  for (const auto& [key, why] : checks::broken_requests(result.found())) note(key, false);
+  for (const auto& [key, why] : checks::broken_requests(result.run_result())) note(key, false);
 }
 
 /// Faults that drop messages stand for each other, unless the planned one has sides.
@@ -215,15 +215,15 @@ void want_faults_of(const testgen::FaultCatalog& catalog, Recorder& recorder) {
 void note_coverage(const Test& test, const TestResult& result, const TryPlan& plan, Recorder& recorder) {
   record::RunCounts& counts = recorder.facts();
   counts.runs = 1;
-  counts.fallen = result.found().too_many_nodes_crashed ? 1 : 0;
+  counts.fallen = result.run_result().too_many_nodes_crashed ? 1 : 0;
   note_checks(result, plan.program, recorder);
   note_expectations(result, plan, recorder);
   note_requests(result, recorder);
-  for (const auto& [message, has_held] : result.found().sometimes) {
+  for (const auto& [message, has_held] : result.run_result().sometimes) {
     recorder.want({Category::assertion, message}, {.place = kPlaceOfChecks});
     if (has_held) counts.counts[{Category::assertion, message}] = 1;
   }
-  for (const auto& [bound, why_not] : result.found().bounds)
+  for (const auto& [bound, why_not] : result.run_result().bounds)
     if (why_not.empty()) counts.counts[{Category::feature, bound}] = 1;
   if (!result.has_evaluated_a_cluster()) return;
 
@@ -286,7 +286,7 @@ record::SearchReach reach_of(const Confirmation& run) {
                                .agreed_after = run.waited ? run.waited->too_short : 0,
                                .agreed_within = run.waited ? run.waited->recovery_period : 0};
   for (const checks::MetricSpec* metric : checks::metric_specs())
-    if (const auto stats = run.result.found().stats_of(metric->name);
+    if (const auto stats = run.result.run_result().stats_of(metric->name);
         stats && !metric->in_test_row.empty() && metric->unit == checks::MetricSpec::Unit::time &&
         stats->max != kNever && stats->max > 0)
       reach.longest_waits[std::string(metric->in_test_row)] = rounded_up(stats->max);

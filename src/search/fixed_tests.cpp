@@ -38,8 +38,8 @@ std::optional<std::string> why_no_bound(const Test& test, const TestResult& resu
   const auto is_late_overlap = [](const metrics::Finding& each) {
     return each.kind.name == checks::kLateOverlap;
   };
-  if (std::ranges::any_of(result.found().findings, is_late_overlap)) return std::nullopt;
-  const std::map<std::string, std::string>& bounds = result.found().bounds;
+  if (std::ranges::any_of(result.run_result().findings, is_late_overlap)) return std::nullopt;
+  const std::map<std::string, std::string>& bounds = result.run_result().bounds;
   std::string why;
   for (const testgen::TestStep& step : test.test.steps) {
     if (!test.times_actions || step.effect != scenario::Effect::requests) continue;
@@ -54,7 +54,7 @@ std::optional<std::string> why_no_bound(const Test& test, const TestResult& resu
 /// That of the first version that a run has lost, though that is no failure.
 std::string signature_of_loss(const TestResult& result) {
   return checks::signature_of(
-      *std::ranges::find_if(result.found().findings, [](const metrics::Finding& each) {
+      *std::ranges::find_if(result.run_result().findings, [](const metrics::Finding& each) {
         const checks::MetricSpec* const metric = checks::metric_named(each.metric);
         return metric != nullptr && metric->is_loss;
       }));
@@ -202,18 +202,18 @@ std::optional<metrics::Outcome> FixedTests::run_fault_free(const Test& entry) {
   if (!confirmed) return {};
   const TestResult& fault_free = confirmed->before_wait;
   outcome = fault_free.outcome;
-  tester_.fault_free_work = fault_free.found().work;
-  tester_.fault_free_phrases = fault_free.found().phrases;
-  tester_.traffic = fault_free.found().traffic;
+  tester_.fault_free_work = fault_free.run_result().work;
+  tester_.fault_free_phrases = fault_free.run_result().phrases;
+  tester_.traffic = fault_free.run_result().traffic;
   tester_.pace = MessagePace(fault_free.scenario, outcome);
-  want_features_of(program_, fault_free.found().builds, trial_.has_virtual_time && tester_.plan.has(kSearch),
+  want_features_of(program_, fault_free.run_result().builds, trial_.has_virtual_time && tester_.plan.has(kSearch),
                    recorder_);
   recorder_.set_conditions(
       tester_.plan.conditions +
-      (fault_free.found().builds.contains(SanitizerBuild::with_detector) ? ", with a detector" : ""));
+      (fault_free.run_result().builds.contains(SanitizerBuild::with_detector) ? ", with a detector" : ""));
   tester_.work_of_second =
       tester_.fault_free_work / static_cast<std::uint64_t>(outcome.duration / kSecond + 1);
-  if (fault_free.found().cut_short && !fault_free.fails()) {
+  if (fault_free.run_result().cut_short && !fault_free.fails()) {
     give_up(entry, outcome);
     return {};
   }
@@ -311,7 +311,7 @@ void FixedTests::evaluate_refused(const Test& test, const std::exception_ptr& th
 }
 
 record::TestRecord FixedTests::evaluate(Confirmation run) {
-  work_ += run.before_wait.found().work;
+  work_ += run.before_wait.run_result().work;
   if (run.test.name == kDeadNode) note_detection(run.before_wait);
   if (trial_.has_virtual_time && !run.result.fails() && needs_longer_fault(run, tester_))
     if (std::optional<Confirmation> longer = run_with_longer_fault(run, tester_)) run = *std::move(longer);
@@ -351,7 +351,7 @@ record::TestRecord FixedTests::evaluate(Confirmation run) {
   }
   if (!entry.is_pair) tester_.warn(run);  // Two nodes may still call the others of a fixed list.
   // Other runs can make up for a run that was cut short, but not for one that may have shown a bug.
-  if (test.end == TestEnd::undecided && last.found().description_error.empty())
+  if (test.end == TestEnd::undecided && last.run_result().description_error.empty())
     test.stands_for = faults_to_survive(entry);
   return test;
 }
@@ -368,22 +368,22 @@ record::TestRecord FixedTests::evaluate_passed(const Confirmation& run) {
            (faults.size() != 2 || faults::kind_named(fault.kind).known.effect != scenario::Effect::joins);
   });
   tester_.note_bugs(run);
-  if (!result.is_evaluated() || result.found().busy) {
+  if (!result.is_evaluated() || result.run_result().busy) {
     const bool decides =
         !test.only_warns() && (result.is_missing_verdict() || (test.name != kMixed && !test.may_not_apply));
     return {decides ? TestEnd::undecided : TestEnd::untested,
             "not tested: " + why_untested(result.evaluation) + refusals_in(result)};
   }
-  if (result.found().too_many_nodes_crashed)
+  if (result.run_result().too_many_nodes_crashed)
     return {TestEnd::untested, "not tested: a known crash left no cluster to check"};
   if (!result.bugs.empty()) {
     note_survival(run.result, tester_.recorder.facts());
     return {TestEnd::flawed};
   }
-  if (const std::optional<std::string> why = checks::why_no_write_met(result.found(), result.scenario);
+  if (const std::optional<std::string> why = checks::why_no_write_met(result.run_result(), result.scenario);
       has_hit && why)
     return {test.only_warns() ? TestEnd::untested : TestEnd::undecided, "not tested: " + *why};
-  if (const auto broken = checks::broken_requests(result.found()); !broken.empty())
+  if (const auto broken = checks::broken_requests(result.run_result()); !broken.empty())
     return {TestEnd::untested, "not tested: " + broken.begin()->second};
   if (const std::optional<std::string> why = why_no_bound(test, result))
     return {TestEnd::untested, "not tested: " + *why};
@@ -397,9 +397,9 @@ record::TestRecord FixedTests::evaluate_passed(const Confirmation& run) {
                 : "no node noticed the fault: it hit no message"};
   }
 
-  if (is_late || result.loses_versions() || has_wrong_keys(result.found()))
+  if (is_late || result.loses_versions() || has_wrong_keys(result.run_result()))
     note_survival(run.result, tester_.recorder.facts());
-  if (has_wrong_keys(result.found()) && !result.loses_versions()) return {TestEnd::flawed};
+  if (has_wrong_keys(result.run_result()) && !result.loses_versions()) return {TestEnd::flawed};
   const std::string text = (is_late ? how_it_held_late(run) : what_held(test, result)) + test.remark;
   if (result.loses_versions()) {
     tester_.warn(signature_of_loss(result), run, text, true, of_versions(test, result.outcome));

@@ -71,7 +71,7 @@ std::optional<Confirmation> run_with_longer_fault(const Confirmation& first, Tes
         fmt::format(". The fault lasted {}, since no node noticed one of {}", format_duration(length),
                     format_duration(test.test.steps[0].length().value_or(0)));
   }
-  test.test.budget = 4 * std::max(first.before_wait.scenario.clients.budget.value_or(0), missed.found().work);
+  test.test.budget = 4 * std::max(first.before_wait.scenario.clients.budget.value_or(0), missed.run_result().work);
   test.test.recovery_period = std::max(test.recovery_period(), tester.confirmer.recovery_period());
   for (testgen::TestStep& step : test.test.steps)
     step.set_length(std::max(step.length().value_or(0), length));

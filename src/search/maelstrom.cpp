@@ -163,11 +163,11 @@ double ok_fraction(const metrics::MaelstromMetrics& metrics) {
   return static_cast<double>(metrics.answered) / static_cast<double>(metrics.operations);
 }
 
-std::vector<metrics::Finding> objections(const MaelstromTest& test, const metrics::ProgramResult& found) {
-  std::vector<metrics::Finding> all = checks::violations_in(found);
-  for (const metrics::Finding& warning : found.findings)
+std::vector<metrics::Finding> objections(const MaelstromTest& test, const metrics::ProgramResult& run_result) {
+  std::vector<metrics::Finding> all = checks::violations_in(run_result);
+  for (const metrics::Finding& warning : run_result.findings)
     if (warning.kind.name == checks::kMalformed.name) all.push_back(warning);
-  const metrics::MaelstromMetrics& metrics = found.maelstrom;
+  const metrics::MaelstromMetrics& metrics = run_result.maelstrom;
   if (ok_fraction(metrics) < test.availability)
     all.push_back({.text = fmt::format("{} of {} operations did not succeed, but --availability asks for {}",
                                        metrics.operations - metrics.answered, metrics.operations,

@@ -46,6 +46,6 @@ std::string scenario_of(const MaelstromTest& test);
 double ok_fraction(const metrics::MaelstromMetrics& metrics);
 
 /// Why the result is not valid. Empty if it is valid.
-std::vector<metrics::Finding> objections(const MaelstromTest& test, const metrics::ProgramResult& found);
+std::vector<metrics::Finding> objections(const MaelstromTest& test, const metrics::ProgramResult& run_result);
 
 }  // namespace hearsay::search

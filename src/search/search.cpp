@@ -215,11 +215,11 @@ void Search::note(const Confirmation& run) {
     note_survival(run.result, tester_.recorder.facts());
     tester_.warn(run);
   } else if (!has_failed) {
-    if (const std::string& why = result.found().description_error; !why.empty())
+    if (const std::string& why = result.run_result().description_error; !why.empty())
       tester_.recorder.leave_undecided(std::string(record::kGenerated),
                                        fmt::format("a run ({}) has no verdict: {}", in_short(test), why));
     counts.unevaluated = result.fails() || !test.may_not_apply || result.is_missing_verdict() ||
-                              result.found().too_many_nodes_crashed
+                              result.run_result().too_many_nodes_crashed
                           ? 1
                           : 0;
   }

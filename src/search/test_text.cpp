@@ -26,8 +26,8 @@ std::string format_rounded(Duration time) { return format_duration(rounded_up(ti
 
 /// "failure detected in 6s", or "2 false positives". Empty if the run does not show the metric.
 std::string of_metric(const checks::MetricSpec& metric, const Test& test,
-                      const metrics::ProgramResult& found) {
-  const std::optional<metrics::MetricStats> stats = found.stats_of(metric.name);
+                      const metrics::ProgramResult& run_result) {
+  const std::optional<metrics::MetricStats> stats = run_result.stats_of(metric.name);
   if (metric.in_test_row.empty() || !stats || stats->count == 0) return "";
   const std::int64_t value = checks::value_of(metric, *stats);
   if (metric.unit == checks::MetricSpec::Unit::count)
@@ -50,16 +50,16 @@ std::string of_late_median(const Test& test, const TestResult& result) {
              : "";
 }
 
-std::string of_waivers(const metrics::ProgramResult& found) {
-  const std::vector<metrics::Finding> all = found.findings_of(checks::kWaived);
+std::string of_waivers(const metrics::ProgramResult& run_result) {
+  const std::vector<metrics::Finding> all = run_result.findings_of(checks::kWaived);
   return all.empty() ? "" : fmt::format("{} is violated, but tolerated", quote(all.front().mark));
 }
 
 }  // namespace
 
-bool has_wrong_keys(const metrics::ProgramResult& found) {
-  return found.count_of(checks::kDiverged) + found.count_of(checks::kUndone) +
-             found.count_of(checks::kMisordered) >
+bool has_wrong_keys(const metrics::ProgramResult& run_result) {
+  return run_result.count_of(checks::kDiverged) + run_result.count_of(checks::kUndone) +
+             run_result.count_of(checks::kMisordered) >
          0;
 }
 
@@ -93,7 +93,7 @@ bool goes_unnoticed(const Test& test, const TestResult& result) {
     return step.effect == faults::Effect::stops || step.effect == faults::Effect::pauses ||
            step.effect == faults::Effect::separates;
   };
-  const std::optional<metrics::MetricStats> deaths = result.found().stats_of(checks::kDeaths);
+  const std::optional<metrics::MetricStats> deaths = result.run_result().stats_of(checks::kDeaths);
   // No list of members can show the death of a node that is no member, such as the primary of Sentinels.
   const auto may_hit_a_member = [&result](const metrics::FaultHits& fault) {
     return fault.victims.empty() || std::ranges::any_of(fault.victims, [&result](NodeId node) {
@@ -105,7 +105,7 @@ bool goes_unnoticed(const Test& test, const TestResult& result) {
 }
 
 std::string refusals_in(const TestResult& result) {
-  const std::vector<metrics::Finding> refused = result.found().findings_of(checks::kRefused);
+  const std::vector<metrics::Finding> refused = result.run_result().findings_of(checks::kRefused);
   return refused.empty() ? "" : ". " + capitalized(refused.front().text);
 }
 
@@ -115,21 +115,21 @@ std::string what_held(const Test& test, const TestResult& result) {
     parts.push_back(of_versions(test, result.outcome));
   parts.push_back(of_late_median(test, result));
   for (const checks::MetricSpec* metric : checks::metric_specs())
-    parts.push_back(of_metric(*metric, test, result.found()));
-  if (const auto differences = result.found().stats_of(checks::kDisagreements);
+    parts.push_back(of_metric(*metric, test, result.run_result()));
+  if (const auto differences = result.run_result().stats_of(checks::kDisagreements);
       differences && differences->sum == 0 &&
-      result.found().count_of(checks::kBehind) + result.found().count_of(checks::kOutsiders) +
-              result.found().count_of(checks::kUnsynced) ==
+      result.run_result().count_of(checks::kBehind) + result.run_result().count_of(checks::kOutsiders) +
+              result.run_result().count_of(checks::kUnsynced) ==
           0)
     parts.emplace_back("all nodes agree");
   const auto breaks_an_invariant = [&result](const metrics::Finding& each) {
     return each.metric == checks::kWaived ||
            result.scenario.programs.server.value().invariants.contains(each.request);
   };
-  if ((result.found().stats_of(checks::kBroken) || result.found().stats_of(checks::kBreaches)) &&
-      std::ranges::none_of(result.found().findings, breaks_an_invariant))
+  if ((result.run_result().stats_of(checks::kBroken) || result.run_result().stats_of(checks::kBreaches)) &&
+      std::ranges::none_of(result.run_result().findings, breaks_an_invariant))
     parts.emplace_back("the invariants hold");
-  parts.push_back(of_waivers(result.found()));
+  parts.push_back(of_waivers(result.run_result()));
   if (goes_unnoticed(test, result))
     parts.emplace_back(test.test.versions == 0 ? "no node noticed the fault"
                                                : "no node noticed that another one was away");
@@ -140,17 +140,17 @@ std::string what_held(const Test& test, const TestResult& result) {
 std::string in_brief(const Test& test, const TestResult& result,
                      const std::optional<metrics::ExtendedWait>& overtime) {
   constexpr std::size_t kMaxColumns = 78;
-  const metrics::ProgramResult& found = result.found();
-  std::vector<std::string> parts = {of_waivers(found)};
+  const metrics::ProgramResult& run_result = result.run_result();
+  std::vector<std::string> parts = {of_waivers(run_result)};
   if (overtime) parts.push_back("recovered only within " + format_duration(overtime->recovery_period));
   parts.push_back(of_late_median(test, result));
-  if (found.count_of(checks::kRefused) > 0)
-    parts.push_back(fmt::format("nodes acknowledged {} of {} writes", test.test.versions - found.unanswered,
+  if (run_result.count_of(checks::kRefused) > 0)
+    parts.push_back(fmt::format("nodes acknowledged {} of {} writes", test.test.versions - run_result.unanswered,
                                 test.test.versions));
   for (const checks::MetricSpec* metric : checks::metric_specs())
-    if (const std::optional<metrics::MetricStats> stats = found.stats_of(metric->name);
+    if (const std::optional<metrics::MetricStats> stats = run_result.stats_of(metric->name);
         stats && stats->sum > 0)
-      parts.push_back(of_metric(*metric, test, found));
+      parts.push_back(of_metric(*metric, test, run_result));
   if (goes_unnoticed(test, result)) parts.emplace_back("no node was marked dead");
   if (!result.outcome.versions.empty() && (result.scenario.programs.durable || result.has_evaluated_versions()))
     parts.push_back(of_versions(test, result.outcome));
@@ -158,7 +158,7 @@ std::string in_brief(const Test& test, const TestResult& result,
   for (const std::string& part : parts)
     if (!part.empty() && text.size() + part.size() + (text.empty() ? 0 : 2) <= kMaxColumns)
       text += (text.empty() ? "" : "; ") + part;
-  return text.empty() && !found.traffic.services.empty() ? "no crash and no hang" : text;
+  return text.empty() && !run_result.traffic.services.empty() ? "no crash and no hang" : text;
 }
 
 std::string how_late(const metrics::ExtendedWait& overtime) {
@@ -171,7 +171,7 @@ std::string what_failed(const verdict::Failure& failure, const TestResult& resul
   if (!failure.is_violation()) return first.text.empty() ? failure.text() : "without any fault, " + first.text;
   if (first.has_untested_attribution) return failure_in_brief(failure, result);
   std::set<std::string> different;
-  for (const metrics::Finding& finding : result.found().findings_of(first.metric))
+  for (const metrics::Finding& finding : result.run_result().findings_of(first.metric))
     if (failure.may_recover() || checks::signature_of(finding) == failure.signature())
       different.insert(finding.text);
   const bool advises = failure.spec->timeline == checks::MetricSpec::TimelineKind::members;

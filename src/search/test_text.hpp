@@ -11,7 +11,7 @@
 namespace hearsay::search {
 
 /// Whether a map has wrong values at the end, also if a fault excuses that.
-bool has_wrong_keys(const metrics::ProgramResult& found);
+bool has_wrong_keys(const metrics::ProgramResult& run_result);
 
 /// Whether a fault silenced some node, and no other one ever declared it dead.
 bool goes_unnoticed(const Test& test, const TestResult& result);

@@ -72,7 +72,7 @@ void Tester::warn(const std::string& signature, const Confirmation& run, const s
                   bool is_headline, const std::string& brief) {
   const record::CoverageItem warning = {record::CoverageItem::Category::warning, signature};
   if (recorder.reproducer_of(warning) == nullptr) {
-    const metrics::Finding* const finding = checks::finding_with(signature, run.result.found().findings);
+    const metrics::Finding* const finding = checks::finding_with(signature, run.result.run_result().findings);
     recorder.explain(warning, run.test,
                      {.text = text,
                       .scenario = toml_of(run.test, program),
@@ -87,14 +87,14 @@ void Tester::warn(const Confirmation& run) {
   for (const verdict::Failure& failure : run.result.failures)
     if (failure.warns() && (!failure.is_loss || !run.test.is_fixed()))
       warn(failure.signature(), run, lead_of(run.test) + failure.text());
-  for (const metrics::Finding& warning : run.result.found().findings_of(checks::kWarning))
+  for (const metrics::Finding& warning : run.result.run_result().findings_of(checks::kWarning))
     warn(checks::signature_of(warning), run, lead_of(run.test) + warning.text);
 }
 
 void Tester::note_rare_lines(const Test& test, const TestResult& result) {
   if (!test.is_early || test.test.steps.size() != 1) return;
   std::vector<std::string>& lines = rare_lines[test.test.steps.front().effect];
-  for (const std::string& phrase : result.found().phrases)
+  for (const std::string& phrase : result.run_result().phrases)
     if (!fault_free_phrases.contains(phrase) && !std::ranges::contains(lines, phrase))
       lines.push_back(phrase);
 }
@@ -107,11 +107,11 @@ Counterexample Tester::counterexample_of(const verdict::Failure& bug, const Conf
                                                  : record::CoverageItem::Category::known_failure,
                                     confirmer.signature_of(bug, run.result)},
                             .names_a_symptom = checks::names_only_a_symptom(bug.finding),
-                            .work = run.result.found().work,
+                            .work = run.result.run_result().work,
                             .outcome = triage::bare_copy_of(run.result.outcome),
                             .finding = bug.finding,
                             .run = runs_noted};
-  for (const metrics::Finding& each : run.result.found().findings)
+  for (const metrics::Finding& each : run.result.run_result().findings)
     if (each.counts_as == bug.finding.counts_as) failure.finding.places.insert_range(each.places);
   if (run.waited && bug.may_recover()) {
     failure.waited = test.recovery_period();

@@ -112,7 +112,7 @@ class MilderRuns {
 
   /// A known failure counts, too. The report may be about a warning, which the run must then lack.
   bool passes(const scenario::Scenario& scenario, const metrics::Outcome& outcome) const {
-    const metrics::ProgramResult& found = outcome.programs.value();
+    const metrics::ProgramResult& run_result = outcome.programs.value();
     const std::string signature = failure_.signature();
     const auto is_same = [&](const metrics::Finding& each) {
       return signature.starts_with(checks::stem_of(each)) || checks::has_signature(each, signature);
@@ -120,9 +120,9 @@ class MilderRuns {
     const auto fails = [&](const verdict::Failure& each) {
       return !each.warns() || each.signature() == signature;
     };
-    return !found.cut_short && found.unevaluated_steps == 0 &&
-           !found.unevaluated.contains(failure_.finding.metric) &&
-           std::ranges::none_of(found.findings, is_same) &&
+    return !run_result.cut_short && run_result.unevaluated_steps == 0 &&
+           !run_result.unevaluated.contains(failure_.finding.metric) &&
+           std::ranges::none_of(run_result.findings, is_same) &&
            std::ranges::none_of(verdict::failures_of(scenario, outcome), fails);
   }
 

@@ -61,16 +61,16 @@ void evaluate_rate(const Scenario& scenario, const Condition& condition, const O
 }
 
 /// Says how much a pass has tolerated or has not checked.
-void add_gaps(const Condition& condition, const metrics::ProgramResult& found, ExpectationResult& evaluated) {
+void add_gaps(const Condition& condition, const metrics::ProgramResult& run_result, ExpectationResult& evaluated) {
   const bool counts_findings = condition.spec != nullptr && condition.spec->counts_findings();
   const bool counts_writes = condition.metric == MetricId::commit_rate ||
                              condition.metric == MetricId::commit_latency ||
                              condition.metric == MetricId::lost || condition.metric == MetricId::coverage;
-  std::uint64_t uncounted = counts_writes ? checks::gaps_of(checks::kCommits, found).unchecked : 0;
+  std::uint64_t uncounted = counts_writes ? checks::gaps_of(checks::kCommits, run_result).unchecked : 0;
   if (condition.spec != nullptr && condition.spec->name == checks::kDataRecovery)
     for (const std::string_view metric : {checks::kMissing, checks::kDiverged})
-      uncounted += checks::gaps_of(metric, found).tolerated + checks::gaps_of(metric, found).unchecked;
-  const std::string gaps = counts_findings ? checks::gaps_in_words(*condition.spec, found, true)
+      uncounted += checks::gaps_of(metric, run_result).tolerated + checks::gaps_of(metric, run_result).unchecked;
+  const std::string gaps = counts_findings ? checks::gaps_in_words(*condition.spec, run_result, true)
                            : uncounted > 0
                                ? fmt::format("that leaves out {}, which a node need not have or show",
                                              format_count(uncounted, "write"))

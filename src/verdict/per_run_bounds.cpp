@@ -281,10 +281,10 @@ std::string with_explanation(const Condition& condition, double value, const std
 
 /// Returns "" if a count of 0 shows that a check has held.
 std::optional<std::string> why_zero_says_nothing(const checks::MetricSpec& metric,
-                                                 const metrics::ProgramResult& found) {
-  if (const auto why = found.inapplicable.find(metric.name); why != found.inapplicable.end())
+                                                 const metrics::ProgramResult& run_result) {
+  if (const auto why = run_result.inapplicable.find(metric.name); why != run_result.inapplicable.end())
     return "does not apply: " + why->second;
-  if (!checks::has_waivers(metric.name, found)) return std::nullopt;
+  if (!checks::has_waivers(metric.name, run_result)) return std::nullopt;
   return "an invariant is violated, but that is tolerated under these faults";
 }
 

@@ -167,12 +167,12 @@ std::string control_key_for(const Finding& finding, std::span<const Tolerance> t
 }
 
 void apply_tolerances(const scenario::Scenario& scenario, std::span<const Tolerance> tolerances,
-                   const RunWithout& run_without, metrics::ProgramResult& found) {
+                   const RunWithout& run_without, metrics::ProgramResult& run_result) {
   if (tolerances.empty()) return;
   std::set<std::string_view> failing;  // the metrics that would fail without any excuse
-  for (const EvaluatedFinding& evaluated_finding : evaluate(scenario, found.findings).all)
+  for (const EvaluatedFinding& evaluated_finding : evaluate(scenario, run_result.findings).all)
     if (evaluated_finding.status <= FindingStatus::follows) failing.insert(evaluated_finding.spec->name);
-  for (Finding& finding : found.findings) {
+  for (Finding& finding : run_result.findings) {
     // Whoever writes an expectation on the writers means it also beside a dead node.
     const scenario::Expectation* const expectation = expectation_on(finding.metric, scenario);
     const bool is_written = expectation != nullptr &&
@@ -192,7 +192,7 @@ void apply_tolerances(const scenario::Scenario& scenario, std::span<const Tolera
     if (answer == Reproduction::same_failure) continue;
     if (answer == Reproduction::failure_gone) {
       valid = without_needless_causes(finding, std::move(valid), run_without);
-      found.upheld.insert(control_key_for(finding, valid));
+      run_result.upheld.insert(control_key_for(finding, valid));
     }
     // Without an answer, a program gets the benefit of the doubt, but a warning names no cause.
     if (would_fail || !is_tested || answer == Reproduction::failure_gone)

@@ -31,6 +31,6 @@ using RunWithout = std::function<const ControlResult&(std::span<const history::T
 /// Excuses each finding that lies in the scope of excuses, unless a run without them has one like it.
 /// It tests no excuse that the limits uphold. If they want one failure, it asks only about that.
 void apply_tolerances(const scenario::Scenario& scenario, std::span<const history::Tolerance> tolerances,
-                   const RunWithout& run_without, metrics::ProgramResult& found);
+                   const RunWithout& run_without, metrics::ProgramResult& run_result);
 
 }  // namespace hearsay::checks

@@ -133,7 +133,7 @@ std::string blocked_in(const SilentNode& silent) {
 }
 
 void name_deadlocks(const scenario::Scenario& scenario, const std::vector<SilentNode>& silent,
-                    metrics::ProgramResult& found) {
+                    metrics::ProgramResult& run_result) {
   std::vector<history::Tolerance> blocked;
   std::vector<metrics::Finding> deadlocks;
   for (const SilentNode& each : silent)
@@ -144,10 +144,10 @@ void name_deadlocks(const scenario::Scenario& scenario, const std::vector<Silent
   if (blocked.empty()) return;
 
   std::set<std::string_view> failing;
-  for (const EvaluatedFinding& evaluated_finding : evaluate(scenario, found.findings).all)
+  for (const EvaluatedFinding& evaluated_finding : evaluate(scenario, run_result.findings).all)
     if (evaluated_finding.status <= FindingStatus::follows) failing.insert(evaluated_finding.spec->name);
   std::set<std::size_t> with_symptoms;
-  for (metrics::Finding& symptom : found.findings) {
+  for (metrics::Finding& symptom : run_result.findings) {
     if (!failing.contains(symptom.metric) || symptom.exit) continue;
     for (const history::Tolerance* cause : tolerances_for(symptom, blocked)) {
       symptom.part_of.emplace(kCrashes, cause->node.value());
@@ -155,10 +155,10 @@ void name_deadlocks(const scenario::Scenario& scenario, const std::vector<Silent
     }
   }
   for (const std::size_t place : with_symptoms) {
-    found.add(kCrashes, std::move(deadlocks[place]));
+    run_result.add(kCrashes, std::move(deadlocks[place]));
     const auto part = std::ranges::find_if(
-        found.findings, [](const metrics::Finding& each) { return each.part_of.has_value(); });
-    std::rotate(part, found.findings.end() - 1, found.findings.end());  // A cause comes before its parts.
+        run_result.findings, [](const metrics::Finding& each) { return each.part_of.has_value(); });
+    std::rotate(part, run_result.findings.end() - 1, run_result.findings.end());  // A cause comes before its parts.
   }
 }
 

@@ -27,6 +27,6 @@ std::string blocked_in(const SilentNode& silent);
 /// Adds one finding for each blocked node that explains a failure, and makes that failure a part of it. Call
 /// this after the excuses. It lets no run fail that would pass without it.
 void name_deadlocks(const scenario::Scenario& scenario, const std::vector<SilentNode>& silent,
-                    metrics::ProgramResult& found);
+                    metrics::ProgramResult& run_result);
 
 }  // namespace hearsay::checks

@@ -134,8 +134,8 @@ EvaluatedFindings evaluate(const scenario::Scenario& scenario, const metrics::Ou
   return outcome.programs ? evaluate(scenario, outcome.programs->findings) : EvaluatedFindings();
 }
 
-std::vector<Finding> violations_in(const metrics::ProgramResult& found) {
-  return evaluate(scenario::Scenario(), found.findings).failures();
+std::vector<Finding> violations_in(const metrics::ProgramResult& run_result) {
+  return evaluate(scenario::Scenario(), run_result.findings).failures();
 }
 
 std::string entry_for(const Finding& finding, const scenario::SearchConfig& search,

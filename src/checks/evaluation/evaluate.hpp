@@ -62,7 +62,7 @@ FindingStatus status_of_count(std::uint64_t count, const scenario::MetricSpec& m
 EvaluatedFindings evaluate(const scenario::Scenario& scenario, const metrics::Outcome& outcome);
 
 /// The findings that are failures by default, whatever a scenario allows or accepts.
-std::vector<metrics::Finding> violations_in(const metrics::ProgramResult& found);
+std::vector<metrics::Finding> violations_in(const metrics::ProgramResult& run_result);
 
 /// The signature of the entry of [[known]] that accepts a finding; empty: none does.
 /// An entry that names kinds of fault needs all of them among the `faults` of the run.

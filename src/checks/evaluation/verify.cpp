@@ -104,12 +104,12 @@ std::string without_attribution(const Finding& finding) {
 }
 
 void verify_causes(const scenario::Scenario& scenario, const RunWithoutFaults& run_without,
-                   metrics::ProgramResult& found) {
+                   metrics::ProgramResult& run_result) {
   std::set<FaultId> all;
   for (std::size_t i = 0; i < scenario.faults.size(); ++i) all.insert(static_cast<FaultId>(i + 1));
   const scenario::RunLimits& limits = scenario.plan.limits;
   std::set<std::string> verified;
-  for (const EvaluatedFinding& evaluated_finding : evaluate(scenario, found.findings).all) {
+  for (const EvaluatedFinding& evaluated_finding : evaluate(scenario, run_result.findings).all) {
     const Finding& finding = evaluated_finding.finding;
     if (!limits.wanted.empty() && !has_signature(finding, limits.wanted)) continue;
     const std::string stem = stem_of(finding);
@@ -119,13 +119,13 @@ void verify_causes(const scenario::Scenario& scenario, const RunWithoutFaults& r
                              limits.follow_up_level >= (is_failure ? scenario::FollowUpLevel::causes : scenario::FollowUpLevel::all);
     if (is_failure) {  // A result tells the first one of each metric.
       if (!limits.seen.contains(signature_of(finding)) && verified.insert(finding.metric + stem).second)
-        verify_cause(finding, all, tests_attribution, run_without, found.findings);
+        verify_cause(finding, all, tests_attribution, run_without, run_result.findings);
     } else if (evaluated_finding.status == FindingStatus::warns && !finding.tolerated && !finding.attributed_faults.empty() &&
                verified.insert(stem).second) {
       if (!tests_attribution)
-        leave_untested(finding, found.findings);
-      else if (!limits.upheld.contains(stem) && verify_warnings(finding, all, run_without, found.findings))
-        found.upheld.insert(stem);
+        leave_untested(finding, run_result.findings);
+      else if (!limits.upheld.contains(stem) && verify_warnings(finding, all, run_without, run_result.findings))
+        run_result.upheld.insert(stem);
     }
   }
 }

@@ -23,6 +23,6 @@ using RunWithoutFaults = std::function<const ControlResult&(const std::set<Fault
 /// no failure that the limits have seen, and no warning whose cause they uphold. If they want one failure, it
 /// tests no other.
 void verify_causes(const scenario::Scenario& scenario, const RunWithoutFaults& run_without,
-                   metrics::ProgramResult& found);
+                   metrics::ProgramResult& run_result);
 
 }  // namespace hearsay::checks

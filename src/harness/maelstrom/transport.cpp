@@ -124,8 +124,8 @@ class Lines final : public Transport {
         .node = node};
   }
 
-  void conclude(metrics::ProgramResult& found) const override {
-    found.service_messages = service_links_.sent();
+  void conclude(metrics::ProgramResult& run_result) const override {
+    run_result.service_messages = service_links_.sent();
   }
   void stop_programs(const metrics::ProgramResult&) override {
     cluster_.stop(parts_.scenario.programs.stop_within);

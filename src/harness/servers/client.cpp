@@ -257,37 +257,37 @@ void ServerClient::note_unresponsive(const std::vector<NodeId>& nodes, const Wat
           .scope = {{metrics::Symptom::silence}}});
 }
 
-void ServerClient::conclude(metrics::ProgramResult& found) const {
-  operator_.conclude(found);
+void ServerClient::conclude(metrics::ProgramResult& run_result) const {
+  operator_.conclude(run_result);
   // A damaged datagram may have made that number.
-  if (const auto stray = std::ranges::find(found.findings, checks::kStrayNumber.name,
+  if (const auto stray = std::ranges::find(run_result.findings, checks::kStrayNumber.name,
                                            [](const metrics::Finding& each) { return each.kind.name; });
-      stray != found.findings.end() &&
+      stray != run_result.findings.end() &&
       std::ranges::none_of(history_.tolerances().all(), [&](const history::Tolerance& each) {
         return each.cause == history::Tolerance::Cause::damage && each.from <= stray->at;
       })) {
-    checks::note_unseen(found, stray->text);
-    found.findings.erase(stray);
+    checks::note_unseen(run_result, stray->text);
+    run_result.findings.erase(stray);
   }
   for (const Watcher* watcher : watchers_)
     if (const std::optional<std::string> inconclusive_reason = watcher->filter_inconclusive_reason())
-      checks::note_unseen(found, *inconclusive_reason);
+      checks::note_unseen(run_result, *inconclusive_reason);
   const auto is_never_seen = [](const metrics::Finding& each) {
     return each.kind.name == checks::kNeverSeenDead.name;
   };
-  if (members_ && std::ranges::any_of(found.findings, is_never_seen))
+  if (members_ && std::ranges::any_of(run_result.findings, is_never_seen))
     if (const std::optional<std::string> inconclusive_reason = members_->watcher().gone_inconclusive_reason())
-      found.add(checks::kWarning, {.text = *inconclusive_reason, .kind = checks::kUnseenDeath});
-  if (const VersionIndex lost = found.missing == 0 ? 0 : lost_at_first(); lost > 0)
-    found.add(
+      run_result.add(checks::kWarning, {.text = *inconclusive_reason, .kind = checks::kUnseenDeath});
+  if (const VersionIndex lost = run_result.missing == 0 ? 0 : lost_at_first(); lost > 0)
+    run_result.add(
         checks::kWarning,
         {.text = fmt::format("only the first {} lost, and no fault dropped anything. The cluster may not "
                              "have formed yet: \"ready\" or \"setup\" in [nodes] can make clients wait",
                              lost == 1 ? "write is" : fmt::format("{} writes are", lost)),
          .kind = checks::kNotFormed});
-  if (found.missing > 0 && server_.read.value().every == 0 && !scenario::makes_messages(scenario_) &&
+  if (run_result.missing > 0 && server_.read.value().every == 0 && !scenario::makes_messages(scenario_) &&
       !shows_own_writes())
-    found.add(checks::kWarning,
+    run_result.add(checks::kWarning,
               {.text = "no node shows the writes that it took itself. If the program reports only those that "
                        "it gets from others, add own = false to \"read\" in [nodes]",
                .kind = checks::kOwnUnseen});
@@ -295,13 +295,13 @@ void ServerClient::conclude(metrics::ProgramResult& found) const {
   const bool has_damage =
       std::ranges::contains(scenario_.faults, scenario::Effect::damages, &scenario::Fault::effect);
   if (const std::string text = outside(); !text.empty() && !has_damage)
-    found.add(checks::kWarning, {.text = text.substr(2), .kind = checks::kOutside});
+    run_result.add(checks::kWarning, {.text = text.substr(2), .kind = checks::kOutside});
 }
 
 /// No packet passes while the servers stop. So a version that shows up in a log then has waited in a buffer.
 /// A buffer that is written when it is full cuts a line in two.
-void ServerClient::stop_servers(const metrics::ProgramResult& found) {
-  if (found.missing == 0 || server_.read.value().form != scenario::RequestSpec::Form::log)
+void ServerClient::stop_servers(const metrics::ProgramResult& run_result) {
+  if (run_result.missing == 0 || server_.read.value().form != scenario::RequestSpec::Form::log)
     return cluster_.stop(programs_.stop_within);
   const auto refuse = [](NodeId node, std::string_view how) {
     throw CannotRun(fmt::format(

@@ -38,10 +38,10 @@ class ServerClient final : public workload::Client {
   bool is_unresponsive(NodeId node) const { return requests_.has_timed_out(node); }
 
   /// Adds the warnings that may explain the findings.
-  void conclude(metrics::ProgramResult& found) const;
+  void conclude(metrics::ProgramResult& run_result) const;
 
   /// Stops the servers. Throws CannotRun if versions seem to be lacking only because a log is buffered.
-  void stop_servers(const metrics::ProgramResult& found);
+  void stop_servers(const metrics::ProgramResult& run_result);
 
   void observe(const history::HistoryEvent& record) override;
   Tick forms() const override;

@@ -159,17 +159,17 @@ void Operator::act(NodeId node, const std::string& action, std::optional<NodeId>
        bounds_.begin(node, name, ask, details));
 }
 
-void Operator::conclude(metrics::ProgramResult& found) const {
+void Operator::conclude(metrics::ProgramResult& run_result) const {
   for (const auto& [key, failure] : failures_)
     if (failure)
-      found.requests.emplace(key, false);
+      run_result.requests.emplace(key, false);
     else
-      checks::note_request_succeeded(found, key);
+      checks::note_request_succeeded(run_result, key);
   for (const auto& [key, why] : needed_)
-    if (!failures_.contains(key) || failures_.at(key)) checks::note_request_failed(found, key, why);
+    if (!failures_.contains(key) || failures_.at(key)) checks::note_request_failed(run_result, key, why);
   const auto failed = std::ranges::find_if(
       failures_, [this](const auto& each) { return each.second && !needed_.contains(each.first); });
-  if (failed != failures_.end()) found.add(checks::kWarning, failed->second.value());
+  if (failed != failures_.end()) run_result.add(checks::kWarning, failed->second.value());
 }
 
 }  // namespace hearsay::harness

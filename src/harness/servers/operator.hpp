@@ -47,7 +47,7 @@ class Operator {
 
   /// A command that has never succeeded has tested nothing. If only optional faults needed it, that only
   /// warns.
-  void conclude(metrics::ProgramResult& found) const;
+  void conclude(metrics::ProgramResult& run_result) const;
 
  private:
   /// Null: the node joins by itself.

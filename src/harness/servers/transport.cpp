@@ -109,27 +109,27 @@ class Packets final : public Transport {
     return {};
   }
 
-  void conclude(metrics::ProgramResult& found) const override {
-    client_.conclude(found);
-    found.phrases.insert_range(phrases_);
-    add_traffic(found.traffic);
-    if (has_containers_) add_services(found.traffic.services);
-    if (has_no_faults_) found.traffic.seeds = seeds_of(cluster_);
-    if (checks::violations_in(found).empty()) return;
+  void conclude(metrics::ProgramResult& run_result) const override {
+    client_.conclude(run_result);
+    run_result.phrases.insert_range(phrases_);
+    add_traffic(run_result.traffic);
+    if (has_containers_) add_services(run_result.traffic.services);
+    if (has_no_faults_) run_result.traffic.seeds = seeds_of(cluster_);
+    if (checks::violations_in(run_result).empty()) return;
     for (const std::string& cause :
          {causes_.unsupported(), causes_.unshared_file(have_talked()), causes_.only_localhost()})
-      if (!cause.empty()) found.add(checks::kWarning, {.text = cause, .kind = checks::kOfMachine});
+      if (!cause.empty()) run_result.add(checks::kWarning, {.text = cause, .kind = checks::kOfMachine});
     if (const std::string cause = causes_.other_localhost(has_any_packet()); !cause.empty())
-      found.add(checks::kWarning, {.text = cause, .kind = checks::kSeeksLocalhost});
+      run_result.add(checks::kWarning, {.text = cause, .kind = checks::kSeeksLocalhost});
   }
   std::optional<std::int64_t> later_date() const override { return causes_.later_date(); }
   std::string explained(const std::string& error) const override {
     return causes_.explained(error, have_talked(), has_any_packet());
   }
-  void stop_programs(const metrics::ProgramResult& found) override {
-    if (found.description_error.empty()) refuse_shared_data();  // Two messages of one name look alike.
-    refuse_nodes_that_cannot_meet(found);
-    client_.stop_servers(found);
+  void stop_programs(const metrics::ProgramResult& run_result) override {
+    if (run_result.description_error.empty()) refuse_shared_data();  // Two messages of one name look alike.
+    refuse_nodes_that_cannot_meet(run_result);
+    client_.stop_servers(run_result);
   }
 
   /// Nobody can read the packets, so versions may have travelled together. A fault on names counts lookups.
@@ -157,8 +157,8 @@ class Packets final : public Transport {
   }
 
   /// A crash is a bug whatever the description lacks. Beside a baseline, the program has changed.
-  void refuse_nodes_that_cannot_meet(const metrics::ProgramResult& found) const {
-    const std::vector<metrics::Finding> violations = checks::violations_in(found);
+  void refuse_nodes_that_cannot_meet(const metrics::ProgramResult& run_result) const {
+    const std::vector<metrics::Finding> violations = checks::violations_in(run_result);
     const auto is_of_connection = [](const metrics::Finding& each) {
       return checks::metric_named(each.metric)->may_recover;
     };

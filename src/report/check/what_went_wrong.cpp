@@ -29,11 +29,11 @@ std::uint64_t runs_with(double share, std::size_t runs) {
 
 /// A run that was cut short may have recovered later.
 std::string shortened_runs_in_words(const CheckResult& check, const Change& change) {
-  const std::optional<metrics::ProgramResult>& found = check.result.outcome.programs;
-  if (!found) return "";
+  const std::optional<metrics::ProgramResult>& run_result = check.result.outcome.programs;
+  if (!run_result) return "";
   std::set<std::size_t> runs;
-  for (const metrics::Finding& each : found->findings)
-    if (each.run < found->stats.size() && found->stats[each.run].contains(checks::kShortenedWait) &&
+  for (const metrics::Finding& each : run_result->findings)
+    if (each.run < run_result->stats.size() && run_result->stats[each.run].contains(checks::kShortenedWait) &&
         checks::signature_of(each) == change.name)
       runs.insert(each.run);
   return runs.empty() ? "" : fmt::format(" ({} of them after a shortened wait)", runs.size());
@@ -94,18 +94,18 @@ std::string worst_case_in_words(const CheckResult& check, const Change& change) 
       if (regression::same_expectation(regression::text_of(evaluated.that, evaluated.during), change.name))
         return evaluated.why;
   if (!outcome.programs) return slowest_version_in(outcome, run);
-  const metrics::ProgramResult& found = *outcome.programs;
+  const metrics::ProgramResult& run_result = *outcome.programs;
   if (change.kind == regression::Kind::signature) {
-    const auto own = std::ranges::find_if(found.findings, [&](const metrics::Finding& each) {
+    const auto own = std::ranges::find_if(run_result.findings, [&](const metrics::Finding& each) {
       return each.run == run && checks::signature_of(each) == change.name;
     });
-    return own == found.findings.end() ? change.name : own->text;
+    return own == run_result.findings.end() ? change.name : own->text;
   }
-  if (change.reason == Reason::no_longer_measured && found.unevaluated.contains(change.name))
-    return found.unevaluated.at(change.name);
-  if (change.spec != nullptr) return found.worst_case_of(change.spec->name, run);
-  if (change.name == checks::kUnseenWrite) return found.worst_case_of(change.name, run);
-  return found.worst_case_of(change.name == "acknowledged" ? checks::kRefused : checks::kSlowestWrite, run);
+  if (change.reason == Reason::no_longer_measured && run_result.unevaluated.contains(change.name))
+    return run_result.unevaluated.at(change.name);
+  if (change.spec != nullptr) return run_result.worst_case_of(change.spec->name, run);
+  if (change.name == checks::kUnseenWrite) return run_result.worst_case_of(change.name, run);
+  return run_result.worst_case_of(change.name == "acknowledged" ? checks::kRefused : checks::kSlowestWrite, run);
 }
 
 std::string storm_in_words(const CheckResult& check, const Change& storm) {

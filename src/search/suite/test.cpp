@@ -134,32 +134,32 @@ bool is_grave(const verdict::Failure& bug) {
 bool TestResult::is_grave() const { return std::ranges::any_of(bugs, search::is_grave); }
 
 bool TestResult::is_missing_verdict() const {
-  return found().cut_short || found().unevaluated_steps > 0 || !found().description_error.empty() ||
+  return run_result().cut_short || run_result().unevaluated_steps > 0 || !run_result().description_error.empty() ||
          std::ranges::any_of(checks::metric_specs(), [this](const checks::MetricSpec* metric) {
            return metric->state == checks::MetricSpec::State::asked &&
-                  found().unevaluated.contains(metric->name);
+                  run_result().unevaluated.contains(metric->name);
          });
 }
 
 /// Containers are judged even without any request.
 bool TestResult::is_evaluated() const {
   const auto has_seen_a_state = [this](const checks::MetricSpec* metric) {
-    return metric->state != checks::MetricSpec::State::none && found().stats_of(metric->name);
+    return metric->state != checks::MetricSpec::State::none && run_result().stats_of(metric->name);
   };
   return !is_missing_verdict() &&
-         (!found().traffic.services.empty() || std::ranges::any_of(checks::metric_specs(), has_seen_a_state));
+         (!run_result().traffic.services.empty() || std::ranges::any_of(checks::metric_specs(), has_seen_a_state));
 }
 
 std::optional<Duration> TestResult::longest(std::string_view metric) const {
-  const std::optional<metrics::MetricStats> times = found().stats_of(metric);
+  const std::optional<metrics::MetricStats> times = run_result().stats_of(metric);
   return times && times->count > 0 && times->max != kNever ? std::optional(times->max) : std::nullopt;
 }
 
 bool TestResult::has_evaluated_versions() const {
-  return found().stats_of(checks::kMissing) || found().stats_of(checks::kDiverged);
+  return run_result().stats_of(checks::kMissing) || run_result().stats_of(checks::kDiverged);
 }
 
-bool TestResult::loses_versions() const { return checks::losses_in(found()) > 0; }
+bool TestResult::loses_versions() const { return checks::losses_in(run_result()) > 0; }
 
 std::uint64_t TestResult::missing() const {
   std::uint64_t versions = 0;
@@ -167,11 +167,11 @@ std::uint64_t TestResult::missing() const {
   for (const verdict::Failure& bug : bugs) {
     if (!bug.is_new() || !bug.may_recover()) continue;
     if (bug.is_loss)
-      versions = std::max<std::uint64_t>(found().missing, 1);
+      versions = std::max<std::uint64_t>(run_result().missing, 1);
     else
       others.insert(bug.spec);
   }
-  for (const checks::MetricSpec* metric : others) versions += found().findings_of(metric->name).size();
+  for (const checks::MetricSpec* metric : others) versions += run_result().findings_of(metric->name).size();
   return versions;
 }
 

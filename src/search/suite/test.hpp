@@ -115,7 +115,7 @@ bool is_grave(const verdict::Failure& bug);
 struct TestResult {
   TestResult(const Test& entry, const ProgramUnderTest& program, metrics::Outcome of_run);
 
-  const metrics::ProgramResult& found() const { return outcome.programs.value(); }
+  const metrics::ProgramResult& run_result() const { return outcome.programs.value(); }
   /// Whether it shows a bug that [[known]] does not accept.
   bool fails() const { return std::ranges::any_of(bugs, &verdict::Failure::is_new); }
 
@@ -127,7 +127,7 @@ struct TestResult {
   bool has_evaluated_versions() const;
 
   /// Whether the run is judged, and most of its nodes were still there for that.
-  bool has_evaluated_a_cluster() const { return is_evaluated() && !found().too_many_nodes_crashed; }
+  bool has_evaluated_a_cluster() const { return is_evaluated() && !run_result().too_many_nodes_crashed; }
 
   /// Whether the run should have judged more: it was cut short, or nodes that were up gave no answers.
   bool is_missing_verdict() const;
