@@ -182,9 +182,9 @@ struct Kind {
 };
 
 /// The usual value of `on_messages` or `on_nodes`: `new_fault<Drop>`.
-template <typename Made, typename Interface>
+template <typename Concrete, typename Interface>
 std::unique_ptr<Interface> new_fault(const Context& context) {
-  return std::make_unique<Made>(context);
+  return std::make_unique<Concrete>(context);
 }
 
 }  // namespace hearsay::faults

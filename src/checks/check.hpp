@@ -110,9 +110,9 @@ inline MetricSpec time_of_count(std::string_view name) {
 }
 
 /// For Kind::make.
-template <typename Made>
+template <typename Concrete>
 std::unique_ptr<Check> make(const Context& context) {
-  return std::make_unique<Made>(context);
+  return std::make_unique<Concrete>(context);
 }
 
 }  // namespace hearsay::checks

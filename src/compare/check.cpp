@@ -90,10 +90,10 @@ class SuiteCheck {
       if (all_[i].stops_early && runs.older_runs() < wanted(runs))
         stages.push_back({i, all_[i].older.value(), runs.older_runs(), wanted(runs)});
     if (stages.empty()) return;
-    run_ahead(of_older_, all_, stages, plan_, [&](std::size_t stage, std::vector<runner::Runs> made) {
+    run_ahead(of_older_, all_, stages, plan_, [&](std::size_t stage, std::vector<runner::Runs> completed) {
       const std::size_t i = stages[stage].job;
       try {
-        scenarios.at(i).add_older(std::move(made));
+        scenarios.at(i).add_older(std::move(completed));
       } catch (...) {
         checked_[i].thrown = std::current_exception();
         scenarios.erase(i);
@@ -146,8 +146,8 @@ class SuiteCheck {
       if (stages.empty())
         begin(next++, {});
       else
-        run_ahead(runner_, all_, stages, plan_, [&](std::size_t /*look*/, std::vector<runner::Runs> made) {
-          begin(next++, std::move(made));
+        run_ahead(runner_, all_, stages, plan_, [&](std::size_t /*look*/, std::vector<runner::Runs> completed) {
+          begin(next++, std::move(completed));
           return !has_dear_runs_ && next < all_.size() && scouts_as_planned(next);
         });
       if (std::exchange(has_dear_runs_, false)) decide_at_once(next - 1);
@@ -163,13 +163,13 @@ class SuiteCheck {
   }
 
   /// A storm costs as much as 30 runs, and the command fails anyway. So its program gets no further scenario.
-  void begin(std::size_t i, std::vector<runner::Runs> made) {
+  void begin(std::size_t i, std::vector<runner::Runs> completed) {
     const std::string& program = program_of(i);
     if (all_[i].is_missing_baseline() || !waiting_.contains(i) || storming_.contains(program))
       return plan_.finish(i);
     try {
       CheckedRuns& runs = waiting_.at(i);
-      runs.supply(std::move(made));
+      runs.supply(std::move(completed));
       const bool is_glance = all_[i].stops_early && is_red();
       if (is_glance)
         runs.glance(lasting_[program]);
@@ -208,20 +208,20 @@ class SuiteCheck {
     std::ranges::stable_sort(stages, std::greater(),
                              [this](const PlannedStage& each) { return rank_of(each.job); });
     plan_.set_estimate(runner::EstimateKind::if_unchanged);
-    run_ahead(runner_, all_, stages, plan_, [&](std::size_t stage, std::vector<runner::Runs> made) {
-      extend(stages[stage].job, std::move(made));
+    run_ahead(runner_, all_, stages, plan_, [&](std::size_t stage, std::vector<runner::Runs> completed) {
+      extend(stages[stage].job, std::move(completed));
       return stage + 1 < stages.size() && most_urgent() == stages[stage + 1].job;
     });
     return true;
   }
 
-  void extend(std::size_t i, std::vector<runner::Runs> made) {
+  void extend(std::size_t i, std::vector<runner::Runs> completed) {
     try {
       CheckedRuns& runs = begun_.at(i);
       if (is_red() && runs.needs_first_runs()) --suspects_left_;
       if (is_red() || !runs.needs_first_runs() || all_[i].stops_early)
         plan_.set_estimate(runner::EstimateKind::unknown);
-      runs.supply(std::move(made));
+      runs.supply(std::move(completed));
       runs.go_on(check_of(i), all_.size(), is_red() ? all_[i].runs : 0);
       evaluate(i);
     } catch (...) {

@@ -80,11 +80,11 @@ void warn_of_few_runs(const std::vector<CheckJob>& all, std::size_t scenarios, r
 /// The baseline will have so many `scenarios`.
 NewBaseline baseline_of(const CheckedRuns& runs, const baseline::Baseline& old, const CheckTerms& terms,
                         std::size_t scenarios) {
-  NewBaseline made = {.entry = entry_of_baseline(runs.work(), runs.outcome(), terms)};
-  const regression::Samples& samples = made.entry.samples;
+  NewBaseline completed = {.entry = entry_of_baseline(runs.work(), runs.outcome(), terms)};
+  const regression::Samples& samples = completed.entry.samples;
   const double error = regression::kFalseAlarm /
                        static_cast<double>(scenarios * regression::parts_of_error(samples, runs.outcome()));
-  report::CheckResult& check = made.check.emplace(against_old(runs, old, terms, error));
+  report::CheckResult& check = completed.check.emplace(against_old(runs, old, terms, error));
   check.result.spent = runs.spent();
   check.reasons = why_no_baseline(check.result);
   check.verdict = check.reasons.empty() ? verdict::Verdict::pass : verdict::Verdict::inconclusive;
@@ -95,7 +95,7 @@ NewBaseline baseline_of(const CheckedRuns& runs, const baseline::Baseline& old, 
     check.warnings.push_back(
         fmt::format("at least half of the {} are lost or late, so hearsay check will not compare the latency",
                     runs.outcome().programs ? "writes" : "versions"));
-  return made;
+  return completed;
 }
 
 void report_estimate(const std::map<std::size_t, CheckedRuns>& begun, std::size_t scenarios,
@@ -118,7 +118,7 @@ void report_estimate(const std::map<std::size_t, CheckedRuns>& begun, std::size_
 std::vector<NewBaseline> measure_baseline(runner::Runner& runner, const std::vector<CheckJob>& all,
                                           const baseline::Baseline& old, const CheckTerms& terms,
                                           runner::Listener& listener) {
-  std::vector<NewBaseline> made(all.size());
+  std::vector<NewBaseline> completed(all.size());
   std::map<std::size_t, CheckedRuns> begun;
   std::size_t scenarios = old.size();
   for (const CheckJob& work : all) scenarios += old.contains(work.scenario.name) ? 0 : 1;
@@ -136,7 +136,7 @@ std::vector<NewBaseline> measure_baseline(runner::Runner& runner, const std::vec
         if (all[later].adds_runs) plan.expect(later, runs.max_runs(all.size()));
       begun.emplace(i, std::move(runs));
     } catch (...) {
-      made[i].thrown = std::current_exception();
+      completed[i].thrown = std::current_exception();
       plan.finish(i);
     }
   }
@@ -146,12 +146,12 @@ std::vector<NewBaseline> measure_baseline(runner::Runner& runner, const std::vec
     try {
       if (const std::uint32_t max = runs.max_runs(all.size());
           max == runs.outcome().runs || runs.extend_to(max))
-        made[i] = baseline_of(runs, old, terms, scenarios);
+        completed[i] = baseline_of(runs, old, terms, scenarios);
     } catch (...) {
-      made[i].thrown = std::current_exception();
+      completed[i].thrown = std::current_exception();
     }
   }
-  return made;
+  return completed;
 }
 
 }  // namespace hearsay::compare

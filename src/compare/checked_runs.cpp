@@ -85,9 +85,9 @@ bool CheckedRuns::extend_to(std::uint32_t runs) {
   if (!work_.scenario.programs.command.empty()) {
     run_programs(runs);
   } else {
-    const auto run_model = [&](const scenario::Scenario& scenario, MadeRuns& made) {
+    const auto run_model = [&](const scenario::Scenario& scenario, CompletedRuns& completed) {
       runner::Progress progress(plan_, part_, runs, title_);
-      if (auto all = runner::run_merged(runner_, scenario, runs, progress)) made.merged = std::move(all);
+      if (auto all = runner::run_merged(runner_, scenario, runs, progress)) completed.merged = std::move(all);
     };
     if (work_.older) run_model(*work_.older, older_);
     note_older_runs();
@@ -165,10 +165,10 @@ std::uint32_t CheckedRuns::older_runs_as_dear_as(std::uint32_t runs) const {
 /// runs may have borrowed that proof, so a scenario that goes on still needs its own.
 void CheckedRuns::run_newer(std::uint32_t runs) {
   if (borrowed_ != nullptr) return run_with_limits(runs, *borrowed_);
-  const std::uint32_t made = now_.runs();
-  const bool needs_proof = made == 0 || (lasting_.empty() && has_shortened_runs());
+  const std::uint32_t completed = now_.runs();
+  const bool needs_proof = completed == 0 || (lasting_.empty() && has_shortened_runs());
   if (needs_proof && work_.before && work_.scenario.programs.server)
-    run_with_limits(std::min(runs, made + 2), {});
+    run_with_limits(std::min(runs, completed + 2), {});
   if (!has_storm()) run_with_limits(runs, lasting_);
 }
 
@@ -192,17 +192,17 @@ void CheckedRuns::run_with_limits(std::uint32_t runs, const LastingFindings& las
 }
 
 /// Returns whether further runs may follow.
-bool CheckedRuns::add_run(MadeRuns& made, runner::Runs run) {
+bool CheckedRuns::add_run(CompletedRuns& completed, runner::Runs run) {
   try {
     if (run.thrown && !runner_.interrupted()) std::rethrow_exception(run.thrown);
   } catch (const CannotRun& error) {
-    if (&made == &older_) throw CannotRun(fmt::format("the older build cannot run: {}", error.what()));
+    if (&completed == &older_) throw CannotRun(fmt::format("the older build cannot run: {}", error.what()));
     throw;
   }
   if (!run.outcome || run.outcome->interrupted) return false;
   const bool is_storm = checks::storm_in(*run.outcome) != nullptr;
-  made.traces.push_back(run.outcome->trace_digest);
-  runner::merge_next(made.merged, *std::move(run.outcome));
+  completed.traces.push_back(run.outcome->trace_digest);
+  runner::merge_next(completed.merged, *std::move(run.outcome));
   return !is_storm;
 }
 
@@ -219,26 +219,26 @@ void CheckedRuns::note_lasting_findings() {
 
 void CheckedRuns::run_in_turns(const std::vector<Side>& sides, std::uint32_t runs) {
   constexpr std::size_t kRunsOfBatch = 512;  // Each run of a batch needs its own copy of the scenario.
-  const auto made = [](const Side& side) { return side.made->runs(); };
+  const auto completed = [](const Side& side) { return side.completed->runs(); };
   std::uint32_t left = 0;
-  for (const Side& side : sides) left += runs - std::min(runs, made(side));
+  for (const Side& side : sides) left += runs - std::min(runs, completed(side));
   runner::Progress progress(plan_, part_, left, title_);
   bool continues = true;
-  std::uint32_t next = made(sides.back());
+  std::uint32_t next = completed(sides.back());
   for (std::uint32_t done = 0; done < left && continues && !runner_.interrupted();) {
     std::vector<scenario::Scenario> scenarios;
     std::vector<const Side*> owners;
     for (; next < runs && owners.size() < kRunsOfBatch; ++next)
       for (const Side& side : sides) {
-        if (next < made(side)) continue;
+        if (next < completed(side)) continue;
         scenario::set_seed(scenarios.emplace_back(side.scenario), work_.scenario.seed + next);
         owners.push_back(&side);
       }
     const auto take = [&](std::size_t i, runner::Runs run) {
-      return continues = continues && add_run(*owners[i]->made, std::move(run));
+      return continues = continues && add_run(*owners[i]->completed, std::move(run));
     };
     runner::LaterBatch batch(progress, done);
-    (sides.back().made == &older_ ? of_older_ : runner_).run_each(scenarios, take, batch);
+    (sides.back().completed == &older_ ? of_older_ : runner_).run_each(scenarios, take, batch);
     done += static_cast<std::uint32_t>(owners.size());
   }
   note_older_runs();
@@ -272,17 +272,17 @@ bool CheckedRuns::is_missing_metric(const report::CheckResult& check) const {
 
 /// A look ends with the baseline's seeds.
 std::uint32_t CheckedRuns::next_stage(const report::CheckResult& check, std::size_t scenarios) const {
-  const std::uint32_t made = outcome().runs;
+  const std::uint32_t completed = outcome().runs;
   if (needs_first_runs() && !work_.stops_early) return work_.runs;
-  if (check.verdict == verdict::Verdict::fail) return older_may_fail_alike(check) ? made : 0;
+  if (check.verdict == verdict::Verdict::fail) return older_may_fail_alike(check) ? completed : 0;
   if (needs_first_runs() && (is_suspect_ || outcome().lag || is_missing_metric(check))) return work_.runs;
   const bool is_open = looks_worse(check) ||
                        std::ranges::any_of(check.changes, &regression::Change::may_be_fixed) ||
-                       (needs_first_runs() && (made < scouting_runs(work_) || !check.reasons.empty()));
+                       (needs_first_runs() && (completed < scouting_runs(work_) || !check.reasons.empty()));
   const auto seeds = static_cast<std::uint32_t>(work_.before.value().samples.runs());
-  const std::uint32_t wanted = work_.stops_early ? regression::runs_after_hint(made) : 2 * made;
-  const std::uint32_t next = std::min({wanted, max_runs(scenarios), made < seeds ? seeds : wanted});
-  return is_open && next > made ? next : 0;
+  const std::uint32_t wanted = work_.stops_early ? regression::runs_after_hint(completed) : 2 * completed;
+  const std::uint32_t next = std::min({wanted, max_runs(scenarios), completed < seeds ? seeds : wanted});
+  return is_open && next > completed ? next : 0;
 }
 
 scenario::Scenario scenario_to_check(const CheckJob& work, const LastingFindings& lasting) {

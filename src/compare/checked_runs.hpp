@@ -77,7 +77,7 @@ class CheckedRuns {
   Duration spent() const { return spent_; }
 
  private:
-  struct MadeRuns {
+  struct CompletedRuns {
     std::optional<metrics::Outcome> merged = {};
     std::vector<std::optional<Digest>> traces = {};  ///< Only programs have these.
 
@@ -86,7 +86,7 @@ class CheckedRuns {
 
   struct Side {
     scenario::Scenario scenario;
-    MadeRuns* made;
+    CompletedRuns* completed;
   };
 
   bool is_missing_metric(const report::CheckResult& check) const;
@@ -97,7 +97,7 @@ class CheckedRuns {
   void run_in_turns(const std::vector<Side>& sides, std::uint32_t runs);
   void run_newer(std::uint32_t runs);
   void run_with_limits(std::uint32_t runs, const LastingFindings& lasting);
-  bool add_run(MadeRuns& made, runner::Runs run);
+  bool add_run(CompletedRuns& completed, runner::Runs run);
   bool has_shortened_runs() const;
   void note_lasting_findings();
 
@@ -108,8 +108,8 @@ class CheckedRuns {
   const CheckTerms& terms_;
   runner::WorkPlan& plan_;
   std::size_t part_;
-  MadeRuns now_;
-  MadeRuns older_;
+  CompletedRuns now_;
+  CompletedRuns older_;
   bool is_suspect_ = false;
   std::optional<std::uint64_t> budget_;  // of each newer run, after a glance
   std::vector<runner::Runs> supplied_;

@@ -53,14 +53,14 @@ class ComparedRows {
       const bool is_whole = extend_to(wanted);
       for (runner::Runs& row : merged_) row.outcome.value().sequential = row.outcome.value().runs > 1;
       if (!is_whole) break;
-      const std::vector<std::uint32_t> made = wanted;
+      const std::vector<std::uint32_t> completed = wanted;
       for (const auto& [row, reference] : undecided_rows(plan)) {
-        wanted[row] = std::max(wanted[row], std::min(2 * made[row], max));
+        wanted[row] = std::max(wanted[row], std::min(2 * completed[row], max));
         wanted[reference] = std::max(wanted[reference], wanted[row]);
       }
-      if (wanted == made) break;
-      if (plan.on_more_runs && std::ranges::max(wanted) > std::ranges::max(made))
-        plan.on_more_runs(std::ranges::max(made), std::ranges::max(wanted));
+      if (wanted == completed) break;
+      if (plan.on_more_runs && std::ranges::max(wanted) > std::ranges::max(completed))
+        plan.on_more_runs(std::ranges::max(completed), std::ranges::max(wanted));
     }
     return std::move(merged_);
   }

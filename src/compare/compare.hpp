@@ -29,8 +29,8 @@ struct ComparePlan {
   double error = regression::kFalseAlarm;
   bool has_gate = false;
 
-  /// Hears that `made` runs were not enough, and that the undecided rows will get up to `next` in all.
-  std::function<void(std::uint32_t made, std::uint32_t next)> on_more_runs = {};
+  /// Hears that `completed` runs were not enough, and that the undecided rows will get up to `next` in all.
+  std::function<void(std::uint32_t completed, std::uint32_t next)> on_more_runs = {};
 };
 
 /// Returns the merged runs of each row. After the first look, a row that needs more runs doubles them, and

@@ -29,7 +29,7 @@ void run_ahead(runner::Runner& runner, const std::vector<CheckJob>& all,
       scenario::set_seed(scenarios.emplace_back(scenario), all[job].scenario.seed + run);
 
   std::size_t stage = 0;
-  std::vector<runner::Runs> made;
+  std::vector<runner::Runs> completed;
   StageProgress watch;
   const auto show_stage = [&] {
     const auto& [job, scenario, first, end] = stages[stage];
@@ -38,11 +38,11 @@ void run_ahead(runner::Runner& runner, const std::vector<CheckJob>& all,
   const auto take_run = [&](std::size_t /*index*/, runner::Runs run) {
     const bool continues =
         run.outcome && !run.outcome->interrupted && checks::storm_in(*run.outcome) == nullptr;
-    made.push_back(std::move(run));
-    watch.current.value().count(made.size());
-    if (continues && stages[stage].first + made.size() < stages[stage].end) return true;
+    completed.push_back(std::move(run));
+    watch.current.value().count(completed.size());
+    if (continues && stages[stage].first + completed.size() < stages[stage].end) return true;
     watch.current.reset();
-    if (!take(stage, std::exchange(made, {})) || !continues || ++stage == stages.size()) return false;
+    if (!take(stage, std::exchange(completed, {})) || !continues || ++stage == stages.size()) return false;
     show_stage();
     return true;
   };

@@ -328,7 +328,7 @@ class Cluster {
   Tick began_ = 0;
   std::uint64_t calls_ = 0;
   int at_once_ = 0;  // how often programs have run since time last advanced
-  std::chrono::steady_clock::time_point made_ = std::chrono::steady_clock::now();
+  std::chrono::steady_clock::time_point created_at_ = std::chrono::steady_clock::now();
   host::FileTimes file_times_{date() * 1000};
   host::TempDirectory directory_;
   engine::NodeStates faults_;

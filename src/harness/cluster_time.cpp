@@ -36,7 +36,7 @@ void make_plain(std::string& line) {
 
 Tick Cluster::now() const {
   if (is_virtual()) return virtual_now_;
-  return (std::chrono::steady_clock::now() - made_) / std::chrono::microseconds(1);
+  return (std::chrono::steady_clock::now() - created_at_) / std::chrono::microseconds(1);
 }
 
 void Cluster::begin() {

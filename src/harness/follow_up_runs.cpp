@@ -63,9 +63,9 @@ OneRun FollowUpRuns::attempt(const Scenario& follow_up) const try {
 OneRun FollowUpRuns::to(const Scenario& follow_up) {
   const ReferenceKind reference_kind = follow_up.plan.limits.reference_kind;
   if (reference_kind != ReferenceKind::none && reference_kind != ReferenceKind::writes) return shared(follow_up);
-  OneRun made = attempt(follow_up);
-  effort_ += made.run_result().effort;
-  return made;
+  OneRun execution = attempt(follow_up);
+  effort_ += execution.run_result().effort;
+  return execution;
 }
 
 /// A thread that needs the yardstick meanwhile waits for the answer. If the run has no measurement, the next
@@ -75,13 +75,13 @@ OneRun FollowUpRuns::shared(const Scenario& reference_kind) {
   static std::map<std::string, std::pair<std::mutex, OneRun>> all;
   const std::string identity = identity_of(reference_kind);
   std::unique_lock lock(of_all);
-  auto& [own, made] = all[identity];
+  auto& [own, execution] = all[identity];
   lock.unlock();
   const std::scoped_lock measuring(own);
-  if (!made.measured.has_any()) made = attempt(reference_kind);
-  effort_.add(reference_kind.plan.limits.name, made.run_result().effort.total(),
+  if (!execution.measured.has_any()) execution = attempt(reference_kind);
+  effort_.add(reference_kind.plan.limits.name, execution.run_result().effort.total(),
               std::hash<std::string>()(identity) | 1);
-  return {.refusal = made.refusal, .measured = made.measured};
+  return {.refusal = execution.refusal, .measured = execution.measured};
 }
 
 const checks::ControlResult& FollowUpRuns::control(const Scenario& parent, const Changes& changes,
@@ -89,12 +89,12 @@ const checks::ControlResult& FollowUpRuns::control(const Scenario& parent, const
   const auto [answer, is_new] = controls_.try_emplace(changes);
   checks::ControlResult& result = answer->second.result;
   if (!is_new || parent.plan.limits.follow_up_level == scenario::FollowUpLevel::least) return result;
-  OneRun made = to(follow_up);
-  metrics::ProgramResult& run_result = made.run_result();
-  result = {.has_run = made.refusal.empty() && !run_result.cut_short && !made.outcome.interrupted,
+  OneRun execution = to(follow_up);
+  metrics::ProgramResult& run_result = execution.run_result();
+  result = {.has_run = execution.refusal.empty() && !run_result.cut_short && !execution.outcome.interrupted,
             .recovery_period = run_result.waits.needed ? run_result.waits.needed->recovery_period : 0,
             .findings = std::move(run_result.findings)};
-  answer->second.logged = std::move(made.logged);
+  answer->second.logged = std::move(execution.logged);
 
   std::vector<FaultId> our_ids;  // by the id that a fault has in the other run
   for (std::size_t id = kNoFault; id <= parent.faults.size(); ++id)

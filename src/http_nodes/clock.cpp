@@ -21,7 +21,7 @@ void ScenarioClock::skip_to(Tick at) { now_ = std::max(now_, at); }
 void ScenarioClock::make_up_for_wait(Tick idle_until) {
   const Duration skipped = std::clamp<Duration>(idle_until - now_, 0, to_make_up_);
   now_ += skipped;
-  made_up_ += skipped;
+  caught_up_ += skipped;
   to_make_up_ -= skipped;
 }
 

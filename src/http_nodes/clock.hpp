@@ -28,7 +28,7 @@ class ScenarioClock {
   void make_up_for_wait(Tick idle_until);
 
   /// How long the clock has stood still, less what it has made up for.
-  Duration waited() const { return waited_ - made_up_; }
+  Duration waited() const { return waited_ - caught_up_; }
 
   /// The wall time from the instant `due` to the last `advance`, for work that is still unfinished.
   Duration lag(Tick due) const;
@@ -42,7 +42,7 @@ class ScenarioClock {
   Tick wall_ = 0;
   Tick now_ = 0;
   Duration waited_ = 0;
-  Duration made_up_ = 0;
+  Duration caught_up_ = 0;
   Duration to_make_up_ = 0;
   std::deque<Stop> stops_;  // those within the last kSlack, in order
 };

@@ -88,9 +88,9 @@ std::vector<runner::Runs> run_variants(const std::vector<Variant>& variants, std
   runner::Listener& listener = progress_line(options.quiet);
   host::watch_build();
   runner::LocalRunner local(options.jobs, listener, host::refuse_changed_build);
-  const auto on_more_runs = [&](std::uint32_t made, std::uint32_t next) {
+  const auto on_more_runs = [&](std::uint32_t completed, std::uint32_t next) {
     if (!options.quiet)
-      options.rows.outputs.say_line(fmt::format("undecided after {} runs; going on to {}", made, next));
+      options.rows.outputs.say_line(fmt::format("undecided after {} runs; going on to {}", completed, next));
   };
   if (adds_runs(variants, options))
     return compare::run_until_decided(

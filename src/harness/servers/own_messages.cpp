@@ -25,8 +25,8 @@ OwnMessages::OwnMessages(const scenario::Scenario& scenario, const Cluster& clus
                }}) {}
 
 std::optional<VersionIndex> OwnMessages::find(const std::string& name) const {
-  const auto message = made_.find(name);
-  return message == made_.end() ? std::nullopt : message->second.index;
+  const auto message = created_at_.find(name);
+  return message == created_at_.end() ? std::nullopt : message->second.index;
 }
 
 bool OwnMessages::wants_more() const {
@@ -37,13 +37,13 @@ bool OwnMessages::wants_more() const {
 /// A node may log one message several times, such as once for each peer.
 void OwnMessages::take(NodeId node, const std::string& name) {
   const Tick incarnation = history_.lifecycles().of(node).started;
-  if (const auto known = made_.find(name); known != made_.end()) {
+  if (const auto known = created_at_.find(name); known != created_at_.end()) {
     if (known->second.maker != node || known->second.incarnation != incarnation)
       note_namesake(node, name, known->second);
     return;
   }
   if (!wants_more()) return;
-  Message& message = made_.emplace(name, Message{node, incarnation}).first->second;
+  Message& message = created_at_.emplace(name, Message{node, incarnation}).first->second;
   if (history_.has_begun() && !history_.is_waiting()) adopt(node, name, message);
   early_.erase(name);
 }
@@ -109,7 +109,7 @@ void OwnMessages::note_missed_fault(Tick last) {
 
 void OwnMessages::note_early(NodeId node, const std::string& name) {
   constexpr std::size_t kMaxNames = 10'000;
-  if (!wants_more() || made_.contains(name)) return;
+  if (!wants_more() || created_at_.contains(name)) return;
   if (early_.size() == kMaxNames) early_.clear();
   if (std::vector<NodeId>& readers = early_[name]; !std::ranges::contains(readers, node))
     readers.push_back(node);
@@ -151,14 +151,14 @@ void OwnMessages::note_done() {
 
 std::string OwnMessages::why_none() const {
   const std::string wait = format_duration(workload::wait_for_message(scenario_));
-  if (made_.empty())
+  if (created_at_.empty())
     return fmt::format(
         "the program made no message in {}, which a longer \"interval\" in [publish] raises: {}", wait,
         watcher_.why_nothing("a message"));
   return fmt::format(
       "the program made {} before the cluster had formed, and none in the {} after that. Only later messages "
       "count, so let it make one every few seconds; {}",
-      format_count(made_.size(), "message"), wait, scenario::kOtherKindsOfProgram);
+      format_count(created_at_.size(), "message"), wait, scenario::kOtherKindsOfProgram);
 }
 
 }  // namespace hearsay::harness

@@ -57,7 +57,7 @@ class OwnMessages {
   history::History& history_;
   std::function<void()> on_write_;
   Watcher watcher_;
-  std::map<std::string, Message> made_;  // all that were made before the last write
+  std::map<std::string, Message> created_at_;  // all that were made before the last write
   std::map<std::string, std::vector<NodeId>> early_;
   bool has_warned_ = false;
   VersionIndex shown_ = 0;  // The makers of so many versions have shown them.
