@@ -25,18 +25,18 @@ class TrafficAfterLoad final : public Check {
     const bool is_open = end_ != kNever && history_.phase().phase != history::Phase::after;
     count_.observe(record, is_open ? kEver : kNever, end_);
     if (!is_open) return;
-    if (const auto* step = std::get_if<history::InstantEnd>(&record)) is_whole_ = step->at >= end_;
+    if (const auto* step = std::get_if<history::InstantEnd>(&record)) is_complete_ = step->at >= end_;
   }
 
   void finish(metrics::ProgramResult& run_result) const override {
-    if (!is_whole_) return;
+    if (!is_complete_) return;
     run_result.measure(kPacketsAfterLoad).add(count_.packets);
     run_result.measure(kBytesAfterLoad).add(count_.bytes);
   }
 
  private:
   Tick end_ = kNever;
-  bool is_whole_ = false;
+  bool is_complete_ = false;
   TrafficCount count_;
 };
 

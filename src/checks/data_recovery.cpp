@@ -37,7 +37,7 @@ class DataRecovery final : public Check {
       longest_ = longest_recovery();
     if (const auto* peer_view = std::get_if<history::ViewChange>(&record); peer_view != nullptr && has_full_views())
       last_view_change_ = peer_view->at;
-    if (const auto* sample = std::get_if<history::Sample>(&record); sample != nullptr && sample->is_whole)
+    if (const auto* sample = std::get_if<history::Sample>(&record); sample != nullptr && sample->is_complete)
       take(*sample);
   }
 
@@ -64,7 +64,7 @@ class DataRecovery final : public Check {
 
   /// A program that spreads news slowly may also repair slowly.
   void finish(metrics::ProgramResult& run_result) const override {
-    if (!has_whole_reads_) run_result.cannot_evaluate(kSlowData, R"(this needs a fault, and a "read" with "every")");
+    if (!has_complete_reads_) run_result.cannot_evaluate(kSlowData, R"(this needs a fault, and a "read" with "every")");
     if (const auto& back = returning_.back_after_a_fault()) run_result.add(kSlowData, *back);
     if (gone_ && fault_free_ && fault_free_->spread <= longest_gap_ / 3) run_result.add(kSlowData, *gone_);
     if (!fault_free_ || fault_free_->loses_writes) return;
@@ -203,7 +203,7 @@ class DataRecovery final : public Check {
   }
 
   void take(const history::Sample& sample) {
-    has_whole_reads_ = true;
+    has_complete_reads_ = true;
     if (scenario::is_map(scenario_) && fault_free_since() != kNever) follow_keys(sample.at);
     for (const auto& [index, missing_at] : observed_.change().regained)
       if (missing_at >= history_.lifecycles().of(sample.node).started && returning_.deleted_at(index) == kNever)
@@ -234,7 +234,7 @@ class DataRecovery final : public Check {
             : "");
   }
 
-  bool has_whole_reads_ = false;
+  bool has_complete_reads_ = false;
   Tick last_view_change_ = 0;
   Duration longest_ = 0;  // An earlier round has needed so long.
   std::set<std::uint32_t> wrong_keys_;

@@ -89,7 +89,7 @@ class Detectors final : public Check {
     open->second.lines.emplace_back(after_prefix(text, open->second.prefix).value_or(text));
     const bool has_gone_on =
         open->second.lines.size() >= kQuotedOfReport && std::abs(line.at - open->second.at) >= kSecond;
-    if (has_gone_on || is_whole_report(open->second.lines)) close(writer);
+    if (has_gone_on || is_complete_report(open->second.lines)) close(writer);
   }
 
   /// Whether a wrapper may be printing a report that another thread has given it. The wrapper may have

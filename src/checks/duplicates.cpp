@@ -35,7 +35,7 @@ class Duplicates final : public Check {
       has_strays_ |= finding->kind.name == kStrayNumber.name;
     const auto* sample = std::get_if<history::Sample>(&record);
     if (sample == nullptr || sample->is_implied) return;
-    if (sample->is_whole) takes_any_number_ ? shown_[sample->node].clear() : forget(sample->node);
+    if (sample->is_complete) takes_any_number_ ? shown_[sample->node].clear() : forget(sample->node);
     std::map<VersionIndex, Shown>& all = shown_[sample->node];
     Instant& instant = instants_[sample->node];
     if (instant.at != sample->at) instant = {sample->at};
@@ -43,7 +43,7 @@ class Duplicates final : public Check {
       Shown& own = all.try_emplace(index, Shown{sample->node, index, sample->at}).first->second;
       const bool is_repeated = ++own.times > 1 && own.last != sample->at;
       own.last = sample->at;
-      if (is_repeated && ++instant.repeated == all.size() && all.size() > 1) ++whole_states_;
+      if (is_repeated && ++instant.repeated == all.size() && all.size() > 1) ++full_states_;
     }
   }
 
@@ -51,7 +51,7 @@ class Duplicates final : public Check {
   /// others.
   void conclude(metrics::ProgramResult& run_result) const override {
     constexpr std::uint64_t kOften = 3;
-    if (whole_states_ >= kOften)
+    if (full_states_ >= kOften)
       return run_result.cannot_evaluate(kDuplicates, "\"read\" shows all writes of a node again and again");
     std::array<Range, 2> ranges = ranges_;
     for (const auto& of_node : shown_) add(of_node, ranges);
@@ -120,7 +120,7 @@ class Duplicates final : public Check {
   std::vector<std::map<VersionIndex, Shown>>
       shown_;                                     // by node: in its last whole read, or since it is followed
   std::vector<Instant> instants_{shown_.size()};  // by node: when it last showed a version
-  std::uint64_t whole_states_ = 0;                // how often a node has repeated all its versions at once
+  std::uint64_t full_states_ = 0;                // how often a node has repeated all its versions at once
   std::array<Range, 2> ranges_;
   bool takes_any_number_ = context_.scenario.programs.server.value().read.value().takes_any_number;
   bool has_strays_ = false;

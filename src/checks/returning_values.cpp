@@ -31,7 +31,7 @@ void ReturningValues::observe(const history::HistoryEvent& record) {
   const auto* sample = std::get_if<history::Sample>(&record);
   if (sample == nullptr) return;
   follow_keys(*sample);
-  if (sample->is_whole && history_.disturbances().has_any()) follow_deleted(*sample);
+  if (sample->is_complete && history_.disturbances().has_any()) follow_deleted(*sample);
 }
 
 Tick ReturningValues::deleted_at(VersionIndex value) const {

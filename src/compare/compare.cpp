@@ -50,9 +50,9 @@ class ComparedRows {
     for (;;) {
       work_.finish(0);  // The next runs replace the guess.
       if (std::ranges::max(wanted) >= max) work_.set_estimate(runner::EstimateKind::about);
-      const bool is_whole = extend_to(wanted);
+      const bool is_complete = extend_to(wanted);
       for (runner::Runs& row : merged_) row.outcome.value().sequential = row.outcome.value().runs > 1;
-      if (!is_whole) break;
+      if (!is_complete) break;
       const std::vector<std::uint32_t> completed = wanted;
       for (const auto& [row, reference] : undecided_rows(plan)) {
         wanted[row] = std::max(wanted[row], std::min(2 * completed[row], max));

@@ -85,7 +85,7 @@ std::optional<metrics::Finding> run_checker(const scenario::ProgramConfig& progr
                                             const history::JsonLines& history,
                                             const std::function<bool()>& is_abandoned) {
   constexpr std::size_t kMaxOfReason = 1'000;
-  if (!history.is_whole())
+  if (!history.is_complete())
     throw CannotRun(fmt::format(
         "\"check\" in [nodes] cannot check a history of more than {} MiB; make fewer writes, or log less",
         history::JsonLines::kMaxBytes >> 20));

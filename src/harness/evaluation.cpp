@@ -43,17 +43,17 @@ void ProgramRun::run_checker(bool& interrupted) try {
   interrupted = true;
 }
 
-metrics::Outcome ProgramRun::conclude(bool interrupted, bool is_whole, Tick fault_free_since) {
+metrics::Outcome ProgramRun::conclude(bool interrupted, bool is_complete, Tick fault_free_since) {
   const Tick end = history_.has_begun() ? now() : 0;
   count_exposed_traffic();
   has_waited_ = history_.phase().phase >= Phase::read;
   cluster_.flush_logs(*this);
   history_.add(PhaseChange{
       .at = end, .phase = Phase::end, .fault_free_since = std::max(fault_free_since, last_acted_)});
-  if (is_whole && scenario_.programs.checks.has("check")) run_checker(interrupted);
+  if (is_complete && scenario_.programs.checks.has("check")) run_checker(interrupted);
   run_result_.too_many_nodes_crashed = too_many_nodes_crashed();
   run_result_.has_changed_files = !cluster_.changed_files().empty();
-  if (is_whole) checks_.conclude();
+  if (is_complete) checks_.conclude();
   run_result_.unevaluated_steps =
       static_cast<std::size_t>(std::ranges::count_if(ahead_, [&](const scenario::Fault& each) {
         return each.effect != scenario::Effect::settles &&
@@ -63,7 +63,7 @@ metrics::Outcome ProgramRun::conclude(bool interrupted, bool is_whole, Tick faul
   metrics::Outcome outcome = outcome_of(scenario_, spread, {network_, commit_counter_, observer_, events_},
                                         end, interrupted, run_result_);
   is_unseen_ = std::move(spread.is_unseen);
-  is_whole_ = is_whole;
+  is_complete_ = is_complete;
   outcome.world =
       std::string(transport_of(scenario_).world) + (cluster_.is_virtual() ? " in virtual time" : "");
   run_result_.precision = outcome.programs.value().precision;
@@ -104,7 +104,7 @@ void ProgramRun::count_writes(metrics::Outcome& outcome) {
           return each.committed != kNever && !history_.required_writes().of(index, witnesses).unshown.empty();
         });
   checks::GapCount uncounted(checks::kCommits, checks::GapCount::Kind::unchecked);
-  if (is_whole_)
+  if (is_complete_)
     uncounted.add([] { return ""; }, history_.observed_versions().acknowledged() - outcome.versions.size());
   uncounted.report(run_result_);
 }

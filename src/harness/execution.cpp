@@ -37,12 +37,12 @@ OneRun Execution::run() {
   }
 
   // The checks conclude, and the metrics are taken.
-  const bool is_whole = stepper_.is_running();
-  std::optional<std::string> why_nothing_observed = is_whole ? world_.client().why_nothing_observed() : std::nullopt;
+  const bool is_complete = stepper_.is_running();
+  std::optional<std::string> why_nothing_observed = is_complete ? world_.client().why_nothing_observed() : std::nullopt;
   if (why_nothing_observed) why_nothing_observed = world_.transport().explained(*why_nothing_observed);  // This inspects running nodes.
   metrics::Outcome outcome =
-      world_.conclude(stepper_.is_interrupted(), is_whole, std::min(load_.fault_free_since(), now()));
-  if (is_whole && !why_nothing_observed) stepper_.announce_failure(world_.evaluate_so_far(), true);
+      world_.conclude(stepper_.is_interrupted(), is_complete, std::min(load_.fault_free_since(), now()));
+  if (is_complete && !why_nothing_observed) stepper_.announce_failure(world_.evaluate_so_far(), true);
 
   // A cluster that still works must come to rest, and must accept new writes.
   if (!world_.has_lost_a_node() && !world_.run_result().busy && !why_nothing_observed) try {

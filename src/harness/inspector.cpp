@@ -90,7 +90,7 @@ void Inspector::begin(Tick now) {
 bool Inspector::has_space(std::size_t& used, std::size_t more) {
   if (!is_on()) return false;
   used += more;
-  run_log_->is_whole &= used <= metrics::RunLog::kMaxBytes;
+  run_log_->is_complete &= used <= metrics::RunLog::kMaxBytes;
   return used <= metrics::RunLog::kMaxBytes;
 }
 
@@ -197,7 +197,7 @@ std::shared_ptr<const metrics::RunLog> Inspector::finish(const history::JsonLine
   if (is_on()) std::ranges::stable_sort(run_log_->lines, {}, &metrics::RunLog::Line::at);
   if (is_on() && history != nullptr) {
     run_log_->history = history->text();
-    run_log_->is_whole &= history->is_whole();
+    run_log_->is_complete &= history->is_complete();
   }
   if (is_on()) mask_run_log(*run_log_);
   return std::move(run_log_);

@@ -40,7 +40,7 @@ using metrics::Finding;
 using scenario::FollowUpLevel;
 using scenario::Scenario;
 
-bool is_whole(HeldRun& run) { return !run.outcome.interrupted && !run.run_result().cut_short; }
+bool is_complete(HeldRun& run) { return !run.outcome.interrupted && !run.run_result().cut_short; }
 
 /// The gravest standing of its mistakes; nothing if it has none.
 std::optional<FindingStatus> standing_of(HeldRun& run) {
@@ -49,7 +49,7 @@ std::optional<FindingStatus> standing_of(HeldRun& run) {
 }
 
 bool passes(HeldRun& run) {
-  return is_whole(run) && !has_lost_versions(run.outcome) && run.why_nothing_observed.empty() &&
+  return is_complete(run) && !has_lost_versions(run.outcome) && run.why_nothing_observed.empty() &&
          run.run_result().description_error.empty() && standing_of(run) != FindingStatus::fails;
 }
 
@@ -91,7 +91,7 @@ bool is_cheap_to_repeat(HeldRun& failed) {
 
 /// Returns a failure that may come only from the lack of durable = false, if the run has one.
 Finding* loss_by_restart(HeldRun& run) {
-  if (!run.scenario.programs.is_durable_by_default || !is_whole(run) ||
+  if (!run.scenario.programs.is_durable_by_default || !is_complete(run) ||
       run.forgetting == checks::Forgetting::none)
     return nullptr;
   for (const checks::EvaluatedFinding& each : run.evaluate().all)
@@ -174,7 +174,7 @@ class SeedRunner {
     const metrics::MaelstromMetrics maelstrom = run.run_result().maelstrom;
     run = decided(std::move(follow_up), earlier);
     run.run_result().maelstrom = maelstrom;
-    if (is_whole(run) && run.run_result().missing == 0)
+    if (is_complete(run) && run.run_result().missing == 0)
       run.run_result().add(
           checks::kWarning,
           {.text = fmt::format(
@@ -186,14 +186,14 @@ class SeedRunner {
   /// The timed run gives the metrics, unless the other one is worse. In real time a quiet time is dear, so
   /// the scenario must ask for it.
   void run_untimed(HeldRun& timed, Rows earlier) {
-    if (!transport_of(timed.scenario).pace(timed.scenario).reads_may_help || !is_whole(timed) ||
+    if (!transport_of(timed.scenario).pace(timed.scenario).reads_may_help || !is_complete(timed) ||
         standing_of(timed) == FindingStatus::fails || (!is_virtual_ && !timed.scenario.clients.recovery_period))
       return;
     Scenario follow_up = follow_ups::untimed(timed.scenario);
     if (is_virtual_) follow_up.programs.logs.clear();
     HeldRun second = decided(std::move(follow_up), earlier);
     if (const std::optional<FindingStatus> standing = standing_of(second);
-        !is_whole(second) || (standing && (!standing_of(timed) || standing < standing_of(timed)))) {
+        !is_complete(second) || (standing && (!standing_of(timed) || standing < standing_of(timed)))) {
       timed = std::move(second);
       return;
     }
@@ -265,7 +265,7 @@ class SeedRunner {
   /// The rows after this one change no verdict.
   void announce_failure(HeldRun& run, Rows /*earlier*/) {
     if (const std::vector<Finding> failures = run.evaluate().failures();
-        is_whole(run) && standing_of(run) == FindingStatus::fails && !failures.empty())
+        is_complete(run) && standing_of(run) == FindingStatus::fails && !failures.empty())
       announce(failures.front(), run.scenario, observer_);
   }
 

@@ -121,9 +121,9 @@ class ProgramRun final : private Cluster::Listener, private history::Observer {
   /// Returns the status of each finding, with the tolerances that may apply to it.
   checks::EvaluatedFindings evaluate_so_far() const;
 
-  /// Takes the metrics and the findings of the run. Unless it `is_whole`, nobody judges what nodes lack. The
+  /// Takes the metrics and the findings of the run. Unless it `is_complete`, nobody judges what nodes lack. The
   /// windows of faults have been closed since `fault_free_since`.
-  metrics::Outcome conclude(bool interrupted, bool is_whole, Tick fault_free_since);
+  metrics::Outcome conclude(bool interrupted, bool is_complete, Tick fault_free_since);
 
   /// Steps after `conclude` make the last writes, once the phase says so.
   const workload::LastWrites& last_writes() const { return last_writes_; }
@@ -211,7 +211,7 @@ class ProgramRun final : private Cluster::Listener, private history::Observer {
   Tick last_absence_ = 0;  // when a node was last starting, leaving or silent
   bool is_in_stability_window_ = false;
   bool has_busy_loop_ = false;
-  bool is_whole_ = false;
+  bool is_complete_ = false;
   std::vector<bool> is_unseen_;             // See VersionHistory.
   std::map<NodeId, int> crashes_inside_;    // how many each node has had
   std::set<std::string> inner_signatures_;  // of those crashes

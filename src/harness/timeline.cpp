@@ -59,7 +59,7 @@ void Timeline::take(const history::Sample& sample) {
     own.early.append_range(sample.versions);
     return;
   }
-  if (sample.is_whole) {
+  if (sample.is_complete) {
     const Tick since = std::min(std::exchange(own.went_down, kNever), sample.at);
     for (VersionIndex index = 0; index < own.holds.size(); ++index)
       if (!history_.observed_versions().trail(index, sample.node).held) forget(sample.node, index, since);

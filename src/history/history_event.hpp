@@ -63,7 +63,7 @@ struct Sample {
   Tick at;
   NodeId node;
   std::vector<VersionIndex> versions;  ///< each as often as the node showed it
-  bool is_whole;  ///< the node has no others; false: they are only news, as a log tells them
+  bool is_complete;  ///< the node has no others; false: they are only news, as a log tells them
   Purpose purpose = Purpose::probe;
   Tick asked = at;
   Tick unchanged_until = at;       ///< the node did not serve the new ones before this

@@ -55,7 +55,7 @@ void JsonLines::add(Tick at, const Fields& fields) {
 
 void JsonLines::add_object(Tick at, std::string object) {
   bytes_ += object.size();
-  if (!is_whole()) return;
+  if (!is_complete()) return;
   if (phase_ < Phase::load)
     early_.emplace_back(at, std::move(object));
   else
@@ -63,7 +63,7 @@ void JsonLines::add_object(Tick at, std::string object) {
 }
 
 void JsonLines::observe(const HistoryEvent& record) {
-  if (phase_ >= Phase::end || !is_whole()) return;
+  if (phase_ >= Phase::end || !is_complete()) return;
   if (const auto* operation = std::get_if<Operation>(&record)) take(*operation);
   if (const auto* sample = std::get_if<Sample>(&record)) take(*sample);
   if (const auto* change = std::get_if<NodeChange>(&record)) take(*change);
@@ -95,12 +95,12 @@ void JsonLines::take(const Operation& operation) {
 }
 
 void JsonLines::take(const Sample& sample) {
-  if (sample.is_whole && sample.purpose == Purpose::probe && phase_ != Phase::read && !sample.sum) {
+  if (sample.is_complete && sample.purpose == Purpose::probe && phase_ != Phase::read && !sample.sum) {
     const auto [last, is_first] = probed_.try_emplace(sample.node, sample.versions);
     if (!is_first && std::exchange(last->second, sample.versions) == sample.versions) return;
   }
-  Fields fields = {{"type", sample.is_whole ? "read" : "news"}, {"node", sample.node}};
-  if (sample.is_whole) fields["took_us"] = sample.at - sample.asked;
+  Fields fields = {{"type", sample.is_complete ? "read" : "news"}, {"node", sample.node}};
+  if (sample.is_complete) fields["took_us"] = sample.at - sample.asked;
   if (sample.sum) fields["sum"] = *sample.sum;
   for (const VersionIndex index : sample.versions) {
     if (sample.sum) break;

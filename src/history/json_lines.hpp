@@ -27,7 +27,7 @@ class JsonLines final : public Observer {
 
   /// The lines from the start until the end of the run, without the last writes.
   const std::string& text() const { return text_; }
-  bool is_whole() const { return bytes_ <= kMaxBytes; }
+  bool is_complete() const { return bytes_ <= kMaxBytes; }
 
  private:
   void add(Tick at, const nlohmann::ordered_json& fields);

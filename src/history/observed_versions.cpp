@@ -76,7 +76,7 @@ void ObservedVersions::take(const Sample& sample) {
     show(index, sample);
     has_repeats_ |= std::exchange(shown_in_[index], samples_) == samples_;
   }
-  if (!sample.is_whole) return;
+  if (!sample.is_complete) return;
   holders_[sample.node].shows_all = true;
   for (const VersionIndex index : std::exchange(held_[sample.node], sample.versions)) {
     if (shown_in_[index] == samples_ || !trail(index, sample.node).held) continue;

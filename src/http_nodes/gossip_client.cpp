@@ -130,10 +130,10 @@ std::optional<NodeId> GossipClient::find_stuck_transfer(unsigned checks) {
 }
 
 std::size_t GossipClient::count_undelivered() const {
-  const auto is_whole = [](const GossipRequest& request) { return !request.message.cut; };
-  auto count = std::ranges::count_if(cancelled_, is_whole);
+  const auto is_complete = [](const GossipRequest& request) { return !request.message.cut; };
+  auto count = std::ranges::count_if(cancelled_, is_complete);
   for (const Peer& peer : peers_)
-    count += std::ranges::count_if(peer.queue, is_whole) +
+    count += std::ranges::count_if(peer.queue, is_complete) +
              (peer.transfer && peer.transfer->is_undelivered() ? 1 : 0);
   return static_cast<std::size_t>(count);
 }

@@ -118,7 +118,7 @@ struct RunLog {
   std::map<NodeId, std::string> files = {};  ///< a line for each that the node has on its disk in the end
   std::string history = {};                  ///< as lines of JSON
   std::string pcap = {};                     ///< of servers: all packets between machines, as a file
-  bool is_whole = true;
+  bool is_complete = true;
   /// The bodies of messages are any bytes, not JSON, and those of clients are left out.
   bool has_packets = false;
 

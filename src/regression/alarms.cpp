@@ -20,7 +20,7 @@ Counts counts_for(const Expectation& rate, const Samples& samples) {
   const verdict::RateGoal goal = verdict::goal_of(rate.condition);
   const Duration time = goal.within;
   if (!rate.during.empty() || !goal.at_least)
-    return {row_of_expectation(samples.rates, text_of(rate.that, rate.during)), kWholeRate};
+    return {row_of_expectation(samples.rates, text_of(rate.that, rate.during)), kFullRate};
   if (samples.within.contains(time)) return {&samples.within.at(time), samples.versions};
   return {time == kNever - 1 ? &samples.committed : nullptr, samples.versions};
 }

@@ -154,7 +154,7 @@ void add_rate(const scenario::Expectation& rate, const scenario::Scenario& scena
       rate.during.empty() ? outcome : verdict::part_during(rate.during, scenario, outcome).outcome;
   const PerRun all = count_by_run(part, [](const auto&) { return 1; });
   PerRun good = count_by_run(part, [&](const auto& version) {
-    return (version.latency() <= goal.within) == goal.at_least ? kWholeRate : 0;
+    return (version.latency() <= goal.within) == goal.at_least ? kFullRate : 0;
   });
   for (std::size_t run = 0; run < all.size(); ++run)
     good[run] = all[run] == 0 ? kNotEvaluated : (good[run] + all[run] - 1) / all[run];

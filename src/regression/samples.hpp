@@ -25,7 +25,7 @@ inline constexpr std::pair<const char*, double> kPace[] = {{"p50", 0.5}, {"p90",
 /// The value of a metric in a run that has not judged it.
 inline constexpr std::uint64_t kNotEvaluated = std::numeric_limits<std::uint64_t>::max();
 
-inline constexpr std::uint64_t kWholeRate = 1'000'000;
+inline constexpr std::uint64_t kFullRate = 1'000'000;
 
 /// The metrics of a scenario, run by run. An empty row is not known, and is not compared.
 struct Samples {
@@ -53,7 +53,7 @@ struct Samples {
   std::map<std::string, PerRun> held_bounds = {};  ///< by `text_of` the expectation: 1 if it held
 
   /// For each bound on a rate that the rows above do not tell, by `text_of`: the versions on its good side,
-  /// in parts of kWholeRate. A run without a version in the phase has kNotEvaluated.
+  /// in parts of kFullRate. A run without a version in the phase has kNotEvaluated.
   std::map<std::string, PerRun> rates = {};
 
   /// The metrics of checks, by name. A time is in microseconds, or kNever. A run may have kNotEvaluated.

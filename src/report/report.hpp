@@ -114,7 +114,7 @@ std::string counts_in_words(const Result& result);
 std::string counts_in_words(const Results& results);
 
 /// What the program said about a failure, after an empty line. Empty if the finding has no log.
-std::string end_of_log(const metrics::Finding& failure, bool is_whole,
+std::string end_of_log(const metrics::Finding& failure, bool is_complete,
                        std::optional<std::uint64_t> seed = {});
 
 /// The table that ends a command: one line for each scenario, also for those without a result.

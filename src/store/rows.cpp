@@ -240,7 +240,7 @@ void read_earlier_programs(Database& database, std::int64_t row, Schema schema, 
 }
 
 /// Whether an outcome is consistent, so that later code can rely on it.
-bool is_whole(const Outcome& outcome) {
+bool is_complete(const Outcome& outcome) {
   const auto of_known_fault = [&](const DroppedMessages& taken) {
     return taken.fault < outcome.faults.size();
   };
@@ -302,7 +302,7 @@ StoredRow read_row(Database& database, std::int64_t row, Schema schema, const st
     apart = read_list<metrics::DivergentKey>(database, "apart", row, "apart");
     read_numbers(records_of(database, "behind", row, "apart, place"), apart, &metrics::DivergentKey::behind);
   }
-  if (checksum_of(totals, outcome, schema) != checksum || !is_whole(outcome) ||
+  if (checksum_of(totals, outcome, schema) != checksum || !is_complete(outcome) ||
       (totals.details && !read_details(*totals.details, measured)))
     throw InputError(
         fmt::format("{}: is damaged: the results of row {} are not what was measured", database.path(), row));

@@ -44,11 +44,11 @@ std::vector<std::string> FailureTimeline::paragraph(std::string_view text) {
 
 void FailureTimeline::happened(const metrics::Event& event) {
   constexpr std::size_t kMax = 200'000;
-  if (event.kind == metrics::Event::Kind::publish && event.key != 0 && is_whole_)
+  if (event.kind == metrics::Event::Kind::publish && event.key != 0 && is_complete_)
     keys_[event.version] = {event.key, event.deletes};
   if (!is_for_timelines(event)) return;
-  is_whole_ = events_.size() < kMax;
-  if (!is_whole_) return;
+  is_complete_ = events_.size() < kMax;
+  if (!is_complete_) return;
   metrics::Event& kept = events_.emplace_back(event);
   if (const auto found = keys_.find(event.version); is_write(event) && found != keys_.end())
     std::tie(kept.key, kept.deletes) = found->second;
@@ -57,7 +57,7 @@ void FailureTimeline::happened(const metrics::Event& event) {
 std::vector<std::string> FailureTimeline::lines(const scenario::Scenario& scenario,
                                                 const metrics::Finding& kind) const {
   std::vector<std::string> lines = narrate(scenario, events_, kind);
-  if (!is_whole_)
+  if (!is_complete_)
     lines.push_back(fmt::format("{:>7}  (the run is long: this timeline ends at {})", "",
                                 format_duration(events_.back().at / kMillisecond * kMillisecond)));
   return lines;

@@ -37,7 +37,7 @@ class FailureTimeline final : public metrics::EventSink {
   std::vector<metrics::Event> events_;
   std::map<Version, std::pair<std::uint32_t, bool>>
       keys_;  // the key of each write of a map, and whether it deletes
-  bool is_whole_ = true;
+  bool is_complete_ = true;
 };
 
 }  // namespace hearsay::triage

@@ -182,9 +182,9 @@ ScenarioResult evaluate(const Scenario& scenario, const Outcome& outcome, std::s
   if (std::optional<std::string> why = why_nothing_is_checked(scenario))
     evaluation.reasons.push_back(std::move(*why));
   const bool do_others_warn = std::ranges::any_of(scenario.expectations, &Expectation::others_warn);
-  const bool has_whole_run = scenario::is_regression_test(scenario) && !do_others_warn &&
+  const bool has_complete_run = scenario::is_regression_test(scenario) && !do_others_warn &&
                              accept_known_failures(scenario, outcome, evaluation);
-  if (outcome.programs && outcome.programs->unevaluated_steps > 0 && !has_whole_run)
+  if (outcome.programs && outcome.programs->unevaluated_steps > 0 && !has_complete_run)
     evaluation.reasons.push_back(
         fmt::format("not everything was checked: the cluster could not go on, and {} came after that",
                     format_count(outcome.programs->unevaluated_steps, "step")));

@@ -20,13 +20,13 @@ bool accept_known_failures(const scenario::Scenario& scenario, const metrics::Ou
     by_run.at(finding.run).push_back(finding);
   std::uint32_t fallen = 0;
   std::uint32_t long_runs = 0;
-  std::uint32_t whole_long_runs = 0;
+  std::uint32_t complete_long_runs = 0;
   for (std::uint32_t run = 0; run < outcome.runs; ++run) {
     const checks::EvaluatedFindings own = checks::evaluate(scenario, by_run[run]);
     fallen += own.fell_at ? 1 : 0;
     if (!scenario::is_fully_stretched(scenario.run, outcome.seed + run)) continue;
     ++long_runs;
-    whole_long_runs += own.fell_at ? 0 : 1;
+    complete_long_runs += own.fell_at ? 0 : 1;
   }
 
   for (std::size_t i = 0; i < scenario.expectations.size(); ++i) {
@@ -45,7 +45,7 @@ bool accept_known_failures(const scenario::Scenario& scenario, const metrics::Ou
       evaluated.why += fmt::format("; a known failure has ended {} of the runs, and may hide it there", fallen);
     }
   }
-  if (fallen < outcome.runs && (long_runs == 0 || whole_long_runs > 0)) return true;
+  if (fallen < outcome.runs && (long_runs == 0 || complete_long_runs > 0)) return true;
   evaluation.reasons.push_back(
       fmt::format("a known failure has ended every run{}, so it may hide the bug of this test",
                   fallen < outcome.runs ? " with long faults" : ""));

@@ -31,7 +31,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     if (!lines[i].contains(checks::phrase_of(lines[i]))) std::abort();
     if (checks::prefix_of_report(lines[i])) {
       const auto rest = std::span(lines).subspan(i);
-      checks::is_whole_report(rest);
+      checks::is_complete_report(rest);
       if (const auto report = checks::read_report(rest); report && report->lines > rest.size()) std::abort();
     }
     if (lines[i].empty() && phase < 3) ++phase;

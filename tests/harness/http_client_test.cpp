@@ -11,7 +11,7 @@ TEST(HttpClient, AStatusWithoutABodyEndsTheAnswer_WhateverItsHeadersSay) {
     for (const char* const header : {"Content-Length: 4", "Transfer-Encoding: chunked"}) {
       HttpResponse answer(false);
       answer.take(fmt::format("HTTP/1.1 {} Any\r\n{}\r\n\r\n", status, header));
-      EXPECT_EQ(answer.is_whole(), status != 200) << status << ' ' << header;
+      EXPECT_EQ(answer.is_complete(), status != 200) << status << ' ' << header;
     }
 }
 

@@ -131,7 +131,7 @@ std::optional<std::string_view> prefix_of_report(std::string_view line) {
   return prefix.first_in(line);
 }
 
-bool is_whole_report(ReportLines lines) {
+bool is_complete_report(ReportLines lines) {
   const std::string& last = lines.back();
   if (lines.size() == 1) return false;
   if (last.starts_with("SUMMARY: ") || last.starts_with("==========")) return true;

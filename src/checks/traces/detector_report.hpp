@@ -35,7 +35,7 @@ bool may_begin_report(std::string_view line);
 std::optional<std::string_view> prefix_of_report(std::string_view line);
 
 /// Whether the last of these lines ends the report that the first one begins.
-bool is_whole_report(std::span<const std::string> lines);
+bool is_complete_report(std::span<const std::string> lines);
 
 /// The first line must begin a report. Lines of the program may be among the others. Nothing if it is only a
 /// remark of a sanitizer.

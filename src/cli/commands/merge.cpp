@@ -167,8 +167,8 @@ int merge_parts(MergeOptions options) {
     return std::filesystem::equivalent(part, options.store, error);
   });
   if (options.parts.empty()) throw InputError("--store must name another file than the parts");
-  const bool is_whole = merge_sweep(options.parts, options.store, options.rows.outputs);
-  return worse(is_whole ? kPass : kInconclusive, show_store(options.store, options.rows));
+  const bool is_complete = merge_sweep(options.parts, options.store, options.rows.outputs);
+  return worse(is_complete ? kPass : kInconclusive, show_store(options.store, options.rows));
 }
 
 }  // namespace

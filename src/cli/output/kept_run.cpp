@@ -180,7 +180,7 @@ metrics::SearchEffort keep_run(const std::string& directory, const std::string& 
   files["page.html"] = page_of(result, recorded);
   fill_output_directory(directory, std::move(files));
   print_notice(scenario::new_notes_on_given_secrets());
-  if (!run_log.is_whole)
+  if (!run_log.is_complete)
     print_notice(
         fmt::format("{} has only the first {} MiB of messages, of logs, of packets and of the history\n",
                     directory, metrics::RunLog::kMaxBytes >> 20));

@@ -111,14 +111,14 @@ void OlderRunner::run_each(const std::vector<scenario::Scenario>& scenarios, con
       missing.push_back(scenarios[i]);
     }
   }
-  const auto is_whole = [](const runner::Runs& run) { return run.outcome && !run.outcome->interrupted; };
+  const auto is_complete = [](const runner::Runs& run) { return run.outcome && !run.outcome->interrupted; };
   const auto note = [&](std::size_t index, runner::Runs run) {
     const runner::Runs& made = all[places[index]] = std::move(run);
-    return is_whole(made) && checks::storm_in(*made.outcome) == nullptr;
+    return is_complete(made) && checks::storm_in(*made.outcome) == nullptr;
   };
   BuildFiles found = host::files_found_during([&] { next_.run_each(missing, note, watch); });
   for (const std::size_t i : places) {
-    if (!is_whole(all[i]) || !may_keep_run(scenarios[i], *all[i].outcome)) continue;
+    if (!is_complete(all[i]) || !may_keep_run(scenarios[i], *all[i].outcome)) continue;
     CachedRuns& cached = runs_of(scenarios[i]);
     cached.by_seed.emplace(scenarios[i].seed, *all[i].outcome);
     cached.found.insert_range(found);
@@ -127,7 +127,7 @@ void OlderRunner::run_each(const std::vector<scenario::Scenario>& scenarios, con
   }
   for (std::size_t i = 0; i < all.size(); ++i) {
     const scenario::ProgramConfig& programs = scenarios[i].programs;
-    if (!is_whole(all[i]) || programs.checkout.empty() || scenario::has_containers(programs)) continue;
+    if (!is_complete(all[i]) || programs.checkout.empty() || scenario::has_containers(programs)) continue;
     found.insert_range(runs_of(scenarios[i]).found);
     try {
       if (!std::ranges::includes(of_own_build_, found)) need_own_build(programs.checkout, found);

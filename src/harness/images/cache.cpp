@@ -72,7 +72,7 @@ bool is_pinned(const fs::path& directory) {
   return fs::exists(directory / kPinned) || !fs::exists(directory / kExtent);
 }
 
-bool is_whole(const std::string& id) {
+bool is_complete(const std::string& id) {
   const fs::path directory = directory_of_image(id);
   std::error_code damaged;
   if (digest_of(read_file(directory / "config.json", damaged)) != id) return false;
@@ -99,7 +99,7 @@ bool is_cached(const std::string& id) {
   static auto& in_use = *new std::map<std::string, host::Descriptor>();
   if (!is_digest(id) || in_use.contains(id)) return is_digest(id);
   host::Descriptor lock = locked(directory_of_image(id), LOCK_SH);
-  if (is_whole(id)) in_use.emplace(id, std::move(lock));
+  if (is_complete(id)) in_use.emplace(id, std::move(lock));
   return in_use.contains(id);
 }
 

@@ -230,7 +230,7 @@ void MaelstromClient::on_read_reply(const Operation& read, const Json& body) {
   history::Sample sample = {.at = now,
                             .node = node,
                             .versions = {},
-                            .is_whole = true,
+                            .is_complete = true,
                             .purpose = read.purpose,
                             .asked = read.invoked,
                             .unchanged_until = sampler_.unchanged_until(node, read.invoked, now),

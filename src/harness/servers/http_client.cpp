@@ -36,7 +36,7 @@ struct HttpResponse::Parser {
   http_parser state = {};
   http_parser_settings settings = {};
   bool is_to_head = false;
-  bool is_whole = false;
+  bool is_complete = false;
   unsigned status = 0;
   std::string body;
   std::string field;  // of the head, with its value after a colon
@@ -83,8 +83,8 @@ HttpResponse::HttpResponse(bool is_to_head) : parser_(std::make_unique<Parser>()
     return 0;
   };
   parser_->settings.on_message_complete = [](http_parser* state) {
-    Parser::of(state).is_whole = Parser::of(state).status != 0;
-    return Parser::of(state).is_whole ? 1 : 0;  // what follows is not read
+    Parser::of(state).is_complete = Parser::of(state).status != 0;
+    return Parser::of(state).is_complete ? 1 : 0;  // what follows is not read
   };
 }
 
@@ -95,7 +95,7 @@ std::string HttpResponse::take(std::string_view bytes) {
   return std::exchange(parser_->body, {});
 }
 
-bool HttpResponse::is_whole() const { return parser_->is_whole; }
+bool HttpResponse::is_complete() const { return parser_->is_complete; }
 
 unsigned HttpResponse::status() const { return parser_->status; }
 
@@ -109,7 +109,7 @@ std::string HttpResponse::refusal() const {
 
 std::optional<std::string> HttpResponse::protocol_error() const {
   const auto error = static_cast<http_errno>(parser_->state.http_errno);
-  if (error == HPE_OK || is_whole()) return std::nullopt;
+  if (error == HPE_OK || is_complete()) return std::nullopt;
   return http_errno_description(error);
 }
 

@@ -26,7 +26,7 @@ class HttpResponse {
   /// Takes the next bytes of the connection; none: it has ended. Returns the bytes of the body among them.
   std::string take(std::string_view bytes);
 
-  bool is_whole() const;
+  bool is_complete() const;
 
   /// 0: the head has not come yet.
   unsigned status() const;

@@ -43,7 +43,7 @@ void Members::see(const Matches& matches) {
       new_unknown_names_.push_back(text);
     }
   for (NodeId about = 0; about < cluster_.nodes(); ++about)
-    if (matches.is_whole || is_named[about])
+    if (matches.is_complete || is_named[about])
       set_view(matches.node, about, is_named[about] && !matches.is_gone);
   if (!first_.is_partial && !cluster_.identities().is_awaited(matches.node))
     see_itself(matches, is_named[matches.node]);
@@ -83,7 +83,7 @@ void Members::set_view(NodeId node, NodeId about, bool is_alive) {
 
 void Members::note_listed(const Matches& matches) {
   std::set<std::string>& listed = listed_[matches.node];
-  if (matches.is_whole) listed.clear();
+  if (matches.is_complete) listed.clear();
   for (const std::string& text : matches.found)
     if (matches.is_gone)
       listed.erase(text);
@@ -126,7 +126,7 @@ void Members::see_itself(const Matches& matches, bool is_named) {
   const NodeId node = matches.node;
   Self& self = selves_[node];
   const std::optional<bool> before = self.is_listed;
-  if (matches.is_whole || is_named) self.is_listed = is_named && !matches.is_gone;
+  if (matches.is_complete || is_named) self.is_listed = is_named && !matches.is_gone;
   for (NodeId other = 0; other < cluster_.nodes(); ++other)
     self.is_usual |= self.is_listed == true && history_.sees_alive(node, other);
   if (self.is_usual && self.is_listed != before)
@@ -144,7 +144,7 @@ void Members::started(NodeId node) {
 void Members::went_down(NodeId node) {
   watcher_.stop(node);
   selves_[node].is_listed.reset();
-  if (has_identities_) note_listed({.node = node, .is_whole = true});
+  if (has_identities_) note_listed({.node = node, .is_complete = true});
   std::erase_if(lives_, [node](const auto& each) { return each.first.first == node; });
   std::erase_if(last_action_at_, [node](const auto& each) { return each.first == node; });
 }

@@ -124,7 +124,7 @@ void OwnMessages::show_at_makers(const Watcher& read) {
       history_.add(history::Sample{.at = cluster_.run_time(),
                                    .node = maker,
                                    .versions = {shown_},
-                                   .is_whole = false,
+                                   .is_complete = false,
                                    .is_implied = true});
 }
 

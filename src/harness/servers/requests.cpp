@@ -272,7 +272,7 @@ void Requests::take_http(Request& request, std::string_view bytes) {
   const std::string body = http.take(bytes);
   if (request.request->reads_each_key &&
       (http.status() == 404 || http.status() == 410)) {  // The key has no value.
-    request.is_over = http.is_whole() || bytes.empty();
+    request.is_over = http.is_complete() || bytes.empty();
     return;
   }
   const bool is_refused = http.status() != 0 && http.status() / 100 != 2;
@@ -284,7 +284,7 @@ void Requests::take_http(Request& request, std::string_view bytes) {
   if (is_refused) request.line = {};  // the text of an error is no state
   take(request, body);
   if (request.is_over) return;
-  if (http.is_whole())
+  if (http.is_complete())
     end(request, is_refused ? http.refusal() : "");
   else if (bytes.empty())
     end(request, "the server closed the connection before its answer was whole");

@@ -189,7 +189,7 @@ std::vector<VersionIndex> Versions::names_in(const Matches& matches, OwnMessages
   for (const std::string& name : matches.found)
     if (const std::optional<VersionIndex> index = own.find(name))
       versions.push_back(*index);
-    else if (!matches.is_whole)
+    else if (!matches.is_complete)
       own.note_early(matches.node, name);
   return versions;
 }
@@ -220,9 +220,9 @@ std::vector<VersionIndex> Versions::numbers_in(const Matches& matches) {
 
 void Versions::see(const Matches& matches) {
   history::Sample sample = {cluster_.run_time(), matches.node,
-                            own_ ? names_in(matches, *own_) : numbers_in(matches), matches.is_whole};
+                            own_ ? names_in(matches, *own_) : numbers_in(matches), matches.is_complete};
   has_read_ |= !sample.versions.empty();
-  if (matches.is_whole) {
+  if (matches.is_complete) {
     sample.asked = matches.asked - cluster_.began();
     const Tick before = std::exchange(answered_[matches.node], matches.asked);
     sample.unchanged_until = (matches.dirty_since == kNever ? before : matches.dirty_since) - cluster_.began();

@@ -163,7 +163,7 @@ void Watcher::request(NodeId node) {
   watched.is_open = true;
   watched.windows = {};
   watched.response = {.node = node,
-                    .is_whole = true,
+                    .is_complete = true,
                     .asked = cluster_.now(),
                     .dirty_since = std::exchange(watched.dirty_since, kNever)};
   follow(node, cluster_.now());
@@ -239,7 +239,7 @@ void Watcher::take_shared_line(const scenario::Pattern& pattern, std::string_vie
 
 /// A version that a later list lacks is not taken back, as in any other log.
 void Watcher::take_list(NodeId node, std::string_view list) {
-  Matches all = {.node = node, .is_whole = key_ == "members", .asked = cluster_.now()};
+  Matches all = {.node = node, .is_complete = key_ == "members", .asked = cluster_.now()};
   for (const std::string_view each : ways_[node]->match.all_in(list))
     last_found_ = all.found.emplace_back(each);
   hooks_.saw(all);

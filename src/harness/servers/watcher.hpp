@@ -22,7 +22,7 @@ namespace hearsay::harness {
 struct Matches {
   NodeId node = 0;
   std::vector<std::string> found = {};
-  bool is_whole = false;
+  bool is_complete = false;
   bool is_gone = false;                ///< `gone` found it, not `match`
   Tick asked = 0;                      ///< on the clock of the machines
   std::vector<std::string> keys = {};  ///< of a map: one for each of `found`, if the pattern finds them

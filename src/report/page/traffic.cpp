@@ -166,7 +166,7 @@ Json traffic_of(const scenario::Scenario& scenario, const metrics::Outcome& run,
   const RunLog& run_log = *run.programs->run_log;
   const bool has_members = scenario::has_members(scenario);
   Json traffic = {{"servers", run_log.has_packets},
-                  {"whole", run_log.is_whole},
+                  {"whole", run_log.is_complete},
                   {"findings", finding_objects(*run.programs, run.duration)},
                   {"holds", hold_rows(scenario, run)},
                   {"lines", nullptr},

@@ -157,7 +157,7 @@ std::string checks_in(const Result& result, const TextStyle& style, bool has_not
 
 }  // namespace
 
-std::string end_of_log(const metrics::Finding& failure, bool is_whole, std::optional<std::uint64_t> seed) {
+std::string end_of_log(const metrics::Finding& failure, bool is_complete, std::optional<std::uint64_t> seed) {
   if (failure.log.empty()) return "";
   std::string text = fmt::format("\n{}{}:\n",
                                  failure.heading_of_log.empty()
@@ -166,7 +166,7 @@ std::string end_of_log(const metrics::Finding& failure, bool is_whole, std::opti
                                      : failure.heading_of_log,
                                  seed ? fmt::format(" (seed {})", *seed) : "");
   // A detector's report needs all its stacks.
-  for (const std::string& line : is_whole || failure.metric == checks::kReports
+  for (const std::string& line : is_complete || failure.metric == checks::kReports
                                      ? failure.log
                                      : checks::gist_of(failure.log, !failure.heading_of_log.empty()))
     text += "  | " + printable(history::readable_line(line), "\t") + '\n';

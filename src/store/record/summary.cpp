@@ -165,7 +165,7 @@ class Conclusions {
     const bool has_all_runs =
         (scope_ == SummaryScope::own_part ? is_finished() : record_.missing().empty()) &&
         count_parts(&ShardRecord::has_stopped) == 0;
-    const bool is_whole = has_all_runs && record_.missing().empty();
+    const bool is_complete = has_all_runs && record_.missing().empty();
     std::vector<std::string> unmet;
     std::uint64_t assertions = 0;
     for (const auto& [item, wanted] : values_of(std::move(by_place))) {
@@ -180,7 +180,7 @@ class Conclusions {
       } else if (item.of == Category::assertion) {
         ++assertions;
         if (is_open) unmet.push_back(quoted_output(item.name));
-      } else if (is_open && is_whole && item.name.starts_with(kPromise)) {
+      } else if (is_open && is_complete && item.name.starts_with(kPromise)) {
         list_open_promise(wanted);
       } else if (is_open && !wanted.needs.empty()) {
         summary_.gaps.push_back({item, wanted.what, wanted.needs});

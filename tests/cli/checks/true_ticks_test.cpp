@@ -271,9 +271,9 @@ TEST_P(RandomTicks, AgreeWithWhatTheNodesHold) {
     }
     const bool is_ticked = holds_in_full(result, kind == "map" ? "converged" : "missing == 0");
     const bool has_all = kind == "map" || kept == taken;
-    const bool is_whole = states.size() == 1 && has_all;
+    const bool is_complete = states.size() == 1 && has_all;
     ticks.insert(is_ticked);
-    EXPECT_TRUE(is_ticked ? is_whole : !is_whole || follows_log) << result["expectations"];
+    EXPECT_TRUE(is_ticked ? is_complete : !is_complete || follows_log) << result["expectations"];
     EXPECT_TRUE(has_all || !holds_in_full(result, "gone == 0"));
     EXPECT_TRUE(!repairs || result["verdict"] == "pass") << result["expectations"];
     // Node 1 has stayed up, and the cut has ended before node 3 went down.
