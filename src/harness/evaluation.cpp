@@ -8,7 +8,7 @@
 //  and
 //     counts the findings of each metric.
 //
-// Follow-up runs may then add stacks and causes (one_seed.cpp). `verdict::evaluate` compares the counts with the
+// Follow-up runs may then add stacks and causes (seed_runner.cpp). `verdict::evaluate` compares the counts with the
 // expectations, and that is the verdict.
 
 #include <fmt/format.h>
@@ -23,7 +23,7 @@
 #include "checks/unseen.hpp"
 #include "harness/checker.hpp"
 #include "harness/deliveries.hpp"
-#include "harness/program_run.hpp"
+#include "harness/program_world.hpp"
 #include "harness/stale_links.hpp"
 
 namespace hearsay::harness {
@@ -31,11 +31,11 @@ namespace hearsay::harness {
 using history::Phase;
 using history::PhaseChange;
 
-checks::EvaluatedFindings ProgramRun::evaluate_so_far() const {
+checks::EvaluatedFindings ProgramWorld::evaluate_so_far() const {
   return checks::evaluate(scenario_, run_result_.findings, history_.tolerances().all());
 }
 
-void ProgramRun::run_checker(bool& interrupted) try {
+void ProgramWorld::run_checker(bool& interrupted) try {
   if (const auto objection = harness::run_checker(scenario_.programs, lines_.value(),
                                                   [this] { return observer_.interrupted(); }))
     history_.add(*objection);
@@ -43,7 +43,7 @@ void ProgramRun::run_checker(bool& interrupted) try {
   interrupted = true;
 }
 
-metrics::Outcome ProgramRun::conclude(bool interrupted, bool is_complete, Tick fault_free_since) {
+metrics::Outcome ProgramWorld::conclude(bool interrupted, bool is_complete, Tick fault_free_since) {
   const Tick end = history_.has_begun() ? now() : 0;
   count_exposed_traffic();
   has_waited_ = history_.phase().phase >= Phase::read;
@@ -71,7 +71,7 @@ metrics::Outcome ProgramRun::conclude(bool interrupted, bool is_complete, Tick f
   return outcome;
 }
 
-void ProgramRun::note_silent_nodes() {
+void ProgramWorld::note_silent_nodes() {
   for (NodeId node = 0; node < cluster_.nodes(); ++node)
     if (const std::optional<Unresponsiveness> unresponsiveness = transport_->unresponsiveness_of(node);
         unresponsiveness && cluster_.runs(node) && history_.duties(node).is_member)
@@ -80,7 +80,7 @@ void ProgramRun::note_silent_nodes() {
 }
 
 /// Does nothing unless the node is a suspect, and is still silent. Taking its stacks ends its program.
-void ProgramRun::take_stacks(NodeId node) {
+void ProgramWorld::take_stacks(NodeId node) {
   constexpr std::size_t kMaxInReport = 3;
   auto suspect = suspects_.extract(node);
   if (!suspect || !cluster_.runs(node) || scenario_.plan.stop) return;
@@ -94,7 +94,7 @@ void ProgramRun::take_stacks(NodeId node) {
   cluster_.kill(node, false);
 }
 
-void ProgramRun::count_writes(metrics::Outcome& outcome) {
+void ProgramWorld::count_writes(metrics::Outcome& outcome) {
   apply_findings(run_result_.findings, is_unseen_, outcome.versions);
   // A write has not reached all nodes if a node may have lost it since.
   if (run_result_.unevaluated.contains(checks::kMissing))
@@ -109,7 +109,7 @@ void ProgramRun::count_writes(metrics::Outcome& outcome) {
   uncounted.report(run_result_);
 }
 
-void ProgramRun::note_cut_log(NodeId node) {
+void ProgramWorld::note_cut_log(NodeId node) {
   if (scenario_.programs.checks.has("forbid") && cluster_.ends_within_a_line(node))
     checks::note_unseen(run_result_, scenario_, checks::kForbidden,
                         fmt::format("the log of node {} ends in the middle of a line, so a forbidden one may "
@@ -117,7 +117,7 @@ void ProgramRun::note_cut_log(NodeId node) {
                                     node));
 }
 
-void ProgramRun::finish(metrics::Outcome& outcome, const std::optional<std::string>& why_broken_off,
+void ProgramWorld::finish(metrics::Outcome& outcome, const std::optional<std::string>& why_broken_off,
                         const checks::RunWithout& run_without) {
   cluster_.flush_logs(*this);
   for (NodeId node = 0; !why_broken_off && node < cluster_.nodes(); ++node) note_cut_log(node);

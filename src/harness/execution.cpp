@@ -20,7 +20,7 @@ Execution::Execution(const scenario::Scenario& scenario, engine::Observer& obser
       world_(scenario, observer, transcript),
       follow_up_runs_(unobserved_runs(observer, transcript != nullptr)) {}
 
-OneRun Execution::run() {
+ExecutionResult Execution::run() {
   try {
     start(workload::idle_time(scenario_));
     if (stepper_.is_running()) load_.run();
@@ -67,7 +67,7 @@ void Execution::start(Duration idle) try {
   workload::Client& client = world_.client();
   world_.start_all();
   stepper_.await(
-      scenario_.programs.start_within + (world_.cluster().is_virtual() ? ProgramRun::kStartsWithin : 0),
+      scenario_.programs.start_within + (world_.cluster().is_virtual() ? ProgramWorld::kStartsWithin : 0),
       [&] { return client.forms(); });
   if (scenario_.programs.server && stepper_.is_running() && client.forms() != kNever &&
       client.forms() > now())

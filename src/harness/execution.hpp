@@ -6,7 +6,7 @@
 
 #include "harness/load_phase.hpp"
 #include "harness/new_writes_phase.hpp"
-#include "harness/one_run.hpp"
+#include "harness/execution_result.hpp"
 #include "harness/recovery.hpp"
 #include "harness/stepper.hpp"
 
@@ -14,11 +14,11 @@ namespace hearsay::harness {
 
 class Execution {
  public:
-  /// See ProgramRun for the arguments.
+  /// See ProgramWorld for the arguments.
   Execution(const scenario::Scenario& scenario, engine::Observer& observer, Transcript* transcript);
 
   /// Runs all phases. Throws CannotRun if the cluster does not form.
-  OneRun run();
+  ExecutionResult run();
 
   // ---- A reference run has other phases, which it builds from these. See reference_run.hpp.
 
@@ -26,7 +26,7 @@ class Execution {
   /// the description is probably wrong, so this throws CannotRun, unless a node has crashed or failed.
   void start(Duration idle);
 
-  ProgramRun& world() { return world_; }
+  ProgramWorld& world() { return world_; }
   Stepper& stepper() { return stepper_; }
   LoadPhase& load() { return load_; }
   Recovery& recovery() { return recovery_; }
@@ -44,7 +44,7 @@ class Execution {
 
   const scenario::Scenario& scenario_;
   engine::Observer& observer_;
-  ProgramRun world_;
+  ProgramWorld world_;
   FollowUpRuns follow_up_runs_;
   Stepper stepper_{scenario_, observer_, world_, follow_up_runs_};
   Recovery recovery_{scenario_, world_, stepper_};

@@ -54,25 +54,25 @@ std::vector<const checks::LoggedControl*> FollowUpRuns::controls() const {
   return all;
 }
 
-OneRun FollowUpRuns::attempt(const Scenario& follow_up) const try {
+ExecutionResult FollowUpRuns::attempt(const Scenario& follow_up) const try {
   return run_(follow_up);
 } catch (const CannotRun& error) {
   return {.refusal = error.what()};
 }
 
-OneRun FollowUpRuns::to(const Scenario& follow_up) {
+ExecutionResult FollowUpRuns::to(const Scenario& follow_up) {
   const ReferenceKind reference_kind = follow_up.plan.limits.reference_kind;
   if (reference_kind != ReferenceKind::none && reference_kind != ReferenceKind::writes) return shared(follow_up);
-  OneRun execution = attempt(follow_up);
+  ExecutionResult execution = attempt(follow_up);
   effort_ += execution.run_result().effort;
   return execution;
 }
 
 /// A thread that needs the yardstick meanwhile waits for the answer. If the run has no measurement, the next
 /// call tries again.
-OneRun FollowUpRuns::shared(const Scenario& reference_kind) {
+ExecutionResult FollowUpRuns::shared(const Scenario& reference_kind) {
   static std::mutex of_all;
-  static std::map<std::string, std::pair<std::mutex, OneRun>> all;
+  static std::map<std::string, std::pair<std::mutex, ExecutionResult>> all;
   const std::string identity = identity_of(reference_kind);
   std::unique_lock lock(of_all);
   auto& [own, execution] = all[identity];
@@ -89,7 +89,7 @@ const checks::ControlResult& FollowUpRuns::control(const Scenario& parent, const
   const auto [answer, is_new] = controls_.try_emplace(changes);
   checks::ControlResult& result = answer->second.result;
   if (!is_new || parent.plan.limits.follow_up_level == scenario::FollowUpLevel::least) return result;
-  OneRun execution = to(follow_up);
+  ExecutionResult execution = to(follow_up);
   metrics::ProgramResult& run_result = execution.run_result();
   result = {.has_run = execution.refusal.empty() && !run_result.cut_short && !execution.outcome.interrupted,
             .recovery_period = run_result.waits.needed ? run_result.waits.needed->recovery_period : 0,

@@ -10,7 +10,7 @@
 
 #include "checks/error_lines.hpp"
 #include "checks/evaluation/same_failure.hpp"
-#include "harness/one_run.hpp"
+#include "harness/execution_result.hpp"
 #include "history/tolerances.hpp"
 
 namespace hearsay::harness {
@@ -21,7 +21,7 @@ class FollowUpRuns {
 
   /// Takes a scenario from follow_ups.hpp. A yardstick with a fixed seed is measured once for all runs of the
   /// process.
-  OneRun to(const scenario::Scenario& follow_up);
+  ExecutionResult to(const scenario::Scenario& follow_up);
 
   /// These two answer each question about `parent` once, so all calls must pass the same scenario. Their
   /// findings name the faults by their places in it. A dead bootstrap node stays alive in the first.
@@ -40,8 +40,8 @@ class FollowUpRuns {
   /// The faults that a run lacks, and those that it has without their excuse.
   using Changes = std::pair<std::set<FaultId>, std::set<FaultId>>;
 
-  OneRun attempt(const scenario::Scenario& follow_up) const;
-  OneRun shared(const scenario::Scenario& reference_scenario);
+  ExecutionResult attempt(const scenario::Scenario& follow_up) const;
+  ExecutionResult shared(const scenario::Scenario& reference_scenario);
   const checks::ControlResult& control(const scenario::Scenario& parent, const Changes& changes,
                                        const scenario::Scenario& follow_up);
 

@@ -21,7 +21,7 @@ Scenario named(Scenario scenario, std::string_view name) {
 }
 
 /// Nobody sees such a run, and it asks nothing that it can do without.
-Scenario unseen(Scenario scenario, RunLimits limits) {
+Scenario without_output(Scenario scenario, RunLimits limits) {
   limits.follow_up_level = FollowUpLevel::least;
   limits.writes_after_loss = false;
   scenario.plan.limits = std::move(limits);
@@ -35,7 +35,7 @@ Scenario unseen(Scenario scenario, RunLimits limits) {
 }
 
 Scenario fault_free_scenario(const Scenario& parent, std::string_view name, ReferenceKind reference_kind) {
-  Scenario made = unseen(parent, {.name = name, .reference_kind = reference_kind});
+  Scenario made = without_output(parent, {.name = name, .reference_kind = reference_kind});
   made.faults.clear();
   made.expectations.clear();
   made.run = {.age = parent.run.age};
@@ -139,7 +139,7 @@ Scenario fault_free_reads(const Scenario& parent) {
 Scenario without_tolerance(const Scenario& parent, const std::set<FaultId>& gone,
                         const std::set<FaultId>& harmless) {
   const RunLimits& own = parent.plan.limits;
-  Scenario made = unseen(parent, {.name = "without_excuse",
+  Scenario made = without_output(parent, {.name = "without_excuse",
                                   .is_patient = own.is_patient,
                                   .longest_wait = own.longest_wait,
                                   .open_until = own.open_until,
@@ -196,7 +196,7 @@ Scenario stacks(Scenario parent, std::vector<scenario::TracedExit> ends, bool ha
   limits.has_short_hangs |= has_hang;
   limits.confirms_hang_of.reset();
   parent.plan.traced = std::move(ends);
-  return unseen(std::move(parent), std::move(limits));
+  return without_output(std::move(parent), std::move(limits));
 }
 
 Scenario full_ending(Scenario parent) {
@@ -228,7 +228,7 @@ Scenario smallest(Scenario found, RunLimits limits) {
 }
 
 Scenario nearest_pass(Scenario similar, bool has_short_hangs) {
-  return unseen(std::move(similar),
+  return without_output(std::move(similar),
                 {.name = "nearest_pass", .has_short_hangs = has_short_hangs, .ends_at_failure = true});
 }
 

@@ -52,7 +52,7 @@ Scenario without_tolerance(const Scenario& parent, const std::set<FaultId>& gone
                         const std::set<FaultId>& harmless);
 Scenario without_attributed_faults(const Scenario& parent, const std::set<FaultId>& gone);
 
-// ---- A finished run leaves these open (one_seed.cpp). The answer to the first three may stand in for it.
+// ---- A finished run leaves these open (seed_runner.cpp). The answer to the first three may stand in for it.
 
 /// A Maelstrom program lacks writes. Is it only slow? It gets as long as in a timed run.
 Scenario longer_recovery_period(Scenario parent);

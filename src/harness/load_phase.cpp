@@ -7,7 +7,7 @@
 
 namespace hearsay::harness {
 
-LoadPhase::LoadPhase(const scenario::Scenario& scenario, ProgramRun& world, Stepper& stepper,
+LoadPhase::LoadPhase(const scenario::Scenario& scenario, ProgramWorld& world, Stepper& stepper,
                      Recovery& recovery)
     : scenario_(scenario), world_(world), stepper_(stepper), recovery_(recovery) {
   if (const std::optional<faults::Outage> outage = faults::outage(scenario))

@@ -12,7 +12,7 @@ namespace hearsay::harness {
 class LoadPhase {
  public:
   /// All arguments must outlive this object.
-  LoadPhase(const scenario::Scenario& scenario, ProgramRun& world, Stepper& stepper, Recovery& recovery);
+  LoadPhase(const scenario::Scenario& scenario, ProgramWorld& world, Stepper& stepper, Recovery& recovery);
 
   void run();
 
@@ -28,7 +28,7 @@ class LoadPhase {
   void postpone(Tick after, Duration pause);
 
   const scenario::Scenario& scenario_;
-  ProgramRun& world_;
+  ProgramWorld& world_;
   Stepper& stepper_;
   Recovery& recovery_;
   PhaseTiming pace_ = transport_of(scenario_).pace(scenario_);

@@ -49,7 +49,7 @@ void NewWritesPhase::write_once() {
 void NewWritesPhase::await_writers() {
   const workload::LastWrites& writes = world_.last_writes();
   if (writes.takers() >= writes.nodes() || scenario_.faults.empty()) return;
-  const OneRun reference = follow_up_runs_.to(follow_ups::fault_free_writers(scenario_));
+  const ExecutionResult reference = follow_up_runs_.to(follow_ups::fault_free_writers(scenario_));
   if (!reference.refusal.empty()) throw CannotRun(reference.refusal);
   const NodeId writers = reference.measured.writers.value_or(0);
   world_.history().add(history::PhaseChange{.at = now(), .phase = history::Phase::after, .writers = writers});

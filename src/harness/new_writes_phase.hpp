@@ -14,7 +14,7 @@ namespace hearsay::harness {
 class NewWritesPhase {
  public:
   /// All arguments must outlive this object.
-  NewWritesPhase(const scenario::Scenario& scenario, ProgramRun& world, Stepper& stepper,
+  NewWritesPhase(const scenario::Scenario& scenario, ProgramWorld& world, Stepper& stepper,
                  const Recovery& recovery, FollowUpRuns& follow_up_runs)
       : scenario_(scenario), world_(world), stepper_(stepper), recovery_(recovery), follow_up_runs_(follow_up_runs) {}
 
@@ -42,7 +42,7 @@ class NewWritesPhase {
   void measure_fault_free_writes(Duration wait);
 
   const scenario::Scenario& scenario_;
-  ProgramRun& world_;
+  ProgramWorld& world_;
   Stepper& stepper_;
   const Recovery& recovery_;
   FollowUpRuns& follow_up_runs_;

@@ -10,7 +10,7 @@
 #include <string_view>
 
 #include "base/errors.hpp"
-#include "harness/one_seed.hpp"
+#include "harness/seed_runner.hpp"
 #include "harness/time_modes.hpp"
 #include "harness/transport.hpp"
 #include "host/errors.hpp"

@@ -15,7 +15,7 @@ namespace hearsay::harness {
 class Recovery {
  public:
   /// All arguments must outlive this object.
-  Recovery(const scenario::Scenario& scenario, ProgramRun& world, Stepper& stepper)
+  Recovery(const scenario::Scenario& scenario, ProgramWorld& world, Stepper& stepper)
       : scenario_(scenario), world_(world), stepper_(stepper), pace_(transport_of(scenario).pace(scenario)) {}
 
   // ---- Between two rounds.
@@ -65,7 +65,7 @@ class Recovery {
   bool shortens_wait(Duration waited);
 
   const scenario::Scenario& scenario_;
-  ProgramRun& world_;
+  ProgramWorld& world_;
   Stepper& stepper_;
   PhaseTiming pace_;
   Duration poll_interval_ = std::min(scenario_.clients.recheck.value_or(kSecond), kSecond);

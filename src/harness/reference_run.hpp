@@ -32,7 +32,7 @@ class ReferenceRun final : private history::Observer {
 
   const scenario::Scenario& scenario_;
   Execution& execution_;
-  ProgramRun& world_ = execution_.world();
+  ProgramWorld& world_ = execution_.world();
   Stepper& stepper_ = execution_.stepper();
   std::vector<metrics::ResourceUsage> usages_;
 };

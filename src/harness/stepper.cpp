@@ -30,7 +30,7 @@ std::optional<scenario::TrafficLimit> traffic_limit_of(const scenario::Scenario&
 
 }  // namespace
 
-Stepper::Stepper(const scenario::Scenario& scenario, engine::Observer& observer, ProgramRun& world,
+Stepper::Stepper(const scenario::Scenario& scenario, engine::Observer& observer, ProgramWorld& world,
                  FollowUpRuns& follow_up_runs)
     : scenario_(scenario),
       observer_(observer),

@@ -11,7 +11,7 @@
 
 #include "checks/evaluation/flood.hpp"
 #include "harness/follow_up_runs.hpp"
-#include "harness/program_run.hpp"
+#include "harness/program_world.hpp"
 #include "harness/timeout.hpp"
 
 namespace hearsay::harness {
@@ -19,7 +19,7 @@ namespace hearsay::harness {
 class Stepper {
  public:
   /// All arguments must outlive this object.
-  Stepper(const scenario::Scenario& scenario, engine::Observer& observer, ProgramRun& world,
+  Stepper(const scenario::Scenario& scenario, engine::Observer& observer, ProgramWorld& world,
           FollowUpRuns& follow_up_runs);
 
   Tick now() const { return world_.now(); }
@@ -81,7 +81,7 @@ class Stepper {
 
   const scenario::Scenario& scenario_;
   engine::Observer& observer_;
-  ProgramRun& world_;
+  ProgramWorld& world_;
   FollowUpRuns& follow_up_runs_;
   checks::FloodMeter flood_meter_;
   std::optional<scenario::TrafficLimit> traffic_limit_;

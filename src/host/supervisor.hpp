@@ -127,7 +127,7 @@ class Supervisor {
   bool try_turn(Thread& thread);
   std::optional<SyscallResult> end_of_wait(Thread& thread);
 
-  // ---- Threads and processes come and go (lives.cpp).
+  // ---- Threads and processes come and go (process_lifecycle.cpp).
   Thread& add_thread(pid_t id);
   void begin_program(Thread& thread);
   void await_exit(Thread& thread);

@@ -27,7 +27,7 @@ fault = [{ name = "off", kind = "power-off", nodes = 1, at = "1s", restart_after
   std::vector<scenario::Scenario> started_;
   FollowUpRuns follow_up_runs_ = FollowUpRuns([this](const scenario::Scenario& scenario) {
     started_.push_back(scenario);
-    OneRun made;
+    ExecutionResult made;
     made.outcome.programs.emplace();
     return made;
   });

@@ -18,7 +18,7 @@ class LikeControls : public ::testing::Test {
   RunOnce script() {
     return [this](const scenario::Scenario& scenario) {
       started_.push_back(scenario);
-      OneRun made = {.measured = {.writers = workload::clients_of(scenario)}};
+      ExecutionResult made = {.measured = {.writers = workload::clients_of(scenario)}};
       made.outcome.programs.emplace();
       return made;
     };

@@ -58,7 +58,7 @@ struct RepairingServer {
     wait.report(found.waits);
     if (waited < right_after) found.findings.push_back(missing_data);
     harness::FollowUpRuns follow_up_runs(
-        [&](const scenario::Scenario& control) { return harness::OneRun{(*this)(control)}; });
+        [&](const scenario::Scenario& control) { return harness::ExecutionResult{(*this)(control)}; });
     checks::apply_tolerances(scenario, tolerances,
                           std::bind_front(&harness::FollowUpRuns::without_tolerances, &follow_up_runs, scenario), found);
     follow_up_runs.report(found);

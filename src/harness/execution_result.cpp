@@ -1,4 +1,4 @@
-#include "harness/one_run.hpp"
+#include "harness/execution_result.hpp"
 
 #include <algorithm>
 #include <cstdint>
@@ -30,14 +30,14 @@ std::string with_error_line(const std::string& why, const checks::Logged& logged
 }
 
 /// Runs one cluster, and completes its result, or the message of its error.
-OneRun execute(const scenario::Scenario& scenario, engine::Observer& observer, Transcript* transcript) {
+ExecutionResult execute(const scenario::Scenario& scenario, engine::Observer& observer, Transcript* transcript) {
   Execution execution(scenario, observer, transcript);
   ReferenceRun reference(scenario, execution);
-  ProgramRun& world = execution.world();
+  ProgramWorld& world = execution.world();
   try {
-    OneRun made = scenario.plan.limits.reference_kind == scenario::ReferenceKind::none
+    ExecutionResult made = scenario.plan.limits.reference_kind == scenario::ReferenceKind::none
                       ? execution.run()
-                      : OneRun{.measured = reference.measure()};
+                      : ExecutionResult{.measured = reference.measure()};
     metrics::ProgramResult& run_result = made.outcome.programs.emplace(world.run_result());
     run_result.effort.add(scenario.plan.limits.name,
                      {.runs = 1, .work = run_result.work, .calls = world.cluster().calls()});
@@ -63,9 +63,9 @@ OneRun execute(const scenario::Scenario& scenario, engine::Observer& observer, T
 }
 
 /// Passes on nothing but an interruption and the progress.
-class Unseen final : public engine::Observer {
+class ProgressOnlyObserver final : public engine::Observer {
  public:
-  explicit Unseen(engine::Observer& of_run) : outer_(&of_run) {}
+  explicit ProgressOnlyObserver(engine::Observer& of_run) : outer_(&of_run) {}
   void progress(const engine::Progress& progress) override {
     engine::Progress of_control = progress;
     of_control.stage = engine::Progress::Stage::control_run;
@@ -79,9 +79,9 @@ class Unseen final : public engine::Observer {
 
 }  // namespace
 
-OneRun run_once(const scenario::Scenario& scenario, engine::Observer& observer, bool is_virtual) try {
+ExecutionResult run_once(const scenario::Scenario& scenario, engine::Observer& observer, bool is_virtual) try {
   Transcript transcript;
-  OneRun made = execute(scenario, observer, is_virtual ? &transcript : nullptr);
+  ExecutionResult made = execute(scenario, observer, is_virtual ? &transcript : nullptr);
   made.transcript = std::move(transcript);
   host::check_open_files();
   return made;
@@ -92,8 +92,8 @@ OneRun run_once(const scenario::Scenario& scenario, engine::Observer& observer, 
 
 RunOnce unobserved_runs(engine::Observer& observer, bool is_virtual) {
   return [&observer, is_virtual](const scenario::Scenario& scenario) {
-    Unseen unseen(observer);
-    return run_once(scenario, unseen, is_virtual);
+    ProgressOnlyObserver progress_only(observer);
+    return run_once(scenario, progress_only, is_virtual);
   };
 }
 

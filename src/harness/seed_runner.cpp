@@ -1,4 +1,4 @@
-#include "harness/one_seed.hpp"
+#include "harness/seed_runner.hpp"
 
 #include <fmt/chrono.h>
 #include <fmt/format.h>
@@ -25,7 +25,7 @@
 #include "checks/kinds.hpp"
 #include "harness/follow_up_runs.hpp"
 #include "harness/certain_failure.hpp"
-#include "harness/held_run.hpp"
+#include "harness/buffered_execution.hpp"
 #include "harness/follow_ups.hpp"
 #include "harness/time_modes.hpp"
 #include "harness/transport.hpp"
@@ -40,15 +40,15 @@ using metrics::Finding;
 using scenario::FollowUpLevel;
 using scenario::Scenario;
 
-bool is_complete(HeldRun& run) { return !run.outcome.interrupted && !run.run_result().cut_short; }
+bool is_complete(BufferedExecution& run) { return !run.outcome.interrupted && !run.run_result().cut_short; }
 
 /// The gravest standing of its mistakes; nothing if it has none.
-std::optional<FindingStatus> standing_of(HeldRun& run) {
+std::optional<FindingStatus> standing_of(BufferedExecution& run) {
   if (checks::violations_in(run.run_result()).empty()) return {};
   return run.evaluate().gravest();
 }
 
-bool passes(HeldRun& run) {
+bool passes(BufferedExecution& run) {
   return is_complete(run) && !has_lost_versions(run.outcome) && run.why_nothing_observed.empty() &&
          run.run_result().description_error.empty() && standing_of(run) != FindingStatus::fails;
 }
@@ -60,7 +60,7 @@ std::string describe_transcript(const Transcript& run, Transcript::const_iterato
 }
 
 /// Says how a second run of the same seed differed. Empty if it was the same.
-std::string difference_of_repeat(HeldRun& first, HeldRun& second) {
+std::string difference_of_repeat(BufferedExecution& first, BufferedExecution& second) {
   if (second.outcome.trace_digest != first.outcome.trace_digest)
     return "a second run sent other packets, or at other times";
   const auto [one, other] = std::ranges::mismatch(first.transcript, second.transcript);
@@ -71,7 +71,7 @@ std::string difference_of_repeat(HeldRun& first, HeldRun& second) {
 }
 
 /// Says whether a second run of the same seed was the same. The text is a part of a sentence.
-std::string how_it_repeats(HeldRun& first, HeldRun& second) {
+std::string how_it_repeats(BufferedExecution& first, BufferedExecution& second) {
   const std::string difference = difference_of_repeat(first, second);
   if (difference.empty()) return "repeats exactly under this seed";
   return fmt::format("does not repeat exactly: {}{}", difference,
@@ -82,7 +82,7 @@ std::string how_it_repeats(HeldRun& first, HeldRun& second) {
 }
 
 /// Whether the seed repeats a failure is not worth a long wait, or more work than a budget allows.
-bool is_cheap_to_repeat(HeldRun& failed) {
+bool is_cheap_to_repeat(BufferedExecution& failed) {
   constexpr std::uint64_t kMaxWork = 50'000;
   const auto is_hang = [](const Finding& each) { return each.kind.name == checks::kHang.name; };
   return failed.run_result().work <= kMaxWork && !failed.scenario.clients.budget &&
@@ -90,7 +90,7 @@ bool is_cheap_to_repeat(HeldRun& failed) {
 }
 
 /// Returns a failure that may come only from the lack of durable = false, if the run has one.
-Finding* loss_by_restart(HeldRun& run) {
+Finding* loss_by_restart(BufferedExecution& run) {
   if (!run.scenario.programs.is_durable_by_default || !is_complete(run) ||
       run.forgetting == checks::Forgetting::none)
     return nullptr;
@@ -129,7 +129,7 @@ class SeedRunner {
     // clang-format on
     if (stop_ && !is_virtual_)
       throw CannotRun("--stop-at needs virtual time, and this program runs in real time");
-    HeldRun reported = decided(scenario_, kRows);
+    BufferedExecution reported = decided(scenario_, kRows);
     metrics::ProgramResult& run_result = reported.run_result();
     run_result.effort = effort_;
     follow_up_runs_.report(run_result);
@@ -149,11 +149,11 @@ class SeedRunner {
   struct Row {
     FollowUpLevel level;
     bool explains;  // The question needs a run that can be repeated, and that is worth it.
-    void (SeedRunner::*decide)(HeldRun& run, Rows earlier);
+    void (SeedRunner::*decide)(BufferedExecution& run, Rows earlier);
   };
 
-  HeldRun decided(Scenario scenario, Rows rows = {}) {
-    HeldRun run(std::move(scenario), observer_, sink_, is_virtual_);
+  BufferedExecution decided(Scenario scenario, Rows rows = {}) {
+    BufferedExecution run(std::move(scenario), observer_, sink_, is_virtual_);
     effort_ += run.run_result().effort;
     for (std::size_t i = 0; i < rows.size(); ++i)
       if (run.scenario.plan.limits.follow_up_level >= rows[i].level &&
@@ -164,7 +164,7 @@ class SeedRunner {
   }
 
   /// Slow is not wrong, unless the scenario sets the quiet time.
-  void wait_longer(HeldRun& run, Rows earlier) {
+  void wait_longer(BufferedExecution& run, Rows earlier) {
     if (transport_of(run.scenario).pace(run.scenario).is_watched || run.run_result().missing == 0 ||
         run.run_result().count_of(checks::kCrashes) > 0 || run.scenario.clients.recovery_period)
       return;
@@ -185,13 +185,13 @@ class SeedRunner {
 
   /// The timed run gives the metrics, unless the other one is worse. In real time a quiet time is dear, so
   /// the scenario must ask for it.
-  void run_untimed(HeldRun& timed, Rows earlier) {
+  void run_untimed(BufferedExecution& timed, Rows earlier) {
     if (!transport_of(timed.scenario).pace(timed.scenario).reads_may_help || !is_complete(timed) ||
         standing_of(timed) == FindingStatus::fails || (!is_virtual_ && !timed.scenario.clients.recovery_period))
       return;
     Scenario follow_up = follow_ups::untimed(timed.scenario);
     if (is_virtual_) follow_up.programs.logs.clear();
-    HeldRun second = decided(std::move(follow_up), earlier);
+    BufferedExecution second = decided(std::move(follow_up), earlier);
     if (const std::optional<FindingStatus> standing = standing_of(second);
         !is_complete(second) || (standing && (!standing_of(timed) || standing < standing_of(timed)))) {
       timed = std::move(second);
@@ -206,9 +206,9 @@ class SeedRunner {
   }
 
   /// Throws CannotRun if the seed passes once its certificates are valid.
-  void check_date(HeldRun& run, Rows /*earlier*/) {
+  void check_date(BufferedExecution& run, Rows /*earlier*/) {
     if (!run.later_date || !is_virtual_ || passes(run)) return;
-    if (HeldRun later = decided(follow_ups::later_date(run.scenario, *run.later_date)); passes(later))
+    if (BufferedExecution later = decided(follow_ups::later_date(run.scenario, *run.later_date)); passes(later))
       throw CannotRun(
           fmt::format("a certificate of the nodes is not yet valid when their clocks start. The same run "
                       "passes at a later date. Set date = {:%FT%TZ} in [nodes]",
@@ -219,7 +219,7 @@ class SeedRunner {
   /// files stores writes, too, if it syncs a file that changes only with writes. It returns nothing if they
   /// sync files that also change without writes. Real time shows no syncs, and a program that makes its own
   /// messages has no run without writes.
-  std::optional<bool> stores_writes(HeldRun& failed) {
+  std::optional<bool> stores_writes(BufferedExecution& failed) {
     if (!failed.run_result().has_changed_files) return false;
     if (!is_virtual_ || scenario::makes_messages(scenario_)) return true;
     const std::optional<UseOfDisk> with = follow_up_runs_.to(follow_ups::fault_free_files(scenario_, true)).measured.disks;
@@ -234,7 +234,7 @@ class SeedRunner {
   /// Nodes that store nothing have forgotten what they had, even if peers have given it back. What still
   /// fails with durable = false needs no disk. If nothing does, only the user knows what the program
   /// promises.
-  void check_durability(HeldRun& run, Rows earlier) {
+  void check_durability(BufferedExecution& run, Rows earlier) {
     Finding* const loss = loss_by_restart(run);
     if (loss == nullptr) return;
     const std::optional<bool> stores = stores_writes(run);
@@ -254,35 +254,35 @@ class SeedRunner {
   }
 
   /// Throws CannotRun if clients see nothing even without faults.
-  void check_description(HeldRun& run, Rows /*earlier*/) {
+  void check_description(BufferedExecution& run, Rows /*earlier*/) {
     if (run.why_nothing_observed.empty()) return;
     if (scenario_.faults.empty() && run.do_writes_fail) throw WritesFail(run.why_nothing_observed);
     if (scenario_.faults.empty()) throw CannotRun(run.why_nothing_observed);
-    const OneRun reference = follow_up_runs_.to(follow_ups::fault_free_reads(scenario_));
+    const ExecutionResult reference = follow_up_runs_.to(follow_ups::fault_free_reads(scenario_));
     if (const std::string why = reference.refusal + reference.why_nothing_observed; !why.empty()) throw CannotRun(why);
   }
 
   /// The rows after this one change no verdict.
-  void announce_failure(HeldRun& run, Rows /*earlier*/) {
+  void announce_failure(BufferedExecution& run, Rows /*earlier*/) {
     if (const std::vector<Finding> failures = run.evaluate().failures();
         is_complete(run) && standing_of(run) == FindingStatus::fails && !failures.empty())
       announce(failures.front(), run.scenario, observer_);
   }
 
   /// The first failure of a scenario is repeated. So is a run without the logs that the user wants.
-  void repeat(HeldRun& run, Rows /*earlier*/) {
+  void repeat(BufferedExecution& run, Rows /*earlier*/) {
     const bool is_first = scenario_.plan.limits.follow_up_level == FollowUpLevel::all && standing_of(run) &&
                           is_cheap_to_repeat(run) && time_modes().is_first_failure(scenario_);
     Scenario follow_up = follow_ups::replay(run.scenario);
     if (run.scenario.programs.logs.empty()) follow_up.programs.logs = scenario_.programs.logs;
     if (!is_first && follow_up.programs.logs.empty()) return;
     follow_up.plan.keeps_run_log = false;
-    HeldRun second(std::move(follow_up), observer_, nullptr, true);
+    BufferedExecution second(std::move(follow_up), observer_, nullptr, true);
     effort_ += second.run_result().effort;
     if (is_first && !second.outcome.interrupted) run.run_result().repeats = how_it_repeats(run, second);
   }
 
-  void stop_for_debugger(HeldRun& run, Rows /*earlier*/) {
+  void stop_for_debugger(BufferedExecution& run, Rows /*earlier*/) {
     if (!stop_) return;
     Scenario follow_up = follow_ups::replay(run.scenario);
     follow_up.plan.stop = stop_;
@@ -291,7 +291,7 @@ class SeedRunner {
 
   /// Gives each crash and each hang its stack. If its log names no frame, it gets the one of the stack.
   /// Crashes inside a wrapper may then turn out to be the same. Only the first of those stays.
-  void add_stacks(HeldRun& run, Rows /*earlier*/) {
+  void add_stacks(BufferedExecution& run, Rows /*earlier*/) {
     const auto needs_stack = [&run](const Finding& each) {
       return each.is_missing_frame() || (each.exit && run.scenario.plan.keeps_run_log);
     };
@@ -303,7 +303,7 @@ class SeedRunner {
     }
     if (ends.empty()) return;
 
-    OneRun traced = follow_up_runs_.to(follow_ups::stacks(run.scenario, std::move(ends), has_hang));
+    ExecutionResult traced = follow_up_runs_.to(follow_ups::stacks(run.scenario, std::move(ends), has_hang));
     run.outcome.interrupted |= traced.outcome.interrupted;  // Its signatures are then unfinished.
     std::vector<Finding>& others = traced.run_result().findings;
     std::set<std::string> seen;
@@ -320,14 +320,14 @@ class SeedRunner {
     }
   }
 
-  void verify_causes(HeldRun& run, Rows /*earlier*/) {
+  void verify_causes(BufferedExecution& run, Rows /*earlier*/) {
     checks::verify_causes(run.scenario,
                           std::bind_front(&FollowUpRuns::without_faults, &follow_up_runs_, std::cref(run.scenario)),
                           run.run_result());
   }
 
   /// A quote needs the logs of the run without faults. For most symptoms, that run is made by now.
-  void contrast_logs(HeldRun& run, Rows /*earlier*/) {
+  void contrast_logs(BufferedExecution& run, Rows /*earlier*/) {
     const std::vector<Finding> failures = run.evaluate().failures();
     const auto needs_quote = [](const Finding& each) {
       return each.log.empty() && checks::names_only_a_symptom(each);

@@ -30,11 +30,11 @@
 
 namespace hearsay::harness {
 
-class ProgramRun final : private Cluster::Listener, private history::Observer {
+class ProgramWorld final : private Cluster::Listener, private history::Observer {
  public:
   /// If `transcript` is not null, time is virtual, and `transcript` gets what nodes write. Then every
   /// function that lets nodes run may throw host::NotVirtual. All arguments must outlive the world.
-  ProgramRun(const scenario::Scenario& scenario, engine::Observer& observer, Transcript* transcript);
+  ProgramWorld(const scenario::Scenario& scenario, engine::Observer& observer, Transcript* transcript);
 
   /// Starts the programs. In virtual time, each starts at a moment within kStartsWithin that the seed draws.
   /// When the cluster has formed, call `begin`: that instant is time 0. Until then, times count from the

@@ -13,7 +13,7 @@
 #include "checks/traces/crash_report.hpp"
 #include "checks/traces/frames.hpp"
 #include "checks/unseen.hpp"
-#include "harness/program_run.hpp"
+#include "harness/program_world.hpp"
 #include "host/build.hpp"
 
 namespace hearsay::harness {
@@ -21,22 +21,22 @@ namespace hearsay::harness {
 using history::NodeChange;
 
 /// Reads the file of each program once.
-void ProgramRun::note_build(NodeId node) {
+void ProgramWorld::note_build(NodeId node) {
   const pid_t process = cluster_.program(node).main_process();
   if (const std::string path = host::program_of(process); programs_.insert(path).second)
     run_result_.builds.insert(checks::is_interpreter(path) ? SanitizerBuild::other : host::build_of(process));
 }
 
-void ProgramRun::logged(NodeId node, std::string_view line, bool is_about_reads) {
+void ProgramWorld::logged(NodeId node, std::string_view line, bool is_about_reads) {
   history_.add(history::LogLine{now(), node, line, is_about_reads});
 }
 
-void ProgramRun::asserted_unseen(NodeId node, const std::string& limit) {
+void ProgramWorld::asserted_unseen(NodeId node, const std::string& limit) {
   checks::note_unseen(run_result_, scenario_, checks::kViolations,
                       fmt::format("some assertions of node {} were not read, since {}", node, limit));
 }
 
-void ProgramRun::add_crash(const std::string& text, const metrics::FindingKind& kind, NodeId node,
+void ProgramWorld::add_crash(const std::string& text, const metrics::FindingKind& kind, NodeId node,
                            std::vector<metrics::Symptom> symptoms) {
   history_.add(metrics::Finding{.text = text,
                                 .kind = kind,
@@ -47,7 +47,7 @@ void ProgramRun::add_crash(const std::string& text, const metrics::FindingKind& 
                                 .takes_out = node == kInitiator ? std::nullopt : std::optional(node)});
 }
 
-void ProgramRun::looped(NodeId node, const host::BusyLoop& loop) {
+void ProgramWorld::looped(NodeId node, const host::BusyLoop& loop) {
   if (std::exchange(has_busy_loop_, true)) return;
   history_.add(metrics::Finding{
       .text =
@@ -60,7 +60,7 @@ void ProgramRun::looped(NodeId node, const host::BusyLoop& loop) {
       .at = history_.has_begun() ? now() : 0});
 }
 
-void ProgramRun::ended(NodeId node, const ProcessExit& exit) {
+void ProgramWorld::ended(NodeId node, const ProcessExit& exit) {
   client().read_sent_responses(node);
   if (control_.has_left(node, exit)) return;
   cluster_.check_space();
@@ -78,7 +78,7 @@ void ProgramRun::ended(NodeId node, const ProcessExit& exit) {
 /// A wrapper may start the program again and again. So all these crashes of a node count as one, and after
 /// the first few, only those with a new signature are kept. An entry of [[known]] may accept all that are
 /// kept.
-void ProgramRun::crashed_inside(NodeId node, const ProcessExit& exit) {
+void ProgramWorld::crashed_inside(NodeId node, const ProcessExit& exit) {
   constexpr int kMaxKept = 10;
   Log& log = cluster_.log(node);
   metrics::Finding finding = checks::finding_of_end(
@@ -98,7 +98,7 @@ void ProgramRun::crashed_inside(NodeId node, const ProcessExit& exit) {
 }
 
 /// While a node starts, its script may run tools that fail until a peer is up.
-bool ProgramRun::is_panic(NodeId node, const ProcessExit& exit, bool is_inside) const {
+bool ProgramWorld::is_panic(NodeId node, const ProcessExit& exit, bool is_inside) const {
   if (exit.by != ProcessExit::Cause::status || exit.code == 0 ||
       !(is_inside ? history_.is_up(node) : history_.lifecycles().of(node).has_been_ready))
     return false;
@@ -106,7 +106,7 @@ bool ProgramRun::is_panic(NodeId node, const ProcessExit& exit, bool is_inside) 
   return report && report->is_panic;
 }
 
-void ProgramRun::note(const NodeChange& change) {
+void ProgramWorld::note(const NodeChange& change) {
   if (change.is_killed()) note_cut_log(change.node);
   using Kind = metrics::Event::Kind;
   const bool is_first =
@@ -125,7 +125,7 @@ void ProgramRun::note(const NodeChange& change) {
   cluster_.log(change.node).remark(cluster_.now(), fmt::format("(the node {})", change.words));
 }
 
-void ProgramRun::observe(const history::HistoryEvent& record) {
+void ProgramWorld::observe(const history::HistoryEvent& record) {
   using Kind = metrics::Event::Kind;
   if (const auto* line = std::get_if<history::LogLine>(&record); line != nullptr && inspector_.is_on())
     inspector_.add(metrics::RunLog::Line{line->at, line->node, std::string(line->text)});

@@ -34,7 +34,7 @@ struct Measurements {
   bool has_any() const { return traffic || writers || writes || own_numbers || disks; }
 };
 
-struct OneRun {
+struct ExecutionResult {
   metrics::Outcome outcome = {};
 
   /// If no write was acknowledged, or no read showed anything: the error, should faults not be the reason.
@@ -60,10 +60,10 @@ inline bool has_lost_versions(const metrics::Outcome& outcome) {
 
 /// Runs the programs of a scenario. In virtual time, it throws host::NotVirtual if a program cannot have
 /// that. Throws CannotRun if the cluster does not form.
-OneRun run_once(const scenario::Scenario& scenario, engine::Observer& observer, bool is_virtual);
+ExecutionResult run_once(const scenario::Scenario& scenario, engine::Observer& observer, bool is_virtual);
 
 /// Makes the run of a question. Tests pass a script.
-using RunOnce = std::function<OneRun(const scenario::Scenario& scenario)>;
+using RunOnce = std::function<ExecutionResult(const scenario::Scenario& scenario)>;
 
 /// These runs tell `observer` only their progress, and ask it only for an interruption. It must outlive the
 /// result.

@@ -7,16 +7,16 @@
 #include <vector>
 
 #include "checks/evaluation/evaluate.hpp"
-#include "harness/one_run.hpp"
+#include "harness/execution_result.hpp"
 
 namespace hearsay::harness {
 
-class HeldRun final : public OneRun, private engine::Observer, private metrics::EventSink {
+class BufferedExecution final : public ExecutionResult, private engine::Observer, private metrics::EventSink {
  public:
   /// Makes the run. `sink` is that of the observer. Both must outlive this object.
-  HeldRun(scenario::Scenario to_run, engine::Observer& observer, metrics::EventSink* sink, bool is_virtual)
+  BufferedExecution(scenario::Scenario to_run, engine::Observer& observer, metrics::EventSink* sink, bool is_virtual)
       : scenario(std::move(to_run)), observer_(&observer), sink_(sink) {
-    static_cast<OneRun&>(*this) = run_once(scenario, *this, is_virtual);
+    static_cast<ExecutionResult&>(*this) = run_once(scenario, *this, is_virtual);
   }
 
   /// Returns the status of each finding of the finished run.

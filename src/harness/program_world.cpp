@@ -1,4 +1,4 @@
-#include "harness/program_run.hpp"
+#include "harness/program_world.hpp"
 
 #include <fmt/format.h>
 
@@ -38,7 +38,7 @@ Cluster::Options options_of(const scenario::Scenario& scenario, engine::Observer
 using history::Phase;
 using history::PhaseChange;
 
-ProgramRun::ProgramRun(const scenario::Scenario& scenario, engine::Observer& observer, Transcript* transcript)
+ProgramWorld::ProgramWorld(const scenario::Scenario& scenario, engine::Observer& observer, Transcript* transcript)
     : scenario_(scenario),
       observer_(observer),
       events_(observer.events()),
@@ -71,7 +71,7 @@ ProgramRun::ProgramRun(const scenario::Scenario& scenario, engine::Observer& obs
   history_.add_observer(client());
 }
 
-void ProgramRun::begin() {
+void ProgramWorld::begin() {
   cluster_.begin();
   inspector_.begin(cluster_.began());
   observer_.ready({});
@@ -92,7 +92,7 @@ void ProgramRun::begin() {
 // ---- Time passes.
 
 /// The order is that of the engine: faults act, messages arrive, nodes work, and clients write.
-void ProgramRun::step(Tick until) {
+void ProgramWorld::step(Tick until) {
   faults::FaultLayer& faults = network_.faults();
   const bool has_begun = history_.has_begun();
   if (has_begun)
@@ -125,7 +125,7 @@ void ProgramRun::step(Tick until) {
 }
 
 /// The limit of a fault holds for all its openings together.
-void ProgramRun::open_triggered() {
+void ProgramWorld::open_triggered() {
   for (const auto& [step, number] : triggers_.take(now(), client())) {
     scenario::Fault rule = faults::rule_of(step, scenario_);
     if (rule.limit && number > 0) {
@@ -144,14 +144,14 @@ void ProgramRun::open_triggered() {
   }
 }
 
-void ProgramRun::begin_stability_window() {
+void ProgramWorld::begin_stability_window() {
   is_in_stability_window_ = true;
   checks_.reset_stability_windows();
   take_sample();
 }
 
 /// Looking costs time, so it happens only while a stretch can end the run or an excuse.
-void ProgramRun::take_sample() {
+void ProgramWorld::take_sample() {
   const bool may_end_tolerance = history_.tolerances().may_end();
   if (history_.phase().phase >= Phase::end || (!is_in_stability_window_ && !may_end_tolerance)) return;
   checks_.take_sample(now());
@@ -160,11 +160,11 @@ void ProgramRun::take_sample() {
     history_.add(history::ClusterRecovered{now(), std::max(since, last_absence_)});
 }
 
-void ProgramRun::note_done() {
+void ProgramWorld::note_done() {
   if (history_.phase().phase == Phase::load) history_.add(PhaseChange{now(), Phase::done});
 }
 
-void ProgramRun::note_cuts() {
+void ProgramWorld::note_cuts() {
   for (NodeId one = 0; one < cluster_.nodes(); ++one)
     for (NodeId other = 0; other < one; ++other) {
       const bool is_cut = cuts_.separate(one, other, now());
@@ -175,7 +175,7 @@ void ProgramRun::note_cuts() {
 }
 
 /// Only the checks of servers need to know when faults act.
-void ProgramRun::note_windows() {
+void ProgramWorld::note_windows() {
   if (!scenario_.programs.server) return;
   next_window_ = network_.faults().next_window(now());
   history::OpenFaults open = {now(), network_.faults().lasting_at(now())};
@@ -185,7 +185,7 @@ void ProgramRun::note_windows() {
   history_.add(open);
 }
 
-void ProgramRun::count_exposed_traffic() {
+void ProgramWorld::count_exposed_traffic() {
   const std::optional<Sent> before = std::exchange(sent_before_round_, {});
   if (!before) return;
   run_result_.measure(metrics::kExposedMessages)
@@ -200,7 +200,7 @@ void ProgramRun::count_exposed_traffic() {
       .add(static_cast<std::int64_t>(fragments.dropped - before->fragments.dropped));
 }
 
-void ProgramRun::heal() {
+void ProgramWorld::heal() {
   run_result_.healed = std::min(run_result_.healed, now());
   count_exposed_traffic();
   generator_.stop();
@@ -209,7 +209,7 @@ void ProgramRun::heal() {
   replace_faults({});
 }
 
-void ProgramRun::replace_faults(const std::vector<scenario::Fault>& faults) {
+void ProgramWorld::replace_faults(const std::vector<scenario::Fault>& faults) {
   last_acted_ = std::max(last_acted_, std::min(triggered_until(), now()));
   triggers_.replace(faults);
   cuts_.replace(faults, scenario_);
@@ -220,7 +220,7 @@ void ProgramRun::replace_faults(const std::vector<scenario::Fault>& faults) {
 }
 
 /// Until the end of the round.
-void ProgramRun::add_windows() {
+void ProgramWorld::add_windows() {
   Tick end = deadline_;
   for (const scenario::Fault& fault : ahead_)
     if (fault.effect == scenario::Effect::settles) end = std::min(end, fault.window.at);
@@ -233,7 +233,7 @@ void ProgramRun::add_windows() {
     }
 }
 
-void ProgramRun::end_round() {
+void ProgramWorld::end_round() {
   count_exposed_traffic();
   round_ended_ = now();
   std::erase_if(ahead_, [this](const scenario::Fault& fault) { return fault.window.at <= now(); });
@@ -242,12 +242,12 @@ void ProgramRun::end_round() {
   replace_faults({});
 }
 
-void ProgramRun::give_up_round() {
+void ProgramWorld::give_up_round() {
   checks_.keep_open_failures();
   note_silent_nodes();
 }
 
-Duration ProgramRun::begin_round() {
+Duration ProgramWorld::begin_round() {
   sent_before_round_ = {commit_counter_.messages().sent - transport_->spared_packets(),
                         transport_->requests(), transport_->fragments()};
   const Duration pause = now() - round_ended_;
@@ -261,13 +261,13 @@ Duration ProgramRun::begin_round() {
   return pause;
 }
 
-bool ProgramRun::misses_a_node() const {
+bool ProgramWorld::misses_a_node() const {
   return history_.is_any_starting() || has_departures() || control_.orchestrator().has_restarts() ||
          transport_->client().misses_a_node();
 }
 
 /// A version that was just written need not have spread.
-bool ProgramRun::is_correct() const {
+bool ProgramWorld::is_correct() const {
   constexpr Duration kToSpread = 10 * kSecond;
   return !misses_a_node() &&
          std::ranges::all_of(checks_.open().failures, [this](const checks::EvaluatedFinding& each) {
