@@ -14,7 +14,7 @@
 #include "base/ids.hpp"
 #include "base/message_batch.hpp"
 #include "base/random.hpp"
-#include "faults/holds.hpp"
+#include "faults/message_buffer.hpp"
 
 namespace hearsay::faults {
 
@@ -45,8 +45,8 @@ class Effects {
     std::size_t next_rule = 0;
   };
 
-  HeldMessages& holds() { return holds_; }
-  const HeldMessages& holds() const { return holds_; }
+  MessageBuffer& holds() { return buffer_; }
+  const MessageBuffer& holds() const { return buffer_; }
 
   /// A version entered under the next index, or settled.
   void on_version_opened(VersionIndex version_index, Version version) {
@@ -70,7 +70,7 @@ class Effects {
 
  private:
   std::size_t next_rule_ = 0;
-  HeldMessages holds_;
+  MessageBuffer buffer_;
   std::vector<OpenVersion> open_;
   std::function<bool(VersionIndex, NodeId)> holds_version_ = [](VersionIndex, NodeId) { return true; };
   mutable std::vector<OpenVersion> found_;

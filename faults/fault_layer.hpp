@@ -57,8 +57,8 @@ class FaultLayer {
   void on_version_settled(VersionIndex index) { effects_.on_version_settled(index); }
 
   /// The messages that faults hold. Their sender asks here which of them may go.
-  HeldMessages& holds() { return effects_.holds(); }
-  const HeldMessages& holds() const { return effects_.holds(); }
+  MessageBuffer& holds() { return effects_.holds(); }
+  const MessageBuffer& holds() const { return effects_.holds(); }
 
   /// Whether a fault on messages that is open at `at` remembers them: see MessageFault::remembers.
   bool remembers(Tick at);

@@ -69,7 +69,7 @@ class ReorderBehind final : public RandomFault {
   struct Line {
     struct Place {
       std::uint64_t release_at;  // the message is released when `came` reaches this
-      HeldMessages::Number number;
+      MessageBuffer::Number number;
     };
     std::uint64_t came = 0;
     Fifo<Place> places;

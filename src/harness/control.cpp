@@ -84,7 +84,7 @@ void Control::start_all(Duration within) {
         scaled(static_cast<std::uint64_t>(within - head_start), offsets.block(node, 0, 0, 0)[0]));
     if (is_replaced_by_setup(node))
       leave_out(node);
-    else if (cluster_.has_joined(node) && !orchestrator_.holds_back(node, drawn))
+    else if (cluster_.has_joined(node) && !orchestrator_.delays_start(node, drawn))
       start(node, head_start > 0 && node == cluster_.first() ? 0 : head_start + drawn);
   }
 }

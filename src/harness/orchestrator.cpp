@@ -6,7 +6,7 @@
 
 namespace hearsay::harness {
 
-bool Orchestrator::holds_back(NodeId node, Duration delay) {
+bool Orchestrator::delays_start(NodeId node, Duration delay) {
   const std::optional<NodeId> awaited = cluster_.awaited_identity(node);
   if (awaited == node)
     throw CannotRun(

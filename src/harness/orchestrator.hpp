@@ -22,7 +22,7 @@ class Orchestrator {
 
   /// Returns false if the node waits for no group and no identity. Else it starts `delay` after they are
   /// there. Throws CannotRun if it needs its own identity.
-  bool holds_back(NodeId node, Duration delay);
+  bool delays_start(NodeId node, Duration delay);
 
   /// Returns false if the node can start now. Else it starts once the identities that it needs are known.
   bool puts_off(NodeId node);

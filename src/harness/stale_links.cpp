@@ -25,7 +25,7 @@ std::set<NodeId> add_stale_connections(const Cluster& cluster, NodeId node, std:
   using enum StaleLink::Kind;
   const Tick long_ago = cluster.now() - 30 * kSecond;
   std::set<NodeId> peers;
-  for (const Stack::Held& held : cluster.stack(node).held_connections()) {
+  for (const Stack::OpenConnection& held : cluster.stack(node).open_connections()) {
     const auto peer = static_cast<NodeId>(cluster.address_book().machine_at(held.remote).value_or(node));
     if (peer == node) continue;
     peers.insert(peer);

@@ -158,7 +158,7 @@ void Cluster::apply_node_changes() {
   using Type = engine::Engine::NodeChange::Type;
   if (control_) control_->log_step();
   for (const auto [what, node] : engine_.changes()) {
-    nodes_[node].held_until = engine_.now();
+    nodes_[node].stalled_until = engine_.now();
     switch (what) {
       case Type::down:
         stop_node(node);
@@ -279,7 +279,7 @@ Tick Cluster::event_time() {
   return clock_waits_ ? std::max(std::min(now(), next_event()), engine_.now()) : now();
 }
 
-void Cluster::add_lag(NodeId node, Tick due) { lag_.add(clock_.lag(std::max(due, nodes_[node].held_until))); }
+void Cluster::add_lag(NodeId node, Tick due) { lag_.add(clock_.lag(std::max(due, nodes_[node].stalled_until))); }
 
 metrics::Outcome run(const scenario::Scenario& scenario, engine::Observer& observer) {
   return Cluster(scenario, observer).run();

@@ -66,7 +66,7 @@ class Cluster final : private NodeHandler {
     std::optional<engine::Event> answer = {};  // It travels in the response that the node is sending.
     bool has_dropped_response = false;
     Tick restarted_at = kEver;
-    Tick held_until = 0;  // A fault has held the node up, so its lag counts only from here.
+    Tick stalled_until = 0;  // A fault has held the node up, so its lag counts only from here.
   };
 
   // cluster.cpp

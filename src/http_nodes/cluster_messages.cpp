@@ -52,7 +52,7 @@ std::span<engine::Event> Cluster::defer_responses(Tick at, std::span<engine::Eve
 void Cluster::serve_deferred_requests() {
   if (deferred_.empty()) return;
   deferred_.serve(event_time(), [this](NodeId node, Tick due, Waiting waiting) {
-    nodes_[node].held_until = due;
+    nodes_[node].stalled_until = due;
     if (auto* const answer = std::get_if<engine::Event>(&waiting)) {
       --deferred_responses_;
       return apply_events(event_time(), {answer, 1});

@@ -74,13 +74,13 @@ double Search::share_done(std::uint64_t work_of_rows, double share_of_rows) cons
   return static_cast<double>(work_of_rows + work_) / std::max(rows + own, 1.0);
 }
 
-bool Search::skips() { return is_held_ || has_done_enough() || is_out_of_time(); }
+bool Search::skips() { return is_suspended_ || has_done_enough() || is_out_of_time(); }
 
 // ---- It draws runs.
 
 std::vector<Turn> Search::draw(std::size_t max) {
   std::vector<Turn> turns;
-  is_held_ = false;
+  is_suspended_ = false;
   if (max == 0 || !should_continue()) return turns;
   constexpr std::uint64_t kMaxSkipped = 1'000;  // All runs may have the faults of a failure.
   const std::uint64_t end =
@@ -129,8 +129,8 @@ bool Search::is_affordable(const Test& test, std::uint64_t round) const {
 /// without a verdict is made again when a shard goes on.
 void Search::take(const Turn& turn, runner::Runs run) {
   const bool has_ended = run.thrown || (run.outcome && !run.outcome->interrupted);
-  if (!has_ended || has_done_enough()) is_held_ = true;
-  if (is_held_) return;
+  if (!has_ended || has_done_enough()) is_suspended_ = true;
+  if (is_suspended_) return;
   rounds_done_ = turn.round.value() + 1;
   const TestProfile& profile = tester_.program.profile();
   work_ += std::clamp(run.outcome ? run.outcome->programs.value().work : usual_work(), profile.work_of_run,
@@ -139,7 +139,7 @@ void Search::take(const Turn& turn, runner::Runs run) {
   if (const std::optional<Confirmation> confirmed = result_of(turn, std::move(run));
       confirmed && !tester_.runner.interrupted())
     note(*confirmed);
-  if (!tester_.program.server() && tester_.confirmer.recovery_period() != recovery_period) is_held_ = true;
+  if (!tester_.program.server() && tester_.confirmer.recovery_period() != recovery_period) is_suspended_ = true;
   tester_.recorder.end_generated_run(rounds_done_, work_);
 }
 

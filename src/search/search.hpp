@@ -67,7 +67,7 @@ class Search {
   std::map<std::string, bool> starts_;  // whether a cluster starts without faults, by its nodes and knobs
   std::uint64_t rounds_done_ = tester_.recorder.part().rounds;
   std::atomic<std::uint64_t> work_ = tester_.recorder.part().work;
-  std::atomic<bool> is_held_ = false;  // the drawn runs that are left do not count
+  std::atomic<bool> is_suspended_ = false;  // the drawn runs that are left do not count
   std::uint64_t enough_work_ = usual_work();
 };
 

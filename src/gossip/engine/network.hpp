@@ -66,7 +66,7 @@ class Network {
   /// enough.
   template <typename Released>
   void release(Released released) {
-    while (faults_.holds().depart(held_back_)) released(held_back_);
+    while (faults_.holds().depart(released_batch_)) released(released_batch_);
   }
 
   /// The latency of an answer that does not count as a message. `drawn` is its random word. Returns nothing
@@ -98,7 +98,7 @@ class Network {
   bool drawn_;              // some latency is random
   RandomKey key_;
   faults::FaultLayer faults_;
-  MessageBatch held_back_;
+  MessageBatch released_batch_;
   std::vector<scenario::Window> phases_;
   std::vector<metrics::PhaseMessages> by_phase_;
 };

@@ -83,7 +83,7 @@ void Links::add_to_run_log(const MessageBatch& batch, FaultId dropped_by, Tick n
   for (const VersionIndex index : message.carried) entry.versions.push_back(Version{index} + 1);
   const std::uint64_t number = inspector_.add(std::move(entry));
   if (dropped_by == kNoFault)
-    numbers_of_held_.emplace(std::pair(batch.content(), batch.copy()), number);
+    buffered_numbers_.emplace(std::pair(batch.content(), batch.copy()), number);
   else
     inspector_.ended(number, now, Inspector::Message::End::dropped, dropped_by);
 }
@@ -100,7 +100,7 @@ void Links::leave(const MessageBatch& batch, Tick now) {
                .number = ++departures_,
                .kind = engine::Event::Kind::message});
   if (batch.corrupted_by(0) != kNoFault) garbled_by_[departures_] = batch.corrupted_by(0);
-  if (const auto held = numbers_of_held_.extract({batch.content(), batch.copy()}))
+  if (const auto held = buffered_numbers_.extract({batch.content(), batch.copy()}))
     numbers_[departures_] = held.mapped();
 }
 

@@ -89,7 +89,7 @@ class Links {
   std::uint32_t departures_ = 0;
   // The numbers of messages in the run log: until they leave, by their place and copy; then by their
   // departure.
-  std::multimap<std::pair<ContentId, std::uint32_t>, std::uint64_t> numbers_of_held_;
+  std::multimap<std::pair<ContentId, std::uint32_t>, std::uint64_t> buffered_numbers_;
   std::map<std::uint32_t, std::uint64_t> numbers_;
   std::map<std::uint32_t, FaultId> garbled_by_;  // by departure
   MessageBatch batch_;

@@ -78,8 +78,8 @@ bool Stack::has_unread_input() const {
   });
 }
 
-std::vector<Stack::Held> Stack::held_connections() const {
-  std::vector<Held> all;
+std::vector<Stack::OpenConnection> Stack::open_connections() const {
+  std::vector<OpenConnection> all;
   for (const auto& [ends, each] : connections_) {
     if (each->socket == nullptr || each->is_of_client || each->tcp.state() != Tcp::State::open ||
         each->tcp.peer_has_finished())

@@ -104,7 +104,7 @@ class Stack {
   bool has_unread_input() const;
 
   /// A connection that a program holds, and whose end it has not been told.
-  struct Held {
+  struct OpenConnection {
     Address local;
     Address remote;
     Tick last_received;        ///< when its last packet came
@@ -114,7 +114,7 @@ class Stack {
     /// not.
     Tick awaits_response;
   };
-  std::vector<Held> held_connections() const;
+  std::vector<OpenConnection> open_connections() const;
 
   /// Another machine has refused the last connection that programs have tried to an address.
   struct Refusal {

@@ -15,7 +15,7 @@
 
 namespace hearsay::faults {
 
-class HeldMessages {
+class MessageBuffer {
  public:
   /// Identifies a held message.
   using Number = std::uint64_t;
@@ -49,7 +49,7 @@ class HeldMessages {
     Number number;
     Tick until;
   };
-  struct Held {
+  struct BufferedMessage {
     ContentId what;
     Version version;
     Round round;
@@ -67,7 +67,7 @@ class HeldMessages {
 
   Number last_ = 0;
   std::vector<PendingHold> pending_holds_;                // of the batch that is being judged
-  std::unordered_map<Number, Held> waiting_;  // looked up only, never iterated
+  std::unordered_map<Number, BufferedMessage> waiting_;  // looked up only, never iterated
   std::priority_queue<Until, std::vector<Until>, std::greater<>> untils_;  // the top one is still held
   std::vector<std::pair<Number, Tick>> released_;                          // in order of release
   std::size_t departed_ = 0;  // how many of `released_` have left

@@ -1,17 +1,17 @@
-#include "faults/holds.hpp"
+#include "faults/message_buffer.hpp"
 
 namespace hearsay::faults {
 
-HeldMessages::Number HeldMessages::hold(MessageBatch& batch, std::size_t i, Tick until) {
+MessageBuffer::Number MessageBuffer::hold(MessageBatch& batch, std::size_t i, Tick until) {
   batch.mark(i, kHeldBack);
   pending_holds_.push_back({i, ++last_, until});
   return last_;
 }
 
-void HeldMessages::keep(const MessageBatch& filtered) {
+void MessageBuffer::keep(const MessageBatch& filtered) {
   for (const auto& [i, number, until] : pending_holds_) {
     if (filtered.dropped_by()[i] != kNoFault) continue;
-    waiting_.emplace(number, Held{.what = filtered.content(),
+    waiting_.emplace(number, BufferedMessage{.what = filtered.content(),
                                   .version = filtered.version(),
                                   .round = filtered.round(),
                                   .copy = filtered.copy(),
@@ -26,16 +26,16 @@ void HeldMessages::keep(const MessageBatch& filtered) {
   pending_holds_.clear();
 }
 
-void HeldMessages::pass(Tick now) {
+void MessageBuffer::pass(Tick now) {
   for (; !untils_.empty() && untils_.top().first <= now; untils_.pop()) let_go(untils_.top().second, now);
 }
 
-bool HeldMessages::depart(MessageBatch& into) {
+bool MessageBuffer::depart(MessageBatch& into) {
   while (departed_ < released_.size()) {
     const auto [number, at] = released_[departed_++];
     const auto found = waiting_.find(number);
     if (found == waiting_.end()) continue;
-    const Held held = found->second;
+    const BufferedMessage held = found->second;
     waiting_.erase(found);
     forget_gone();
     into.start(held.what, held.version, held.round, 1, held.from, held.incarnation, at);
@@ -51,7 +51,7 @@ bool HeldMessages::depart(MessageBatch& into) {
   return false;
 }
 
-void HeldMessages::forget_gone() {
+void MessageBuffer::forget_gone() {
   while (!untils_.empty() && !waiting_.contains(untils_.top().second)) untils_.pop();
 }
 
