@@ -43,14 +43,14 @@ using scenario::Scenario;
 bool is_complete(BufferedExecution& run) { return !run.outcome.interrupted && !run.run_result().cut_short; }
 
 /// The gravest standing of its mistakes; nothing if it has none.
-std::optional<FindingStatus> standing_of(BufferedExecution& run) {
+std::optional<FindingStatus> worst_status_of(BufferedExecution& run) {
   if (checks::violations_in(run.run_result()).empty()) return {};
   return run.evaluate().gravest();
 }
 
 bool passes(BufferedExecution& run) {
   return is_complete(run) && !has_lost_versions(run.outcome) && run.why_nothing_observed.empty() &&
-         run.run_result().description_error.empty() && standing_of(run) != FindingStatus::fails;
+         run.run_result().description_error.empty() && worst_status_of(run) != FindingStatus::fails;
 }
 
 std::string describe_transcript(const Transcript& run, Transcript::const_iterator written) {
@@ -67,7 +67,7 @@ std::string difference_of_repeat(BufferedExecution& first, BufferedExecution& se
   if (one != first.transcript.end() || other != second.transcript.end())
     return fmt::format("first {}, then, in a second run, {}", describe_transcript(first.transcript, one),
                        describe_transcript(second.transcript, other));
-  return standing_of(second) ? "" : "a second run did not fail";
+  return worst_status_of(second) ? "" : "a second run did not fail";
 }
 
 /// Says whether a second run of the same seed was the same. The text is a part of a sentence.
@@ -187,13 +187,13 @@ class SeedRunner {
   /// the scenario must ask for it.
   void run_untimed(BufferedExecution& timed, Rows earlier) {
     if (!transport_of(timed.scenario).pace(timed.scenario).reads_may_help || !is_complete(timed) ||
-        standing_of(timed) == FindingStatus::fails || (!is_virtual_ && !timed.scenario.clients.recovery_period))
+        worst_status_of(timed) == FindingStatus::fails || (!is_virtual_ && !timed.scenario.clients.recovery_period))
       return;
     Scenario follow_up = follow_ups::untimed(timed.scenario);
     if (is_virtual_) follow_up.programs.logs.clear();
     BufferedExecution second = decided(std::move(follow_up), earlier);
-    if (const std::optional<FindingStatus> standing = standing_of(second);
-        !is_complete(second) || (standing && (!standing_of(timed) || standing < standing_of(timed)))) {
+    if (const std::optional<FindingStatus> worst_status = worst_status_of(second);
+        !is_complete(second) || (worst_status && (!worst_status_of(timed) || worst_status < worst_status_of(timed)))) {
       timed = std::move(second);
       return;
     }
@@ -265,13 +265,13 @@ class SeedRunner {
   /// The rows after this one change no verdict.
   void announce_failure(BufferedExecution& run, Rows /*earlier*/) {
     if (const std::vector<Finding> failures = run.evaluate().failures();
-        is_complete(run) && standing_of(run) == FindingStatus::fails && !failures.empty())
+        is_complete(run) && worst_status_of(run) == FindingStatus::fails && !failures.empty())
       announce(failures.front(), run.scenario, observer_);
   }
 
   /// The first failure of a scenario is repeated. So is a run without the logs that the user wants.
   void repeat(BufferedExecution& run, Rows /*earlier*/) {
-    const bool is_first = scenario_.plan.limits.follow_up_level == FollowUpLevel::all && standing_of(run) &&
+    const bool is_first = scenario_.plan.limits.follow_up_level == FollowUpLevel::all && worst_status_of(run) &&
                           is_cheap_to_repeat(run) && time_modes().is_first_failure(scenario_);
     Scenario follow_up = follow_ups::replay(run.scenario);
     if (run.scenario.programs.logs.empty()) follow_up.programs.logs = scenario_.programs.logs;

@@ -42,7 +42,7 @@ std::multiset<std::string> conclusions_from(const record::SearchRecord& search) 
       fmt::format("{} in {}", verdict::to_string(summary.verdict), summary.runs)};
   for (const record::Bug& bug : summary.bugs)
     all.insert(
-        fmt::format("bug {} {} {}", static_cast<int>(bug.standing), bug.reproducer.signature, bug.runs));
+        fmt::format("bug {} {} {}", static_cast<int>(bug.category), bug.reproducer.signature, bug.runs));
   for (const auto& [item, runs] : summary.counts)
     all.insert(fmt::format("count {} {} {}", static_cast<int>(item.of), item.name, runs));
   for (const record::Gap& gap : summary.gaps) all.insert("gap " + gap.item.name);

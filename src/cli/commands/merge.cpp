@@ -66,7 +66,7 @@ void take_commands(record::SearchRecord& search, const std::vector<record::Night
   for (const record::NightHistory& history : histories)
     for (const record::Trend& trend : history.trends) {
       const record::Reproducer& saved = trend.reproducer;
-      const auto own = search.examples.find({trend.standing, saved.signature});
+      const auto own = search.examples.find({trend.category, saved.signature});
       if (own != search.examples.end() && !saved.scenario.empty() && own->second.scenario == saved.scenario)
         own->second.repeat = saved.repeat;
     }

@@ -88,7 +88,7 @@ int try_on_slurm(const TryOptions& options, const std::vector<std::string>& inpu
   if (!options.store.empty()) search = with_names_in(options.store, save_search(search, options.store));
   std::vector<record::Reproducer*> failures;
   for (const record::Bug& bug : record::summarize(search).bugs)
-    if (bug.is_distinct()) failures.push_back(&search.examples[{bug.standing, bug.reproducer.signature}]);
+    if (bug.is_distinct()) failures.push_back(&search.examples[{bug.category, bug.reproducer.signature}]);
   for (record::Reproducer* failure : failures) failure->directory.clear();
   for (record::Reproducer* failure : failures) options.outputs.keep_scenario(*failure, search.examples);
   options.outputs.say(text_of_search(search, options.outputs.style()));

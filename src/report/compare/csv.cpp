@@ -42,7 +42,7 @@ std::vector<std::string> header(const ComparisonResult& comparison) {
   return names;
 }
 
-void add_standing(const ComparisonResult& comparison, const VariantResult& row,
+void add_ranking(const ComparisonResult& comparison, const VariantResult& row,
                   std::vector<std::string>& values) {
   if (commits_of(row) == nullptr) {
     values.insert(values.end(), {"", "", "",
@@ -82,7 +82,7 @@ std::vector<std::string> values(const ComparisonResult& comparison,
   all.push_back(summary.latencies.empty() ? "" : fmt::format("{}", summary.coverage));
   all.push_back(fmt::format("{}", summary.per_version));
   all.push_back(or_empty(row.theory));
-  add_standing(comparison, row, all);
+  add_ranking(comparison, row, all);
   all.emplace_back(row.winner ? "yes" : "no");
   for (const checks::MetricSpec* metric : metrics) all.push_back(metric_field(*metric, row));
   for (const LossName& unit : kLossNames) all.push_back(or_empty(loss_rate(losses_of(row.result), unit)));

@@ -15,7 +15,7 @@ std::string sentence_of_verdict(const record::Summary& summary) {
   const auto count =
       static_cast<std::uint64_t>(std::ranges::count_if(summary.bugs, &record::Bug::is_distinct));
   const bool has_known = std::ranges::contains(summary.bugs, record::CoverageItem::Category::known_failure,
-                                               &record::Bug::standing);
+                                               &record::Bug::category);
   const std::string_view noun = has_known ? "new failure" : "failure";
   const std::string found = count == 0 ? fmt::format("No {} was", noun)
                                        : format_count(count, noun) + (count == 1 ? " was" : " were");

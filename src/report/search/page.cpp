@@ -112,7 +112,7 @@ class PageOfHistory {
       steps += fmt::format("H{:.1f}V{:.1f}", x_of(trend.first_run), y);
       marks += fmt::format(
           R"(<circle class="{}" cx="{:.1f}" cy="{:.1f}" r="5"><title>run {}: {}</title></circle>)",
-          word_of(trend.standing), x_of(trend.first_run), y, trend.first_run,
+          word_of(trend.category), x_of(trend.first_run), y, trend.first_run,
           markup(trend.reproducer.signature));
     }
     return fmt::format(
@@ -135,7 +135,7 @@ class PageOfHistory {
         id("signatures"), has_nights_ ? "<th>last night" : "");
     std::vector<record::Trend> trends = trends_;
     std::ranges::stable_sort(trends, {}, [](const record::Trend& each) {
-      return std::pair(each.is == record::Trend::Status::not_seen, each.standing);
+      return std::pair(each.is == record::Trend::Status::not_seen, each.category);
     });
     for (const record::Trend& trend : trends) {
       const record::Reproducer& about = trend.reproducer;
@@ -150,8 +150,8 @@ class PageOfHistory {
       html += fmt::format(
           "<tr><td class=\"word {}\">{}{}<td><code>{}</code>{}<td class=\"number\">{}<td "
           "class=\"number\">{}\n",
-          trend.is == record::Trend::Status::not_seen ? "quiet" : word_of(trend.standing),
-          is_symptom ? "also" : word_of(trend.standing),
+          trend.is == record::Trend::Status::not_seen ? "quiet" : word_of(trend.category),
+          is_symptom ? "also" : word_of(trend.category),
           has_nights_ ? fmt::format("<td class=\"word\">{}", trend.word()) : "", markup(about.signature),
           more, trend.count, trend.first_run);
     }

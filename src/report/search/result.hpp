@@ -62,7 +62,7 @@ std::string_view plain_name_of_test(std::string_view test);
 std::string property_of(const std::string& subject);
 
 /// Returns "fails", "known" or "warns".
-std::string_view word_of(record::CoverageItem::Category standing);
+std::string_view word_of(record::CoverageItem::Category category);
 
 /// Returns two lines for each signature. If there are several histories, each has a heading.
 std::string to_text(const std::vector<record::NightHistory>& histories, std::size_t width);

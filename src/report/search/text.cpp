@@ -162,9 +162,9 @@ std::string text_of_line(const record::TestSummary& line, const TextStyle& style
 
 }  // namespace
 
-std::string_view word_of(record::CoverageItem::Category standing) {
-  return standing == record::CoverageItem::Category::failure   ? "fails"
-         : standing == record::CoverageItem::Category::warning ? "warns"
+std::string_view word_of(record::CoverageItem::Category category) {
+  return category == record::CoverageItem::Category::failure   ? "fails"
+         : category == record::CoverageItem::Category::warning ? "warns"
                                                                : "known";
 }
 
@@ -242,7 +242,7 @@ std::string to_text(const std::vector<record::NightHistory>& histories, std::siz
                           format_count(history.nights.size(), "night"),
                           history.trends.empty() ? " no signature" : "");
     for (const record::Trend& trend : history.trends)
-      text += fmt::format("  {:<10}  {:<5}  {}\n{:{}}{}\n", trend.word(), word_of(trend.standing),
+      text += fmt::format("  {:<10}  {:<5}  {}\n{:{}}{}\n", trend.word(), word_of(trend.category),
                           printable(trend.reproducer.signature), "", kIndent,
                           wrapped(trend.text, kIndent, width));
   }

@@ -69,10 +69,10 @@ struct Counted {
 /// Sums the sightings of a signature as a failure, a known failure and a warning.
 Occurrences occurrences_of(const std::string& signature, const RunCounts& counts) {
   Occurrences all = {.runs = 0, .drawn_before = std::numeric_limits<std::uint64_t>::max()};
-  for (const CoverageItem::Category standing :
+  for (const CoverageItem::Category category :
        {CoverageItem::Category::failure, CoverageItem::Category::known_failure,
         CoverageItem::Category::warning})
-    if (const auto found = counts.bugs.find({standing, signature}); found != counts.bugs.end()) {
+    if (const auto found = counts.bugs.find({category, signature}); found != counts.bugs.end()) {
       all.runs += found->second.runs;
       all.drawn_before = std::min(all.drawn_before, found->second.drawn_before);
     }
@@ -214,7 +214,7 @@ std::vector<Trend> trends_in(std::span<const Counted> nights) {
       if (!is_first && last == i) continue;  // The gravest standing of a night comes first.
       ++trend.nights;
       last = i;
-      trend.standing = item.of;
+      trend.category = item.of;
       if (const auto example = nights[i].record->examples.find(item);
           example != nights[i].record->examples.end())
         trend.reproducer = example->second;
@@ -242,7 +242,7 @@ std::vector<Trend> trends_in(std::span<const Counted> nights) {
     trends.push_back(std::move(trend));
   }
   std::ranges::stable_sort(
-      trends, {}, [](const Trend& each) { return std::tuple(each.is, each.standing, each.first_run); });
+      trends, {}, [](const Trend& each) { return std::tuple(each.is, each.category, each.first_run); });
   return trends;
 }
 

@@ -34,7 +34,7 @@ struct Trend {
   enum class Status : std::uint8_t { fresh, seen_again, not_seen };
 
   Status is = Status::fresh;
-  CoverageItem::Category standing =
+  CoverageItem::Category category =
       CoverageItem::Category::failure;  ///< It is that of the last night that had the signature.
   Reproducer reproducer = {};           ///< Only the last night keeps its folders.
   std::string key = {};                 ///< It tells the signature from all others in the file.

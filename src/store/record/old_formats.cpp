@@ -156,7 +156,7 @@ class OldResult {
   Counts first_runs_;
 };
 
-CoverageItem::Category standing_in(const Json& json) {
+CoverageItem::Category category_in(const Json& json) {
   const auto word = field_in<std::string>(json, "standing");
   if (word != "fails" && word != "known" && word != "warns")
     throw DamagedRecord(quoted_output(word) + " is no standing");
@@ -201,7 +201,7 @@ Nights old_nights_in(const Json& json) {
   std::map<std::string, std::pair<CoverageItem::Category, Reproducer>> signatures;
   for_each_in(json, "signatures", [&](const Json& each) {
     const auto text = [&](const char* key) { return field_in<std::string>(each, key); };
-    signatures[text("signature")] = {standing_in(each),
+    signatures[text("signature")] = {category_in(each),
                                      {.signature = text("signature"),
                                       .test = text("row"),
                                       .text = text("text"),

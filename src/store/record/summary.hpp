@@ -31,16 +31,16 @@ struct TestSummary {
 
 /// A failure, a known failure or a warning.
 struct Bug {
-  CoverageItem::Category standing = CoverageItem::Category::failure;
+  CoverageItem::Category category = CoverageItem::Category::failure;
   Reproducer reproducer = {};
   std::uint64_t runs = 1;
   std::uint64_t first_run = 0;
   std::vector<Reproducer> more_evidence = {};  ///< Other kinds of step lead to the same signature.
 
-  bool is_new() const { return standing == CoverageItem::Category::failure; }
+  bool is_new() const { return category == CoverageItem::Category::failure; }
   /// Whether it counts as one new failure, and not as a further symptom of another one.
   bool is_distinct() const { return is_new() && reproducer.same_as.empty(); }
-  bool warns() const { return standing == CoverageItem::Category::warning; }
+  bool warns() const { return category == CoverageItem::Category::warning; }
 };
 
 /// Something that no run has tested.
