@@ -95,7 +95,7 @@ Kind actions() {
                 .meaning =
                     "actions that did not succeed or take effect \"within\" their time, once for each node",
                 .plain = "actions finish in time",
-                .gravity = 1,
+                .priority = 1,
                 .title = "An action on node {node} is late"}},
           .applies = has_bounds<false>,
           .make = make<Actions<false>>,

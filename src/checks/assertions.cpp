@@ -139,7 +139,7 @@ Kind assertions() {
                    .meaning =
                        "failed assertions of the program, including \"unreachable\" ones that were reached",
                    .plain = "no assertion fails",
-                   .gravity = 10,
+                   .priority = 10,
                    .title = "Node {node} fails an assertion",
                    .is_optional = true}},
       .applies = [](const scenario::Scenario&) { return true; },

@@ -184,7 +184,7 @@ Kind crashes() {
                        .meaning = "nodes that crashed, exited, hung, did not answer at the end of the run, "
                                   "or violated their protocol",
                        .plain = "no node crashed or hung",
-                       .gravity = 9,
+                       .priority = 9,
                        .title = "Node {node} fails"}},
           .applies = [](const scenario::Scenario&) { return true; },
           .make = make<Crashes>,

@@ -184,7 +184,7 @@ Kind delivery() {
                    .meaning =
                        "lost writes: a node acknowledged them, and no node has them at the end of the run",
                    .plain = "no acknowledged write is lost",
-                   .gravity = 2,
+                   .priority = 2,
                    .may_recover = true,
                    .is_loss = true,
                    .timeline = MetricSpec::TimelineKind::version,
@@ -197,7 +197,7 @@ Kind delivery() {
                    .meaning = "unreplicated writes: at the end of the run, some nodes have them, and other "
                               "live nodes do not",
                    .plain = "every node has every write",
-                   .gravity = 1,
+                   .priority = 1,
                    .may_recover = true,
                    .is_loss = true,
                    .timeline = MetricSpec::TimelineKind::version,

@@ -214,7 +214,7 @@ Kind detectors() {
           .metrics = {{.name = kReports,
                        .meaning = "distinct reports of a sanitizer, or of Go's race detector",
                        .plain = "no sanitizer reports a bug",
-                       .gravity = 11,
+                       .priority = 11,
                        .title = "A sanitizer reports a bug in node {node}",
                        .is_optional = true}},
           .applies = [](const scenario::Scenario&) { return true; },

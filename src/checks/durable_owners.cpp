@@ -90,7 +90,7 @@ Kind durable_owners() {
                                   "--crash asks for this",
                        .plain = "owners keep writes across restarts",
                        .zero = MetricSpec::Zero::wished,
-                       .gravity = 2,
+                       .priority = 2,
                        .may_recover = true,
                        .timeline = MetricSpec::TimelineKind::version,
                        .title = "Node {node} forgets its write {version}",

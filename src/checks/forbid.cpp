@@ -136,7 +136,7 @@ Kind forbid() {
       .metrics = {{.name = kForbidden,
                    .meaning = "nodes that logged a line which matches \"forbid\"",
                    .plain = "no forbidden line is logged",
-                   .gravity = 5,
+                   .priority = 5,
                    .title = "Node {node} logs a forbidden line",
                    .is_requested = true}},
       .keys = {{"forbid", ParameterType::pattern, "none", meaning}},

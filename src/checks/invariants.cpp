@@ -279,7 +279,7 @@ Kind invariants() {
       .metrics = {{.name = kBroken,
                    .meaning = "invariants that a node violates at the end of the run, once for each node",
                    .plain = "invariants hold eventually",
-                   .gravity = 2,
+                   .priority = 2,
                    .may_recover = true,
                    .title = "Node {node} violates an invariant",
                    .state = MetricSpec::State::asked},
@@ -299,7 +299,7 @@ Kind lasting_invariants() {
                        .meaning =
                            "invariants with \"always\" that a node violated at any time, once for each node",
                        .plain = "invariants hold at all times",
-                       .gravity = 5,
+                       .priority = 5,
                        .title = "Node {node} violates an invariant",
                        .state = MetricSpec::State::asked}},
           .applies =

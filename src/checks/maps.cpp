@@ -320,7 +320,7 @@ Kind maps() {
                        .meaning =
                            "keys of a map for which live nodes serve different values at the end of the run",
                        .plain = "all nodes serve the same values",
-                       .gravity = 1,
+                       .priority = 1,
                        .may_recover = true,
                        .timeline = MetricSpec::TimelineKind::version,
                        .title = "Nodes serve different values",
@@ -332,7 +332,7 @@ Kind maps() {
                       {.name = kUndone,
                        .meaning = undone,
                        .plain = "no write or delete is undone",
-                       .gravity = 2,
+                       .priority = 2,
                        .may_recover = true,
                        .timeline = MetricSpec::TimelineKind::version,
                        .title = "A write or a delete is undone",

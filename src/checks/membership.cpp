@@ -193,7 +193,7 @@ Kind membership() {
            {.name = kMembershipErrors,
             .meaning = "nodes that others wrongly mark as dead or alive, at the end of the run or repeatedly",
             .plain = "membership converges",
-            .gravity = 3,
+            .priority = 3,
             .may_recover = true,
             .timeline = Timeline::members,
             .title = "Node {node} has the wrong membership",

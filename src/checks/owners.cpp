@@ -68,7 +68,7 @@ Kind owners() {
                        .meaning = "writes that nodes serve at the end of the run, though their owner is down "
                                   "or no longer serves them",
                        .plain = "no write outlives its owner",
-                       .gravity = 1,
+                       .priority = 1,
                        .may_recover = true,
                        .timeline = MetricSpec::TimelineKind::version,
                        .title = "Node {node} still serves write {version}",

@@ -160,7 +160,7 @@ Kind timed_invariants() {
       .metrics = {{.name = kLateInvariants,
                    .meaning = "invariants that did not hold again \"within\" their time, once for each node",
                    .plain = "invariants recover in time",
-                   .gravity = 1,
+                   .priority = 1,
                    .title = "Node {node} violates an invariant for too long",
                    .is_optional = true}},
       .applies = has_timed_invariants<false>,

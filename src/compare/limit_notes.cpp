@@ -22,7 +22,7 @@ report::Notes notes_of_batch(const scenario::Scenario& scenario, const metrics::
       notes.push_back({.text = fmt::format("{} does not hold with seed {}: {}", each.spec->expectation(),
                                            batch.seed + each.finding.run, each.finding.text),
                        .topic = checks::signature_of(each.finding),
-                       .gravity = each.spec->gravity});
+                       .priority = each.spec->priority});
   std::erase_if(notes, [](const report::Note& note) { return note.topic == report::kTopicOfModel; });
   return notes;
 }

@@ -45,7 +45,7 @@ bool is_complete(BufferedExecution& run) { return !run.outcome.interrupted && !r
 /// The gravest standing of its mistakes; nothing if it has none.
 std::optional<FindingStatus> worst_status_of(BufferedExecution& run) {
   if (checks::violations_in(run.run_result()).empty()) return {};
-  return run.evaluate().gravest();
+  return run.evaluate().most_severe();
 }
 
 bool passes(BufferedExecution& run) {

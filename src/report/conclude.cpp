@@ -40,7 +40,7 @@ class Concluding {
           {each.name.empty() ? each.scenario.file : each.name,
            {{.level = Level::inconclusive,
              .text = each.why.empty() ? "not run" : "no result: " + line_break.replaced(each.why, " "),
-             .gravity = each.why.empty() ? 0 : 1,
+             .priority = each.why.empty() ? 0 : 1,
              .has_case = true}}});
     }
     return {verdict_, std::move(counts), merge_notes(parts_, std::move(whole)), has_bug_};
@@ -73,18 +73,18 @@ bool has_no_traffic_after_load(const Result& result) {
 
 /// Gives the gravest failure of a row the command that repeats it: its worst run, or all runs for a rate.
 void add_command(const VariantResult& row, Notes& notes) {
-  const auto gravest = std::ranges::min_element(notes, {}, [](const Note& note) {
-    return std::tuple(note.command.empty(), note.level, note.metrics.empty(), -note.gravity);
+  const auto most_severe = std::ranges::min_element(notes, {}, [](const Note& note) {
+    return std::tuple(note.command.empty(), note.level, note.metrics.empty(), -note.priority);
   });
-  if (row.run.empty() || gravest == notes.end() || !gravest->command.empty() ||
-      gravest->level != Level::failure)
+  if (row.run.empty() || most_severe == notes.end() || !most_severe->command.empty() ||
+      most_severe->level != Level::failure)
     return;
   const Result& result = row.result;
   for (std::size_t i = 0; i < result.scenario.expectations.size(); ++i) {
     const scenario::Expectation& each = result.scenario.expectations[i];
-    if (!std::ranges::contains(gravest->metrics, regression::text_of(each.that, each.during))) continue;
+    if (!std::ranges::contains(most_severe->metrics, regression::text_of(each.that, each.during))) continue;
     const std::optional<std::size_t> run = verdict::worst_run(result.scenario, i, result.outcome);
-    gravest->command = fmt::format("{} --repeat {} --seed {}", row.run, run ? 1 : result.outcome.runs,
+    most_severe->command = fmt::format("{} --repeat {} --seed {}", row.run, run ? 1 : result.outcome.runs,
                                    result.outcome.seed + run.value_or(0));
   }
 }

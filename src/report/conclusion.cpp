@@ -52,7 +52,7 @@ Notes merge_notes(const std::vector<NotedPart>& parts, Notes whole) {
   }
   std::erase_if(whole, [](const Note& note) { return note.text.empty(); });
   std::ranges::move(whole, std::back_inserter(all));
-  std::ranges::stable_sort(all, {}, [](const Note& note) { return std::pair(note.level, -note.gravity); });
+  std::ranges::stable_sort(all, {}, [](const Note& note) { return std::pair(note.level, -note.priority); });
   return all;
 }
 

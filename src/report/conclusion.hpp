@@ -22,7 +22,7 @@ struct Note {
   std::string command = {};  ///< Reproduces it. It may be empty.
   /// Notes with the same topic merge even if their texts differ. Empty: only equal texts merge.
   std::string topic = {};
-  int gravity = 0;  ///< Within a level, higher values come first.
+  int priority = 0;  ///< Within a level, higher values come first.
   /// It is the result of an expectation, a compared metric or a test, which has its own line and test case.
   bool has_case = false;
   std::set<std::size_t> parts = {};  ///< The indices of its scenarios or rows. Empty: the whole command.

@@ -40,7 +40,7 @@ struct MetricSpec {
   Zero zero = Zero::always;
 
   /// Of several failures, the gravest is told first, since it may have caused the others.
-  int gravity = 0;
+  int priority = 0;
   bool may_recover = false;  ///< a longer quiet time might mend it
   bool is_loss = false;   ///< it counts versions that did not arrive, which best effort allows under faults
 

@@ -85,7 +85,7 @@ void note_checks(const TestResult& result, const ProgramUnderTest& program, Reco
     recorder.want(check,
                   {check.name + (metric.is_loss && !program.promises_delivery() ? ", which only warn" : ""),
                    why_not.empty() || metric.is_optional ? "" : "a run that can check it; here " + why_not,
-                   kPlaceOfChecks - static_cast<std::uint64_t>(metric.gravity)});
+                   kPlaceOfChecks - static_cast<std::uint64_t>(metric.priority)});
   }
 }
 

@@ -130,7 +130,7 @@ void test_other_failure(Tester& tester, const triage::OtherFailure& other, const
   };
   std::erase_if(result->bugs, is_old);
   const auto only_warns = [&](const TestResult& each) {
-    return !each.is_grave() && may_be_too_small(test.test, failed, tester.program);
+    return !each.is_severe() && may_be_too_small(test.test, failed, tester.program);
   };
   if (only_warns(*result) && tester.recorder.has({record::CoverageItem::Category::warning, other.signature}))
     return;

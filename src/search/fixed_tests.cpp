@@ -67,7 +67,7 @@ bool may_have_given_up(const Test& test, const TestResult& failed) {
   return joiner != nullptr && std::ranges::all_of(failed.bugs, [joiner](const verdict::Failure& bug) {
            const std::optional<ProcessExit>& exit = bug.finding.exit;
            if (exit && bug.is_new() && !scenario::selects(*joiner, bug.finding.node)) return false;
-           return !is_grave(bug) || (exit && (exit->is_panic || exit->has_signal(SIGABRT)));
+           return !is_severe(bug) || (exit && (exit->is_panic || exit->has_signal(SIGABRT)));
          });
 }
 
@@ -336,12 +336,12 @@ record::TestRecord FixedTests::evaluate(Confirmation run) {
     const verdict::Failure& bug = last.bugs.front();
     tester_.warn(bug.signature(), run, what_failed(bug, last) + why, true, failure_in_brief(bug, last) + why);
     return test;
-  } else if (entry.warns == Warns::if_too_large && !last.is_grave()) {
+  } else if (entry.warns == Warns::if_too_large && !last.is_severe()) {
     tester_.warn(
         last.bugs.front().signature(), run,
         fmt::format("with {} nodes in all, {}", entry.test.nodes, what_failed(last.bugs.front(), last)),
         true);
-  } else if (!last.is_grave() && passes_if_listed(entry)) {
+  } else if (!last.is_severe() && passes_if_listed(entry)) {
     tester_.warn(last.bugs.front().signature(), run,
                  "the nodes take in only peers that they were started with: " + last.bugs.front().text(),
                  true);

@@ -163,7 +163,7 @@ std::optional<Confirmation> Search::result_of(const Turn& turn, runner::Runs run
       test, TestResult(test, tester_.program, *std::move(run.outcome)), turn.ending());
   if (!confirmed) return {};
   const TestResult& result = confirmed->result;
-  if (!test.has_late_nodes() || !has_not_formed(result) || result.is_grave()) return confirmed;
+  if (!test.has_late_nodes() || !has_not_formed(result) || result.is_severe()) return confirmed;
   can_start(test);
   return {};
 }

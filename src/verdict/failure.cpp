@@ -91,7 +91,7 @@ std::vector<Failure> failures_in(const ScenarioResult& evaluation, const scenari
                      is_about_loss(expectation.condition), evaluated.why,
                      finding_for(expectation, scenario, outcome)});
   std::ranges::stable_sort(all, {}, [](const Failure& each) {
-    return std::tuple(each.warns(), each.spec == nullptr ? 0 : -each.spec->gravity, !each.is_loss);
+    return std::tuple(each.warns(), each.spec == nullptr ? 0 : -each.spec->priority, !each.is_loss);
   });
   return all;
 }

@@ -229,7 +229,7 @@ TEST(Judge, AKnownFindingHidesNoOther) {
   EXPECT_EQ(std::ranges::count(after.all, FindingStatus::known, &EvaluatedFinding::status), 1);
   EXPECT_TRUE(after.has_new_failure());
   scenario.search.known[signature_of(before.failures()[1])] = "reported";
-  EXPECT_EQ(evaluate(scenario, found.findings).gravest(), FindingStatus::known);
+  EXPECT_EQ(evaluate(scenario, found.findings).most_severe(), FindingStatus::known);
 }
 
 TEST(Judge, ACrashExplainsOnlyWhatItsNodeTookWithIt) {

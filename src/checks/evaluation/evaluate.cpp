@@ -93,7 +93,7 @@ FindingStatus status_of_count(std::uint64_t count, const MetricSpec& metric,
   return status.value_or(FindingStatus::allowed);
 }
 
-FindingStatus EvaluatedFindings::gravest() const {
+FindingStatus EvaluatedFindings::most_severe() const {
   return all.empty() ? FindingStatus::warns
                      : std::ranges::min_element(all, {}, &EvaluatedFinding::status)->status;
 }
@@ -114,7 +114,7 @@ EvaluatedFindings evaluate(const scenario::Scenario& scenario, std::span<const F
         metric != nullptr && metric->counts_findings())
       evaluated_findings.all.push_back({finding, metric, FindingStatus::tolerated});
   std::ranges::stable_sort(evaluated_findings.all, {},
-                           [](const EvaluatedFinding& each) { return -each.spec->gravity; });
+                           [](const EvaluatedFinding& each) { return -each.spec->priority; });
 
   std::map<std::uint32_t, std::vector<EvaluatedFinding*>> of_run;
   std::map<std::pair<std::uint32_t, std::string_view>, std::vector<EvaluatedFinding*>> of_metric;

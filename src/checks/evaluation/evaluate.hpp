@@ -41,9 +41,9 @@ struct EvaluatedFindings {
   std::optional<Tick> fell_at;
 
   /// The gravest status; `warns` if there is no judged finding.
-  FindingStatus gravest() const;
+  FindingStatus most_severe() const;
 
-  bool has_new_failure() const { return gravest() == FindingStatus::fails; }
+  bool has_new_failure() const { return most_severe() == FindingStatus::fails; }
 
   /// The findings by which `run` fails. Causes come before what follows from them.
   std::vector<metrics::Finding> failures() const;

@@ -33,7 +33,7 @@ void add_sentence(const Change& change, const metrics::Outcome& outcome, Notes& 
            .text = fmt::format("{}: {} (seed {})", change.before > 0 ? "more frequent" : "new", finding.text,
                                change.seeds.front()),
            .topic = change.name,
-           .gravity = kBeforeOtherNotes + (change.spec != nullptr ? change.spec->gravity : 0)});
+           .priority = kBeforeOtherNotes + (change.spec != nullptr ? change.spec->priority : 0)});
 }
 
 bool was_in_baseline(const Change& change) {
@@ -63,7 +63,7 @@ void add_note_of_runs(Note note, const CheckResult& check, bool is_update, Notes
     note.text.insert(0, "old, as in the baseline: ");
     note.topic += " (old)";
     note.is_old = true;
-    note.gravity -= kBeforeOtherNotes;
+    note.priority -= kBeforeOtherNotes;
   }
   notes.push_back(std::move(note));
 }
@@ -82,7 +82,7 @@ void add_changes(const std::vector<regression::Change>& changes, std::string_vie
   for (std::string& text : sentences_on(regression::Status::tolerated, changes))
     notes.push_back({.level = Level::warning, .text = std::move(text), .is_in_table = true});
   for (std::string& text : sentences_on(regression::Status::not_compared, changes))
-    notes.push_back({.level = Level::not_checked, .text = std::move(text), .gravity = kBeforeOtherNotes});
+    notes.push_back({.level = Level::not_checked, .text = std::move(text), .priority = kBeforeOtherNotes});
   const regression::Change* const worst = regression::most_informative(changes);
   if (worst == nullptr) return;
   std::vector<std::string> texts = {change_text(*worst)};
@@ -120,12 +120,12 @@ Notes notes_of(const CheckResult& check, bool is_update) {
     }
   for (const std::string& reason : check.reasons) notes.push_back({Level::inconclusive, reason});
   for (const std::string& warning : check.warnings)
-    notes.push_back({.level = Level::warning, .text = warning, .gravity = kBeforeOtherNotes});
+    notes.push_back({.level = Level::warning, .text = warning, .priority = kBeforeOtherNotes});
   if (checks::storm_in(check.result.outcome) == nullptr)
     for (Note& note : notes_of_compared(check.result))
       add_note_of_runs(std::move(note), check, is_update, notes);
   for (const std::string& gap : check.gaps)
-    notes.push_back({.level = Level::not_checked, .text = gap, .gravity = kBeforeOtherNotes});
+    notes.push_back({.level = Level::not_checked, .text = gap, .priority = kBeforeOtherNotes});
   return notes;
 }
 

@@ -64,7 +64,7 @@ auto place_of(const ChangeRow& row) {
       -static_cast<int>(is_signature(change) ? std::max(change.status, Status::not_compared) : change.status),
       change.is_undecided() && change.statistics.loss == regression::Strength::hint,
       change.is_traffic() ? 5 : kByKind.at(static_cast<std::size_t>(change.kind)),
-      is_new && change.spec != nullptr ? -change.spec->gravity : 0);
+      is_new && change.spec != nullptr ? -change.spec->priority : 0);
 }
 
 /// A consequence needs no statistics, so it may end the runs while the failure behind it is still undecided.

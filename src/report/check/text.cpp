@@ -175,7 +175,7 @@ std::string red_text(const CheckResults& checks, const std::vector<ChangeRow>& r
   text += line_on_the_rest(rows, notes, style) + line_on_unchanged(checks, style);
   // The counts at the end have the scenarios that are not finished.
   std::erase_if(notes, [&](const Note& note) {
-    return note.is_old || (note.level == Level::inconclusive && note.gravity == 0) ||
+    return note.is_old || (note.level == Level::inconclusive && note.priority == 0) ||
            (note.level <= Level::inconclusive && note.topic == rows.front().change->name);
   });
   if (const std::string remarks = text_of_remarks(checks, kScreen / 7, style); !remarks.empty())

@@ -100,7 +100,7 @@ Json finding_objects(const metrics::ProgramResult& found, Tick end) {
   constexpr std::size_t kMax = 20;
   constexpr std::array kTimelines = {"version", "moment", "members", "usage"};
   std::vector<const checks::MetricSpec*> metrics = checks::metric_specs();
-  std::ranges::stable_sort(metrics, {}, [](const checks::MetricSpec* metric) { return -metric->gravity; });
+  std::ranges::stable_sort(metrics, {}, [](const checks::MetricSpec* metric) { return -metric->priority; });
   metrics.push_back(nullptr);
   Json all = Json::array();
   for (const checks::MetricSpec* metric : metrics) {

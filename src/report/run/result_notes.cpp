@@ -51,7 +51,7 @@ Notes notes_of_expectations(const Result& result) {
                    .text = fmt::format("{} {}: {}", in_full(evaluated), fails ? "does not hold" : "is undecided",
                                        evaluated.why),
                    .topic = in_full(evaluated) + (fails ? fmt::format("{}", fmt::join(metrics, "\n")) : "?"),
-                   .gravity = metric != nullptr ? metric->gravity : 0,
+                   .priority = metric != nullptr ? metric->priority : 0,
                    .has_case = true,
                    .metrics = metrics});
   }
@@ -107,7 +107,7 @@ void add_clock_wait(const metrics::Outcome& outcome, Notes& all) {
                                      "Latencies leave that wait out",
                                      rounded_duration(outcome.waited()), rounded_duration(outcome.duration)),
                  .topic = "clock wait",
-                 .gravity = -1});
+                 .priority = -1});
 }
 
 void add_measured_bounds(const scenario::Scenario& scenario, Notes& all) {
@@ -135,7 +135,7 @@ Notes notes_of(const Result& result) {
     all.push_back(
         {.level = Level::not_checked,
          .text = "not tested without a client: whether nodes take and spread new writes after the faults",
-         .gravity = -1});
+         .priority = -1});
   add_false_deaths_without_faults(result, all);
   add_clock_wait(result.outcome, all);
   add_measured_bounds(result.scenario, all);

@@ -125,13 +125,13 @@ TestResult::TestResult(const Test& test, const ProgramUnderTest& program, metric
   bugs = verdict::bugs_among(failures, scenario, outcome);
 }
 
-bool is_grave(const verdict::Failure& bug) {
+bool is_severe(const verdict::Failure& bug) {
   const metrics::Symptom symptom = bug.finding.scope.symptoms.front();
   return bug.is_new() && bug.spec != nullptr && bug.is_violation() && !bug.may_recover() &&
          (symptom == metrics::Symptom::crash || symptom == metrics::Symptom::other);
 }
 
-bool TestResult::is_grave() const { return std::ranges::any_of(bugs, search::is_grave); }
+bool TestResult::is_severe() const { return std::ranges::any_of(bugs, search::is_severe); }
 
 bool TestResult::is_missing_verdict() const {
   return run_result().cut_short || run_result().unevaluated_steps > 0 || !run_result().description_error.empty() ||

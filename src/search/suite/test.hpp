@@ -109,7 +109,7 @@ std::string toml_of(const Test& entry, const ProgramUnderTest& program);
 scenario::Scenario scenario_of(const Test& entry, const ProgramUnderTest& program);
 
 /// Whether the bug is new, and no correct program shows it in any cluster, such as a fatal signal.
-bool is_grave(const verdict::Failure& bug);
+bool is_severe(const verdict::Failure& bug);
 
 /// A run of a row, and what the judge says of it.
 struct TestResult {
@@ -120,7 +120,7 @@ struct TestResult {
   bool fails() const { return std::ranges::any_of(bugs, &verdict::Failure::is_new); }
 
   /// Whether one of its bugs is grave.
-  bool is_grave() const;
+  bool is_severe() const;
 
   /// Whether the run has judged the state of the cluster, and all that the description asks for.
   bool is_evaluated() const;
