@@ -76,7 +76,7 @@ bool has_only_partitions(const scenario::Scenario& scenario) {
 }  // namespace
 
 Kind bystanders() {
-  MetricSpec metric = wished(
+  MetricSpec metric = advisory(
       kBystanders,
       "1 if healthy nodes declare each other dead while another one reaches only a part of the cluster",
       "no healthy node is marked dead", "Node {node} is healthy, and is declared dead");

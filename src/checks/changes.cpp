@@ -81,20 +81,20 @@ Kind changes() {
   };
   return {
       .name = "changes",
-      .metrics = {wished(kOverdue, "nodes that were asked to leave, and still ran after the grace period",
+      .metrics = {advisory(kOverdue, "nodes that were asked to leave, and still ran after the grace period",
                          "nodes shut down in time", "Node {node} does not leave", kNoChange),
-                  recoverable(wished(kBehind,
+                  recoverable(advisory(kBehind,
                                "new or wiped nodes that never exchange the writes from before they joined",
                                "new nodes get older writes", "Node {node} lacks older writes")),
-                  recoverable(wished(kOutsiders,
+                  recoverable(advisory(kOutsiders,
                                "failures because a node does not rejoin after it gets a new address or an "
                                "empty data directory",
                                "moved or wiped nodes rejoin", "A node does not rejoin")),
-                  recoverable(wished(kUnsynced, "lost writes and failed starts that only a power loss causes",
+                  recoverable(advisory(kUnsynced, "lost writes and failed starts that only a power loss causes",
                                "data survives a power loss", "A power loss destroys needed data")),
-                  recoverable(wished(kDamaged, "failures after a node received a corrupt datagram",
+                  recoverable(advisory(kDamaged, "failures after a node received a corrupt datagram",
                                "corrupt packets do no harm", "A node accepts a corrupt datagram")),
-                  recoverable(wished(kUnrelayed,
+                  recoverable(advisory(kUnrelayed,
                                "with durable = false: writes that a node lacks although it stayed up, but "
                                "only if another node goes down",
                                "writes spread past a dead node", "Node {node} lacks a write after a death"))},

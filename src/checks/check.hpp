@@ -88,12 +88,12 @@ struct Kind {
 };
 
 /// A metric that counts findings which only warn.
-inline MetricSpec wished(std::string_view name, std::string_view meaning, std::string_view plain,
+inline MetricSpec advisory(std::string_view name, std::string_view meaning, std::string_view plain,
                          std::string_view title, std::string_view none = {}) {
   return {.name = name,
           .meaning = meaning,
           .plain = plain,
-          .zero = MetricSpec::Zero::wished,
+          .zero = MetricSpec::Zero::advisory,
           .title = title,
           .none = none};
 }

@@ -242,7 +242,7 @@ void Checks::count() {
   for (const metrics::Finding& finding : std::vector(run_result_.findings)) {
     if (!finding.tolerated) run_result_.missing += finding.missing;
     if (const MetricSpec* metric = metric_named(finding.metric);
-        metric != nullptr && metric->zero == MetricSpec::Zero::wished &&
+        metric != nullptr && metric->zero == MetricSpec::Zero::advisory &&
         expectation_on(metric->name, scenario_) == nullptr && is_news(finding))
       run_result_.add(kWarning, finding);
   }

@@ -258,7 +258,7 @@ Kind data_recovery() {
       "writes for a minute plus three times their latency without faults",
       format_time(DataRecovery::kLong), format_time(history::Entries::kToTakeIn));
   MetricSpec slow =
-      wished(kSlowData, meaning, "data recovers promptly", "The data of node {node} recovers slowly", kNone);
+      advisory(kSlowData, meaning, "data recovers promptly", "The data of node {node} recovers slowly", kNone);
   slow.is_optional = true;
   return {
       .name = "data recovery",

@@ -137,7 +137,7 @@ bool can_show_duplicates(const scenario::Scenario& scenario) {
 
 Kind duplicates() {
   return {.name = "duplicates",
-          .metrics = {wished(
+          .metrics = {advisory(
               kDuplicates, "1 if a server delivers a write more than once in one incarnation",
               "no write is delivered twice", "Node {node} delivers write {version} twice",
               "this needs a server whose \"read\" shows only writes, and is neither \"wire\" nor a map")},

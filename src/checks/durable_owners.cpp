@@ -89,7 +89,7 @@ Kind durable_owners() {
                        .meaning = "writes that their owner lacks after a restart; only an expectation or try "
                                   "--crash asks for this",
                        .plain = "owners keep writes across restarts",
-                       .zero = MetricSpec::Zero::wished,
+                       .zero = MetricSpec::Zero::advisory,
                        .priority = 2,
                        .may_recover = true,
                        .timeline = MetricSpec::TimelineKind::version,

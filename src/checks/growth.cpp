@@ -225,8 +225,8 @@ Kind growth() {
       Growth::kMinRepeats, largest.min_step, packets.min_factor);
   return {
       .name = "growth",
-      .metrics = {of_usage(wished(kLeaks, leaks, "no node leaks resources", "Node {node} leaks", kNoRepeats)),
-                  of_usage(wished(kBloat, bloat, "traffic does not keep growing",
+      .metrics = {of_usage(advisory(kLeaks, leaks, "no node leaks resources", "Node {node} leaks", kNoRepeats)),
+                  of_usage(advisory(kBloat, bloat, "traffic does not keep growing",
                                   "The packets of node {node} grow", kNoRepeatsWithoutWrites))},
       .applies = scenario::repeats_faults_on_servers,
       .make = make<Growth>,

@@ -312,7 +312,7 @@ Kind lasting_invariants() {
 }
 
 Kind warning_lasting_invariants() {
-  MetricSpec metric = wished(kLapses, "the same as \"breaches\", for invariants with severity = \"warn\"",
+  MetricSpec metric = advisory(kLapses, "the same as \"breaches\", for invariants with severity = \"warn\"",
                              "warn-only invariants hold", "Node {node} violates an invariant",
                              "no invariant with \"always\" only warns");
   metric.state = MetricSpec::State::seen;

@@ -90,7 +90,7 @@ Kind islands() {
       "faults "
       "packets connect all servers within {}",
       format_time(Islands::kToMerge), format_time(Islands::kFinalWindow));
-  MetricSpec metric = wished(kIslands, meaning, "traffic connects all nodes again", "The cluster stays split",
+  MetricSpec metric = advisory(kIslands, meaning, "traffic connects all nodes again", "The cluster stays split",
                              "this needs faults, and several servers with their own processes");
   metric.is_optional = true;
   return {.name = "islands",

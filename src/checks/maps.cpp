@@ -341,7 +341,7 @@ Kind maps() {
                       {.name = kMisordered,
                        .meaning = "the same as \"undone\", after a fault has skewed a clock",
                        .plain = "clock skew undoes no write",
-                       .zero = MetricSpec::Zero::wished,
+                       .zero = MetricSpec::Zero::advisory,
                        .timeline = MetricSpec::TimelineKind::version,
                        .title = "A wrong clock undoes a write"}},
           .applies =

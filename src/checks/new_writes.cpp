@@ -211,7 +211,7 @@ Kind new_writes() {
                        .meaning = "nodes whose new writes do not arrive after the faults; for a server with "
                                   "faults, it must be 0 by default",
                        .plain = "new writes arrive after the faults",
-                       .zero = MetricSpec::Zero::wished,
+                       .zero = MetricSpec::Zero::advisory,
                        .may_recover = true,
                        .title = "New writes of node {node} do not arrive",
                        .none = "this needs \"write\" and \"read\" in [nodes], and writes",

@@ -96,7 +96,7 @@ class Panics final : public Check {
 
 Kind panics() {
   return {.name = "panics",
-          .metrics = {wished(kPanics, "distinct panics and uncaught exceptions that a node has survived",
+          .metrics = {advisory(kPanics, "distinct panics and uncaught exceptions that a node has survived",
                              "no node panics", "Node {node} survives a panic")},
           .applies = [](const scenario::Scenario&) { return true; },
           .make = make<Panics>};

@@ -126,7 +126,7 @@ Kind progress() {
       "the latency without faults",
       format_time(Progress::kLong));
   return {.name = "progress",
-          .metrics = {wished(kStalled, meaning, "a paused node blocks no other",
+          .metrics = {advisory(kStalled, meaning, "a paused node blocks no other",
                              "Node {node} waits for a paused node",
                              "this needs a server with writes, and pauses as its only faults")},
           .applies = only_pauses,

@@ -232,7 +232,7 @@ Kind rest() {
                    .rank = 8,
                    .harmless = MetricSpec::Cause::timer_phase,
                    .net = kSteadyTraffic},
-                  of_usage(wished(kRestless,
+                  of_usage(advisory(kRestless,
                                   "traffic storm: 1 if servers send far more than without faults, for "
                                   "minutes after they have recovered",
                                   "no traffic storm", "A traffic storm does not end"))},

@@ -170,7 +170,7 @@ Kind timed_invariants() {
 
 Kind warning_timed_invariants() {
   MetricSpec metric =
-      wished(kSlowInvariants, "the same for invariants with severity = \"warn\"",
+      advisory(kSlowInvariants, "the same for invariants with severity = \"warn\"",
              "warn-only invariants recover in time", "Node {node} violates an invariant for too long",
              "no invariant with \"within\" only warns");
   metric.state = MetricSpec::State::seen;

@@ -149,7 +149,7 @@ Kind writes() {
                    .may_recover = true,
                    .title = "Node {node} takes no writes",
                    .is_optional = true},
-                  wished(kFewerWriters,
+                  advisory(kFewerWriters,
                          "the same as \"read_only\", if it happens only while a node is permanently down",
                          "a dead node blocks no writes",
                          "Node {node} takes no writes while another is dead")},

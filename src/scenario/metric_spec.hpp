@@ -26,7 +26,7 @@ struct MetricSpec {
     never,           ///< it only measures
     without_faults,  ///< only `try` demands that
     always,          ///< it counts its findings, and each of them is a failure
-    wished,          ///< it counts its findings, and they only warn
+    advisory,          ///< it counts its findings, and they only warn
   };
 
   /// What the timeline of a finding follows.
@@ -88,7 +88,7 @@ struct MetricSpec {
   /// The expectation that it is 0.
   std::string expectation() const { return word.empty() ? std::string(name) + " == 0" : std::string(word); }
 
-  bool counts_findings() const { return zero == Zero::always || zero == Zero::wished; }
+  bool counts_findings() const { return zero == Zero::always || zero == Zero::advisory; }
 };
 
 }  // namespace hearsay::scenario

@@ -31,7 +31,7 @@ bool is_on_findings(const scenario::Expectation& each) {
 void add_demands_of(const scenario::Scenario& description, const GuardedBug& bug, testgen::TestCase& test) {
   for (const scenario::Expectation& each : description.expectations)
     if (const checks::MetricSpec* const metric = each.condition.spec;
-        metric != nullptr && metric->zero == checks::MetricSpec::Zero::wished &&
+        metric != nullptr && metric->zero == checks::MetricSpec::Zero::advisory &&
         std::ranges::contains(bug.evaluated, metric) &&
         std::ranges::none_of(test.expectations,
                              [&](const auto& own) { return own.condition.spec == metric; }))

@@ -72,7 +72,7 @@ std::string why_no_metric(const checks::MetricSpec& metric, const Outcome& outco
   if (stats)
     return fmt::format("{}{}", outcome.runs > 1 ? "in some runs, " : "",
                        stats->censored > 0 ? metric.censored : metric.none);
-  if (metric.zero == checks::MetricSpec::Zero::wished && !metric.none.empty() &&
+  if (metric.zero == checks::MetricSpec::Zero::advisory && !metric.none.empty() &&
       !outcome.programs->cut_short && !outcome.interrupted)
     return std::string(metric.none);
   const bool has_none = metric.timeline == checks::MetricSpec::TimelineKind::version &&

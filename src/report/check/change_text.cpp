@@ -116,7 +116,7 @@ std::string expectation_of_baseline(const Change& change) {
   if (change.reason == Reason::storm || change.kind == MetricKind::bound) return "";
   if (change.kind == MetricKind::signature)
     return metric != nullptr && metric->counts_findings() &&
-                   (metric->zero == checks::MetricSpec::Zero::wished || metric->is_loss)
+                   (metric->zero == checks::MetricSpec::Zero::advisory || metric->is_loss)
                ? metric->expectation()
                : "";
   if (!(change.bound < static_cast<double>(kNever))) return "";
