@@ -144,7 +144,7 @@ struct ProgramResult {
 
   // What a search learns from a run: see scenario::RunLimits. Stores do not keep it.
   RecoveryWaits waits = {};
-  std::set<std::string> upheld = {};     ///< Control runs have upheld these excuses and causes.
+  std::set<std::string> confirmed_causes = {};     ///< Control runs have upheld these excuses and causes.
   std::set<std::string> concluded = {};  ///< the findings of a full ending
 
   /// The assertions that should hold some time, by message: whether they did. Stores do not keep them.

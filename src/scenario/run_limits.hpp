@@ -85,7 +85,7 @@ struct RunLimits {
   // ---- What it takes as given.
 
   /// Earlier control runs have upheld these excuses and causes, so this run does not ask again.
-  std::set<std::string> upheld = {};
+  std::set<std::string> confirmed_causes = {};
 
   bool checks_overlapping_actions = false;  ///< An action that ends in time keeps its bound, also beside another one.
 

@@ -96,7 +96,7 @@ scenario::RunLimits Confirmer::limits_for(const Test& test, std::optional<RunEnd
                                 .checks_overlapping_actions = true};
   if (early == RunEnding::brief_unless_news) limits.concluded = learned_.concluded;
   if (early) limits.seen = learned_.seen;
-  if (!test.is_fixed()) limits.upheld = learned_.upheld;
+  if (!test.is_fixed()) limits.confirmed_causes = learned_.confirmed_causes;
   return limits;
 }
 
@@ -196,7 +196,7 @@ void Confirmer::learn(const TestResult& result) {
     recovered_after_[stem] = std::max(recovered_after_[stem], after);
   if (run_result.waits.needed) learn_slowness(run_result.waits.needed->recovery_period);
   learn_slowness(run_result.waits.of_controls);
-  learned_.upheld.insert_range(run_result.upheld);
+  learned_.confirmed_causes.insert_range(run_result.confirmed_causes);
   learned_.concluded.insert_range(run_result.concluded);
 }
 

@@ -123,10 +123,10 @@ TEST(AShortEnding, WaitsOnlyForAWarningThatTheSearchHasNotHad) {
 }
 
 TEST(ASearch, TestsAnExcuseOnceForEachSignature) {
-  std::set<std::string> upheld;
+  std::set<std::string> confirmed_causes;
   for (const int second_runs : {1, 0}) {
     scenario::Scenario scenario = written_server();
-    scenario.plan.limits.upheld = upheld;
+    scenario.plan.limits.confirmed_causes = confirmed_causes;
     scenario.faults.emplace_back().name = "damage";
     Written run(scenario);
     run.add(history::Message{
@@ -134,7 +134,7 @@ TEST(ASearch, TestsAnExcuseOnceForEachSignature) {
     const metrics::ProgramResult found = with_a_loss(run).end();
     EXPECT_EQ(run.second_runs, second_runs);
     EXPECT_EQ(found.count_of(kDamaged), 1U);
-    upheld = found.upheld;
+    confirmed_causes = found.confirmed_causes;
   }
 }
 

@@ -102,7 +102,7 @@ auto parts(const std::optional<metrics::ProgramResult>& programs) {
   const auto& [findings, figures, unanswered, busy, repeats, missing, cut_short, work, service_messages,
                precision, maelstrom, unevaluated, inapplicable, worst_cases, traffic, builds, phrases, stack,
                description_error, healed, too_many_nodes_crashed, has_changed_files, seems_in_memory, effort,
-               waits, upheld, concluded, sometimes, journal, bounds, requests] =
+               waits, confirmed_causes, concluded, sometimes, journal, bounds, requests] =
       programs.value_or(metrics::ProgramResult{});
   static_cast<void>(std::tie(unevaluated, traffic, sometimes, journal));
   const auto& [operations, answered, messages, stable, stale, lost, median, p95, p99, max] = maelstrom;

@@ -185,14 +185,14 @@ void apply_tolerances(const scenario::Scenario& scenario, std::span<const Tolera
     if (tolerances_for(finding, valid).empty() || !is_violation(finding)) continue;
     const scenario::RunLimits& limits = scenario.plan.limits;
     const bool would_fail = failing.contains(finding.metric);
-    const bool is_tested = limits.wanted.empty() ? !limits.upheld.contains(control_key_for(finding, valid))
+    const bool is_tested = limits.wanted.empty() ? !limits.confirmed_causes.contains(control_key_for(finding, valid))
                                                  : has_signature(finding, limits.wanted);
     using Reproduction = ControlResult::Reproduction;
     const Reproduction answer = is_tested ? run_without(valid).reproduction_of(finding) : Reproduction::unknown;
     if (answer == Reproduction::same_failure) continue;
     if (answer == Reproduction::failure_gone) {
       valid = without_needless_causes(finding, std::move(valid), run_without);
-      run_result.upheld.insert(control_key_for(finding, valid));
+      run_result.confirmed_causes.insert(control_key_for(finding, valid));
     }
     // Without an answer, a program gets the benefit of the doubt, but a warning names no cause.
     if (would_fail || !is_tested || answer == Reproduction::failure_gone)

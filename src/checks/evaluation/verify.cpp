@@ -124,8 +124,8 @@ void verify_causes(const scenario::Scenario& scenario, const RunWithoutFaults& r
                verified.insert(stem).second) {
       if (!tests_attribution)
         leave_untested(finding, run_result.findings);
-      else if (!limits.upheld.contains(stem) && verify_warnings(finding, all, run_without, run_result.findings))
-        run_result.upheld.insert(stem);
+      else if (!limits.confirmed_causes.contains(stem) && verify_warnings(finding, all, run_without, run_result.findings))
+        run_result.confirmed_causes.insert(stem);
     }
   }
 }
