@@ -105,7 +105,7 @@ class DataRecovery final : public Check {
   /// longer gets them. A run does not wait for them.
   void measure_refills(metrics::ProgramResult& run_result) const {
     const history::RequiredWrites required_writes = history_.required_writes();
-    for (const NodeId node : history_.witnesses()) {
+    for (const NodeId node : history_.readable_nodes()) {
       if (observed_.holder(node).killed == kNever || may_hide_its_data(node)) continue;
       const Tick started = history_.lifecycles().of(node).started;
       std::vector<VersionIndex> missing;
@@ -146,7 +146,7 @@ class DataRecovery final : public Check {
   /// polled reads, the result may be too late by the time between two reads.
   Repair last_repair() const {
     Repair last;
-    for (const NodeId node : history_.witnesses())
+    for (const NodeId node : history_.readable_nodes())
       for (VersionIndex index = 0;
            index < observed_.versions() && observed_.write(index).asked < fault_free_since(); ++index)
         if (const history::ObservedVersions::Trail& trail = observed_.trail(index, node);
@@ -179,7 +179,7 @@ class DataRecovery final : public Check {
   /// A key is wrong if nodes differ in it before its first write after the faults, or since an older value
   /// has reached one of them late. It is right again when they agree, or all serve such a write.
   void follow_keys(Tick now) {
-    const std::vector<NodeId> nodes = history_.witnesses();
+    const std::vector<NodeId> nodes = history_.readable_nodes();
     const auto is_new = [this](VersionIndex write) {
       return observed_.write(write).asked >= fault_free_since();
     };

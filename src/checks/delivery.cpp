@@ -40,18 +40,18 @@ class Delivery final : public Check {
     const bool is_sum = workload::kind_of(context_.scenario).is_sum();  // the check "sum" tells what is wrong
     const LossAttribution attribution(context_);
     const history::RequiredWrites required_writes = context_.history.required_writes();
-    const std::vector<NodeId> witnesses = context_.history.witnesses();
+    const std::vector<NodeId> readable_nodes = context_.history.readable_nodes();
     std::map<NodeId, std::vector<VersionIndex>> older;  // by the newcomer
     DeliveryGaps gaps(context_);
     bool has_evaluated = false;
     for (VersionIndex index = 0; index < observed_.versions(); ++index) {
       if (!observed_.is_acknowledged(index)) continue;
-      const history::NodesMissingWrite missing_nodes = required_writes.of(index, witnesses);
+      const history::NodesMissingWrite missing_nodes = required_writes.of(index, readable_nodes);
       const std::vector<NodeId>& missing = missing_nodes.sure.empty() && !is_sum ? missing_nodes.to_refill : missing_nodes.sure;
       gaps.add(index, !missing.empty());
       has_evaluated |=
-          (!missing.empty() && missing_nodes.is_counted) || (!missing_nodes.unsure && shows_delivery(index, missing_nodes, witnesses));
-      has_evaluated |= !missing_nodes.is_counted && required_writes.bound_among(index, witnesses).size() > 1;
+          (!missing.empty() && missing_nodes.is_counted) || (!missing_nodes.unsure && shows_delivery(index, missing_nodes, readable_nodes));
+      has_evaluated |= !missing_nodes.is_counted && required_writes.bound_among(index, readable_nodes).size() > 1;
       if (!missing_nodes.behind.empty() && !is_sum) older[missing_nodes.newcomer].push_back(index);
       if (missing.empty() || is_sum) continue;
       metrics::Finding finding = missing_nodes.is_held ? attribution.why_missing(index, missing) : attribution.why_gone(index);
@@ -92,10 +92,10 @@ class Delivery final : public Check {
 
   /// Whether a version without a finding shows that delivery works, since all nodes had to get it.
   bool shows_delivery(VersionIndex index, const history::NodesMissingWrite& missing_nodes,
-                      const std::vector<NodeId>& witnesses) const {
+                      const std::vector<NodeId>& readable_nodes) const {
     const history::RequiredWrites required_writes = context_.history.required_writes();
     return missing_nodes.is_counted || required_writes.is_orphan(index) ||
-           (context_.scenario.programs.expires && required_writes.has_reached(index, witnesses));
+           (context_.scenario.programs.expires && required_writes.has_reached(index, readable_nodes));
   }
 
   /// Whether the run would fail if the nodes that have not shown the version lacked it.
@@ -117,11 +117,11 @@ class Delivery final : public Check {
   /// Makes the run inconclusive if a node needs writes that its log or subscription has not shown. Returns
   /// whether there is such a node.
   bool note_unshown(metrics::ProgramResult& run_result) const {
-    const std::vector<NodeId> witnesses = history_.witnesses();
+    const std::vector<NodeId> readable_nodes = history_.readable_nodes();
     std::map<NodeId, std::size_t> unshown;  // the number of such writes, by node
     for (VersionIndex index = 0; index < observed_.versions(); ++index) {
       if (!observed_.is_acknowledged(index)) continue;
-      const history::NodesMissingWrite missing_nodes = history_.required_writes().of(index, witnesses);
+      const history::NodesMissingWrite missing_nodes = history_.required_writes().of(index, readable_nodes);
       if (missing_nodes.sure.empty() && missing_nodes.to_refill.empty() && must_be_shown(index, missing_nodes))
         for (const NodeId node : missing_nodes.unshown) ++unshown[node];
     }
@@ -158,7 +158,7 @@ class Delivery final : public Check {
     if (has_only_restarted(node) && scenario::has_members(context_.scenario)) return;
     const history::NodeLifecycles::Lifecycle& lifecycle = context_.history.lifecycles().of(node);
     const history::NodesMissingWrite first =
-        context_.history.required_writes().of(indices.front(), context_.history.witnesses());
+        context_.history.required_writes().of(indices.front(), context_.history.readable_nodes());
     const std::string_view who = first.behind.back() == node ? "it still lacks" : "others still lack";
     metrics::Finding finding = {
         .text =

@@ -103,7 +103,7 @@ std::string KeyHistory::who_kept(VersionIndex value, VersionIndex write, std::se
   const NodeId writer = observed_.write(write).node;
   if (serves_since(writer) <= written) return fmt::format("No read of node {} showed that change", writer);
   std::vector<NodeId> keepers;
-  const std::vector<NodeId> nodes = history_.witnesses();
+  const std::vector<NodeId> nodes = history_.readable_nodes();
   for (const NodeId node : nodes)
     if (serves_since(node) <= written) keepers.push_back(node);
   const NodeId first = keepers.empty() ? std::ranges::min(nodes, {}, serves_since) : keepers.front();

@@ -73,7 +73,7 @@ class MaelstromMetrics final : public Check {
   /// until the last read that missed it was sent. So it depends on how often clients read, and it is shorter
   /// than the time until the last node has the value.
   void add_latencies(metrics::MaelstromMetrics& metrics) const {
-    std::vector<NodeId> nodes = history_.witnesses();
+    std::vector<NodeId> nodes = history_.readable_nodes();
     std::erase_if(nodes, [&](NodeId node) { return !observed_.holder(node).shows_all; });
     std::vector<Duration> latencies;
     for (VersionIndex index = 0; index < observed_.versions() && !nodes.empty(); ++index) {

@@ -42,7 +42,7 @@ class Maps final : public Check {
   }
 
   void conclude(metrics::ProgramResult& run_result) const override {
-    const std::vector<NodeId> nodes = history_.witnesses();
+    const std::vector<NodeId> nodes = history_.readable_nodes();
     bool has_evaluated = false;
     GapCount differing(kDiverged, GapCount::Kind::tolerated);
     GapCount undoing(kUndone, GapCount::Kind::tolerated);
@@ -137,7 +137,7 @@ class Maps final : public Check {
   }
 
   bool is_correct() const {
-    const std::vector<NodeId> nodes = history_.witnesses();
+    const std::vector<NodeId> nodes = history_.readable_nodes();
     const auto is_current = [this](NodeId node) { return entries_.is_current(node); };
     if (observed_.acknowledged() == 0 || nodes.empty() || !std::ranges::all_of(nodes, is_current))
       return false;

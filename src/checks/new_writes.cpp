@@ -145,7 +145,7 @@ class NewWrites final : public Check {
   /// versions.
   void evaluate_versions(metrics::ProgramResult& run_result) const {
     constexpr std::uint32_t kSeveral = 5;
-    if (!scenario_.faults.empty() || history_.witnesses().size() < 2)
+    if (!scenario_.faults.empty() || history_.readable_nodes().size() < 2)
       return run_result.cannot_evaluate(kUndelivered,
                                 "for a Maelstrom program, this needs several nodes and no faults");
     std::map<NodeId, std::uint32_t> taken;

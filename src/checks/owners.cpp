@@ -36,7 +36,7 @@ class Owners final : public Check {
     if (!observed_.is_acknowledged(index) || observed_.write(index).deletes ||
         !history_.required_writes().is_orphan(index))
       return {};
-    std::vector<NodeId> nodes = history_.witnesses();
+    std::vector<NodeId> nodes = history_.readable_nodes();
     if (history_.lifecycles().runs(owner) && !std::ranges::contains(nodes, owner)) return {};
     std::erase_if(nodes, [&](NodeId node) { return !observed_.trail(index, node).held; });
     return nodes;

@@ -118,7 +118,7 @@ bool ReturningValues::has_spread_after_faults(VersionIndex value, Tick until) co
   const history::ObservedVersions::Write& write = history_.observed_versions().write(value);
   const history::Entries::Key& key = history_.entries().keys().at(write.key);
   return history_.disturbances().is_sound_since(write.asked) &&
-         std::ranges::all_of(history_.witnesses(), [&](NodeId node) {
+         std::ranges::all_of(history_.readable_nodes(), [&](NodeId node) {
            return std::ranges::any_of(key.spans[node], [&](const history::Entries::Span& span) {
              return std::ranges::contains(span.values, value) &&
                     history_.entries().reads(node)[span.first].at < until;

@@ -18,7 +18,7 @@ class SlowestWrite final : public Check {
   using Check::Check;
 
   void conclude(metrics::ProgramResult& run_result) const override {
-    const std::vector<NodeId> nodes = context_.history.witnesses();
+    const std::vector<NodeId> nodes = context_.history.readable_nodes();
     const bool is_map = scenario::is_map(context_.scenario);  // It need not show a replaced value.
     std::optional<Arrival> slowest;
     std::optional<Arrival> unseen;

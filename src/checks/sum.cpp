@@ -41,7 +41,7 @@ class Sums final : public Check {
 
   void conclude(metrics::ProgramResult& run_result) const override {
     if (first_fall_) run_result.add(kWarning, *first_fall_);
-    std::vector<NodeId> nodes = history_.witnesses();
+    std::vector<NodeId> nodes = history_.readable_nodes();
     std::erase_if(nodes, [this](NodeId node) { return !sums_.contains(node); });
     const Totals all = workload::totals_of(observed_);
     std::map<NodeId, metrics::Finding> wrong;

@@ -99,9 +99,9 @@ void ProgramWorld::count_writes(metrics::Outcome& outcome) {
   // A write has not reached all nodes if a node may have lost it since.
   if (run_result_.unevaluated.contains(checks::kMissing))
     std::erase_if(
-        outcome.versions, [&, witnesses = history_.witnesses()](const metrics::VersionRecord& each) {
+        outcome.versions, [&, readable_nodes = history_.readable_nodes()](const metrics::VersionRecord& each) {
           const auto index = static_cast<VersionIndex>(each.version - 1);
-          return each.committed != kNever && !history_.required_writes().of(index, witnesses).unshown.empty();
+          return each.committed != kNever && !history_.required_writes().of(index, readable_nodes).unshown.empty();
         });
   checks::GapCount uncounted(checks::kCommits, checks::GapCount::Kind::unchecked);
   if (is_complete_)

@@ -110,7 +110,7 @@ class KeyTimeline {
 
   /// What all nodes serve in the end has won over all.
   void order_by_end() {
-    const std::vector<NodeId> nodes = history_.witnesses();
+    const std::vector<NodeId> nodes = history_.readable_nodes();
     if (nodes.empty()) return;
     const std::vector<VersionIndex>& values = Entries::served(key_, nodes.front());
     if (std::ranges::any_of(nodes, [&](NodeId node) { return Entries::served(key_, node) != values; }))

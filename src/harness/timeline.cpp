@@ -18,9 +18,9 @@ Timeline::Timeline(const scenario::Scenario& scenario, const history::History& h
 void Timeline::observe(const history::HistoryEvent& record) {
   if (!history_.has_begun()) return;
   if (std::holds_alternative<history::EarlierWritesAwaited>(record)) {
-    const std::vector<NodeId> witnesses = history_.witnesses();
+    const std::vector<NodeId> readable_nodes = history_.readable_nodes();
     for (VersionIndex index = 0; index < history_.observed_versions().versions(); ++index)
-      if (!history_.required_writes().of(index, witnesses).is_counted) uncounted_.insert(index);
+      if (!history_.required_writes().of(index, readable_nodes).is_counted) uncounted_.insert(index);
   }
   if (const auto* sample = std::get_if<history::Sample>(&record);
       sample != nullptr && !sample->is_late && !scenario::is_map(scenario_))
@@ -93,8 +93,8 @@ void Timeline::take(const history::NodeChange& change) {
 }
 
 /// The commit rate leaves out a version that no node lacks without a reason.
-bool Timeline::is_evaluated(VersionIndex index, const std::vector<NodeId>& witnesses) const {
-  const history::NodesMissingWrite missing_nodes = history_.required_writes().of(index, witnesses);
+bool Timeline::is_evaluated(VersionIndex index, const std::vector<NodeId>& readable_nodes) const {
+  const history::NodesMissingWrite missing_nodes = history_.required_writes().of(index, readable_nodes);
   if (!missing_nodes.is_counted || uncounted_.contains(index)) return false;
   if (missing_nodes.sure.empty()) return !missing_nodes.unsure && missing_nodes.behind.empty();
   metrics::Finding finding = {.at = history_.phase().at,
@@ -112,11 +112,11 @@ VersionHistory Timeline::spread(std::span<const metrics::Finding> findings) cons
                            .share_fate = kind.is_sum() || observed.share_messages() ||
                                          (history_.nodes() > 1 && !observed.hints_fit()),
                            .is_ambiguous = !history_.ambiguity().empty()};
-  const std::vector<NodeId> witnesses = history_.witnesses();
+  const std::vector<NodeId> readable_nodes = history_.readable_nodes();
   for (VersionIndex index = 0; index < observed.versions(); ++index) {
     spread.acknowledged.push_back(observed.is_acknowledged(index));
     spread.is_unseen.push_back(scenario::is_map(scenario_) ? !history_.required_writes().is_counted(index)
-                                                           : !is_evaluated(index, witnesses));
+                                                           : !is_evaluated(index, readable_nodes));
     spread.entries.push_back(observed.write(index).node);
   }
   for (const metrics::Finding& finding : findings)

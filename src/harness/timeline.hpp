@@ -67,7 +67,7 @@ class Timeline final : public history::Observer {
   void take(const history::NodeChange& change);
   void learn(NodeId node, VersionIndex version_index, Tick at, Tick earliest);
   void forget(NodeId node, VersionIndex version_index, Tick at);
-  bool is_evaluated(VersionIndex version_index, const std::vector<NodeId>& witnesses) const;
+  bool is_evaluated(VersionIndex version_index, const std::vector<NodeId>& readable_nodes) const;
 
   const scenario::Scenario& scenario_;
   const history::History& history_;

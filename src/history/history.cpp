@@ -87,7 +87,7 @@ void History::set_view(NodeId node, NodeId about, bool is_alive) {
   if (!has_begun() && lifecycles_.of(about).has_joined) is_alive ? ++alive_entries_ : --alive_entries_;
 }
 
-std::vector<NodeId> History::witnesses() const {
+std::vector<NodeId> History::readable_nodes() const {
   std::vector<NodeId> all;
   for (NodeId node = 0; node < nodes(); ++node)
     if (serves_versions(node) && observed_.holder(node).unobserved_until != kNever) all.push_back(node);

@@ -85,7 +85,7 @@ class History {
   bool is_any_starting() const { return std::ranges::contains(states_, State::starting); }
 
   /// The nodes that are up, and whose versions are known.
-  std::vector<NodeId> witnesses() const;
+  std::vector<NodeId> readable_nodes() const;
 
   bool sees_alive(NodeId node, NodeId about) const {
     return views_[std::size_t{node} * nodes() + about];

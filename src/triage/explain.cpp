@@ -16,9 +16,9 @@ using metrics::Event;
 using scenario::Scenario;
 
 /// Records how one version spreads.
-class Witness final : public metrics::EventSink {
+class SpreadRecorder final : public metrics::EventSink {
  public:
-  explicit Witness(Version version) : version_(version) {}
+  explicit SpreadRecorder(Version version) : version_(version) {}
 
   /// The event in which the last node learned it. Nothing if no node did.
   const std::optional<Event>& last() const { return last_; }
@@ -68,12 +68,12 @@ std::string wrong_with(Version version, const metrics::Outcome& outcome) {
 
 std::optional<VersionSpread> follow(runner::Runner& runner, Scenario scenario, Version version) {
   scenario.programs.logs.clear();
-  Witness witness(version);
-  const metrics::Outcome outcome = run_again(runner, scenario, &witness);
+  SpreadRecorder spread_recorder(version);
+  const metrics::Outcome outcome = run_again(runner, scenario, &spread_recorder);
   if (runner.interrupted()) return {};
   const auto record = std::ranges::find(outcome.versions, version, &metrics::VersionRecord::version);
   if (record == outcome.versions.end()) return VersionSpread{version};
-  return VersionSpread{version, *record, witness.last(), wrong_with(version, outcome), witness.missed()};
+  return VersionSpread{version, *record, spread_recorder.last(), wrong_with(version, outcome), spread_recorder.missed()};
 }
 
 OtherSeeds try_seeds_in_simulation(runner::Runner& runner, Scenario scenario) {

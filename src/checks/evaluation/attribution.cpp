@@ -51,10 +51,10 @@ metrics::Finding LossAttribution::why_gone(VersionIndex index) const {
                                format_time(write.asked)),
                    {"", kNotReached, write.asked}, index, write.node);
   // Nobody reads a gateway, so a node that should have got the write tells more.
-  const std::vector<NodeId> witnesses = history_.witnesses();
-  const NodeId node = history_.duties(write.node).holds_versions || witnesses.empty()
+  const std::vector<NodeId> readable_nodes = history_.readable_nodes();
+  const NodeId node = history_.duties(write.node).holds_versions || readable_nodes.empty()
                           ? write.node
-                          : first_missing_node(index, witnesses);
+                          : first_missing_node(index, readable_nodes);
   Seen seen = what_was_seen(index, node);
   if (node != write.node)
     return finding(
@@ -169,7 +169,7 @@ LossAttribution::Seen LossAttribution::forgotten(VersionIndex index, NodeId node
     seen.text += ". It came back without that write";
     if (took_write) seen.kind = kAnswersEarly;
   }
-  if (seen.kind.name == kNotRecovered.name && !observed_.missing_replicas_of(index, history_.witnesses()).is_held)
+  if (seen.kind.name == kNotRecovered.name && !observed_.missing_replicas_of(index, history_.readable_nodes()).is_held)
     seen.kind = kNotReached;
   return seen;
 }
@@ -228,7 +228,7 @@ LossAttribution::Seen LossAttribution::unexplained(VersionIndex index, NodeId no
   } else if (absent != nullptr && (losses.empty() || absent->from <= write.acknowledged)) {
     seen.text += ", and " + outages_.text_of(*absent, fmt::format("node {}", node), seen.attributed_faults);
     if (absent->why != history::NodeChange::Type::paused &&
-        observed_.missing_replicas_of(index, history_.witnesses()).is_held)
+        observed_.missing_replicas_of(index, history_.readable_nodes()).is_held)
       seen.kind = kNotRecovered;
   } else {
     seen.text +=

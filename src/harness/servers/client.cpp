@@ -160,7 +160,7 @@ void ServerClient::add_hints() {
 /// anything. Else 0.
 VersionIndex ServerClient::lost_at_first() const {
   const history::ObservedVersions& observed = history_.observed_versions();
-  const std::vector<NodeId> witnesses = history_.witnesses();
+  const std::vector<NodeId> readable_nodes = history_.readable_nodes();
   VersionIndex lost = 0;
   VersionIndex arrived = 0;
   for (NodeId node = 0; node < cluster_.nodes(); ++node)
@@ -169,7 +169,7 @@ VersionIndex ServerClient::lost_at_first() const {
       return 0;
   for (VersionIndex index = 0; index < observed.versions(); ++index) {
     if (!observed.is_acknowledged(index)) continue;
-    const bool is_lost = !observed.missing_replicas_of(index, witnesses).sure.empty();
+    const bool is_lost = !observed.missing_replicas_of(index, readable_nodes).sure.empty();
     if (is_lost && arrived > 0) return 0;
     ++(is_lost ? lost : arrived);
   }
@@ -311,7 +311,7 @@ void ServerClient::stop_servers(const metrics::ProgramResult& run_result) {
   };
   const history::ObservedVersions& observed = history_.observed_versions();
   std::map<NodeId, VersionIndex> held;
-  for (const NodeId node : history_.witnesses()) {
+  for (const NodeId node : history_.readable_nodes()) {
     held[node] = observed.holder(node).held;
     if (cluster_.ends_within_a_line(node) && observed.is_missing_any(node, observed.holder(node).unobserved_until))
       refuse(node, "it ends in the middle of a line");

@@ -73,7 +73,7 @@ void OwnMessages::adopt(NodeId node, const std::string& name, Message& message) 
 void OwnMessages::note_namesake(NodeId node, const std::string& name, const Message& first) {
   if (history_.phase().phase >= history::Phase::end) return;
   const bool may_hide_loss =
-      first.index && !history_.required_writes().has_reached(*first.index, history_.witnesses());
+      first.index && !history_.required_writes().has_reached(*first.index, history_.readable_nodes());
   const std::string text = fmt::format(
       "node {} made a message {}, and {}used that name again{}. The pattern of \"write\" in "
       "[nodes] must find a name that is unique in the cluster, also after a restart",
