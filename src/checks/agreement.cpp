@@ -81,7 +81,7 @@ class Circle {
  private:
   using Givers = std::map<std::string, std::vector<NodeId>>;  // of each match that some node lacks
 
-  bool has(NodeId node) const { return history_.duties(node).agrees_with == first_; }
+  bool has(NodeId node) const { return history_.node_requirements(node).agrees_with == first_; }
 
   /// The masked words of a match. There is at least one.
   static std::vector<std::string> words_of(const std::string& match) {
@@ -169,7 +169,7 @@ class Agreement final : public Check {
  public:
   explicit Agreement(const Context& context) : Check(context), time_(context) {
     for (NodeId node = 0; node < history_.nodes(); ++node)
-      if (history_.duties(node).agrees_with == node) circles_.emplace_back(history_, node);
+      if (history_.node_requirements(node).agrees_with == node) circles_.emplace_back(history_, node);
   }
 
   void observe(const history::HistoryEvent& record) override {

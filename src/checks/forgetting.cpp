@@ -20,7 +20,7 @@ Forgetting forgetting_in(const scenario::Scenario& scenario, const history::Hist
       // A write that the node has shown since it started did not go with its memory.
       const bool was_shown_again = own.kept != kNever && own.kept >= history.lifecycles().of(node).started;
       if (!own.held && !was_shown_again && !is_replaced && history.serves_versions(node) &&
-          history.required_writes().duty_of(index, node) != history::Duty::none)
+          history.required_writes().requirement_of(index, node) != history::Requirement::none)
         return Forgetting::seen;
     }
   }

@@ -238,12 +238,12 @@ class Maps final : public Check {
   /// A difference fails if it is left among the nodes that must have the last write. Returns whether it does.
   bool add_diverged(metrics::Finding finding, VersionIndex last, const ByValues& served,
                     metrics::ProgramResult& run_result) const {
-    using history::Duty;
+    using history::Requirement;
     const auto differ_among = [&served](auto is_among) {
       return std::ranges::count_if(
                  served, [&](const auto& each) { return std::ranges::any_of(each.second, is_among); }) > 1;
     };
-    const auto must_have = [&](NodeId node) { return required_.duty_of(last, node) == Duty::have; };
+    const auto must_have = [&](NodeId node) { return required_.requirement_of(last, node) == Requirement::have; };
     finding.scope = {.symptoms = {metrics::Symptom::missing_data},
                      .predates = required_.predates(last, emptied_in(last, served))};
     for (const auto& [values, nodes] : served) finding.scope.sides.push_back(nodes);
@@ -254,7 +254,7 @@ class Maps final : public Check {
     }
     const NodeId newcomer = newcomer_in(last, served);
     const bool needs_refill =
-        differ_among([&](NodeId node) { return required_.duty_of(last, node) != Duty::catch_up; });
+        differ_among([&](NodeId node) { return required_.requirement_of(last, node) != Requirement::catch_up; });
     if (needs_refill) finding.scope.predates = metrics::FindingScope::Predates::wipe;
     const history::NodeLifecycles::Lifecycle& lifecycle = history_.lifecycles().of(newcomer);
     const std::string why_behind =

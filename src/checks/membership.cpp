@@ -31,7 +31,7 @@ class Membership final : public Check {
         views_(context.history.nodes(), reports_only_changes(context.scenario),
                  scenario::has_partial_views(context.scenario)) {
     for (NodeId node = 0; node < context.history.nodes(); ++node)
-      if (!context.history.duties(node).reports_members) views_.set_silent(node);
+      if (!context.history.node_requirements(node).reports_members) views_.set_silent(node);
     views_.set_poll_period(scenario::period_of_members(context.scenario));
   }
 
@@ -73,7 +73,7 @@ class Membership final : public Check {
   }
 
  private:
-  bool is_member(NodeId node) const { return context_.history.duties(node).is_member; }
+  bool is_member(NodeId node) const { return context_.history.node_requirements(node).is_member; }
 
   /// A single member can be wrong about nobody, so it does not count.
   bool are_all_members_down() const {

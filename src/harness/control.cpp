@@ -284,7 +284,7 @@ void Control::go_down(NodeId node, const Departure& departure, bool has_exited) 
 bool Control::request(NodeId node, const std::string& action, std::optional<NodeId> target) {
   const bool removes = action == scenario::kRemove;
   if (!is_up(node) || is_stopping(node) || !cluster_.server(node).actions.contains(action) ||
-      (target && (removes ? !history_.duties(*target).is_member : !cluster_.has_joined(*target))))
+      (target && (removes ? !history_.node_requirements(*target).is_member : !cluster_.has_joined(*target))))
     return false;
   record_change(node, NodeChange::Type::asked,
        removes ? fmt::format("is told to remove node {}", target.value())

@@ -74,7 +74,7 @@ metrics::Outcome ProgramWorld::conclude(bool interrupted, bool is_complete, Tick
 void ProgramWorld::note_silent_nodes() {
   for (NodeId node = 0; node < cluster_.nodes(); ++node)
     if (const std::optional<Unresponsiveness> unresponsiveness = transport_->unresponsiveness_of(node);
-        unresponsiveness && cluster_.runs(node) && history_.duties(node).is_member)
+        unresponsiveness && cluster_.runs(node) && history_.node_requirements(node).is_member)
       suspects_.try_emplace(node, checks::SilentNode{node, history_.lifecycles().of(node).started,
                                                      std::max<Tick>(unresponsiveness->since, 0), unresponsiveness->ignores_input});
 }

@@ -26,7 +26,7 @@ void Timeline::observe(const history::HistoryEvent& record) {
       sample != nullptr && !sample->is_late && !scenario::is_map(scenario_))
     take(*sample);
   if (const auto* change = std::get_if<history::NodeChange>(&record);
-      change != nullptr && history_.duties(change->node).holds_versions)
+      change != nullptr && history_.node_requirements(change->node).holds_versions)
     take(*change);
   if (history::enters(record, history::Phase::load))
     for (NodeId node = 0; node < history_.nodes(); ++node)

@@ -59,7 +59,7 @@ std::vector<NodeId> Arrivals::readers_of(NodeId writer) const {
   std::vector<NodeId> readers;
   if (wait_ && wait_->nodes.contains(writer))
     for (const NodeId reader : wait_->nodes)
-      if (reader != writer && duties_[reader].holds_versions) readers.push_back(reader);
+      if (reader != writer && node_requirements_[reader].holds_versions) readers.push_back(reader);
   return readers;
 }
 

@@ -21,9 +21,9 @@ class Arrivals {
   /// A node whose writes do not all arrive gets so many in each wait. Its share is unknown with fewer.
   static constexpr std::uint32_t kSample = 20;
 
-  /// `duties` must outlive this object.
-  Arrivals(NodeId nodes, const std::vector<scenario::NodeDuties>& duties)
-      : duties_(duties), writers_(nodes) {}
+  /// `node_requirements` must outlive this object.
+  Arrivals(NodeId nodes, const std::vector<scenario::NodeRequirements>& node_requirements)
+      : node_requirements_(node_requirements), writers_(nodes) {}
 
   void observe(const HistoryEvent& record);
 
@@ -96,7 +96,7 @@ class Arrivals {
   std::vector<NodeId> readers_of(NodeId writer) const;
   void update_misses_of(NodeId writer);
 
-  const std::vector<scenario::NodeDuties>& duties_;
+  const std::vector<scenario::NodeRequirements>& node_requirements_;
   std::vector<Writer> writers_;
   std::map<Version, Write> writes_;
   std::optional<ArrivalWait> wait_;

@@ -54,7 +54,7 @@ class SeedChains {
   bool is_apart(NodeId node) const {
     bool knows_any = false;
     for (NodeId other = 0; other < history_.nodes(); ++other) {
-      if (other != node && history_.is_up(other) && history_.duties(other).is_member && !knows(node, other))
+      if (other != node && history_.is_up(other) && history_.node_requirements(other).is_member && !knows(node, other))
         return true;
       knows_any |= knows(node, other);
     }

@@ -16,7 +16,7 @@ History::History(const scenario::Scenario& scenario, bool is_virtual)
       lifecycles_(scenario, observed_, arrivals_, outages_, std::bind_front(&History::sees_alive, this)),
       tolerances_(scenario, lifecycles_, outages_) {
   for (NodeId node = 0; node < nodes(); ++node)
-    duties_.push_back(scenario::duties_of(scenario.programs, node));
+    node_requirements_.push_back(scenario::requirements_of(scenario.programs, node));
   for (const scenario::RequestSpecs::value_type* action : scenario::requested_actions(scenario))
     has_fault_free_actions_ |= action->second.fault_free_time.has_value();
 }
@@ -69,8 +69,8 @@ void History::add(const HistoryEvent& record) {
 void History::take(const NodeChange& change) {
   if (change.what == NodeChange::Type::starts) states_[change.node] = State::starting;
   if (change.what == NodeChange::Type::starts && !lifecycles_.of(change.node).has_joined) {
-    members_ += duties_[change.node].is_member ? 1U : 0U;
-    reporting_nodes_ += duties_[change.node].reports_members ? 1U : 0U;
+    members_ += node_requirements_[change.node].is_member ? 1U : 0U;
+    reporting_nodes_ += node_requirements_[change.node].reports_members ? 1U : 0U;
     // Others may have listed it before it started.
     for (NodeId other = 0; !has_begun() && other < nodes(); ++other)
       alive_entries_ += sees_alive(other, change.node) ? 1U : 0U;
@@ -100,7 +100,7 @@ std::vector<NodeId> History::islands_since(Tick since) const {
       [&](NodeId from, NodeId to) { return delivered_[std::size_t{from} * nodes() + to] >= since; });
   std::vector<NodeId> members;
   for (NodeId node = 0; node < nodes(); ++node)
-    if (apart[node] && duties_[node].is_member) members.push_back(node);
+    if (apart[node] && node_requirements_[node].is_member) members.push_back(node);
   return members;
 }
 

@@ -70,11 +70,11 @@ class History {
 
   NodeId nodes() const { return static_cast<NodeId>(states_.size()); }
 
-  const scenario::NodeDuties& duties(NodeId node) const { return duties_[node]; }
+  const scenario::NodeRequirements& node_requirements(NodeId node) const { return node_requirements_[node]; }
 
   /// Whether a node is ready, and takes requests.
   bool is_up(NodeId node) const { return states_[node] == State::up; }
-  bool serves_versions(NodeId node) const { return is_up(node) && duties_[node].holds_versions; }
+  bool serves_versions(NodeId node) const { return is_up(node) && node_requirements_[node].holds_versions; }
   bool takes_writes(NodeId node) const {
     return is_up(node) && !lifecycles_.of(node).is_leaving && !lifecycles_.of(node).is_joining;
   }
@@ -132,14 +132,14 @@ class History {
   std::string ambiguity_;
   std::uint64_t operations_ = 0;
   std::vector<State> states_;
-  std::vector<scenario::NodeDuties> duties_;
+  std::vector<scenario::NodeRequirements> node_requirements_;
   std::vector<bool> views_;
   std::size_t alive_entries_ = 0;
   std::size_t members_ = 0;
   std::size_t reporting_nodes_ = 0;
   ObservedVersions observed_;
   Entries entries_{observed_};
-  Arrivals arrivals_{nodes(), duties_};
+  Arrivals arrivals_{nodes(), node_requirements_};
   Outages outages_;
   NodeLifecycles lifecycles_;
   Tolerances tolerances_;

@@ -15,7 +15,7 @@ bool RequiredWrites::is_missing_any(NodeId node, Tick since) const {
   for (VersionIndex index = observed_.versions(); index > 0 && observed_.write(index - 1).asked >= since;
        --index)
     if (observed_.is_acknowledged(index - 1) && !facts_of(index - 1).is_shown(node) &&
-        duty_of(index - 1, node) != Duty::none && duty_of(index - 1, node) != Duty::unknown)
+        requirement_of(index - 1, node) != Requirement::none && requirement_of(index - 1, node) != Requirement::unknown)
       return true;
   return false;
 }
@@ -27,14 +27,14 @@ NodesMissingWrite RequiredWrites::of(VersionIndex index, const std::vector<NodeI
     const bool is_held = observed_.trail(index, node).held;
     missing_data.is_held |= is_held || observed_.write(index).asked < observed_.holder(node).unobserved_until;
     if (facts_of(index).is_shown(node)) continue;
-    const Duty duty = duty_of(index, node);
-    if (duty == Duty::show) missing_data.unshown.push_back(node);
+    const Requirement requirement = requirement_of(index, node);
+    if (requirement == Requirement::show) missing_data.unshown.push_back(node);
     if (is_held) continue;
     missing_data.is_counted = is_counted(index);
-    if (duty == Duty::have) missing_data.sure.push_back(node);
-    if (duty == Duty::unknown || duty == Duty::show) missing_data.unsure = node;
-    if (duty == Duty::refill) missing_data.to_refill.push_back(node);
-    if (duty != Duty::refill && duty != Duty::catch_up) continue;
+    if (requirement == Requirement::have) missing_data.sure.push_back(node);
+    if (requirement == Requirement::unknown || requirement == Requirement::show) missing_data.unsure = node;
+    if (requirement == Requirement::refill) missing_data.to_refill.push_back(node);
+    if (requirement != Requirement::refill && requirement != Requirement::catch_up) continue;
     missing_data.behind.push_back(node);
     missing_data.newcomer = newcomers.is_new_reader(index, node) ? node : observed_.write(index).node;
   }
@@ -42,7 +42,7 @@ NodesMissingWrite RequiredWrites::of(VersionIndex index, const std::vector<NodeI
 }
 
 std::vector<NodeId> RequiredWrites::bound_among(VersionIndex index, std::vector<NodeId> nodes) const {
-  std::erase_if(nodes, [&](NodeId node) { return duty_of(index, node) == Duty::none; });
+  std::erase_if(nodes, [&](NodeId node) { return requirement_of(index, node) == Requirement::none; });
   return nodes;
 }
 
@@ -74,7 +74,7 @@ metrics::FindingScope::Predates RequiredWrites::predates(VersionIndex index,
   using enum metrics::FindingScope::Predates;
   std::optional<metrics::FindingScope::Predates> common;
   for (const NodeId node : missing)
-    if (const WriteRule& rule = rule_for(facts_of(index), node); rule.duty != Duty::none)
+    if (const WriteRule& rule = rule_for(facts_of(index), node); rule.requirement != Requirement::none)
       common = common.value_or(rule.predates) == rule.predates ? rule.predates : nothing;
   return common.value_or(predates_end(index) ? end : nothing);
 }

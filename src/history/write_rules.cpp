@@ -96,18 +96,18 @@ bool member(const WriteFacts& /*facts*/, NodeId /*node*/) { return true; }
 using Predates = metrics::FindingScope::Predates;
 
 constexpr auto kWriteRules = std::to_array<WriteRule>({
-    {"expired", expired, Duty::none},
-    {"no_keeper", no_keeper, Duty::none},
-    {"showed_it", showed_it, Duty::have},
-    {"lost_its_copy", lost_its_copy, Duty::have, Predates::wipe},
-    {"owned", owned, Duty::have},
-    {"lost_its_memory", lost_its_memory, Duty::none},
-    {"lost_its_disk", lost_its_disk, Duty::refill, Predates::wipe},
-    {"joined_later", joined_later, Duty::catch_up},
-    {"not_followed_yet", not_followed_yet, Duty::unknown},
-    {"cannot_be_seen", is_hidden, Duty::show},
-    {"may_need_a_relay", may_need_a_relay, Duty::have, Predates::end},
-    {"member", member, Duty::have},
+    {"expired", expired, Requirement::none},
+    {"no_keeper", no_keeper, Requirement::none},
+    {"showed_it", showed_it, Requirement::have},
+    {"lost_its_copy", lost_its_copy, Requirement::have, Predates::wipe},
+    {"owned", owned, Requirement::have},
+    {"lost_its_memory", lost_its_memory, Requirement::none},
+    {"lost_its_disk", lost_its_disk, Requirement::refill, Predates::wipe},
+    {"joined_later", joined_later, Requirement::catch_up},
+    {"not_followed_yet", not_followed_yet, Requirement::unknown},
+    {"cannot_be_seen", is_hidden, Requirement::show},
+    {"may_need_a_relay", may_need_a_relay, Requirement::have, Predates::end},
+    {"member", member, Requirement::have},
 });
 
 }  // namespace

@@ -13,7 +13,7 @@
 namespace hearsay::history {
 
 /// What a rule asks of one node for one write.
-enum class Duty : std::uint8_t {
+enum class Requirement : std::uint8_t {
   none,
   catch_up,  ///< A lack only warns.
   unknown,   ///< No read can show whether the node has the write, and it need not have it.
@@ -56,7 +56,7 @@ struct WriteFacts {
 struct WriteRule {
   std::string_view name;
   bool (*fits)(const WriteFacts& facts, NodeId node);
-  Duty duty;
+  Requirement requirement;
 
   /// What came after the write. It decides which excuses may explain a lack.
   metrics::FindingScope::Predates predates = metrics::FindingScope::Predates::nothing;

@@ -100,7 +100,7 @@ std::vector<std::string> own_names_of(const ProgramConfig& programs, NodeId node
   return all;
 }
 
-NodeDuties duties_of(const ProgramConfig& programs, NodeId node) {
+NodeRequirements requirements_of(const ProgramConfig& programs, NodeId node) {
   if (!programs.server) return {};
   const Server& server = server_of(programs, node);
   const auto question = [&](NodeId each) {

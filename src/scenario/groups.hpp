@@ -72,7 +72,7 @@ bool is_asked(const ProgramConfig& programs, std::optional<RequestSpec> Server::
 }
 
 /// What a run asks of one node.
-struct NodeDuties {
+struct NodeRequirements {
   bool is_member = true;  ///< others must see it
   bool reports_members = true;
   bool holds_versions = true;
@@ -81,6 +81,6 @@ struct NodeDuties {
   NodeId agrees_with = 0;
 };
 
-NodeDuties duties_of(const ProgramConfig& programs, NodeId node);
+NodeRequirements requirements_of(const ProgramConfig& programs, NodeId node);
 
 }  // namespace hearsay::scenario

@@ -58,7 +58,7 @@ Duration idle_time(const scenario::Scenario& scenario) {
 std::vector<NodeId> nodes_with_clients(const scenario::Scenario& scenario) {
   std::vector<NodeId> all;
   for (NodeId node = 0; node < std::min(clients_of(scenario), scenario.cluster.nodes); ++node)
-    if (scenario::duties_of(scenario.programs, node).takes_writes) all.push_back(node);
+    if (scenario::requirements_of(scenario.programs, node).takes_writes) all.push_back(node);
   return all;
 }
 

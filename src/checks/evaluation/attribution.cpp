@@ -52,7 +52,7 @@ metrics::Finding LossAttribution::why_gone(VersionIndex index) const {
                    {"", kNotReached, write.asked}, index, write.node);
   // Nobody reads a gateway, so a node that should have got the write tells more.
   const std::vector<NodeId> readable_nodes = history_.readable_nodes();
-  const NodeId node = history_.duties(write.node).holds_versions || readable_nodes.empty()
+  const NodeId node = history_.node_requirements(write.node).holds_versions || readable_nodes.empty()
                           ? write.node
                           : first_missing_node(index, readable_nodes);
   Seen seen = what_was_seen(index, node);

@@ -180,7 +180,7 @@ bool ServerClient::shows_own_writes() const {
   const history::ObservedVersions& observed = history_.observed_versions();
   for (VersionIndex index = 0; index < observed.versions(); ++index)
     if (const NodeId node = observed.write(index).node;
-        observed.trail(index, node).seen != kNever || !history_.duties(node).holds_versions)
+        observed.trail(index, node).seen != kNever || !history_.node_requirements(node).holds_versions)
       return true;
   return false;
 }

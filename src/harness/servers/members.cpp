@@ -75,7 +75,7 @@ void Members::note_outdated(NodeId node, NodeId about) {
 }
 
 void Members::set_view(NodeId node, NodeId about, bool is_alive) {
-  if (about == node || !history_.duties(about).is_member) return;
+  if (about == node || !history_.node_requirements(about).is_member) return;
   const bool is_first = last_action_at_.emplace(node, about).second;
   if (history_.sees_alive(node, about) != is_alive || is_first)
     history_.add(history::ViewChange{cluster_.run_time(), node, about, is_alive});

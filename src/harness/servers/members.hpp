@@ -49,7 +49,7 @@ class Members {
     bool is_usual = false;          // it has listed itself beside another node
   };
 
-  bool is_in(NodeId node) const { return cluster_.has_joined(node) && history_.duties(node).is_member; }
+  bool is_in(NodeId node) const { return cluster_.has_joined(node) && history_.node_requirements(node).is_member; }
   std::vector<bool> apart() const;
   void see(const Matches& matches);
   bool is_about_an_earlier_incarnation(const Matches& matches, NodeId about);

@@ -86,7 +86,7 @@ void Operator::join(NodeId node, std::string words) {
   Cluster::Details details;
   for (NodeId other = cluster_.nodes(); other-- > 0;)
     if (const history::NodeLifecycles::Lifecycle& incarnation = history_.lifecycles().of(other);
-        other != node && history_.duties(other).is_member && history_.takes_writes(other) &&
+        other != node && history_.node_requirements(other).is_member && history_.takes_writes(other) &&
         (!incarnation.needs_join || incarnation.has_trace))
       details.first = other;
   history_.add(NodeChange{
@@ -103,7 +103,7 @@ bool Operator::is_outside(NodeId node) const {
   NodeId known = 0;
   NodeId knowing = 0;
   for (NodeId other = 0; other < cluster_.nodes(); ++other) {
-    if (other == node || !history_.is_up(other) || !history_.duties(other).reports_members) continue;
+    if (other == node || !history_.is_up(other) || !history_.node_requirements(other).reports_members) continue;
     ++others;
     known += history_.sees_alive(node, other) ? 1U : 0U;
     knowing += history_.sees_alive(other, node) ? 1U : 0U;
@@ -118,7 +118,7 @@ void Operator::repeat_joins() {
   next_poll_ = cluster_.now() + kPollInterval;
   for (NodeId node = 0; node < cluster_.nodes(); ++node)
     if (const std::optional<scenario::RequestSpec>& request = cluster_.server(node).join;
-        request && request->repeats && history_.takes_writes(node) && history_.duties(node).reports_members &&
+        request && request->repeats && history_.takes_writes(node) && history_.node_requirements(node).reports_members &&
         is_outside(node))
       join(node, "is still outside, and is told to join");
 }

@@ -67,8 +67,8 @@ bool Startup::listens(NodeId node) const {
 }
 
 bool Startup::is_awaited(NodeId node) const {
-  const scenario::NodeDuties& duties = history_.duties(node);
-  const bool is_needed = duties.holds_versions || (duties.is_member && programs_.server.value().members);
+  const scenario::NodeRequirements& node_requirements = history_.node_requirements(node);
+  const bool is_needed = node_requirements.holds_versions || (node_requirements.is_member && programs_.server.value().members);
   return cluster_.has_joined(node) && !is_ready(node) &&
          (is_needed || !history_.lifecycles().of(node).has_finished);
 }
