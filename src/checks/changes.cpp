@@ -41,8 +41,8 @@ class Changes final : public Check {
     using Cause = history::Tolerance::Cause;
     if (!history_.tolerances().has(Cause::damage))
       run_result.inapplicable.emplace(kDamaged, "no damaged datagram arrived");
-    if (!history_.tolerances().has(Cause::outsider) && !history_.tolerances().has(Cause::failed_join))
-      run_result.inapplicable.emplace(kOutsiders, "no node had to rejoin");
+    if (!history_.tolerances().has(Cause::detached_node) && !history_.tolerances().has(Cause::failed_join))
+      run_result.inapplicable.emplace(kDetachedNodes, "no node had to rejoin");
     if (!has_lost_power_) run_result.inapplicable.emplace(kUnsynced, "no node came back from a loss of power");
     if (!context_.scenario.programs.durable)
       run_result.inapplicable.emplace(kUnsynced, "with durable = false, a node may lose its data");
@@ -86,7 +86,7 @@ Kind changes() {
                   recoverable(advisory(kBehind,
                                "new or wiped nodes that never exchange the writes from before they joined",
                                "new nodes get older writes", "Node {node} lacks older writes")),
-                  recoverable(advisory(kOutsiders,
+                  recoverable(advisory(kDetachedNodes,
                                "failures because a node does not rejoin after it gets a new address or an "
                                "empty data directory",
                                "moved or wiped nodes rejoin", "A node does not rejoin")),

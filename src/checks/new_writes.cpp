@@ -190,7 +190,7 @@ std::set<NodeId> nodes_to_await(const Context& context) {
   using Cause = history::Tolerance::Cause;
   // New writes show whether a node with an empty disk has rejoined, if nothing else has.
   const auto is_undecided = [&context](const history::Tolerance& tolerance) {
-    return tolerance.cause == Cause::outsider && !tolerance.has_rejoined &&
+    return tolerance.cause == Cause::detached_node && !tolerance.has_rejoined &&
            std::ranges::any_of(context.run_result.findings, [&tolerance](const metrics::Finding& each) {
              return each.scope.predates == metrics::FindingScope::Predates::wipe && each.node == tolerance.node;
            });

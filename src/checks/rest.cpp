@@ -74,10 +74,10 @@ class Rest final : public Check {
   /// send more than the whole cluster does without faults.
   void finish(metrics::ProgramResult& run_result) const override {
     if (why_not_) run_result.cannot_evaluate(kRestless, *why_not_);
-    if (outsider_)
+    if (detached_node_)
       run_result.cannot_evaluate(
           kRestless,
-          fmt::format("node {} has moved or stays outside, so others may keep contacting it", *outsider_));
+          fmt::format("node {} has moved or stays outside, so others may keep contacting it", *detached_node_));
     if (storm_) run_result.add(kRestless, *storm_);
     if (exchange_ && is_undecided() && fault_free_ && exchange_->each_way > fault_free_->packets &&
         (run_result.cut_short || !violations_in(run_result).empty()))
@@ -109,7 +109,7 @@ class Rest final : public Check {
       const bool is_outside = lifecycle.may_stay_outside &&
                               (!lifecycle.has_rejoined || history_.lifecycles().last_end(node).moves);
       if (is_down || is_outside) absent_.insert(node);
-      if (is_outside && !is_down) outsider_ = node;
+      if (is_outside && !is_down) detached_node_ = node;
       changed_ += is_down || lifecycle.may_stay_outside ? 1U : 0U;
     }
     counted_ = static_cast<std::size_t>(std::ranges::count_if(sent_, std::bind_front(&Rest::counts, this)));
@@ -204,7 +204,7 @@ class Rest final : public Check {
   std::deque<Sent> sent_;           // in the last window
   std::deque<Sent> earlier_;        // in the two windows before it
   std::set<NodeId> absent_;         // These are down at the end, or may be outside.
-  std::optional<NodeId> outsider_;  // one of them that is up
+  std::optional<NodeId> detached_node_;  // one of them that is up
   NodeId changed_ = 0;              // So many nodes are down, or have lost their place.
   std::size_t counted_ = 0;         // the packets of `sent_` among the other nodes
   std::optional<history::FaultFreeReference> fault_free_;

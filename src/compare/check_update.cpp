@@ -21,7 +21,7 @@ std::vector<std::string> why_no_baseline(const report::Result& result) {
   std::vector<std::string> why = evaluation.reasons;
   why.append_range(evaluation.unevaluated);
   why.append_range(evaluation.bugs);
-  if (const std::optional<std::string> outsiders = verdict::interference(outcome)) why.push_back(*outsiders);
+  if (const std::optional<std::string> external_traffic = verdict::interference(outcome)) why.push_back(*external_traffic);
   const auto learned = [](const metrics::VersionRecord& version) { return version.deliveries > 0; };
   if (result.scenario.publish.versions > 0 && std::ranges::none_of(outcome.versions, learned))
     why.emplace_back("no node learned anything");

@@ -82,8 +82,8 @@ report::CheckResult evaluated_check(const CheckJob& work, metrics::Outcome outco
   check.reasons.append_range(check.result.evaluation.unevaluated);
   const regression::Samples& before = work.before->samples;
   const metrics::Outcome& now = check.result.outcome;
-  if (const std::optional<std::string> outsiders = verdict::interference(now)) {
-    check.reasons.push_back(*outsiders + ", so these runs are not checked; keep other clients away");
+  if (const std::optional<std::string> external_traffic = verdict::interference(now)) {
+    check.reasons.push_back(*external_traffic + ", so these runs are not checked; keep other clients away");
     return check;
   }
   // A few runs may lack a metric by chance.

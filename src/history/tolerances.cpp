@@ -27,7 +27,7 @@ bool Tolerance::explains(metrics::Symptom symptom) const {
   switch (cause) {
     case Cause::lost_data:
       return is_among({failed_start, missing_data, order, peer_view, refusal, silence});
-    case Cause::outsider:
+    case Cause::detached_node:
     case Cause::dead_seed:
       return is_among({exit, missing_data, order, peer_view, refusal, silence});
     case Cause::failed_join:
@@ -71,7 +71,7 @@ void Tolerances::observe(const HistoryEvent& record) {
   if (std::holds_alternative<Sample>(record) || std::holds_alternative<ViewChange>(record) ||
       std::holds_alternative<Arrival>(record))
     for (Tolerance& each : all_)
-      if (each.cause == Tolerance::Cause::outsider)
+      if (each.cause == Tolerance::Cause::detached_node)
         each.has_rejoined |= lifecycles_.of(each.node.value()).has_rejoined;
   if (const auto* trigger = std::get_if<FaultOpened>(&record)) return take(*trigger);
   if (const auto* hint = std::get_if<Hint>(&record); hint != nullptr && !hint->seeds.empty())
@@ -137,7 +137,7 @@ void Tolerances::take(const NodeChange& change) {
          change.at,
          change.at});
   if (change.removes && lifecycles_.runs(*change.removes))
-    add_outsider(*change.removes, change.by, change.at, "after its removal");
+    add_detached_node(*change.removes, change.by, change.at, "after its removal");
   if (const NodeLifecycles::Lifecycle& incarnation = lifecycles_.of(change.node);
       change.goes_down() && incarnation.has_given_in)
     all_.push_back({Tolerance::Cause::failed_join, outages_.faults_that_took(change.node, incarnation.started),
@@ -158,11 +158,11 @@ void Tolerances::add_start(NodeId node, Tick now) {
                                 format_time(end.at), end.lost),
                     now});
   if (end.moves || lifecycles_.of(node).emptied == end.at)
-    add_outsider(node, end.by, now, end.moves ? "at a new address" : "with an empty folder");
+    add_detached_node(node, end.by, now, end.moves ? "at a new address" : "with an empty folder");
 }
 
-void Tolerances::add_outsider(NodeId node, FaultId by, Tick now, const char* mark) {
-  all_.push_back({Tolerance::Cause::outsider,
+void Tolerances::add_detached_node(NodeId node, FaultId by, Tick now, const char* mark) {
+  all_.push_back({Tolerance::Cause::detached_node,
                   {by},
                   node,
                   fmt::format("node {} {}, and stays outside: ", node, lifecycles_.of(node).novelty),
@@ -201,7 +201,7 @@ void Tolerances::add_lost_quorum() {
       "without a quorum"};
   std::set<NodeId> away;
   for (const Tolerance& each : all_)
-    if (each.cause == Tolerance::Cause::outsider && each.until == kNever) {
+    if (each.cause == Tolerance::Cause::detached_node && each.until == kNever) {
       away.insert(each.node.value());
       lost.from = std::min(lost.from, each.from);
       lost.faults.push_back(each.faults.at(0));

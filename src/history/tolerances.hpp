@@ -18,7 +18,7 @@ namespace hearsay::history {
 struct Tolerance {
   enum class Cause : std::uint8_t {
     lost_data,    ///< a loss of power took what a node had not synced
-    outsider,     ///< a node has a new address or an empty folder, or was removed while it ran
+    detached_node,     ///< a node has a new address or an empty folder, or was removed while it ran
     failed_join,  ///< faults took the packets of a node that was joining
     damage,       ///< a damaged datagram has arrived
     wrong_clock,
@@ -65,7 +65,7 @@ class Tolerances {
   void take(const Message& message);
   void take(const ClusterRecovered& recovered);
   void add_start(NodeId node, Tick now);
-  void add_outsider(NodeId node, FaultId by, Tick now, const char* mark);
+  void add_detached_node(NodeId node, FaultId by, Tick now, const char* mark);
   void add_deaths();
   void add_dead_seeds(const Hint& hint);
   void add_lost_quorum();

@@ -118,7 +118,7 @@ std::string what_held(const Test& test, const TestResult& result) {
     parts.push_back(of_metric(*metric, test, result.run_result()));
   if (const auto differences = result.run_result().stats_of(checks::kDisagreements);
       differences && differences->sum == 0 &&
-      result.run_result().count_of(checks::kBehind) + result.run_result().count_of(checks::kOutsiders) +
+      result.run_result().count_of(checks::kBehind) + result.run_result().count_of(checks::kDetachedNodes) +
               result.run_result().count_of(checks::kUnsynced) ==
           0)
     parts.emplace_back("all nodes agree");

@@ -68,7 +68,7 @@ TEST_F(ExcuseLimits, ANewAddressExcusesOnlyTheDissentOfItsOwnNode) {
       run.add(history::AgreementReply{9 * kSecond, node, {node == dissenter ? "east" : "west"}});
     const metrics::ProgramResult found = run.end();
     EXPECT_EQ(found.count_of(kDisagreements), dissenter == 1 ? 1U : 0U);
-    EXPECT_EQ(found.count_of(kOutsiders), dissenter == 4 ? 1U : 0U);
+    EXPECT_EQ(found.count_of(kDetachedNodes), dissenter == 4 ? 1U : 0U);
   }
 }
 
@@ -118,9 +118,9 @@ TEST_F(ExcuseLimits, AWarningBlamesANewAddressOnlyIfItsControlRunShowsThat) {
     return run.finish("", without);
   };
   const std::vector<metrics::Finding> undone = with_a_return({}, {}).findings;
-  EXPECT_EQ(with_a_return(Cause::wrong_clock, undone).count_of(kOutsiders), 0U);
+  EXPECT_EQ(with_a_return(Cause::wrong_clock, undone).count_of(kDetachedNodes), 0U);
   EXPECT_EQ(with_a_return(Cause::wrong_clock, undone).count_of(kMisordered), 1U);
-  EXPECT_EQ(with_a_return(Cause::outsider, undone).count_of(kOutsiders), 1U);
+  EXPECT_EQ(with_a_return(Cause::detached_node, undone).count_of(kDetachedNodes), 1U);
 }
 
 TEST_F(ExcuseLimits, ALossOfPowerExcusesNoCrashThatAlsoComesAfterAKill) {

@@ -24,12 +24,12 @@ std::pair<std::string_view, const metrics::FindingKind*> warning_of(const Tolera
   switch (tolerance.cause) {
     case Tolerance::Cause::lost_data:
       return {kUnsynced, &kNotSynced};
-    case Tolerance::Cause::outsider:
+    case Tolerance::Cause::detached_node:
     case Tolerance::Cause::no_quorum:
     case Tolerance::Cause::dead_seed:
-      return {kOutsiders, &kStaysOutside};
+      return {kDetachedNodes, &kStaysOutside};
     case Tolerance::Cause::failed_join:
-      return {kOutsiders, &kGivesUpJoining};
+      return {kDetachedNodes, &kGivesUpJoining};
     case Tolerance::Cause::damage:
       return {kDamaged, &kTrustsBytes};
     case Tolerance::Cause::lost_memory:

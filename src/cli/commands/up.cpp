@@ -310,8 +310,8 @@ void open_to_control(http_nodes::Cluster& cluster, const UpOptions& options, con
   printer.keep_in_view(address);
 }
 
-/// `has_outsiders`: outside clients published versions, which the other counts of the summary leave out.
-std::string latency_summary(const metrics::CommitLatencies& latencies, bool has_outsiders) {
+/// `has_external_clients`: outside clients published versions, which the other counts of the summary leave out.
+std::string latency_summary(const metrics::CommitLatencies& latencies, bool has_external_clients) {
   if (latencies.committed() == 0) return "Commit latency: no version was committed\n";
   std::vector<std::string> quantiles;
   quantiles.reserve(metrics::kLatencyQuantiles.size());
@@ -321,7 +321,7 @@ std::string latency_summary(const metrics::CommitLatencies& latencies, bool has_
   }
   return fmt::format("Commit latency: {} ({} committed, {} lost{})\n", fmt::join(quantiles, ", "),
                      latencies.committed(), latencies.lost(),
-                     has_outsiders ? ", including versions of external clients" : "");
+                     has_external_clients ? ", including versions of external clients" : "");
 }
 
 void up(const UpOptions& options) {

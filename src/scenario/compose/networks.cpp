@@ -68,7 +68,7 @@ std::set<std::string> domains_of(const Yaml& service, const Project& project) {
 
 /// The error names the service that is apart from most others, since that is most likely a side service.
 void check_shared_networks(const std::vector<const Yaml*>& services, const Project& project) {
-  const Yaml* outsider = nullptr;
+  const Yaml* unattached_service = nullptr;
   std::vector<std::string_view> most;
   for (const Yaml* one : services) {
     const std::set<std::string> own = joined_by(*one, project);
@@ -77,16 +77,16 @@ void check_shared_networks(const std::vector<const Yaml*>& services, const Proje
       if (std::ranges::find_first_of(own, joined_by(*other, project)) == own.end())
         apart.push_back(other->key);
     if (apart.empty() || apart.size() < most.size()) continue;
-    outsider = one;
+    unattached_service = one;
     most = apart;
   }
-  if (outsider != nullptr)
-    fail(outsider->where,
+  if (unattached_service != nullptr)
+    fail(unattached_service->where,
          fmt::format(
              "the service {} shares no network with {}. Hearsay lets all containers reach each other, so "
              "a run might give a wrong verdict. Give them a common network, or leave the service out: a "
              "description that extends this file takes services.{} = false",
-             quote(outsider->key), fmt::join(most, ", "), outsider->key));
+             quote(unattached_service->key), fmt::join(most, ", "), unattached_service->key));
 }
 
 /// The first fixed address decides, or else the first network with a subnet. That must have room for the
