@@ -48,11 +48,11 @@ class Changes final : public Check {
       run_result.inapplicable.emplace(kUnsynced, "with durable = false, a node may lose its data");
     if (!history_.tolerances().has(Cause::lost_memory))
       run_result.inapplicable.emplace(kUnrelayed, "no node went down with durable = false");
-    bool has_newcomer = false;
+    bool has_joiner = false;
     for (NodeId node = 0; node < history_.nodes(); ++node)
-      has_newcomer |= history_.lifecycles().of(node).entered != kNever;
+      has_joiner |= history_.lifecycles().of(node).entered != kNever;
     const std::optional<scenario::Server>& server = context_.scenario.programs.server;
-    if (!has_newcomer)
+    if (!has_joiner)
       run_result.inapplicable.emplace(kBehind, "no node entered the cluster as a new member");
     else if (history_.observed_versions().acknowledged() == 0 && !(server && server->agree))
       run_result.inapplicable.emplace(kBehind, "the cluster had no data");

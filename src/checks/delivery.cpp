@@ -52,7 +52,7 @@ class Delivery final : public Check {
       has_evaluated |=
           (!missing.empty() && missing_nodes.is_counted) || (!missing_nodes.unsure && shows_delivery(index, missing_nodes, readable_nodes));
       has_evaluated |= !missing_nodes.is_counted && required_writes.bound_among(index, readable_nodes).size() > 1;
-      if (!missing_nodes.behind.empty() && !is_sum) older[missing_nodes.newcomer].push_back(index);
+      if (!missing_nodes.behind.empty() && !is_sum) older[missing_nodes.joiner].push_back(index);
       if (missing.empty() || is_sum) continue;
       metrics::Finding finding = missing_nodes.is_held ? attribution.why_missing(index, missing) : attribution.why_gone(index);
       finding.scope = required_writes.scope_of(index, missing);

@@ -18,7 +18,7 @@
 #include "checks/gaps.hpp"
 #include "checks/key_history.hpp"
 #include "checks/returning_values.hpp"
-#include "history/newcomers.hpp"
+#include "history/joiners.hpp"
 
 namespace hearsay::checks {
 namespace {
@@ -252,17 +252,17 @@ class Maps final : public Check {
       run_result.add(kDiverged, std::move(finding));
       return true;
     }
-    const NodeId newcomer = newcomer_in(last, served);
+    const NodeId joiner = joiner_in(last, served);
     const bool needs_refill =
         differ_among([&](NodeId node) { return required_.requirement_of(last, node) != Requirement::catch_up; });
     if (needs_refill) finding.scope.predates = metrics::FindingScope::Predates::wipe;
-    const history::NodeLifecycles::Lifecycle& lifecycle = history_.lifecycles().of(newcomer);
+    const history::NodeLifecycles::Lifecycle& lifecycle = history_.lifecycles().of(joiner);
     const std::string why_behind =
-        fmt::format("node {} {}, and a key from before {} never spreads: ", newcomer, lifecycle.novelty,
+        fmt::format("node {} {}, and a key from before {} never spreads: ", joiner, lifecycle.novelty,
                     needs_refill ? "that" : "it was a member");
     // A map does not show when a restarted node was back among its peers. A control run decides.
     if (history_.lifecycles().is_volatile() &&
-        history_.observed_versions().holder(newcomer).killed != kNever && !lifecycle.may_stay_outside &&
+        history_.observed_versions().holder(joiner).killed != kNever && !lifecycle.may_stay_outside &&
         !required_.predates_end(last)) {
       finding.scope.predates = metrics::FindingScope::Predates::rejoin;
       finding.scope.why_behind = why_behind;
@@ -273,7 +273,7 @@ class Maps final : public Check {
     behind.text = why_behind + finding.text;
     behind.kind = kNoCatchUp;
     run_result.add(kBehind, std::move(behind));
-    finding.node = newcomer;
+    finding.node = joiner;
     if (needs_refill) run_result.add(kDiverged, std::move(finding));
     return needs_refill;
   }
@@ -289,15 +289,15 @@ class Maps final : public Check {
   }
 
   /// Returns the writer if it was new, or else a new node that differs from all members.
-  NodeId newcomer_in(VersionIndex last, const ByValues& served) const {
-    const history::Newcomers newcomers(observed_, history_.lifecycles());
-    NodeId newcomer = observed_.write(last).node;
+  NodeId joiner_in(VersionIndex last, const ByValues& served) const {
+    const history::Joiners joiners(observed_, history_.lifecycles());
+    NodeId joiner = observed_.write(last).node;
     for (const auto& [values, nodes] : served) {
-      if (newcomers.has_new_writer(last, nodes.front())) return observed_.write(last).node;
-      if (std::ranges::all_of(nodes, [&](NodeId node) { return newcomers.is_new_reader(last, node); }))
-        newcomer = nodes.front();
+      if (joiners.has_new_writer(last, nodes.front())) return observed_.write(last).node;
+      if (std::ranges::all_of(nodes, [&](NodeId node) { return joiners.is_new_reader(last, node); }))
+        joiner = nodes.front();
     }
-    return newcomer;
+    return joiner;
   }
 
   const history::Entries& entries_;

@@ -184,7 +184,7 @@ class MembershipViews {
   metrics::Finding membership_error_about(NodeId about, const std::vector<NodeId>& nodes,
                                  const history::Outages& outages, Tick end, Tick fault_free_since) const;
   std::string how_it_went(NodeId about, NodeId node, const history::Outages& outages) const;
-  std::optional<metrics::Finding> stranger(NodeId about, NodeId node, const history::Outages& outages,
+  std::optional<metrics::Finding> never_seen_error(NodeId about, NodeId node, const history::Outages& outages,
                                            Tick end) const;
   void add_deaths(const history::Outages& outages, metrics::ProgramResult& run_result) const;
   std::optional<metrics::Finding> returns_of(NodeId about, Tick since, std::size_t min,

@@ -49,7 +49,7 @@ std::string MembershipViews::how_it_went(NodeId about, NodeId node, const histor
 }
 
 /// For a live node that another one has never known, since one of them came late.
-std::optional<metrics::Finding> MembershipViews::stranger(NodeId about, NodeId node, const history::Outages& outages,
+std::optional<metrics::Finding> MembershipViews::never_seen_error(NodeId about, NodeId node, const history::Outages& outages,
                                                   Tick end) const {
   const NodeId late = nodes_[about].joined != kNever ? about : node;
   const Tick joined = nodes_[late].joined;
@@ -102,7 +102,7 @@ metrics::Finding MembershipViews::membership_error_about(NodeId about, const std
             .attributed_faults = attributed_faults,
             .takes_out = about};
   }
-  if (std::optional<metrics::Finding> unknown = stranger(about, node, outages, end))
+  if (std::optional<metrics::Finding> unknown = never_seen_error(about, node, outages, end))
     return *std::move(unknown);
   const Pair& between = pair(node, about);
   if (!between.misses_new_incarnation && between.declared != kNever &&

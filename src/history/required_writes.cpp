@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "history/newcomers.hpp"
+#include "history/joiners.hpp"
 
 namespace hearsay::history {
 
@@ -21,7 +21,7 @@ bool RequiredWrites::is_missing_any(NodeId node, Tick since) const {
 }
 
 NodesMissingWrite RequiredWrites::of(VersionIndex index, const std::vector<NodeId>& among) const {
-  const Newcomers newcomers(observed_, lifecycles_);
+  const Joiners joiners(observed_, lifecycles_);
   NodesMissingWrite missing_data;
   for (const NodeId node : among) {
     const bool is_held = observed_.trail(index, node).held;
@@ -36,7 +36,7 @@ NodesMissingWrite RequiredWrites::of(VersionIndex index, const std::vector<NodeI
     if (requirement == Requirement::refill) missing_data.to_refill.push_back(node);
     if (requirement != Requirement::refill && requirement != Requirement::catch_up) continue;
     missing_data.behind.push_back(node);
-    missing_data.newcomer = newcomers.is_new_reader(index, node) ? node : observed_.write(index).node;
+    missing_data.joiner = joiners.is_new_reader(index, node) ? node : observed_.write(index).node;
   }
   return missing_data;
 }

@@ -22,7 +22,7 @@ struct NodesMissingWrite {
 
   /// These lack it because it was written before they and its writer knew each other.
   std::vector<NodeId> behind = {};
-  NodeId newcomer = kInitiator;  ///< the one of them, or the writer, that came later
+  NodeId joiner = kInitiator;  ///< the one of them, or the writer, that came later
 
   std::vector<NodeId> to_refill = {};  ///< Those of `behind` that must have it once they have rejoined.
 };

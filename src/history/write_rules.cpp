@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <array>
 
-#include "history/newcomers.hpp"
+#include "history/joiners.hpp"
 
 namespace hearsay::history {
 namespace {
@@ -14,15 +14,15 @@ bool is_any_node(const WriteFacts& facts, auto is_such) {
   return false;
 }
 
-Newcomers newcomers_in(const WriteFacts& facts) { return {facts.observed, facts.lifecycles}; }
+Joiners joiners_in(const WriteFacts& facts) { return {facts.observed, facts.lifecycles}; }
 
 bool has_stayed_up(const WriteFacts& facts, NodeId node) {
   return facts.lifecycles.runs(node) && facts.lifecycles.of(node).started <= facts.write().asked;
 }
 
-bool were_strangers(const WriteFacts& facts, NodeId node) {
-  return newcomers_in(facts).were_strangers(facts.index, node) &&
-         !newcomers_in(facts).was_seen_alive(facts.index, node);
+bool were_not_yet_members(const WriteFacts& facts, NodeId node) {
+  return joiners_in(facts).were_not_yet_members(facts.index, node) &&
+         !joiners_in(facts).was_seen_alive(facts.index, node);
 }
 
 /// A log or a subscription shows only what a node gets while Hearsay follows it.
@@ -65,20 +65,20 @@ bool lost_its_copy(const WriteFacts& facts, NodeId node) {
 bool owned(const WriteFacts& facts, NodeId /*node*/) { return facts.lifecycles.are_owners(); }
 
 bool lost_its_memory(const WriteFacts& facts, NodeId node) {
-  return facts.predates_end() && (!has_stayed_up(facts, node) || were_strangers(facts, node));
+  return facts.predates_end() && (!has_stayed_up(facts, node) || were_not_yet_members(facts, node));
 }
 
 bool lost_its_disk(const WriteFacts& facts, NodeId node) {
-  return can_refill(facts, node) && were_strangers(facts, node) &&
-         !newcomers_in(facts).has_new_writer(facts.index, node);
+  return can_refill(facts, node) && were_not_yet_members(facts, node) &&
+         !joiners_in(facts).has_new_writer(facts.index, node);
 }
 
 /// A new member begins with an empty log, so even that shows its lack of an older write.
 bool joined_later(const WriteFacts& facts, NodeId node) {
   const NodeLifecycles::Lifecycle& lifecycle = facts.lifecycles.of(node);
-  return were_strangers(facts, node) &&
+  return were_not_yet_members(facts, node) &&
          (!is_hidden(facts, node) || (lifecycle.needs_join && !must_get_past(lifecycle) &&
-                                      newcomers_in(facts).is_new_reader(facts.index, node)));
+                                      joiners_in(facts).is_new_reader(facts.index, node)));
 }
 
 /// A new or emptied node has not rejoined, and its log or subscription began too late to show the write.

@@ -135,7 +135,7 @@ OlderScenario in_older_checkout(const scenario::Scenario& newer, const std::stri
 void need_own_build(const std::string& checkout, const BuildFiles& found) {
   const TwoCheckouts tops = tops_of_checkouts(checkout);
   bool uses_checkout = false;
-  std::multimap<fs::path, fs::path> strangers;  // by their last part
+  std::multimap<fs::path, fs::path> unmatched_files;  // by their last part
   for (const auto& [name, hash] : found) {
     if (!name.starts_with('/') || name.ends_with('/') || hash == kHashOfAbsent) continue;
     const fs::path file = fs::weakly_canonical(name);
@@ -143,22 +143,22 @@ void need_own_build(const std::string& checkout, const BuildFiles& found) {
     if (host::is_within(file, tops.older) || host::belongs_to_system(file)) continue;
     const fs::path own = tops.older / file.lexically_relative(tops.newer);
     if (!host::is_within(file, tops.newer))
-      strangers.emplace(file.filename(), file);
+      unmatched_files.emplace(file.filename(), file);
     else if (content_hash(own) != hash || fs::weakly_canonical(own) == file)
       throw CannotRun(
           printable(fmt::format("its nodes use {} of the newer checkout. Give {} such a file of its own, and "
                                 "name it by a relative path, or by {{here}}",
                                 file.string(), checkout)));
   }
-  if (strangers.empty()) return;
-  for (const fs::path& file : strangers | std::views::values)
+  if (unmatched_files.empty()) return;
+  for (const fs::path& file : unmatched_files | std::views::values)
     if (!uses_checkout || (found.contains(kMarkOfServer + file.native()) && !is_interpreter(file)))
       throw CannotRun(
           printable(fmt::format("its nodes use {}, which is not in {}. So both sides would run the same "
                                 "program. Put the program into each "
                                 "checkout, and name it by a relative path, or by {{here}}",
                                 file.string(), checkout)));
-  refuse_installed_copies(tops, strangers);
+  refuse_installed_copies(tops, unmatched_files);
 }
 
 }  // namespace hearsay::cli

@@ -1,4 +1,4 @@
-#include "history/newcomers.hpp"
+#include "history/joiners.hpp"
 
 #include <algorithm>
 
@@ -12,11 +12,11 @@ constexpr Duration kToBeTakenIn = 10 * kSecond;
 // A set shows which writes have passed between two nodes. A map overwrites that evidence, so its nodes get a
 // fixed time.
 
-bool Newcomers::is_new_reader(VersionIndex index, NodeId reader) const {
+bool Joiners::is_new_reader(VersionIndex index, NodeId reader) const {
   return observed_.write(index).key == 0 ? is_older(index, reader, reader) : is_recent(reader, index);
 }
 
-bool Newcomers::has_new_writer(VersionIndex index, NodeId reader) const {
+bool Joiners::has_new_writer(VersionIndex index, NodeId reader) const {
   const ObservedVersions::Write& write = observed_.write(index);
   if (write.node == reader) return false;
   if (write.key == 0) return is_older(index, reader, write.node);
@@ -25,7 +25,7 @@ bool Newcomers::has_new_writer(VersionIndex index, NodeId reader) const {
   return is_by_recent_node(index);
 }
 
-bool Newcomers::was_seen_alive(VersionIndex index, NodeId reader) const {
+bool Joiners::was_seen_alive(VersionIndex index, NodeId reader) const {
   const ObservedVersions::Write& write = observed_.write(index);
   const bool has_missed_restart = lifecycles_.has_missed_restart(write.node, reader, write.asked);
   if (write.key == 0) return has_missed_restart && write.asked >= observed_.holder(reader).unobserved_until;
@@ -34,47 +34,47 @@ bool Newcomers::was_seen_alive(VersionIndex index, NodeId reader) const {
          (has_missed_restart || lifecycles_.knows_since(write.node, reader) <= write.asked);
 }
 
-bool Newcomers::is_recent(NodeId node, VersionIndex index) const {
+bool Joiners::is_recent(NodeId node, VersionIndex index) const {
   const NodeLifecycles::Lifecycle& lifecycle = lifecycles_.of(node);
   const Tick asked = observed_.write(index).asked;
   return lifecycle.entered != kNever && asked < lifecycle.entered + kToBeTakenIn &&
          (lifecycle.may_miss_earlier_writes || asked >= lifecycle.started);
 }
 
-bool Newcomers::is_by_recent_node(VersionIndex index) const {
+bool Joiners::is_by_recent_node(VersionIndex index) const {
   const ObservedVersions::Write& write = observed_.write(index);
   return is_recent(write.node, index) && write.asked >= lifecycles_.of(write.node).started;
 }
 
 /// A newcomer is a member once the writer believes the reader alive, or an earlier version has passed between
-/// the two. `newcomer` is one of them.
-bool Newcomers::is_older(VersionIndex index, NodeId reader, NodeId newcomer) const {
+/// the two. `joiner` is one of them.
+bool Joiners::is_older(VersionIndex index, NodeId reader, NodeId joiner) const {
   const ObservedVersions::Write& write = observed_.write(index);
-  const NodeLifecycles::Lifecycle& lifecycle = lifecycles_.of(newcomer);
+  const NodeLifecycles::Lifecycle& lifecycle = lifecycles_.of(joiner);
   if (lifecycle.entered == kNever) return false;
   if (write.asked < lifecycle.entered)
-    return newcomer == reader ? lifecycle.may_miss_earlier_writes : write.asked >= lifecycle.started;
+    return joiner == reader ? lifecycle.may_miss_earlier_writes : write.asked >= lifecycle.started;
   if (reader == write.node || lifecycles_.knows_since(write.node, reader) <= write.asked ||
       shows_any_of(reader, write.node, lifecycle.entered, write.asked))
     return false;
   return lifecycle.may_stay_outside ? shows_any_of(reader, write.node, write.asked, kNever)
-                                    : !is_shut_out(newcomer, newcomer == reader);
+                                    : !is_shut_out(joiner, joiner == reader);
 }
 
 /// Whether nothing at all has reached the newcomer, or has come from it. That must not be just the first
 /// moments: clients wrote for some time, or after a version had passed the other way.
-bool Newcomers::is_shut_out(NodeId newcomer, bool as_reader) const {
-  const NodeLifecycles::Lifecycle& lifecycle = lifecycles_.of(newcomer);
+bool Joiners::is_shut_out(NodeId joiner, bool as_reader) const {
+  const NodeLifecycles::Lifecycle& lifecycle = lifecycles_.of(joiner);
   Tick taken_in = lifecycle.has_trace ? lifecycle.entered + kToBeTakenIn : lifecycle.entered;
   Tick last_write = -1;
   for (VersionIndex index = 0; index < observed_.versions(); ++index) {
     const ObservedVersions::Write& write = observed_.write(index);
     if (write.asked < lifecycle.entered || !observed_.is_acknowledged(index)) continue;
-    const bool is_that_way = (write.node == newcomer) != as_reader;
+    const bool is_that_way = (write.node == joiner) != as_reader;
     if (is_that_way) last_write = write.asked;
     for (NodeId node = 0; node < observed_.nodes(); ++node) {
       const ObservedVersions::Trail& trail = observed_.trail(index, node);
-      if ((node == newcomer) == (write.node == newcomer) || !trail.held) continue;
+      if ((node == joiner) == (write.node == joiner) || !trail.held) continue;
       if (is_that_way) return false;
       taken_in = std::min(taken_in, trail.seen);
     }
@@ -82,7 +82,7 @@ bool Newcomers::is_shut_out(NodeId newcomer, bool as_reader) const {
   return last_write >= taken_in;
 }
 
-bool Newcomers::shows_any_of(NodeId reader, NodeId writer, Tick since, Tick until) const {
+bool Joiners::shows_any_of(NodeId reader, NodeId writer, Tick since, Tick until) const {
   for (VersionIndex index = 0; index < observed_.versions(); ++index)
     if (const ObservedVersions::Write& write = observed_.write(index);
         write.node == writer && write.asked >= since && write.asked < until &&

@@ -7,14 +7,14 @@
 
 namespace hearsay::history {
 
-class Newcomers {
+class Joiners {
  public:
   /// Both must outlive this object.
-  Newcomers(const ObservedVersions& observed, const NodeLifecycles& lifecycles)
+  Joiners(const ObservedVersions& observed, const NodeLifecycles& lifecycles)
       : observed_(observed), lifecycles_(lifecycles) {}
 
   /// Whether the reader or the writer may not have been a member yet.
-  bool were_strangers(VersionIndex index, NodeId reader) const {
+  bool were_not_yet_members(VersionIndex index, NodeId reader) const {
     return is_new_reader(index, reader) || has_new_writer(index, reader);
   }
 
@@ -25,8 +25,8 @@ class Newcomers {
   bool was_seen_alive(VersionIndex index, NodeId reader) const;
 
  private:
-  bool is_older(VersionIndex index, NodeId reader, NodeId newcomer) const;
-  bool is_shut_out(NodeId newcomer, bool as_reader) const;
+  bool is_older(VersionIndex index, NodeId reader, NodeId joiner) const;
+  bool is_shut_out(NodeId joiner, bool as_reader) const;
   bool shows_any_of(NodeId reader, NodeId writer, Tick since, Tick until) const;
   bool is_recent(NodeId node, VersionIndex index) const;
   bool is_by_recent_node(VersionIndex index) const;
