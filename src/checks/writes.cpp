@@ -31,7 +31,7 @@ class Writes final : public Check {
     const auto* write = std::get_if<history::Operation>(&record);
     if (write == nullptr || !write->writes()) return;
     if (write->purpose == history::Purpose::after) {
-      if (write->result == Result::ok) takers_.insert(write->node);
+      if (write->result == Result::ok) accepting_nodes_.insert(write->node);
       if (std::string& error = errors_[write->node]; write->result == Result::failed) error = write->error;
       last_ = write->invoked;
       return;
@@ -88,24 +88,24 @@ class Writes final : public Check {
       return;
     }
     const NodeId before = history_.phase().writers;
-    if (before == 0 && takers_.empty())
+    if (before == 0 && accepting_nodes_.empty())
       run_result.add(kWarning,
                 {.text = fmt::format("no node takes the last writes, and none does without faults: {}",
                                      why(errors_.begin()->second)),
                  .kind = kWritesRefused});
     const std::size_t expected = std::min<std::size_t>(before, errors_.size());
-    std::size_t missing = expected - std::min(expected, takers_.size());
+    std::size_t missing = expected - std::min(expected, accepting_nodes_.size());
     for (const auto& [node, error] : errors_) {
-      if (missing == 0 || takers_.contains(node)) continue;
+      if (missing == 0 || accepting_nodes_.contains(node)) continue;
       --missing;
       run_result.add(kStaysReadOnly, {.text = fmt::format("node {} still accepts no write at {}: {}. Writes now "
                                                      "succeed at {}; without faults, they succeed at {}",
                                                      node, format_time(last_), why(error),
-                                                     format_count(takers_.size(), "node"), before),
+                                                     format_count(accepting_nodes_.size(), "node"), before),
                                  .kind = kReadOnly,
                                  .node = node,
                                  .scope = {{metrics::Symptom::refusal},
-                                           {{takers_.empty() ? kInitiator : node}},
+                                           {{accepting_nodes_.empty() ? kInitiator : node}},
                                            taken_.contains(node) ? taken_.at(node) : 0,
                                            last_}});
     }
@@ -127,7 +127,7 @@ class Writes final : public Check {
   std::map<NodeId, Tick> taken_;  // when each node last took a write
 
   // Of the last writes.
-  std::set<NodeId> takers_;
+  std::set<NodeId> accepting_nodes_;
   std::map<NodeId, std::string> errors_;
   Tick last_ = 0;
 };

@@ -48,13 +48,13 @@ void NewWritesPhase::write_once() {
 /// must take them.
 void NewWritesPhase::await_writers() {
   const workload::LastWrites& writes = world_.last_writes();
-  if (writes.takers() >= writes.nodes() || scenario_.faults.empty()) return;
+  if (writes.accepting_nodes() >= writes.nodes() || scenario_.faults.empty()) return;
   const ExecutionResult reference = follow_up_runs_.to(follow_ups::fault_free_writers(scenario_));
   if (!reference.refusal.empty()) throw CannotRun(reference.refusal);
   const NodeId writers = reference.measured.writers.value_or(0);
   world_.history().add(history::PhaseChange{.at = now(), .phase = history::Phase::after, .writers = writers});
   stepper_.step_until(now() + patience_with(checks::kReadOnly),
-                      [&] { return writes.takers() >= std::min(writers, writes.nodes()) ? 0 : kNever; });
+                      [&] { return writes.accepting_nodes() >= std::min(writers, writes.nodes()) ? 0 : kNever; });
 }
 
 /// A short ending reports no warnings, so it measures no shares. Before a node is blamed, it gets a second,
@@ -65,7 +65,7 @@ void NewWritesPhase::repeat_workload() {
   const bool needs_all =
       !scenario_.faults.empty() && (!recovery_.has_ended_early() || checks::promises_delivery(scenario_));
   const std::uint64_t of_workload =
-      scenario_.publish.versions / std::max<NodeId>(world_.last_writes().takers(), 1);
+      scenario_.publish.versions / std::max<NodeId>(world_.last_writes().accepting_nodes(), 1);
   const bool is_sampled = needs_all && has_sampled_delivery();
   // The wait would repeat each write that is still on its way.
   if (is_sampled) stepper_.step_until(now() + kSecond, [] { return kNever; });

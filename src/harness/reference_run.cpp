@@ -34,7 +34,7 @@ std::optional<NodeId> ReferenceRun::count_writers() {
   world_.heal();
   world_.history().add(history::PhaseChange{now(), history::Phase::after});
   stepper_.step_until(kNever, [this] { return world_.last_writes().tries() >= kTries ? 0 : kNever; });
-  return stepper_.is_interrupted() ? std::nullopt : std::optional(world_.last_writes().takers());
+  return stepper_.is_interrupted() ? std::nullopt : std::optional(world_.last_writes().accepting_nodes());
 }
 
 /// How well the last writes arrive.

@@ -18,7 +18,7 @@ LastWrites::LastWrites(const scenario::Scenario& scenario, const history::Histor
       nodes_(scenario.cluster.nodes),
       version_(static_cast<Version>(scenario.publish.versions)) {}
 
-NodeId LastWrites::takers() const {
+NodeId LastWrites::accepting_nodes() const {
   return static_cast<NodeId>(std::ranges::count_if(asked_, [this](NodeId node) { return has_taken(node); }));
 }
 

@@ -27,7 +27,7 @@ class LastWrites final : public history::Observer {
 
   /// How many nodes have a client, and are up.
   NodeId nodes() const;
-  NodeId takers() const;
+  NodeId accepting_nodes() const;
 
   /// Whether some node has had too few writes in this wait.
   bool needs_more() const;

@@ -214,8 +214,8 @@ LossAttribution::Seen LossAttribution::unexplained(VersionIndex index, NodeId no
                write.acknowledged};
   const Outages::Absence* writer = has_spread(index) ? nullptr : outages_.absence(write.node, write.asked);
   const Outages::Absence* absent = outages_.absence(node, write.asked, true);
-  std::set<FaultId> takers;
-  const std::string losses = losses_of(index, node, takers);
+  std::set<FaultId> dropping_faults;
+  const std::string losses = losses_of(index, node, dropping_faults);
   const bool is_direct = observed_.are_all_direct() && !has_initiator_;
   if (writer != nullptr && (losses.empty() || writer->from < write.acknowledged + kSecond)) {
     seen.text += ", and " + outages_.text_of(*writer, "that node", seen.attributed_faults);
@@ -233,7 +233,7 @@ LossAttribution::Seen LossAttribution::unexplained(VersionIndex index, NodeId no
   } else {
     seen.text +=
         ", and " + (losses.empty() ? fmt::format("no message to node {} was lost after that", node) : losses);
-    seen.attributed_faults = takers;
+    seen.attributed_faults = dropping_faults;
   }
   return seen;
 }

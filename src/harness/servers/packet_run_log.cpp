@@ -61,14 +61,14 @@ std::uint64_t PacketRunLog::add(const Packet& packet, const Sending& sending, bo
 }
 
 void PacketRunLog::takes(const Packet& packet, FaultId fault) {
-  takers_[std::minmax(packet.from, packet.to)] = fault;
+  dropping_faults_[std::minmax(packet.from, packet.to)] = fault;
 }
 
 void PacketRunLog::add_taken(Packet packet, std::string bytes, const Sending& sending) {
   packet.bytes = std::move(bytes);
-  if (const auto taker = takers_.find(std::minmax(packet.from, packet.to));
-      taker != takers_.end() && !packet.is_resent)
-    add(packet, sending, false, taker->second);
+  if (const auto dropping_fault = dropping_faults_.find(std::minmax(packet.from, packet.to));
+      dropping_fault != dropping_faults_.end() && !packet.is_resent)
+    add(packet, sending, false, dropping_fault->second);
 }
 
 void PacketRunLog::arrived(std::uint64_t number, Tick at, bool fails, FaultId garbled_by) {

@@ -48,7 +48,7 @@ class PacketRunLog {
  private:
   Inspector* inspector_;
   using Ends = std::pair<host::net::Address, host::net::Address>;  // ascending
-  std::map<Ends, FaultId> takers_;
+  std::map<Ends, FaultId> dropping_faults_;
   std::map<Ends, host::net::Address> servers_;  // The first packet between them went there.
 };
 
