@@ -29,7 +29,7 @@ void RecoveryWait::take_sample(Duration waited, const OpenProblems& open, bool i
   if (!is_correct) wrong_at_ = waited;
   correct_since_ = is_correct ? std::min(correct_since_, waited) : kNever;
   follow(open.failures);
-  if (waited >= recovery_period_ && limits_.is_patient) extend(open, work);
+  if (waited >= recovery_period_ && limits_.may_extend_wait) extend(open, work);
 }
 
 /// Notes how long each failure lasts.

@@ -10,7 +10,7 @@ constexpr Duration kFullWait = 300 * kSecond;
 constexpr Duration kCheapWait = 3'600 * kSecond;  // at most
 constexpr Duration kMaxWait = 3 * kCheapWait;
 constexpr std::uint64_t kCheapWork = 8'000;
-constexpr std::uint64_t kWorkOfPatience = 80'000;  // Waiting may add so many steps: seconds of Python.
+constexpr std::uint64_t kMaxExtensionWork = 80'000;  // Waiting may add so many steps: seconds of Python.
 
 }  // namespace
 
@@ -18,7 +18,7 @@ WaitExtension::WaitExtension(Duration busy, const State& first, Duration needed)
     : busy_(busy),
       first_(first.recovery_period),
       min_(std::min(3 * needed, kMaxWait)),
-      budget_(kWorkOfPatience + 2 * first.work),
+      budget_(kMaxExtensionWork + 2 * first.work),
       last_(first),
       overtime_{first_, first_} {
   const auto times = static_cast<std::uint64_t>((busy_ + min_) / std::max(busy_ + first_, kSecond));

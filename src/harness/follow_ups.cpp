@@ -140,7 +140,7 @@ Scenario without_tolerance(const Scenario& parent, const std::set<FaultId>& gone
                         const std::set<FaultId>& harmless) {
   const RunLimits& own = parent.plan.limits;
   Scenario made = without_output(parent, {.name = "without_excuse",
-                                  .is_patient = own.is_patient,
+                                  .may_extend_wait = own.may_extend_wait,
                                   .longest_wait = own.longest_wait,
                                   .open_until = own.open_until,
                                   .has_short_hangs = own.has_short_hangs,
@@ -213,7 +213,7 @@ Scenario milder_faults(Scenario parent) { return named(std::move(parent), "milde
 
 Scenario longer_wait(Scenario parent) {
   take_back_early_ends(parent.plan.limits);
-  parent.plan.limits.is_patient = false;
+  parent.plan.limits.may_extend_wait = false;
   return named(std::move(parent), "longer_wait");
 }
 

@@ -53,7 +53,7 @@ void NewWritesPhase::await_writers() {
   if (!reference.refusal.empty()) throw CannotRun(reference.refusal);
   const NodeId writers = reference.measured.writers.value_or(0);
   world_.history().add(history::PhaseChange{.at = now(), .phase = history::Phase::after, .writers = writers});
-  stepper_.step_until(now() + patience_with(checks::kReadOnly),
+  stepper_.step_until(now() + timeout_for(checks::kReadOnly),
                       [&] { return writes.accepting_nodes() >= std::min(writers, writes.nodes()) ? 0 : kNever; });
 }
 
@@ -74,7 +74,7 @@ void NewWritesPhase::repeat_workload() {
   const auto shortfall = [this] {
     return checks::shortfall_of(scenario_, world_.history().arrivals(), fault_free_writes_);
   };
-  const Duration wait = patience_with(checks::kNeverDelivers);
+  const Duration wait = timeout_for(checks::kNeverDelivers);
   await_arrivals(wait, writes, needs_all);
   if (const checks::Shortfall first = shortfall();
       stepper_.is_running() && (!first.wrong.empty() || (first.lower && !recovery_.has_ended_early())))
@@ -112,7 +112,7 @@ void NewWritesPhase::await_arrivals(Duration wait, std::uint32_t min_writes, boo
 
 /// Returns how long the last writes may show this kind of finding. A search waits less for one that it has
 /// seen.
-Duration NewWritesPhase::patience_with(const metrics::FindingKind& kind) {
+Duration NewWritesPhase::timeout_for(const metrics::FindingKind& kind) {
   const Duration full =
       std::max(transport_of(scenario_).pace(scenario_).recovery_period, 2 * scenario_.publish.deadline);
   return std::min(full, time_to_count(kind).value_or(full));

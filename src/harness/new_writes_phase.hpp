@@ -34,7 +34,7 @@ class NewWritesPhase {
   NodeId nodes_up();
   bool needs_last_writes();
   bool has_sampled_delivery();
-  Duration patience_with(const metrics::FindingKind& kind);
+  Duration timeout_for(const metrics::FindingKind& kind);
   std::optional<Duration> time_to_count(const metrics::FindingKind& kind);
   void await_writers();
   void repeat_workload();

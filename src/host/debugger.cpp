@@ -49,7 +49,7 @@ bool Supervisor::serve_debugger(int milliseconds) {
 
 /// No call may end while another one is set aside.
 void Supervisor::await_debugger() {
-  while (machine_.has_debugger && serve_debugger(kPatience)) continue;
+  while (machine_.has_debugger && serve_debugger(kCallTimeoutMs)) continue;
 }
 
 }  // namespace hearsay::host

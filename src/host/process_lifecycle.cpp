@@ -166,7 +166,7 @@ void Supervisor::notice_signals() {
     if (!status.has_ended()) continue;
     const bool had_rest =
         thread->state == Thread::State::waiting && thread->wait.on_signal != nullptr && !thread->is_sysmon;
-    if (!machine_.holds_signals && had_rest && !thread->process->wait_for_end(kPatience))
+    if (!machine_.holds_signals && had_rest && !thread->process->wait_for_end(kCallTimeoutMs))
       throw NotVirtual("a signal ends its sleep, which needs Linux 5.19 or later");
     thread->state = Thread::State::running;
     overlapped_ = true;

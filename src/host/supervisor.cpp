@@ -142,11 +142,11 @@ void Supervisor::receive_notification() {
     return handle_notification(call);
   }
   if (silence_.in_a_row == 0 && !machine_.has_debugger)
-    if (const std::optional<seccomp_notif> call = wait_for_call(machine_.listener.number(), kPatience))
+    if (const std::optional<seccomp_notif> call = wait_for_call(machine_.listener.number(), kCallTimeoutMs))
       return handle_notification(*call);
   watched_.assign(1, {machine_.listener.number(), POLLIN, 0});
   for (const auto& process : machine_.processes) watched_.push_back({process->handle(), POLLIN, 0});
-  if (poll(watched_.data(), watched_.size(), kPatience) == 0) return bear_silence();
+  if (poll(watched_.data(), watched_.size(), kCallTimeoutMs) == 0) return bear_silence();
   if ((watched_[0].revents & POLLIN) == 0) return forget_ended();
   seccomp_notif call = {};
   if (ioctl(machine_.listener.number(), SECCOMP_IOCTL_NOTIF_RECV, &call) == 0 &&

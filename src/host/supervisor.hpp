@@ -84,7 +84,7 @@ class Supervisor {
     bool is_process;
   };
 
-  /// What happened while no call came. Each count is of waits of kPatience.
+  /// What happened while no call came. Each count is of waits of kCallTimeoutMs.
   struct Silence {
     int in_a_row = 0;
     int asleep = 0;           ///< in this `run`, with a thread asleep in a call that is not trapped
@@ -158,7 +158,7 @@ class Supervisor {
   bool takes_back(const seccomp_notif& call);
   void await_debugger();
 
-  static constexpr int kPatience = 10;  // milliseconds to wait for a call before we look why none comes
+  static constexpr int kCallTimeoutMs = 10;  // milliseconds to wait for a call before we look why none comes
 
   Machine machine_;
   pid_t first_process_;  // the node needs its status

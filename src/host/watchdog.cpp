@@ -257,7 +257,7 @@ void Supervisor::bear_silence() {
   }
   if (asleep == nullptr && awake == nullptr && silence_.in_a_row > kForNobody) birth_.reset();
   if (computing > machine_.hangs_after) throw NeverPauses();
-  if (silence_.idle * kNanosInMillisecond * kPatience > max_idle_time())
+  if (silence_.idle * kNanosInMillisecond * kCallTimeoutMs > max_idle_time())
     throw_no_progress(max_idle_time(), awake != nullptr ? awake : asleep);
 }
 

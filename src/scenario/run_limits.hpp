@@ -59,7 +59,7 @@ struct RunLimits {
 
   // ---- How long the run waits.
 
-  bool is_patient = false;
+  bool may_extend_wait = false;
   Duration longest_wait = 0;  ///< An earlier run has needed this quiet time.
   Tick open_until = kNever;   ///< Faults without an end stay until then, unless the run can end sooner.
 

@@ -87,7 +87,7 @@ scenario::RunLimits Confirmer::limits_for(const Test& test, std::optional<RunEnd
                                         : test.test.steps.empty() ? "calm_test"
                                                                   : "fixed_test",
                                 .follow_up_level = test.is_fixed() ? scenario::FollowUpLevel::causes : scenario::FollowUpLevel::signatures,
-                                .is_patient = is_server,
+                                .may_extend_wait = is_server,
                                 .longest_wait = is_server ? learned_.longest_wait : 0,
                                 .has_short_hangs = has_short_hangs(),
                                 .ending = early.value_or(RunEnding::full),

@@ -169,7 +169,7 @@ void examine(runner::Runner& runner, const ProgramUnderTest& program, Counterexa
                         .min_runs = work == 0 ? 0 : kMinCandidates,
                         .keeps_nodes = program.nodes.has_value(),
                         .signature = failure.symptom(),
-                        .patience = work == 0 ? test.recovery_period() : failure.waited.value_or(test.recovery_period()),
+                        .extended_recovery_period = work == 0 ? test.recovery_period() : failure.waited.value_or(test.recovery_period()),
                         .undisturbed = [&listener] { return listener.undisturbed(); },
                         .hints = hints,
                         .notes = &failure.notes,

@@ -21,8 +21,8 @@ namespace {
 namespace fs = std::filesystem;
 using Access = Database::Access;
 
-constexpr int kPatience = 500;             // milliseconds; others lock a store for moments only
-constexpr int kPatienceOfASweep = 10'000;  // which has more to lose
+constexpr int kBusyTimeoutMs = 500;             // milliseconds; others lock a store for moments only
+constexpr int kSweepBusyTimeoutMs = 10'000;  // which has more to lose
 
 /// SQLite keeps the log beside the file itself, not beside a link to it.
 bool has_log(const std::string& path) {
@@ -59,7 +59,7 @@ void use_wal(Database& database) {
 
 Store::Store(const std::string& path, const SweepPlan& plan, const BuildCheck& check)
     : file_lock_(std::in_place, path), database_(path, Access::write) {
-  database_.set_busy_timeout(kPatience);
+  database_.set_busy_timeout(kBusyTimeoutMs);
   if (is_empty(database_)) {
     use_wal(database_);
     create(plan);
@@ -70,7 +70,7 @@ Store::Store(const std::string& path, const SweepPlan& plan, const BuildCheck& c
   }
   read();
   database_.opened();
-  database_.set_busy_timeout(kPatienceOfASweep);
+  database_.set_busy_timeout(kSweepBusyTimeoutMs);
 }
 
 Store::Store(const std::string& path, const SweepPlan& plan, InMemory, const BuildCheck& check)
@@ -100,7 +100,7 @@ std::string Store::bytes() {
 }
 
 void Store::begin_to_read() {
-  database_.set_busy_timeout(kPatience);
+  database_.set_busy_timeout(kBusyTimeoutMs);
   database_.run("PRAGMA query_only = ON; BEGIN");  // all that is read is of one instant
   if (is_empty(database_)) throw InputError(database_.path() + ": is empty: no sweep has begun in it");
   schema_ = check_schema(database_);

@@ -39,7 +39,7 @@ void add_demands_of(const scenario::Scenario& description, const GuardedBug& bug
 }
 
 void guard(const GuardedBug& bug, const scenario::Scenario& failure, testgen::TestCase& test) {
-  constexpr Duration kPatienceOfTry = 5 * kMinute;
+  constexpr Duration kMaxWaitOfTry = 5 * kMinute;
   for (scenario::Expectation& each : test.expectations)
     if (each.that == bug.signature) each.severity = scenario::Severity::fail;
   if (!bug.signature.empty() && !scenario::is_regression_test(failure))
@@ -53,7 +53,7 @@ void guard(const GuardedBug& bug, const scenario::Scenario& failure, testgen::Te
   test.budget.reset();
   // A fixed program may need longer to recover from the longer faults.
   if (failure.programs.server && bug.shown && bug.shown->finding.exit)
-    test.recovery_period = std::max(test.recovery_period.value_or(0), kPatienceOfTry);
+    test.recovery_period = std::max(test.recovery_period.value_or(0), kMaxWaitOfTry);
 }
 
 }  // namespace

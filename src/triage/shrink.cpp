@@ -293,12 +293,12 @@ std::optional<ShrinkResult> shrink(runner::Runner& runner, const scenario::Scena
   const bool is_interrupted = runner.interrupted();
   std::shared_ptr<void> undisturbed = plan.undisturbed ? plan.undisturbed() : nullptr;
 
-  const auto be_patient = [&](testgen::TestCase patient) {
-    if (plan.patience) patient.recovery_period = plan.patience;
-    if (plan.patience) patient.budget.reset();
-    return patient;
+  const auto extend_recovery_period = [&](testgen::TestCase extended) {
+    if (plan.extended_recovery_period) extended.recovery_period = plan.extended_recovery_period;
+    if (plan.extended_recovery_period) extended.budget.reset();
+    return extended;
   };
-  minimal.test = be_patient(minimal.test);
+  minimal.test = extend_recovery_period(minimal.test);
   const scenario::Scenario smallest =
       harness::follow_ups::smallest(variant_of(scenario, minimal.test).value(), runs.limits_of_result());
   FailureTimeline timeline;
@@ -310,19 +310,19 @@ std::optional<ShrinkResult> shrink(runner::Runner& runner, const scenario::Scena
   if (played.thrown) std::rethrow_exception(played.thrown);
   if (const auto& programs = played.outcome.value().programs) runs.spend(programs->work);
   const std::optional<verdict::Failure> failure = runs.same_in_result(smallest, played.outcome.value());
-  if (!failure && (plan.patience || scenario.programs.server) &&
+  if (!failure && (plan.extended_recovery_period || scenario.programs.server) &&
       (plan.max != 0U || plan.min_runs > 0)) {  // what is left is only slow
-    ShrinkPlan patient = plan;
-    patient.failed = &outcome;
+    ShrinkPlan extended = plan;
+    extended.failed = &outcome;
     const bool gives_up = plan.hints.to_show == kNever;  // The result is then the run as it was.
-    patient.max = gives_up ? 0 : runs.work_left();
-    patient.min_runs = gives_up ? 0 : plan.min_runs - std::min(plan.min_runs, runs.count());
-    patient.signature = target->signature();
+    extended.max = gives_up ? 0 : runs.work_left();
+    extended.min_runs = gives_up ? 0 : plan.min_runs - std::min(plan.min_runs, runs.count());
+    extended.signature = target->signature();
     if (!gives_up)
-      patient.hints.to_show =
+      extended.hints.to_show =
           longer_to_show(plan.hints.to_show, *target, played.outcome->programs.value().waits);
-    return shrink(runner, variant_of(scenario, be_patient(testgen::TestCase::of(scenario))).value(), listener,
-                  patient);
+    return shrink(runner, variant_of(scenario, extend_recovery_period(testgen::TestCase::of(scenario))).value(), listener,
+                  extended);
   }
   if (!failure) return {};
   found.toml = minimal.test.toml();

@@ -82,7 +82,7 @@ struct ShrinkPlan {
 
   /// The quiet time after which the failure was still there. The result has it, though most runs have a
   /// shorter one.
-  std::optional<Duration> patience = {};
+  std::optional<Duration> extended_recovery_period = {};
 
   /// With this, an interruption ends only the search, and the smallest failing run so far is the result. The
   /// runner ignores the interruption while the returned object lives.

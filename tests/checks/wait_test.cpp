@@ -38,7 +38,7 @@ std::pair<Duration, metrics::RecoveryWaits> waited(const RunLimits& limits,
 
 std::uint64_t for_ever(Duration) { return 5; }
 
-RunLimits patient() { return {.is_patient = true, .ends_at_failure = true}; }
+RunLimits patient() { return {.may_extend_wait = true, .ends_at_failure = true}; }
 
 TEST(Wait, GivesANewFailureFiveMinutes) {
   const auto [time, waits] = waited(patient(), for_ever);

@@ -19,8 +19,8 @@ namespace {
 
 /// Most programs answer at once, and many never answer a request of another workload. So only a program that
 /// seems to solve nothing gets as much time as Maelstrom's clients give it.
-constexpr Duration kShortPatience = kSecond;
-constexpr Duration kLongPatience = 5 * kSecond;
+constexpr Duration kShortTimeout = kSecond;
+constexpr Duration kLongTimeout = 5 * kSecond;
 
 /// How far a program came with the requests of one workload.
 enum class Fit : std::uint8_t {
@@ -89,14 +89,14 @@ class Probe {
   /// Throws NoStart, host::NotVirtual or host::Abandoned.
   WorkloadProbe find() {
     if (!program_.workload.empty()) {
-      ProbedCluster cluster(program_, is_virtual_, kShortPatience);
+      ProbedCluster cluster(program_, is_virtual_, kShortTimeout);
       start(cluster);
       return {.workloads = {program_.workload}};
     }
     std::vector<Guess> guesses = all_guesses();
-    for (Guess& guess : guesses) attempt(guess, kShortPatience);
+    for (Guess& guess : guesses) attempt(guess, kShortTimeout);
     if (!std::ranges::contains(guesses, Fit::read_valid, &Guess::fit))
-      for (Guess& guess : guesses) attempt(guess, kLongPatience);
+      for (Guess& guess : guesses) attempt(guess, kLongTimeout);
     std::vector<std::string> workloads = best_of(guesses);
     if (workloads.empty()) return {.why_not = why_none()};
     return {.workloads = std::move(workloads)};
@@ -112,11 +112,11 @@ class Probe {
     if (!cluster.start()) throw NoStart{cluster.why_silent(program_.command)};
   }
 
-  void attempt(Guess& guess, Duration patience) {
-    ProbedCluster cluster(program_, is_virtual_, patience);
+  void attempt(Guess& guess, Duration request_timeout) {
+    ProbedCluster cluster(program_, is_virtual_, request_timeout);
     start(cluster);
     guess.fit = fit_of(*guess.kind, cluster);
-    if (guess.fit != Fit::none || patience != kLongPatience) return;
+    if (guess.fit != Fit::none || request_timeout != kLongTimeout) return;
     const std::string why = cluster.why_silent("it").text;
     if (!failures_.empty() && failures_.back().why == why)
       failures_.back().workloads += fmt::format(" or {}", guess.kind->name);

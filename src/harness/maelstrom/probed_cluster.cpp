@@ -13,9 +13,9 @@
 
 namespace hearsay::harness {
 
-ProbedCluster::ProbedCluster(const UnknownProgram& program, bool is_virtual, Duration patience)
+ProbedCluster::ProbedCluster(const UnknownProgram& program, bool is_virtual, Duration request_timeout)
     : is_interrupted_(program.is_interrupted),
-      patience_(patience),
+      request_timeout_(request_timeout),
       cluster_({.command = program.command, .shared = program.shared}, program.nodes,
                {.randomness = is_virtual ? std::optional(RandomKey(1, "probe")) : std::nullopt,
                 .is_abandoned = is_interrupted_}),
@@ -41,7 +41,7 @@ bool ProbedCluster::introduce(NodeId first, NodeId end) {
 Json ProbedCluster::ask(Json body, NodeId count) {
   for (Node& node : nodes_) node.awaits = 0;
   for (NodeId node = 0; node < count; ++node) request(node, body);
-  return await(body["type"], patience_) ? nodes_[0].answer : Json();
+  return await(body["type"], request_timeout_) ? nodes_[0].answer : Json();
 }
 
 void ProbedCluster::request(NodeId node, Json body) {
@@ -65,11 +65,11 @@ bool ProbedCluster::await(const std::string& type, Duration max) {
   const auto never_responds = [&](const Node& node) {
     return is_asked(node) && (has_ended(node) || !node.symptoms.refusal.empty() || node.symptoms.port != 0);
   };
-  Timeout patience(max, cluster_.now());
+  Timeout request_timeout(max, cluster_.now());
   const auto work = [this] { return cluster_.is_virtual() ? 0 : cluster_.work(); };
   Tick looks = type == "init" ? cluster_.now() + kToListen : kNever;
-  while (first_that(is_asked) && !first_that(never_responds) && !patience.is_over(cluster_.now(), work)) {
-    flow(std::min(patience.next(), looks) - cluster_.now());
+  while (first_that(is_asked) && !first_that(never_responds) && !request_timeout.is_over(cluster_.now(), work)) {
+    flow(std::min(request_timeout.next(), looks) - cluster_.now());
     if (cluster_.now() < looks) continue;
     looks += kSecond;
     nodes_[0].symptoms.port = is_asked(nodes_[0]) ? cluster_.program(0).port() : 0;

@@ -22,8 +22,8 @@ namespace hearsay::harness {
 /// virtual time host::NotVirtual.
 class ProbedCluster final : private Cluster::Listener {
  public:
-  /// A node has the time `patience` for each request but "init".
-  ProbedCluster(const UnknownProgram& program, bool is_virtual, Duration patience);
+  /// A node has the time `request_timeout` for each request but "init".
+  ProbedCluster(const UnknownProgram& program, bool is_virtual, Duration request_timeout);
 
   /// Returns whether all nodes answered "init".
   bool start();
@@ -66,7 +66,7 @@ class ProbedCluster final : private Cluster::Listener {
   std::optional<NodeId> first_that(const std::function<bool(const Node&)>& is) const;
 
   std::function<bool()> is_interrupted_;
-  Duration patience_;
+  Duration request_timeout_;
   Cluster cluster_;
   Services services_ = {1, cluster_.nodes()};
   std::vector<Node> nodes_;

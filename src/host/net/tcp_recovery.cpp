@@ -187,14 +187,14 @@ bool TcpRecovery::find_losses(Tick now) {
   if (segments_.empty() || (state_ == State::open && segments_.front().order > arrived_ && selected_ == 0))
     return false;
   const bool is_sure = state_ != State::open || selected_ >= kDuplicateThreshold;
-  const Duration patience = time_of_arrived_ + (is_sure ? 0 : round_trip_.shortest() / 4);
+  const Duration reorder_deadline = time_of_arrived_ + (is_sure ? 0 : round_trip_.shortest() / 4);
   bool has_found = false;
   Tick latest = now;
   for (Segment& segment : segments_) {
     if (segment.is_selected || segment.is_lost || segment.order > arrived_) continue;
-    set_lost(segment, segment.sent + patience <= now);
+    set_lost(segment, segment.sent + reorder_deadline <= now);
     has_found |= segment.is_lost;
-    latest = std::max(latest, segment.sent + patience);
+    latest = std::max(latest, segment.sent + reorder_deadline);
   }
   if (latest > now) set_timer(Timer::reordering, latest + kMinTimer);
   if (has_found && state_ == State::open) begin_episode(State::recovery);
