@@ -55,7 +55,7 @@ class NodeControl {
 
   /// The same in one of the ways that programs have. A node may go on for a while: until it has left, or
   /// until a busy moment.
-  virtual bool take_down(NodeId node, const Takedown& way) { return kill(node, way.wipe); }
+  virtual bool take_down(NodeId node, const Takedown& takedown) { return kill(node, takedown.wipe); }
   virtual bool is_leaving(NodeId) const { return false; }
 
   /// Starts a node that was no part of the cluster. Returns false if it has nobody to join now.

@@ -16,7 +16,7 @@ constexpr const char* kSynced = "synced";
 class TakingDown final : public MomentaryFault {
  public:
   TakingDown(const Context& context, Takedown::Mode how)
-      : MomentaryFault(context), way_(takedown_of(context.rule, how)) {
+      : MomentaryFault(context), takedown_(takedown_of(context.rule, how)) {
     if (context.rule.has(kRestart)) downtimes_.emplace(context);
   }
 
@@ -35,7 +35,7 @@ class TakingDown final : public MomentaryFault {
   bool takes_substitutes() const override { return true; }
 
   bool hit(NodeId node, Tick now, NodeControl& control) override {
-    if (!control.take_down(node, way_)) return false;
+    if (!control.take_down(node, takedown_)) return false;
     if (!plan_restart(node, now, control)) leaving_.push_back(node);
     return true;
   }
@@ -47,7 +47,7 @@ class TakingDown final : public MomentaryFault {
     return true;
   }
 
-  Takedown way_;
+  Takedown takedown_;
   std::optional<DowntimeSampler> downtimes_;
   std::vector<NodeId> leaving_;
   Restarts restarts_;

@@ -24,7 +24,7 @@ class Upgrade final : public NodeFault {
       : window_(context.rule.window),
         nodes_(context.rule.get<scenario::Selector>("nodes"), context, "nodes"),
         command_(context.rule.has("command") ? context.rule.get<std::string>("command") : ""),
-        way_(takedown_of(context.rule, how_of_upgrade(context.rule))),
+        takedown_(takedown_of(context.rule, how_of_upgrade(context.rule))),
         downtimes_(context),
         gap_(context.rule.get<Duration>("gap")),
         waits_for_ready_(context.rule.says("wait", "ready")),
@@ -43,7 +43,7 @@ class Upgrade final : public NodeFault {
     node_ = pass_.at(done_);
     control.set_command(node_, command_);
     note_victim(node_);
-    if (control.take_down(node_, way_)) awaited_ = Awaited::exit;
+    if (control.take_down(node_, takedown_)) awaited_ = Awaited::exit;
     limit_.count();
     down_for_ = downtimes_.next();
     turn_ = now + down_for_ + gap_;
@@ -77,7 +77,7 @@ class Upgrade final : public NodeFault {
   Window window_;
   NodeSelection nodes_;
   std::string command_;
-  Takedown way_;
+  Takedown takedown_;
   DowntimeSampler downtimes_;
   Duration down_for_ = 0;  // of the node whose turn it was last
   Duration gap_;

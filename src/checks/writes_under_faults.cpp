@@ -33,7 +33,7 @@ class WritesUnderFaults final : public Check {
     for (const auto& [id, windows] : windows_)
       if (const scenario::Fault& fault = context_.scenario.faults.at(id - 1U); must_meet_a_write(fault))
         run_result.measure(name_of_meeting(fault))
-            .add(std::ranges::any_of(windows, [this](Span each) { return has_write_under_way(each); }) ? 1
+            .add(std::ranges::any_of(windows, [this](Span each) { return has_write_in_flight(each); }) ? 1
                                                                                                        : 0);
   }
 
@@ -43,7 +43,7 @@ class WritesUnderFaults final : public Check {
     Tick until = kNever;
   };
 
-  bool has_write_under_way(Span span) const {
+  bool has_write_in_flight(Span span) const {
     for (VersionIndex index = 0; index < observed_.versions() && observed_.write(index).asked < span.until;
          ++index)
       for (NodeId node = 0; node < history_.nodes(); ++node)

@@ -161,15 +161,15 @@ void Control::set_command(NodeId node, const std::string& command) {
 
 // ---- Nodes go down.
 
-bool Control::take_down(NodeId node, const faults::Takedown& way) {
-  Departure departure = {way, faults_.acting_fault()};
-  const bool waits = way.how == Mode::stop ? cluster_.runs(node) && cluster_.program(node).runs()
-                                           : way.is_busy && cluster_.is_virtual() && is_up(node);
+bool Control::take_down(NodeId node, const faults::Takedown& takedown) {
+  Departure departure = {takedown, faults_.acting_fault()};
+  const bool waits = takedown.how == Mode::stop ? cluster_.runs(node) && cluster_.program(node).runs()
+                                           : takedown.is_busy && cluster_.is_virtual() && is_up(node);
   if (!waits) {
     if (const auto earlier = departures_.extract(node)) {
-      departure.way.wipe |= earlier.mapped().way.wipe;
-      departure.way.moves |= earlier.mapped().way.moves;
-      departure.way.comes_back &= earlier.mapped().way.comes_back;
+      departure.takedown.wipe |= earlier.mapped().takedown.wipe;
+      departure.takedown.moves |= earlier.mapped().takedown.moves;
+      departure.takedown.comes_back &= earlier.mapped().takedown.comes_back;
       if (departure.by == kNoFault) departure.by = earlier.mapped().by;
     }
     const bool runs = cluster_.runs(node) || orchestrator_.will_restart(node);
@@ -180,10 +180,10 @@ bool Control::take_down(NodeId node, const faults::Takedown& way) {
   const auto one_in = [this, node](std::uint32_t all) {
     return busy_key_.block(node, ++busy_draws_, 0, 0)[0] % all == 0;
   };
-  departure.until = now() + (way.how == Mode::stop ? way.grace : transport_->stop_at_a_write(node, one_in));
-  departure.is_hindered = !is_up(node) || cluster_.faults().is_paused(node) || way.grace == 0;
+  departure.until = now() + (takedown.how == Mode::stop ? takedown.grace : transport_->stop_at_a_write(node, one_in));
+  departure.is_hindered = !is_up(node) || cluster_.faults().is_paused(node) || takedown.grace == 0;
   departures_.emplace(node, departure);
-  if (way.how != Mode::stop) return true;
+  if (takedown.how != Mode::stop) return true;
   const scenario::Container* const container = scenario_.programs.server && cluster_.server(node).container
                                                    ? &*cluster_.server(node).container
                                                    : nullptr;
@@ -192,7 +192,7 @@ bool Control::take_down(NodeId node, const faults::Takedown& way) {
        is_asked               ? "is asked to leave"
        : container != nullptr ? "gets its stop signal"
                               : "gets SIGTERM");
-  if (!is_asked && container != nullptr && way.grace == faults::Takedown::kUsualGrace)
+  if (!is_asked && container != nullptr && takedown.grace == faults::Takedown::kUsualGrace)
     departures_.at(node).until = now() + container->stop_grace;
   if (!is_asked) cluster_.program(node).terminate();
   return true;
@@ -200,7 +200,7 @@ bool Control::take_down(NodeId node, const faults::Takedown& way) {
 
 bool Control::is_stopping(NodeId node) const {
   const auto found = departures_.find(node);
-  return found != departures_.end() && found->second.way.how == Mode::stop;
+  return found != departures_.end() && found->second.takedown.how == Mode::stop;
 }
 
 Tick Control::next() const {
@@ -251,32 +251,32 @@ void Control::go_down(NodeId node, const Departure& departure, bool has_exited) 
   if (!cluster_.runs(node) && !has_exited && !is_between_lives) return;
   transport_->client().read_sent_responses(node);
   orchestrator_.forget_exits(node);
-  const faults::Takedown& way = down_[node] = departure.way;
+  const faults::Takedown& takedown = down_[node] = departure.takedown;
   NodeChange change = {.at = now(),
                        .node = node,
-                       .what = way.wipe ? NodeChange::Type::wiped : NodeChange::Type::killed,
+                       .what = takedown.wipe ? NodeChange::Type::wiped : NodeChange::Type::killed,
                        .by = departure.by,
                        .was_up = is_up(node),
-                       .moves = way.moves,
+                       .moves = takedown.moves,
                        .has_files = cluster_.has_own_files(node),
-                       .comes_back = way.comes_back};
-  if (way.how == Mode::kill) {
-    cluster_.log(node).remark(cluster_.now(), way.wipe
+                       .comes_back = takedown.comes_back};
+  if (takedown.how == Mode::kill) {
+    cluster_.log(node).remark(cluster_.now(), takedown.wipe
                                                   ? "(a fault kills the server, and wipes its data directory)"
                                                   : "(a fault kills the server)");
-  } else if (way.how == Mode::stop) {
+  } else if (takedown.how == Mode::stop) {
     change.stop_mode = NodeChange::StopMode::stop;
     change.is_overdue = !has_exited && history_.lifecycles().of(node).is_leaving && !departure.is_hindered;
     change.words = !has_exited && !is_between_lives ? "is killed after the grace" : "has left";
   } else {
-    const std::string lost = cluster_.power_off(node, way.syncs_first);
+    const std::string lost = cluster_.power_off(node, takedown.syncs_first);
     change.stop_mode = NodeChange::StopMode::power_off;
-    change.lost = way.wipe ? "" : lost;
+    change.lost = takedown.wipe ? "" : lost;
     change.words = "loses power" + (change.lost.empty() ? "" : ", and with it " + lost);
   }
-  if (way.wipe && !change.words.empty()) change.words += ", and its data is wiped";
+  if (takedown.wipe && !change.words.empty()) change.words += ", and its data is wiped";
   history_.add(change);
-  cluster_.kill(node, way.wipe);
+  cluster_.kill(node, takedown.wipe);
 }
 
 // ---- Nodes go on.

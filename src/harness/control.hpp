@@ -54,7 +54,7 @@ class Control final : public faults::NodeControl {
   void settle() override { is_settling_ = true; }
   bool is_up(NodeId node) const override { return history_.is_up(node); }
   bool kill(NodeId node, bool wipe) override { return take_down(node, {.wipe = wipe}); }
-  bool take_down(NodeId node, const faults::Takedown& way) override;
+  bool take_down(NodeId node, const faults::Takedown& takedown) override;
   bool is_leaving(NodeId node) const override { return departures_.contains(node); }
   bool restart(NodeId node) override;
   bool join(NodeId node) override;
@@ -75,7 +75,7 @@ class Control final : public faults::NodeControl {
   /// finds a node at rest. A real one may fall between an answer and the write to disk that should have come
   /// first. So a busy kill waits for the node to write.
   struct Departure {
-    faults::Takedown way;
+    faults::Takedown takedown;
     FaultId by;
     Tick until = 0;
     bool is_hindered = false;  // it was starting or paused, so it may not have seen that it should leave

@@ -22,11 +22,11 @@ Cluster::Options options_of(const scenario::Scenario& scenario, engine::Observer
                               .may_hang = time_modes().is_virtual(scenario.programs),
                               .plan = scenario.plan};
   for (const scenario::Fault& fault : scenario.faults) {
-    const faults::Takedown way = faults::takedown_in(fault).value_or(faults::Takedown{});
-    options.traps_all_writes |= way.is_busy;
-    options.traps_files |= way.moves || fault.effect == scenario::Effect::misleads;  // /etc/hosts changes
+    const faults::Takedown takedown = faults::takedown_in(fault).value_or(faults::Takedown{});
+    options.traps_all_writes |= takedown.is_busy;
+    options.traps_files |= takedown.moves || fault.effect == scenario::Effect::misleads;  // /etc/hosts changes
     options.may_lose_power |=
-        way.how == faults::Takedown::Mode::power_off && !way.wipe && fault.has(faults::kRestart);
+        takedown.how == faults::Takedown::Mode::power_off && !takedown.wipe && fault.has(faults::kRestart);
   }
   if (is_virtual) options.randomness = RandomKey(scenario.seed, "programs");
   transport_of(scenario).equip(scenario, options);

@@ -16,7 +16,7 @@ class SeedChains {
       : seeds_(seeds), history_(history) {
     for (NodeId node = 0; node < seeds.size(); ++node)
       if (!seeds[node].empty()) stranded_.insert(node);
-    while (std::erase_if(stranded_, [this](NodeId node) { return has_a_way_in(node); }) > 0) {
+    while (std::erase_if(stranded_, [this](NodeId node) { return can_rejoin(node); }) > 0) {
     }
   }
 
@@ -41,7 +41,7 @@ class SeedChains {
   }
 
   /// A node must join a seed that is up, even a stranded one.
-  bool has_a_way_in(NodeId node) const {
+  bool can_rejoin(NodeId node) const {
     for (NodeId other = 0; other < history_.nodes(); ++other)
       if (knows(node, other) && !stranded_.contains(other)) return true;
     return std::ranges::any_of(seeds_[node], [&](NodeId seed) {

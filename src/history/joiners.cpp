@@ -70,12 +70,12 @@ bool Joiners::is_shut_out(NodeId joiner, bool as_reader) const {
   for (VersionIndex index = 0; index < observed_.versions(); ++index) {
     const ObservedVersions::Write& write = observed_.write(index);
     if (write.asked < lifecycle.entered || !observed_.is_acknowledged(index)) continue;
-    const bool is_that_way = (write.node == joiner) != as_reader;
-    if (is_that_way) last_write = write.asked;
+    const bool matches_direction = (write.node == joiner) != as_reader;
+    if (matches_direction) last_write = write.asked;
     for (NodeId node = 0; node < observed_.nodes(); ++node) {
       const ObservedVersions::Trail& trail = observed_.trail(index, node);
       if ((node == joiner) == (write.node == joiner) || !trail.held) continue;
-      if (is_that_way) return false;
+      if (matches_direction) return false;
       taken_in = std::min(taken_in, trail.seen);
     }
   }

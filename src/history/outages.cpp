@@ -69,37 +69,37 @@ std::string Outages::text_of(const Absence& absence, const std::string& whom,
                      absence.why == Type::wiped && absence.until != kNever ? " and wiped its data" : "");
 }
 
-std::span<const Tick> Outages::lost_within(NodeId node, Direction way, std::size_t fault, Tick since,
+std::span<const Tick> Outages::lost_within(NodeId node, Direction direction, std::size_t fault, Tick since,
                                            Tick until) const {
-  const auto found = losses_.find({node, way, fault});
+  const auto found = losses_.find({node, direction, fault});
   if (found == losses_.end()) return {};
   return {std::ranges::lower_bound(found->second, since),
           std::ranges::upper_bound(found->second, std::max(since, until))};
 }
 
-std::string Outages::text_of(std::span<const Tick> losses, NodeId node, Direction way, std::size_t fault,
+std::string Outages::text_of(std::span<const Tick> losses, NodeId node, Direction direction, std::size_t fault,
                              std::set<FaultId>& attributed_faults) const {
   const std::string first = format_time(losses.front());
   const std::string last = format_time(losses.back());
   return fmt::format("{} dropped {} {} node {} {}", name_of(static_cast<FaultId>(fault + 1), attributed_faults),
-                     format_count(losses.size(), "message"), way == Direction::to ? "to" : "from", node,
+                     format_count(losses.size(), "message"), direction == Direction::to ? "to" : "from", node,
                      first == last ? "at " + first : fmt::format("between {} and {}", first, last));
 }
 
-std::string Outages::losses(NodeId node, Direction way, Tick since, std::set<FaultId>& attributed_faults,
+std::string Outages::losses(NodeId node, Direction direction, Tick since, std::set<FaultId>& attributed_faults,
                             Tick until) const {
   std::span<const Tick> most;
   std::size_t by = 0;
   int faults = 0;
   for (std::size_t fault = 0; fault < faults_.size(); ++fault) {
-    const std::span<const Tick> times = lost_within(node, way, fault, since, until);
+    const std::span<const Tick> times = lost_within(node, direction, fault, since, until);
     faults += times.empty() ? 0 : 1;
     if (times.size() <= most.size()) continue;
     most = times;
     by = fault;
   }
   if (most.empty()) return "";
-  return text_of(most, node, way, by, attributed_faults) + (faults > 1 ? ", and other faults dropped more" : "");
+  return text_of(most, node, direction, by, attributed_faults) + (faults > 1 ? ", and other faults dropped more" : "");
 }
 
 std::vector<std::string> Outages::all_that_hit(NodeId sender, NodeId receiver, Tick since, Tick until,
@@ -112,13 +112,13 @@ std::vector<std::string> Outages::all_that_hit(NodeId sender, NodeId receiver, T
         clauses.push_back(text_of(absence, fmt::format("node {}", node), attributed_faults));
   }
   for (std::size_t fault = 0; fault < faults_.size(); ++fault)
-    for (const auto& [node, way] : {std::pair(receiver, Direction::to),
+    for (const auto& [node, direction] : {std::pair(receiver, Direction::to),
                                     {sender, Direction::from},
                                     {receiver, Direction::from},
                                     {sender, Direction::to}})
-      if (const std::span<const Tick> times = lost_within(node, way, fault, since, until);
+      if (const std::span<const Tick> times = lost_within(node, direction, fault, since, until);
           !times.empty() && !attributed_faults.contains(static_cast<FaultId>(fault + 1)))
-        clauses.push_back(text_of(times, node, way, fault, attributed_faults));
+        clauses.push_back(text_of(times, node, direction, fault, attributed_faults));
   return clauses;
 }
 

@@ -46,7 +46,7 @@ class Outages {
 
   /// What the fault that took most did to the messages of a node in a span of time: `"split" took 12 messages
   /// to node 4 from 3s to 9s`. Empty: no fault took any.
-  std::string losses(NodeId node, Direction way, Tick since, std::set<FaultId>& attributed_faults,
+  std::string losses(NodeId node, Direction direction, Tick since, std::set<FaultId>& attributed_faults,
                      Tick until = kNever) const;
 
   /// The name of a fault, in quotes.
@@ -64,9 +64,9 @@ class Outages {
   std::set<FaultId> open_within(Tick since, Tick until) const;
 
  private:
-  std::span<const Tick> lost_within(NodeId node, Direction way, std::size_t fault, Tick since,
+  std::span<const Tick> lost_within(NodeId node, Direction direction, std::size_t fault, Tick since,
                                     Tick until) const;
-  std::string text_of(std::span<const Tick> losses, NodeId node, Direction way, std::size_t fault,
+  std::string text_of(std::span<const Tick> losses, NodeId node, Direction direction, std::size_t fault,
                       std::set<FaultId>& attributed_faults) const;
 
   std::vector<OpenFaults> windows_;

@@ -206,8 +206,8 @@ void want_features_of(const ProgramUnderTest& program, const std::set<SanitizerB
 }
 
 void want_faults_of(const testgen::FaultCatalog& catalog, Recorder& recorder) {
-  for (const testgen::StepGenerator& way : catalog.generators) {
-    const std::string kind(way.kind->known.declaration.name);
+  for (const testgen::StepGenerator& step_generator : catalog.generators) {
+    const std::string kind(step_generator.kind->known.declaration.name);
     recorder.want({Category::fault, kind}, {"the fault " + quote(kind), kMoreRuns, kPlaceOfUnused + 1});
   }
 }

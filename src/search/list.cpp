@@ -80,7 +80,7 @@ testgen::FaultCatalog catalog_of(const ProgramUnderTest& program, const testgen:
   if (!program.server() || program.is_polled()) catalog.blank.is_timed = false;
   if (!program.server() && program.keys.find("time") == nullptr)
     catalog.blank.set_text("nodes", "time", "virtual");
-  testgen::add_ways(catalog, traffic, [&program](testgen::TestCase test) {
+  testgen::add_step_generators(catalog, traffic, [&program](testgen::TestCase test) {
     test.versions = program.has_versions() ? 1 : 0;
     try {
       runner::load_text(test.toml(), "menu", {});

@@ -34,24 +34,24 @@ class DeepBurstGenerator {
   DeepBurstGenerator(TestCaseBuilder& builder, const DeepBurst& burst, Duration begin)
       : builder_(builder), burst_(burst), begin_(begin) {
     StepGenerators others;
-    for (const StepGenerator& way : builder.catalog.generators) {
-      const Effect effect = way.kind->known.effect;
-      if (way.generator->min_nodes > builder.test.nodes || effect == Effect::joins) continue;
-      if (effect == Effect::stops && !way.generator->has_length)
+    for (const StepGenerator& step_generator : builder.catalog.generators) {
+      const Effect effect = step_generator.kind->known.effect;
+      if (step_generator.generator->min_nodes > builder.test.nodes || effect == Effect::joins) continue;
+      if (effect == Effect::stops && !step_generator.generator->has_length)
         continue;  // that takes long, and empties all memories
-      if (way.generator->place == faults::FaultGenerator::Position::aftermath) aftermaths_.push_back(&way);
-      if (way.generator->place == faults::FaultGenerator::Position::prelude) preludes_.push_back(&way);
-      if (way.generator->place != faults::FaultGenerator::Position::anywhere) continue;
+      if (step_generator.generator->place == faults::FaultGenerator::Position::aftermath) aftermaths_.push_back(&step_generator);
+      if (step_generator.generator->place == faults::FaultGenerator::Position::prelude) preludes_.push_back(&step_generator);
+      if (step_generator.generator->place != faults::FaultGenerator::Position::anywhere) continue;
       StepGenerators& own = weight_of(effect, builder.catalog) > 0 ? by_effect_[effect] : others;
       own.insert(own.end(),
-                 std::size_t{way.generator->weight} * (way.generator->is_narrow ? odds().narrow_ways : 1),
-                 &way);
-      if (effect == Effect::separates && way.generator->may_last)
-        cuts_.insert(cuts_.end(), way.generator->weight, &way);
+                 std::size_t{step_generator.generator->weight} * (step_generator.generator->is_narrow ? odds().narrow_generators : 1),
+                 &step_generator);
+      if (effect == Effect::separates && step_generator.generator->may_last)
+        cuts_.insert(cuts_.end(), step_generator.generator->weight, &step_generator);
     }
     std::vector<StepGenerators> all;
-    for (const auto& [effect, ways] : by_effect_)
-      all.insert(all.end(), weight_of(effect, builder.catalog), ways);
+    for (const auto& [effect, step_generators] : by_effect_)
+      all.insert(all.end(), weight_of(effect, builder.catalog), step_generators);
     if (!others.empty()) all.insert(all.end(), odds().other_effects, others);
     if (!aftermaths_.empty() && by_effect_.contains(Effect::stops))
       all.insert(all.end(), odds().aftermaths, aftermaths_);
@@ -114,7 +114,7 @@ class DeepBurstGenerator {
     made_.push_back(choice);
   }
 
-  const StepGenerator* way_with(Effect effect, const RandomSource& random) const {
+  const StepGenerator* generator_with(Effect effect, const RandomSource& random) const {
     return any_of(by_effect_.at(effect), random, "way");
   }
 
@@ -148,9 +148,9 @@ class DeepBurstGenerator {
   }
 
   /// A way with one of these effects. Null if the catalog lacks the effect that is drawn.
-  const StepGenerator* way_among(std::initializer_list<Effect> effects, const RandomSource& random) const {
+  const StepGenerator* generator_among(std::initializer_list<Effect> effects, const RandomSource& random) const {
     const Effect effect = random.one_of("effect", effects);
-    return by_effect_.contains(effect) ? way_with(effect, random) : nullptr;
+    return by_effect_.contains(effect) ? generator_with(effect, random) : nullptr;
   }
 
   /// The earliest time for a step that leads up to another one.
@@ -178,7 +178,7 @@ class DeepBurstGenerator {
     const Duration end =
         last.at + (odds().ends_before.comes(random, "ends before") ? -soon(random) / 4 : soon(random));
     if (const StepGenerator* const generator =
-            way_among({Effect::pauses, Effect::separates, Effect::drops}, random);
+            generator_among({Effect::pauses, Effect::separates, Effect::drops}, random);
         generator != nullptr && end > at + kMillisecond)
       builder_.add(step_of({generator, random, last.node, at, (end - at) / kMillisecond * kMillisecond}));
   }
@@ -187,7 +187,7 @@ class DeepBurstGenerator {
   void draw_background(const RandomSource& random) {
     const Duration length = std::max(builder_.test.steps_end() - begin_, burst_.longest);
     if (const StepGenerator* const generator =
-            way_among({Effect::separates, Effect::drops, Effect::stalls}, random))
+            generator_among({Effect::separates, Effect::drops, Effect::stalls}, random))
       builder_.add(step_of({generator, random, node(random), begin_, length}));
   }
 
@@ -206,7 +206,7 @@ class DeepBurstGenerator {
   /// A node is down for long, and meanwhile the step is about it.
   void draw_aftermath(Choice choice) {
     const Duration down = choice.random.time("down", burst_.longest / 2, burst_.longest);
-    const Choice outage = {way_with(Effect::stops, choice.random), choice.random, choice.node, choice.at,
+    const Choice outage = {generator_with(Effect::stops, choice.random), choice.random, choice.node, choice.at,
                            down};
     builder_.add(step_of(outage).set("nodes", scenario::Selector::of_nodes({choice.node})));
     made_.push_back(outage);
@@ -227,7 +227,7 @@ class DeepBurstGenerator {
       const RandomSource own = random.of(std::to_string(worker));
       if (!cuts_.empty() && !odds().work_is_heard.comes(random, "is heard"))
         add({any_of(cuts_, own, "cut"), own.of("cut"), worker, at, kSecond});
-      add({way_with(Effect::requests, own), own, worker, at + soon(own), 0});
+      add({generator_with(Effect::requests, own), own, worker, at + soon(own), 0});
     }
   }
 

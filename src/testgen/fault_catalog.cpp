@@ -50,17 +50,17 @@ TestStep StepGenerator::step(const faults::RandomSource& random, const faults::G
   return step;
 }
 
-void add_ways(FaultCatalog& catalog, const FaultFreeTraffic& traffic,
+void add_step_generators(FaultCatalog& catalog, const FaultFreeTraffic& traffic,
               const std::function<bool(const TestCase&)>& is_valid) {
   const faults::GeneratorContext context = {catalog.program.programs, catalog.nodes.value_or(3), 0, kSecond,
                                             catalog.is_durable};
   for (const faults::Kind& kind : faults::kinds())
     for (const FaultGenerator& generator : kind.generators) {
-      StepGenerator way = {&kind, &generator};
-      if (!is_allowed(way, catalog, traffic) || !generator.fits(context)) continue;
+      StepGenerator step_generator = {&kind, &generator};
+      if (!is_allowed(step_generator, catalog, traffic) || !generator.fits(context)) continue;
       TestCase test = catalog.blank;
       test.nodes = context.nodes;
-      const TestStep step = way.step(faults::RandomSource(RandomKey(1, "menu")), context, kSecond);
+      const TestStep step = step_generator.step(faults::RandomSource(RandomKey(1, "menu")), context, kSecond);
       const auto takes = [&](const auto& change) {
         test.steps = {step};
         change(test.steps.front());
@@ -70,12 +70,12 @@ void add_ways(FaultCatalog& catalog, const FaultFreeTraffic& traffic,
       for (const auto end : {&scenario::Fault::from, &scenario::Fault::to})
         if (kind.known.on_messages && step.*end == scenario::Selector() &&
             takes([end](TestStep& own) { own.*end = scenario::Selector::of_nodes({0}); }))
-          way.ends.push_back(end);
+          step_generator.ends.push_back(end);
       for (const StepGenerator::Part& part : kinds_of_traffic(traffic))
         if (kind.known.on_messages && takes([&](TestStep& own) { part.narrow(own); }))
-          way.traffic.push_back(part);
+          step_generator.traffic.push_back(part);
 
-      if (!generator.is_narrow || !way.traffic.empty()) catalog.generators.push_back(std::move(way));
+      if (!generator.is_narrow || !step_generator.traffic.empty()) catalog.generators.push_back(std::move(step_generator));
     }
   catalog.pairs = pairs_of(catalog);
 }

@@ -40,7 +40,7 @@ struct StepGenerator {
 
 /// One half of a pair: a fault on one node, a join, or an action.
 struct SimpleStep {
-  std::size_t way = 0;  ///< Its place in the catalog.
+  std::size_t step_generator = 0;  ///< Its place in the catalog.
   StepGenerator::Part part = {};
   std::string action = {};
 
@@ -79,7 +79,7 @@ using FaultFreeTraffic = metrics::ProgramResult::Traffic;
 
 /// Adds the ways that fit the program, and that [search] allows, and their pairs. `is_valid` says whether a
 /// test case loads.
-void add_ways(FaultCatalog& catalog, const FaultFreeTraffic& traffic,
+void add_step_generators(FaultCatalog& catalog, const FaultFreeTraffic& traffic,
               const std::function<bool(const TestCase&)>& is_valid);
 
 }  // namespace hearsay::testgen

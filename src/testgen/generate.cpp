@@ -48,7 +48,7 @@ class Generator {
 
   TestCase run() {
     const StepGenerators lasting =
-        ways([](const StepGenerator* generator) { return generator->generator->may_last; }, false);
+        step_generators([](const StepGenerator* generator) { return generator->generator->may_last; }, false);
     if (shape_.steps == Steps::long_fault && !lasting.empty())
       return draw_long_fault(*lasting[turn_.count / 2 % lasting.size()]);
     if (shape_.steps == Steps::pairs && !catalog_.pairs.empty()) return draw_run_of_pairs();
@@ -70,7 +70,7 @@ class Generator {
   using Steps = RunShape::Steps;
 
   /// Some ways of the catalog, in an order that stays for the whole search.
-  StepGenerators ways(auto is_wanted, bool is_weighted = true) const {
+  StepGenerators step_generators(auto is_wanted, bool is_weighted = true) const {
     StepGenerators all;
     for (const StepGenerator& generator : catalog_.generators)
       if (is_wanted(&generator) && generator.generator->min_nodes <= test_.nodes)
@@ -82,7 +82,7 @@ class Generator {
     return shuffled;
   }
   StepGenerators placed(Place place) const {
-    return ways([place](const StepGenerator* generator) {
+    return step_generators([place](const StepGenerator* generator) {
       return generator->generator->place == place && !joins(generator);
     });
   }
@@ -110,7 +110,7 @@ class Generator {
       const RandomSource own = random_.of(fmt::format("round {}", round));
       if (round > 0) end_round();
       begin = end_ + kAroundBurst;
-      if (members_ < test_.nodes) draw_chain(own.of("join"), *ways(joins).front(), members_++, begin);
+      if (members_ < test_.nodes) draw_chain(own.of("join"), *step_generators(joins).front(), members_++, begin);
       const std::vector<NodeId> order =
           builder_.shuffled(odds().keeps_focus.comes(random_, "keeps its focus") ? random_ : own);
       focus = order.front();
@@ -136,8 +136,8 @@ class Generator {
     const std::vector<std::size_t> indices =
         pairs_of_turn(catalog_, RandomSource(RandomKey(test_.seed / kRunsOfSeed, "pairs")), turn_.count);
     const auto late = static_cast<NodeId>(std::ranges::count_if(indices, [this](std::size_t index) {
-      return joins(&catalog_.generators[catalog_.pairs[index].first.way]) ||
-             joins(&catalog_.generators[catalog_.pairs[index].second.way]);
+      return joins(&catalog_.generators[catalog_.pairs[index].first.step_generator]) ||
+             joins(&catalog_.generators[catalog_.pairs[index].second.step_generator]);
     }));
     draw_cluster(late, late + (catalog_.program.programs.server.value().roles.empty() ? 0 : 1));
     if (OneIn{catalog_.writes_one_in}.comes(random_, "has writes")) test_.interval = scale_.turn / 5;
@@ -205,7 +205,7 @@ class Generator {
     else if (shape_.large.comes(random_, "large"))
       nodes.max = std::max<std::uint64_t>(turn_.lap->nodes, nodes.max + (has_roles ? 1 : 0));
     test_.nodes = catalog_.nodes.value_or(nodes.drawn(random_, "nodes") + more_nodes);
-    const NodeId late = ways(joins).empty() ? 0 : std::min(wanted_late, test_.nodes - 1);
+    const NodeId late = step_generators(joins).empty() ? 0 : std::min(wanted_late, test_.nodes - 1);
     members_ = std::max(std::min(kToForm, test_.nodes - std::min<NodeId>(late, 1)), test_.nodes - late);
     destroys_ = std::min<NodeId>(catalog_.program.search.destroys.value_or(kMaxNodes), (members_ - 1) / 2);
 
@@ -219,10 +219,10 @@ class Generator {
     const StepGenerators ordinary = placed(Place::anywhere);
     next_lead_ = turn_.count * ((shape_.rounds.max * shape_.chains.max + 1) / 2);
     std::ranges::copy_if(ordinary, std::back_inserter(half_), [&](const StepGenerator* generator) {
-      return generator->generator->may_last || odds().way_in_run.comes(random_, generator->generator->name);
+      return generator->generator->may_last || odds().generator_in_run.comes(random_, generator->generator->name);
     });
     if (half_.empty()) half_ = ordinary;
-    cuts_ = ways([](const StepGenerator* generator) { return generator->generator->may_last; });
+    cuts_ = step_generators([](const StepGenerator* generator) { return generator->generator->may_last; });
   }
 
   void draw_chains(const RandomSource& random, std::uint64_t rounds_left) {
@@ -233,7 +233,7 @@ class Generator {
     const std::uint64_t chains = shape_.chains.drawn(random, "chains");
     const auto late = static_cast<NodeId>((test_.nodes - members_ + rounds_left) / (rounds_left + 1));
     for (NodeId i = 0; i < late; ++i)
-      draw_chain(random.of(fmt::format("join {}", i)), *ways(joins).front(), members_++, begin);
+      draw_chain(random.of(fmt::format("join {}", i)), *step_generators(joins).front(), members_++, begin);
     for (std::uint64_t i = std::min<std::uint64_t>(chains, std::uint64_t{2} * late); i < chains; ++i) {
       const RandomSource own = random.of(fmt::format("chain {}", i));
       const StepGenerator& lead = *leads[next_lead_++ % leads.size()];
@@ -252,7 +252,7 @@ class Generator {
         destroys_ > 0 &&
         (shape_.steps == Steps::pairs ||
          (shape_.steps == Steps::bursts && !odds().other_than_death.comes(random, "no death")));
-    const StepGenerators all = ways([&](const StepGenerator* generator) {
+    const StepGenerators all = step_generators([&](const StepGenerator* generator) {
       return generator->generator->place == Place::destruction
                  ? destroys_ > 0 && !(is_death && generator->generator->has_length)
                  : generator->generator->place == Place::last_round && !is_death;
@@ -308,7 +308,7 @@ class Generator {
   /// Adds a step that begins with the lead. If the node stays away, it lasts until the others have had time
   /// to miss it.
   void draw_companion(const RandomSource& random, const StepGenerator& lead, NodeId focus, Duration at) {
-    const StepGenerators all = ways([&](const StepGenerator* generator) {
+    const StepGenerators all = step_generators([&](const StepGenerator* generator) {
       return generator->generator->place == Place::companion &&
              generator->generator->has_length == lead.generator->has_length;
     });

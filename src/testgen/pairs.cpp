@@ -13,7 +13,7 @@ using scenario::Effect;
 using Moment = StepPair::Moment;
 
 Effect effect_of(const SimpleStep& step, const FaultCatalog& catalog) {
-  return catalog.generators[step.way].kind->known.effect;
+  return catalog.generators[step.step_generator].kind->known.effect;
 }
 
 std::vector<SimpleStep> simple_steps_of(const FaultCatalog& catalog) {
@@ -23,7 +23,7 @@ std::vector<SimpleStep> simple_steps_of(const FaultCatalog& catalog) {
     if (!generator.generator->is_simple) continue;
     if (generator.kind->known.effect == Effect::requests) {
       for (const auto& [name, action] : catalog.program.programs.server->actions)
-        if (name != scenario::kRemove) all.push_back({.way = i, .action = name});
+        if (name != scenario::kRemove) all.push_back({.step_generator = i, .action = name});
     } else if (generator.generator
                    ->is_narrow) {  // A port stands in for a protocol only if the program has one protocol.
       for (const StepGenerator::Part& part : generator.traffic)
@@ -41,11 +41,11 @@ bool is_possible(const StepPair& pair, const FaultCatalog& catalog) {
   const Effect first = effect_of(pair.first, catalog);
   const Effect second = effect_of(pair.second, catalog);
   if (second == Effect::joins && (!pair.is_on_peer || first == Effect::joins)) return false;
-  if (!catalog.generators[pair.first.way].generator->has_length) return pair.moment != Moment::before_end;
+  if (!catalog.generators[pair.first.step_generator].generator->has_length) return pair.moment != Moment::before_end;
   if (pair.is_on_peer || pair.moment == Moment::after_end) return true;
   if (pair.first == pair.second || (first == Effect::pauses && second == Effect::requests)) return false;
   return first != Effect::stops ||
-         (catalog.generators[pair.second.way].kind->known.on_messages && pair.moment == Moment::before_end);
+         (catalog.generators[pair.second.step_generator].kind->known.on_messages && pair.moment == Moment::before_end);
 }
 
 Duration detection_of(const FaultCatalog& catalog) {
@@ -69,7 +69,7 @@ class PairGenerator {
         joins_second ? builder_.members++ : order_.at(random.number("peer", 1, order_.size() - 1));
     const Duration at = next_round() + random.time("phase", 0, kSecond);
     const Duration length =
-        catalog_.generators[pair.first.way].generator->has_length ? noticed_length(random) : 0;
+        catalog_.generators[pair.first.step_generator].generator->has_length ? noticed_length(random) : 0;
     const Duration later =
         pair.moment == Moment::suspected    ? random.time("suspected", detection_ / 2, detection_ * 9 / 10)
         : pair.moment == Moment::before_end ? length - random.time("before", kMillisecond, builder_.exchange)
@@ -99,7 +99,7 @@ class PairGenerator {
     faults::GeneratorContext context = builder_.stage(node, length);
     context.wants_simple = true;
     context.action = simple.action;
-    TestStep step = catalog_.generators[simple.way].step(random, context, at);
+    TestStep step = catalog_.generators[simple.step_generator].step(random, context, at);
     simple.part.narrow(step);
     builder_.add(std::move(step));
     return builder_.test.steps.back().name;

@@ -136,7 +136,7 @@ struct SharedOdds {
   OneIn one_traffic = {5};  ///< or only one protocol or port
 
   // Of a chain.
-  OneIn way_in_run = {2};  ///< a way is among those that a run uses beside the first steps of its chains
+  OneIn generator_in_run = {2};  ///< a way is among those that a run uses beside the first steps of its chains
   OneIn short_step = {3};
   OneIn short_after_join = {8};
   OneIn cut_after_join = {2};  ///< a step after a join parts the new node from others
@@ -183,7 +183,7 @@ struct SharedOdds {
   std::uint64_t each_action = 2;  ///< adds to the weight of actions
   std::uint64_t other_effects = 2;
   std::uint64_t aftermaths = 2;
-  std::uint64_t narrow_ways = 5;  ///< multiplies their weight
+  std::uint64_t narrow_generators = 5;  ///< multiplies their weight
 
   // Of pairs.
   Duration max_pairs = 4;           ///< The limit for one run.

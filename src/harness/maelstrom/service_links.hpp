@@ -36,13 +36,13 @@ class ServiceLinks {
   }
 
   /// When the next message arrives; kNever: none is under way.
-  Tick next() const { return under_way_.empty() ? kNever : under_way_.begin()->first; }
+  Tick next() const { return in_flight_.empty() ? kNever : in_flight_.begin()->first; }
 
   /// Lets services answer what has arrived. Calls `give(service, node, body)` for each answer that has
   /// arrived.
   void deliver(Tick now, const auto& give) {
     while (next() <= now) {
-      Call call = std::move(under_way_.extract(under_way_.begin()).mapped());
+      Call call = std::move(in_flight_.extract(in_flight_.begin()).mapped());
       if (call.is_response) {
         if (call.is_wanted) give(call.service, call.node, call.body);
         continue;
@@ -55,16 +55,16 @@ class ServiceLinks {
 
   /// The node went down. Its requests still arrive, but its next incarnation does not get their answers.
   void forget(NodeId node) {
-    for (auto& [at, call] : under_way_) call.is_wanted &= call.node != node;
+    for (auto& [at, call] : in_flight_) call.is_wanted &= call.node != node;
   }
 
   std::uint64_t sent() const { return sent_; }
-  std::uint64_t in_flight() const { return under_way_.size(); }
+  std::uint64_t in_flight() const { return in_flight_.size(); }
 
   /// The node and the service between which most is under way. Something must be.
   std::pair<NodeId, std::string> busiest() const {
     std::map<std::pair<NodeId, std::string>, std::uint64_t> counts;
-    for (const auto& [at, call] : under_way_) ++counts[{call.node, call.service}];
+    for (const auto& [at, call] : in_flight_) ++counts[{call.node, call.service}];
     return std::ranges::max_element(counts, {}, [](const auto& each) { return each.second; })->first;
   }
 
@@ -84,14 +84,14 @@ class ServiceLinks {
     if (const std::string node = left_ ? name_of(call.node) : ""; left_)
       left_(call.is_response ? call.service : node, call.is_response ? node : call.service, call.body,
             arrival - now);
-    under_way_.emplace(arrival, std::move(call));
+    in_flight_.emplace(arrival, std::move(call));
   }
 
   Services& services_;
   Left left_;
   RandomDuration latency_;
   RandomKey key_;
-  std::multimap<Tick, Call> under_way_;                    // by arrival, then in the order in which they left
+  std::multimap<Tick, Call> in_flight_;                    // by arrival, then in the order in which they left
   std::map<std::pair<NodeId, bool>, Tick> last_arrivals_;  // by node, and whether it is the way back
   std::uint64_t sent_ = 0;
 };

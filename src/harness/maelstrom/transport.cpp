@@ -113,13 +113,13 @@ class Lines final : public Transport {
     const std::uint64_t nodes = cluster_.nodes();
     const std::uint64_t max = 1'000 * nodes + 20 * nodes * nodes * parts_.scenario.publish.versions;
     const std::uint64_t between = parts_.commit_counter.messages().in_flight + early_.size();
-    const std::uint64_t on_their_way = between + service_links_.in_flight();
+    const std::uint64_t in_transit = between + service_links_.in_flight();
     const auto seconds = static_cast<std::uint64_t>(std::max<Tick>(now(), 0) / kSecond);
-    if (on_their_way <= std::max(max, std::min(max * (1 + seconds), kMaxSlowly))) return {};
-    if (2 * between > on_their_way) return flood_among_nodes(format_count(on_their_way, "message"), sent_);
+    if (in_transit <= std::max(max, std::min(max * (1 + seconds), kMaxSlowly))) return {};
+    if (2 * between > in_transit) return flood_among_nodes(format_count(in_transit, "message"), sent_);
     const auto [node, service] = service_links_.busiest();
     return metrics::Finding{
-        .text = fmt::format("node {} floods {}: {} messages are on their way", node, service, on_their_way),
+        .text = fmt::format("node {} floods {}: {} messages are on their way", node, service, in_transit),
         .kind = checks::kFloodOfOne,
         .node = node};
   }

@@ -61,7 +61,7 @@ PacketNetwork::PacketNetwork(const scenario::Scenario& scenario, std::vector<hos
 Tick PacketNetwork::next() const {
   Tick next = std::min(network_.faults().holds().next(), inbox_.next());
   if (next != kNever) next += began_;
-  if (!under_way_.empty()) next = std::min(next, under_way_.begin()->first);
+  if (!in_flight_.empty()) next = std::min(next, in_flight_.begin()->first);
   for (const host::net::Stack* machine : machines_) next = std::min(next, machine->next());
   return next;
 }
@@ -285,8 +285,8 @@ void PacketNetwork::enqueue(const Arrival& arrival, Tick at) {
     Tick& last = last_arrival_[{packet.from, packet.to}];
     at = last = std::max(last, at);
   }
-  bytes_under_way_ += packet.bytes.size();
-  under_way_.emplace(at, arrival);
+  bytes_in_flight_ += packet.bytes.size();
+  in_flight_.emplace(at, arrival);
 }
 
 // ---- Packets arrive.
@@ -301,11 +301,11 @@ void PacketNetwork::deliver(Tick now) {
     network_.release([&](const MessageBatch& held) { leave_late(held, now); });
   }
   serve();
-  for (collect(now); !under_way_.empty() && under_way_.begin()->first <= now; collect(now)) {
-    const auto [at, arrival] = *under_way_.begin();
-    under_way_.erase(under_way_.begin());
+  for (collect(now); !in_flight_.empty() && in_flight_.begin()->first <= now; collect(now)) {
+    const auto [at, arrival] = *in_flight_.begin();
+    in_flight_.erase(in_flight_.begin());
     const auto& [packet, link] = carried_[arrival.what];
-    bytes_under_way_ -= packet.bytes.size();
+    bytes_in_flight_ -= packet.bytes.size();
     if (const auto last = last_arrival_.find({packet.from, packet.to});
         last != last_arrival_.end() && last->second <= at)
       last_arrival_.erase(last);

@@ -88,10 +88,10 @@ class PacketNetwork {
   bool is_addressed(NodeId node) const { return !senders_[node].empty(); }
   const std::set<NodeId>& senders_to(NodeId node) const { return senders_[node]; }
 
-  std::uint64_t packets_under_way() const {
-    return std::max<std::uint64_t>(under_way_.size(), commit_counter_.messages().in_flight);
+  std::uint64_t packets_in_flight() const {
+    return std::max<std::uint64_t>(in_flight_.size(), commit_counter_.messages().in_flight);
   }
-  std::uint64_t bytes_under_way() const { return bytes_under_way_; }
+  std::uint64_t bytes_in_flight() const { return bytes_in_flight_; }
 
   /// The number of HTTP requests since time 0, including the dropped ones.
   std::uint64_t requests() const { return requests_; }
@@ -153,14 +153,14 @@ class PacketNetwork {
   std::multimap<std::pair<ContentId, std::uint32_t>, std::uint64_t>
       numbers_;  // there, by place and copy, until they leave
   SharedPool<Carried> carried_;
-  std::multimap<Tick, Arrival> under_way_;  // those of one instant in the order in which they left
+  std::multimap<Tick, Arrival> in_flight_;  // those of one instant in the order in which they left
   std::map<Direction, Tick> last_arrival_;  // of the packets of TCP that are under way
   engine::NodeStates slow_;
   engine::Inbox<Arrival> inbox_;
   std::vector<Round> sent_;  // how many, by link and series
   std::vector<std::uint64_t> sent_by_;
   std::vector<std::set<NodeId>> senders_;
-  std::uint64_t bytes_under_way_ = 0;
+  std::uint64_t bytes_in_flight_ = 0;
   std::uint64_t requests_ = 0;
   std::uint64_t http_packets_ = 0;
   metrics::Loss fragments_;

@@ -92,10 +92,10 @@ class Packets final : public Transport {
 
   std::optional<metrics::Finding> flood() const override {
     constexpr std::uint64_t kMaxMebibytes = 512;
-    if (packet_network_.packets_under_way() > host::net::Stack::kMaxLeaving)
-      return flood_among_nodes(format_count(packet_network_.packets_under_way(), "packet"),
+    if (packet_network_.packets_in_flight() > host::net::Stack::kMaxLeaving)
+      return flood_among_nodes(format_count(packet_network_.packets_in_flight(), "packet"),
                                packet_network_.sent_by());
-    if (packet_network_.bytes_under_way() > kMaxMebibytes << 20)
+    if (packet_network_.bytes_in_flight() > kMaxMebibytes << 20)
       return flood_among_nodes(fmt::format("more than {} MiB", kMaxMebibytes), packet_network_.sent_by());
     return {};
   }

@@ -46,18 +46,18 @@ Watcher::Watcher(std::string_view key, const RequestOf& request_of, const Cluste
       cluster_(cluster),
       requests_(requests),
       hooks_(std::move(hooks)),
-      ways_(cluster.nodes()),
+      request_of_node_(cluster.nodes()),
       nodes_(cluster.nodes()) {
   for (NodeId node = 0; node < cluster.nodes(); ++node) {
     const scenario::RequestSpec* const own = request_of(cluster.server(node));
     if (own == nullptr) continue;
-    auto way = std::ranges::find(all_ways_, own, [](const WatchedRequest& each) { return &each.request; });
-    if (way == all_ways_.end()) {
-      way = all_ways_.insert(way, WatchedRequest{*own, scenario::Pattern(own->match)});
-      if (!own->gone.empty()) way->gone.emplace(own->gone);
-      if (!own->list.empty()) way->list.emplace(own->list);
+    auto known_request = std::ranges::find(all_requests_, own, [](const WatchedRequest& each) { return &each.request; });
+    if (known_request == all_requests_.end()) {
+      known_request = all_requests_.insert(known_request, WatchedRequest{*own, scenario::Pattern(own->match)});
+      if (!own->gone.empty()) known_request->gone.emplace(own->gone);
+      if (!own->list.empty()) known_request->list.emplace(own->list);
     }
-    ways_[node] = &*way;
+    request_of_node_[node] = &*known_request;
   }
 }
 
@@ -101,8 +101,8 @@ void Watcher::filter_line(NodeId node, std::string_view line) {
 
 std::optional<std::string> Watcher::filter_inconclusive_reason() const {
   std::string error = error_of_a_line_;
-  for (const WatchedRequest& way : all_ways_)
-    if (error.empty()) error = printable(requests_.error_of_a_line(way.request));
+  for (const WatchedRequest& known_request : all_requests_)
+    if (error.empty()) error = printable(requests_.error_of_a_line(known_request.request));
   if (error.empty()) return std::nullopt;
   return fmt::format(
       "the jq filter of {} in [nodes] fails for a line: {}. Let it skip such lines with select", quote(key_),
@@ -194,7 +194,7 @@ void Watcher::request_key(NodeId node, std::uint32_t key) {
 }
 
 void Watcher::take_line(NodeId node, std::string_view line) {
-  const auto& [own, match, gone, list] = *ways_[node];
+  const auto& [own, match, gone, list] = *request_of_node_[node];
   lines_.add(line);
   const std::string_view text = nodes_[node].windows[1].add(list ? *list : match, line);
   if (list) {
@@ -240,7 +240,7 @@ void Watcher::take_shared_line(const scenario::Pattern& pattern, std::string_vie
 /// A version that a later list lacks is not taken back, as in any other log.
 void Watcher::take_list(NodeId node, std::string_view list) {
   Matches all = {.node = node, .is_complete = key_ == "members", .asked = cluster_.now()};
-  for (const std::string_view each : ways_[node]->match.all_in(list))
+  for (const std::string_view each : request_of_node_[node]->match.all_in(list))
     last_found_ = all.found.emplace_back(each);
   hooks_.saw(all);
 }
@@ -271,7 +271,7 @@ void Watcher::ended(NodeId node, const std::string& failure) {
 }
 
 std::optional<std::string> Watcher::gone_inconclusive_reason() const {
-  const auto& [own, match, gone, list] = all_ways_.front();
+  const auto& [own, match, gone, list] = all_requests_.front();
   if (!gone || saw_gone_) return std::nullopt;
   const std::string best = lines_.best_for(own.gone);
   return fmt::format(
@@ -281,7 +281,7 @@ std::optional<std::string> Watcher::gone_inconclusive_reason() const {
 }
 
 std::string Watcher::why_nothing(std::string_view wanted) const {
-  const auto& [own, match, gone, list] = all_ways_.front();
+  const auto& [own, match, gone, list] = all_requests_.front();
   const std::string pattern = own.jq.empty() || last_found_.empty()
                                   ? fmt::format("the {} of {} in [nodes], '{}',",
                                                 own.has_default_match ? "default \"match\"" : "pattern",

@@ -60,9 +60,9 @@ class Watcher {
           Hooks hooks);
 
   std::string_view key() const { return key_; }
-  bool watches(NodeId node) const { return ways_[node] != nullptr; }
+  bool watches(NodeId node) const { return request_of_node_[node] != nullptr; }
   /// Of a node that it watches.
-  const scenario::RequestSpec& ask(NodeId node) const { return ways_[node]->request; }
+  const scenario::RequestSpec& ask(NodeId node) const { return request_of_node_[node]->request; }
   bool follows(NodeId node) const { return watches(node) && ask(node).every == 0; }
 
   /// The node is ready, or went down. Its requests are cancelled by others.
@@ -152,8 +152,8 @@ class Watcher {
   const Cluster& cluster_;
   Requests& requests_;
   Hooks hooks_;
-  std::list<WatchedRequest> all_ways_;       // errors are about the first
-  std::vector<const WatchedRequest*> ways_;  // by node
+  std::list<WatchedRequest> all_requests_;       // errors are about the first
+  std::vector<const WatchedRequest*> request_of_node_;  // by node
   std::vector<Watched> nodes_;
   NearLines lines_;
   std::string last_found_;

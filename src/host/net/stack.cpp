@@ -170,17 +170,17 @@ bool Stack::is_taken(const Socket& by, const Address& address) const {
 
 /// A connection shares its port only if both sockets have SO_REUSEADDR, or both have SO_REUSEPORT.
 bool Stack::is_claimed(const Socket& by, std::uint16_t port) const {
-  const auto is_in_the_way = [&](const PortClaim& claim) {
+  const auto conflicts = [&](const PortClaim& claim) {
     return claim.port == port && by.takes(claim.local) &&
            !(by.options().reuses_address && claim.reuses_address) &&
            !(by.options().reuses_port && claim.reuses_port);
   };
   for (auto each = time_waits_.lower_bound({port}); each != time_waits_.end() && each->first.port == port;
        ++each)
-    if (now_ < each->second && is_in_the_way(each->first)) return true;
+    if (now_ < each->second && conflicts(each->first)) return true;
   return std::ranges::any_of(connections_, [&](const auto& each) {
     const Connection& connection = *each.second;
-    return connection.claim && is_in_the_way(*connection.claim) && connection.tcp.holds_port();
+    return connection.claim && conflicts(*connection.claim) && connection.tcp.holds_port();
   });
 }
 

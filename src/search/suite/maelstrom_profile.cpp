@@ -37,11 +37,11 @@ std::vector<testgen::TestStep> mixture(const testgen::TestCase& test, const Prog
   const std::vector<NodeId> order = random.of("others").shuffled(kInRealTime.size());
   std::vector<testgen::TestStep> steps;
   for (std::uint64_t left = random.number("faults", 2, 4); left > 0; --left) {
-    const std::string_view way = program.crash && left == 1 ? "crash" : kInRealTime.at(order[left - 1]);
-    if (test.nodes >= testgen::StepGenerator::named(way).generator->min_nodes)
-      steps.push_back(drawn_step(way, test, program,
-                                 random.of(way).time("at", 100 * kMillisecond, 600 * kMillisecond),
-                                 random.of(way).time("for", 200 * kMillisecond, 1'500 * kMillisecond)));
+    const std::string_view generator_name = program.crash && left == 1 ? "crash" : kInRealTime.at(order[left - 1]);
+    if (test.nodes >= testgen::StepGenerator::named(generator_name).generator->min_nodes)
+      steps.push_back(drawn_step(generator_name, test, program,
+                                 random.of(generator_name).time("at", 100 * kMillisecond, 600 * kMillisecond),
+                                 random.of(generator_name).time("for", 200 * kMillisecond, 1'500 * kMillisecond)));
   }
   return steps;
 }

@@ -121,9 +121,9 @@ class ServerTests {
   }
 
   /// One process has no senders, so it cannot be split.
-  std::vector<TestStep> cut(std::string_view way, Duration at, Duration length) const {
+  std::vector<TestStep> cut(std::string_view generator_name, Duration at, Duration length) const {
     if (blank_.nodes == 1) return {};
-    return {drawn_step(program_.has_one_process() ? "deaf" : way, blank_, program_, at, length)};
+    return {drawn_step(program_.has_one_process() ? "deaf" : generator_name, blank_, program_, at, length)};
   }
 
   /// A fault on the first or the last member also hits the first or the last node of each further cluster,
@@ -301,16 +301,16 @@ class ServerTests {
   }
 
   void add_mixture() {
-    const std::vector<std::string_view> ways =
+    const std::vector<std::string_view> generator_names =
         program_.has_one_process()
             ? std::vector<std::string_view>{"deaf", "loss", "resets", "delays", "bursts"}
             : std::vector<std::string_view>{"one way", "alone", "bridge", "delays", "freeze", "bursts",
                                             "split",   "clock", "loss",   "late",   "resets"};
     std::vector<TestStep>& steps = add(kMixed, "Several random faults.", kHalfMinute).test.steps;
-    for (const NodeId index : random_.of("mixture").shuffled(static_cast<NodeId>(ways.size())))
-      if (const faults::RandomSource own = random_.of(ways[index]);
-          steps.size() < 3 && blank_.nodes >= testgen::StepGenerator::named(ways[index]).generator->min_nodes)
-        steps.push_back(drawn_step(ways[index], blank_, program_, own.time("at", kSecond, 10 * kSecond),
+    for (const NodeId index : random_.of("mixture").shuffled(static_cast<NodeId>(generator_names.size())))
+      if (const faults::RandomSource own = random_.of(generator_names[index]);
+          steps.size() < 3 && blank_.nodes >= testgen::StepGenerator::named(generator_names[index]).generator->min_nodes)
+        steps.push_back(drawn_step(generator_names[index], blank_, program_, own.time("at", kSecond, 10 * kSecond),
                                    own.time("for", 5 * kSecond, 20 * kSecond)));
   }
 

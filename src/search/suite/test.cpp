@@ -63,12 +63,12 @@ testgen::TestCase blank_test(const ProgramUnderTest& program, std::uint64_t seed
   return test;
 }
 
-testgen::TestStep drawn_step(std::string_view way, const testgen::TestCase& test,
+testgen::TestStep drawn_step(std::string_view generator_name, const testgen::TestCase& test,
                              const ProgramUnderTest& program, Duration at, Duration length) {
-  const faults::RandomSource random = faults::RandomSource(RandomKey(test.seed, "ladder")).of(way);
+  const faults::RandomSource random = faults::RandomSource(RandomKey(test.seed, "ladder")).of(generator_name);
   const std::vector<NodeId> targets = scenario::targets_among(program.file.programs, test.nodes);
   const NodeId focus = targets[random.shuffled(static_cast<NodeId>(targets.size())).front()];
-  return testgen::StepGenerator::named(way).step(
+  return testgen::StepGenerator::named(generator_name).step(
       random, {program.file.programs, test.nodes, focus, length, program.is_durable()}, at);
 }
 

@@ -90,7 +90,7 @@ struct Test {
 testgen::TestCase blank_test(const ProgramUnderTest& program, std::uint64_t seed);
 
 /// A step of this way for a fixed row. The seed chooses its nodes.
-testgen::TestStep drawn_step(std::string_view way, const testgen::TestCase& test,
+testgen::TestStep drawn_step(std::string_view generator_name, const testgen::TestCase& test,
                              const ProgramUnderTest& program, Duration at, Duration length);
 
 /// Moves all steps, so that the first one has a write in its middle.

@@ -53,7 +53,7 @@ Duration longest(const DurationModel& model) {
 }
 
 /// How long a message is on its way at most, latency and delays together.
-Duration longest_way(const Scenario& scenario) {
+Duration longest_path(const Scenario& scenario) {
   Duration latency = longest(scenario.network.latency.value_or(DurationModel{}));
   for (const scenario::LatencyGroup& group : scenario.network.groups)
     latency = std::max(latency, longest(group.latency));
@@ -80,7 +80,7 @@ struct Push {
 bool in_time(const Push& push, const Scenario& scenario, double loss) {
   const double growth = std::log1p(push.fanout * (1 - loss));
   const double intervals = 3 * std::log(scenario.cluster.nodes) / growth + push.rounds;
-  const auto interval = static_cast<double>(push.interval + longest_way(scenario));
+  const auto interval = static_cast<double>(push.interval + longest_path(scenario));
   return intervals * interval <= static_cast<double>(scenario.publish.deadline);
 }
 

@@ -11,9 +11,9 @@ using Law = std::vector<double>;
 
 long double choose(unsigned n, unsigned k) {
   if (k > n) return 0;
-  long double ways = 1;
-  for (unsigned i = 1; i <= k; ++i) ways = ways * (n - k + i) / i;
-  return ways;
+  long double combinations = 1;
+  for (unsigned i = 1; i <= k; ++i) combinations = combinations * (n - k + i) / i;
+  return combinations;
 }
 
 /// What one round of a node does, for every number of informed nodes: element [more][informed] is the
@@ -25,10 +25,10 @@ std::vector<Law> round_of(unsigned nodes, unsigned fanout, double loss) {
     for (unsigned more = 0; more <= hits; ++more)
       kept[hits].push_back(choose(hits, more) * std::pow(1 - loss, static_cast<long double>(more)) *
                            std::pow(loss, static_cast<long double>(hits - more)));
-  const long double ways = choose(nodes, fanout);
+  const long double combinations = choose(nodes, fanout);
   for (unsigned informed = 0; informed <= nodes; ++informed)
     for (unsigned hits = 0; hits <= fanout; ++hits) {
-      const long double hit = choose(nodes - informed, hits) * choose(informed, fanout - hits) / ways;
+      const long double hit = choose(nodes - informed, hits) * choose(informed, fanout - hits) / combinations;
       for (unsigned more = 0; hit > 0 && more <= hits; ++more)
         learned[more][informed] += static_cast<double>(hit * kept[hits][more]);
     }
