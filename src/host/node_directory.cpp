@@ -67,7 +67,7 @@ std::optional<fs::path> NodeDirectory::private_above(const Path& seen) const {
 }
 
 Area NodeDirectory::area_of(const Path& seen) const {
-  if (place_of(seen)) return Area::own;
+  if (place_of(seen)) return Area::node_private;
   const auto above = area_above(areas_, seen);
   const Area area = above == areas_.end() ? Area::real : above->second;
   if (!is_within(seen, of_run())) return area;

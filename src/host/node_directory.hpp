@@ -18,7 +18,7 @@ namespace hearsay::host {
 /// What a path is to a node.
 enum class Area : std::uint8_t {
   real,    ///< The node may only read it.
-  own,     ///< It lies in the node's folder, its temporary folder or a private path.
+  node_private,     ///< It lies in the node's folder, its temporary folder or a private path.
   layer,   ///< The node sees the real files, and its changes go to its layer.
   memory,  ///< It lies in the node's /dev/shm.
   shared,  ///< The node changes the real files, and no fault takes them.
@@ -55,7 +55,7 @@ class NodeDirectory {
   /// Whether the node leaves its assertions or its counters of coverage there. No fault takes those.
   bool is_for_hearsay(const Path& seen) const;
 
-  /// The place of what programs see at a canonical path. Nothing if its area is not `own`.
+  /// The place of what programs see at a canonical path. Nothing if its area is not `node_private`.
   std::optional<Path> place_of(const Path& seen) const;
 
   /// The same, also for the area `layer`. A file has that place once the node has changed it.

@@ -92,7 +92,7 @@ class RequestReader {
     read_own(keys_.gone, request_.gone);
     read_own(keys_.names, request_.names);
     if (std::string view; read_own(keys_.view, view)) request_.is_partial = view == "partial";
-    read_own(keys_.own, request_.shows_own);
+    read_own(keys_.shows_own_writes, request_.shows_own);
     read_own(keys_.every, request_.every);
     read_own(keys_.always, request_.is_always);
     read_own(keys_.role, request_.role);

@@ -112,7 +112,7 @@ struct RequestKeys : KeysOfTable {
           {.meaning = "partial: a node knows only some others, and the views together must connect all nodes",
            .fallback = "full",
            .only_in = {"members"}});
-  TypedKey<bool> own =
+  TypedKey<bool> shows_own_writes =
       add("own", yes_or_no(),
           {.meaning =
                "false: a node does not show the writes that it acknowledged itself; only without \"every\"",
