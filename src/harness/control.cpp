@@ -247,8 +247,8 @@ bool Control::has_exited(NodeId node, const ProcessExit& exit) {
 
 /// `has_exited`: the program has ended by itself. A fault also holds down a node that waits for its restart.
 void Control::go_down(NodeId node, const Departure& departure, bool has_exited) {
-  const bool is_between_lives = orchestrator_.cancel_restart(node);
-  if (!cluster_.runs(node) && !has_exited && !is_between_lives) return;
+  const bool is_awaiting_restart = orchestrator_.cancel_restart(node);
+  if (!cluster_.runs(node) && !has_exited && !is_awaiting_restart) return;
   transport_->client().read_sent_responses(node);
   orchestrator_.forget_exits(node);
   const faults::Takedown& takedown = down_[node] = departure.takedown;
@@ -267,7 +267,7 @@ void Control::go_down(NodeId node, const Departure& departure, bool has_exited) 
   } else if (takedown.how == Mode::stop) {
     change.stop_mode = NodeChange::StopMode::stop;
     change.is_overdue = !has_exited && history_.lifecycles().of(node).is_leaving && !departure.is_hindered;
-    change.words = !has_exited && !is_between_lives ? "is killed after the grace" : "has left";
+    change.words = !has_exited && !is_awaiting_restart ? "is killed after the grace" : "has left";
   } else {
     const std::string lost = cluster_.power_off(node, takedown.syncs_first);
     change.stop_mode = NodeChange::StopMode::power_off;

@@ -152,11 +152,11 @@ void Inspector::follow(const history::HistoryEvent& record) {
 
 void Inspector::follow_incarnation(const history::NodeChange& change) {
   using Type = history::NodeChange::Type;
-  std::vector<metrics::RunLog::ProcessRun>& lives = run_log_->processes;
+  std::vector<metrics::RunLog::ProcessRun>& process_runs = run_log_->processes;
   const auto last =
-      std::ranges::find(lives.rbegin(), lives.rend(), change.node, &metrics::RunLog::ProcessRun::node);
-  if (last == lives.rend() || last->ends != kNever) {
-    if (change.what == Type::starts) lives.push_back({change.node, change.at});
+      std::ranges::find(process_runs.rbegin(), process_runs.rend(), change.node, &metrics::RunLog::ProcessRun::node);
+  if (last == process_runs.rend() || last->ends != kNever) {
+    if (change.what == Type::starts) process_runs.push_back({change.node, change.at});
   } else if (change.goes_down()) {
     last->ends = change.at;
   } else if (change.what == Type::ready) {

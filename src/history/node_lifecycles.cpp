@@ -20,11 +20,11 @@ NodeLifecycles::NodeLifecycles(const scenario::Scenario& scenario, const Observe
       is_durable_(scenario.programs.durable),
       expires_(scenario.programs.expires),
       are_owners_(scenario.programs.owned),
-      lives_(scenario.cluster.nodes),
-      ends_(lives_.size(), NodeChange{0, 0, NodeChange::Type::starts}),
-      is_removed_(lives_.size()),
-      runs_(lives_.size()),
-      knows_(lives_.size() * lives_.size()) {}
+      lifecycles_(scenario.cluster.nodes),
+      ends_(lifecycles_.size(), NodeChange{0, 0, NodeChange::Type::starts}),
+      is_removed_(lifecycles_.size()),
+      runs_(lifecycles_.size()),
+      knows_(lifecycles_.size() * lifecycles_.size()) {}
 
 void NodeLifecycles::observe(const HistoryEvent& record) {
   if (const auto* step = std::get_if<InstantEnd>(&record); step != nullptr && has_begun_) now_ = step->at;
@@ -56,16 +56,16 @@ bool NodeLifecycles::has_missed_restart(NodeId node, NodeId about, Tick at) cons
   const auto was_ready = [at](const Lifecycle& lifecycle) {
     return lifecycle.entered == kNever || lifecycle.entered <= at;
   };
-  return at < knows_[index_of(node, about)].unaware_until && at >= lives_[about].started &&
-         was_ready(lives_[node]) && was_ready(lives_[about]);
+  return at < knows_[index_of(node, about)].unaware_until && at >= lifecycles_[about].started &&
+         was_ready(lifecycles_[node]) && was_ready(lifecycles_[about]);
 }
 
 void NodeLifecycles::take(const Sample& sample) {
-  const Lifecycle& reader = lives_[sample.node];
+  const Lifecycle& reader = lifecycles_[sample.node];
   for (const VersionIndex index : sample.versions) {
     const ObservedVersions::Write& write = observed_.write(index);
     if (write.node == sample.node) continue;
-    const bool is_new = write.asked >= std::max(reader.started, lives_[write.node].started);
+    const bool is_new = write.asked >= std::max(reader.started, lifecycles_[write.node].started);
     if (is_new) trace(sample.node, write.node);
     // A node that starts with an empty disk can have an older write only from a peer.
     if (is_new || reader.emptied == ends_[sample.node].at) note_touch(sample.node, write.node);
@@ -73,7 +73,7 @@ void NodeLifecycles::take(const Sample& sample) {
 }
 
 void NodeLifecycles::take(const NodeChange& change) {
-  Lifecycle& lifecycle = lives_[change.node];
+  Lifecycle& lifecycle = lifecycles_[change.node];
   if (change.what == NodeChange::Type::starts) return start(change.node, change.at);
   lifecycle.has_been_ready |= change.what == NodeChange::Type::ready;
   if (change.goes_down()) lifecycle.has_finished = change.is_supervised_exit() && !change.is_restarted;
@@ -84,7 +84,7 @@ void NodeLifecycles::take(const NodeChange& change) {
   lifecycle.has_gone_down |= change.goes_down() && !lifecycle.has_finished;
   lifecycle.has_lost_its_place |=
       change.moves || change.what == NodeChange::Type::wiped || change.what == NodeChange::Type::leaves;
-  if (change.removes) lives_[*change.removes].has_lost_its_place = true;
+  if (change.removes) lifecycles_[*change.removes].has_lost_its_place = true;
   if (change.what == NodeChange::Type::leaves) lifecycle.is_leaving = true;
   if (change.what == NodeChange::Type::joins || change.what == NodeChange::Type::joined)
     lifecycle.is_joining = change.what == NodeChange::Type::joins;
@@ -92,8 +92,8 @@ void NodeLifecycles::take(const NodeChange& change) {
   if (change.what == NodeChange::Type::ready && lifecycle.entered == lifecycle.started)
     lifecycle.entered = change.at;
   if (change.removes) is_removed_[*change.removes] = true;
-  if (change.removes && runs_[*change.removes] && !lives_[*change.removes].may_stay_outside) {
-    Lifecycle& removed = lives_[*change.removes];
+  if (change.removes && runs_[*change.removes] && !lifecycles_[*change.removes].may_stay_outside) {
+    Lifecycle& removed = lifecycles_[*change.removes];
     removed.entered = change.at;
     removed.novelty = fmt::format("was removed at {} while it ran", format_time(change.at));
     removed.may_stay_outside = has_changes_ = true;
@@ -116,7 +116,7 @@ void NodeLifecycles::take(const NodeChange& change) {
 }
 
 void NodeLifecycles::start(NodeId node, Tick now) {
-  Lifecycle& lifecycle = lives_[node];
+  Lifecycle& lifecycle = lifecycles_[node];
   const NodeChange& end = ends_[node];
   const bool is_late = !std::exchange(lifecycle.has_joined, true);
   runs_[node] = true;
@@ -131,7 +131,7 @@ void NodeLifecycles::start(NodeId node, Tick now) {
   lifecycle.is_given_up = lifecycle.has_trace = lifecycle.has_rejoined = false;
   const bool keeps_its_place =
       !is_late && !is_emptied && !end.moves && !was_removed && !lifecycle.may_stay_outside;
-  for (NodeId other = 0; other < lives_.size(); ++other) {
+  for (NodeId other = 0; other < lifecycles_.size(); ++other) {
     knows_[index_of(other, node)] = {.unaware_until =
                                          keeps_its_place && sees_alive_(other, node) ? kNever : kEver};
     knows_[index_of(node, other)] = {};

@@ -50,7 +50,7 @@ class NodeLifecycles {
 
   void observe(const HistoryEvent& record);
 
-  const Lifecycle& of(NodeId node) const { return lives_[node]; }
+  const Lifecycle& of(NodeId node) const { return lifecycles_[node]; }
 
   /// How the node last went down.
   const NodeChange& last_end(NodeId node) const { return ends_[node]; }
@@ -85,13 +85,13 @@ class NodeLifecycles {
     Tick unaware_until = kEver;  // Until then, it went on believing the earlier incarnation alive.
   };
 
-  std::size_t index_of(NodeId node, NodeId about) const { return std::size_t{node} * lives_.size() + about; }
+  std::size_t index_of(NodeId node, NodeId about) const { return std::size_t{node} * lifecycles_.size() + about; }
   void take(const ViewChange& peer_view);
   void take(const NodeChange& change);
   void start(NodeId node, Tick now);
   void take(const Sample& sample);
-  void note_touch(NodeId node, NodeId peer) { lives_[node].has_rejoined |= !lives_[peer].may_stay_outside; }
-  void trace(NodeId one, NodeId other) { lives_[one].has_trace = lives_[other].has_trace = true; }
+  void note_touch(NodeId node, NodeId peer) { lifecycles_[node].has_rejoined |= !lifecycles_[peer].may_stay_outside; }
+  void trace(NodeId one, NodeId other) { lifecycles_[one].has_trace = lifecycles_[other].has_trace = true; }
 
   const ObservedVersions& observed_;
   const Arrivals& arrivals_;
@@ -105,7 +105,7 @@ class NodeLifecycles {
   bool has_changes_ = expires_.has_value() || are_owners_;
   Tick now_ = 0;
   Tick last_gap_ = 0;
-  std::vector<Lifecycle> lives_;
+  std::vector<Lifecycle> lifecycles_;
   std::vector<NodeChange> ends_;  // by node: how it last went down
   std::vector<bool> is_removed_;  // since it last started
   std::vector<bool> runs_;

@@ -15,7 +15,7 @@ namespace hearsay::metrics {
 class MissedMessages {
  public:
   void add(NodeId to, Incarnation incarnation, FaultId by) {
-    if (incarnation < kFewLives)
+    if (incarnation < kFewIncarnations)
       alike(incarnation, by).add(to);
     else
       others_.push_back({to, incarnation, by});
@@ -23,7 +23,7 @@ class MissedMessages {
 
   void clear() { *this = MissedMessages(); }
 
-  /// Calls `each(to, life, by)` for every message, in no order.
+  /// Calls `each(to, incarnation_index, by)` for every message, in no order.
   template <typename Each>
   void for_each(Each each) const {
     for (const Alike& alike : alike_)
@@ -32,7 +32,7 @@ class MissedMessages {
   }
 
  private:
-  static constexpr Incarnation kFewLives = 8;
+  static constexpr Incarnation kFewIncarnations = 8;
 
   struct Miss {
     NodeId to;
@@ -61,10 +61,10 @@ class MissedMessages {
     List nodes = {};
   };
 
-  List& alike(Incarnation life, FaultId by) {
+  List& alike(Incarnation incarnation_index, FaultId by) {
     for (Alike& those : alike_)
-      if (those.incarnation == life && those.by == by) return those.nodes;
-    return alike_.emplace_back(Alike{life, by}).nodes;
+      if (those.incarnation == incarnation_index && those.by == by) return those.nodes;
+    return alike_.emplace_back(Alike{incarnation_index, by}).nodes;
   }
 
   std::vector<Alike> alike_;  // few

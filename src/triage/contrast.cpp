@@ -48,7 +48,7 @@ std::vector<Deed> deeds_of(const metrics::RunLog& run_log, NodeId node, Tick sin
 
 /// Adds when the node went down and started, after the cluster had formed. A start comes before the lines of
 /// its instant, and an end after them.
-void add_lives(const metrics::RunLog& run_log, NodeId node, Tick since, std::vector<Deed>& all) {
+void add_incarnations(const metrics::RunLog& run_log, NodeId node, Tick since, std::vector<Deed>& all) {
   const auto add = [&](Deed deed) {
     const auto place = deed.of == Deed::Category::end ? std::ranges::upper_bound(all, deed.at, {}, &Deed::at)
                                                       : std::ranges::lower_bound(all, deed.at, {}, &Deed::at);
@@ -147,7 +147,7 @@ std::vector<LogEvent> Contrast::last_lines(NodeId node) {
   constexpr std::size_t kMaxLast = 20;
   constexpr std::size_t kMaxAfterStart = 16;
   std::vector<Deed> all = deeds_of(failing_, node, since_);
-  add_lives(failing_, node, since_, all);
+  add_incarnations(failing_, node, since_, all);
   all.erase(std::ranges::upper_bound(all, until_, {}, &Deed::at), all.end());
   std::set<std::size_t> chosen;
   std::map<std::size_t, std::size_t> times;

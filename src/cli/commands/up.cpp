@@ -100,11 +100,11 @@ class Printer final : public engine::Observer, private metrics::EventSink {
         say(fmt::format("Node {} goes down\n", event.to));
         down_.insert(event.to);
         for (auto& [version, missing] : missing_) {
-          if (event.incarnation != lives_[event.to])
+          if (event.incarnation != incarnations_[event.to])
             missing.insert(event.to);  // the node forgot all versions
           if (missing.contains(event.to)) print_if_waits(version, missing);
         }
-        lives_[event.to] = event.incarnation;
+        incarnations_[event.to] = event.incarnation;
         return;
       case Kind::up:
         if (down_.erase(event.to) > 0) say(fmt::format("Node {} comes up\n", event.to));
@@ -157,7 +157,7 @@ class Printer final : public engine::Observer, private metrics::EventSink {
   std::set<NodeId> all_;
   bool every_node_;
   std::set<NodeId> down_;
-  std::map<NodeId, Incarnation> lives_;
+  std::map<NodeId, Incarnation> incarnations_;
   std::map<Version, std::set<NodeId>> missing_;  // for each uncommitted version
 };
 

@@ -115,7 +115,7 @@ class Candidates {
 };
 
 /// Whether a survivor believes the victim dead in the end, though it has only restarted quickly.
-bool confuses_lives(const MemberPatterns& patterns, const std::vector<NodeOutput>& lines,
+bool confuses_incarnations(const MemberPatterns& patterns, const std::vector<NodeOutput>& lines,
                     const NodeNaming& naming) {
   const Pattern alive(patterns.alive);
   const Pattern gone(patterns.gone);
@@ -172,7 +172,7 @@ std::string with_incarnation(std::string_view line, std::string_view name, std::
 }
 
 /// A life is a word that the death of the victim shares with its earlier start, and not with its later one.
-std::optional<MemberPatterns> with_lives(const MemberPatterns& patterns, const std::vector<NodeOutput>& lines,
+std::optional<MemberPatterns> with_incarnations(const MemberPatterns& patterns, const std::vector<NodeOutput>& lines,
                                          const NodeNaming& naming) {
   static const Pattern words(R"(\w(?:[\w.:-]*\w)?)");
   const auto [earlier, earlier_name] =
@@ -208,7 +208,7 @@ std::optional<MemberPatterns> member_patterns_in(const std::vector<NodeOutput>& 
   if (const std::string back = candidates.best(fits_back, alive);
       !back.empty() && !fits_back(candidates.occurrences_of(patterns.alive)))
     patterns.alive += '|' + back;
-  return confuses_lives(patterns, lines, naming) ? with_lives(patterns, lines, naming) : patterns;
+  return confuses_incarnations(patterns, lines, naming) ? with_incarnations(patterns, lines, naming) : patterns;
 }
 
 }  // namespace hearsay::drafting

@@ -14,7 +14,7 @@ namespace hearsay::drafting {
 namespace {
 
 /// What a request gives for each life of each node.
-using NamesOfLives = std::map<std::pair<NodeId, int>, std::set<std::string>>;
+using NamesByIncarnation = std::map<std::pair<NodeId, int>, std::set<std::string>>;
 
 constexpr int kLastIncarnation = 2;
 
@@ -39,7 +39,7 @@ class OwnNameFinder {
 
   std::optional<OwnNames> in_responses() const {
     for (const PolledRequest& polled : observed_.polled) {
-      std::map<std::string, NamesOfLives> by_filter;
+      std::map<std::string, NamesByIncarnation> by_filter;
       for (const NodeOutput& response : polled.answers) {
         by_filter[""][incarnation_of(response)].emplace(trimmed(response.text));
         for (const auto& [path, field] : history::fields_of_line(response.text))
@@ -63,7 +63,7 @@ class OwnNameFinder {
       for (const auto& [size, text] : patterns_of(projection.lines)) {
         const scenario::Pattern pattern(text);
         if (pattern.syntax_error()) continue;
-        NamesOfLives names;
+        NamesByIncarnation names;
         for (const NodeOutput& line : projection.lines)
           for (const std::string_view word : pattern.all_in(line.text))
             names[incarnation_of(line)].emplace(word);
@@ -96,7 +96,7 @@ class OwnNameFinder {
 
   /// Each life must give one name, and no two nodes the same.
   std::optional<OwnNames> checked(const scenario::RequestSpec& request,
-                                  const NamesOfLives& lifecycles) const {
+                                  const NamesByIncarnation& lifecycles) const {
     std::map<std::string, NodeId, std::less<>> owners;
     for (const auto& [incarnation, names] : lifecycles)
       if (names.size() != 1 ||

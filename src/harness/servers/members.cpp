@@ -52,20 +52,20 @@ void Members::see(const Matches& matches) {
 /// A life that another one has followed tells nothing, even if a late packet brings it back for a while.
 bool Members::is_about_an_earlier_incarnation(const Matches& matches, NodeId about) {
   if (matches.incarnation.empty()) return false;
-  std::vector<std::string>& lives = lives_[{matches.node, about}];
-  if (!matches.is_gone && !std::ranges::contains(lives, matches.incarnation)) {
-    lives.push_back(matches.incarnation);
+  std::vector<std::string>& process_runs = incarnations_[{matches.node, about}];
+  if (!matches.is_gone && !std::ranges::contains(process_runs, matches.incarnation)) {
+    process_runs.push_back(matches.incarnation);
     note_incarnation(about, matches.incarnation);
   }
-  return !lives.empty() && lives.back() != matches.incarnation &&
-         std::ranges::contains(lives, matches.incarnation);
+  return !process_runs.empty() && process_runs.back() != matches.incarnation &&
+         std::ranges::contains(process_runs, matches.incarnation);
 }
 
 /// A life that first shows after a restart is newer than each incarnation that showed before that restart.
 void Members::note_incarnation(NodeId about, const std::string& incarnation) {
   if (!starts_before_.emplace(std::pair(about, incarnation), starts_[about]).second) return;
-  for (const auto& [pair, lives] : lives_)
-    if (pair.second == about && !lives.empty() && starts_before_.at({about, lives.back()}) < starts_[about])
+  for (const auto& [pair, process_runs] : incarnations_)
+    if (pair.second == about && !process_runs.empty() && starts_before_.at({about, process_runs.back()}) < starts_[about])
       note_outdated(pair.first, about);
 }
 
@@ -145,7 +145,7 @@ void Members::went_down(NodeId node) {
   watcher_.stop(node);
   selves_[node].is_listed.reset();
   if (has_identities_) note_listed({.node = node, .is_complete = true});
-  std::erase_if(lives_, [node](const auto& each) { return each.first.first == node; });
+  std::erase_if(incarnations_, [node](const auto& each) { return each.first.first == node; });
   std::erase_if(last_action_at_, [node](const auto& each) { return each.first == node; });
 }
 

@@ -71,7 +71,7 @@ class Members {
   std::map<std::pair<NodeId, NodeId>, std::string> names_;  // by which one node last named another
   std::map<NodeId, Self> selves_;
   std::map<std::pair<NodeId, NodeId>, std::vector<std::string>>
-      lives_;  // One node has seen these lives of another.
+      incarnations_;  // One node has seen these lives of another.
   std::map<NodeId, std::size_t> starts_;
   std::map<std::pair<NodeId, std::string>, std::size_t>
       starts_before_;  // A node had started so often when this incarnation first showed.
