@@ -17,7 +17,7 @@
 #include "checks/check.hpp"
 #include "checks/finding_kinds.hpp"
 #include "checks/evaluation/signature.hpp"
-#include "checks/unseen.hpp"
+#include "checks/unobserved.hpp"
 #include "scenario/pattern.hpp"
 
 namespace hearsay::checks {
@@ -122,7 +122,7 @@ class Assertions final : public Check {
   }
 
   void mark_inconclusive(const history::Assertion& line, const std::string& why) {
-    note_unseen(run_result_, scenario_, kViolations, fmt::format("node {} wrote an assertion {}", line.node, why));
+    note_unobserved(run_result_, scenario_, kViolations, fmt::format("node {} wrote an assertion {}", line.node, why));
   }
 
   std::set<std::string> messages_;  // of those that are broken

@@ -10,7 +10,7 @@
 #include "checks/evaluation/flood.hpp"
 #include "checks/evaluation/same_failure.hpp"
 #include "checks/evaluation/signature.hpp"
-#include "checks/unseen.hpp"
+#include "checks/unobserved.hpp"
 
 namespace hearsay::checks {
 
@@ -73,7 +73,7 @@ bool Checks::is_blinded(const Kind& kind, metrics::ProgramResult& run_result) co
   const std::optional<std::string> error = history_.filter_errors().open_error(kind.request);
   if (!error) return false;
   for (const MetricSpec& metric : kind.metrics) run_result.cannot_evaluate(metric.name, *error);
-  note_unseen(run_result, *error);
+  note_unobserved(run_result, *error);
   return true;
 }
 

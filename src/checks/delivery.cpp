@@ -15,7 +15,7 @@
 #include "checks/evaluation/apply_tolerances.hpp"
 #include "checks/evaluation/evaluate.hpp"
 #include "checks/kinds.hpp"
-#include "checks/unseen.hpp"
+#include "checks/unobserved.hpp"
 #include "workload/kinds.hpp"
 
 namespace hearsay::checks {
@@ -128,7 +128,7 @@ class Delivery final : public Check {
     if (unshown.empty()) return false;
     const auto [node, versions] = *unshown.begin();
     const Tick started = context_.history.lifecycles().of(node).started;
-    note_unseen(
+    note_unobserved(
         run_result,
         fmt::format(
             R"(node {} {} at {}, and has not shown {} since. This "read" cannot tell whether the node has {}. Poll it with "every" in "read", or let the node log what it loads{})",
@@ -142,7 +142,7 @@ class Delivery final : public Check {
   }
 
   void note_ambiguity(metrics::ProgramResult& run_result) const {
-    note_unseen(run_result, context_.history.ambiguity());
+    note_unobserved(run_result, context_.history.ambiguity());
     for (const std::string_view metric : {kGone, kMissing})
       run_result.cannot_evaluate(metric, "the description may hide a lost write");
   }

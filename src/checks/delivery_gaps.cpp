@@ -27,15 +27,15 @@ void DeliveryGaps::add(VersionIndex index, bool has_finding) {
     if (!has_finding) lost_.add([&] { return fmt::format("no running node has write {}", index + 1); });
     return maybe_missing_.add([&] { return fmt::format("write {} counts as gone", index + 1); });
   }
-  if (!is_shown) maybe_lost_.add([&] { return why_unseen(*unseen); });
+  if (!is_shown) maybe_lost_.add([&] { return why_unobserved(*unseen); });
   if (has_finding) return;
   if (missing)
     missing_.add([&] { return fmt::format("node {} lacks write {}", *missing, index + 1); });
   else if (unseen)
-    maybe_missing_.add([&] { return why_unseen(*unseen); });
+    maybe_missing_.add([&] { return why_unobserved(*unseen); });
 }
 
-std::string DeliveryGaps::why_unseen(NodeId node) const {
+std::string DeliveryGaps::why_unobserved(NodeId node) const {
   const history::ObservedVersions::Holder& holder = history_.observed_versions().holder(node);
   if (holder.unobserved_until == kNever) return fmt::format("node {} could not be read at the end", node);
   const Tick started = history_.lifecycles().of(node).started;

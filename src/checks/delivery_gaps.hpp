@@ -18,7 +18,7 @@ class DeliveryGaps {
   void report(metrics::ProgramResult& run_result) const;
 
  private:
-  std::string why_unseen(NodeId node) const;
+  std::string why_unobserved(NodeId node) const;
 
   const history::History& history_;
   GapCount lost_{kGone, GapCount::Kind::tolerated};

@@ -15,7 +15,7 @@
 #include "checks/check.hpp"
 #include "checks/finding_kinds.hpp"
 #include "checks/evaluation/signature.hpp"
-#include "checks/unseen.hpp"
+#include "checks/unobserved.hpp"
 #include "history/json_log.hpp"
 #include "scenario/pattern.hpp"
 
@@ -62,7 +62,7 @@ class Forbid final : public Check {
   void keep(NodeId node, std::string_view line, std::optional<Tick> at) {
     Log& log = logs_[node];
     if (log.text.size() > kMaxMebibytes << 20U)
-      return note_unseen(
+      return note_unobserved(
           run_result_, scenario_, kForbidden,
           fmt::format("node {} logged more than {} MiB, which is too much for a pattern that spans "
                       "lines. Let \"forbid\" match a single line",
@@ -87,7 +87,7 @@ class Forbid final : public Check {
     const std::string mark = masked(line);
     if (marks.contains(mark)) return;
     if (marks.size() == kMaxMessages)
-      return note_unseen(
+      return note_unobserved(
           run_result_, scenario_, kForbidden,
           fmt::format("node {} logged more than {} different forbidden lines, and Hearsay has kept "
                       "no later ones. Narrow \"forbid\"",

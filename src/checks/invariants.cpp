@@ -15,7 +15,7 @@
 #include "checks/evaluation/evaluate.hpp"
 #include "checks/evaluation/signature.hpp"
 #include "checks/time_to_hold.hpp"
-#include "checks/unseen.hpp"
+#include "checks/unobserved.hpp"
 
 namespace hearsay::checks {
 
@@ -115,7 +115,7 @@ class Settled final : public Check {
     for (const auto& [name, relapse] : relapses_) run_result.add(kWarning, relapse);
     for (const auto& [key, finding] : still_broken_)
       if (entry_for(finding, scenario_.search, scenario_.faults).empty())
-        note_unseen(
+        note_unobserved(
             run_result, scenario_, kBroken,
             fmt::format("the invariant {} broke again on node {}, and was still broken at {}, when Hearsay "
                         "stopped watching. A longer \"length\" in [run] shows whether it stays so",
@@ -211,7 +211,7 @@ class Always final : public Check {
     }
     if (!kWarns && !reply->holds && history_.has_begun() && history_.is_up(reply->node) &&
         !history_.disturbances().has_any())
-      note_unseen(
+      note_unobserved(
           run_result_, scenario_, kMetric,
           fmt::format("at {}, without any fault, {}", format_time(reply->at), why_unanswered(*reply)));
     if (reply->holds)

@@ -306,9 +306,9 @@ void MembershipViews::conclude(const history::Outages& outages, const std::vecto
     }
   }
   if (warning) run_result.add(kWarning, *warning);
-  const bool is_unseen = merge_ && merge_->until != kNever && has_unknown_view();
-  if (merge_ && !is_unseen) add(*merge_, false, waits.merges, waits.merge);
-  if (is_unseen && waits.merges.count == 0)
+  const bool is_unobserved = merge_ && merge_->until != kNever && has_unknown_view();
+  if (merge_ && !is_unobserved) add(*merge_, false, waits.merges, waits.merge);
+  if (is_unobserved && waits.merges.count == 0)
     run_result.cannot_evaluate(kMerge, "a restarted node has not logged whether it sees the others");
   run_result.measure(kDetection) = waits.detections;
   run_result.measure(kMerge) = waits.merges;

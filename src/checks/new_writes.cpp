@@ -11,7 +11,7 @@
 #include "checks/evaluation/evaluate.hpp"
 #include "checks/evaluation/shortfall.hpp"
 #include "checks/kinds.hpp"
-#include "checks/unseen.hpp"
+#include "checks/unobserved.hpp"
 
 namespace hearsay::checks {
 namespace {
@@ -67,7 +67,7 @@ class NewWrites final : public Check {
         "node {} showed {} of {} of node {} after the faults, and some are also lost without faults", reader,
         arrivals_.shown(writer, reader), format_count(arrivals_.taken(writer), "new write"), writer);
     run_result.cannot_evaluate(kUndelivered, why);
-    note_unseen(
+    note_unobserved(
         run_result,
         why +
             R"(. If the server may lose writes, add { that = "missing == 0", severity = "warn" } to "expect")");

@@ -96,7 +96,7 @@ class Progress final : public Check {
             trail.seen == kNever)
           continue;
         has_news_to_wait_for_ |= pause.until - write.acknowledged >= kLong;
-        news = std::min({news, trail.unseen, pause.until});
+        news = std::min({news, trail.absent_until, pause.until});
         if (news - write.acknowledged > longest_.length)
           longest_ = {news - write.acknowledged, pause.node, node, version_index};
       }

@@ -9,7 +9,7 @@
 #include "base/formatting.hpp"
 #include "checks/bounds.hpp"
 #include "checks/invariants.hpp"
-#include "checks/unseen.hpp"
+#include "checks/unobserved.hpp"
 
 namespace hearsay::checks {
 namespace {
@@ -47,7 +47,7 @@ class TimedInvariants final : public Check {
 
   void finish(metrics::ProgramResult& run_result) const override {
     bounds_.report(kMetric, run_result);
-    if (!kWarns && !unknown_.empty()) note_unseen(run_result, unknown_.begin()->second);
+    if (!kWarns && !unknown_.empty()) note_unobserved(run_result, unknown_.begin()->second);
     if (!why_unsure_.empty()) run_result.cannot_evaluate(kMetric, why_unsure_);
     for (const auto& [asked, finding] : silences_) run_result.cannot_evaluate(kMetric, why_silent(asked));
   }

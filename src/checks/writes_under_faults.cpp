@@ -52,7 +52,7 @@ class WritesUnderFaults final : public Check {
             (history_.serves_versions(node) &&
              (trail.seen == kNever ? history_.lifecycles().of(node).started <= observed_.write(index).asked &&
                                          history_.lifecycles().runs(node)
-                                   : trail.unseen >= span.from)))
+                                   : trail.absent_until >= span.from)))
           return true;
     return false;
   }

@@ -79,7 +79,7 @@ class Cluster {
 
     /// A line of its file of assertions; or why some are not read.
     virtual void asserted(NodeId /*node*/, std::string_view /*line*/) {}
-    virtual void asserted_unseen(NodeId /*node*/, const std::string& /*limit*/) {}
+    virtual void assertion_unobserved(NodeId /*node*/, const std::string& /*limit*/) {}
 
     /// It has worked without having got a line. In real time that is known only if it wrote something.
     virtual void woke(NodeId /*node*/) {}

@@ -137,9 +137,9 @@ void Cluster::report_log_line(NodeId node, std::string_view line, bool is_about_
 void Cluster::report_assertions(NodeId node, bool is_over, Listener& listener) {
   const std::optional<std::string> limit =
       all_[node].assertions.follow(is_over, [&](std::string_view line) { listener.asserted(node, line); });
-  if (limit) listener.asserted_unseen(node, *limit);
+  if (limit) listener.assertion_unobserved(node, *limit);
   if (is_over && all_[node].assertions.is_empty())
-    listener.asserted_unseen(
+    listener.assertion_unobserved(
         node,
         "their file is empty, so they may wait in a buffer. A program that writes only "
         "failures looks the same. Let it write the line {} at its start, and flush each line");

@@ -56,7 +56,7 @@ class Replay {
   /// Recovery does not wait for a version that is not judged.
   void heal() {
     for (VersionIndex index = 0; index < before_heal_; ++index)
-      if (!spread_.acknowledged[index] || spread_.is_unseen[index])
+      if (!spread_.acknowledged[index] || spread_.is_unobserved[index])
         commit_counter_.exclude_from_recovery(index);
     commit_counter_.record_healing(std::exchange(healed_, kNever), before_heal_);
   }
@@ -151,7 +151,7 @@ Duration add_latency_uncertainty(const VersionHistory& spread, const metrics::Co
       earliest[index] = std::max({earliest[index], overwritten->second, version.published});
     const bool is_by_kill =
         complete != kNever && complete > version.last_learned && overwritten == by_instant.end();
-    if (complete == kNever || is_by_kill || (spread.is_unseen[index] && version.committed == kNever) ||
+    if (complete == kNever || is_by_kill || (spread.is_unobserved[index] && version.committed == kNever) ||
         earliest[index] >= complete || earliest[index] > version.published + deadline)
       continue;
     version.earliest = earliest[index];
@@ -184,7 +184,7 @@ metrics::Outcome outcome_of(const scenario::Scenario& scenario, const VersionHis
   return outcome;
 }
 
-void apply_findings(std::span<const metrics::Finding> findings, const std::vector<bool>& is_unseen,
+void apply_findings(std::span<const metrics::Finding> findings, const std::vector<bool>& is_unobserved,
                     std::vector<metrics::VersionRecord>& versions) {
   std::map<Version, const metrics::Finding*> losses;
   for (const metrics::Finding& each : findings) {
@@ -195,7 +195,7 @@ void apply_findings(std::span<const metrics::Finding> findings, const std::vecto
       losses.emplace(each.version, &each);
   }
   std::erase_if(versions, [&](const metrics::VersionRecord& each) {
-    return is_unseen[each.version - 1] && each.committed == kNever && !losses.contains(each.version);
+    return is_unobserved[each.version - 1] && each.committed == kNever && !losses.contains(each.version);
   });
   for (metrics::VersionRecord& each : versions)
     if (const auto loss = losses.find(each.version); loss != losses.end() && each.committed != kNever) {

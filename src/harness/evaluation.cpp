@@ -20,7 +20,7 @@
 #include "checks/finding_kinds.hpp"
 #include "checks/gaps.hpp"
 #include "checks/evaluation/evaluate.hpp"
-#include "checks/unseen.hpp"
+#include "checks/unobserved.hpp"
 #include "harness/checker.hpp"
 #include "harness/deliveries.hpp"
 #include "harness/program_world.hpp"
@@ -62,7 +62,7 @@ metrics::Outcome ProgramWorld::conclude(bool interrupted, bool is_complete, Tick
   VersionHistory spread = timeline_.spread(run_result_.findings);
   metrics::Outcome outcome = outcome_of(scenario_, spread, {network_, commit_counter_, observer_, events_},
                                         end, interrupted, run_result_);
-  is_unseen_ = std::move(spread.is_unseen);
+  is_unobserved_ = std::move(spread.is_unobserved);
   is_complete_ = is_complete;
   outcome.world =
       std::string(transport_of(scenario_).world) + (cluster_.is_virtual() ? " in virtual time" : "");
@@ -95,7 +95,7 @@ void ProgramWorld::take_stacks(NodeId node) {
 }
 
 void ProgramWorld::count_writes(metrics::Outcome& outcome) {
-  apply_findings(run_result_.findings, is_unseen_, outcome.versions);
+  apply_findings(run_result_.findings, is_unobserved_, outcome.versions);
   // A write has not reached all nodes if a node may have lost it since.
   if (run_result_.unevaluated.contains(checks::kMissing))
     std::erase_if(
@@ -111,7 +111,7 @@ void ProgramWorld::count_writes(metrics::Outcome& outcome) {
 
 void ProgramWorld::note_cut_log(NodeId node) {
   if (scenario_.programs.checks.has("forbid") && cluster_.ends_within_a_line(node))
-    checks::note_unseen(run_result_, scenario_, checks::kForbidden,
+    checks::note_unobserved(run_result_, scenario_, checks::kForbidden,
                         fmt::format("the log of node {} ends in the middle of a line, so a forbidden one may "
                                     "wait in a buffer. Let the server flush each line",
                                     node));
@@ -121,7 +121,7 @@ void ProgramWorld::finish(metrics::Outcome& outcome, const std::optional<std::st
                         const checks::RunWithout& run_without) {
   cluster_.flush_logs(*this);
   for (NodeId node = 0; !why_broken_off && node < cluster_.nodes(); ++node) note_cut_log(node);
-  if (const auto why = log_visibility_.why_unseen()) run_result_.cannot_evaluate(checks::kForbidden, *why);
+  if (const auto why = log_visibility_.why_unobserved()) run_result_.cannot_evaluate(checks::kForbidden, *why);
   checks_.finish(why_broken_off);
   checks::apply_tolerances(scenario_, history_.tolerances().all(), run_without, run_result_);
   checks::note_power_failure_damage(scenario_, run_result_);
@@ -137,7 +137,7 @@ void ProgramWorld::finish(metrics::Outcome& outcome, const std::optional<std::st
   transport_->conclude(run_result_);
   if (checks::violations_in(run_result_).empty() && history_.observed_versions().versions() > 0)
     if (const std::optional<std::string> why = cluster_.why_faults_took_too_little())
-      checks::note_unseen(run_result_, *why);
+      checks::note_unobserved(run_result_, *why);
   for (NodeId node = 0; inspector_.is_on() && node < cluster_.nodes(); node = cluster_.end_of_machine(node))
     if (const host::Disk* const disk = cluster_.disk(node)) inspector_.add_files(node, disk->list());
   run_result_.run_log = inspector_.finish(lines_ ? &*lines_ : nullptr);

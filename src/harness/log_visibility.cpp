@@ -61,7 +61,7 @@ void LogVisibility::observe(const history::HistoryEvent& record) {
   log.is_redirected |= !log.redirected[change->node].empty();
 }
 
-std::optional<std::string> LogVisibility::why_unseen() const {
+std::optional<std::string> LogVisibility::why_unobserved() const {
   for (const auto& [group, log] : logs_) {
     bool is_in_file = log.has_written_a_file;
     for (const auto& [node, outputs] : log.redirected)

@@ -29,7 +29,7 @@ class LogVisibility final : public history::Observer {
   void observe(const history::HistoryEvent& record) override;
 
   /// Returns why the log of some group was not seen, or nothing if all were.
-  std::optional<std::string> why_unseen() const;
+  std::optional<std::string> why_unobserved() const;
 
  private:
   struct GroupLog {

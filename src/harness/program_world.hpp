@@ -165,7 +165,7 @@ class ProgramWorld final : private Cluster::Listener, private history::Observer 
   void asserted(NodeId node, std::string_view line) override {
     history_.add(history::Assertion{now(), node, line});
   }
-  void asserted_unseen(NodeId node, const std::string& limit) override;
+  void assertion_unobserved(NodeId node, const std::string& limit) override;
   void woke(NodeId node) override { transport_->woke(node); }
   void looped(NodeId node, const host::BusyLoop& loop) override;
   void ended(NodeId node, const ProcessExit& exit) override;
@@ -212,7 +212,7 @@ class ProgramWorld final : private Cluster::Listener, private history::Observer 
   bool is_in_stability_window_ = false;
   bool has_busy_loop_ = false;
   bool is_complete_ = false;
-  std::vector<bool> is_unseen_;             // See VersionHistory.
+  std::vector<bool> is_unobserved_;             // See VersionHistory.
   std::map<NodeId, int> crashes_inside_;    // how many each node has had
   std::set<std::string> inner_signatures_;  // of those crashes
   std::set<std::string> programs_;          // the paths of those that got ready

@@ -12,7 +12,7 @@
 #include "checks/evaluation/signature.hpp"
 #include "checks/traces/crash_report.hpp"
 #include "checks/traces/frames.hpp"
-#include "checks/unseen.hpp"
+#include "checks/unobserved.hpp"
 #include "harness/program_world.hpp"
 #include "host/build.hpp"
 
@@ -31,8 +31,8 @@ void ProgramWorld::logged(NodeId node, std::string_view line, bool is_about_read
   history_.add(history::LogLine{now(), node, line, is_about_reads});
 }
 
-void ProgramWorld::asserted_unseen(NodeId node, const std::string& limit) {
-  checks::note_unseen(run_result_, scenario_, checks::kViolations,
+void ProgramWorld::assertion_unobserved(NodeId node, const std::string& limit) {
+  checks::note_unobserved(run_result_, scenario_, checks::kViolations,
                       fmt::format("some assertions of node {} were not read, since {}", node, limit));
 }
 
@@ -90,7 +90,7 @@ void ProgramWorld::crashed_inside(NodeId node, const ProcessExit& exit) {
   if (++crashes_inside_[node] <= kMaxKept || is_new)
     history_.add(finding);
   else if (finding.is_missing_frame() && !scenario_.search.known.empty())
-    checks::note_unseen(run_result_,
+    checks::note_unobserved(run_result_,
                         fmt::format("processes of node {} crashed more than {} times, and Hearsay has taken "
                                     "no stack of the later crashes, so [[known]] cannot accept them",
                                     node, kMaxKept));

@@ -115,13 +115,13 @@ VersionHistory Timeline::spread(std::span<const metrics::Finding> findings) cons
   const std::vector<NodeId> readable_nodes = history_.readable_nodes();
   for (VersionIndex index = 0; index < observed.versions(); ++index) {
     spread.acknowledged.push_back(observed.is_acknowledged(index));
-    spread.is_unseen.push_back(scenario::is_map(scenario_) ? !history_.required_writes().is_counted(index)
+    spread.is_unobserved.push_back(scenario::is_map(scenario_) ? !history_.required_writes().is_counted(index)
                                                            : !is_evaluated(index, readable_nodes));
     spread.entries.push_back(observed.write(index).node);
   }
   for (const metrics::Finding& finding : findings)
     if (finding.scope.is_repairable && finding.metric == checks::kMissing && finding.version > 0)
-      spread.is_unseen.at(static_cast<VersionIndex>(finding.version - 1)) = false;
+      spread.is_unobserved.at(static_cast<VersionIndex>(finding.version - 1)) = false;
   if (scenario::is_map(scenario_)) add_map(history_, spread);
   std::ranges::stable_sort(spread.events, {}, &TimelineEvent::at);
   if (scenario::is_map(scenario_)) return spread;

@@ -31,7 +31,7 @@ struct TimelineEvent {
 struct VersionHistory {
   std::vector<TimelineEvent> events = {};  ///< in order of time
   std::vector<bool> acknowledged = {};     ///< by slot; nobody judges the other versions
-  std::vector<bool> is_unseen = {};        ///< by slot: only nodes lack it that need not show it
+  std::vector<bool> is_unobserved = {};        ///< by slot: only nodes lack it that need not show it
   std::vector<NodeId> entries = {};        ///< by slot: the node that a client asked
   std::vector<std::shared_ptr<const Write>> writes =
       {};                     ///< by slot, of a map; null: it may not have happened

@@ -57,7 +57,7 @@ void ObservedVersions::show(VersionIndex index, const Sample& sample) {
   Trail& own = at(index, sample.node);
   if (own.seen == kNever) {
     own.seen = sample.at;
-    own.unseen = std::max(sample.unchanged_until, writes_[index].asked);
+    own.absent_until = std::max(sample.unchanged_until, writes_[index].asked);
   }
   change_.is_news |= !own.held;
   if (!is_shown_since_kill(index, sample.node)) own.changed = sample.at;

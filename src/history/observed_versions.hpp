@@ -36,7 +36,7 @@ class ObservedVersions {
   /// One version at one node.
   struct Trail {
     Tick seen = kNever;    ///< when a read showed it first
-    Tick unseen = 0;       ///< the node did not serve it before this
+    Tick absent_until = 0;       ///< the node did not serve it before this
     Tick kept = kNever;    ///< when the node last showed it
     Tick missing_at = kNever;  ///< when a read first lacked it after that, though the node had stayed up
     Tick had = kNever;     ///< when the node first showed or acknowledged it

@@ -41,7 +41,7 @@ scenario::Registry make_known() {
 }
 
 /// Why a run could never show recovery. Nothing if it can.
-std::optional<std::string> unseen_recovery(const scenario::Scenario& scenario) {
+std::optional<std::string> unobserved_recovery(const scenario::Scenario& scenario) {
   const std::optional<faults::Outage> outage = faults::outage(scenario);
   if (!outage)
     return "no fault ends: recovery needs a fault that ends (\"for\" or \"until\") or restarts its nodes, "
@@ -74,7 +74,7 @@ void check(const scenario::Scenario& scenario, const scenario::Expectation& expe
     problems.push_back(
         {expectation.where, "\"absent\" needs [nodes]: only the failures of programs have signatures"});
   if (condition.metric != verdict::MetricId::recovery) return;
-  if (const auto why = unseen_recovery(scenario)) problems.push_back({expectation.where, *why});
+  if (const auto why = unobserved_recovery(scenario)) problems.push_back({expectation.where, *why});
 }
 
 }  // namespace

@@ -107,7 +107,7 @@ void note_expectations(const TestResult& result, const TryPlan& plan, Recorder& 
                  each.that == own.that &&
                  (plan.has(kSearch) || each.source != scenario::Expectation::Source::written);
         }))
-      note_promise(own.that, !evaluated.is_unseen || evaluated.verdict != verdict::Verdict::inconclusive,
+      note_promise(own.that, !evaluated.is_unobserved || evaluated.verdict != verdict::Verdict::inconclusive,
                    R"(a run that can check it, or severity = "warn"; here )" + evaluated.obstacle, recorder);
 }
 

@@ -100,7 +100,7 @@ ExpectationResult evaluate_one(const Scenario& scenario, std::size_t index, cons
     evaluate_rate(scenario, condition, part, wrong_fail, evaluated);
   else {
     evaluated.why = nothing_during(evaluated.during);
-    evaluated.is_unseen = true;
+    evaluated.is_unobserved = true;
   }
   if (outcome.programs && evaluated.verdict == Verdict::pass && !evaluated.is_waived)
     add_gaps(condition, *outcome.programs, evaluated);
@@ -123,7 +123,7 @@ std::vector<std::string> unevaluated_in(const Scenario& scenario, const Scenario
   std::vector<std::string> all;
   for (const auto& [written, evaluated] : std::views::zip(scenario.expectations, evaluation.expectations))
     if (scenario::is_requested(written) && evaluated.severity == scenario::Severity::fail &&
-        evaluated.verdict == Verdict::inconclusive && evaluated.is_unseen)
+        evaluated.verdict == Verdict::inconclusive && evaluated.is_unobserved)
       all.push_back(
           fmt::format(R"(no run has checked {}: {}. Let a run check it, or give it severity = "warn")",
                       quote(evaluated.that), evaluated.obstacle.empty() ? evaluated.why : evaluated.obstacle));

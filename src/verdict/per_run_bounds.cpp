@@ -358,7 +358,7 @@ void evaluate_per_run_bound(const Scenario& scenario, std::size_t expectation, c
                           : nothing_during(evaluated.during) +
                                 (runs.size() > 1 ? fmt::format(" in seed {}", outcome.seed + worst.run) : "");
     evaluated.why = (condition.spec != nullptr && outcome.programs ? "not checked: " : "") + evaluated.obstacle;
-    evaluated.is_unseen = std::ranges::all_of(runs, [](const RunValue& each) { return std::isnan(each.seen); });
+    evaluated.is_unobserved = std::ranges::all_of(runs, [](const RunValue& each) { return std::isnan(each.seen); });
     if (is_optional(scenario, expectation)) evaluated.verdict = Verdict::pass;
     evaluated.is_waived = evaluated.verdict == Verdict::pass;
     return;

@@ -46,7 +46,7 @@ struct ExpectationResult {
   std::uint64_t runs_to_decide = 0;  ///< About so many runs in all would decide a rate. 0: no number would.
   bool is_infinite = false;          ///< `observed` is missing because it is infinite.
   bool has_gaps = false;   ///< It passes, but something was tolerated or not checked. `why` says how much.
-  bool is_unseen = false;  ///< Not one of the runs showed the metric.
+  bool is_unobserved = false;  ///< Not one of the runs showed the metric.
 };
 
 /// The verdict on one result.

@@ -12,7 +12,7 @@
 #include "base/unicode.hpp"
 #include "base/units.hpp"
 #include "checks/finding_kinds.hpp"
-#include "checks/unseen.hpp"
+#include "checks/unobserved.hpp"
 #include "harness/servers/names.hpp"
 #include "history/dead_seeds.hpp"
 
@@ -266,12 +266,12 @@ void ServerClient::conclude(metrics::ProgramResult& run_result) const {
       std::ranges::none_of(history_.tolerances().all(), [&](const history::Tolerance& each) {
         return each.cause == history::Tolerance::Cause::damage && each.from <= stray->at;
       })) {
-    checks::note_unseen(run_result, stray->text);
+    checks::note_unobserved(run_result, stray->text);
     run_result.findings.erase(stray);
   }
   for (const Watcher* watcher : watchers_)
     if (const std::optional<std::string> inconclusive_reason = watcher->filter_inconclusive_reason())
-      checks::note_unseen(run_result, *inconclusive_reason);
+      checks::note_unobserved(run_result, *inconclusive_reason);
   const auto is_never_seen = [](const metrics::Finding& each) {
     return each.kind.name == checks::kNeverSeenDead.name;
   };

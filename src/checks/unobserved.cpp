@@ -1,4 +1,4 @@
-#include "checks/unseen.hpp"
+#include "checks/unobserved.hpp"
 
 #include <fmt/format.h>
 
@@ -12,15 +12,15 @@
 
 namespace hearsay::checks {
 
-void note_unseen(metrics::ProgramResult& run_result, const std::string& why) {
+void note_unobserved(metrics::ProgramResult& run_result, const std::string& why) {
   if (run_result.description_error.empty()) run_result.description_error = why;
 }
 
-void note_unseen(metrics::ProgramResult& run_result, const scenario::Scenario& scenario, std::string_view metric,
+void note_unobserved(metrics::ProgramResult& run_result, const scenario::Scenario& scenario, std::string_view metric,
                  const std::string& why) {
   run_result.cannot_evaluate(metric, why);
   if (status_of_count(1, *metric_named(metric), scenario) == FindingStatus::fails)
-    note_unseen(
+    note_unobserved(
         run_result, fmt::format(
                    R"({}. Or let that check only warn: expect = [{{ that = "{} == 0", severity = "warn" }}])",
                    why, metric));
@@ -45,7 +45,7 @@ void note_power_failure_damage(const scenario::Scenario& scenario, metrics::Prog
       broken_nodes.insert(each.node);
   }
   if (lost_writes == 0 && broken_nodes.empty()) return;
-  note_unseen(
+  note_unobserved(
       run_result,
       fmt::format(
           R"({}, and the description does not say whether that may happen. If it must not, add {{ that = "unsynced == 0" }} to "expect". If it may, add {{ that = "unsynced == 0", severity = "warn" }})",

@@ -12,10 +12,10 @@
 namespace hearsay::checks {
 
 /// Makes the run inconclusive, unless it fails. `why` names the key that decides. The first reason stays.
-void note_unseen(metrics::ProgramResult& run_result, const std::string& why);
+void note_unobserved(metrics::ProgramResult& run_result, const std::string& why);
 
 /// Marks a metric as not judged. That makes the run inconclusive if a finding of it would fail the run.
-void note_unseen(metrics::ProgramResult& run_result, const scenario::Scenario& scenario, std::string_view metric,
+void note_unobserved(metrics::ProgramResult& run_result, const scenario::Scenario& scenario, std::string_view metric,
                  const std::string& why);
 
 /// Whether the description says that a loss of power may take acknowledged writes.
