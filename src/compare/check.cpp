@@ -65,7 +65,7 @@ class SuiteCheck {
  private:
   const report::CheckResult& check_of(std::size_t i) const { return checked_[i].check.value(); }
   bool is_open(std::size_t i) const {
-    return begun_.at(i).next_stage(check_of(i), all_.size()) > 0 && !is_hint_too_dear(i);
+    return begun_.at(i).next_stage(check_of(i), all_.size()) > 0 && !is_hint_too_expensive(i);
   }
   bool has_change(std::size_t i, const auto& is_it) const {
     return std::ranges::any_of(check_of(i).changes, is_it);
@@ -116,7 +116,7 @@ class SuiteCheck {
 
   /// Some faults make each run of a program many times dearer, such as by a storm that both builds have. A
   /// mere hint there gets twice its first runs, and then only the work of the most runs of a usual scenario.
-  bool is_hint_too_dear(std::size_t i) const {
+  bool is_hint_too_expensive(std::size_t i) const {
     const CheckedRuns& own = begun_.at(i);
     if (!all_[i].stops_early || own.outcome().runs <= 2 * all_[i].runs ||
         check_of(i).verdict != verdict::Verdict::pass)
@@ -148,9 +148,9 @@ class SuiteCheck {
       else
         run_ahead(runner_, all_, stages, plan_, [&](std::size_t /*look*/, std::vector<runner::Runs> completed) {
           begin(next++, std::move(completed));
-          return !has_dear_runs_ && next < all_.size() && scouts_as_planned(next);
+          return !has_expensive_runs_ && next < all_.size() && scouts_as_planned(next);
         });
-      if (std::exchange(has_dear_runs_, false)) decide_at_once(next - 1);
+      if (std::exchange(has_expensive_runs_, false)) decide_at_once(next - 1);
     }
   }
 
@@ -181,7 +181,7 @@ class SuiteCheck {
         runs.begin();
       if (!runs.has_both_sides()) return plan_.finish(i);
       const bool is_costly = runs.has_become_costly();
-      has_dear_runs_ = all_[i].stops_early && !is_glance && (runs.has_storm() || is_costly);
+      has_expensive_runs_ = all_[i].stops_early && !is_glance && (runs.has_storm() || is_costly);
       if (runs.has_storm()) storming_.insert(program);
       if (is_costly) costly_.insert(program);
       lasting_[program].insert_range(runs.lasting());
@@ -339,7 +339,7 @@ class SuiteCheck {
   std::set<std::string> costly_;    // Their later scenarios begin with one run.
   std::map<std::string, LastingFindings> lasting_;
   std::map<std::size_t, std::set<std::string>> new_in_suite_;
-  bool has_dear_runs_ = false;  // The last scenario that has begun has a storm, or is costly.
+  bool has_expensive_runs_ = false;  // The last scenario that has begun has a storm, or is costly.
   std::size_t parts_ = 0;       // They share the chance of a false alarm.
   int suspects_left_ = 2;       // So many suspicious scenarios still get their first runs in a red job.
 };

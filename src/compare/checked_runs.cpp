@@ -149,12 +149,12 @@ void CheckedRuns::run_programs(std::uint32_t runs) {
   run_older(1);
   if (!older_.merged) return;
   if (older_.merged->lag) return run_in_turns({{*work_.older, &older_}, {work_.scenario, &now_}}, runs);
-  run_older(borrowed_ != nullptr ? runs : std::max({runs, work_.runs, older_runs_as_dear_as(runs)}));
+  run_older(borrowed_ != nullptr ? runs : std::max({runs, work_.runs, older_runs_of_equal_cost(runs)}));
   run_newer(runs);
 }
 
 /// If the newer build has become dear, old runs are the cheaper evidence.
-std::uint32_t CheckedRuns::older_runs_as_dear_as(std::uint32_t runs) const {
+std::uint32_t CheckedRuns::older_runs_of_equal_cost(std::uint32_t runs) const {
   if (!work_.stops_early || !now_.merged) return 0;
   const std::uint64_t times =
       outcome().programs.value().work / now_.runs() / (older_work() / older_runs() + 1);

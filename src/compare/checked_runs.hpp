@@ -90,7 +90,7 @@ class CheckedRuns {
   };
 
   bool is_missing_metric(const report::CheckResult& check) const;
-  std::uint32_t older_runs_as_dear_as(std::uint32_t runs) const;
+  std::uint32_t older_runs_of_equal_cost(std::uint32_t runs) const;
   void run_older(std::uint32_t runs);
   void note_older_runs();
   void run_programs(std::uint32_t runs);

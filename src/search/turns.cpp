@@ -31,15 +31,15 @@ class Turns final : private runner::RunWatcher {
     tester_.trial.spent[std::string(kFaultFree)] = stopwatch.passed();
     if (!tests) return;
     for (const Test& test : *tests) size_of_rows_ += test.size();
-    const auto dear = std::ranges::find(*tests, true, &Test::is_extra);
+    const auto expensive = std::ranges::find(*tests, true, &Test::is_extra);
     const auto later =
-        std::find_if(std::reverse_iterator(dear), tests->rend(), std::mem_fn(&Test::is_early)).base();
+        std::find_if(std::reverse_iterator(expensive), tests->rend(), std::mem_fn(&Test::is_early)).base();
     run_rows({tests->begin(), later});
     rows_.aim({later, tests->end()});
     if (tester_.trial.has_virtual_time && tester_.plan.has(kSearch)) search_.emplace(tester_);
-    run_rows({later, dear}, runs_before_row());
+    run_rows({later, expensive}, runs_before_row());
     search();
-    if (!tester_.must_stop()) run_rows({dear, tests->end()});
+    if (!tester_.must_stop()) run_rows({expensive, tests->end()});
     if (!search_) return;
     search_->go_on_after_rows(rows_.work());
     search();
