@@ -24,13 +24,13 @@ std::uint64_t fold(std::string_view text) {
 /// Calls `each` with every node and its rank under `key`.
 template <typename Each>
 void rank(const RandomKey& key, NodeId nodes, Each each) {
-  constexpr NodeId kAtOnce = 256;
-  using Column = std::array<std::uint32_t, kAtOnce>;
+  constexpr NodeId kBatchSize = 256;
+  using Column = std::array<std::uint32_t, kBatchSize>;
   constexpr Column kNone = {};
   Column ids;
   std::array<Column, 2> drawn;
-  for (NodeId first = 0; first < nodes; first += kAtOnce) {
-    const NodeId count = std::min(kAtOnce, nodes - first);
+  for (NodeId first = 0; first < nodes; first += kBatchSize) {
+    const NodeId count = std::min(kBatchSize, nodes - first);
     for (NodeId i = 0; i < count; ++i) ids[i] = first + i;
     key.blocks(count, ids.data(), kNone.data(), 0, 0, {drawn[0].data(), drawn[1].data(), nullptr, nullptr});
     for (NodeId i = 0; i < count; ++i) each(first + i, std::uint64_t{drawn[0][i]} << 32 | drawn[1][i]);

@@ -18,10 +18,10 @@ std::uint64_t across(std::uint64_t eight) {
 
 // Eight sums at once, as long as none of them can grow beyond a byte.
 std::uint64_t sum_of_bytes(std::span<const std::uint8_t> bytes) {
-  constexpr std::size_t kAtOnce = 255 * kEight;
+  constexpr std::size_t kChunkSize = 255 * kEight;
   std::uint64_t sum = 0;
-  for (std::size_t begin = 0; begin < bytes.size(); begin += kAtOnce) {
-    const auto some = bytes.subspan(begin, std::min(kAtOnce, bytes.size() - begin));
+  for (std::size_t begin = 0; begin < bytes.size(); begin += kChunkSize) {
+    const auto some = bytes.subspan(begin, std::min(kChunkSize, bytes.size() - begin));
     std::uint64_t sums = 0;
     std::size_t i = 0;
     for (; i + kEight <= some.size(); i += kEight) {

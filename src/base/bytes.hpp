@@ -47,11 +47,11 @@ inline std::uint64_t nonzero_of_64(const std::uint8_t* bytes) {
 template <typename Each>
 void for_each_nonzero(std::span<const std::uint8_t> bytes, Each each) {
   static_assert(std::endian::native == std::endian::little, "the first byte of a word is its lowest");
-  constexpr std::size_t kAtOnce = 64;
-  std::array<std::uint8_t, kAtOnce> last = {};
-  for (std::size_t begin = 0; begin < bytes.size(); begin += kAtOnce) {
+  constexpr std::size_t kChunkSize = 64;
+  std::array<std::uint8_t, kChunkSize> last = {};
+  for (std::size_t begin = 0; begin < bytes.size(); begin += kChunkSize) {
     const std::uint8_t* next = bytes.data() + begin;
-    if (bytes.size() - begin < kAtOnce) {
+    if (bytes.size() - begin < kChunkSize) {
       std::memcpy(last.data(), next, bytes.size() - begin);
       next = last.data();
     }

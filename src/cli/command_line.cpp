@@ -131,7 +131,7 @@ void make_tables() {
 }
 
 /// Ends the program after an exception that nobody can catch, such as in a destructor that needs memory.
-[[noreturn]] void end_at_once() {
+[[noreturn]] void exit_immediately() {
   if (!std::current_exception()) std::abort();
   try {
     const Failure thrown = failure();
@@ -167,7 +167,7 @@ int run_command_line(int argc, char** argv, const char* version, const char* com
   reserve_closed_streams();
   set_up_signals();
   keep_memory();
-  std::set_terminate(end_at_once);
+  std::set_terminate(exit_immediately);
   make_tables();
   runner::set_memory_alarm({.end = end_at_memory_limit, .warn = warn_of_memory});
   if (argc > 0) set_program_name(argv[0]);

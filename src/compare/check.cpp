@@ -150,12 +150,12 @@ class SuiteCheck {
           begin(next++, std::move(completed));
           return !has_expensive_runs_ && next < all_.size() && scouts_as_planned(next);
         });
-      if (std::exchange(has_expensive_runs_, false)) decide_at_once(next - 1);
+      if (std::exchange(has_expensive_runs_, false)) decide_immediately(next - 1);
     }
   }
 
   /// The other scenarios would be as dear. If this one has regressed, each of them gets only one run.
-  void decide_at_once(std::size_t i) {
+  void decide_immediately(std::size_t i) {
     const std::size_t parts = std::exchange(parts_, regression::kPartsOfProgram * all_.size());
     for (evaluate(i); begun_.contains(i) && is_open(i) && !runner_.interrupted();) extend(i, {});
     parts_ = parts;

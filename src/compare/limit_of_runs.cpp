@@ -75,27 +75,27 @@ class SearchOfRuns {
   /// Every row has its own seeds, so that chance does not affect all rows in the same way.
   bool add_runs(std::size_t row) {
     constexpr std::uint64_t kSeeds = 1'000'000;
-    constexpr std::uint64_t kAtOnce = 4;
+    constexpr std::uint64_t kBatchSize = 4;
     const Setting& setting = variants_[row].settings.front();
     report::LimitRow tried = tried_.contains(row) ? tried_.at(row) : report::LimitRow{setting.value};
     scenario::Scenario scenario = expecting_only(options_.until, variants_[row].scenario);
     scenario.seed += row * kSeeds + tried.runs;
-    runner::Progress progress(plan_, 0, kAtOnce, report::named(setting.key, setting.value));
-    const auto outcome = runner::run_merged(runner_, scenario, kAtOnce, progress);
+    runner::Progress progress(plan_, 0, kBatchSize, report::named(setting.key, setting.value));
+    const auto outcome = runner::run_merged(runner_, scenario, kBatchSize, progress);
     if (!outcome) return false;
     const auto count = [&](verdict::Verdict min) {
       const auto held =
           verdict::runs_that_hold(scenario, 0, *outcome, min).value_or(std::vector<std::uint64_t>());
       return std::accumulate(held.begin(), held.end(), std::uint64_t{0});
     };
-    runs_ += kAtOnce;
+    runs_ += kBatchSize;
     add_batch(variants_[row].scenario, *outcome, tried);
     tried.held += count(verdict::Verdict::pass);
     const checks::MetricSpec* metric = scenario.expectations.front().condition.spec;
     const auto per =
         metric != nullptr && outcome->programs ? outcome->programs->stats_of(metric->per) : std::nullopt;
     tried.watched += per ? per->sum : outcome->duration;
-    if (count(verdict::Verdict::inconclusive) < kAtOnce)
+    if (count(verdict::Verdict::inconclusive) < kBatchSize)
       tried.verdict = verdict::Verdict::fail;
     else if (tried.held > 0)
       tried.verdict = verdict::Verdict::pass;

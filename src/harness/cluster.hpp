@@ -327,7 +327,7 @@ class Cluster {
   Tick virtual_now_ = 0;
   Tick began_ = 0;
   std::uint64_t calls_ = 0;
-  int at_once_ = 0;  // how often programs have run since time last advanced
+  int runs_this_instant_ = 0;  // how often programs have run since time last advanced
   std::chrono::steady_clock::time_point created_at_ = std::chrono::steady_clock::now();
   host::FileTimes file_times_{date() * 1000};
   host::TempDirectory directory_;

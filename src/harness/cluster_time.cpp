@@ -70,11 +70,11 @@ Tick Cluster::next(NodeId node) const {
 /// Without latency, programs that keep answering each other, or asking a service, would stop the clock.
 void Cluster::wait(Tick until) {
   if (!is_virtual()) return wait_for_files(std::clamp<Duration>(until - now(), 0, 100 * kMillisecond));
-  constexpr int kMaxAtOnce = 1'000;
+  constexpr int kMaxRunsPerInstant = 1'000;
   constexpr Duration kResponseTime = 50;
   for (NodeId node = 0; node < all_.size(); ++node) until = std::min(until, next(node));
-  at_once_ = until > virtual_now_ ? 0 : at_once_ + 1;
-  virtual_now_ = std::max(until, virtual_now_ + (at_once_ > kMaxAtOnce ? kResponseTime : 0));
+  runs_this_instant_ = until > virtual_now_ ? 0 : runs_this_instant_ + 1;
+  virtual_now_ = std::max(until, virtual_now_ + (runs_this_instant_ > kMaxRunsPerInstant ? kResponseTime : 0));
 }
 
 /// Waits for programs that wrote something, or whose input has room again.

@@ -120,7 +120,7 @@ void run_builder(Builder& builder) {
   if (process > 0) waitpid(process, nullptr, __WALL);
 }
 
-bool write_at_once(const std::string& path, const std::string& text) {
+bool write_in_one_call(const std::string& path, const std::string& text) {
   const Descriptor file(open(path.c_str(), O_WRONLY | O_CLOEXEC));
   return file && write(file.number(), text.data(), text.size()) > 0;
 }
@@ -131,23 +131,23 @@ bool map_all(const std::string& process, const std::string& map) {
   std::string text;
   for (std::uint64_t first = 0, outer = 0, count = 0; ours >> first >> outer >> count;)
     text += fmt::format("{0} {0} {1}\n", first, count);
-  return write_at_once(process + map, text);
+  return write_in_one_call(process + map, text);
 }
 
 /// The namespace gets all users and groups that this process could become, with the same numbers.
 bool map_ids(const std::string& process) {
   const auto map_one = [&](const char* map, unsigned id) {
-    return write_at_once(process + map, fmt::format("{0} {0} 1", id));
+    return write_in_one_call(process + map, fmt::format("{0} {0} 1", id));
   };
   return (map_all(process, "uid_map") || map_one("uid_map", geteuid())) &&
          (map_all(process, "gid_map") ||
-          (write_at_once(process + "setgroups", "deny") && map_one("gid_map", getegid())));
+          (write_in_one_call(process + "setgroups", "deny") && map_one("gid_map", getegid())));
 }
 
 bool map_to_root(const std::string& process) {
-  return write_at_once(process + "uid_map", fmt::format("0 {} 1", geteuid())) &&
-         write_at_once(process + "setgroups", "deny") &&
-         write_at_once(process + "gid_map", fmt::format("0 {} 1", getegid()));
+  return write_in_one_call(process + "uid_map", fmt::format("0 {} 1", geteuid())) &&
+         write_in_one_call(process + "setgroups", "deny") &&
+         write_in_one_call(process + "gid_map", fmt::format("0 {} 1", getegid()));
 }
 
 /// Makes a user namespace, in which a process may mount. `map` gives it its users and groups. If that fails,

@@ -315,7 +315,7 @@ void Node::kill() {
 }
 
 std::optional<ProcessExit> Node::ending() {
-  constexpr std::uint64_t kAtOnce = 10;  // calls
+  constexpr std::uint64_t kCallsPerBurst = 10;  // calls
   if (standard_.untaken().size() > kMaxLine) {
     kill();
     return ProcessExit{ProcessExit::Cause::breach,
@@ -324,7 +324,7 @@ std::optional<ProcessExit> Node::ending() {
   if (setup_.network != nullptr ? !server_has_ended() : !standard_.has_ended()) return {};
   if (const Machine* machine = supervisor_ ? &supervisor_->machine() : nullptr;
       machine != nullptr && machine->refused_io_uring != 0 &&
-      machine->calls - machine->refused_io_uring < kAtOnce)
+      machine->calls - machine->refused_io_uring < kCallsPerBurst)
     throw NotVirtual("it insists on io_uring; let it fall back on epoll, as most libraries do");
   const std::string half =
       standard_.untaken().empty() || setup_.network != nullptr ? "" : ", in the middle of a line";

@@ -70,7 +70,7 @@ void RecentOutput::add_child(const RecentOutput& child, Nanos now) {
 }
 
 LastOutput RecentOutput::lines(Nanos now, pid_t last_thread) const {
-  constexpr Nanos kAtOnce = kNanosInMillisecond;
+  constexpr Nanos kSameBurstWithin = kNanosInMillisecond;
   now -= stalled_;
   std::vector<Write> threads;  // all that each has written, in the order of their last writes
   for (const Writes* writes : {&first_, &last_})
@@ -85,7 +85,7 @@ LastOutput RecentOutput::lines(Nanos now, pid_t last_thread) const {
     }
   LastOutput output;
   for (const Write& each : threads) {
-    if (each.thread == last_thread && now - each.at < kAtOnce) output.ending_thread = output.threads.size();
+    if (each.thread == last_thread && now - each.at < kSameBurstWithin) output.ending_thread = output.threads.size();
     output.threads.push_back(split_output(each.bytes));
   }
   return output;

@@ -184,7 +184,7 @@ void Cluster::stop_node(NodeId node) {
       lost_responses_.emplace_back(*answer).cut = true;
   });
   nodes_[node].server->stop();
-  if (!engine_.nodes().handles_at_once(node)) client_.cancel_queued(node);
+  if (!engine_.nodes().handles_immediately(node)) client_.cancel_queued(node);
   client_.resume(node, engine_.now());
 }
 

@@ -25,7 +25,7 @@ void Cluster::send_request(const engine::Event& message) {
 
 /// A peer's request waits from when it was due. Else the transfer times of a long line would add up.
 bool Cluster::defer(NodeId node, evhttp_request* request) {
-  if (engine_.nodes().handles_at_once(node)) return false;
+  if (engine_.nodes().handles_immediately(node)) return false;
   Tick since = event_time();
   if (is_from_peer(node, header_of(request, kTicketHeader))) {
     if (clock_waits_) since = std::min(since, client_.oldest_due(node));

@@ -106,8 +106,8 @@ void CurlMulti::write(curl_socket_t socket) {
 
 // Closes connections by reset. So none stays in TIME_WAIT, and repeated runs do not use up the free ports.
 int CurlMulti::on_open(void*, curl_socket_t socket, curlsocktype) {
-  const linger at_once = {1, 0};
-  setsockopt(socket, SOL_SOCKET, SO_LINGER, &at_once, sizeof at_once);
+  const linger abortive_close = {1, 0};
+  setsockopt(socket, SOL_SOCKET, SO_LINGER, &abortive_close, sizeof abortive_close);
   return CURL_SOCKOPT_OK;
 }
 

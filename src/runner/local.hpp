@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "runner/at_once.hpp"
+#include "runner/parallel_for.hpp"
 #include "runner/runner.hpp"
 
 namespace hearsay::runner {

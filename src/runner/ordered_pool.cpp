@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "runner/at_once.hpp"
+#include "runner/parallel_for.hpp"
 
 namespace hearsay::runner {
 

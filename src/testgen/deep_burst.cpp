@@ -76,7 +76,7 @@ class DeepBurstGenerator {
   }
   Duration soon(const RandomSource& draw) const { return draw.time("soon", kMillisecond, builder_.exchange); }
   Duration gap(const RandomSource& draw) const {
-    return odds().at_once.comes(draw, "at once")
+    return odds().concurrent.comes(draw, "at once")
                ? soon(draw)
                : draw.any_time("gap", burst_.longest / 64, burst_.longest / 2);
   }

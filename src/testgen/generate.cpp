@@ -269,15 +269,15 @@ class Generator {
               ? *victim
               : static_cast<NodeId>(own.number(
                     "focus", first, odds().ending_on_first.comes(own, "first") ? first : members_ - 1));
-      const bool is_for_good = lead.generator->place == Place::destruction && !lead.generator->has_length;
-      const std::optional<NodeId> focus = is_for_good ? next_mortal(drawn, first) : drawn;
+      const bool is_permanent = lead.generator->place == Place::destruction && !lead.generator->has_length;
+      const std::optional<NodeId> focus = is_permanent ? next_mortal(drawn, first) : drawn;
       if (!focus) continue;
       const Duration at =
           draw_chain(own, lead, *focus, begin,
                      is_death && (shape_.steps == Steps::pairs || odds().death_alone.comes(own, "alone")));
       if (shape_.steps == Steps::pairs) return;
       draw_companion(own.of("companion"), lead, *focus, at);
-      if (is_for_good) draw_aftermath(own, *focus, at);
+      if (is_permanent) draw_aftermath(own, *focus, at);
     }
   }
 

@@ -43,7 +43,7 @@ class LoadGenerator {
                               static_cast<Duration>(test_.versions);
     test_.interval = interval < kMillisecond ? interval : interval / kMillisecond * kMillisecond;
     std::uint64_t clients = test_.nodes * random_.number("clients", 1, 4);
-    if (shape_.load == Load::at_once) {
+    if (shape_.load == Load::concurrent) {
       clients = test_.versions =
           random_.number("burst", scale_.laps.back().writes / 2, scale_.laps.back().writes);
       test_.interval = 0;

@@ -126,7 +126,7 @@ class Minimizer {
     remove_steps();
     oracle_.advanced(0.4);
     if (!limits_.has_thresholds) return;
-    begin_at_once();
+    begin_immediately();
     thresholds_.try_defaults();
     thresholds_.find_nodes();
     make_milder();
@@ -246,7 +246,7 @@ class Minimizer {
   }
 
   /// A fault that is open before the first write that it hits would seem to need more time than it does.
-  void begin_at_once() {
+  void begin_immediately() {
     if (test_.steps.size() != 1 || test_.steps[0].window.length == kNever) return;
     TestCase sooner = test_;
     sooner.steps[0].set_at(0);

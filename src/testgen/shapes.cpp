@@ -186,7 +186,7 @@ const SearchScale& scale_of_maelstrom() {
            {.name = "writes at once",
             .weight = 7,
             .steps = Steps::chains,
-            .load = Load::at_once,
+            .load = Load::concurrent,
             .nodes = {2},
             .short_round = {1}},
            {.name = "only load", .weight = 5, .steps = Steps::none, .load = Load::few, .nodes = {7, 9}},

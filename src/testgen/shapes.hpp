@@ -48,7 +48,7 @@ struct RunShape {
     steady,  ///< clients write until well after the last step: without a disk, only those versions count
     few,   ///< the writes end during the steps, or after them: a later write may repair a loss, or reveal it
     many,  ///< the same with as many writes as the lap allows
-    at_once,  ///< each of many clients writes at the same moment
+    concurrent,  ///< each of many clients writes at the same moment
   };
 
   std::string_view name;
@@ -159,7 +159,7 @@ struct SharedOdds {
   OneIn keeps_focus = {2};  ///< all bursts of a run are about the same node
   OneIn keeps_kinds = {2};
   OneIn long_step = {2};
-  OneIn at_once = {3};      ///< a step follows another one within an exchange
+  OneIn concurrent = {3};      ///< a step follows another one within an exchange
   OneIn aims_at_any = {3};  ///< of the earlier steps; else at the last one
   OneIn rival = {3};        ///< another node gets an action at the same time
   OneIn same_action = {2};

@@ -57,11 +57,11 @@ void add_incarnations(const metrics::RunLog& run_log, NodeId node, Tick since, s
   const metrics::RunLog::ProcessRun* before = nullptr;
   for (const metrics::RunLog::ProcessRun& incarnation : run_log.processes) {
     if (incarnation.node != node) continue;
-    const bool is_at_once = before != nullptr && before->ends == incarnation.starts;
-    if (before != nullptr && !is_at_once) add({before->ends, Deed::Category::end, "(the node goes down)"});
+    const bool is_immediate_restart = before != nullptr && before->ends == incarnation.starts;
+    if (before != nullptr && !is_immediate_restart) add({before->ends, Deed::Category::end, "(the node goes down)"});
     if (before != nullptr || incarnation.starts > 0)
       add({incarnation.starts, Deed::Category::restart,
-           is_at_once          ? "(the node goes down, and starts again)"
+           is_immediate_restart          ? "(the node goes down, and starts again)"
            : before != nullptr ? "(the node starts again)"
                                : "(the node starts)"});
     before = &incarnation;

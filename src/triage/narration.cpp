@@ -216,7 +216,7 @@ class Narration {
         if (event.kind == Event::Kind::sees_alive) known->second.insert(event.to);
         if (!known->second.contains(event.to)) continue;
       }
-      const bool is_ready_at_once =
+      const bool is_ready_immediately =
           event.kind == Event::Kind::up && scenario_.programs.server &&
           changes.upper_bound({event.to, event.at - kSecond}) != changes.upper_bound({event.to, event.at});
       const bool is_exchange = event.connection.is_event() && exchanges.contains(event.connection.number);
@@ -224,14 +224,14 @@ class Narration {
           version_ != 0 && event.to == node_ && event.at >= written_ && is_hit_by_fault(event);
       const bool is_ordinary =
           event.is_packet && !may_have_version && (!event.connection.is_event() || is_exchange);
-      if (event.at <= end_ && !is_ready_at_once && !is_ordinary &&
+      if (event.at <= end_ && !is_ready_immediately && !is_ordinary &&
           !(is_window(event) && wording().words_of_window(event).empty()) &&
           (event.kind != Event::Kind::learn || is_write(event)))
         order.push_back(&event);
     }
     std::ranges::stable_sort(order, {}, [&](const Event* event) {
-      const bool is_back_at_once = event->kind == Event::Kind::up && downs.contains({event->to, event->at});
-      return std::tuple(event->at, is_back_at_once, event->kind != Event::Kind::change,
+      const bool is_back_immediately = event->kind == Event::Kind::up && downs.contains({event->to, event->at});
+      return std::tuple(event->at, is_back_immediately, event->kind != Event::Kind::change,
                         event->kind == Event::Kind::down, is_send(*event));
     });
     return order;

@@ -9,7 +9,7 @@ TEST(Nodes, AllAreUpAndAttendAtFirst) {
   const NodeStates nodes(3);
   EXPECT_TRUE(nodes.is_up(2));
   EXPECT_TRUE(nodes.all_attend());
-  EXPECT_TRUE(nodes.handles_at_once(2));
+  EXPECT_TRUE(nodes.handles_immediately(2));
   EXPECT_FALSE(nodes.is_paused(2));
   EXPECT_FALSE(nodes.is_slow(2));
 }
@@ -29,13 +29,13 @@ TEST(Nodes, GoOnOnceAllTheirPausesHaveEnded) {
   nodes.pause(1);
   EXPECT_TRUE(nodes.is_up(1));
   EXPECT_FALSE(nodes.all_attend());
-  EXPECT_TRUE(nodes.handles_at_once(0));
+  EXPECT_TRUE(nodes.handles_immediately(0));
   nodes.resume(1);
   EXPECT_TRUE(nodes.is_paused(1));
-  EXPECT_FALSE(nodes.handles_at_once(1));
+  EXPECT_FALSE(nodes.handles_immediately(1));
   nodes.resume(1);
   EXPECT_FALSE(nodes.is_paused(1));
-  EXPECT_TRUE(nodes.handles_at_once(1));
+  EXPECT_TRUE(nodes.handles_immediately(1));
   EXPECT_TRUE(nodes.all_attend());
 }
 

@@ -12,7 +12,7 @@
 #include <thread>
 #include <vector>
 
-#include "runner/at_once.hpp"
+#include "runner/parallel_for.hpp"
 #include "tests/support/wait_until.hpp"
 
 namespace hearsay::runner {
@@ -137,7 +137,7 @@ TEST(AtOnce, CallsEachOnceAndThrowsWhatTheFirstDid) {
     if (number % 400 == 399) throw std::runtime_error(std::to_string(number));
   };
   try {
-    for_each_at_once(calls.size(), 10, each);
+    parallel_for(calls.size(), 10, each);
     FAIL();
   } catch (const std::runtime_error& error) {
     EXPECT_STREQ(error.what(), "399");
@@ -148,12 +148,12 @@ TEST(AtOnce, CallsEachOnceAndThrowsWhatTheFirstDid) {
 TEST(AtOnce, HasAThreadForWhatIsWorthOne) {
   if (processors() == 1) GTEST_SKIP() << "there is one thread only";
   std::atomic<int> running = 0;
-  for_each_at_once(2, 1, [&](std::size_t) {
+  parallel_for(2, 1, [&](std::size_t) {
     ++running;
     EXPECT_TRUE(testing::wait_until([&] { return running == 2; }));
   });
   const auto here = std::this_thread::get_id();
-  for_each_at_once(10, 10, [&](std::size_t) { EXPECT_EQ(std::this_thread::get_id(), here); });
+  parallel_for(10, 10, [&](std::size_t) { EXPECT_EQ(std::this_thread::get_id(), here); });
 }
 
 }  // namespace

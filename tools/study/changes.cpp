@@ -14,7 +14,7 @@
 #include "compare/relative_result.hpp"
 #include "regression/decide.hpp"
 #include "regression/samples.hpp"
-#include "runner/at_once.hpp"
+#include "runner/parallel_for.hpp"
 #include "runner/load.hpp"
 #include "runner/local.hpp"
 #include "runner/runner.hpp"
@@ -138,7 +138,7 @@ bool errs_no_more(std::uint32_t checks) {
   constexpr double kError = 100 * regression::kFalseAlarm;
   scenario::Scenario scenario = runner::load_text(kSmall, "small.toml", {});
   std::vector<char> alarms(checks);
-  runner::for_each_at_once(checks, 1, [&](std::size_t check) {
+  runner::parallel_for(checks, 1, [&](std::size_t check) {
     scenario::Scenario before = scenario;
     scenario::Scenario now = scenario;
     before.seed = 1 + 2 * check * kRuns;
@@ -160,7 +160,7 @@ bool errs_no_more_with_looks(std::uint32_t comparisons) {
   const scenario::Scenario scenario = runner::load_text(kSmall, "small.toml", {});
   std::vector<char> alarms(comparisons);
   std::vector<char> extended(comparisons);
-  runner::for_each_at_once(comparisons, 1, [&](std::size_t number) {
+  runner::parallel_for(comparisons, 1, [&](std::size_t number) {
     std::vector<compare::Variant> rows(3, {{}, scenario});
     for (std::size_t i = 0; i < rows.size(); ++i)
       rows[i].scenario.seed = 1 + (number * rows.size() + i) * compare::kMaxComparedRuns;

@@ -7,7 +7,7 @@
 
 #include "base/errors.hpp"
 #include "cli/input/arguments.hpp"
-#include "runner/at_once.hpp"
+#include "runner/parallel_for.hpp"
 #include "tools/study/agreement.hpp"
 #include "tools/study/changes.hpp"
 #include "tools/study/programs.hpp"

@@ -9,7 +9,7 @@
 #include "regression/amounts.hpp"
 #include "regression/decide.hpp"
 #include "regression/unpaired_test.hpp"
-#include "runner/at_once.hpp"
+#include "runner/parallel_for.hpp"
 #include "store/store.hpp"
 
 namespace hearsay::study {
@@ -150,7 +150,7 @@ Drawn draw_check(const Pool& old_pool, const Pool& new_pool, const Design& desig
 void print_rates(const std::string& name, std::uint32_t checks,
                  const std::function<Drawn(std::mt19937_64&)>& draw) {
   std::vector<Drawn> all(checks);
-  runner::for_each_at_once(checks, 1, [&](std::size_t number) {
+  runner::parallel_for(checks, 1, [&](std::size_t number) {
     std::mt19937_64 random(number);
     all[number] = draw(random);
   });

@@ -10,7 +10,7 @@
 #include "base/units.hpp"
 #include "cli/input/load.hpp"
 #include "report/layout.hpp"
-#include "runner/at_once.hpp"
+#include "runner/parallel_for.hpp"
 #include "runner/load.hpp"
 #include "scenario/given_secrets.hpp"
 
@@ -25,7 +25,7 @@ using ReadRow = std::function<Scenario(const Settings& row)>;
 std::vector<Variant> read_rows(const ReadRow& read, const std::vector<Settings>& rows) {
   constexpr std::size_t kWorthAThread = 32;
   std::vector<Variant> variants(rows.size());
-  runner::for_each_at_once(rows.size(), kWorthAThread, [&](std::size_t i) {
+  runner::parallel_for(rows.size(), kWorthAThread, [&](std::size_t i) {
     variants[i].scenario = read(rows[i]);
     variants[i].settings = scenario::concealed_row(rows[i]);
   });

@@ -14,7 +14,7 @@
 #include "cli/input/variants.hpp"
 #include "cli/output/output.hpp"
 #include "report/compare/comparison.hpp"
-#include "runner/at_once.hpp"
+#include "runner/parallel_for.hpp"
 
 namespace hearsay::cli {
 

@@ -14,7 +14,7 @@
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "cli/input/arguments.hpp"
-#include "runner/at_once.hpp"
+#include "runner/parallel_for.hpp"
 #include "scenario/given_secrets.hpp"
 #include "scenario/old_formats.hpp"
 #include "scenario/secrets.hpp"
@@ -91,7 +91,7 @@ std::vector<report::VariantResult> rows_of_stored(store::Store& store, std::span
                                                   const std::vector<Variant>& variants) {
   constexpr std::size_t kAtATime = 16;
   std::vector<report::VariantResult> loaded(finished.size());
-  runner::for_each_at_once((finished.size() + kAtATime - 1) / kAtATime, 1, [&](std::size_t part) {
+  runner::parallel_for((finished.size() + kAtATime - 1) / kAtATime, 1, [&](std::size_t part) {
     const std::size_t first = part * kAtATime;
     const auto some = finished.subspan(first, std::min(kAtATime, finished.size() - first));
     std::vector<store::StoredRow> measured = store.load(some);

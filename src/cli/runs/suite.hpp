@@ -9,7 +9,7 @@
 #include "cli/input/arguments.hpp"
 #include "cli/input/directories.hpp"
 #include "cli/output/output.hpp"
-#include "runner/at_once.hpp"
+#include "runner/parallel_for.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::cli {

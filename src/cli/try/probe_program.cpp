@@ -86,7 +86,7 @@ drafting::InitialProbe refuse_server(const std::string& command, const ProgramOp
 namespace {
 
 /// The probe quotes only standard error, and a server may complain on its standard output.
-std::string why_it_ends_at_once(const std::string& command, const drafting::InitialProbe& alone,
+std::string why_it_exits_immediately(const std::string& command, const drafting::InitialProbe& alone,
                                 const std::string& of_probe) {
   const std::string last = alone.log.empty() ? "" : std::string(trimmed(alone.log.back()));
   return fmt::format(
@@ -106,7 +106,7 @@ std::optional<ProbeResult> probe_unknown(const std::string& command, const Progr
   if (found.interrupted) return {};
   const std::string hint = found.workloads.empty() ? why_it_may_not_start(command) : "";
   if (found.workloads.empty() && alone.ends_unasked && hint.empty())
-    throw CannotRun(why_it_ends_at_once(command, alone, found.why_not));
+    throw CannotRun(why_it_exits_immediately(command, alone, found.why_not));
 
   if (found.workloads.empty()) throw CannotRun(found.why_not + hint);
   return ProbeResult{{command, found.workloads.front()},

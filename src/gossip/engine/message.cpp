@@ -139,7 +139,7 @@ void Engine::enqueue_released(MessageBatch& held) {
 void Engine::arrive(const Event& message) {
   // A slow node needs no time to hear an acknowledgement.
   const bool waits =
-      message.is_uncounted ? nodes_.is_paused(message.node) : !nodes_.handles_at_once(message.node);
+      message.is_uncounted ? nodes_.is_paused(message.node) : !nodes_.handles_immediately(message.node);
   if (message.has_waited || !waits || !nodes_.is_up(message.node))
     handle_message(message);
   else

@@ -25,7 +25,7 @@ class NodeStates {
   void bring_up(NodeId node) { down_.clear(node); }
 
   /// Whether a node handles messages at once: it is neither paused nor slow.
-  bool handles_at_once(NodeId node) const { return all_attend() || (!is_paused(node) && !is_slow(node)); }
+  bool handles_immediately(NodeId node) const { return all_attend() || (!is_paused(node) && !is_slow(node)); }
   bool all_attend() const { return paused_.empty() && slow_.empty(); }
   bool is_paused(NodeId node) const { return paused_.contains(node); }
   bool is_slow(NodeId node) const { return slow_.contains(node); }

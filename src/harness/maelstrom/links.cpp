@@ -117,7 +117,7 @@ void Links::deliver(Tick now) {
     for (const engine::Event& event : due) {
       lag_.add(now - event.at);
       const bool is_up = history_.is_up(event.node);
-      if (is_up && !cluster_.faults().handles_at_once(event.node))
+      if (is_up && !cluster_.faults().handles_immediately(event.node))
         inbox_.put(event.node, now, event);
       else
         take_in(event, now, is_up);

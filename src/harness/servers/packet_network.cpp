@@ -309,7 +309,7 @@ void PacketNetwork::deliver(Tick now) {
     if (const auto last = last_arrival_.find({packet.from, packet.to});
         last != last_arrival_.end() && last->second <= at)
       last_arrival_.erase(last);
-    if (slow_.handles_at_once(link.to))
+    if (slow_.handles_immediately(link.to))
       take_in(arrival, now);
     else
       inbox_.put(link.to, now - began_, arrival);

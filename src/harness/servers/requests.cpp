@@ -241,14 +241,14 @@ void Requests::connect(Request& request) {
 }
 
 void Requests::work_on_socket(Request& request) {
-  constexpr std::size_t kAtOnce = 65'536;
+  constexpr std::size_t kChunkSize = 65'536;
   if (request.socket->is_connecting()) return;
   for (std::int64_t sent = 1; !request.unsent.empty() && sent > 0;) {
     sent = request.socket->send(request.unsent);
     request.unsent.erase(0, static_cast<std::size_t>(std::max<std::int64_t>(sent, 0)));
   }
   while (!request.is_over) {
-    const host::net::Socket::Received received = request.socket->receive(kAtOnce);
+    const host::net::Socket::Received received = request.socket->receive(kChunkSize);
     if (received.error == -EAGAIN) return;
     if (received.error != 0)
       return end(request, "the connection broke: " + std::generic_category().message(-received.error));

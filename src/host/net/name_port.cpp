@@ -33,9 +33,9 @@ void NamePort::take_datagram(const Packet& packet, Tick now) {
 
 /// Over TCP, two bytes with its length come before each message.
 bool NamePort::read(Stream& stream, Tick now) {
-  constexpr std::size_t kAtOnce = 65'536;
+  constexpr std::size_t kChunkSize = 65'536;
   Socket::Received received;
-  while (!(received = stream.socket->receive(kAtOnce)).bytes.empty()) stream.unread += received.bytes;
+  while (!(received = stream.socket->receive(kChunkSize)).bytes.empty()) stream.unread += received.bytes;
   const auto byte = [&](std::size_t at) {
     return std::size_t{static_cast<unsigned char>(stream.unread[at])};
   };

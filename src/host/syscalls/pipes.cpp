@@ -34,7 +34,7 @@ std::string next_piece(const Syscall& call, const std::vector<Buffer>& buffers) 
 }
 
 /// Returns a count, or a negative errno.
-long write_at_once(const File& file, const std::string& bytes) {
+long write_in_one_call(const File& file, const std::string& bytes) {
   const int number = file.ours.number();
   const int flags = fcntl(number, F_GETFL);
   fcntl(number, F_SETFL, flags | O_NONBLOCK);
@@ -64,7 +64,7 @@ std::optional<SyscallResult> write_what_fits(Syscall& call) {
   if ((events_of(call, *file, 0) & POLLERR) != 0) return give_written(call);
   for (bool has_drained = false; call.thread.moved < size;) {
     const std::string piece = next_piece(call, buffers);
-    const long count = piece.empty() ? -EFAULT : write_at_once(*file, piece);
+    const long count = piece.empty() ? -EFAULT : write_in_one_call(*file, piece);
     if (count == -EAGAIN && std::exchange(has_drained, true)) return {};
     if (count == -EAGAIN) {
       call.machine.standard.drain();  // the pipe may be /dev/stdout

@@ -21,7 +21,7 @@ using metrics::Event;
 using Kind = metrics::Event::Kind;
 
 constexpr std::size_t kEnough = std::size_t{1} << 15;
-constexpr std::size_t kTextAtOnce = std::size_t{1} << 16;
+constexpr std::size_t kTextChunkSize = std::size_t{1} << 16;
 
 std::string_view name_of(Kind kind) {
   switch (kind) {
@@ -104,7 +104,7 @@ void TraceWriter::write_before(Tick now) {
   std::sort(events_.begin(), end);
   for (auto event = events_.begin(); event != end && !failed(); ++event) {
     append(*event);
-    if (text_.size() >= kTextAtOnce) put_out();
+    if (text_.size() >= kTextChunkSize) put_out();
   }
   put_out();
   events_.erase(events_.begin(), end);

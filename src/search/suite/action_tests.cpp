@@ -53,7 +53,7 @@ class ActionSteps {
 
   /// Each of the two actions comes while the other one is under way. Then another node does the same, which
   /// meets what the first one has left.
-  void at_once(const std::string& name, const std::string& next) {
+  void concurrent(const std::string& name, const std::string& next) {
     for (std::size_t index = 0; index < 2; ++index) {
       wait_for_fault_free(name);
       add_action(name, index);
@@ -157,7 +157,7 @@ constexpr auto kActionTests = std::to_array<ActionTest>({
     {"role swaps", [](const scenario::RequestSpec& each) { return each.fault_free_time && !each.role.empty(); },
      &ActionSteps::there_and_back, false,
      "The bootstrap node and the nodes that belong to it get an action in turn."},
-    {"action overlap", [](const scenario::RequestSpec&) { return true; }, &ActionSteps::at_once, true,
+    {"action overlap", [](const scenario::RequestSpec&) { return true; }, &ActionSteps::concurrent, true,
      "Actions with a bound come at the same time, without any fault."},
     {"late news", [](const scenario::RequestSpec& each) { return each.effect != nullptr; },
      &ActionSteps::heard_late, false, "One node learns of an action three seconds later than the others."},

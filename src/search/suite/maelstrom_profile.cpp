@@ -81,9 +81,9 @@ std::vector<Test> tests_of_maelstrom(const ProgramUnderTest& program, std::uint6
   add("slow links", "Every message takes 100 ms.").latency = kSlowLinks;
   add("frozen node", "One node is paused for {a second}.",
       {step_of("freeze", "pause", fmt::format("nodes = {}", blank.nodes / 2), kSoon, kSecond)});
-  testgen::TestCase& at_once = add("many writes", "Clients send all writes at the same time.");
-  at_once.clients = static_cast<std::uint32_t>(blank.versions);
-  at_once.interval = 0;
+  testgen::TestCase& concurrent = add("many writes", "Clients send all writes at the same time.");
+  concurrent.clients = static_cast<std::uint32_t>(blank.versions);
+  concurrent.interval = 0;
 
   add(kMixed, "Several random faults.", mixture(blank, program));
   return tests;

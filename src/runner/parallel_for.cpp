@@ -1,4 +1,4 @@
-#include "runner/at_once.hpp"
+#include "runner/parallel_for.hpp"
 
 #include <algorithm>
 #include <atomic>
@@ -21,7 +21,7 @@ void on_threads(std::uint64_t threads, const std::function<void()>& work) {
   work();
 }
 
-void for_each_at_once(std::size_t count, std::size_t worth_a_thread,
+void parallel_for(std::size_t count, std::size_t worth_a_thread,
                       const std::function<void(std::size_t)>& each) {
   std::vector<std::exception_ptr> thrown(count);
   std::atomic<std::size_t> next = 0;
