@@ -43,7 +43,8 @@ std::vector<std::string_view> plain_actions(const GeneratorContext& generator_co
   std::vector<std::string_view> names;
   if (generator_context.program.server)
     for (const auto& [name, ask] : generator_context.program.server->actions)
-      if (name != scenario::kRemove && (!must_be_in_time || ask.fault_free_time || (ask.within > 0 && !ask.only_warns)))
+      if (name != scenario::kRemove &&
+          (!must_be_in_time || ask.fault_free_time || (ask.within > 0 && !ask.only_warns)))
         names.emplace_back(name);
   return names;
 }

@@ -121,7 +121,8 @@ void check_world(const scenario::Fault& fault, const scenario::Scenario& scenari
                          needs_servers ? "servers, in [nodes] with a \"port\"" : "programs in [nodes]",
                          parameter.why_needs));
   }
-  if (const std::optional<Takedown> takedown = takedown_in(fault); takedown && takedown->moves && !fault.has(kRestart))
+  if (const std::optional<Takedown> takedown = takedown_in(fault);
+      takedown && takedown->moves && !fault.has(kRestart))
     refuse("address", "needs \"restart_after\": a node that stays down gets no new address");
   if (fault.traits().moves && scenario::has_one_host(scenario))
     refuse("address", "cannot be \"new\" with \"one_host\": all nodes have the same address");

@@ -12,15 +12,15 @@ void MessageBuffer::keep(const MessageBatch& filtered) {
   for (const auto& [i, number, until] : pending_holds_) {
     if (filtered.dropped_by()[i] != kNoFault) continue;
     waiting_.emplace(number, BufferedMessage{.what = filtered.content(),
-                                  .version = filtered.version(),
-                                  .round = filtered.round(),
-                                  .copy = filtered.copy(),
-                                  .from = filtered.from()[i],
-                                  .incarnation = filtered.incarnation()[i],
-                                  .to = filtered.to()[i],
-                                  .delay = filtered.delay()[i],
-                                  .marks = filtered.marks(i),
-                                  .garbled_by = filtered.corrupted_by(i)});
+                                             .version = filtered.version(),
+                                             .round = filtered.round(),
+                                             .copy = filtered.copy(),
+                                             .from = filtered.from()[i],
+                                             .incarnation = filtered.incarnation()[i],
+                                             .to = filtered.to()[i],
+                                             .delay = filtered.delay()[i],
+                                             .marks = filtered.marks(i),
+                                             .garbled_by = filtered.corrupted_by(i)});
     untils_.emplace(until, number);
   }
   pending_holds_.clear();

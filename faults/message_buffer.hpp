@@ -66,7 +66,7 @@ class MessageBuffer {
   void forget_gone();
 
   Number last_ = 0;
-  std::vector<PendingHold> pending_holds_;                // of the batch that is being judged
+  std::vector<PendingHold> pending_holds_;               // of the batch that is being judged
   std::unordered_map<Number, BufferedMessage> waiting_;  // looked up only, never iterated
   std::priority_queue<Until, std::vector<Until>, std::greater<>> untils_;  // the top one is still held
   std::vector<std::pair<Number, Tick>> released_;                          // in order of release

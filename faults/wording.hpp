@@ -46,7 +46,7 @@ class FaultWording {
   bool has_initiator_;
   bool is_one_run_;
   std::set<std::string, std::less<>> described_keys_ = {"name",  "kind",  "at",       "for",
-                                                   "until", "every", "optional", "when"};
+                                                        "until", "every", "optional", "when"};
 };
 
 /// Whether a partition cuts links between nodes, but each node can still reach each other one through others.

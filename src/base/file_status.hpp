@@ -23,7 +23,9 @@ inline std::filesystem::file_status status_of_name(const std::filesystem::path& 
   return std::filesystem::symlink_status(path, error);
 }
 inline bool is_taken(const std::filesystem::path& path) { return exists(status_of_name(path)); }
-inline bool is_real_directory(const std::filesystem::path& path) { return is_directory(status_of_name(path)); }
+inline bool is_real_directory(const std::filesystem::path& path) {
+  return is_directory(status_of_name(path));
+}
 
 /// A file keeps this under a new name. The time of birth tells it from a later file with the same inode.
 using FileIdentity = std::tuple<ino_t, time_t, long>;

@@ -106,7 +106,7 @@ Kind actions() {
 Kind warning_actions() {
   return {.name = "actions that warn",
           .metrics = {advisory(kSlowActions, "the same for actions with severity = \"warn\"",
-                             "no action is slow", "An action on node {node} is slow")},
+                               "no action is slow", "An action on node {node} is slow")},
           .applies = has_bounds<true>,
           .make = make<Actions<true>>};
 }

@@ -15,8 +15,8 @@
 #include "base/formatting.hpp"
 #include "base/text.hpp"
 #include "checks/check.hpp"
-#include "checks/finding_kinds.hpp"
 #include "checks/evaluation/signature.hpp"
+#include "checks/finding_kinds.hpp"
 #include "checks/time_to_hold.hpp"
 #include "scenario/pattern.hpp"
 
@@ -147,7 +147,9 @@ class Circle {
 
   /// A newcomer, if only newcomers lack anything, and an older member gives each of those matches.
   std::optional<NodeId> joiner_missing_data(const Givers& givers) const {
-    const auto is_new = [this](NodeId node) { return history_.lifecycles().of(node).may_miss_earlier_writes; };
+    const auto is_new = [this](NodeId node) {
+      return history_.lifecycles().of(node).may_miss_earlier_writes;
+    };
     for (const auto& [match, nodes] : givers)
       for (const NodeId node : all_but(nodes)) {
         const auto is_older = [&](NodeId giver) {
@@ -177,7 +179,7 @@ class Agreement final : public Check {
     time_.observe(record);
     if (const auto* reply = std::get_if<history::AgreementReply>(&record))
       time_.take_sample(reply->at, !std::ranges::all_of(circles_, &Circle::are_alike),
-                 std::ranges::all_of(circles_, &Circle::is_correct));
+                        std::ranges::all_of(circles_, &Circle::is_correct));
   }
 
   /// Nodes are asked only after the faults, or to end an excuse.

@@ -49,13 +49,14 @@ class ResponseCheck final : public Check {
     for (const auto& [node, error] : last_errors_)
       if (!error.empty() && history_.is_up(node) &&
           history_.observed_versions().holder(node).unobserved_until == kNever)
-        run_result.add(kCrashes, {.text = fmt::format("node {} answered the last read, again and again, with {}",
-                                                 node, error),
-                             .kind = kUnreadable,
-                             .node = node,
-                             .at = history_.phase().at,
-                             .scope = {{metrics::Symptom::silence}},
-                             .counts_as = kUnreadable.name});
+        run_result.add(
+            kCrashes,
+            {.text = fmt::format("node {} answered the last read, again and again, with {}", node, error),
+             .kind = kUnreadable,
+             .node = node,
+             .at = history_.phase().at,
+             .scope = {{metrics::Symptom::silence}},
+             .counts_as = kUnreadable.name});
   }
 
  private:
@@ -71,13 +72,14 @@ class ResponseCheck final : public Check {
     const Operation& first = std::ranges::find_if(open_, is_unanswered)->second;
     const history::Hint* stray = writes ? history_.hint(first.node, history::Hint::About::answers) : nullptr;
     const metrics::FindingKind& kind = writes ? kWriteUnanswered : kReadUnanswered;
-    run_result.add(metric, {.text = fmt::format("{} never got an answer. {} went to node {} at {}{}",
-                                           format_count(count, writes ? "write" : "read"),
-                                           count == 1 ? "It" : "The first", first.node,
-                                           format_time(first.invoked), stray == nullptr ? "" : stray->text),
-                       .kind = stray == nullptr ? kind : stray->kind,
-                       .node = first.node,
-                       .at = first.invoked});
+    run_result.add(
+        metric,
+        {.text = fmt::format("{} never got an answer. {} went to node {} at {}{}",
+                             format_count(count, writes ? "write" : "read"), count == 1 ? "It" : "The first",
+                             first.node, format_time(first.invoked), stray == nullptr ? "" : stray->text),
+         .kind = stray == nullptr ? kind : stray->kind,
+         .node = first.node,
+         .at = first.invoked});
   }
 
   std::map<std::uint64_t, Operation> open_;    // by number

@@ -15,8 +15,8 @@
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "checks/check.hpp"
-#include "checks/finding_kinds.hpp"
 #include "checks/evaluation/signature.hpp"
+#include "checks/finding_kinds.hpp"
 #include "checks/unobserved.hpp"
 #include "scenario/pattern.hpp"
 
@@ -64,8 +64,9 @@ class Assertions final : public Check {
     try {
       take(all.at("antithesis_assert"), details, *line);
     } catch (const Json::exception&) {
-      mark_inconclusive(*line, R"(that Hearsay cannot read (it needs JSON with "message" and "condition"): )" +
-                       quoted_output(line->line));
+      mark_inconclusive(*line,
+                        R"(that Hearsay cannot read (it needs JSON with "message" and "condition"): )" +
+                            quoted_output(line->line));
     }
   }
 
@@ -122,7 +123,8 @@ class Assertions final : public Check {
   }
 
   void mark_inconclusive(const history::Assertion& line, const std::string& why) {
-    note_unobserved(run_result_, scenario_, kViolations, fmt::format("node {} wrote an assertion {}", line.node, why));
+    note_unobserved(run_result_, scenario_, kViolations,
+                    fmt::format("node {} wrote an assertion {}", line.node, why));
   }
 
   std::set<std::string> messages_;  // of those that are broken

@@ -30,7 +30,8 @@ class Bystanders final : public Check {
     const bool is_half_cut = cut_ > 0 && cut_ + 1 < history_.nodes() && !troubled_.empty();
     was_half_cut_ |= is_half_cut && std::holds_alternative<history::InstantEnd>(record);
     const auto* peer_view = std::get_if<history::ViewChange>(&record);
-    if (peer_view == nullptr || peer_view->is_alive || !is_half_cut || !history_.is_up(peer_view->about)) return;
+    if (peer_view == nullptr || peer_view->is_alive || !is_half_cut || !history_.is_up(peer_view->about))
+      return;
     const auto cause = std::ranges::find_if(
         troubled_, [&](NodeId node) { return node != peer_view->node && node != peer_view->about; });
     if (cause == troubled_.end()) return;

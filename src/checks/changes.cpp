@@ -43,7 +43,8 @@ class Changes final : public Check {
       run_result.inapplicable.emplace(kDamaged, "no damaged datagram arrived");
     if (!history_.tolerances().has(Cause::detached_node) && !history_.tolerances().has(Cause::failed_join))
       run_result.inapplicable.emplace(kDetachedNodes, "no node had to rejoin");
-    if (!has_lost_power_) run_result.inapplicable.emplace(kUnsynced, "no node came back from a loss of power");
+    if (!has_lost_power_)
+      run_result.inapplicable.emplace(kUnsynced, "no node came back from a loss of power");
     if (!context_.scenario.programs.durable)
       run_result.inapplicable.emplace(kUnsynced, "with durable = false, a node may lose its data");
     if (!history_.tolerances().has(Cause::lost_memory))
@@ -81,23 +82,25 @@ Kind changes() {
   };
   return {
       .name = "changes",
-      .metrics = {advisory(kOverdue, "nodes that were asked to leave, and still ran after the grace period",
-                         "nodes shut down in time", "Node {node} does not leave", kNoChange),
-                  recoverable(advisory(kBehind,
-                               "new or wiped nodes that never exchange the writes from before they joined",
-                               "new nodes get older writes", "Node {node} lacks older writes")),
-                  recoverable(advisory(kDetachedNodes,
-                               "failures because a node does not rejoin after it gets a new address or an "
-                               "empty data directory",
-                               "moved or wiped nodes rejoin", "A node does not rejoin")),
-                  recoverable(advisory(kUnsynced, "lost writes and failed starts that only a power loss causes",
-                               "data survives a power loss", "A power loss destroys needed data")),
-                  recoverable(advisory(kDamaged, "failures after a node received a corrupt datagram",
-                               "corrupt packets do no harm", "A node accepts a corrupt datagram")),
-                  recoverable(advisory(kUnrelayed,
-                               "with durable = false: writes that a node lacks although it stayed up, but "
-                               "only if another node goes down",
-                               "writes spread past a dead node", "Node {node} lacks a write after a death"))},
+      .metrics =
+          {advisory(kOverdue, "nodes that were asked to leave, and still ran after the grace period",
+                    "nodes shut down in time", "Node {node} does not leave", kNoChange),
+           recoverable(advisory(kBehind,
+                                "new or wiped nodes that never exchange the writes from before they joined",
+                                "new nodes get older writes", "Node {node} lacks older writes")),
+           recoverable(advisory(kDetachedNodes,
+                                "failures because a node does not rejoin after it gets a new address or an "
+                                "empty data directory",
+                                "moved or wiped nodes rejoin", "A node does not rejoin")),
+           recoverable(advisory(kUnsynced, "lost writes and failed starts that only a power loss causes",
+                                "data survives a power loss", "A power loss destroys needed data")),
+           recoverable(advisory(kDamaged, "failures after a node received a corrupt datagram",
+                                "corrupt packets do no harm", "A node accepts a corrupt datagram")),
+           recoverable(advisory(kUnrelayed,
+                                "with durable = false: writes that a node lacks although it stayed up, but "
+                                "only if another node goes down",
+                                "writes spread past a dead node",
+                                "Node {node} lacks a write after a death"))},
       .applies = changes_cluster,
       .make = make<Changes>};
 }

@@ -89,7 +89,7 @@ struct Kind {
 
 /// A metric that counts findings which only warn.
 inline MetricSpec advisory(std::string_view name, std::string_view meaning, std::string_view plain,
-                         std::string_view title, std::string_view none = {}) {
+                           std::string_view title, std::string_view none = {}) {
   return {.name = name,
           .meaning = meaning,
           .plain = plain,

@@ -5,16 +5,17 @@
 #include <set>
 
 #include "base/formatting.hpp"
-#include "checks/finding_kinds.hpp"
 #include "checks/evaluation/apply_tolerances.hpp"
 #include "checks/evaluation/flood.hpp"
 #include "checks/evaluation/same_failure.hpp"
 #include "checks/evaluation/signature.hpp"
+#include "checks/finding_kinds.hpp"
 #include "checks/unobserved.hpp"
 
 namespace hearsay::checks {
 
-Checks::Checks(const scenario::Scenario& scenario, history::History& history, metrics::ProgramResult& run_result)
+Checks::Checks(const scenario::Scenario& scenario, history::History& history,
+               metrics::ProgramResult& run_result)
     : scenario_(scenario), history_(history), run_result_(run_result) {
   run_result_.stats.resize(1);
   for (const Kind& kind : kinds())
@@ -68,7 +69,8 @@ Tick Checks::content_since() const {
   return latest;
 }
 
-/// Whether the error of a jq filter hides the answers that a check needs. If so, this notes that in `run_result`.
+/// Whether the error of a jq filter hides the answers that a check needs. If so, this notes that in
+/// `run_result`.
 bool Checks::is_blinded(const Kind& kind, metrics::ProgramResult& run_result) const {
   const std::optional<std::string> error = history_.filter_errors().open_error(kind.request);
   if (!error) return false;
@@ -140,7 +142,8 @@ bool Checks::needs_full_ending() const {
   conclude(run_result);
   return !run_result.description_error.empty() ||
          std::ranges::any_of(
-             std::span(run_result.findings).subspan(run_result_.findings.size()), [&](const metrics::Finding& each) {
+             std::span(run_result.findings).subspan(run_result_.findings.size()),
+             [&](const metrics::Finding& each) {
                return limits.wanted.empty()
                           ? limits.ending == scenario::RunEnding::brief_unless_news &&
                                 !limits.concluded.contains(control_key_for(each, history_.tolerances().all()))
@@ -198,7 +201,7 @@ void Checks::finish(const std::optional<std::string>& why_broken_off) {
     if (!has_concluded_) mark_unevaluated(*entry.kind, why_broken_off.value_or(""));
     if (entry.check->is_undecided())
       mark_unevaluated(*entry.kind,
-                    why_broken_off.value_or("this run was not compared with one without faults"));
+                       why_broken_off.value_or("this run was not compared with one without faults"));
     if (!is_blinded(*entry.kind, run_result_)) entry.check->finish(run_result_);
     drop_unobserved_times(*entry.kind);
   }
@@ -214,11 +217,13 @@ void Checks::warn_of_open_violations() {
   metrics::ProgramResult open;
   conclude(open);
   std::set<std::string> kinds;
-  for (metrics::Finding& violation : evaluate(scenario_, open.findings, history_.tolerances().all()).failures()) {
+  for (metrics::Finding& violation :
+       evaluate(scenario_, open.findings, history_.tolerances().all()).failures()) {
     if (!kinds.insert(violation.kind.name).second) continue;
-    violation.text = fmt::format("when the flood ended the run, {} after the faults, this was still wrong: {}",
-                               format_time(history_.phase().at - fault_free_since),
-                               violation.observed.empty() ? violation.text : violation.observed);
+    violation.text =
+        fmt::format("when the flood ended the run, {} after the faults, this was still wrong: {}",
+                    format_time(history_.phase().at - fault_free_since),
+                    violation.observed.empty() ? violation.text : violation.observed);
     violation.missing = 0;
     run_result_.add(kWarning, std::move(violation));
   }
@@ -231,7 +236,8 @@ void Checks::count() {
       return std::ranges::contains(entry.kind->metrics, metric->name, &MetricSpec::name);
     });
     if (count > 0) run_result_.unevaluated.erase(std::string(metric->name));
-    if (count > 0 || (metric->counts_findings() && is_declared && !run_result_.unevaluated.contains(metric->name)))
+    if (count > 0 ||
+        (metric->counts_findings() && is_declared && !run_result_.unevaluated.contains(metric->name)))
       run_result_.measure(metric->name).add(static_cast<std::int64_t>(count));
   }
   std::set<std::pair<std::string, std::string>> notes;

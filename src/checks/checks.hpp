@@ -47,7 +47,8 @@ class Checks {
   /// How often a check was content, and then no longer.
   std::uint64_t relapses() const { return relapses_; }
 
-  /// Whether a check has complained for less than `stability_window`, after it had been content for at least as long.
+  /// Whether a check has complained for less than `stability_window`, after it had been content for at least
+  /// as long.
   bool has_recent_violation(Tick now, Duration stability_window) const;
 
   /// Judges all that would be wrong if the run ended now.

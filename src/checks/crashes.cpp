@@ -14,8 +14,8 @@
 #include "base/formatting.hpp"
 #include "checks/check.hpp"
 #include "checks/crashes.hpp"
-#include "checks/finding_kinds.hpp"
 #include "checks/evaluation/signature.hpp"
+#include "checks/finding_kinds.hpp"
 #include "checks/traces/causes.hpp"
 #include "checks/traces/crash_report.hpp"
 #include "checks/traces/printed.hpp"
@@ -127,9 +127,9 @@ class Crashes final : public Check {
     metrics::Finding finding = finding_of_end(history_, "", crash);
     finding.takes_out = crash.node;
 
-    if (const auto run_result = last_.find(crash.node);
-        run_result != last_.end() && crash.at - run_result->second.at < history_.crash_within()) {
-      const Last& last = run_result->second;
+    if (const auto found = last_.find(crash.node);
+        found != last_.end() && crash.at - found->second.at < history_.crash_within()) {
+      const Last& last = found->second;
       const nlohmann::json body = nlohmann::json::parse(last.line)["body"];
       finding.text +=
           fmt::format(", after node {} {} {}", last.from,

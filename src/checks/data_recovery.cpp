@@ -9,8 +9,8 @@
 
 #include "base/formatting.hpp"
 #include "checks/check.hpp"
-#include "checks/finding_kinds.hpp"
 #include "checks/evaluation/attribution.hpp"
+#include "checks/finding_kinds.hpp"
 #include "checks/returning_values.hpp"
 
 namespace hearsay::checks {
@@ -35,7 +35,8 @@ class DataRecovery final : public Check {
     if (!history_.disturbances().has_any() || history_.phase().phase >= history::Phase::end) return;
     if (const auto* round = std::get_if<history::Round>(&record); round != nullptr && !round->is_settling)
       longest_ = longest_recovery();
-    if (const auto* peer_view = std::get_if<history::ViewChange>(&record); peer_view != nullptr && has_full_views())
+    if (const auto* peer_view = std::get_if<history::ViewChange>(&record);
+        peer_view != nullptr && has_full_views())
       last_view_change_ = peer_view->at;
     if (const auto* sample = std::get_if<history::Sample>(&record); sample != nullptr && sample->is_complete)
       take(*sample);
@@ -46,14 +47,16 @@ class DataRecovery final : public Check {
       return run_result.cannot_evaluate(kDataRecovery, history_.disturbances().why_never_fault_free());
     measure_refills(run_result);
     if (observed_.acknowledged() == 0 || observed_.write(0).asked >= fault_free_since())
-      return run_result.cannot_evaluate(kDataRecovery, "no node acknowledged a write before the faults ended");
+      return run_result.cannot_evaluate(kDataRecovery,
+                                        "no node acknowledged a write before the faults ended");
     const auto wrong = std::ranges::find_if(run_result.findings, [](const metrics::Finding& each) {
       return (each.metric == kGone || each.metric == kMissing || each.metric == kOrphans ||
               each.metric == kDiverged || each.metric == kUndone) &&
              !each.scope.may_need_an_end();
     });
     const bool stays_wrong = wrong != run_result.findings.end();
-    if (std::ranges::any_of(run_result.findings, [this](const auto& each) { return is_lasting_relapse(each); }))
+    if (std::ranges::any_of(run_result.findings,
+                            [this](const auto& each) { return is_lasting_relapse(each); }))
       run_result.cannot_evaluate(kSlowData, "some data is still wrong at the end");
     run_result.measure(kDataRecovery).add(stays_wrong ? kNever : longest_recovery());
     if (const std::string text = stays_wrong ? wrong->text : last_repair_in_words(); !text.empty())
@@ -64,7 +67,8 @@ class DataRecovery final : public Check {
 
   /// A program that spreads news slowly may also repair slowly.
   void finish(metrics::ProgramResult& run_result) const override {
-    if (!has_complete_reads_) run_result.cannot_evaluate(kSlowData, R"(this needs a fault, and a "read" with "every")");
+    if (!has_complete_reads_)
+      run_result.cannot_evaluate(kSlowData, R"(this needs a fault, and a "read" with "every")");
     if (const auto& back = returning_.back_after_a_fault()) run_result.add(kSlowData, *back);
     if (gone_ && fault_free_ && fault_free_->spread <= longest_gap_ / 3) run_result.add(kSlowData, *gone_);
     if (!fault_free_ || fault_free_->loses_writes) return;
@@ -206,7 +210,8 @@ class DataRecovery final : public Check {
     has_complete_reads_ = true;
     if (scenario::is_map(scenario_) && fault_free_since() != kNever) follow_keys(sample.at);
     for (const auto& [index, missing_at] : observed_.change().regained)
-      if (missing_at >= history_.lifecycles().of(sample.node).started && returning_.deleted_at(index) == kNever)
+      if (missing_at >= history_.lifecycles().of(sample.node).started &&
+          returning_.deleted_at(index) == kNever)
         note_gap(index, missing_at, sample);
   }
 
@@ -223,12 +228,15 @@ class DataRecovery final : public Check {
         .version = Version{index} + 1,
         .node = sample.node,
         .at = sample.at,
-        .scope = {
-            {metrics::Symptom::missing_data}, {{observed_.write(index).node}, {sample.node}}, missing_at, sample.at}};
+        .scope = {{metrics::Symptom::missing_data},
+                  {{observed_.write(index).node}, {sample.node}},
+                  missing_at,
+                  sample.at}};
     gone_->text = fmt::format(
         "data recovers slowly: node {} had served write {}, but lacked it from {} to {}. The "
         "faults ended at {}{}",
-        sample.node, index + 1, format_time(missing_at), format_time(sample.at), format_time(fault_free_since()),
+        sample.node, index + 1, format_time(missing_at), format_time(sample.at),
+        format_time(fault_free_since()),
         scenario::has_members(scenario_) && has_full_views()
             ? ", and membership took " + format_time(of_members)
             : "");
@@ -257,8 +265,8 @@ Kind data_recovery() {
       "the latency without faults. A deleted value comes back for {}. A node shows none of a peer's new "
       "writes for a minute plus three times their latency without faults",
       format_time(DataRecovery::kLong), format_time(history::Entries::kToTakeIn));
-  MetricSpec slow =
-      advisory(kSlowData, meaning, "data recovers promptly", "The data of node {node} recovers slowly", kNone);
+  MetricSpec slow = advisory(kSlowData, meaning, "data recovers promptly",
+                             "The data of node {node} recovers slowly", kNone);
   slow.is_optional = true;
   return {
       .name = "data recovery",

@@ -10,10 +10,10 @@
 #include "base/formatting.hpp"
 #include "checks/check.hpp"
 #include "checks/delivery_gaps.hpp"
-#include "checks/finding_kinds.hpp"
-#include "checks/evaluation/attribution.hpp"
 #include "checks/evaluation/apply_tolerances.hpp"
+#include "checks/evaluation/attribution.hpp"
 #include "checks/evaluation/evaluate.hpp"
+#include "checks/finding_kinds.hpp"
 #include "checks/kinds.hpp"
 #include "checks/unobserved.hpp"
 #include "workload/kinds.hpp"
@@ -30,8 +30,8 @@ class Delivery final : public Check {
     if (observed_.acknowledged() == 0) return kNever;
     const Tick first = history_.awaits_earlier_writes() ? 0 : history_.lifecycles().last_gap();
     for (NodeId node = 0; node < history_.nodes(); ++node)
-      if (history_.serves_versions(node) &&
-          (observed_.holder(node).unobserved_until == kNever || history_.required_writes().is_missing_any(node, first)))
+      if (history_.serves_versions(node) && (observed_.holder(node).unobserved_until == kNever ||
+                                             history_.required_writes().is_missing_any(node, first)))
         return kNever;
     return 0;
   }
@@ -47,14 +47,17 @@ class Delivery final : public Check {
     for (VersionIndex index = 0; index < observed_.versions(); ++index) {
       if (!observed_.is_acknowledged(index)) continue;
       const history::NodesMissingWrite missing_nodes = required_writes.of(index, readable_nodes);
-      const std::vector<NodeId>& missing = missing_nodes.sure.empty() && !is_sum ? missing_nodes.to_refill : missing_nodes.sure;
+      const std::vector<NodeId>& missing =
+          missing_nodes.sure.empty() && !is_sum ? missing_nodes.to_refill : missing_nodes.sure;
       gaps.add(index, !missing.empty());
+      has_evaluated |= (!missing.empty() && missing_nodes.is_counted) ||
+                       (!missing_nodes.unsure && shows_delivery(index, missing_nodes, readable_nodes));
       has_evaluated |=
-          (!missing.empty() && missing_nodes.is_counted) || (!missing_nodes.unsure && shows_delivery(index, missing_nodes, readable_nodes));
-      has_evaluated |= !missing_nodes.is_counted && required_writes.bound_among(index, readable_nodes).size() > 1;
+          !missing_nodes.is_counted && required_writes.bound_among(index, readable_nodes).size() > 1;
       if (!missing_nodes.behind.empty() && !is_sum) older[missing_nodes.joiner].push_back(index);
       if (missing.empty() || is_sum) continue;
-      metrics::Finding finding = missing_nodes.is_held ? attribution.why_missing(index, missing) : attribution.why_gone(index);
+      metrics::Finding finding =
+          missing_nodes.is_held ? attribution.why_missing(index, missing) : attribution.why_gone(index);
       finding.scope = required_writes.scope_of(index, missing);
       finding.missing = missing.size();
       finding.ends_of_copies = ends_of_copies(index);
@@ -73,7 +76,8 @@ class Delivery final : public Check {
 
   /// Often only the new writes show that a node has rejoined, and therefore needs the older ones.
   void finish(metrics::ProgramResult& run_result) const override {
-    if (history_.phase().phase > history::Phase::end && history_.ambiguity().empty()) note_unshown(run_result);
+    if (history_.phase().phase > history::Phase::end && history_.ambiguity().empty())
+      note_unshown(run_result);
   }
 
  private:
@@ -83,7 +87,8 @@ class Delivery final : public Check {
     for (NodeId node = 0; node < observed_.nodes(); ++node) {
       const history::ObservedVersions::Trail& own = observed_.trail(index, node);
       if (own.had == kNever) continue;
-      if (own.killed == kNever || own.missing_at < own.killed || (own.kept != kNever && own.kept > own.killed))
+      if (own.killed == kNever || own.missing_at < own.killed ||
+          (own.kept != kNever && own.kept > own.killed))
         return {};
       ends.emplace_back(node, own.killed);
     }
@@ -101,8 +106,9 @@ class Delivery final : public Check {
   /// Whether the run would fail if the nodes that have not shown the version lacked it.
   bool must_be_shown(VersionIndex index, const history::NodesMissingWrite& missing_nodes) const {
     if (missing_nodes.unshown.empty()) return false;
-    const metrics::Finding finding = {.at = history_.phase().at,
-                                      .scope = history_.required_writes().scope_of(index, missing_nodes.unshown)};
+    const metrics::Finding finding = {
+        .at = history_.phase().at,
+        .scope = history_.required_writes().scope_of(index, missing_nodes.unshown)};
     const MetricSpec& metric = *metric_named(finding.scope.is_repairable ? kMissing : kGone);
     std::vector<history::Tolerance> tolerances;
     std::ranges::remove_copy_if(
@@ -122,7 +128,8 @@ class Delivery final : public Check {
     for (VersionIndex index = 0; index < observed_.versions(); ++index) {
       if (!observed_.is_acknowledged(index)) continue;
       const history::NodesMissingWrite missing_nodes = history_.required_writes().of(index, readable_nodes);
-      if (missing_nodes.sure.empty() && missing_nodes.to_refill.empty() && must_be_shown(index, missing_nodes))
+      if (missing_nodes.sure.empty() && missing_nodes.to_refill.empty() &&
+          must_be_shown(index, missing_nodes))
         for (const NodeId node : missing_nodes.unshown) ++unshown[node];
     }
     if (unshown.empty()) return false;

@@ -9,8 +9,8 @@
 
 #include "base/formatting.hpp"
 #include "checks/check.hpp"
-#include "checks/finding_kinds.hpp"
 #include "checks/evaluation/signature.hpp"
+#include "checks/finding_kinds.hpp"
 #include "checks/traces/detector_report.hpp"
 #include "checks/traces/prefix.hpp"
 #include "checks/traces/printed.hpp"

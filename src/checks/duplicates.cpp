@@ -120,7 +120,7 @@ class Duplicates final : public Check {
   std::vector<std::map<VersionIndex, Shown>>
       shown_;                                     // by node: in its last whole read, or since it is followed
   std::vector<Instant> instants_{shown_.size()};  // by node: when it last showed a version
-  std::uint64_t full_states_ = 0;                // how often a node has repeated all its versions at once
+  std::uint64_t full_states_ = 0;                 // how often a node has repeated all its versions at once
   std::array<Range, 2> ranges_;
   bool takes_any_number_ = context_.scenario.programs.server.value().read.value().takes_any_number;
   bool has_strays_ = false;

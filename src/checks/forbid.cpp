@@ -13,8 +13,8 @@
 
 #include "base/formatting.hpp"
 #include "checks/check.hpp"
-#include "checks/finding_kinds.hpp"
 #include "checks/evaluation/signature.hpp"
+#include "checks/finding_kinds.hpp"
 #include "checks/unobserved.hpp"
 #include "history/json_log.hpp"
 #include "scenario/pattern.hpp"
@@ -95,12 +95,12 @@ class Forbid final : public Check {
     marks.insert(mark);
     const std::string when = at ? "at " + format_time(*at) : "while it started";
     run_result_.add(kForbidden, {.text = fmt::format("node {} logged a forbidden line {}: {}", node, when,
-                                                quoted_output(history::readable_line(line))),
-                            .kind = {"forbidden-line", "no log line should match \"forbid\""},
-                            .node = node,
-                            .at = at.value_or(0),
-                            .counts_as = std::to_string(node),
-                            .mark = mark});
+                                                     quoted_output(history::readable_line(line))),
+                                 .kind = {"forbidden-line", "no log line should match \"forbid\""},
+                                 .node = node,
+                                 .at = at.value_or(0),
+                                 .counts_as = std::to_string(node),
+                                 .mark = mark});
   }
 
   /// Hearsay asks Rust for backtraces, so their lines are not the program's own. Their frames count from 0,

@@ -45,7 +45,8 @@ std::string gaps_in_words(const scenario::MetricSpec& metric, const metrics::Pro
                                          &metrics::ProgramResult::WorstCase::metric);
     return !has_examples || first == run_result.worst_cases.end() ? "" : fmt::format(" ({})", first->text);
   };
-  const std::string runs = run_result.stats.size() > 1 ? " in " + format_count(run_result.stats.size(), "run") : "";
+  const std::string runs =
+      run_result.stats.size() > 1 ? " in " + format_count(run_result.stats.size(), "run") : "";
   const Gaps gaps = gaps_of(metric.name, run_result);
   std::string text;
   if (gaps.tolerated > 0) {

@@ -223,14 +223,14 @@ Kind growth() {
       "writes. The largest one must grow by {} bytes for each repeat, or their number by a factor of {} in "
       "all",
       Growth::kMinRepeats, largest.min_step, packets.min_factor);
-  return {
-      .name = "growth",
-      .metrics = {of_usage(advisory(kLeaks, leaks, "no node leaks resources", "Node {node} leaks", kNoRepeats)),
-                  of_usage(advisory(kBloat, bloat, "traffic does not keep growing",
-                                  "The packets of node {node} grow", kNoRepeatsWithoutWrites))},
-      .applies = scenario::repeats_faults_on_servers,
-      .make = make<Growth>,
-      .subject = "leaks"};
+  return {.name = "growth",
+          .metrics = {of_usage(advisory(kLeaks, leaks, "no node leaks resources", "Node {node} leaks",
+                                        kNoRepeats)),
+                      of_usage(advisory(kBloat, bloat, "traffic does not keep growing",
+                                        "The packets of node {node} grow", kNoRepeatsWithoutWrites))},
+          .applies = scenario::repeats_faults_on_servers,
+          .make = make<Growth>,
+          .subject = "leaks"};
 }
 
 }  // namespace hearsay::checks

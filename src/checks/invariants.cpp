@@ -10,10 +10,10 @@
 #include <variant>
 
 #include "base/formatting.hpp"
-#include "checks/finding_kinds.hpp"
-#include "checks/invariants.hpp"
 #include "checks/evaluation/evaluate.hpp"
 #include "checks/evaluation/signature.hpp"
+#include "checks/finding_kinds.hpp"
+#include "checks/invariants.hpp"
 #include "checks/time_to_hold.hpp"
 #include "checks/unobserved.hpp"
 
@@ -195,10 +195,11 @@ class Always final : public Check {
     excepted_.erase({name, reply->node});
     if (reply->is_excepted && reply->holds == false) {
       if (reply->follows_other_step && silent_[{name, reply->node}].empty())
-        note_inconclusive(context_.run_result, name,
-                   fmt::format("node {} violated it at {}, after a step that \"except\" does not name. An "
-                               "earlier step had suspended it",
-                               reply->node, format_time(reply->at)));
+        note_inconclusive(
+            context_.run_result, name,
+            fmt::format("node {} violated it at {}, after a step that \"except\" does not name. An "
+                        "earlier step had suspended it",
+                        reply->node, format_time(reply->at)));
       if (kWarns && ask.within == 0) excepted_[{name, reply->node}] = finding_of(*reply, ask, "at the end");
       silent_[{name, reply->node}] =
           fmt::format("node {} has broken the invariant {} ever since a step that \"except\" names",
@@ -260,11 +261,12 @@ class Always final : public Check {
   static constexpr std::string_view kMetric = kWarns ? kLapses : kBreaches;
 
   /// Tells the user that the invariant was not judged, since no expectation shows that.
-  static void note_inconclusive(metrics::ProgramResult& run_result, std::string_view name, const std::string& why) {
+  static void note_inconclusive(metrics::ProgramResult& run_result, std::string_view name,
+                                const std::string& why) {
     run_result.bounds.try_emplace("the invariant " + quote(name), why);
   }
 
-  std::map<std::string_view, std::string> unevaluated_;                   // why, by name
+  std::map<std::string_view, std::string> unevaluated_;                // why, by name
   std::map<std::pair<std::string_view, NodeId>, std::string> silent_;  // why the last request got no answer
   std::set<std::pair<std::string, NodeId>> have_broken_;               // by mark
   std::map<std::pair<std::string_view, NodeId>, metrics::Finding>
@@ -313,8 +315,8 @@ Kind lasting_invariants() {
 
 Kind warning_lasting_invariants() {
   MetricSpec metric = advisory(kLapses, "the same as \"breaches\", for invariants with severity = \"warn\"",
-                             "warn-only invariants hold", "Node {node} violates an invariant",
-                             "no invariant with \"always\" only warns");
+                               "warn-only invariants hold", "Node {node} violates an invariant",
+                               "no invariant with \"always\" only warns");
   metric.state = MetricSpec::State::seen;
   return {
       .name = "lasting invariants that warn",

@@ -9,8 +9,8 @@
 #include <optional>
 
 #include "base/formatting.hpp"
-#include "checks/membership_views.hpp"
 #include "checks/check.hpp"
+#include "checks/membership_views.hpp"
 
 namespace hearsay::checks {
 namespace {
@@ -46,16 +46,16 @@ class Islands final : public Check {
   void finish(metrics::ProgramResult& run_result) const override {
     if (apart_.empty() || is_undecided()) return;
     if (const std::optional<std::string> why = why_not()) return run_result.cannot_evaluate(kIslands, *why);
-    run_result.add(kIslands,
-              {.text = fmt::format("the cluster is split into islands: from {} to {}, after the faults, no "
-                                   "packet passed between {} "
-                                   "and the others. Without faults, packets connect all nodes within {}",
-                                   format_time(since_), format_time(now_), nodes_in_words(apart_),
-                                   format_time(kFinalWindow)),
-               .kind = {"islands", "a node should try a lost peer again"},
-               .node = apart_.front(),
-               .at = since_,
-               .scope = {{metrics::Symptom::peer_view}, {apart_}, since_, now_}});
+    run_result.add(kIslands, {.text = fmt::format(
+                                  "the cluster is split into islands: from {} to {}, after the faults, no "
+                                  "packet passed between {} "
+                                  "and the others. Without faults, packets connect all nodes within {}",
+                                  format_time(since_), format_time(now_), nodes_in_words(apart_),
+                                  format_time(kFinalWindow)),
+                              .kind = {"islands", "a node should try a lost peer again"},
+                              .node = apart_.front(),
+                              .at = since_,
+                              .scope = {{metrics::Symptom::peer_view}, {apart_}, since_, now_}});
   }
 
  private:
@@ -90,8 +90,9 @@ Kind islands() {
       "faults "
       "packets connect all servers within {}",
       format_time(Islands::kToMerge), format_time(Islands::kFinalWindow));
-  MetricSpec metric = advisory(kIslands, meaning, "traffic connects all nodes again", "The cluster stays split",
-                             "this needs faults, and several servers with their own processes");
+  MetricSpec metric =
+      advisory(kIslands, meaning, "traffic connects all nodes again", "The cluster stays split",
+               "this needs faults, and several servers with their own processes");
   metric.is_optional = true;
   return {.name = "islands",
           .metrics = {metric},

@@ -90,7 +90,8 @@ metrics::Finding KeyHistory::unlike_owner(
 }
 
 /// The node that has served the value for longest brought it back, as far as reads show.
-std::string KeyHistory::who_kept(VersionIndex value, VersionIndex write, std::set<FaultId>& attributed_faults) const {
+std::string KeyHistory::who_kept(VersionIndex value, VersionIndex write,
+                                 std::set<FaultId>& attributed_faults) const {
   const Tick written = observed_.write(write).asked;
   const auto serves_since = [&](NodeId node) {
     const std::vector<Entries::Span>& spans = key_.spans[node];

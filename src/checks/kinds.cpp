@@ -83,8 +83,9 @@ const MetricSpec* metric_named(std::string_view name) {
 
 Tick shows_at(const metrics::Finding& finding, Tick end) {
   const MetricSpec* const metric = metric_named(finding.metric);
-  return finding.at == kNever || (metric != nullptr && metric->may_recover) ? std::min(end, finding.scope.until)
-                                                                         : finding.at;
+  return finding.at == kNever || (metric != nullptr && metric->may_recover)
+             ? std::min(end, finding.scope.until)
+             : finding.at;
 }
 
 std::string title_of(const metrics::Finding& finding) {
@@ -95,7 +96,8 @@ std::string title_of(const metrics::Finding& finding) {
   if (finding.kind.name == kCrash.name) return fmt::format("Node {} crashes", finding.node);
   if (finding.kind.name == kHang.name) return fmt::format("Node {} hangs", finding.node);
   if (finding.kind.name == kFlood.name && finding.node == kInitiator) return "The nodes flood each other";
-  const bool is_missing_version = metric->timeline == MetricSpec::TimelineKind::version && finding.version == 0;
+  const bool is_missing_version =
+      metric->timeline == MetricSpec::TimelineKind::version && finding.version == 0;
   const std::string title =
       fmt::format(fmt::runtime(is_missing_version ? "Node {node} ends with a wrong result" : metric->title),
                   fmt::arg("node", finding.node), fmt::arg("version", finding.version));

@@ -73,8 +73,9 @@ class Maps final : public Check {
     for (const GapCount* each : {&differing, &undoing, &maybe_undoing}) each->report(run_result);
     if (has_evaluated) return;
     for (const std::string_view metric : {kDiverged, kUndone, kMisordered})
-      run_result.cannot_evaluate(metric, observed_.acknowledged() == 0 ? "no node acknowledged a write"
-                                                               : "no node is required to keep any key");
+      run_result.cannot_evaluate(metric, observed_.acknowledged() == 0
+                                             ? "no node acknowledged a write"
+                                             : "no node is required to keep any key");
   }
 
  private:
@@ -92,7 +93,7 @@ class Maps final : public Check {
 
   /// Adds what is wrong with a key among these nodes. Returns the metric that fails, or "".
   std::string_view check_key(std::uint32_t name, VersionIndex last, const std::vector<NodeId>& nodes,
-                         metrics::ProgramResult& run_result) const {
+                             metrics::ProgramResult& run_result) const {
     const Key& key = entries_.keys().at(name);
     const KeyHistory key_history(history_, name);
     const ByValues served = by_values(key, nodes);
@@ -243,7 +244,9 @@ class Maps final : public Check {
       return std::ranges::count_if(
                  served, [&](const auto& each) { return std::ranges::any_of(each.second, is_among); }) > 1;
     };
-    const auto must_have = [&](NodeId node) { return required_.requirement_of(last, node) == Requirement::have; };
+    const auto must_have = [&](NodeId node) {
+      return required_.requirement_of(last, node) == Requirement::have;
+    };
     finding.scope = {.symptoms = {metrics::Symptom::missing_data},
                      .predates = required_.predates(last, emptied_in(last, served))};
     for (const auto& [values, nodes] : served) finding.scope.sides.push_back(nodes);
@@ -253,17 +256,15 @@ class Maps final : public Check {
       return true;
     }
     const NodeId joiner = joiner_in(last, served);
-    const bool needs_refill =
-        differ_among([&](NodeId node) { return required_.requirement_of(last, node) != Requirement::catch_up; });
+    const bool needs_refill = differ_among(
+        [&](NodeId node) { return required_.requirement_of(last, node) != Requirement::catch_up; });
     if (needs_refill) finding.scope.predates = metrics::FindingScope::Predates::wipe;
     const history::NodeLifecycles::Lifecycle& lifecycle = history_.lifecycles().of(joiner);
-    const std::string why_behind =
-        fmt::format("node {} {}, and a key from before {} never spreads: ", joiner, lifecycle.novelty,
-                    needs_refill ? "that" : "it was a member");
+    const std::string why_behind = fmt::format("node {} {}, and a key from before {} never spreads: ", joiner,
+                                               lifecycle.novelty, needs_refill ? "that" : "it was a member");
     // A map does not show when a restarted node was back among its peers. A control run decides.
-    if (history_.lifecycles().is_volatile() &&
-        history_.observed_versions().holder(joiner).killed != kNever && !lifecycle.may_stay_outside &&
-        !required_.predates_end(last)) {
+    if (history_.lifecycles().is_volatile() && history_.observed_versions().holder(joiner).killed != kNever &&
+        !lifecycle.may_stay_outside && !required_.predates_end(last)) {
       finding.scope.predates = metrics::FindingScope::Predates::rejoin;
       finding.scope.why_behind = why_behind;
       run_result.add(kDiverged, std::move(finding));

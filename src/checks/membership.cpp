@@ -9,9 +9,9 @@
 #include <vector>
 
 #include "base/formatting.hpp"
-#include "checks/membership_views.hpp"
 #include "checks/check.hpp"
 #include "checks/finding_kinds.hpp"
+#include "checks/membership_views.hpp"
 
 namespace hearsay::checks {
 namespace {
@@ -29,7 +29,7 @@ class Membership final : public Check {
   explicit Membership(const Context& context)
       : Check(context),
         views_(context.history.nodes(), reports_only_changes(context.scenario),
-                 scenario::has_partial_views(context.scenario)) {
+               scenario::has_partial_views(context.scenario)) {
     for (NodeId node = 0; node < context.history.nodes(); ++node)
       if (!context.history.node_requirements(node).reports_members) views_.set_silent(node);
     views_.set_poll_period(scenario::period_of_members(context.scenario));
@@ -65,7 +65,8 @@ class Membership final : public Check {
 
   void conclude(metrics::ProgramResult& run_result) const override {
     const history::PhaseChange& end = context_.history.phase();
-    views_.conclude(context_.history.outages(), unresponsive_nodes_, end.at, run_result, end.fault_free_since);
+    views_.conclude(context_.history.outages(), unresponsive_nodes_, end.at, run_result,
+                    end.fault_free_since);
     add_ghosts(end.at, run_result);
     if (!run_result.too_many_nodes_crashed && are_all_members_down())
       run_result.cannot_evaluate(kMembershipErrors, "no node is up at the end");
@@ -91,15 +92,16 @@ class Membership final : public Check {
     for (const history::GhostViewChange& ghost : ghosts_)
       if (context_.history.is_up(ghost.node) && !std::ranges::contains(unresponsive_nodes_, ghost.node) &&
           reported.insert(ghost.about).second)
-        run_result.add(kMembershipErrors, {.text = fmt::format(
-                                  "an earlier identity never expires: node {} has a new one, and at {} "
-                                  "node {} still marks {} as alive",
-                                  ghost.about, format_time(end), ghost.node, quoted_output(ghost.identity)),
-                              .kind = kNeverSeenDead,
-                              .node = ghost.node,
-                              .at = ghost.at,
-                              .scope = {{metrics::Symptom::peer_view}, {{ghost.about}, {ghost.node}}},
-                              .mark = "an earlier identity"});
+        run_result.add(
+            kMembershipErrors,
+            {.text = fmt::format("an earlier identity never expires: node {} has a new one, and at {} "
+                                 "node {} still marks {} as alive",
+                                 ghost.about, format_time(end), ghost.node, quoted_output(ghost.identity)),
+             .kind = kNeverSeenDead,
+             .node = ghost.node,
+             .at = ghost.at,
+             .scope = {{metrics::Symptom::peer_view}, {{ghost.about}, {ghost.node}}},
+             .mark = "an earlier identity"});
   }
 
   /// Whether no fault but steps of clocks begins until then. Any other might cause a false death, too.
@@ -117,7 +119,8 @@ class Membership final : public Check {
   }
 
   void note(const history::ViewChange& peer_view) {
-    if (peer_view.is_outdated) return views_.misses_new_incarnation(peer_view.node, peer_view.about, peer_view.at);
+    if (peer_view.is_outdated)
+      return views_.misses_new_incarnation(peer_view.node, peer_view.about, peer_view.at);
     const std::int64_t before = views_.false_deaths();
     views_.update_view(peer_view.node, peer_view.about, peer_view.is_alive, peer_view.at);
     if (views_.false_deaths() > before &&
@@ -127,8 +130,7 @@ class Membership final : public Check {
 
   void note(const history::NodeChange& change) {
     using Type = history::NodeChange::Type;
-    if (change.what == Type::starts && context_.history.has_begun())
-      views_.restarted(change.node, change.at);
+    if (change.what == Type::starts && context_.history.has_begun()) views_.restarted(change.node, change.at);
     if (change.what == Type::ready) views_.ready(change.node, change.at);
     if (change.what == Type::leaves) views_.leaves(change.node, change.at);
     if (change.what == Type::stepped && are_only_steps_until(change.at + MembershipViews::kAfterStep))

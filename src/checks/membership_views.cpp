@@ -127,7 +127,8 @@ void MembershipViews::end_merge(Tick now) {
   add(*std::move(merge), is_broken_off, waits_.merges, waits_.merge);
 }
 
-void MembershipViews::add(Case wait, bool is_broken_off, metrics::MetricStats& times, std::optional<Case>& longest) {
+void MembershipViews::add(Case wait, bool is_broken_off, metrics::MetricStats& times,
+                          std::optional<Case>& longest) {
   const Duration time = wait.time();
   if (is_broken_off) wait.node = kInitiator;
   if (!longest || time > std::max(times.max, times.max_censored)) longest = std::move(wait);
@@ -213,7 +214,7 @@ std::vector<NodeId> MembershipViews::wrong_about(NodeId about) const {
 /// Call this when all nodes that are awake are right about a node. Ends the wait, and returns true, unless a
 /// paused node is still wrong. Its pause then does not count, but the time that it needs afterwards does.
 bool MembershipViews::end_wait(NodeId about, Tick from, Tick now, metrics::MetricStats& times,
-                       std::optional<Case>& longest) {
+                               std::optional<Case>& longest) {
   std::optional<Case>& of_awake = nodes_[about].of_awake;
   Case wait = {nodes_[about].last_to_see, about, from, now};
   if (of_awake && wait.node != kInitiator && wait.node != of_awake->node) {
@@ -229,7 +230,7 @@ bool MembershipViews::end_wait(NodeId about, Tick from, Tick now, metrics::Metri
 
 /// Ends a wait, since the node that it is about has changed again.
 void MembershipViews::break_off(NodeId about, Tick from, Tick now, metrics::MetricStats& times,
-                        std::optional<Case>& longest) {
+                                std::optional<Case>& longest) {
   const std::optional<Case> of_awake = std::exchange(nodes_[about].of_awake, std::nullopt);
   const bool has_ended = of_awake && wrong_about(about).empty();
   add(has_ended ? *of_awake : Case{kInitiator, about, from, now}, !has_ended, times, longest);

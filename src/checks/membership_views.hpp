@@ -92,8 +92,8 @@ class MembershipViews {
   /// old suspicion or rumor can still come true. kNever: some belief is wrong.
   Tick settles() const;
 
-  /// Adds the metrics, and what is still wrong at `end`. The beliefs of nodes that are `unresponsive_nodes` are not known.
-  /// No fault has acted since `fault_free_since`.
+  /// Adds the metrics, and what is still wrong at `end`. The beliefs of nodes that are `unresponsive_nodes`
+  /// are not known. No fault has acted since `fault_free_since`.
   void conclude(const history::Outages& outages, const std::vector<NodeId>& unresponsive_nodes, Tick end,
                 metrics::ProgramResult& run_result, Tick fault_free_since = 0) const;
 
@@ -120,11 +120,11 @@ class MembershipViews {
     Tick killed = kNever;     // when it last went down
     bool is_awaited = false;  // not all have seen that yet
     NodeId last_to_see = kInitiator;
-    Tick left = kNever;          // when it was asked to leave, or else went down
-    bool is_absent = false;      // it has not joined yet
-    Tick joined = kNever;        // when it started, if it came late and has not gone down since
-    bool is_new = false;         // not all have seen that yet
-    bool is_stale = true;        // A belief about it has changed since the last look.
+    Tick left = kNever;            // when it was asked to leave, or else went down
+    bool is_absent = false;        // it has not joined yet
+    Tick joined = kNever;          // when it started, if it came late and has not gone down since
+    bool is_new = false;           // not all have seen that yet
+    bool is_stale = true;          // A belief about it has changed since the last look.
     bool is_seen_correct = false;  // at the last look
     Tick stepped = kLongAgo;
     Tick evicted = kNever;              // since when it no longer lists itself
@@ -145,8 +145,8 @@ class MembershipViews {
     Tick passed = kLongAgo;
     bool is_known = true;
     bool misses_new_incarnation = false;  // If so, `declared` is the time at which that began.
-    std::vector<Tick> returns = {};      // when it took the dead node for alive again
-    bool was_early = false;              // It had marked that node as dead before it died, and then as alive.
+    std::vector<Tick> returns = {};       // when it took the dead node for alive again
+    bool was_early = false;  // It had marked that node as dead before it died, and then as alive.
   };
 
   /// The metrics, and the longest case of each wait.
@@ -182,14 +182,16 @@ class MembershipViews {
   void end_unnoticed_pause(NodeId node, Tick now);
   static void add(Case wait, bool is_broken_off, metrics::MetricStats& times, std::optional<Case>& longest);
   metrics::Finding membership_error_about(NodeId about, const std::vector<NodeId>& nodes,
-                                 const history::Outages& outages, Tick end, Tick fault_free_since) const;
+                                          const history::Outages& outages, Tick end,
+                                          Tick fault_free_since) const;
   std::string how_it_went(NodeId about, NodeId node, const history::Outages& outages) const;
   std::optional<metrics::Finding> never_seen_error(NodeId about, NodeId node, const history::Outages& outages,
-                                           Tick end) const;
+                                                   Tick end) const;
   void add_deaths(const history::Outages& outages, metrics::ProgramResult& run_result) const;
   std::optional<metrics::Finding> returns_of(NodeId about, Tick since, std::size_t min,
                                              const history::Outages& outages) const;
-  void add_cases(const Waits& waits, const history::Outages& outages, metrics::ProgramResult& run_result) const;
+  void add_cases(const Waits& waits, const history::Outages& outages,
+                 metrics::ProgramResult& run_result) const;
 
   std::vector<Node> nodes_;
   std::vector<Pair> pairs_;
@@ -203,8 +205,8 @@ class MembershipViews {
   bool has_begun_ = false;
   bool has_changed_ = true;
   bool has_view_change_ = false;  // This changes only the view of one node.
-  Tick correct_since_ = kNever;    // all beliefs
-  std::optional<Case> merge_;    // since the last healing
+  Tick correct_since_ = kNever;   // all beliefs
+  std::optional<Case> merge_;     // since the last healing
   Waits waits_;
   std::int64_t deaths_ = 0;
   metrics::MetricStats unnoticed_pauses_;

@@ -11,8 +11,8 @@
 #include <vector>
 
 #include "base/formatting.hpp"
-#include "checks/membership_views.hpp"
 #include "checks/finding_kinds.hpp"
+#include "checks/membership_views.hpp"
 
 namespace hearsay::checks {
 namespace {
@@ -49,8 +49,9 @@ std::string MembershipViews::how_it_went(NodeId about, NodeId node, const histor
 }
 
 /// For a live node that another one has never known, since one of them came late.
-std::optional<metrics::Finding> MembershipViews::never_seen_error(NodeId about, NodeId node, const history::Outages& outages,
-                                                  Tick end) const {
+std::optional<metrics::Finding> MembershipViews::never_seen_error(NodeId about, NodeId node,
+                                                                  const history::Outages& outages,
+                                                                  Tick end) const {
   const NodeId late = nodes_[about].joined != kNever ? about : node;
   const Tick joined = nodes_[late].joined;
   if (joined == kNever || pair(node, about).declared != kNever) return {};
@@ -61,7 +62,8 @@ std::optional<metrics::Finding> MembershipViews::never_seen_error(NodeId about, 
   if (pair(about, node).is_alive) text += fmt::format(", though node {} knows node {}", about, node);
   const std::string observed = text;
   std::set<FaultId> attributed_faults;
-  if (const std::string losses = outages.losses(late, history::Outages::Direction::from, joined, attributed_faults);
+  if (const std::string losses =
+          outages.losses(late, history::Outages::Direction::from, joined, attributed_faults);
       !losses.empty())
     text += ". " + losses;
   return metrics::Finding{.text = text,
@@ -74,8 +76,8 @@ std::optional<metrics::Finding> MembershipViews::never_seen_error(NodeId about, 
 }
 
 metrics::Finding MembershipViews::membership_error_about(NodeId about, const std::vector<NodeId>& nodes,
-                                        const history::Outages& outages, Tick end,
-                                        Tick fault_free_since) const {
+                                                         const history::Outages& outages, Tick end,
+                                                         Tick fault_free_since) const {
   const NodeId node = nodes.front();
   std::set<FaultId> attributed_faults;
   const std::string others = nodes.size() == 1 ? ""
@@ -84,7 +86,8 @@ metrics::Finding MembershipViews::membership_error_about(NodeId about, const std
   if (const Tick killed = nodes_[about].killed; !nodes_[about].runs)
     return {.text = fmt::format("a dead node is {}: {}, and {} later node {} still marks it as alive{}",
                                 pair(node, about).returns.empty() ? "not detected" : "marked alive again",
-                                kill_of(about, outages, attributed_faults), format_time(end - killed), node, others),
+                                kill_of(about, outages, attributed_faults), format_time(end - killed), node,
+                                others),
             .kind = pair(node, about).returns.empty() ? kNeverSeenDead : kComesBack,
             .node = node,
             .at = killed,
@@ -118,11 +121,11 @@ metrics::Finding MembershipViews::membership_error_about(NodeId about, const std
   const Tick since = std::max({declared, between.healed, nodes_[about].back, nodes_[node].back});
   const bool talks = between.passed > since + (end - since) / 2;
   const bool is_young = end - since < kGrace;
-  std::string text = !talks                          ? "the cluster never merges: "
+  std::string text = !talks                           ? "the cluster never merges: "
                      : between.misses_new_incarnation ? "a restarted node stays unknown: "
-                     : between.declared == kNever    ? "a live node stays unknown: "
-                     : is_young                      ? "a live node is still believed dead: "
-                                                     : "a live node stays marked as dead: ";
+                     : between.declared == kNever     ? "a live node stays unknown: "
+                     : is_young                       ? "a live node is still believed dead: "
+                                                      : "a live node stays marked as dead: ";
   if (between.misses_new_incarnation)
     text +=
         fmt::format("at {} node {} still does not know the restarted node {}{}", format_time(end), node,
@@ -172,7 +175,7 @@ metrics::Finding MembershipViews::membership_error_about(NodeId about, const std
 
 /// Of the first node that has taken a dead one for alive again at least so often since that time.
 std::optional<metrics::Finding> MembershipViews::returns_of(NodeId about, Tick since, std::size_t min,
-                                                    const history::Outages& outages) const {
+                                                            const history::Outages& outages) const {
   for (NodeId node = 0; node < count(); ++node) {
     const std::vector<Tick>& times = pair(node, about).returns;
     if (static_cast<std::size_t>(times.end() - std::ranges::lower_bound(times, since)) < min) continue;
@@ -195,19 +198,20 @@ std::optional<metrics::Finding> MembershipViews::returns_of(NodeId about, Tick s
 }
 
 void MembershipViews::add_cases(const Waits& waits, const history::Outages& outages,
-                        metrics::ProgramResult& run_result) const {
+                                metrics::ProgramResult& run_result) const {
   std::set<FaultId> attributed_faults;
   const auto add_case = [&](std::string_view metric, const Case& of, const std::string& text) {
     run_result.add(metric, {.text = text,
-                       .kind = {std::string(metric)},
-                       .node = of.about,
-                       .at = of.from,
-                       .attributed_faults = std::exchange(attributed_faults, {})});
+                            .kind = {std::string(metric)},
+                            .node = of.about,
+                            .at = of.from,
+                            .attributed_faults = std::exchange(attributed_faults, {})});
   };
   if (const std::optional<Case>& wait = waits.detection) {
     const history::Outages::Absence* down = outages.absence(wait->about, wait->from - 1);
     const std::string whom = fmt::format("node {}", wait->about);
-    const std::string kill = down == nullptr ? whom + " went down" : outages.text_of(*down, whom, attributed_faults);
+    const std::string kill =
+        down == nullptr ? whom + " went down" : outages.text_of(*down, whom, attributed_faults);
     if (wait->until == wait->from)
       add_case(kDetection, *wait, kill + ", and all had seen that by then");
     else if (wait->node == kInitiator)
@@ -262,19 +266,20 @@ void MembershipViews::add_deaths(const history::Outages& outages, metrics::Progr
          .attributed_faults = attributed_faults});
   }
   if (const std::optional<Case>& death = death_after_step_)
-    run_result.add(kWarning, {.text = fmt::format("node {} declared node {} dead at {}, though that node was up "
-                                             "and reachable. A wall clock had jumped at {}",
-                                             death->node, death->about, format_time(death->until),
-                                             format_time(death->from)),
-                         .kind = kWallClock,
-                         .node = death->node,
-                         .at = death->until});
+    run_result.add(
+        kWarning,
+        {.text = fmt::format("node {} declared node {} dead at {}, though that node was up "
+                             "and reachable. A wall clock had jumped at {}",
+                             death->node, death->about, format_time(death->until), format_time(death->from)),
+         .kind = kWallClock,
+         .node = death->node,
+         .at = death->until});
 }
 
 /// A rumor from before the death may still be on its way, or may wait behind a partition. So one return only
 /// warns.
-void MembershipViews::conclude(const history::Outages& outages, const std::vector<NodeId>& unresponsive_nodes, Tick end,
-                       metrics::ProgramResult& run_result, Tick fault_free_since) const {
+void MembershipViews::conclude(const history::Outages& outages, const std::vector<NodeId>& unresponsive_nodes,
+                               Tick end, metrics::ProgramResult& run_result, Tick fault_free_since) const {
   Waits waits = waits_;
   std::optional<metrics::Finding> warning;
   for (NodeId about = 0; about < count(); ++about) {
@@ -286,7 +291,8 @@ void MembershipViews::conclude(const history::Outages& outages, const std::vecto
     if (nodes_[about].is_new && !nodes.empty())
       add({nodes.front(), about, nodes_[about].joined, kNever}, false, waits.joins, waits.join);
     std::erase_if(nodes, [&](NodeId node) {
-      return is_too_soon || has_just_ended(node, end, fault_free_since) || std::ranges::contains(unresponsive_nodes, node);
+      return is_too_soon || has_just_ended(node, end, fault_free_since) ||
+             std::ranges::contains(unresponsive_nodes, node);
     });
     if (has_evicted_itself(about) && !is_too_soon && !std::ranges::contains(unresponsive_nodes, about))
       run_result.add(kMembershipErrors, eviction_of(about, nodes_[about].evicted, end));
@@ -317,7 +323,8 @@ void MembershipViews::conclude(const history::Outages& outages, const std::vecto
   if (unnoticed_pauses_.count > 0) {
     run_result.measure(kUnnoticedPause) += unnoticed_pauses_;
     run_result.measure(kUnnoticedLongPause) += unnoticed_long_pauses_;
-    if (!longest_pause_.empty()) run_result.worst_cases.push_back({std::string(kUnnoticedPause), longest_pause_});
+    if (!longest_pause_.empty())
+      run_result.worst_cases.push_back({std::string(kUnnoticedPause), longest_pause_});
   }
   run_result.measure(kReturns).add(returns_);
   if (!could_return_ && returns_ == 0)

@@ -29,7 +29,8 @@ class Monotonic final : public Check {
           fmt::format("served the value {} at {}, but not at {}", observed_.write(*lost).value,
                       format_time(observed_.trail(*lost, sample->node).kept), format_time(sample->at)));
     if (!scenario_.programs.server || history_.phase().phase >= history::Phase::end) return;
-    for (const auto& [index, missing_at] : observed_.change().regained) take_lapse(index, missing_at, *sample);
+    for (const auto& [index, missing_at] : observed_.change().regained)
+      take_lapse(index, missing_at, *sample);
   }
 
   void conclude(metrics::ProgramResult& run_result) const override {
@@ -47,8 +48,8 @@ class Monotonic final : public Check {
         !history_.required_writes().is_counted(index) || history_.lifecycles().are_owners())
       return;
     const auto words = [&] {
-      return fmt::format("had served write {}, but lacked it from {} to {}", index + 1, format_time(missing_at),
-                         format_time(sample.at));
+      return fmt::format("had served write {}, but lacked it from {} to {}", index + 1,
+                         format_time(missing_at), format_time(sample.at));
     };
     if (history_.disturbances().has_any()) {
       if (lapsed_.insert(index).second)

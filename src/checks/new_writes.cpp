@@ -7,9 +7,9 @@
 
 #include "base/formatting.hpp"
 #include "base/units.hpp"
-#include "checks/finding_kinds.hpp"
 #include "checks/evaluation/evaluate.hpp"
 #include "checks/evaluation/shortfall.hpp"
+#include "checks/finding_kinds.hpp"
 #include "checks/kinds.hpp"
 #include "checks/unobserved.hpp"
 
@@ -35,7 +35,8 @@ class NewWrites final : public Check {
   void finish(metrics::ProgramResult& run_result) const override {
     if (run_result.cut_short) return run_result.cannot_evaluate(kUndelivered, why_cut_short(run_result));
     if (!scenario_.programs.server) return evaluate_versions(run_result);
-    if (!arrivals_.wait()) return run_result.cannot_evaluate(kUndelivered, "clients did not wait for new writes");
+    if (!arrivals_.wait())
+      return run_result.cannot_evaluate(kUndelivered, "clients did not wait for new writes");
     const Shortfall shortfall = shortfall_of(scenario_, arrivals_, fault_free_);
     if (!shortfall.wrong.empty() && !scenario_.faults.empty() && !fault_free_)
       return run_result.cannot_evaluate(kUndelivered, "this run was not compared with one without faults");
@@ -59,8 +60,8 @@ class NewWrites final : public Check {
   /// A loss that needs no fault is blamed on none, and may only be slow. But it breaks no promise in silence.
   /// In a map, another write may have overwritten the value.
   void flag_lossy_writes(metrics::ProgramResult& run_result) const {
-    if (!fault_free_ || !fault_free_->loses_any || arrivals_.misses().empty() || arrivals_.has_observation_gap() ||
-        scenario::is_map(scenario_) || !promises_delivery(scenario_))
+    if (!fault_free_ || !fault_free_->loses_any || arrivals_.misses().empty() ||
+        arrivals_.has_observation_gap() || scenario::is_map(scenario_) || !promises_delivery(scenario_))
       return;
     const auto [writer, reader] = *arrivals_.misses().begin();
     const std::string why = fmt::format(
@@ -77,7 +78,7 @@ class NewWrites final : public Check {
     for (NodeId node = 0; node < history_.nodes(); ++node)
       if (history_.is_up(node) && !arrivals_.wait().value().nodes.contains(node))
         run_result.cannot_evaluate(kUndelivered,
-                           fmt::format("node {} has a tolerated failure or another finding", node));
+                                   fmt::format("node {} has a tolerated failure or another finding", node));
       else if (arrivals_.misses_from(node) && !arrivals_.has_share(node))
         run_result.cannot_evaluate(kUndelivered, fmt::format("node {} took too few new writes", node));
     if (arrivals_.shares().received.empty())
@@ -86,7 +87,8 @@ class NewWrites final : public Check {
 
   /// An entry of [[known]] for a lost version accepts our findings, but must not hide them.
   void warn_beside_known_loss(metrics::ProgramResult& run_result) const {
-    const EvaluatedFindings evaluated_findings = evaluate(scenario_, run_result.findings, history_.tolerances().all());
+    const EvaluatedFindings evaluated_findings =
+        evaluate(scenario_, run_result.findings, history_.tolerances().all());
     const auto hidden = std::ranges::find_if(evaluated_findings.all, [](const EvaluatedFinding& each) {
       return each.spec->name == kUndelivered && each.status == FindingStatus::follows && each.entry.empty();
     });
@@ -147,7 +149,7 @@ class NewWrites final : public Check {
     constexpr std::uint32_t kSeveral = 5;
     if (!scenario_.faults.empty() || history_.readable_nodes().size() < 2)
       return run_result.cannot_evaluate(kUndelivered,
-                                "for a Maelstrom program, this needs several nodes and no faults");
+                                        "for a Maelstrom program, this needs several nodes and no faults");
     std::map<NodeId, std::uint32_t> taken;
     std::set<NodeId> heard;
     for (VersionIndex index = 0; index < observed_.versions(); ++index) {
@@ -161,11 +163,11 @@ class NewWrites final : public Check {
         run_result.cannot_evaluate(kUndelivered, fmt::format("node {} took too few writes", writer));
       else if (!heard.contains(writer))
         run_result.add(kUndelivered,
-                  {.text = fmt::format("node {} acknowledged {}, and no other node shows any of them", writer,
-                                       format_count(count, "write")),
-                   .kind = kNeverDelivers,
-                   .node = writer,
-                   .needs_a_fault = false});
+                       {.text = fmt::format("node {} acknowledged {}, and no other node shows any of them",
+                                            writer, format_count(count, "write")),
+                        .kind = kNeverDelivers,
+                        .node = writer,
+                        .needs_a_fault = false});
   }
 
   const history::Arrivals& arrivals_;
@@ -192,7 +194,8 @@ std::set<NodeId> nodes_to_await(const Context& context) {
   const auto is_undecided = [&context](const history::Tolerance& tolerance) {
     return tolerance.cause == Cause::detached_node && !tolerance.has_rejoined &&
            std::ranges::any_of(context.run_result.findings, [&tolerance](const metrics::Finding& each) {
-             return each.scope.predates == metrics::FindingScope::Predates::wipe && each.node == tolerance.node;
+             return each.scope.predates == metrics::FindingScope::Predates::wipe &&
+                    each.node == tolerance.node;
            });
   };
   for (const history::Tolerance& tolerance : history.tolerances().all())

@@ -46,17 +46,18 @@ class Owners final : public Check {
     const NodeId owner = observed_.write(index).node;
     const bool is_back = history_.lifecycles().runs(owner);
     const Tick went_down = history_.lifecycles().last_end(owner).at;
-    return {
-        .text =
-            fmt::format("{} still serve{} write {} at the end, though its owner, node {}, went down at {}{}",
-                        nodes_in_words(keepers), keepers.size() == 1 ? "s" : "", index + 1, owner,
-                        format_time(went_down), is_back ? ", and came back without it" : ", and stayed down"),
-        .kind = {"orphan", "a node should drop the writes that their owner no longer serves"},
-        .version = Version{index} + 1,
-        .node = keepers.front(),
-        .at = went_down,
-        .scope = {.symptoms = {metrics::Symptom::missing_data}, .sides = {{owner}, keepers}, .is_repairable = true},
-        .mark = is_back ? "of an earlier life" : "of a dead owner"};
+    return {.text = fmt::format(
+                "{} still serve{} write {} at the end, though its owner, node {}, went down at {}{}",
+                nodes_in_words(keepers), keepers.size() == 1 ? "s" : "", index + 1, owner,
+                format_time(went_down), is_back ? ", and came back without it" : ", and stayed down"),
+            .kind = {"orphan", "a node should drop the writes that their owner no longer serves"},
+            .version = Version{index} + 1,
+            .node = keepers.front(),
+            .at = went_down,
+            .scope = {.symptoms = {metrics::Symptom::missing_data},
+                      .sides = {{owner}, keepers},
+                      .is_repairable = true},
+            .mark = is_back ? "of an earlier life" : "of a dead owner"};
   }
 };
 

@@ -84,7 +84,8 @@ class Panics final : public Check {
           .mark = trace.reason,
           .frame = frame};
       keep_guarded_name(finding, trace.chain, context_.scenario);
-      if (signatures_.insert(signature_of(finding)).second) context_.run_result.add(kPanics, std::move(finding));
+      if (signatures_.insert(signature_of(finding)).second)
+        context_.run_result.add(kPanics, std::move(finding));
     }
   }
 
@@ -97,7 +98,7 @@ class Panics final : public Check {
 Kind panics() {
   return {.name = "panics",
           .metrics = {advisory(kPanics, "distinct panics and uncaught exceptions that a node has survived",
-                             "no node panics", "Node {node} survives a panic")},
+                               "no node panics", "Node {node} survives a panic")},
           .applies = [](const scenario::Scenario&) { return true; },
           .make = make<Panics>};
 }

@@ -49,7 +49,7 @@ class Progress final : public Check {
       return run_result.cannot_evaluate(kStalled, "no pause lasted 15s");
     if (!has_news_to_wait_for_)
       return run_result.cannot_evaluate(kStalled,
-                                "no healthy node took a write 15s or more before the end of a pause");
+                                        "no healthy node took a write 15s or more before the end of a pause");
     if (longest_.length < kLong || !spread_ || *spread_ > longest_.length / 2) return;
     run_result.add(
         kStalled,
@@ -127,8 +127,8 @@ Kind progress() {
       format_time(Progress::kLong));
   return {.name = "progress",
           .metrics = {advisory(kStalled, meaning, "a paused node blocks no other",
-                             "Node {node} waits for a paused node",
-                             "this needs a server with writes, and pauses as its only faults")},
+                               "Node {node} waits for a paused node",
+                               "this needs a server with writes, and pauses as its only faults")},
           .applies = only_pauses,
           .make = make<Progress>,
           .subject = "news beside a frozen node"};

@@ -37,9 +37,11 @@ std::map<std::string, std::string> broken_requests(const metrics::ProgramResult&
   for (const auto& [name, count] : successes) {
     if (count > 0) continue;
     const std::string key = name.substr(kSuccessPrefix.size());
-    const auto why = std::ranges::find(run_result.worst_cases, name, &metrics::ProgramResult::WorstCase::metric);
+    const auto why =
+        std::ranges::find(run_result.worst_cases, name, &metrics::ProgramResult::WorstCase::metric);
     // A store keeps the statistic, but not its reason.
-    broken[key] = why != run_result.worst_cases.end() ? why->text : quote(key) + " in [nodes] never succeeded";
+    broken[key] =
+        why != run_result.worst_cases.end() ? why->text : quote(key) + " in [nodes] never succeeded";
   }
   return broken;
 }

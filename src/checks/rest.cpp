@@ -22,8 +22,8 @@
 
 #include "base/formatting.hpp"
 #include "checks/check.hpp"
-#include "checks/finding_kinds.hpp"
 #include "checks/evaluation/evaluate.hpp"
+#include "checks/finding_kinds.hpp"
 
 namespace hearsay::checks {
 namespace {
@@ -76,8 +76,8 @@ class Rest final : public Check {
     if (why_not_) run_result.cannot_evaluate(kRestless, *why_not_);
     if (detached_node_)
       run_result.cannot_evaluate(
-          kRestless,
-          fmt::format("node {} has moved or stays outside, so others may keep contacting it", *detached_node_));
+          kRestless, fmt::format("node {} has moved or stays outside, so others may keep contacting it",
+                                 *detached_node_));
     if (storm_) run_result.add(kRestless, *storm_);
     if (exchange_ && is_undecided() && fault_free_ && exchange_->each_way > fault_free_->packets &&
         (run_result.cut_short || !violations_in(run_result).empty()))
@@ -201,12 +201,12 @@ class Rest final : public Check {
             .node = exchange.nodes.first};
   }
 
-  std::deque<Sent> sent_;           // in the last window
-  std::deque<Sent> earlier_;        // in the two windows before it
-  std::set<NodeId> absent_;         // These are down at the end, or may be outside.
+  std::deque<Sent> sent_;                // in the last window
+  std::deque<Sent> earlier_;             // in the two windows before it
+  std::set<NodeId> absent_;              // These are down at the end, or may be outside.
   std::optional<NodeId> detached_node_;  // one of them that is up
-  NodeId changed_ = 0;              // So many nodes are down, or have lost their place.
-  std::size_t counted_ = 0;         // the packets of `sent_` among the other nodes
+  NodeId changed_ = 0;                   // So many nodes are down, or have lost their place.
+  std::size_t counted_ = 0;              // the packets of `sent_` among the other nodes
   std::optional<history::FaultFreeReference> fault_free_;
   history::PhaseChange end_ = {0, history::Phase::end};
   Tick now_ = 0;
@@ -233,9 +233,9 @@ Kind rest() {
                    .harmless = MetricSpec::Cause::timer_phase,
                    .net = kSteadyTraffic},
                   of_usage(advisory(kRestless,
-                                  "traffic storm: 1 if servers send far more than without faults, for "
-                                  "minutes after they have recovered",
-                                  "no traffic storm", "A traffic storm does not end"))},
+                                    "traffic storm: 1 if servers send far more than without faults, for "
+                                    "minutes after they have recovered",
+                                    "no traffic storm", "A traffic storm does not end"))},
       .applies = scenario::never_rests,
       .needs = "only the packets of servers are counted; this needs a \"port\" in [nodes]",
       .make = make<Rest>,

@@ -24,7 +24,8 @@ class Restarts final : public Check {
     if (exit != nullptr && exit->is_killed() && !exit->is_supervised_exit()) exits_.erase(exit->node);
     if (exit == nullptr || !exit->is_supervised_exit() || !history_.has_begun()) return;
     if (exit->is_restarted) exits_[exit->node].push_back(*exit);
-    if ((exit->is_restarted || history_.node_requirements(exit->node).is_member) && !std::exchange(has_warned_, true))
+    if ((exit->is_restarted || history_.node_requirements(exit->node).is_member) &&
+        !std::exchange(has_warned_, true))
       context_.run_result.add(
           kWarning, {.text = fmt::format("node {} {} at {}, which its restart policy allows{}", exit->node,
                                          exit->exit.value().words, format_time(exit->at), exit->last_words),

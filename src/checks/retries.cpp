@@ -15,8 +15,8 @@
 
 #include "base/formatting.hpp"
 #include "checks/check.hpp"
-#include "checks/finding_kinds.hpp"
 #include "checks/evaluation/evaluate.hpp"
+#include "checks/finding_kinds.hpp"
 
 namespace hearsay::checks {
 namespace {
@@ -31,8 +31,8 @@ class Retries final : public Check {
     const auto* message = std::get_if<history::Message>(&record);
     if (message == nullptr || message->body == nullptr || phase.until == kNever) return;
     recovery_period_ = phase.until - phase.at;
-    if (recovery_period_ < kMinQuiet || message->at <= phase.until - recovery_period_ / 2 || !history_.is_up(message->to) ||
-        message->body->contains("in_reply_to"))
+    if (recovery_period_ < kMinQuiet || message->at <= phase.until - recovery_period_ / 2 ||
+        !history_.is_up(message->to) || message->body->contains("in_reply_to"))
       return;
     nlohmann::json body = *message->body;
     if (body.is_object()) body.erase("msg_id");  // a retry may have a new one
@@ -46,12 +46,12 @@ class Retries final : public Check {
         std::ranges::find_if(links_, [](const auto& each) { return each.second.repeated >= kMany; });
     if (link == links_.end() || evaluate(context_.scenario, run_result.findings).has_new_failure()) return;
     const auto [from, to] = link->first;
-    run_result.add(kWarning,
-              {.text = fmt::format("retries do not end: after {} without faults and clients, node {} still "
-                                   "sends node {} the same {} messages again and again",
-                                   format_time(recovery_period_), from, to, link->second.repeated),
-               .kind = kEndlessRetries,
-               .node = from});
+    run_result.add(kWarning, {.text = fmt::format(
+                                  "retries do not end: after {} without faults and clients, node {} still "
+                                  "sends node {} the same {} messages again and again",
+                                  format_time(recovery_period_), from, to, link->second.repeated),
+                              .kind = kEndlessRetries,
+                              .node = from});
   }
 
  private:

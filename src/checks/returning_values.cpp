@@ -76,7 +76,8 @@ void ReturningValues::note_dropped_again(VersionIndex value, NodeId node, Tick f
       .version = Version{value} + 1,
       .node = node,
       .at = trail.missing_at,
-      .scope = {{metrics::Symptom::missing_data}, {{observed.write(value).node}, {node}}, from, trail.missing_at}};
+      .scope = {
+          {metrics::Symptom::missing_data}, {{observed.write(value).node}, {node}}, from, trail.missing_at}};
 }
 
 /// Whether `write` surely came after `value`, and no node was allowed to forget it. The acknowledged writes

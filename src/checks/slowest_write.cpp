@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "checks/check.hpp"
-#include "checks/finding_kinds.hpp"
 #include "checks/evaluation/attribution.hpp"
+#include "checks/finding_kinds.hpp"
 
 namespace hearsay::checks {
 namespace {

@@ -16,9 +16,9 @@
 
 #include "base/formatting.hpp"
 #include "checks/check.hpp"
+#include "checks/evaluation/shortfall.hpp"
 #include "checks/finding_kinds.hpp"
 #include "checks/gaps.hpp"
-#include "checks/evaluation/shortfall.hpp"
 #include "workload/kinds.hpp"
 #include "workload/sums.hpp"
 
@@ -61,7 +61,8 @@ class Sums final : public Check {
       wrong[node] = wrong_sum(node, all);
       wrong[node].mark = kMarkOfSums;
       wrong[node].missing = static_cast<std::uint64_t>(std::min(distance, kMaxCounted));
-      wrong[node].scope = {{metrics::Symptom::missing_data}, {{kInitiator}}};  // the adds of any node may be lacking
+      wrong[node].scope = {{metrics::Symptom::missing_data},
+                           {{kInitiator}}};  // the adds of any node may be lacking
     }
     // If the node still has such a sum in the end, the finding on that says more.
     if (impossible_ && !(wrong.contains(impossible_->node) && demands_delivery(scenario_) &&
@@ -74,7 +75,8 @@ class Sums final : public Check {
     }
     for (VersionIndex index = 0; index < observed_.versions(); ++index) {
       const history::NodesMissingWrite missing_data = history_.required_writes().of(index, nodes);
-      if (!observed_.is_acknowledged(index) || missing_data.sure.empty() || !wrong.contains(missing_data.sure.front()))
+      if (!observed_.is_acknowledged(index) || missing_data.sure.empty() ||
+          !wrong.contains(missing_data.sure.front()))
         continue;
       metrics::Finding finding = wrong.at(missing_data.sure.front());
       finding.version = Version{index} + 1;

@@ -171,8 +171,8 @@ Kind timed_invariants() {
 Kind warning_timed_invariants() {
   MetricSpec metric =
       advisory(kSlowInvariants, "the same for invariants with severity = \"warn\"",
-             "warn-only invariants recover in time", "Node {node} violates an invariant for too long",
-             "no invariant with \"within\" only warns");
+               "warn-only invariants recover in time", "Node {node} violates an invariant for too long",
+               "no invariant with \"within\" only warns");
   metric.state = MetricSpec::State::seen;
   return {.name = "timed invariants that warn",
           .metrics = {metric},

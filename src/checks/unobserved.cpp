@@ -6,8 +6,8 @@
 #include <set>
 
 #include "base/formatting.hpp"
-#include "checks/finding_kinds.hpp"
 #include "checks/evaluation/evaluate.hpp"
+#include "checks/finding_kinds.hpp"
 #include "checks/kinds.hpp"
 
 namespace hearsay::checks {
@@ -16,14 +16,15 @@ void note_unobserved(metrics::ProgramResult& run_result, const std::string& why)
   if (run_result.description_error.empty()) run_result.description_error = why;
 }
 
-void note_unobserved(metrics::ProgramResult& run_result, const scenario::Scenario& scenario, std::string_view metric,
-                 const std::string& why) {
+void note_unobserved(metrics::ProgramResult& run_result, const scenario::Scenario& scenario,
+                     std::string_view metric, const std::string& why) {
   run_result.cannot_evaluate(metric, why);
   if (status_of_count(1, *metric_named(metric), scenario) == FindingStatus::fails)
     note_unobserved(
-        run_result, fmt::format(
-                   R"({}. Or let that check only warn: expect = [{{ that = "{} == 0", severity = "warn" }}])",
-                   why, metric));
+        run_result,
+        fmt::format(
+            R"({}. Or let that check only warn: expect = [{{ that = "{} == 0", severity = "warn" }}])", why,
+            metric));
 }
 
 bool may_lose_unsynced_writes(const scenario::Scenario& scenario) {

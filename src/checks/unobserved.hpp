@@ -15,8 +15,8 @@ namespace hearsay::checks {
 void note_unobserved(metrics::ProgramResult& run_result, const std::string& why);
 
 /// Marks a metric as not judged. That makes the run inconclusive if a finding of it would fail the run.
-void note_unobserved(metrics::ProgramResult& run_result, const scenario::Scenario& scenario, std::string_view metric,
-                 const std::string& why);
+void note_unobserved(metrics::ProgramResult& run_result, const scenario::Scenario& scenario,
+                     std::string_view metric, const std::string& why);
 
 /// Whether the description says that a loss of power may take acknowledged writes.
 bool may_lose_unsynced_writes(const scenario::Scenario& scenario);

@@ -9,7 +9,8 @@
 namespace hearsay::checks {
 
 bool has_what_it_wants(const scenario::RunLimits& limits, const EvaluatedFindings& evaluated_findings) {
-  return limits.ends_at_failure && std::ranges::any_of(evaluated_findings.all, [&](const EvaluatedFinding& each) {
+  return limits.ends_at_failure &&
+         std::ranges::any_of(evaluated_findings.all, [&](const EvaluatedFinding& each) {
            return limits.wanted.empty()
                       ? each.status == FindingStatus::fails &&
                             !limits.seen.contains(signature_of(each.finding))
@@ -75,7 +76,8 @@ void RecoveryWait::report(metrics::RecoveryWaits& waits) const {
   constexpr Duration kUnit = 5 * kSecond;
   const metrics::ExtendedWait needed = {(correct_since_ + kShortStabilityWindow + kUnit - 1) / kUnit * kUnit,
                                         wrong_at_ / kUnit * kUnit, true};
-  if (extension_ && (!waits.needed || needed.recovery_period > waits.needed->recovery_period)) waits.needed = needed;
+  if (extension_ && (!waits.needed || needed.recovery_period > waits.needed->recovery_period))
+    waits.needed = needed;
 }
 
 }  // namespace hearsay::checks

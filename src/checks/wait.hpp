@@ -38,7 +38,9 @@ class RecoveryWait {
   void take_sample(Duration waited, const OpenProblems& open, bool is_busy, std::uint64_t work);
 
   /// Whether the looks of so long a time have shown no failure, up to the last one.
-  bool is_correct_for(Duration stability_window) const { return correct_since_ <= waited_ - stability_window; }
+  bool is_correct_for(Duration stability_window) const {
+    return correct_since_ <= waited_ - stability_window;
+  }
 
   /// Whether failures of earlier runs have lasted long enough to count again: the wanted one, or all that are
   /// left.

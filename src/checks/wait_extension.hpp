@@ -18,7 +18,7 @@ class WaitExtension {
   /// A cluster after some time without faults.
   struct State {
     Duration recovery_period;
-    std::uint64_t work;      ///< of the faults and of that time
+    std::uint64_t work;        ///< of the faults and of that time
     std::uint64_t violations;  ///< that are left
   };
 

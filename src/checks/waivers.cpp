@@ -43,12 +43,12 @@ class Waivers final : public Check {
           "the invariant " + quote(name),
           fmt::format("node {} violates it, but that is tolerated, since {}", node, waiver.why));
       run_result.add(kWaived, {.text = fmt::format(
-                              "node {} violates the invariant {}. A single run tolerates that, since {}",
-                              node, quote(name), waiver.why),
-                          .kind = {"waived-invariant"},
-                          .node = node,
-                          .at = history_.phase().at,
-                          .mark = std::string(name)});
+                                   "node {} violates the invariant {}. A single run tolerates that, since {}",
+                                   node, quote(name), waiver.why),
+                               .kind = {"waived-invariant"},
+                               .node = node,
+                               .at = history_.phase().at,
+                               .mark = std::string(name)});
     }
     run_result.measure(kWaived).add(std::ssize(names));
   }

@@ -60,7 +60,7 @@ class Writes final : public Check {
           fmt::format("\"delete\" in [nodes] failed {}, and never succeeded: {}",
                       format_count(failed_deletes_.size(), "time"), failed_deletes_.back().error));
     run_result.measure(kRefused) = {all, static_cast<std::int64_t>(all - taken), taken == 0 ? 1 : 0,
-                               taken < all ? 1 : 0};
+                                    taken < all ? 1 : 0};
     if (taken == all) return;
     metrics::Finding finding = {.text = fmt::format("nodes acknowledged {} of {} writes", taken, all),
                                 .kind = kWritesRefused};
@@ -82,32 +82,34 @@ class Writes final : public Check {
     if (history_.phase().phase != history::Phase::after || errors_.empty() || run_result.cut_short ||
         context_.scenario.faults.empty()) {
       for (const std::string_view metric : {kStaysReadOnly, kFewerWriters})
-        run_result.cannot_evaluate(metric, run_result.cut_short                    ? why_cut_short(run_result)
-                                   : context_.scenario.faults.empty() ? "the run has no faults"
-                                                                      : "clients did not write again");
+        run_result.cannot_evaluate(metric, run_result.cut_short ? why_cut_short(run_result)
+                                           : context_.scenario.faults.empty()
+                                               ? "the run has no faults"
+                                               : "clients did not write again");
       return;
     }
     const NodeId before = history_.phase().writers;
     if (before == 0 && accepting_nodes_.empty())
       run_result.add(kWarning,
-                {.text = fmt::format("no node takes the last writes, and none does without faults: {}",
-                                     why(errors_.begin()->second)),
-                 .kind = kWritesRefused});
+                     {.text = fmt::format("no node takes the last writes, and none does without faults: {}",
+                                          why(errors_.begin()->second)),
+                      .kind = kWritesRefused});
     const std::size_t expected = std::min<std::size_t>(before, errors_.size());
     std::size_t missing = expected - std::min(expected, accepting_nodes_.size());
     for (const auto& [node, error] : errors_) {
       if (missing == 0 || accepting_nodes_.contains(node)) continue;
       --missing;
-      run_result.add(kStaysReadOnly, {.text = fmt::format("node {} still accepts no write at {}: {}. Writes now "
-                                                     "succeed at {}; without faults, they succeed at {}",
-                                                     node, format_time(last_), why(error),
-                                                     format_count(accepting_nodes_.size(), "node"), before),
-                                 .kind = kReadOnly,
-                                 .node = node,
-                                 .scope = {{metrics::Symptom::refusal},
-                                           {{accepting_nodes_.empty() ? kInitiator : node}},
-                                           taken_.contains(node) ? taken_.at(node) : 0,
-                                           last_}});
+      run_result.add(kStaysReadOnly,
+                     {.text = fmt::format("node {} still accepts no write at {}: {}. Writes now "
+                                          "succeed at {}; without faults, they succeed at {}",
+                                          node, format_time(last_), why(error),
+                                          format_count(accepting_nodes_.size(), "node"), before),
+                      .kind = kReadOnly,
+                      .node = node,
+                      .scope = {{metrics::Symptom::refusal},
+                                {{accepting_nodes_.empty() ? kInitiator : node}},
+                                taken_.contains(node) ? taken_.at(node) : 0,
+                                last_}});
     }
   }
 
@@ -150,9 +152,9 @@ Kind writes() {
                    .title = "Node {node} takes no writes",
                    .is_optional = true},
                   advisory(kFewerWriters,
-                         "the same as \"read_only\", if it happens only while a node is permanently down",
-                         "a dead node blocks no writes",
-                         "Node {node} takes no writes while another is dead")},
+                           "the same as \"read_only\", if it happens only while a node is permanently down",
+                           "a dead node blocks no writes",
+                           "Node {node} takes no writes while another is dead")},
       .applies = scenario::has_last_writes,
       .make = make<Writes>,
       .subject = "writes after the faults",

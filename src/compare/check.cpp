@@ -57,8 +57,8 @@ class SuiteCheck {
       if ((is_open(i) && (looks_worse(check_of(i)) || runs.needs_first_runs())) ||
           (runner_.interrupted() && all_[i].stops_early && runs.older_runs() < older_runs_to_evaluate(runs)))
         evaluate(i, runner_.is_out_of_time() ? "the time of --for ran out"
-                 : runner_.interrupted()  ? "the command was interrupted"
-                                          : "another scenario has regressed");
+                    : runner_.interrupted()  ? "the command was interrupted"
+                                             : "another scenario has regressed");
     return std::move(checked_);
   }
 
@@ -146,10 +146,11 @@ class SuiteCheck {
       if (stages.empty())
         begin(next++, {});
       else
-        run_ahead(runner_, all_, stages, plan_, [&](std::size_t /*look*/, std::vector<runner::Runs> completed) {
-          begin(next++, std::move(completed));
-          return !has_expensive_runs_ && next < all_.size() && scouts_as_planned(next);
-        });
+        run_ahead(runner_, all_, stages, plan_,
+                  [&](std::size_t /*look*/, std::vector<runner::Runs> completed) {
+                    begin(next++, std::move(completed));
+                    return !has_expensive_runs_ && next < all_.size() && scouts_as_planned(next);
+                  });
       if (std::exchange(has_expensive_runs_, false)) decide_immediately(next - 1);
     }
   }
@@ -235,8 +236,8 @@ class SuiteCheck {
     const CheckedRuns& runs = begun_.at(i);
     report::CheckResult& check = checked_[i].check.emplace(
         evaluated_check(runs.work(), runs.outcome(), terms_,
-                     {regression::kFalseAlarm / static_cast<double>(parts_), runs.max_runs(all_.size()),
-                      why_cut_short, new_in_suite_[i]}));
+                        {regression::kFalseAlarm / static_cast<double>(parts_), runs.max_runs(all_.size()),
+                         why_cut_short, new_in_suite_[i]}));
     check.result.spent = runs.spent();
     if (runs.equal_traces() == runs.outcome().runs)
       check.notes.emplace_back("both builds sent the same messages at the same times");
@@ -340,8 +341,8 @@ class SuiteCheck {
   std::map<std::string, LastingFindings> lasting_;
   std::map<std::size_t, std::set<std::string>> new_in_suite_;
   bool has_expensive_runs_ = false;  // The last scenario that has begun has a storm, or is costly.
-  std::size_t parts_ = 0;       // They share the chance of a false alarm.
-  int suspects_left_ = 2;       // So many suspicious scenarios still get their first runs in a red job.
+  std::size_t parts_ = 0;            // They share the chance of a false alarm.
+  int suspects_left_ = 2;            // So many suspicious scenarios still get their first runs in a red job.
 };
 
 }  // namespace

@@ -33,6 +33,6 @@ struct PlaceInSuite {
 
 /// Judges the runs so far.
 report::CheckResult evaluated_check(const CheckJob& work, metrics::Outcome outcome, const CheckTerms& terms,
-                                 const PlaceInSuite& place);
+                                    const PlaceInSuite& place);
 
 }  // namespace hearsay::compare

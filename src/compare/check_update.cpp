@@ -21,7 +21,8 @@ std::vector<std::string> why_no_baseline(const report::Result& result) {
   std::vector<std::string> why = evaluation.reasons;
   why.append_range(evaluation.unevaluated);
   why.append_range(evaluation.bugs);
-  if (const std::optional<std::string> external_traffic = verdict::interference(outcome)) why.push_back(*external_traffic);
+  if (const std::optional<std::string> external_traffic = verdict::interference(outcome))
+    why.push_back(*external_traffic);
   const auto learned = [](const metrics::VersionRecord& version) { return version.deliveries > 0; };
   if (result.scenario.publish.versions > 0 && std::ranges::none_of(outcome.versions, learned))
     why.emplace_back("no node learned anything");
@@ -99,7 +100,7 @@ NewBaseline baseline_of(const CheckedRuns& runs, const baseline::Baseline& old, 
 }
 
 void report_estimate(const std::map<std::size_t, CheckedRuns>& begun, std::size_t scenarios,
-                   runner::Listener& listener) {
+                     runner::Listener& listener) {
   constexpr double kSecondsWorthReporting = 10;
   std::uint64_t all = 0;
   double seconds = 0;

@@ -31,7 +31,8 @@ std::optional<std::string> coarse_reads(const Scenario& scenario, const metrics:
 
 /// Says why it is not sure that nothing got worse, and which runs would decide. Fewer runs than `min`
 /// cannot show any change.
-void add_inconclusive_reasons(const CheckJob& work, std::uint64_t min, std::uint32_t max, report::CheckResult& check) {
+void add_inconclusive_reasons(const CheckJob& work, std::uint64_t min, std::uint32_t max,
+                              report::CheckResult& check) {
   const metrics::Outcome& now = check.result.outcome;
   const std::size_t there = work.against ? max : work.before->samples.runs();
   const bool has_too_few = std::min<std::size_t>(there, max) < min;
@@ -56,9 +57,9 @@ void add_inconclusive_reasons(const CheckJob& work, std::uint64_t min, std::uint
     return each.is_undecided() && each.statistics.needs_more_old_runs;
   });
   const std::string what =
-      has_too_few      ? format_count(std::min<std::size_t>(there, max), "run") + " cannot show a change"
+      has_too_few           ? format_count(std::min<std::size_t>(there, max), "run") + " cannot show a change"
       : needs_more_old_runs ? "more new runs cannot decide this"
-                       : "not statistically significant yet";
+                            : "not statistically significant yet";
   check.reasons.push_back(check.needs_larger_baseline
                               ? fmt::format("{}, and the baseline has only {}: go back to before the change, "
                                             "and measure with --update --repeat {}",
@@ -69,7 +70,7 @@ void add_inconclusive_reasons(const CheckJob& work, std::uint64_t min, std::uint
 }  // namespace
 
 report::CheckResult evaluated_check(const CheckJob& work, metrics::Outcome outcome, const CheckTerms& terms,
-                                 const PlaceInSuite& place) {
+                                    const PlaceInSuite& place) {
   const auto& [error, max, why_cut_short, new_in_suite] = place;
   const bool is_cut_short = !why_cut_short.empty();
   report::CheckResult check{.result = {work.scenario, std::move(outcome), {}, ""},

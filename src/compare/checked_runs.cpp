@@ -7,8 +7,8 @@
 #include <ranges>
 
 #include "base/errors.hpp"
-#include "checks/finding_kinds.hpp"
 #include "checks/evaluation/signature.hpp"
+#include "checks/finding_kinds.hpp"
 #include "checks/kinds.hpp"
 #include "compare/check_sides.hpp"
 #include "regression/alarms.hpp"

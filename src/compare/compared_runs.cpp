@@ -8,7 +8,8 @@
 namespace hearsay::compare {
 
 std::vector<std::string> watch_traffic(scenario::Scenario& scenario) {
-  const bool lasts_long_enough = scenario.clients.recovery_period.value_or(kNever) / 2 >= checks::kTimeAfterLoad;
+  const bool lasts_long_enough =
+      scenario.clients.recovery_period.value_or(kNever) / 2 >= checks::kTimeAfterLoad;
   if (!scenario.programs.server || scenario.clients.watch || lasts_long_enough) return {};
   scenario.clients.watch = checks::kTimeAfterLoad;
   return {"clients.watch=" + format_duration(checks::kTimeAfterLoad)};

@@ -21,8 +21,8 @@
 #include "triage/suggestions.hpp"
 #include "verdict/beta.hpp"
 #include "verdict/demand.hpp"
-#include "verdict/verdict_intervals.hpp"
 #include "verdict/unchecked.hpp"
+#include "verdict/verdict_intervals.hpp"
 
 namespace hearsay::compare {
 namespace {
@@ -441,7 +441,8 @@ void explain_faults(const std::vector<Variant>& variants, report::LimitResult& l
     const auto is_missing_it = [&](const report::LimitRow& row) {
       return (row.verdict == Verdict::pass || !ever_holds) && !row.faults_that_hit.contains(fault.name);
     };
-    if (!limit.key.starts_with("fault." + fault.name + ".") && std::ranges::none_of(limit.rows, is_missing_it))
+    if (!limit.key.starts_with("fault." + fault.name + ".") &&
+        std::ranges::none_of(limit.rows, is_missing_it))
       limit.beside.push_back(quote(fault.name));
   }
 }

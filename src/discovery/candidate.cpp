@@ -88,7 +88,8 @@ ServerCandidate probed(runner::Runner& runner, const Table& tree, const scenario
       if (!access.refusal.empty())
         throw CannotRun(printable(name_of_service(read, node)) + ": " + access.refusal);
       server.caveats.insert_range(access.caveats);
-      server.recovery_period = std::max(server.recovery_period, take_recovery_period(server.shipped, request_tables));
+      server.recovery_period =
+          std::max(server.recovery_period, take_recovery_period(server.shipped, request_tables));
       server.has_refused_checks |= !access.refused.empty();
       server.request_tables[node] = std::move(request_tables);
       server.is_as_shipped &= !access.needs_credentials && !scenario::server_of(read.programs, node).login &&

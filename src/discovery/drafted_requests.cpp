@@ -105,7 +105,8 @@ std::string headers_line(const drafting::Suggestions& suggested) {
 
 }  // namespace
 
-DraftedRequests guessed_requests(const drafting::InitialProbe& seen, std::uint16_t port, bool is_one_process) {
+DraftedRequests guessed_requests(const drafting::InitialProbe& seen, std::uint16_t port,
+                                 bool is_one_process) {
   const scenario::RequestSpec write = drafting::usual_write(seen);
   const std::string log = "read = { log = 'received v(\\d+)' }\n";
   const std::string run = "# write = { run = \"my-client put v{version}\" }\n";

@@ -79,7 +79,8 @@ class Recognition {
 
   void finish() {
     if (server_.recovery_period)
-      tree_.table_at("clients").set_missing("quiet", scenario::Text{format_duration(*server_.recovery_period), {}});
+      tree_.table_at("clients").set_missing("quiet",
+                                            scenario::Text{format_duration(*server_.recovery_period), {}});
     scenario::conceal_secrets(tree_);
     for (const auto& [node, request_tables] : server_.request_tables)
       refer_to_mounted_passwords(tree_, read_, server_.shipped, node);
@@ -92,7 +93,9 @@ class Recognition {
     return std::ranges::count_if(server_.request_tables,
                                  [key](const auto& each) { return each.second.find(key) != nullptr; });
   }
-  bool is_everywhere(std::string_view key) const { return nodes_with(key) == std::ssize(server_.request_tables); }
+  bool is_everywhere(std::string_view key) const {
+    return nodes_with(key) == std::ssize(server_.request_tables);
+  }
 
   bool has_job() const {
     return std::ranges::any_of(first_.services, &metrics::ProgramResult::Service::has_finished);
@@ -105,7 +108,8 @@ class Recognition {
             "The usual {} of {} is left out on {} of {} nodes: its port is closed, it needs a password, or "
             "their configuration does not allow it. A password from \"secrets\" needs \"login\" or "
             "\"headers\" in a description",
-            quote(key), server_.program, std::ssize(server_.request_tables) - nodes_with(key), server_.request_tables.size()));
+            quote(key), server_.program, std::ssize(server_.request_tables) - nodes_with(key),
+            server_.request_tables.size()));
   }
 
   /// Returns the tree with these keys of the known server on its nodes.
@@ -255,7 +259,7 @@ std::vector<std::vector<NodeId>> nodes_of_known_programs(const scenario::Scenari
 
 /// A server may exit with 0 after a bad option, and then looks like a job.
 void flag_idle_jobs(const std::string& image, const scenario::Scenario& read, const Services& services,
-                     CompletedDescription& done) {
+                    CompletedDescription& done) {
   for (const NodeId node : nodes_with_images(read))
     if (const scenario::Container& own = container_of(read, node);
         services[node].has_finished && services[node].senders.empty() && !own.is_job && own.image == image)
@@ -310,7 +314,8 @@ RecognitionLevel recognize(runner::Runner& runner, CompletedDescription& done, c
     for (const KnownServer* known : servers_behind(first.services[nodes.front()].program)) {
       if (are_idle && description_in_image(*known).table_at("nodes").find("setup") == nullptr) continue;
       const ServerCandidate server = probed(runner, marked.tree, read, *known, nodes, first.services);
-      if (server.request_tables.size() < 2 || !Recognition(runner, marked, read, first, server).add()) continue;
+      if (server.request_tables.size() < 2 || !Recognition(runner, marked, read, first, server).add())
+        continue;
       done = std::move(marked);
       for (const NodeId node : gossiping)
         if (!std::ranges::contains(nodes, node))

@@ -14,7 +14,8 @@ namespace hearsay::harness {
 class BufferedExecution final : public ExecutionResult, private engine::Observer, private metrics::EventSink {
  public:
   /// Makes the run. `sink` is that of the observer. Both must outlive this object.
-  BufferedExecution(scenario::Scenario to_run, engine::Observer& observer, metrics::EventSink* sink, bool is_virtual)
+  BufferedExecution(scenario::Scenario to_run, engine::Observer& observer, metrics::EventSink* sink,
+                    bool is_virtual)
       : scenario(std::move(to_run)), observer_(&observer), sink_(sink) {
     static_cast<ExecutionResult&>(*this) = run_once(scenario, *this, is_virtual);
   }

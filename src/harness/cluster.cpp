@@ -64,9 +64,10 @@ Cluster::Cluster(scenario::ProgramConfig programs, NodeId nodes, Options options
     : programs_(std::move(programs)),
       nodes_(nodes),
       options_(std::move(options)),
-      directory_(options_.identity.empty() ? host::TempDirectory()
-                                        : host::TempDirectory(options_.identity, options_.is_abandoned,
-                                                       is_temporary_directory_private(programs_, nodes))),
+      directory_(options_.identity.empty()
+                     ? host::TempDirectory()
+                     : host::TempDirectory(options_.identity, options_.is_abandoned,
+                                           is_temporary_directory_private(programs_, nodes))),
       faults_(nodes),
       address_book_(address_book_of(programs_, options_.shares_machine ? 1 : nodes)) {
   if (options_.randomness) name_server_.shuffle_by(options_.randomness->with("names"));
@@ -83,9 +84,9 @@ Cluster::Cluster(scenario::ProgramConfig programs, NodeId nodes, Options options
     all_.push_back({.stack = options_.has_network ? std::make_unique<host::net::Stack>(
                                                         machine, address_book_, options_.shares_machine)
                                                   : nullptr,
-                    .log = std::make_unique<Log>(
-                        Log::Files{options_.has_network ? "" : fmt::format("{}/{}.log", directory_.path(), name),
-                                   keeps_logs ? log : ""}),
+                    .log = std::make_unique<Log>(Log::Files{
+                        options_.has_network ? "" : fmt::format("{}/{}.log", directory_.path(), name),
+                        keeps_logs ? log : ""}),
                     .directory = fmt::format("{}/{}", directory_.path(), name),
                     .command = programs_.command,
                     .clock_step = date() - kUsualDate});

@@ -25,10 +25,10 @@
 #include "harness/identities.hpp"
 #include "harness/log.hpp"
 #include "host/disk.hpp"
-#include "host/temp_directory.hpp"
 #include "host/net/directory.hpp"
 #include "host/net/stack.hpp"
 #include "host/node.hpp"
+#include "host/temp_directory.hpp"
 #include "metrics/run_log.hpp"
 #include "scenario/groups.hpp"
 #include "scenario/placeholders.hpp"
@@ -316,7 +316,7 @@ class Cluster {
   std::string let_work(NodeId node);
   std::uint64_t run(NodeId node, Listener& listener);
   void report_exit(NodeId node, const std::string& hang, const std::function<void(std::string_view)>& on_line,
-                Listener& listener);
+                   Listener& listener);
   void report_assertions(NodeId node, bool is_over, Listener& listener);
   void report_log_line(NodeId node, std::string_view line, bool is_about_reads, Listener& listener) const;
 

@@ -51,12 +51,13 @@ host::NodeDirectory Cluster::directory_of(NodeId node) const {
       canonical_shared_paths(programs_));
   if (!options_.has_network) host::show_real_sockets(areas);  // A server reaches only its own.
   return host::NodeDirectory(machine.directory,
-                          programs_.server ? server(node).private_paths : std::vector<std::string>(), "/",
-                          std::move(areas));
+                             programs_.server ? server(node).private_paths : std::vector<std::string>(), "/",
+                             std::move(areas));
 }
 
 /// In real time there is no fence, so something else must keep a program from the real files.
-std::unique_ptr<const host::Isolation> Cluster::isolation_of(NodeId node, const host::NodeDirectory& directory) {
+std::unique_ptr<const host::Isolation> Cluster::isolation_of(NodeId node,
+                                                             const host::NodeDirectory& directory) {
   Machine& machine = of(node);
   if (machine.container) return machine.container->root_for(directory, ++machine.mounts);
   if (privacy() != host::Privacy::none || !directory.private_paths().empty())

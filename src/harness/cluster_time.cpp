@@ -74,7 +74,8 @@ void Cluster::wait(Tick until) {
   constexpr Duration kResponseTime = 50;
   for (NodeId node = 0; node < all_.size(); ++node) until = std::min(until, next(node));
   runs_this_instant_ = until > virtual_now_ ? 0 : runs_this_instant_ + 1;
-  virtual_now_ = std::max(until, virtual_now_ + (runs_this_instant_ > kMaxRunsPerInstant ? kResponseTime : 0));
+  virtual_now_ =
+      std::max(until, virtual_now_ + (runs_this_instant_ > kMaxRunsPerInstant ? kResponseTime : 0));
 }
 
 /// Waits for programs that wrote something, or whose input has room again.
@@ -123,7 +124,8 @@ std::string Cluster::let_work(NodeId node) try {
   throw host::NotVirtual(fmt::format("node {} cannot have virtual time, since {}", node, why.what()));
 }
 
-void Cluster::report_log_line(NodeId node, std::string_view line, bool is_about_reads, Listener& listener) const {
+void Cluster::report_log_line(NodeId node, std::string_view line, bool is_about_reads,
+                              Listener& listener) const {
   if (line.ends_with('\r')) line.remove_suffix(1);
   std::string plain;
   if (line.contains('\x1b')) {
@@ -155,10 +157,11 @@ std::uint64_t Cluster::run(NodeId node, Listener& listener) {
   std::optional<std::string> line = program.standard().take_line();
   std::uint64_t steps = is_virtual() || line ? 1 : 0;
   const auto on_line = [&, is_about_reads = machine.lines > 0 && machine.reads == machine.lines](
-                        std::string_view text) { report_log_line(node, text, is_about_reads, listener); };
+                           std::string_view text) { report_log_line(node, text, is_about_reads, listener); };
   if (steps > 0) {
     machine.log->follow(false, on_line);
-    if (machine.assertions.was_seen() || program.may_have_new_files()) report_assertions(node, false, listener);
+    if (machine.assertions.was_seen() || program.may_have_new_files())
+      report_assertions(node, false, listener);
     machine.reads = 0;
     if (std::exchange(machine.lines, 0) == 0) listener.woke(node);
   }
@@ -180,10 +183,10 @@ std::uint64_t Cluster::run(NodeId node, Listener& listener) {
   return steps;
 }
 
-/// Tells the listener if the program has ended, or if one of its processes has crashed. `on_line` takes the last
-/// lines of its log.
+/// Tells the listener if the program has ended, or if one of its processes has crashed. `on_line` takes the
+/// last lines of its log.
 void Cluster::report_exit(NodeId node, const std::string& hang,
-                       const std::function<void(std::string_view)>& on_line, Listener& listener) {
+                          const std::function<void(std::string_view)>& on_line, Listener& listener) {
   Machine& machine = all_[node];
   host::Node& program = *machine.program;
   const std::string rest(options_.has_network && program.standard().has_ended() ? program.standard().untaken()

@@ -57,7 +57,8 @@ Control::Control(const scenario::Scenario& scenario, Cluster& cluster, history::
     throw CannotRun(fmt::format("with seed {}, all nodes join late", scenario.seed));
 }
 
-void Control::record_change(NodeId node, NodeChange::Type what, std::string words, std::optional<NodeId> removes) {
+void Control::record_change(NodeId node, NodeChange::Type what, std::string words,
+                            std::optional<NodeId> removes) {
   history_.add(NodeChange{.at = now(),
                           .node = node,
                           .what = what,
@@ -164,7 +165,7 @@ void Control::set_command(NodeId node, const std::string& command) {
 bool Control::take_down(NodeId node, const faults::Takedown& takedown) {
   Departure departure = {takedown, faults_.acting_fault()};
   const bool waits = takedown.how == Mode::stop ? cluster_.runs(node) && cluster_.program(node).runs()
-                                           : takedown.is_busy && cluster_.is_virtual() && is_up(node);
+                                                : takedown.is_busy && cluster_.is_virtual() && is_up(node);
   if (!waits) {
     if (const auto earlier = departures_.extract(node)) {
       departure.takedown.wipe |= earlier.mapped().takedown.wipe;
@@ -180,7 +181,8 @@ bool Control::take_down(NodeId node, const faults::Takedown& takedown) {
   const auto one_in = [this, node](std::uint32_t all) {
     return busy_key_.block(node, ++busy_draws_, 0, 0)[0] % all == 0;
   };
-  departure.until = now() + (takedown.how == Mode::stop ? takedown.grace : transport_->stop_at_a_write(node, one_in));
+  departure.until =
+      now() + (takedown.how == Mode::stop ? takedown.grace : transport_->stop_at_a_write(node, one_in));
   departure.is_hindered = !is_up(node) || cluster_.faults().is_paused(node) || takedown.grace == 0;
   departures_.emplace(node, departure);
   if (takedown.how != Mode::stop) return true;
@@ -189,9 +191,9 @@ bool Control::take_down(NodeId node, const faults::Takedown& takedown) {
                                                    : nullptr;
   const bool is_asked = is_up(node) && transport_->client().ask_to_leave(node);
   record_change(node, NodeChange::Type::leaves,
-       is_asked               ? "is asked to leave"
-       : container != nullptr ? "gets its stop signal"
-                              : "gets SIGTERM");
+                is_asked               ? "is asked to leave"
+                : container != nullptr ? "gets its stop signal"
+                                       : "gets SIGTERM");
   if (!is_asked && container != nullptr && takedown.grace == faults::Takedown::kUsualGrace)
     departures_.at(node).until = now() + container->stop_grace;
   if (!is_asked) cluster_.program(node).terminate();
@@ -287,10 +289,10 @@ bool Control::request(NodeId node, const std::string& action, std::optional<Node
       (target && (removes ? !history_.node_requirements(*target).is_member : !cluster_.has_joined(*target))))
     return false;
   record_change(node, NodeChange::Type::asked,
-       removes ? fmt::format("is told to remove node {}", target.value())
-               : "is told " + quoted_output(action) +
-                     (target ? fmt::format(", with node {} as its target", *target) : ""),
-       removes ? target : std::nullopt);
+                removes ? fmt::format("is told to remove node {}", target.value())
+                        : "is told " + quoted_output(action) +
+                              (target ? fmt::format(", with node {} as its target", *target) : ""),
+                removes ? target : std::nullopt);
   transport_->client().act(node, action, target);
   return true;
 }
@@ -324,8 +326,8 @@ void Control::mislead(NodeId node, const NameFault& fault, bool begins) {
 void Control::step_clock(NodeId node, Duration step) {
   cluster_.step_clock(node, step);
   record_change(node, NodeChange::Type::stepped,
-       fmt::format("has its wall clock set {} by {}", step < 0 ? "back" : "ahead",
-                   format_duration(std::abs(step))));
+                fmt::format("has its wall clock set {} by {}", step < 0 ? "back" : "ahead",
+                            format_duration(std::abs(step))));
 }
 
 }  // namespace hearsay::harness

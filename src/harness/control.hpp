@@ -88,7 +88,7 @@ class Control final : public faults::NodeControl {
   bool is_stopping(NodeId node) const;
   void go_down(NodeId node, const Departure& departure, bool has_exited = false);
   void record_change(NodeId node, history::NodeChange::Type what, std::string words,
-            std::optional<NodeId> removes = {});
+                     std::optional<NodeId> removes = {});
 
   const scenario::Scenario& scenario_;
   Cluster& cluster_;

@@ -89,7 +89,8 @@ class Replay {
   }
 
   void learn(const TimelineEvent& each) {
-    if (each.is_reported && (each.from != kInitiator || !spread_.acknowledged[each.index])) add_delivery(each);
+    if (each.is_reported && (each.from != kInitiator || !spread_.acknowledged[each.index]))
+      add_delivery(each);
     const bool commits = commit_counter_.record_delivery(each.index, each.node, each.at);
     books_.observer.learned(commit_counter_.version(each.index), each.at, commit_counter_.holders(each.index),
                             commits);
@@ -132,7 +133,7 @@ class Replay {
 /// the earliest time at which it may have committed within `deadline`. Returns the most by which a latency
 /// may be too long.
 Duration add_latency_uncertainty(const VersionHistory& spread, const metrics::CommitCounter& commit_counter,
-                   Duration deadline, std::vector<metrics::VersionRecord>& versions) {
+                                 Duration deadline, std::vector<metrics::VersionRecord>& versions) {
   std::vector<Tick> earliest(spread.entries.size());
   std::map<Tick, Tick> by_instant;  // in a map, the learning of another version may commit one
   for (const TimelineEvent& each : spread.events) {
@@ -171,7 +172,8 @@ metrics::Outcome outcome_of(const scenario::Scenario& scenario, const VersionHis
     const auto index = static_cast<VersionIndex>(version.version - 1);
     return run_result.cut_short || spread.is_ambiguous || !spread.acknowledged[index];
   });
-  run_result.precision = add_latency_uncertainty(spread, books.commit_counter, scenario.publish.deadline, outcome.versions);
+  run_result.precision =
+      add_latency_uncertainty(spread, books.commit_counter, scenario.publish.deadline, outcome.versions);
   if (outcome.recovery) outcome.recovery->late = run_result.precision;
   if (outcome.served) outcome.served->beaten = 0;  // nobody sees the clocks that a program uses
   if (spread.share_fate) outcome.unit = metrics::SamplingUnit::run;

@@ -8,8 +8,8 @@
 //  and
 //     counts the findings of each metric.
 //
-// Follow-up runs may then add stacks and causes (seed_runner.cpp). `verdict::evaluate` compares the counts with the
-// expectations, and that is the verdict.
+// Follow-up runs may then add stacks and causes (seed_runner.cpp). `verdict::evaluate` compares the counts
+// with the expectations, and that is the verdict.
 
 #include <fmt/format.h>
 
@@ -17,9 +17,9 @@
 #include <optional>
 #include <utility>
 
+#include "checks/evaluation/evaluate.hpp"
 #include "checks/finding_kinds.hpp"
 #include "checks/gaps.hpp"
-#include "checks/evaluation/evaluate.hpp"
 #include "checks/unobserved.hpp"
 #include "harness/checker.hpp"
 #include "harness/deliveries.hpp"
@@ -76,7 +76,8 @@ void ProgramWorld::note_silent_nodes() {
     if (const std::optional<Unresponsiveness> unresponsiveness = transport_->unresponsiveness_of(node);
         unresponsiveness && cluster_.runs(node) && history_.node_requirements(node).is_member)
       suspects_.try_emplace(node, checks::SilentNode{node, history_.lifecycles().of(node).started,
-                                                     std::max<Tick>(unresponsiveness->since, 0), unresponsiveness->ignores_input});
+                                                     std::max<Tick>(unresponsiveness->since, 0),
+                                                     unresponsiveness->ignores_input});
 }
 
 /// Does nothing unless the node is a suspect, and is still silent. Taking its stacks ends its program.
@@ -98,11 +99,12 @@ void ProgramWorld::count_writes(metrics::Outcome& outcome) {
   apply_findings(run_result_.findings, is_unobserved_, outcome.versions);
   // A write has not reached all nodes if a node may have lost it since.
   if (run_result_.unevaluated.contains(checks::kMissing))
-    std::erase_if(
-        outcome.versions, [&, readable_nodes = history_.readable_nodes()](const metrics::VersionRecord& each) {
-          const auto index = static_cast<VersionIndex>(each.version - 1);
-          return each.committed != kNever && !history_.required_writes().of(index, readable_nodes).unshown.empty();
-        });
+    std::erase_if(outcome.versions,
+                  [&, readable_nodes = history_.readable_nodes()](const metrics::VersionRecord& each) {
+                    const auto index = static_cast<VersionIndex>(each.version - 1);
+                    return each.committed != kNever &&
+                           !history_.required_writes().of(index, readable_nodes).unshown.empty();
+                  });
   checks::GapCount uncounted(checks::kCommits, checks::GapCount::Kind::unchecked);
   if (is_complete_)
     uncounted.add([] { return ""; }, history_.observed_versions().acknowledged() - outcome.versions.size());
@@ -111,17 +113,19 @@ void ProgramWorld::count_writes(metrics::Outcome& outcome) {
 
 void ProgramWorld::note_cut_log(NodeId node) {
   if (scenario_.programs.checks.has("forbid") && cluster_.ends_within_a_line(node))
-    checks::note_unobserved(run_result_, scenario_, checks::kForbidden,
-                        fmt::format("the log of node {} ends in the middle of a line, so a forbidden one may "
-                                    "wait in a buffer. Let the server flush each line",
-                                    node));
+    checks::note_unobserved(
+        run_result_, scenario_, checks::kForbidden,
+        fmt::format("the log of node {} ends in the middle of a line, so a forbidden one may "
+                    "wait in a buffer. Let the server flush each line",
+                    node));
 }
 
 void ProgramWorld::finish(metrics::Outcome& outcome, const std::optional<std::string>& why_broken_off,
-                        const checks::RunWithout& run_without) {
+                          const checks::RunWithout& run_without) {
   cluster_.flush_logs(*this);
   for (NodeId node = 0; !why_broken_off && node < cluster_.nodes(); ++node) note_cut_log(node);
-  if (const auto why = log_visibility_.why_unobserved()) run_result_.cannot_evaluate(checks::kForbidden, *why);
+  if (const auto why = log_visibility_.why_unobserved())
+    run_result_.cannot_evaluate(checks::kForbidden, *why);
   checks_.finish(why_broken_off);
   checks::apply_tolerances(scenario_, history_.tolerances().all(), run_without, run_result_);
   checks::note_power_failure_damage(scenario_, run_result_);

@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "base/errors.hpp"
-#include "checks/finding_kinds.hpp"
 #include "checks/evaluation/evaluate.hpp"
+#include "checks/finding_kinds.hpp"
 #include "checks/kinds.hpp"
 #include "harness/follow_ups.hpp"
 #include "host/errors.hpp"
@@ -38,8 +38,11 @@ ExecutionResult Execution::run() {
 
   // The checks conclude, and the metrics are taken.
   const bool is_complete = stepper_.is_running();
-  std::optional<std::string> why_nothing_observed = is_complete ? world_.client().why_nothing_observed() : std::nullopt;
-  if (why_nothing_observed) why_nothing_observed = world_.transport().explained(*why_nothing_observed);  // This inspects running nodes.
+  std::optional<std::string> why_nothing_observed =
+      is_complete ? world_.client().why_nothing_observed() : std::nullopt;
+  if (why_nothing_observed)
+    why_nothing_observed =
+        world_.transport().explained(*why_nothing_observed);  // This inspects running nodes.
   metrics::Outcome outcome =
       world_.conclude(stepper_.is_interrupted(), is_complete, std::min(load_.fault_free_since(), now()));
   if (is_complete && !why_nothing_observed) stepper_.announce_failure(world_.evaluate_so_far(), true);
@@ -103,7 +106,8 @@ void Execution::detect_own_numbers() {
           (age + seen) / (index + 1) >= (age + now()) / (observed.versions() + 2))
         latest = std::max(latest, seen);
   if (latest == 0 && !observed.has_repeats()) return;
-  if (const auto ambiguity = follow_up_runs_.to(follow_ups::fault_free_numbers(scenario_, latest)).measured.own_numbers;
+  if (const auto ambiguity =
+          follow_up_runs_.to(follow_ups::fault_free_numbers(scenario_, latest)).measured.own_numbers;
       ambiguity && !ambiguity->text.empty())
     world_.history().add(*ambiguity);
 }
@@ -118,7 +122,7 @@ void Execution::rest() {
   for (const bool has_writes : {false, true}) {
     const std::optional<history::FaultFreeReference> fault_free =
         stepper_.is_running() && world_.checks().are_undecided() ? traffic_without_faults(has_writes)
-                                                                : std::nullopt;
+                                                                 : std::nullopt;
     if (!fault_free) return;
     world_.history().add(*fault_free);
     world_.history().add(history::PhaseChange{now(), history::Phase::rest});
@@ -139,7 +143,8 @@ std::optional<history::FaultFreeReference> Execution::traffic_without_faults(boo
   NodeId joined = 0;
   for (NodeId node = 0; node < scenario_.cluster.nodes; ++node)
     joined += world_.history().lifecycles().of(node).has_joined ? 1U : 0U;
-  return follow_up_runs_.to(follow_ups::fault_free_traffic(scenario_, std::max<NodeId>(joined, 1), has_writes, now()))
+  return follow_up_runs_
+      .to(follow_ups::fault_free_traffic(scenario_, std::max<NodeId>(joined, 1), has_writes, now()))
       .measured.traffic;
 }
 

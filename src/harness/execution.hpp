@@ -4,9 +4,9 @@
 
 #include <optional>
 
+#include "harness/execution_result.hpp"
 #include "harness/load_phase.hpp"
 #include "harness/new_writes_phase.hpp"
-#include "harness/execution_result.hpp"
 #include "harness/recovery.hpp"
 #include "harness/stepper.hpp"
 

@@ -30,20 +30,22 @@ std::string with_error_line(const std::string& why, const checks::Logged& logged
 }
 
 /// Runs one cluster, and completes its result, or the message of its error.
-ExecutionResult execute(const scenario::Scenario& scenario, engine::Observer& observer, Transcript* transcript) {
+ExecutionResult execute(const scenario::Scenario& scenario, engine::Observer& observer,
+                        Transcript* transcript) {
   Execution execution(scenario, observer, transcript);
   ReferenceRun reference(scenario, execution);
   ProgramWorld& world = execution.world();
   try {
     ExecutionResult made = scenario.plan.limits.reference_kind == scenario::ReferenceKind::none
-                      ? execution.run()
-                      : ExecutionResult{.measured = reference.measure()};
+                               ? execution.run()
+                               : ExecutionResult{.measured = reference.measure()};
     metrics::ProgramResult& run_result = made.outcome.programs.emplace(world.run_result());
     run_result.effort.add(scenario.plan.limits.name,
-                     {.runs = 1, .work = run_result.work, .calls = world.cluster().calls()});
+                          {.runs = 1, .work = run_result.work, .calls = world.cluster().calls()});
     execution.follow_up_runs().report(run_result);
     made.logged = world.take_logged();
-    if (!made.why_nothing_observed.empty()) made.why_nothing_observed = with_error_line(made.why_nothing_observed, made.logged);
+    if (!made.why_nothing_observed.empty())
+      made.why_nothing_observed = with_error_line(made.why_nothing_observed, made.logged);
     if (!follow_ups::is_follow_up(scenario) &&
         (!checks::violations_in(run_result).empty() || !run_result.description_error.empty() ||
          has_lost_versions(made.outcome)))
@@ -79,7 +81,8 @@ class ProgressOnlyObserver final : public engine::Observer {
 
 }  // namespace
 
-ExecutionResult run_once(const scenario::Scenario& scenario, engine::Observer& observer, bool is_virtual) try {
+ExecutionResult run_once(const scenario::Scenario& scenario, engine::Observer& observer,
+                         bool is_virtual) try {
   Transcript transcript;
   ExecutionResult made = execute(scenario, observer, is_virtual ? &transcript : nullptr);
   made.transcript = std::move(transcript);

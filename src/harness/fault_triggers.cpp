@@ -32,11 +32,12 @@ void FaultTriggers::replace(const std::vector<scenario::Fault>& faults) {
     if (!scenario::has_trigger(rule)) continue;
     const auto place =
         std::ranges::find(scenario_.faults, rule.name, &scenario::Fault::name) - scenario_.faults.begin();
-    Trigger& trigger =
-        triggers_.emplace_back(Trigger{rule, static_cast<FaultId>(place + 1), rule.when ? kNever : rule.window.at});
+    Trigger& trigger = triggers_.emplace_back(
+        Trigger{rule, static_cast<FaultId>(place + 1), rule.when ? kNever : rule.window.at});
     if (!rule.when) continue;
     trigger.pattern.emplace(rule.when->log);
-    trigger.on.emplace(rule.when->on, faults::context_of(rule, scenario_.seed, scenario_.cluster.nodes), "on");
+    trigger.on.emplace(rule.when->on, faults::context_of(rule, scenario_.seed, scenario_.cluster.nodes),
+                       "on");
   }
 }
 

@@ -19,8 +19,8 @@
 namespace hearsay::harness {
 namespace {
 
-using scenario::Scenario;
 using scenario::ReferenceKind;
+using scenario::Scenario;
 
 /// All that a yardstick with a fixed seed depends on.
 std::string identity_of(Scenario fault_free) {
@@ -62,7 +62,8 @@ ExecutionResult FollowUpRuns::attempt(const Scenario& follow_up) const try {
 
 ExecutionResult FollowUpRuns::to(const Scenario& follow_up) {
   const ReferenceKind reference_kind = follow_up.plan.limits.reference_kind;
-  if (reference_kind != ReferenceKind::none && reference_kind != ReferenceKind::writes) return shared(follow_up);
+  if (reference_kind != ReferenceKind::none && reference_kind != ReferenceKind::writes)
+    return shared(follow_up);
   ExecutionResult execution = attempt(follow_up);
   effort_ += execution.run_result().effort;
   return execution;
@@ -85,7 +86,7 @@ ExecutionResult FollowUpRuns::shared(const Scenario& reference_kind) {
 }
 
 const checks::ControlResult& FollowUpRuns::control(const Scenario& parent, const Changes& changes,
-                                              const Scenario& follow_up) {
+                                                   const Scenario& follow_up) {
   const auto [answer, is_new] = controls_.try_emplace(changes);
   checks::ControlResult& result = answer->second.result;
   if (!is_new || parent.plan.limits.follow_up_level == scenario::FollowUpLevel::least) return result;
@@ -100,12 +101,13 @@ const checks::ControlResult& FollowUpRuns::control(const Scenario& parent, const
   for (std::size_t id = kNoFault; id <= parent.faults.size(); ++id)
     if (!changes.first.contains(static_cast<FaultId>(id))) our_ids.push_back(static_cast<FaultId>(id));
   for (metrics::Finding& finding : result.findings)
-    for (const FaultId id : std::exchange(finding.attributed_faults, {})) finding.attributed_faults.insert(our_ids.at(id));
+    for (const FaultId id : std::exchange(finding.attributed_faults, {}))
+      finding.attributed_faults.insert(our_ids.at(id));
   return result;
 }
 
-const checks::ControlResult& FollowUpRuns::without_tolerances(const Scenario& parent,
-                                                      std::span<const history::Tolerance> tolerances) {
+const checks::ControlResult& FollowUpRuns::without_tolerances(
+    const Scenario& parent, std::span<const history::Tolerance> tolerances) {
   Changes changes;
   for (const history::Tolerance& tolerance : tolerances)
     for (const FaultId fault : tolerance.faults)
@@ -117,7 +119,8 @@ const checks::ControlResult& FollowUpRuns::without_tolerances(const Scenario& pa
   return control(parent, changes, follow_ups::without_tolerance(parent, changes.first, changes.second));
 }
 
-const checks::ControlResult& FollowUpRuns::without_faults(const Scenario& parent, const std::set<FaultId>& gone) {
+const checks::ControlResult& FollowUpRuns::without_faults(const Scenario& parent,
+                                                          const std::set<FaultId>& gone) {
   Changes changes = {gone, {}};
   changes.first.erase(kNoFault);
   return control(parent, changes, follow_ups::without_attributed_faults(parent, gone));

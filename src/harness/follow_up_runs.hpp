@@ -26,7 +26,7 @@ class FollowUpRuns {
   /// These two answer each question about `parent` once, so all calls must pass the same scenario. Their
   /// findings name the faults by their places in it. A dead bootstrap node stays alive in the first.
   const checks::ControlResult& without_tolerances(const scenario::Scenario& parent,
-                                               std::span<const history::Tolerance> tolerances);
+                                                  std::span<const history::Tolerance> tolerances);
   const checks::ControlResult& without_faults(const scenario::Scenario& parent,
                                               const std::set<FaultId>& gone);
 

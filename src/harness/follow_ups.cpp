@@ -11,9 +11,9 @@ namespace hearsay::harness::follow_ups {
 namespace {
 
 using scenario::FollowUpLevel;
+using scenario::ReferenceKind;
 using scenario::RunEnding;
 using scenario::RunLimits;
-using scenario::ReferenceKind;
 
 Scenario named(Scenario scenario, std::string_view name) {
   scenario.plan.limits.name = name;
@@ -57,7 +57,8 @@ Duration length_with_faults(const Scenario& scenario) {
 Duration next_minute(Duration time) { return (time / kMinute + 1) * kMinute; }
 
 /// The minimizer belongs to a search, so its runs judge as the search does.
-Scenario in_minimizer(Scenario scenario, RunLimits limits, std::string_view name, FollowUpLevel follow_up_level) {
+Scenario in_minimizer(Scenario scenario, RunLimits limits, std::string_view name,
+                      FollowUpLevel follow_up_level) {
   limits.follow_up_level = follow_up_level;
   limits.writes_after_loss = false;
   limits.checks_overlapping_actions = true;
@@ -74,7 +75,7 @@ void take_back_early_ends(RunLimits& limits) {
 }  // namespace
 
 Scenario fault_free_traffic(const Scenario& parent, NodeId nodes, bool has_writes, Duration age,
-                      std::optional<std::uint64_t> budget) {
+                            std::optional<std::uint64_t> budget) {
   Scenario made = fault_free_scenario(parent, "calm_traffic", ReferenceKind::traffic);
   if (made.programs.groups.empty() && made.network.groups.empty()) made.cluster.nodes = nodes;
   if (std::exchange(made.run.age, {})) age += workload::idle_time(parent);
@@ -137,14 +138,14 @@ Scenario fault_free_reads(const Scenario& parent) {
 }
 
 Scenario without_tolerance(const Scenario& parent, const std::set<FaultId>& gone,
-                        const std::set<FaultId>& harmless) {
+                           const std::set<FaultId>& harmless) {
   const RunLimits& own = parent.plan.limits;
   Scenario made = without_output(parent, {.name = "without_excuse",
-                                  .may_extend_wait = own.may_extend_wait,
-                                  .longest_wait = own.longest_wait,
-                                  .open_until = own.open_until,
-                                  .has_short_hangs = own.has_short_hangs,
-                                  .checks_overlapping_actions = own.checks_overlapping_actions});
+                                          .may_extend_wait = own.may_extend_wait,
+                                          .longest_wait = own.longest_wait,
+                                          .open_until = own.open_until,
+                                          .has_short_hangs = own.has_short_hangs,
+                                          .checks_overlapping_actions = own.checks_overlapping_actions});
   made.run = {.length = length_with_faults(parent), .age = parent.run.age};
   std::erase_if(made.expectations,
                 [](const auto& each) { return each.condition.metric == scenario::MetricId::recovery; });
@@ -217,7 +218,9 @@ Scenario longer_wait(Scenario parent) {
   return named(std::move(parent), "longer_wait");
 }
 
-Scenario original(Scenario failing) { return in_minimizer(std::move(failing), {}, "original", FollowUpLevel::causes); }
+Scenario original(Scenario failing) {
+  return in_minimizer(std::move(failing), {}, "original", FollowUpLevel::causes);
+}
 
 Scenario candidate(Scenario smaller, RunLimits limits) {
   return in_minimizer(std::move(smaller), std::move(limits), "candidate", FollowUpLevel::signatures);
@@ -228,8 +231,9 @@ Scenario smallest(Scenario found, RunLimits limits) {
 }
 
 Scenario nearest_pass(Scenario similar, bool has_short_hangs) {
-  return without_output(std::move(similar),
-                {.name = "nearest_pass", .has_short_hangs = has_short_hangs, .ends_at_failure = true});
+  return without_output(
+      std::move(similar),
+      {.name = "nearest_pass", .has_short_hangs = has_short_hangs, .ends_at_failure = true});
 }
 
-}  // namespace hearsay::harness::questions
+}  // namespace hearsay::harness::follow_ups

@@ -18,7 +18,9 @@ namespace hearsay::harness::follow_ups {
 using scenario::Scenario;
 
 /// Whether a run is itself a follow-up run. It then starts only those that it cannot do without.
-inline bool is_follow_up(const Scenario& scenario) { return scenario.plan.limits.follow_up_level == scenario::FollowUpLevel::least; }
+inline bool is_follow_up(const Scenario& scenario) {
+  return scenario.plan.limits.follow_up_level == scenario::FollowUpLevel::least;
+}
 
 // ---- Yardsticks have no faults. A run asks for most of them while its cluster is still up, since the answer
 // ---- decides how long it watches (execution.cpp).
@@ -26,7 +28,7 @@ inline bool is_follow_up(const Scenario& scenario) { return scenario.plan.limits
 /// Is the traffic a storm, or does a node grow? The cluster has this size and the same links. It has either
 /// no writes, or the same ones and at least the age that ours has at this time of its run.
 Scenario fault_free_traffic(const Scenario& parent, NodeId nodes, bool has_writes, Duration age,
-                      std::optional<std::uint64_t> budget = {});
+                            std::optional<std::uint64_t> budget = {});
 
 /// A node refuses writes. How many nodes take one at all?
 Scenario fault_free_writers(const Scenario& parent);
@@ -45,11 +47,11 @@ Scenario fault_free_reads(const Scenario& parent);
 
 // ---- Controls test a cause under the same seed, and last as long as the run with all faults.
 
-/// Does a finding need its excuse (`without_tolerance`), or the faults that it blames (`without_attributed_faults`)? The
-/// `harmless` faults stay, but a node that goes down keeps its address and its files. The run without any
-/// fault also shows which lines of a log come only with a failure.
+/// Does a finding need its excuse (`without_tolerance`), or the faults that it blames
+/// (`without_attributed_faults`)? The `harmless` faults stay, but a node that goes down keeps its address and
+/// its files. The run without any fault also shows which lines of a log come only with a failure.
 Scenario without_tolerance(const Scenario& parent, const std::set<FaultId>& gone,
-                        const std::set<FaultId>& harmless);
+                           const std::set<FaultId>& harmless);
 Scenario without_attributed_faults(const Scenario& parent, const std::set<FaultId>& gone);
 
 // ---- A finished run leaves these open (seed_runner.cpp). The answer to the first three may stand in for it.
@@ -100,4 +102,4 @@ Scenario smallest(Scenario found, scenario::RunLimits limits = {});
 /// Does a similar scenario pass, so that the report can show where the two runs part?
 Scenario nearest_pass(Scenario similar, bool has_short_hangs);
 
-}  // namespace hearsay::harness::questions
+}  // namespace hearsay::harness::follow_ups

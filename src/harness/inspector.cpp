@@ -153,8 +153,8 @@ void Inspector::follow(const history::HistoryEvent& record) {
 void Inspector::follow_incarnation(const history::NodeChange& change) {
   using Type = history::NodeChange::Type;
   std::vector<metrics::RunLog::ProcessRun>& process_runs = run_log_->processes;
-  const auto last =
-      std::ranges::find(process_runs.rbegin(), process_runs.rend(), change.node, &metrics::RunLog::ProcessRun::node);
+  const auto last = std::ranges::find(process_runs.rbegin(), process_runs.rend(), change.node,
+                                      &metrics::RunLog::ProcessRun::node);
   if (last == process_runs.rend() || last->ends != kNever) {
     if (change.what == Type::starts) process_runs.push_back({change.node, change.at});
   } else if (change.goes_down()) {

@@ -57,8 +57,8 @@ class KeyTimeline {
         const Tick earliest = is_invisible
                                   ? reads[read].at
                                   : std::max(reads[read].unchanged_until, observed_.write(slot).asked);
-        all.push_back({reads[read].at, TimelineEvent::Type::learns, node, slot, observed_.first_sender(slot, node),
-                       earliest, true});
+        all.push_back({reads[read].at, TimelineEvent::Type::learns, node, slot,
+                       observed_.first_sender(slot, node), earliest, true});
       }
     }
   }

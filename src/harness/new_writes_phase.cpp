@@ -3,9 +3,9 @@
 #include <algorithm>
 
 #include "base/errors.hpp"
-#include "checks/finding_kinds.hpp"
 #include "checks/evaluation/evaluate.hpp"
 #include "checks/evaluation/shortfall.hpp"
+#include "checks/finding_kinds.hpp"
 #include "checks/new_writes.hpp"
 #include "faults/heal.hpp"
 #include "harness/follow_ups.hpp"
@@ -53,8 +53,9 @@ void NewWritesPhase::await_writers() {
   if (!reference.refusal.empty()) throw CannotRun(reference.refusal);
   const NodeId writers = reference.measured.writers.value_or(0);
   world_.history().add(history::PhaseChange{.at = now(), .phase = history::Phase::after, .writers = writers});
-  stepper_.step_until(now() + timeout_for(checks::kReadOnly),
-                      [&] { return writes.accepting_nodes() >= std::min(writers, writes.nodes()) ? 0 : kNever; });
+  stepper_.step_until(now() + timeout_for(checks::kReadOnly), [&] {
+    return writes.accepting_nodes() >= std::min(writers, writes.nodes()) ? 0 : kNever;
+  });
 }
 
 /// A short ending reports no warnings, so it measures no shares. Before a node is blamed, it gets a second,
@@ -99,8 +100,8 @@ void NewWritesPhase::await_arrivals(Duration wait, std::uint32_t min_writes, boo
   const bool share_keys = !scenario_.programs.owned && scenario_.publish.keys < scenario_.cluster.nodes;
   const bool retries = !scenario::is_map(scenario_) || share_keys || scenario_.faults.empty() ||
                        !checks::promises_delivery(scenario_);
-  history.add(history::ArrivalWait{now(), checks::nodes_to_await({scenario_, history, world_.run_result()}), wait,
-                                   min_writes, needs_all, retries});
+  history.add(history::ArrivalWait{now(), checks::nodes_to_await({scenario_, history, world_.run_result()}),
+                                   wait, min_writes, needs_all, retries});
   Tick until = now() + wait;
   stepper_.step_until(kNever, [&] {
     until = std::max(until, history.arrivals().last_arrival() + wait / 2);

@@ -16,7 +16,11 @@ class NewWritesPhase {
   /// All arguments must outlive this object.
   NewWritesPhase(const scenario::Scenario& scenario, ProgramWorld& world, Stepper& stepper,
                  const Recovery& recovery, FollowUpRuns& follow_up_runs)
-      : scenario_(scenario), world_(world), stepper_(stepper), recovery_(recovery), follow_up_runs_(follow_up_runs) {}
+      : scenario_(scenario),
+        world_(world),
+        stepper_(stepper),
+        recovery_(recovery),
+        follow_up_runs_(follow_up_runs) {}
 
   void run();
 

@@ -24,7 +24,8 @@ Cluster::Options options_of(const scenario::Scenario& scenario, engine::Observer
   for (const scenario::Fault& fault : scenario.faults) {
     const faults::Takedown takedown = faults::takedown_in(fault).value_or(faults::Takedown{});
     options.traps_all_writes |= takedown.is_busy;
-    options.traps_files |= takedown.moves || fault.effect == scenario::Effect::misleads;  // /etc/hosts changes
+    options.traps_files |=
+        takedown.moves || fault.effect == scenario::Effect::misleads;  // /etc/hosts changes
     options.may_lose_power |=
         takedown.how == faults::Takedown::Mode::power_off && !takedown.wipe && fault.has(faults::kRestart);
   }
@@ -38,7 +39,8 @@ Cluster::Options options_of(const scenario::Scenario& scenario, engine::Observer
 using history::Phase;
 using history::PhaseChange;
 
-ProgramWorld::ProgramWorld(const scenario::Scenario& scenario, engine::Observer& observer, Transcript* transcript)
+ProgramWorld::ProgramWorld(const scenario::Scenario& scenario, engine::Observer& observer,
+                           Transcript* transcript)
     : scenario_(scenario),
       observer_(observer),
       events_(observer.events()),

@@ -14,8 +14,8 @@
 
 #include "checks/checks.hpp"
 #include "checks/error_lines.hpp"
-#include "checks/evaluation/deadlock.hpp"
 #include "checks/evaluation/apply_tolerances.hpp"
+#include "checks/evaluation/deadlock.hpp"
 #include "checks/evaluation/evaluate.hpp"
 #include "faults/cuts.hpp"
 #include "gossip/engine/observer.hpp"
@@ -121,8 +121,8 @@ class ProgramWorld final : private Cluster::Listener, private history::Observer 
   /// Returns the status of each finding, with the tolerances that may apply to it.
   checks::EvaluatedFindings evaluate_so_far() const;
 
-  /// Takes the metrics and the findings of the run. Unless it `is_complete`, nobody judges what nodes lack. The
-  /// windows of faults have been closed since `fault_free_since`.
+  /// Takes the metrics and the findings of the run. Unless it `is_complete`, nobody judges what nodes lack.
+  /// The windows of faults have been closed since `fault_free_since`.
   metrics::Outcome conclude(bool interrupted, bool is_complete, Tick fault_free_since);
 
   /// Steps after `conclude` make the last writes, once the phase says so.
@@ -212,7 +212,7 @@ class ProgramWorld final : private Cluster::Listener, private history::Observer 
   bool is_in_stability_window_ = false;
   bool has_busy_loop_ = false;
   bool is_complete_ = false;
-  std::vector<bool> is_unobserved_;             // See VersionHistory.
+  std::vector<bool> is_unobserved_;         // See VersionHistory.
   std::map<NodeId, int> crashes_inside_;    // how many each node has had
   std::set<std::string> inner_signatures_;  // of those crashes
   std::set<std::string> programs_;          // the paths of those that got ready

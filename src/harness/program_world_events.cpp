@@ -7,9 +7,9 @@
 
 #include "base/formatting.hpp"
 #include "checks/crashes.hpp"
-#include "checks/finding_kinds.hpp"
 #include "checks/evaluation/evaluate.hpp"
 #include "checks/evaluation/signature.hpp"
+#include "checks/finding_kinds.hpp"
 #include "checks/traces/crash_report.hpp"
 #include "checks/traces/frames.hpp"
 #include "checks/unobserved.hpp"
@@ -33,11 +33,11 @@ void ProgramWorld::logged(NodeId node, std::string_view line, bool is_about_read
 
 void ProgramWorld::assertion_unobserved(NodeId node, const std::string& limit) {
   checks::note_unobserved(run_result_, scenario_, checks::kViolations,
-                      fmt::format("some assertions of node {} were not read, since {}", node, limit));
+                          fmt::format("some assertions of node {} were not read, since {}", node, limit));
 }
 
 void ProgramWorld::add_crash(const std::string& text, const metrics::FindingKind& kind, NodeId node,
-                           std::vector<metrics::Symptom> symptoms) {
+                             std::vector<metrics::Symptom> symptoms) {
   history_.add(metrics::Finding{.text = text,
                                 .kind = kind,
                                 .node = node,
@@ -90,10 +90,10 @@ void ProgramWorld::crashed_inside(NodeId node, const ProcessExit& exit) {
   if (++crashes_inside_[node] <= kMaxKept || is_new)
     history_.add(finding);
   else if (finding.is_missing_frame() && !scenario_.search.known.empty())
-    checks::note_unobserved(run_result_,
-                        fmt::format("processes of node {} crashed more than {} times, and Hearsay has taken "
-                                    "no stack of the later crashes, so [[known]] cannot accept them",
-                                    node, kMaxKept));
+    checks::note_unobserved(
+        run_result_, fmt::format("processes of node {} crashed more than {} times, and Hearsay has taken "
+                                 "no stack of the later crashes, so [[known]] cannot accept them",
+                                 node, kMaxKept));
   log.remark(cluster_.now(), fmt::format("(a process of the server {})", exit.words));
 }
 

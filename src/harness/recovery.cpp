@@ -4,9 +4,9 @@
 #include <optional>
 #include <vector>
 
-#include "checks/finding_kinds.hpp"
 #include "checks/evaluation/evaluate.hpp"
 #include "checks/evaluation/signature.hpp"
+#include "checks/finding_kinds.hpp"
 
 namespace hearsay::harness {
 
@@ -24,7 +24,8 @@ void Recovery::note_round_start() {
 
 bool Recovery::settle() {
   const Tick began = now();
-  const Duration stability_window = scenario_.clients.recheck.value_or(checks::RecoveryWait::kShortStabilityWindow);
+  const Duration stability_window =
+      scenario_.clients.recheck.value_or(checks::RecoveryWait::kShortStabilityWindow);
   checks::RecoveryWait wait(scenario_.plan.limits, pace_.recovery_period, began - round_began_);
   if (!pace_.is_watched) stepper_.step_until(began + wait.recovery_period());
   world_.client().ask_all();
@@ -39,7 +40,8 @@ bool Recovery::settle() {
       world_.run_result().waits.has_short_round = true;
       break;
     }
-  } while (stepper_.is_running() && now() < began + wait.recovery_period() && !wait.is_correct_for(stability_window));
+  } while (stepper_.is_running() && now() < began + wait.recovery_period() &&
+           !wait.is_correct_for(stability_window));
   if (!stepper_.is_running()) return false;
   wait.report(world_.run_result().waits);
   if (wait.is_correct_for(0)) return true;
@@ -50,7 +52,7 @@ bool Recovery::settle() {
 void Recovery::take_sample(checks::RecoveryWait& wait, Tick began) {
   const std::uint64_t granted = wait.extra_budget();
   wait.take_sample(now() - began, world_.checks().open(), world_.is_busy(),
-            world_.run_result().work - work_before_round_);
+                   world_.run_result().work - work_before_round_);
   stepper_.extend_budget(wait.extra_budget() - granted);
 }
 
@@ -120,7 +122,9 @@ void Recovery::watch_until_correct(Duration recovery_period) {
     waits.has_settled |= has_settled;
     waits.is_short = has_settled && !world_.checks().needs_full_ending();
     if (waits.is_short || wait.repeats()) end_early();
-    if (has_ended_early_ || (wait.recovery_period() > recovery_period && wait.is_correct_for(pace_.min_correct_time))) break;
+    if (has_ended_early_ ||
+        (wait.recovery_period() > recovery_period && wait.is_correct_for(pace_.min_correct_time)))
+      break;
   }
   wait.report(waits);
   has_time_left_ = now() < began + wait.recovery_period() && !wait.repeats();
@@ -161,7 +165,8 @@ void Recovery::wait_for_late_failure() {
   const Duration stability_window = transport_of(scenario_).pace(scenario_).min_correct_time;
   const checks::Checks& checks = world_.checks();
   if (stability_window == 0 || pace_.recovery_period == 0 || world_.client().has_observed_nothing() ||
-      !(has_time_left_ || checks.has_recent_violation(now(), stability_window)) || checks.open().failures.empty())
+      !(has_time_left_ || checks.has_recent_violation(now(), stability_window)) ||
+      checks.open().failures.empty())
     return;
   has_ended_early_ = false;
   pace_.min_correct_time = stability_window;

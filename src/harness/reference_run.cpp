@@ -41,7 +41,8 @@ std::optional<NodeId> ReferenceRun::count_writers() {
 std::optional<history::FaultFreeWrites> ReferenceRun::measure_writes() {
   run_workload(workload::idle_time(scenario_));
   if (stepper_.is_running()) execution_.new_writes().write_once();
-  execution_.new_writes().await_arrivals(scenario_.clients.recovery_period.value(), history::Arrivals::kSample, true);
+  execution_.new_writes().await_arrivals(scenario_.clients.recovery_period.value(),
+                                         history::Arrivals::kSample, true);
   if (!stepper_.is_running()) return {};
   const history::Arrivals& arrivals = world_.history().arrivals();
   return history::FaultFreeWrites{arrivals.shares(), !arrivals.misses().empty(),

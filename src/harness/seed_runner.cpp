@@ -16,16 +16,16 @@
 #include "base/errors.hpp"
 #include "base/formatting.hpp"
 #include "base/units.hpp"
-#include "checks/error_lines.hpp"
 #include "checks/crashes.hpp"
-#include "checks/finding_kinds.hpp"
+#include "checks/error_lines.hpp"
 #include "checks/evaluation/evaluate.hpp"
 #include "checks/evaluation/signature.hpp"
 #include "checks/evaluation/verify.hpp"
+#include "checks/finding_kinds.hpp"
 #include "checks/kinds.hpp"
-#include "harness/follow_up_runs.hpp"
-#include "harness/certain_failure.hpp"
 #include "harness/buffered_execution.hpp"
+#include "harness/certain_failure.hpp"
+#include "harness/follow_up_runs.hpp"
 #include "harness/follow_ups.hpp"
 #include "harness/time_modes.hpp"
 #include "harness/transport.hpp"
@@ -187,13 +187,15 @@ class SeedRunner {
   /// the scenario must ask for it.
   void run_untimed(BufferedExecution& timed, Rows earlier) {
     if (!transport_of(timed.scenario).pace(timed.scenario).reads_may_help || !is_complete(timed) ||
-        worst_status_of(timed) == FindingStatus::fails || (!is_virtual_ && !timed.scenario.clients.recovery_period))
+        worst_status_of(timed) == FindingStatus::fails ||
+        (!is_virtual_ && !timed.scenario.clients.recovery_period))
       return;
     Scenario follow_up = follow_ups::untimed(timed.scenario);
     if (is_virtual_) follow_up.programs.logs.clear();
     BufferedExecution second = decided(std::move(follow_up), earlier);
     if (const std::optional<FindingStatus> worst_status = worst_status_of(second);
-        !is_complete(second) || (worst_status && (!worst_status_of(timed) || worst_status < worst_status_of(timed)))) {
+        !is_complete(second) ||
+        (worst_status && (!worst_status_of(timed) || worst_status < worst_status_of(timed)))) {
       timed = std::move(second);
       return;
     }
@@ -208,7 +210,8 @@ class SeedRunner {
   /// Throws CannotRun if the seed passes once its certificates are valid.
   void check_date(BufferedExecution& run, Rows /*earlier*/) {
     if (!run.later_date || !is_virtual_ || passes(run)) return;
-    if (BufferedExecution later = decided(follow_ups::later_date(run.scenario, *run.later_date)); passes(later))
+    if (BufferedExecution later = decided(follow_ups::later_date(run.scenario, *run.later_date));
+        passes(later))
       throw CannotRun(
           fmt::format("a certificate of the nodes is not yet valid when their clocks start. The same run "
                       "passes at a later date. Set date = {:%FT%TZ} in [nodes]",
@@ -222,7 +225,8 @@ class SeedRunner {
   std::optional<bool> stores_writes(BufferedExecution& failed) {
     if (!failed.run_result().has_changed_files) return false;
     if (!is_virtual_ || scenario::makes_messages(scenario_)) return true;
-    const std::optional<UseOfDisk> with = follow_up_runs_.to(follow_ups::fault_free_files(scenario_, true)).measured.disks;
+    const std::optional<UseOfDisk> with =
+        follow_up_runs_.to(follow_ups::fault_free_files(scenario_, true)).measured.disks;
     if (!with || with->serves_again) return true;
     if (with->synced_files.empty()) return false;
     const std::optional<UseOfDisk> without =
@@ -259,7 +263,8 @@ class SeedRunner {
     if (scenario_.faults.empty() && run.do_writes_fail) throw WritesFail(run.why_nothing_observed);
     if (scenario_.faults.empty()) throw CannotRun(run.why_nothing_observed);
     const ExecutionResult reference = follow_up_runs_.to(follow_ups::fault_free_reads(scenario_));
-    if (const std::string why = reference.refusal + reference.why_nothing_observed; !why.empty()) throw CannotRun(why);
+    if (const std::string why = reference.refusal + reference.why_nothing_observed; !why.empty())
+      throw CannotRun(why);
   }
 
   /// The rows after this one change no verdict.
@@ -271,8 +276,9 @@ class SeedRunner {
 
   /// The first failure of a scenario is repeated. So is a run without the logs that the user wants.
   void repeat(BufferedExecution& run, Rows /*earlier*/) {
-    const bool is_first = scenario_.plan.limits.follow_up_level == FollowUpLevel::all && worst_status_of(run) &&
-                          is_cheap_to_repeat(run) && time_modes().is_first_failure(scenario_);
+    const bool is_first = scenario_.plan.limits.follow_up_level == FollowUpLevel::all &&
+                          worst_status_of(run) && is_cheap_to_repeat(run) &&
+                          time_modes().is_first_failure(scenario_);
     Scenario follow_up = follow_ups::replay(run.scenario);
     if (run.scenario.programs.logs.empty()) follow_up.programs.logs = scenario_.programs.logs;
     if (!is_first && follow_up.programs.logs.empty()) return;
@@ -321,9 +327,10 @@ class SeedRunner {
   }
 
   void verify_causes(BufferedExecution& run, Rows /*earlier*/) {
-    checks::verify_causes(run.scenario,
-                          std::bind_front(&FollowUpRuns::without_faults, &follow_up_runs_, std::cref(run.scenario)),
-                          run.run_result());
+    checks::verify_causes(
+        run.scenario,
+        std::bind_front(&FollowUpRuns::without_faults, &follow_up_runs_, std::cref(run.scenario)),
+        run.run_result());
   }
 
   /// A quote needs the logs of the run without faults. For most symptoms, that run is made by now.

@@ -73,7 +73,7 @@ void Stepper::check_flood() {
   const std::optional<history::FaultFreeReference> fault_free =
       follow_up_runs_
           .to(follow_ups::fault_free_traffic(scenario_, scenario_.cluster.nodes, true, now(),
-                                      scenario_.clients.budget))
+                                             scenario_.clients.budget))
           .measured.traffic;
   std::optional<metrics::Finding> flood =
       fault_free ? flood_meter_.flood_beside(*fault_free, now()) : std::nullopt;
@@ -101,8 +101,8 @@ void Stepper::announce_failure(const checks::EvaluatedFindings& findings, bool h
                                   world_.history().has_any_gone_down();
     return !each.spec->may_recover || (has_waited && scenario_.programs.server && !may_be_in_memory);
   });
-  if (scenario_.plan.limits.follow_up_level == scenario::FollowUpLevel::all && failure != findings.all.end() &&
-      world_.history().has_begun() && !world_.transport().later_date())
+  if (scenario_.plan.limits.follow_up_level == scenario::FollowUpLevel::all &&
+      failure != findings.all.end() && world_.history().has_begun() && !world_.transport().later_date())
     announce(failure->finding, scenario_, observer_);
 }
 

@@ -4,8 +4,8 @@
 #include <utility>
 #include <variant>
 
-#include "checks/finding_kinds.hpp"
 #include "checks/evaluation/apply_tolerances.hpp"
+#include "checks/finding_kinds.hpp"
 #include "workload/kinds.hpp"
 
 namespace hearsay::harness {
@@ -116,7 +116,7 @@ VersionHistory Timeline::spread(std::span<const metrics::Finding> findings) cons
   for (VersionIndex index = 0; index < observed.versions(); ++index) {
     spread.acknowledged.push_back(observed.is_acknowledged(index));
     spread.is_unobserved.push_back(scenario::is_map(scenario_) ? !history_.required_writes().is_counted(index)
-                                                           : !is_evaluated(index, readable_nodes));
+                                                               : !is_evaluated(index, readable_nodes));
     spread.entries.push_back(observed.write(index).node);
   }
   for (const metrics::Finding& finding : findings)

@@ -23,7 +23,7 @@ struct TimelineEvent {
   VersionIndex index = 0;
   NodeId from = kInitiator;  ///< kInitiator: a client told it. `node`: nobody saw who did. It is a hint
   Tick earliest = 0;         ///< the node did not serve the version before this
-  bool is_reported = false;      ///< the node's first learning of a version that it has in the end
+  bool is_reported = false;  ///< the node's first learning of a version that it has in the end
   FaultId by = kNoFault;     ///< the fault that takes it down
 };
 
@@ -31,7 +31,7 @@ struct TimelineEvent {
 struct VersionHistory {
   std::vector<TimelineEvent> events = {};  ///< in order of time
   std::vector<bool> acknowledged = {};     ///< by slot; nobody judges the other versions
-  std::vector<bool> is_unobserved = {};        ///< by slot: only nodes lack it that need not show it
+  std::vector<bool> is_unobserved = {};    ///< by slot: only nodes lack it that need not show it
   std::vector<NodeId> entries = {};        ///< by slot: the node that a client asked
   std::vector<std::shared_ptr<const Write>> writes =
       {};                     ///< by slot, of a map; null: it may not have happened

@@ -36,7 +36,7 @@ struct TransportContext {
   EventLog& events;
   Inspector& inspector;
   faults::NodeControl& control;
-  Transcript* transcript;          ///< gets what nodes write; null in real time
+  Transcript* transcript;            ///< gets what nodes write; null in real time
   std::function<bool()> is_correct;  ///< whether no check has a complaint now
 };
 
@@ -118,8 +118,8 @@ struct PhaseTiming {
   /// tells, after the whole quiet time.
   bool is_watched;
   bool reads_may_help = false;  ///< watching may make a program converge, so a run without it must pass, too
-  Duration recovery_period;               ///< between the end of the faults and the last read
-  Duration min_correct_time = 0;     ///< a watched run ends only when all has been well for so long
+  Duration recovery_period;     ///< between the end of the faults and the last read
+  Duration min_correct_time = 0;  ///< a watched run ends only when all has been well for so long
 };
 
 struct TransportKind {

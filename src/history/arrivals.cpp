@@ -92,13 +92,15 @@ ArrivedShares Arrivals::shares() const {
     const std::vector<NodeId> readers = readers_of(writer);
     if (readers.empty() || !has_share(writer)) continue;
     const double writes = taken(writer);
-    const auto at_any_peer = static_cast<double>(std::ranges::count_if(writers_[writer].writes, [&](Version each) {
-      return writes_.at(each).is_taken && !writes_.at(each).readers.empty();
-    }));
+    const auto at_any_peer =
+        static_cast<double>(std::ranges::count_if(writers_[writer].writes, [&](Version each) {
+          return writes_.at(each).is_taken && !writes_.at(each).readers.empty();
+        }));
     double arrivals = 0;
     for (const NodeId reader : readers) {
       arrivals += shown(writer, reader);
-      if (at_any_peer > 0) by_reader[reader].push_back({shown(writer, reader) / writes, writer, taken(writer)});
+      if (at_any_peer > 0)
+        by_reader[reader].push_back({shown(writer, reader) / writes, writer, taken(writer)});
     }
     all.at_any_peer.push_back({at_any_peer / writes, writer, taken(writer)});
     all.spread.push_back({arrivals / writes / static_cast<double>(readers.size()), writer, taken(writer)});

@@ -36,8 +36,7 @@ class SeedChains {
   }
 
   bool knows(NodeId node, NodeId other) const {
-    return other != node && history_.is_up(node) && history_.is_up(other) &&
-           history_.sees_alive(node, other);
+    return other != node && history_.is_up(node) && history_.is_up(other) && history_.sees_alive(node, other);
   }
 
   /// A node must join a seed that is up, even a stranded one.
@@ -54,7 +53,8 @@ class SeedChains {
   bool is_apart(NodeId node) const {
     bool knows_any = false;
     for (NodeId other = 0; other < history_.nodes(); ++other) {
-      if (other != node && history_.is_up(other) && history_.node_requirements(other).is_member && !knows(node, other))
+      if (other != node && history_.is_up(other) && history_.node_requirements(other).is_member &&
+          !knows(node, other))
         return true;
       knows_any |= knows(node, other);
     }

@@ -11,7 +11,6 @@
 #include "history/arrivals.hpp"
 #include "history/disturbances.hpp"
 #include "history/entries.hpp"
-#include "history/tolerances.hpp"
 #include "history/filter_errors.hpp"
 #include "history/history_event.hpp"
 #include "history/last_lines.hpp"
@@ -19,6 +18,7 @@
 #include "history/observed_versions.hpp"
 #include "history/outages.hpp"
 #include "history/required_writes.hpp"
+#include "history/tolerances.hpp"
 #include "scenario/groups.hpp"
 #include "scenario/scenario.hpp"
 
@@ -87,9 +87,7 @@ class History {
   /// The nodes that are up, and whose versions are known.
   std::vector<NodeId> readable_nodes() const;
 
-  bool sees_alive(NodeId node, NodeId about) const {
-    return views_[std::size_t{node} * nodes() + about];
-  }
+  bool sees_alive(NodeId node, NodeId about) const { return views_[std::size_t{node} * nodes() + about]; }
 
   /// Before time 0: whether all members that have joined are believed alive by all that tell.
   bool do_all_see_all() const { return alive_entries_ == reporting_nodes_ * (members_ - 1); }

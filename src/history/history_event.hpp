@@ -209,9 +209,9 @@ struct ArrivedShare {
 
 /// Each list has one share for each node, the lowest first.
 struct ArrivedShares {
-  std::vector<ArrivedShare> at_any_peer = {};     ///< of its writes, at any other node
-  std::vector<ArrivedShare> spread = {};    ///< of its writes, at the average other node
-  std::vector<ArrivedShare> received = {};  ///< of the writes of the average other node that is heard
+  std::vector<ArrivedShare> at_any_peer = {};  ///< of its writes, at any other node
+  std::vector<ArrivedShare> spread = {};       ///< of its writes, at the average other node
+  std::vector<ArrivedShare> received = {};     ///< of the writes of the average other node that is heard
 };
 
 /// The same seed delivers its last writes so well without faults.
@@ -294,7 +294,7 @@ struct Message {
 
   // Hints. They may explain a failure, but never decide whether there is one.
   std::span<const VersionIndex> carried = {};  ///< the versions that it seems to tell
-  bool is_ambiguous = false;                    ///< it had other numbers, too, so these may be no versions
+  bool is_ambiguous = false;                   ///< it had other numbers, too, so these may be no versions
   std::string_view line = {};                  ///< if it is delivered: the whole message as JSON
   const nlohmann::json* body = nullptr;        ///< if it is sent, and the transport can read it
   std::size_t bytes = 0;                       ///< of a packet that is sent, without headers
@@ -393,8 +393,8 @@ struct GhostViewChange {
 
 /// A `metrics::Finding` is a mistake that a client or a transport saw by itself, such as a malformed answer.
 using HistoryEvent =
-    std::variant<Operation, Sample, Subscription, Silence, ViewChange, NodeChange, LinkChange, Message, LogLine,
-                 Hint, PhaseChange, InstantEnd, metrics::Finding, AgreementReply, Assertion,
+    std::variant<Operation, Sample, Subscription, Silence, ViewChange, NodeChange, LinkChange, Message,
+                 LogLine, Hint, PhaseChange, InstantEnd, metrics::Finding, AgreementReply, Assertion,
                  metrics::ResourceUsage, FaultFreeReference, ClusterRecovered, Round, InvariantReply,
                  FaultOpened, SelfViewChange, BoundAction, PrintedLine, OpenFaults, Arrival, ArrivalWait,
                  FaultFreeWrites, Identified, GhostViewChange, FilterError, Ambiguity, EarlierWritesAwaited>;

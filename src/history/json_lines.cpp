@@ -69,8 +69,10 @@ void JsonLines::observe(const HistoryEvent& record) {
   if (const auto* change = std::get_if<NodeChange>(&record)) take(*change);
   if (const auto* change = std::get_if<PhaseChange>(&record)) take(*change);
   if (const auto* peer_view = std::get_if<ViewChange>(&record))
-    add(peer_view->at,
-        {{"type", "belief"}, {"node", peer_view->node}, {"about", peer_view->about}, {"alive", peer_view->is_alive}});
+    add(peer_view->at, {{"type", "belief"},
+                        {"node", peer_view->node},
+                        {"about", peer_view->about},
+                        {"alive", peer_view->is_alive}});
   if (const auto* said = std::get_if<AgreementReply>(&record))
     add(said->at, {{"type", "agree"}, {"node", said->node}, {"matches", said->matches}});
   if (const auto* line = std::get_if<LogLine>(&record)) add_object(line->at, object_of(*line));

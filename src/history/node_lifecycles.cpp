@@ -31,7 +31,8 @@ void NodeLifecycles::observe(const HistoryEvent& record) {
   if (const auto* change = std::get_if<NodeChange>(&record)) take(*change);
   if (const auto* change = std::get_if<PhaseChange>(&record)) has_begun_ = change->phase >= Phase::load;
   if (const auto* sample = std::get_if<Sample>(&record); sample != nullptr && has_changes_) take(*sample);
-  if (const auto* peer_view = std::get_if<ViewChange>(&record); peer_view != nullptr && has_begun_) take(*peer_view);
+  if (const auto* peer_view = std::get_if<ViewChange>(&record); peer_view != nullptr && has_begun_)
+    take(*peer_view);
   if (const auto* arrival = std::get_if<Arrival>(&record))
     note_touch(arrival->node, arrivals_.writer_of(arrival->version));
 }

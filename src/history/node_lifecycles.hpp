@@ -31,11 +31,11 @@ class NodeLifecycles {
     Tick emptied = -1;  ///< when it last lost its folder, by other means than a plain kill
 
     // Of a newcomer: a node that the others must take in anew.
-    Tick entered = kNever;      ///< when it was ready, and its join was done; kNever: it is no newcomer
-    std::string novelty = {};   ///< "joined at 5s"
-    bool may_miss_earlier_writes = false;    ///< it need not have what was written before
-    bool owes_past = false;     ///< It is durable, and has lost its disk since it became a member.
-    Tick member_since = 0;      ///< It last joined late, or after its removal, at this time.
+    Tick entered = kNever;     ///< when it was ready, and its join was done; kNever: it is no newcomer
+    std::string novelty = {};  ///< "joined at 5s"
+    bool may_miss_earlier_writes = false;  ///< it need not have what was written before
+    bool owes_past = false;                ///< It is durable, and has lost its disk since it became a member.
+    Tick member_since = 0;                 ///< It last joined late, or after its removal, at this time.
     bool has_rejoined = false;  ///< Since it started, it has been in touch with a node that kept its place.
     bool may_stay_outside = false;  ///< it has been moved, emptied, or removed while it ran
     bool has_trace = false;         ///< a belief or a version has passed between it and another node
@@ -85,12 +85,16 @@ class NodeLifecycles {
     Tick unaware_until = kEver;  // Until then, it went on believing the earlier incarnation alive.
   };
 
-  std::size_t index_of(NodeId node, NodeId about) const { return std::size_t{node} * lifecycles_.size() + about; }
+  std::size_t index_of(NodeId node, NodeId about) const {
+    return std::size_t{node} * lifecycles_.size() + about;
+  }
   void take(const ViewChange& peer_view);
   void take(const NodeChange& change);
   void start(NodeId node, Tick now);
   void take(const Sample& sample);
-  void note_touch(NodeId node, NodeId peer) { lifecycles_[node].has_rejoined |= !lifecycles_[peer].may_stay_outside; }
+  void note_touch(NodeId node, NodeId peer) {
+    lifecycles_[node].has_rejoined |= !lifecycles_[peer].may_stay_outside;
+  }
   void trace(NodeId one, NodeId other) { lifecycles_[one].has_trace = lifecycles_[other].has_trace = true; }
 
   const ObservedVersions& observed_;

@@ -139,7 +139,8 @@ bool ObservedVersions::is_missing_any(NodeId node, Tick since) const {
   return false;
 }
 
-ObservedVersions::MissingReplicas ObservedVersions::missing_replicas_of(VersionIndex index, const std::vector<NodeId>& among) const {
+ObservedVersions::MissingReplicas ObservedVersions::missing_replicas_of(
+    VersionIndex index, const std::vector<NodeId>& among) const {
   MissingReplicas missing_nodes;
   for (const NodeId node : among)
     if (trail(index, node).held)
@@ -153,7 +154,8 @@ bool ObservedVersions::hints_fit() const {
   if (distrusts_hints_) return false;
   for (VersionIndex index = 0; index < versions(); ++index)
     for (NodeId node = 0; node < nodes(); ++node)
-      if (node != writes_[index].node && trail(index, node).first_sent_at > trail(index, node).seen) return false;
+      if (node != writes_[index].node && trail(index, node).first_sent_at > trail(index, node).seen)
+        return false;
   return std::ranges::any_of(writes_, &Write::sent);
 }
 

@@ -35,25 +35,25 @@ class ObservedVersions {
 
   /// One version at one node.
   struct Trail {
-    Tick seen = kNever;    ///< when a read showed it first
-    Tick absent_until = 0;       ///< the node did not serve it before this
-    Tick kept = kNever;    ///< when the node last showed it
+    Tick seen = kNever;        ///< when a read showed it first
+    Tick absent_until = 0;     ///< the node did not serve it before this
+    Tick kept = kNever;        ///< when the node last showed it
     Tick missing_at = kNever;  ///< when a read first lacked it after that, though the node had stayed up
-    Tick had = kNever;     ///< when the node first showed or acknowledged it
-    Tick killed = kNever;  ///< when a fault first killed the node after that
-    Tick changed = 0;      ///< A read last changed `held` at this time, or showed it anew after a kill.
-    bool held = false;     ///< at the last read
+    Tick had = kNever;         ///< when the node first showed or acknowledged it
+    Tick killed = kNever;      ///< when a fault first killed the node after that
+    Tick changed = 0;          ///< A read last changed `held` at this time, or showed it anew after a kill.
+    bool held = false;         ///< at the last read
 
     // Hints:
     bool by_several = false;  ///< other faults than `by` dropped some, too
     bool is_sent_again = false;
-    FaultId by = kNoFault;      ///< the fault that dropped the last message
-    NodeId from = kInitiator;   ///< who told it first
-    Tick first_sent_at = kNever;         ///< when a message first told it
-    Tick last_sent_at = kNever;    ///< when one last did
-    Tick missed = kNever;       ///< when a message to the node was last dropped or refused
-    std::uint32_t dropped = 0;  ///< messages to the node that faults dropped
-    std::uint32_t refused = 0;  ///< messages that came while the node was down
+    FaultId by = kNoFault;        ///< the fault that dropped the last message
+    NodeId from = kInitiator;     ///< who told it first
+    Tick first_sent_at = kNever;  ///< when a message first told it
+    Tick last_sent_at = kNever;   ///< when one last did
+    Tick missed = kNever;         ///< when a message to the node was last dropped or refused
+    std::uint32_t dropped = 0;    ///< messages to the node that faults dropped
+    std::uint32_t refused = 0;    ///< messages that came while the node was down
   };
 
   /// One node.

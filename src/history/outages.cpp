@@ -77,17 +77,18 @@ std::span<const Tick> Outages::lost_within(NodeId node, Direction direction, std
           std::ranges::upper_bound(found->second, std::max(since, until))};
 }
 
-std::string Outages::text_of(std::span<const Tick> losses, NodeId node, Direction direction, std::size_t fault,
-                             std::set<FaultId>& attributed_faults) const {
+std::string Outages::text_of(std::span<const Tick> losses, NodeId node, Direction direction,
+                             std::size_t fault, std::set<FaultId>& attributed_faults) const {
   const std::string first = format_time(losses.front());
   const std::string last = format_time(losses.back());
-  return fmt::format("{} dropped {} {} node {} {}", name_of(static_cast<FaultId>(fault + 1), attributed_faults),
+  return fmt::format("{} dropped {} {} node {} {}",
+                     name_of(static_cast<FaultId>(fault + 1), attributed_faults),
                      format_count(losses.size(), "message"), direction == Direction::to ? "to" : "from", node,
                      first == last ? "at " + first : fmt::format("between {} and {}", first, last));
 }
 
-std::string Outages::losses(NodeId node, Direction direction, Tick since, std::set<FaultId>& attributed_faults,
-                            Tick until) const {
+std::string Outages::losses(NodeId node, Direction direction, Tick since,
+                            std::set<FaultId>& attributed_faults, Tick until) const {
   std::span<const Tick> most;
   std::size_t by = 0;
   int faults = 0;
@@ -99,7 +100,8 @@ std::string Outages::losses(NodeId node, Direction direction, Tick since, std::s
     by = fault;
   }
   if (most.empty()) return "";
-  return text_of(most, node, direction, by, attributed_faults) + (faults > 1 ? ", and other faults dropped more" : "");
+  return text_of(most, node, direction, by, attributed_faults) +
+         (faults > 1 ? ", and other faults dropped more" : "");
 }
 
 std::vector<std::string> Outages::all_that_hit(NodeId sender, NodeId receiver, Tick since, Tick until,
@@ -113,9 +115,9 @@ std::vector<std::string> Outages::all_that_hit(NodeId sender, NodeId receiver, T
   }
   for (std::size_t fault = 0; fault < faults_.size(); ++fault)
     for (const auto& [node, direction] : {std::pair(receiver, Direction::to),
-                                    {sender, Direction::from},
-                                    {receiver, Direction::from},
-                                    {sender, Direction::to}})
+                                          {sender, Direction::from},
+                                          {receiver, Direction::from},
+                                          {sender, Direction::to}})
       if (const std::span<const Tick> times = lost_within(node, direction, fault, since, until);
           !times.empty() && !attributed_faults.contains(static_cast<FaultId>(fault + 1)))
         clauses.push_back(text_of(times, node, direction, fault, attributed_faults));

@@ -40,7 +40,8 @@ class Outages {
   // Each of these sentences names at most one fault, and adds it to `attributed_faults`.
 
   /// `"crash" killed it at 5s`, or `it crashed at 5s`. `whom` replaces "it".
-  std::string text_of(const Absence& absence, const std::string& whom, std::set<FaultId>& attributed_faults) const;
+  std::string text_of(const Absence& absence, const std::string& whom,
+                      std::set<FaultId>& attributed_faults) const;
 
   enum class Direction { to, from };
 

@@ -15,7 +15,8 @@ bool RequiredWrites::is_missing_any(NodeId node, Tick since) const {
   for (VersionIndex index = observed_.versions(); index > 0 && observed_.write(index - 1).asked >= since;
        --index)
     if (observed_.is_acknowledged(index - 1) && !facts_of(index - 1).is_shown(node) &&
-        requirement_of(index - 1, node) != Requirement::none && requirement_of(index - 1, node) != Requirement::unknown)
+        requirement_of(index - 1, node) != Requirement::none &&
+        requirement_of(index - 1, node) != Requirement::unknown)
       return true;
   return false;
 }

@@ -33,7 +33,9 @@ class RequiredWrites {
   RequiredWrites(const ObservedVersions& observed, const NodeLifecycles& lifecycles)
       : observed_(observed), lifecycles_(lifecycles) {}
 
-  Requirement requirement_of(VersionIndex index, NodeId node) const { return rule_for(facts_of(index), node).requirement; }
+  Requirement requirement_of(VersionIndex index, NodeId node) const {
+    return rule_for(facts_of(index), node).requirement;
+  }
 
   /// Whether the version has a keeper, and has not expired.
   bool is_owed(VersionIndex index) const {

@@ -50,7 +50,8 @@ bool Tolerance::explains(metrics::Symptom symptom) const {
   return symptom == refusal;
 }
 
-Tolerances::Tolerances(const scenario::Scenario& scenario, const NodeLifecycles& lifecycles, const Outages& outages)
+Tolerances::Tolerances(const scenario::Scenario& scenario, const NodeLifecycles& lifecycles,
+                       const Outages& outages)
     : lifecycles_(lifecycles), outages_(outages), written_(scenario.cluster.nodes, -1) {
   for (std::size_t i = 0; i < scenario.faults.size(); ++i)
     if (const scenario::Fault& fault = scenario.faults[i];
@@ -140,8 +141,8 @@ void Tolerances::take(const NodeChange& change) {
     add_detached_node(*change.removes, change.by, change.at, "after its removal");
   if (const NodeLifecycles::Lifecycle& incarnation = lifecycles_.of(change.node);
       change.goes_down() && incarnation.has_given_in)
-    all_.push_back({Tolerance::Cause::failed_join, outages_.faults_that_took(change.node, incarnation.started),
-                    change.node,
+    all_.push_back({Tolerance::Cause::failed_join,
+                    outages_.faults_that_took(change.node, incarnation.started), change.node,
                     fmt::format("node {} gave up joining while faults dropped its packets, so Hearsay "
                                 "restarts it after the faults. ",
                                 change.node),
@@ -181,12 +182,12 @@ void Tolerances::add_deaths() {
 
 void Tolerances::add_dead_seeds(const Hint& hint) {
   Tolerance tolerance = {Tolerance::Cause::dead_seed,
-                   {},
-                   hint.node,
-                   fmt::format("node {} cannot join, since {}: ", hint.node, hint.text),
-                   0,
-                   kNever,
-                   "its seed is dead"};
+                         {},
+                         hint.node,
+                         fmt::format("node {} cannot join, since {}: ", hint.node, hint.text),
+                         0,
+                         kNever,
+                         "its seed is dead"};
   for (const NodeId seed : hint.seeds) {
     tolerance.faults.push_back(lifecycles_.last_end(seed).by);
     tolerance.from = std::max(tolerance.from, lifecycles_.last_end(seed).at);
@@ -215,7 +216,8 @@ void Tolerances::add_lost_quorum() {
 /// As long as clients write, a node has shown that it is back only when it has taken a write.
 void Tolerances::take(const ClusterRecovered& recovered) {
   for (Tolerance& tolerance : all_) {
-    const bool is_shown = phase_ >= Phase::done || !tolerance.node || written_[*tolerance.node] >= tolerance.from;
+    const bool is_shown =
+        phase_ >= Phase::done || !tolerance.node || written_[*tolerance.node] >= tolerance.from;
     if (awaits_its_end(tolerance) && is_shown && paused_ == 0 &&
         std::max(recovered.since, last_hit_) + kToEnd <= recovered.at)
       tolerance.until = recovered.at;

@@ -17,10 +17,10 @@ namespace hearsay::history {
 
 struct Tolerance {
   enum class Cause : std::uint8_t {
-    lost_data,    ///< a loss of power took what a node had not synced
-    detached_node,     ///< a node has a new address or an empty folder, or was removed while it ran
-    failed_join,  ///< faults took the packets of a node that was joining
-    damage,       ///< a damaged datagram has arrived
+    lost_data,      ///< a loss of power took what a node had not synced
+    detached_node,  ///< a node has a new address or an empty folder, or was removed while it ran
+    failed_join,    ///< faults took the packets of a node that was joining
+    damage,         ///< a damaged datagram has arrived
     wrong_clock,
     death,        ///< a node is down for good
     no_quorum,    ///< in the end, half of the nodes are outsiders or down for good
@@ -73,8 +73,8 @@ class Tolerances {
   const NodeLifecycles& lifecycles_;
   const Outages& outages_;
   std::vector<Tolerance> all_;
-  std::vector<Tolerance> awaiting_trigger_;   // of faults that have not opened yet
-  std::vector<Tick> written_;  // by node: when the last write began that it acknowledged
+  std::vector<Tolerance> awaiting_trigger_;  // of faults that have not opened yet
+  std::vector<Tick> written_;                // by node: when the last write began that it acknowledged
   NodeId paused_ = 0;
   Tick last_hit_ = 0;
   Phase phase_ = Phase::start;

@@ -39,7 +39,8 @@ bool must_get_past(const NodeLifecycles::Lifecycle& lifecycle) {
 bool can_refill(const WriteFacts& facts, NodeId node) {
   const NodeLifecycles::Lifecycle& lifecycle = facts.lifecycles.of(node);
   return lifecycle.owes_past &&
-         facts.write().asked >= std::max(lifecycle.member_since, facts.observed.holder(node).unobserved_until) &&
+         facts.write().asked >=
+             std::max(lifecycle.member_since, facts.observed.holder(node).unobserved_until) &&
          (facts.write().key != 0 || is_any_node(facts, [&](NodeId other) { return facts.is_source(other); }));
 }
 
@@ -84,8 +85,8 @@ bool joined_later(const WriteFacts& facts, NodeId node) {
 /// A new or emptied node has not rejoined, and its log or subscription began too late to show the write.
 bool not_followed_yet(const WriteFacts& facts, NodeId node) {
   const NodeLifecycles::Lifecycle& lifecycle = facts.lifecycles.of(node);
-  return is_hidden(facts, node) && lifecycle.may_miss_earlier_writes && lifecycle.entered >= lifecycle.started &&
-         !must_get_past(lifecycle);
+  return is_hidden(facts, node) && lifecycle.may_miss_earlier_writes &&
+         lifecycle.entered >= lifecycle.started && !must_get_past(lifecycle);
 }
 
 /// The node that went down may have had to pass the write on. A run in which none goes down decides.

@@ -92,11 +92,13 @@ std::vector<std::string> paths_in(const std::vector<std::string>& environment, c
 std::vector<Launch> launches_of(const Command& command, const std::string& node_directory) {
   Launch shell = {
       .path = "/bin/sh", .arguments = {"sh", "-c", script_of(command.line)}, .directory = command.directory};
-  if (command.container) shell.directory = std::filesystem::path(command.container->directory) / command.directory;
+  if (command.container)
+    shell.directory = std::filesystem::path(command.container->directory) / command.directory;
   set_variable(shell.environment, "NODE_DIR=" + node_directory);
   if (command.has_assertions)
     shell.environment.push_back(std::string(kAssertionsVariable) + assertions_of(node_directory));
-  if (command.has_temporary_directory) shell.environment.push_back("TMPDIR=" + temporary_directory_of(node_directory));
+  if (command.has_temporary_directory)
+    shell.environment.push_back("TMPDIR=" + temporary_directory_of(node_directory));
   std::error_code error;
   if (!command.directory.empty() && !command.container)
     set_variable(shell.environment,

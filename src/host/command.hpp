@@ -16,10 +16,10 @@ namespace hearsay::host {
 /// How a node starts.
 struct Command {
   std::string line;                           ///< for a shell
-  std::string directory = {};                    ///< where it starts; empty: where Hearsay was started
+  std::string directory = {};                 ///< where it starts; empty: where Hearsay was started
   std::vector<std::string> environment = {};  ///< NAME=value; a later one wins
 
-  bool has_assertions = false;        ///< it is told of that file, unless the user has named another one
+  bool has_assertions = false;           ///< it is told of that file, unless the user has named another one
   bool has_temporary_directory = false;  ///< TMPDIR names that of its node
 
   /// With this, the command runs in an image. It starts these words if it has any, and else its line.

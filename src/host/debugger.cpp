@@ -21,7 +21,8 @@ void Supervisor::set_calls_aside() {
     if (thread->is_set_aside || (status.pending & signal_bit(SIGSTOP)) == 0) continue;
     seccomp_notif_resp response = {.id = thread->call.id, .val = 0, .error = -kMakeAgain, .flags = 0};
     await_sleep(*thread);
-    thread->is_set_aside = listener_ioctl(machine_.listener.number(), SECCOMP_IOCTL_NOTIF_SEND, &response) == 0;
+    thread->is_set_aside =
+        listener_ioctl(machine_.listener.number(), SECCOMP_IOCTL_NOTIF_SEND, &response) == 0;
   }
 }
 

@@ -15,7 +15,7 @@ struct FileCall {
   int number;
   Use use;
   int directory;  ///< This argument has the folder of the path. It is -1 if the call has none.
-  int path;    ///< The flags of a call that opens follow this argument.
+  int path;       ///< The flags of a call that opens follow this argument.
 };
 
 inline constexpr std::array<FileCall, 11> kFileCalls = {{{SYS_open, FileCall::Use::opens, -1, 0},

@@ -200,7 +200,8 @@ std::string make_directory(const std::string& prefix) {
 std::string register_directory_for_cleanup(const std::string& path) {
   if (space().empty() || !open_directory(space())) return "";
   std::error_code error;
-  const std::string directory = std::filesystem::weakly_canonical(std::filesystem::absolute(path, error), error);
+  const std::string directory =
+      std::filesystem::weakly_canonical(std::filesystem::absolute(path, error), error);
   const std::string link = space() + '/' + hash_of_text(directory);  // No link of a node has this name.
   return symlink(directory.c_str(), link.c_str()) == 0 ? link : "";
 }

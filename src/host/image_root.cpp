@@ -20,8 +20,8 @@ std::vector<Mount> mounts_of_image(const NodeDirectory& directory, const ImageLa
     if (std::error_code error; fs::exists(path, error)) mounts.emplace(path, path);
   // The folder of the run lies below /tmp, which a container may tidy. So it shows no other node, and no
   // volume.
-  for (const fs::path& own :
-       {directory.path(), fs::path(assertions_of(directory.path())).parent_path(), counters_in(directory.of_run())}) {
+  for (const fs::path& own : {directory.path(), fs::path(assertions_of(directory.path())).parent_path(),
+                              counters_in(directory.of_run())}) {
     make_directories(directory.of_run(), own);
     mounts.emplace(own, own);
   }

@@ -20,11 +20,11 @@
 #include "base/errors.hpp"
 #include "base/file_status.hpp"
 #include "base/unicode.hpp"
-#include "host/temp_directory.hpp"
 #include "host/image_root.hpp"
 #include "host/launch.hpp"
 #include "host/own_files.hpp"
 #include "host/process_table.hpp"
+#include "host/temp_directory.hpp"
 
 namespace hearsay::host {
 namespace {

@@ -238,8 +238,10 @@ std::optional<Launch> launch_of(pid_t process, const std::string& directory) {
     return text.contains(directory) && !std::ranges::contains(variables_of(directory), text);
   };
   const bool is_reported = std::ranges::any_of(launch.arguments, names_directory) ||
-                       std::ranges::any_of(launch.environment, names_directory) || names_directory(launch.directory);
-  const bool is_changed = is_reported || has_own_limits(process) || !std::filesystem::is_empty(directory, error);
+                           std::ranges::any_of(launch.environment, names_directory) ||
+                           names_directory(launch.directory);
+  const bool is_changed =
+      is_reported || has_own_limits(process) || !std::filesystem::is_empty(directory, error);
   if (launch.arguments.empty() || is_changed) return {};
   return launch;
 }

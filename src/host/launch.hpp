@@ -20,7 +20,7 @@ struct Launch {
   std::string path;                           ///< of the program
   std::vector<std::string> arguments;         ///< the first one is its name
   std::vector<std::string> environment = {};  ///< NAME=value
-  std::string directory = {};                    ///< where it runs; empty: where Hearsay was started
+  std::string directory = {};                 ///< where it runs; empty: where Hearsay was started
 
   friend bool operator==(const Launch&, const Launch&) = default;
 };
@@ -60,8 +60,8 @@ struct ToolSetup {
 pid_t start_tool(const std::vector<std::string>& words, const ToolSetup& setup, std::error_code& error);
 
 /// The Launch that would start the program which `process` runs now. Its NODE_DIR is `directory`. Returns
-/// nothing if the path of `directory` is also elsewhere in its arguments or environment, if it has other limits
-/// on resources than we gave it, or if the folder is not empty.
+/// nothing if the path of `directory` is also elsewhere in its arguments or environment, if it has other
+/// limits on resources than we gave it, or if the folder is not empty.
 std::optional<Launch> launch_of(pid_t process, const std::string& directory);
 
 /// The same Launch, with `directory` as NODE_DIR.

@@ -89,7 +89,7 @@ struct Machine {
   bool has_debugger = false;
   Disk* disk = nullptr;
   Nanos date_of_boot = kDateOfBoot;                           ///< a step of the wall clock moves it
-  std::string directory = {};                                    ///< of the node
+  std::string directory = {};                                 ///< of the node
   Nanos hangs_after = 20 * kNanosInSecond;                    ///< see NodeSetup
   std::vector<std::string> absent = {};                       ///< see NodeSetup
   std::shared_ptr<bool> has_news = std::make_shared<bool>();  ///< on a virtual socket, since the node rested

@@ -147,8 +147,8 @@ using MountPlan = std::map<std::pair<fs::path, Rank>, Mount>;
 
 /// A mount needs a folder to cover. So a stand-in covers the real parent of missing paths. It has these
 /// paths, and shows each entry of the real parent.
-void add_stand_in(const fs::path& parent, const std::vector<fs::path>& missing, const NodeDirectory& directory,
-                  MountPlan& plan) {
+void add_stand_in(const fs::path& parent, const std::vector<fs::path>& missing,
+                  const NodeDirectory& directory, MountPlan& plan) {
   const fs::path stand_in = directory.of_run() / ("parent-" + hash_of_text(parent.native()));
   const bool is_real = directory.area_of(parent) != Area::shared;
   make_directories(directory.of_run(), stand_in);
@@ -250,10 +250,12 @@ void show_real_sockets(Areas& areas) {
 Mount overlay_for(const NodeDirectory& directory, const fs::path& path, const std::vector<fs::path>& lower,
                   std::uint32_t generation) {
   const fs::path upper = directory.place_on_disk(path).value();
-  const fs::path work = layer_of(directory.path()) / fmt::format("{}-{}", upper.filename().string(), generation);
+  const fs::path work =
+      layer_of(directory.path()) / fmt::format("{}-{}", upper.filename().string(), generation);
   for (const fs::path& each : {upper, work}) make_directories(directory.of_run(), each);
   std::string directories;
-  for (const fs::path& each : lower) directories += (directories.empty() ? "" : ":") + escaped_for_overlay(each);
+  for (const fs::path& each : lower)
+    directories += (directories.empty() ? "" : ":") + escaped_for_overlay(each);
   return {path,
           fmt::format("userxattr,volatile,lowerdir={},upperdir={},workdir={}", directories,
                       escaped_for_overlay(upper), escaped_for_overlay(work)),

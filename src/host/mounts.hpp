@@ -19,7 +19,7 @@ struct Mount {
     overlay,  ///< `source` has its options
     memory,
     directory,  ///< makes a folder in memory, for a later mount
-    seal,    ///< makes the mount at `path` read-only, but none below it
+    seal,       ///< makes the mount at `path` read-only, but none below it
   };
   std::string path;
   std::string source = {};

@@ -38,7 +38,7 @@ class Stack;
 struct NodeSetup {
   Command command;
   std::string directory;  ///< belongs to the node; NODE_DIR tells the program its path
-  std::string log;     ///< the file for its standard error. Both paths are canonical
+  std::string log;        ///< the file for its standard error. Both paths are canonical
 
   /// With this, the program runs in virtual time, and its random numbers come from here.
   std::optional<RandomKey> randomness = {};

@@ -17,11 +17,11 @@ namespace hearsay::host {
 
 /// What a path is to a node.
 enum class Area : std::uint8_t {
-  real,    ///< The node may only read it.
-  node_private,     ///< It lies in the node's folder, its temporary folder or a private path.
-  layer,   ///< The node sees the real files, and its changes go to its layer.
-  memory,  ///< It lies in the node's /dev/shm.
-  shared,  ///< The node changes the real files, and no fault takes them.
+  real,          ///< The node may only read it.
+  node_private,  ///< It lies in the node's folder, its temporary folder or a private path.
+  layer,         ///< The node sees the real files, and its changes go to its layer.
+  memory,        ///< It lies in the node's /dev/shm.
+  shared,        ///< The node changes the real files, and no fault takes them.
 };
 
 /// Each canonical path has the area of the nearest key at or above it. Without one, it is real.
@@ -34,7 +34,7 @@ class NodeDirectory {
   /// `path` is canonical, and lies in the folder of the run. Throws CannotRun if a private path has a loop of
   /// links. Programs find all other files below `root`, which is that of an image or of the real machine.
   explicit NodeDirectory(Path path, const std::vector<std::string>& private_paths = {}, Path root = "/",
-                      Areas areas = {});
+                         Areas areas = {});
 
   const Path& root() const { return root_; }
   bool is_in_image() const { return root_ != "/"; }
@@ -97,7 +97,9 @@ class NodeDirectory {
 };
 
 /// These folders lie beside that of a node. TMPDIR names the first. The second has the parts of its layer.
-inline std::string temporary_directory_of(const std::string& node_directory) { return node_directory + ".tmp"; }
+inline std::string temporary_directory_of(const std::string& node_directory) {
+  return node_directory + ".tmp";
+}
 inline std::filesystem::path layer_of(const std::string& node_directory) { return node_directory + ".layer"; }
 
 /// The file for the assertions of the node that has this folder. No fault hits it.

@@ -53,8 +53,9 @@ void remove_in(const Descriptor& directory, const fs::path& name) {
 void make_one_directory(const fs::path& path, mode_t mode) {
   const Descriptor directory = open_directory(path.parent_path());
   const fs::path name = path.filename();
-  if (struct stat is = {};
-      directory && fstatat(directory.number(), name.c_str(), &is, AT_SYMLINK_NOFOLLOW) == 0 && S_ISLNK(is.st_mode))
+  if (struct stat is = {}; directory &&
+                           fstatat(directory.number(), name.c_str(), &is, AT_SYMLINK_NOFOLLOW) == 0 &&
+                           S_ISLNK(is.st_mode))
     unlinkat(directory.number(), name.c_str(), 0);
   if (directory && mkdirat(directory.number(), name.c_str(), mode) == 0) return;
   throw CannotRun(

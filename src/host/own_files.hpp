@@ -26,7 +26,7 @@ Descriptor open_directory(const std::filesystem::path& path);
 /// Makes `base`, for this user alone, and the folders from there to `path`. A folder takes the place of a
 /// link. Returns the new ones. Throws CannotRun.
 std::vector<std::filesystem::path> make_directories(const std::filesystem::path& base,
-                                                const std::filesystem::path& path);
+                                                    const std::filesystem::path& path);
 
 /// Opens a file to write, with these further flags. A new file takes the place of a link, and of a file that
 /// has another name, too. If that fails, errno says why.

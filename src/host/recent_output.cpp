@@ -85,7 +85,8 @@ LastOutput RecentOutput::lines(Nanos now, pid_t last_thread) const {
     }
   LastOutput output;
   for (const Write& each : threads) {
-    if (each.thread == last_thread && now - each.at < kSameBurstWithin) output.ending_thread = output.threads.size();
+    if (each.thread == last_thread && now - each.at < kSameBurstWithin)
+      output.ending_thread = output.threads.size();
     output.threads.push_back(split_output(each.bytes));
   }
   return output;

@@ -173,7 +173,7 @@ class Supervisor {
   std::uint64_t events_ = 0;                  // counts whatever may end a wait
   std::uint64_t first_call_ = 0;              // of this `run`
   std::optional<std::uint64_t> hidden_work_;  // of the network, when the node last rested
-  std::uint64_t immediate_calls_ = 0;             // in a row
+  std::uint64_t immediate_calls_ = 0;         // in a row
   Silence silence_;
   Instant instant_;
   LogBurst log_burst_;

@@ -171,7 +171,8 @@ bool SyncedData::keep_path(const fs::path& path) {
     auto [outer, inner] = std::mismatch(root.begin(), root.end(), path.begin(), path.end());
     if (outer != root.end()) continue;
     ino_t directory = number;
-    for (fs::path walked = root; inner != path.end(); ++inner) directory = keep_name(directory, walked /= *inner);
+    for (fs::path walked = root; inner != path.end(); ++inner)
+      directory = keep_name(directory, walked /= *inner);
     return true;
   }
   return false;
@@ -277,9 +278,9 @@ void SyncedData::compare(const Kept& directory, const fs::path& path, const Name
     const struct stat is = status_at(each);
     const auto name = directory.names.find(each.filename());
     if (name == directory.names.end() || name->second != is.st_ino) {
-      const char* const what = is_removal(is)               ? "the removal of "
+      const char* const what = is_removal(is)                  ? "the removal of "
                                : name == directory.names.end() ? "all of "
-                                                            : "the new ";
+                                                               : "the new ";
       losses.push_back(what + shown_path(each));
     } else if (const Kept& file = kept_.at(is.st_ino); S_ISDIR(is.st_mode)) {
       compare(file, each, name_of, losses);

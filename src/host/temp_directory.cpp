@@ -43,7 +43,8 @@ TempDirectory::TempDirectory(const std::string& prefix)
   flock(lock_.number(), LOCK_SH);
 }
 
-TempDirectory::TempDirectory(std::string_view identity, const std::function<bool()>& is_abandoned, bool is_hidden)
+TempDirectory::TempDirectory(std::string_view identity, const std::function<bool()>& is_abandoned,
+                             bool is_hidden)
     : path_(temporary_directory() / ((is_hidden ? ".hearsay-" : "hearsay-") + hash_of_text(identity))) {
   constexpr int kTriesInSilence = 3'000;
   for (int tries = 0; try_to_lock(path_, lock_) && !lock_; ++tries) {

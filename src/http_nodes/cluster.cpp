@@ -131,8 +131,9 @@ void Cluster::apply_due_events() {
         add_lag(event.node, event.sent_at());
       else if (event.kind != EventKind::message)
         lag_.add(clock_.lag(event.at));
-    const auto requests = std::ranges::partition(
-        due, [](const engine::Event& event) { return event.kind != EventKind::message || event.is_response; });
+    const auto requests = std::ranges::partition(due, [](const engine::Event& event) {
+      return event.kind != EventKind::message || event.is_response;
+    });
     for (const engine::Event& message : requests) send_request(message);
     apply_events(at, defer_responses(at, {due.begin(), requests.begin()}));
   }
@@ -246,10 +247,10 @@ void Cluster::check_accounts() {
   const auto taken = static_cast<std::size_t>(std::ranges::count_if(taken_, &engine::Event::is_in_flight));
   const auto answers = static_cast<std::size_t>(std::ranges::count_if(
       nodes_, [](const Node& node) { return node.answer && node.answer->is_in_flight(); }));
-  HEARSAY_CHECK(
-      engine_.commit_counter().messages().in_flight ==
-          engine_.count_queued_messages() + client_.count_undelivered() + answers + deferred_responses_ + taken,
-      "the messages in flight are not those that the world carries");
+  HEARSAY_CHECK(engine_.commit_counter().messages().in_flight == engine_.count_queued_messages() +
+                                                                     client_.count_undelivered() + answers +
+                                                                     deferred_responses_ + taken,
+                "the messages in flight are not those that the world carries");
 }
 
 Tick Cluster::wall_time() const {
@@ -279,7 +280,9 @@ Tick Cluster::event_time() {
   return clock_waits_ ? std::max(std::min(now(), next_event()), engine_.now()) : now();
 }
 
-void Cluster::add_lag(NodeId node, Tick due) { lag_.add(clock_.lag(std::max(due, nodes_[node].stalled_until))); }
+void Cluster::add_lag(NodeId node, Tick due) {
+  lag_.add(clock_.lag(std::max(due, nodes_[node].stalled_until)));
+}
 
 metrics::Outcome run(const scenario::Scenario& scenario, engine::Observer& observer) {
   return Cluster(scenario, observer).run();

@@ -124,7 +124,7 @@ class Cluster final : private NodeHandler {
   engine::Inbox<Waiting> deferred_{engine_.nodes()};
   std::size_t deferred_responses_ = 0;
   std::vector<engine::Event> lost_responses_;  // waited at a node that has just gone down
-  std::span<engine::Event> taken_;           // These events of the next instant wait for earlier requests.
+  std::span<engine::Event> taken_;             // These events of the next instant wait for earlier requests.
   ScenarioClock clock_;
   metrics::LagMeter lag_;
   metrics::CommitLatencies latencies_;

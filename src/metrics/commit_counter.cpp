@@ -96,7 +96,8 @@ void CommitCounter::overtake(VersionIndex index, NodeId node, Tick at) {
   const auto holds_published = [this](VersionIndex other, NodeId holder) {
     return holds(other, holder) && !entries_[other].unpublished;
   };
-  if (entry.held.empty() || !entry.is_missing_at(node) || !state_.overtook(index, node, holds_published)) return;
+  if (entry.held.empty() || !entry.is_missing_at(node) || !state_.overtook(index, node, holds_published))
+    return;
   if (entry.overtaken.empty()) entry.overtaken = BitSet(nodes_);
   entry.overtaken.set(node);
   if (must_hold(node) && --entry.missing == 0) overtaken_.push_back(index);
@@ -159,7 +160,8 @@ void CommitCounter::record_forgetting(VersionIndex index, NodeId node) {
   entry.held.clear(node);
   if (!entry.overtaken.empty()) entry.overtaken.clear(node);
   if (must_hold(node)) ++entry.missing;
-  if (recovery_.counts(index)) recovery_.add_missing(has_counted ? NodeId{is_up(node)} : count_missing_nodes(entry));
+  if (recovery_.counts(index))
+    recovery_.add_missing(has_counted ? NodeId{is_up(node)} : count_missing_nodes(entry));
 }
 
 /// How many of the versions that count for recovery a node lacks.

@@ -25,9 +25,9 @@ struct FindingKind {
 /// What kind of trouble a finding shows. An excuse explains only some kinds.
 enum class Symptom : std::uint8_t {
   other,
-  missing_data,          ///< nodes lack data of each other
+  missing_data,  ///< nodes lack data of each other
   order,         ///< a write lost against an older one
-  peer_view,        ///< nodes are wrong about who is alive
+  peer_view,     ///< nodes are wrong about who is alive
   refusal,       ///< nodes take no writes
   silence,       ///< a node runs, but does not answer
   exit,          ///< a node exited with a status
@@ -91,12 +91,13 @@ struct Finding {
 
   // Of the following, stores keep what store/details.cpp declares.
   FindingScope scope = {};
-  std::uint64_t missing = 0;        ///< its part of ProgramResult::lacking
-  std::set<FaultId> attributed_faults = {};    ///< the faults that its text names
-  bool has_untested_attribution = false;  ///< Its kind may name faults that it does not need. Its text names none.
-  bool has_new_kind = false;        ///< The test of its blame has changed its kind.
-  std::string counts_as = {};       ///< findings that share this count as one; empty: it counts by itself
-  std::string request = {};         ///< It names the invariant that is broken, or the late action.
+  std::uint64_t missing = 0;                 ///< its part of ProgramResult::lacking
+  std::set<FaultId> attributed_faults = {};  ///< the faults that its text names
+  bool has_untested_attribution =
+      false;                   ///< Its kind may name faults that it does not need. Its text names none.
+  bool has_new_kind = false;   ///< The test of its blame has changed its kind.
+  std::string counts_as = {};  ///< findings that share this count as one; empty: it counts by itself
+  std::string request = {};    ///< It names the invariant that is broken, or the late action.
   std::optional<ProcessExit> exit = {};  ///< of the process that crashed or hung
 
   // The parts of its signature: see checks/evaluation/signature.hpp.

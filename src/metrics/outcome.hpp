@@ -230,9 +230,9 @@ struct Outcome {
   bool interrupted = false;
   SamplingUnit unit = SamplingUnit::version;
   bool sequential = false;  ///< runs were added until they were enough: statistics must allow for that
-  std::vector<VersionRecord> versions;  ///< by run, then in order of publishing
-  std::vector<VersionRecord> foreign;   ///< versions that external clients published
-  std::uint64_t delivered_externally = 0;    ///< how many of `versions` a node learned from external clients
+  std::vector<VersionRecord> versions;     ///< by run, then in order of publishing
+  std::vector<VersionRecord> foreign;      ///< versions that external clients published
+  std::uint64_t delivered_externally = 0;  ///< how many of `versions` a node learned from external clients
   NearWindows near_windows = {};
   MessageCounts messages;
   std::vector<PhaseMessages> phases;           ///< only phases that expectations name

@@ -39,10 +39,10 @@ struct MaelstromMetrics {
 
 /// A wait beyond the quiet time, for what time may mend.
 struct ExtendedWait {
-  Duration recovery_period = 0;           ///< how long the cluster had in all
-  Duration too_short = 0;       ///< the longest time after which it still failed
-  bool has_progress = false;    ///< more time mended something
-  bool is_progressing = false;  ///< the last extension did
+  Duration recovery_period = 0;  ///< how long the cluster had in all
+  Duration too_short = 0;        ///< the longest time after which it still failed
+  bool has_progress = false;     ///< more time mended something
+  bool is_progressing = false;   ///< the last extension did
 };
 
 /// How a run waited for its cluster.
@@ -144,8 +144,8 @@ struct ProgramResult {
 
   // What a search learns from a run: see scenario::RunLimits. Stores do not keep it.
   RecoveryWaits waits = {};
-  std::set<std::string> confirmed_causes = {};     ///< Control runs have upheld these excuses and causes.
-  std::set<std::string> concluded = {};  ///< the findings of a full ending
+  std::set<std::string> confirmed_causes = {};  ///< Control runs have upheld these excuses and causes.
+  std::set<std::string> concluded = {};         ///< the findings of a full ending
 
   /// The assertions that should hold some time, by message: whether they did. Stores do not keep them.
   std::map<std::string, bool> sometimes = {};

@@ -36,8 +36,8 @@ class RecoveryMeter {
   /// Recovery never waits for this version.
   void exclude(VersionIndex index) { excluded_.insert(index); }
 
-  /// The faults healed at `at`; `before` versions were opened by then. Next, call `add_missing` with how many of
-  /// these versions the nodes lack.
+  /// The faults healed at `at`; `before` versions were opened by then. Next, call `add_missing` with how many
+  /// of these versions the nodes lack.
   void heal(Tick at, VersionIndex before);
 
   /// `add_missing` raises the count of versions that nodes that are up lack. `hold` lowers it.

@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
-#include "checks/finding_kinds.hpp"
-#include "checks/invariants.hpp"
 #include "checks/evaluation/evaluate.hpp"
 #include "checks/evaluation/signature.hpp"
+#include "checks/finding_kinds.hpp"
+#include "checks/invariants.hpp"
 #include "checks/kinds.hpp"
 #include "regression/amounts.hpp"
 #include "verdict/demand.hpp"
@@ -74,7 +74,8 @@ class Alarms {
       for (const auto& [signature, runs] : *before_.signatures) earlier.known[signature] = "";
     if (before_.findings)
       for (const auto& [signature, row] : *before_.findings) earlier.known[signature] = "";
-    for (const checks::EvaluatedFinding& evaluated_finding : checks::evaluate(now_.scenario, now_.outcome).all) {
+    for (const checks::EvaluatedFinding& evaluated_finding :
+         checks::evaluate(now_.scenario, now_.outcome).all) {
       const metrics::Finding& finding = evaluated_finding.finding;
       ComparedMetric* const metric = find(Kind::signature, checks::signature_of(finding));
       if (metric == nullptr) continue;

@@ -89,7 +89,8 @@ struct TestStatistics {
   Strength gain = Strength::none;
   bool is_outsized = false;          ///< The mean or the tail is several times worse.
   std::uint64_t runs_to_decide = 0;  ///< An estimate, for a loss that is not significant yet.
-  bool needs_more_old_runs = false;  ///< The baseline limits the evidence, so more new runs would change nothing.
+  bool needs_more_old_runs =
+      false;  ///< The baseline limits the evidence, so more new runs would change nothing.
   std::optional<verdict::Interval> interval = {};  ///< For the difference of two fractions.
   std::uint64_t pairs = 0;                         ///< The runs with the same seed on both sides.
   std::uint64_t worse_pairs = 0;

@@ -23,7 +23,7 @@ struct ComparisonTerms {
   double error;  ///< One part of the command's chance of a false alarm. See `parts_of_error`.
   Keys old_keys = {};
   bool needs_same_metrics = false;  ///< The new runs must yield each metric of the old ones.
-  bool is_cut_short = false;   ///< The runs end before their budget, so a hint of a loss is no pass.
+  bool is_cut_short = false;        ///< The runs end before their budget, so a hint of a loss is no pass.
   std::set<NodeId> unchanged_nodes =
       {};  ///< These run the new program on both sides, so their failures may be new.
   std::set<std::string> new_in_suite = {};  ///< All scenarios together have proved these failures new.

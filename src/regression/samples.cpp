@@ -7,15 +7,15 @@
 #include <set>
 
 #include "base/check.hpp"
-#include "checks/finding_kinds.hpp"
 #include "checks/evaluation/signature.hpp"
+#include "checks/finding_kinds.hpp"
 #include "checks/kinds.hpp"
 #include "checks/traffic_parts.hpp"
 #include "metrics/loss.hpp"
 #include "regression/amounts.hpp"
 #include "verdict/demand.hpp"
-#include "verdict/uncertainty.hpp"
 #include "verdict/during.hpp"
+#include "verdict/uncertainty.hpp"
 
 namespace hearsay::regression {
 namespace {

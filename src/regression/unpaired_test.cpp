@@ -156,7 +156,7 @@ Strength UnpairedTest::loss_in(double score, const RunValues& before, const RunV
 /// limit is near: between today's score and that of the same runs four times over, give or take 30% of the
 /// logarithm. An alarm is undecided anyway, so only a failure can change its status.
 bool UnpairedTest::needs_more_old_runs(const RunValues& before, const RunValues& now, double margin,
-                                  bool has_alarm) const {
+                                       bool has_alarm) const {
   constexpr double kLeeway = 1.3;
   if (before.empty() || now.size() < 2 * before.size()) return false;
   RunValues later;
@@ -197,9 +197,9 @@ TestStatistics UnpairedTest::weigh(const ComparedMetric& metric) const {
     statistics.loss = std::min(statistics.loss, growth_of_mean(before, now));
   if (statistics.loss != Strength::significant && (statistics.loss > Strength::none || metric.alarm))
     statistics.needs_more_old_runs = (!before.empty() && now.size() >= kMaxPerOldRun * before.size()) ||
-                                // A stop at a mere hint would be a pass.
-                                ((statistics.loss == Strength::likely || metric.alarm) &&
-                                 needs_more_old_runs(before, now, margin, metric.alarm.has_value()));
+                                     // A stop at a mere hint would be a pass.
+                                     ((statistics.loss == Strength::likely || metric.alarm) &&
+                                      needs_more_old_runs(before, now, margin, metric.alarm.has_value()));
   // A signature has only one threshold, so its score is a true p-value.
   if (const double score = score_of_gain(metric, before, now); score <= kScoreOfGain)
     statistics.gain = score <= doubts_ || metric.kind == Kind::signature ? Strength::likely : Strength::hint;

@@ -44,7 +44,8 @@ class UnpairedTest {
   double limit_of_hint(Runs runs) const;
   Strength loss_in(double score, const RunValues& before, const RunValues& now, double margin) const;
   std::uint64_t runs_to_prove(double score, Runs runs) const;
-  bool needs_more_old_runs(const RunValues& before, const RunValues& now, double margin, bool has_alarm) const;
+  bool needs_more_old_runs(const RunValues& before, const RunValues& now, double margin,
+                           bool has_alarm) const;
 
   std::size_t stops_before_;
   double fails_;

@@ -85,7 +85,7 @@ void add_command(const VariantResult& row, Notes& notes) {
     if (!std::ranges::contains(most_severe->metrics, regression::text_of(each.that, each.during))) continue;
     const std::optional<std::size_t> run = verdict::worst_run(result.scenario, i, result.outcome);
     most_severe->command = fmt::format("{} --repeat {} --seed {}", row.run, run ? 1 : result.outcome.runs,
-                                   result.outcome.seed + run.value_or(0));
+                                       result.outcome.seed + run.value_or(0));
   }
 }
 

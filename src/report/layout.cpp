@@ -25,8 +25,9 @@ std::string next_step(std::string_view label, std::string_view text, const TextS
 }
 
 std::string report_in(const std::string& directory) {
-  return directory.empty() ? ""
-                        : next_step("Report", directory + "/page.html (also report.md, logs, messages)", {});
+  return directory.empty()
+             ? ""
+             : next_step("Report", directory + "/page.html (also report.md, logs, messages)", {});
 }
 
 std::string remark_on_step(std::string_view text, const TextStyle& style) {

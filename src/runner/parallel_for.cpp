@@ -22,7 +22,7 @@ void on_threads(std::uint64_t threads, const std::function<void()>& work) {
 }
 
 void parallel_for(std::size_t count, std::size_t worth_a_thread,
-                      const std::function<void(std::size_t)>& each) {
+                  const std::function<void(std::size_t)>& each) {
   std::vector<std::exception_ptr> thrown(count);
   std::atomic<std::size_t> next = 0;
   const std::size_t threads = (count + worth_a_thread - 1) / worth_a_thread;

@@ -16,6 +16,6 @@ void on_threads(std::uint64_t threads, const std::function<void()>& work);
 /// Calls `each` with 0 … count - 1, in any order, on all processors. A thread is started only for every
 /// `worth_a_thread` calls. If calls throw, throws the exception of the call with the lowest number.
 void parallel_for(std::size_t count, std::size_t worth_a_thread,
-                      const std::function<void(std::size_t)>& each);
+                  const std::function<void(std::size_t)>& each);
 
 }  // namespace hearsay::runner

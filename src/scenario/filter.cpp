@@ -228,7 +228,9 @@ std::optional<std::string> syntax_error_in_filter(const std::string& filter) {
 }
 
 std::string_view release_of_jq() {
-  return syntax_error_in_filter("if . then . end") ? "1.6" : syntax_error_in_filter("trim") ? "1.7" : "1.8 or later";
+  return syntax_error_in_filter("if . then . end") ? "1.6"
+         : syntax_error_in_filter("trim")          ? "1.7"
+                                                   : "1.8 or later";
 }
 
 FilterOutput filtered(const std::string& filter, std::string_view text) {

@@ -129,8 +129,9 @@ void name_secret(const Spot& spot, const std::string& secret, const Table& tree,
 bool conceal_spot(const Spot& spot, const Table& tree, NamedSecrets named) {
   std::erase_if(named, [&](const auto& each) {
     const std::string& secret = each.second;
-    const bool is_complete = secret == spot.text || (secret.find_first_of("0123456789") != std::string::npos &&
-                                                  (' ' + spot.text + ' ').contains(' ' + secret + ' '));
+    const bool is_complete =
+        secret == spot.text || (secret.find_first_of("0123456789") != std::string::npos &&
+                                (' ' + spot.text + ' ').contains(' ' + secret + ' '));
     return !spot.text.contains(secret) || !can_name_secret(tree, each.first) ||
            (secret.size() < kNoWord && !(spot.reaches_program && is_complete) &&
             !std::ranges::contains(secrets_at(spot), secret));

@@ -21,7 +21,7 @@ enum class KeyRole : std::uint8_t {
   fault,
 
   // The program.
-  semantics,   ///< The key says what clients write and read, and what the answers promise. So it decides the
+  semantics,  ///< The key says what clients write and read, and what the answers promise. So it decides the
               ///< metrics.
   operation,  ///< The key says how Hearsay sets up, inspects and ends a node.
   start,      ///< The key decides how a node starts, and no command can do the same.

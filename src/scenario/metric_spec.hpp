@@ -26,7 +26,7 @@ struct MetricSpec {
     never,           ///< it only measures
     without_faults,  ///< only `try` demands that
     always,          ///< it counts its findings, and each of them is a failure
-    advisory,          ///< it counts its findings, and they only warn
+    advisory,        ///< it counts its findings, and they only warn
   };
 
   /// What the timeline of a finding follows.
@@ -42,7 +42,7 @@ struct MetricSpec {
   /// Of several failures, the gravest is told first, since it may have caused the others.
   int priority = 0;
   bool may_recover = false;  ///< a longer quiet time might mend it
-  bool is_loss = false;   ///< it counts versions that did not arrive, which best effort allows under faults
+  bool is_loss = false;  ///< it counts versions that did not arrive, which best effort allows under faults
 
   TimelineKind timeline = TimelineKind::moment;
   std::string_view title = {};  ///< of a finding; {node} and {version} stand for its own

@@ -46,8 +46,8 @@ inline constexpr std::string_view kWorkloadOfMaps = "map";
 
 /// [nodes]: the program that every node runs. No command: nodes run the protocol of [gossip].
 struct ProgramConfig {
-  std::string command = {};  ///< for a shell
-  std::string directory = {};   ///< where it starts; may have placeholders; empty: where Hearsay was started
+  std::string command = {};    ///< for a shell
+  std::string directory = {};  ///< where it starts; may have placeholders; empty: where Hearsay was started
   std::vector<std::string> environment = {};  ///< NAME=value, besides what Hearsay was started with
   std::string workload = "broadcast";
   std::string topology = "grid";
@@ -98,7 +98,8 @@ struct ProgramConfig {
 struct ClientConfig {
   std::optional<std::uint32_t> count = {};  ///< nothing: one for each node
   std::optional<std::uint64_t> reads = {};  ///< among the writes; nothing: one for each write, up to a limit
-  std::optional<Duration> recovery_period = {};       ///< before the last read; nothing: longer if the program is slow
+  std::optional<Duration> recovery_period =
+      {};  ///< before the last read; nothing: longer if the program is slow
   std::optional<Duration> recheck =
       {};             ///< how soon a wait for servers asks them again; it ends rounds sooner
   bool timed = true;  ///< more reads measure latency; for a Maelstrom program, in another run

@@ -189,7 +189,9 @@ ClientConfig read_clients(Fields fields, const Scenario& scenario, Fields& top, 
         member != nullptr && scenario.programs.server && !(key == "count" && scenario.programs.owned))
       fields.refuse(*member,
                     "is not for servers: \"write\" and \"read\" in [nodes] say what their clients do");
-  const auto takes_writes = [&](NodeId node) { return requirements_of(scenario.programs, node).takes_writes; };
+  const auto takes_writes = [&](NodeId node) {
+    return requirements_of(scenario.programs, node).takes_writes;
+  };
   if (clients.count && scenario.programs.owned &&
       std::ranges::none_of(std::views::iota(NodeId{0}, std::min(*clients.count, scenario.cluster.nodes)),
                            takes_writes))

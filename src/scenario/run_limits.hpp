@@ -87,7 +87,8 @@ struct RunLimits {
   /// Earlier control runs have upheld these excuses and causes, so this run does not ask again.
   std::set<std::string> confirmed_causes = {};
 
-  bool checks_overlapping_actions = false;  ///< An action that ends in time keeps its bound, also beside another one.
+  bool checks_overlapping_actions =
+      false;  ///< An action that ends in time keeps its bound, also beside another one.
 
   std::optional<Duration> time_to_count(const std::string& signature) const {
     const auto found = seen.find(signature);

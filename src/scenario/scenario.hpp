@@ -105,7 +105,7 @@ struct RunConfig {
   std::shared_ptr<const Scenario> unstretched = {};  ///< It is null unless the seed has stretched the times.
   std::optional<std::uint32_t> first_runs = {};      ///< `hearsay check` begins with so many runs.
   std::optional<DurationModel> age =
-      {};                        ///< The formed cluster idles for a time in this range before the run begins.
+      {};  ///< The formed cluster idles for a time in this range before the run begins.
   bool uses_measured_rate = false;  ///< A bound on a rate holds if the measured rate meets it.
 };
 
@@ -163,8 +163,8 @@ enum class Effect : std::uint8_t {
   steps,     ///< wall clocks
   misleads,  ///< their lookups of names
   joins,
-  requests,     ///< as an operator
-  settles,  ///< it ends a round
+  requests,  ///< as an operator
+  settles,   ///< it ends a round
 };
 
 /// `when` of a fault: it opens after the first line from `at` on that fits a pattern.

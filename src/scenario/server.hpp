@@ -66,7 +66,7 @@ struct RequestSpec {
   Duration within = 0;
   std::shared_ptr<const RequestSpec> effect = {};
   bool only_warns = false;
-  std::string text_of_within = {};    ///< It may have placeholders.
+  std::string text_of_within = {};               ///< It may have placeholders.
   std::optional<Duration> fault_free_time = {};  ///< It takes the place of kFaultFreeTimeBeforeAction.
   std::vector<std::string> except =
       {};  ///< These kinds of fault, and these actions, may break the invariant.
@@ -160,8 +160,8 @@ inline bool is_at_or_below(std::string_view path, std::string_view directory) {
 
 /// Whether a path is a private one of the server, or below one.
 inline bool is_private(const Server& server, std::string_view path) {
-  return std::ranges::any_of(server.private_paths,
-                             [path](const std::string& directory) { return is_at_or_below(path, directory); });
+  return std::ranges::any_of(
+      server.private_paths, [path](const std::string& directory) { return is_at_or_below(path, directory); });
 }
 
 /// Whether no client writes, since "write" follows the log.

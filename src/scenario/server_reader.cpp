@@ -179,7 +179,7 @@ void read_map(Server& server, bool is_map, const Values& values, std::vector<Inp
   RequestSpec& read = *server.read;
   // A script that lists keys and versions may have its own {key}, as in a string of Python.
   read.reads_each_key = has_key(server.read, values) &&
-                       (read.form != RequestSpec::Form::run || Pattern(read.match).groups() < 2);
+                        (read.form != RequestSpec::Form::run || Pattern(read.match).groups() < 2);
   const bool is_plain = read.match == R"((\d+))" || (read.reads_each_key && read.takes_any_number);
   if (is_plain) read.match = R"(\d+"?\s*[:=]|(\d+))";  // The 3 of "k3": 17 is no version.
   const int groups = Pattern(read.match).groups();

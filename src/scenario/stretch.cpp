@@ -19,15 +19,15 @@ struct FaultScaling {
 
 // Some bugs need a step between two timeouts, so the factors lie close together.
 constexpr auto kStretches = std::to_array<FaultScaling>({{},
-                                                    {4, true, true},
-                                                    {2, false, true},
-                                                    {},
-                                                    {1, true},
-                                                    {2},
-                                                    {},
-                                                    {3, false, true},
-                                                    {1.4, false, true},
-                                                    {}});
+                                                         {4, true, true},
+                                                         {2, false, true},
+                                                         {},
+                                                         {1, true},
+                                                         {2},
+                                                         {},
+                                                         {3, false, true},
+                                                         {1.4, false, true},
+                                                         {}});
 
 FaultScaling stretch_of(const RunConfig& run, std::uint64_t seed) {
   return run.stretch && run.exact_seed ? kStretches.at((seed - *run.exact_seed) % kStretches.size())

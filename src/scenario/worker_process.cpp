@@ -102,7 +102,7 @@ void isolate_worker(int socket, rlim_t max_mapped_bytes) {
 }
 
 [[noreturn]] void serve_calls(const std::function<WorkerMessage(const WorkerMessage&)>& handle,
-                               Duration limit) try {
+                              Duration limit) try {
   const itimerval timer = {.it_interval = {}, .it_value = {limit / kSecond, limit % kSecond}};
   send_message(STDIN_FILENO, {});
   while (const std::optional<WorkerMessage> request = receive_message(STDIN_FILENO))

@@ -27,8 +27,8 @@ std::optional<metrics::ExtendedWait> overtime_in(const TestResult& result) {
 /// Plain `run` has no patience, so the row gets the longest wait of its rounds and of its control runs.
 void apply_needed_recovery_period(Confirmation& run) {
   const metrics::RecoveryWaits& waits = run.result.run_result().waits;
-  const Duration needed = std::max(
-      {run.waited ? run.waited->recovery_period : 0, waits.needed ? waits.needed->recovery_period : 0, waits.of_controls});
+  const Duration needed = std::max({run.waited ? run.waited->recovery_period : 0,
+                                    waits.needed ? waits.needed->recovery_period : 0, waits.of_controls});
   if (needed <= run.test.recovery_period()) return;
   run.test.test.recovery_period = needed;
   run.test.test.budget.reset();
@@ -59,7 +59,8 @@ std::optional<Confirmation> Confirmer::confirm(const Test& test, TestResult firs
   if (needs_longer_wait(confirmed)) {
     wait_longer(confirmed);
     learn(confirmed.result);
-    if (confirmed.waited && confirmed.result.missing() == 0) learn_slowness(confirmed.waited->recovery_period);
+    if (confirmed.waited && confirmed.result.missing() == 0)
+      learn_slowness(confirmed.waited->recovery_period);
   }
   confirmed.end = end_of(confirmed);
   apply_needed_recovery_period(confirmed);
@@ -86,7 +87,8 @@ scenario::RunLimits Confirmer::limits_for(const Test& test, std::optional<RunEnd
   scenario::RunLimits limits = {.name = !test.is_fixed()          ? "generated"
                                         : test.test.steps.empty() ? "calm_test"
                                                                   : "fixed_test",
-                                .follow_up_level = test.is_fixed() ? scenario::FollowUpLevel::causes : scenario::FollowUpLevel::signatures,
+                                .follow_up_level = test.is_fixed() ? scenario::FollowUpLevel::causes
+                                                                   : scenario::FollowUpLevel::signatures,
                                 .may_extend_wait = is_server,
                                 .longest_wait = is_server ? learned_.longest_wait : 0,
                                 .has_short_hangs = has_short_hangs(),
@@ -157,9 +159,10 @@ void Confirmer::wait_longer(Confirmation& confirmed) {
   runner::ProgressLine line(listener_);
   line.say(confirmed.test.name + ": waiting longer");
   Test test = confirmed.test;
-  checks::WaitExtension extension(test.busy_until(),
-                                  {test.recovery_period(), confirmed.result.run_result().work, confirmed.result.missing()},
-                                  learned_.longest_wait);
+  checks::WaitExtension extension(
+      test.busy_until(),
+      {test.recovery_period(), confirmed.result.run_result().work, confirmed.result.missing()},
+      learned_.longest_wait);
   if (!program_.server()) test.test.is_timed = false;
   test.test.budget = extension.budget();
   const auto run_with = [&](Duration recovery_period) {
@@ -221,11 +224,11 @@ void Confirmer::remember_kinds(const std::string& signature) {
 std::string Confirmer::signature_of(const verdict::Failure& bug, const TestResult& result) const {
   const std::string own = bug.signature();
   if (!bug.is_new()) return checks::without_kinds(bug.entry) == own ? bug.entry : own;
-  const auto run_result = std::ranges::find_if(with_kinds_, [&](const std::string& each) {
+  const auto found = std::ranges::find_if(with_kinds_, [&](const std::string& each) {
     return checks::without_kinds(each) == own &&
            std::ranges::includes(checks::kinds_in(result.scenario.faults), checks::kinds_named_by(each));
   });
-  return run_result == with_kinds_.end() ? own : *run_result;
+  return found == with_kinds_.end() ? own : *found;
 }
 
 bool Confirmer::has_seen(const verdict::Failure& bug, const TestResult& result) const {
@@ -235,7 +238,8 @@ bool Confirmer::has_seen(const verdict::Failure& bug, const TestResult& result) 
 
 /// How long a failure with this stem of a signature must last to count again.
 Duration Confirmer::to_show(const std::string& stem) const {
-  return recovered_after_.contains(stem) ? triage::to_show_again(recovered_after_.at(stem)) : triage::kToShowAgain;
+  return recovered_after_.contains(stem) ? triage::to_show_again(recovered_after_.at(stem))
+                                         : triage::kToShowAgain;
 }
 
 triage::ShrinkHints Confirmer::hints_for(const metrics::Finding& finding) const {

@@ -84,7 +84,9 @@ class Confirmer {
 
   /// The longest quiet time that the program has needed.
   Duration recovery_period() const { return recovery_period_; }
-  void raise_recovery_period(Duration recovery_period) { recovery_period_ = std::max(recovery_period_, recovery_period); }
+  void raise_recovery_period(Duration recovery_period) {
+    recovery_period_ = std::max(recovery_period_, recovery_period);
+  }
 
   /// Returns what the minimizer may assume for a failure with this finding.
   triage::ShrinkHints hints_for(const metrics::Finding& finding) const;
@@ -111,7 +113,8 @@ class Confirmer {
   std::vector<std::string> with_kinds_;          // These signatures of new failures have kinds of fault.
   std::set<std::string> true_hangs_;  // The hangs with these signatures have outlasted the full bound.
   std::map<std::string, Duration> recovered_after_;  // See metrics::Waits.
-  Duration recovery_period_ = std::max(kDefaultRecoveryPeriod, program_.server() ? 0 : program_.file.clients.recovery_period.value_or(0));
+  Duration recovery_period_ = std::max(
+      kDefaultRecoveryPeriod, program_.server() ? 0 : program_.file.clients.recovery_period.value_or(0));
   bool computes_long_ = false;  // A node has outlasted the short bound of a hang, but not the full one.
 };
 

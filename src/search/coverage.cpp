@@ -61,7 +61,7 @@ void want_choices_of(const ProgramUnderTest& program, Recorder& recorder) {
 void want_bounds_of(const ProgramUnderTest& program, Recorder& recorder) {
   for (const scenario::Server* server : scenario::servers_in(program.file.programs))
     for (const auto& [requests, name_of] : {std::pair(&server->actions, &checks::bound_of_action),
-                                        std::pair(&server->invariants, &checks::bound_of_invariant)})
+                                            std::pair(&server->invariants, &checks::bound_of_invariant)})
       for (const auto& [name, ask] : *requests)
         if (ask.within > 0)
           recorder.want({Category::feature, name_of(name)},
@@ -76,11 +76,12 @@ void note_checks(const TestResult& result, const ProgramUnderTest& program, Reco
     const checks::MetricSpec& metric =
         *std::ranges::find_if(kind.metrics, &checks::MetricSpec::counts_findings);
     const record::CoverageItem check = {Category::check, std::string(kind.subject)};
-    const bool has_too_few_nodes = run_result.too_many_nodes_crashed && metric.state != checks::MetricSpec::State::none;
+    const bool has_too_few_nodes =
+        run_result.too_many_nodes_crashed && metric.state != checks::MetricSpec::State::none;
     const auto unevaluated = run_result.unevaluated.find(metric.name);
     const std::string why_not = unevaluated != run_result.unevaluated.end() ? unevaluated->second
-                                : has_too_few_nodes                    ? "a crash left no cluster"
-                                                                 : "";
+                                : has_too_few_nodes                         ? "a crash left no cluster"
+                                                                            : "";
     if (run_result.stats_of(metric.name) && !has_too_few_nodes) recorder.facts().counts[check] = 1;
     recorder.want(check,
                   {check.name + (metric.is_loss && !program.promises_delivery() ? ", which only warn" : ""),
@@ -151,7 +152,8 @@ void want_features_of(const ProgramUnderTest& program, const std::set<SanitizerB
   // Stored parts know a feature by its name, which is `what` unless it is given.
   const auto add = [&](bool is_open, const std::string& what, const std::string& suggestion,
                        const char* name = nullptr) {
-    if (is_open) recorder.want({Category::feature, name == nullptr ? what : name}, {what, suggestion, ++index});
+    if (is_open)
+      recorder.want({Category::feature, name == nullptr ? what : name}, {what, suggestion, ++index});
   };
 
   add(program.has_versions() && !program.is_durable() && !program.has_one_process(),

@@ -163,19 +163,20 @@ void examine(runner::Runner& runner, const ProgramUnderTest& program, Counterexa
   test.test.budget = 2 * failure.work + kWorkToWaitAgain;
   listener.shrinks(0);
   if (failure.can_shrink)
-    failure.smallest =
-        triage::shrink(runner, scenario_of(test, program), listener,
-                       {.max = work - kept_for_report,
-                        .min_runs = work == 0 ? 0 : kMinCandidates,
-                        .keeps_nodes = program.nodes.has_value(),
-                        .signature = failure.symptom(),
-                        .extended_recovery_period = work == 0 ? test.recovery_period() : failure.waited.value_or(test.recovery_period()),
-                        .undisturbed = [&listener] { return listener.undisturbed(); },
-                        .hints = hints,
-                        .notes = &failure.notes,
-                        .advanced = [&listener](double share) { listener.shrinks(share); },
-                        .failed = failure.outcome.get(),
-                        .run_smallest = std::bind_front(&TryListener::run_smallest, &listener)});
+    failure.smallest = triage::shrink(
+        runner, scenario_of(test, program), listener,
+        {.max = work - kept_for_report,
+         .min_runs = work == 0 ? 0 : kMinCandidates,
+         .keeps_nodes = program.nodes.has_value(),
+         .signature = failure.symptom(),
+         .extended_recovery_period =
+             work == 0 ? test.recovery_period() : failure.waited.value_or(test.recovery_period()),
+         .undisturbed = [&listener] { return listener.undisturbed(); },
+         .hints = hints,
+         .notes = &failure.notes,
+         .advanced = [&listener](double share) { listener.shrinks(share); },
+         .failed = failure.outcome.get(),
+         .run_smallest = std::bind_front(&TryListener::run_smallest, &listener)});
   if (runner.interrupted() && !failure.smallest) return;
   if (failure.smallest) {
     std::vector<std::string> lines = thresholds_in_words(*failure.smallest, test.test);

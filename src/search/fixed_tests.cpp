@@ -13,10 +13,10 @@
 #include "base/errors.hpp"
 #include "base/formatting.hpp"
 #include "base/units.hpp"
-#include "checks/membership_views.hpp"
 #include "checks/bounds.hpp"
-#include "checks/finding_kinds.hpp"
 #include "checks/evaluation/signature.hpp"
+#include "checks/finding_kinds.hpp"
+#include "checks/membership_views.hpp"
 #include "checks/request_results.hpp"
 #include "checks/writes_under_faults.hpp"
 #include "faults/kinds.hpp"
@@ -206,8 +206,8 @@ std::optional<metrics::Outcome> FixedTests::run_fault_free(const Test& entry) {
   tester_.fault_free_phrases = fault_free.run_result().phrases;
   tester_.traffic = fault_free.run_result().traffic;
   tester_.pace = MessagePace(fault_free.scenario, outcome);
-  want_features_of(program_, fault_free.run_result().builds, trial_.has_virtual_time && tester_.plan.has(kSearch),
-                   recorder_);
+  want_features_of(program_, fault_free.run_result().builds,
+                   trial_.has_virtual_time && tester_.plan.has(kSearch), recorder_);
   recorder_.set_conditions(
       tester_.plan.conditions +
       (fault_free.run_result().builds.contains(SanitizerBuild::with_detector) ? ", with a detector" : ""));
@@ -245,7 +245,7 @@ void FixedTests::give_up(const Test& fault_free, const metrics::Outcome& outcome
 /// In virtual time the first row of a Maelstrom program had two runs. A run takes less than its size says
 /// if the start is dear.
 void FixedTests::report_time_estimate(Duration fault_free, std::uint64_t fault_free_size,
-                           const std::vector<Test>& tests) {
+                                      const std::vector<Test>& tests) {
   constexpr double kLong = 40;
   constexpr double kOfSearch = 6;
   double runs = 0;

@@ -40,7 +40,8 @@ class FixedTests {
   void end(const std::string& name, record::TestRecord test);
   std::optional<metrics::Outcome> run_fault_free(const Test& entry);
   void give_up(const Test& fault_free, const metrics::Outcome& outcome);
-  void report_time_estimate(Duration fault_free, std::uint64_t fault_free_size, const std::vector<Test>& tests);
+  void report_time_estimate(Duration fault_free, std::uint64_t fault_free_size,
+                            const std::vector<Test>& tests);
   bool passes_if_listed(const Test& entry);
   void evaluate_refused(const Test& entry, const std::exception_ptr& thrown);
   record::TestRecord evaluate(Confirmation run);

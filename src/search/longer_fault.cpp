@@ -30,8 +30,8 @@ bool misses(const Test& test, const TestResult& result) {
 /// A quick restart among writes is meant to go unnoticed.
 bool is_too_short(const Test& test, const TestResult& result) {
   constexpr Duration kQuick = 10 * kSecond;
-  return !test.is_extra && test.test.steps.size() == 1 && test.test.steps[0].length() && result.is_evaluated() &&
-         (result.outcome.versions.empty() || test.test.steps[0].length() > kQuick) &&
+  return !test.is_extra && test.test.steps.size() == 1 && test.test.steps[0].length() &&
+         result.is_evaluated() && (result.outcome.versions.empty() || test.test.steps[0].length() > kQuick) &&
          goes_unnoticed(test, result);
 }
 
@@ -71,7 +71,8 @@ std::optional<Confirmation> run_with_longer_fault(const Confirmation& first, Tes
         fmt::format(". The fault lasted {}, since no node noticed one of {}", format_duration(length),
                     format_duration(test.test.steps[0].length().value_or(0)));
   }
-  test.test.budget = 4 * std::max(first.before_wait.scenario.clients.budget.value_or(0), missed.run_result().work);
+  test.test.budget =
+      4 * std::max(first.before_wait.scenario.clients.budget.value_or(0), missed.run_result().work);
   test.test.recovery_period = std::max(test.recovery_period(), tester.confirmer.recovery_period());
   for (testgen::TestStep& step : test.test.steps)
     step.set_length(std::max(step.length().value_or(0), length));

@@ -11,8 +11,8 @@
 #include "base/errors.hpp"
 #include "base/random.hpp"
 #include "base/units.hpp"
-#include "checks/finding_kinds.hpp"
 #include "checks/evaluation/evaluate.hpp"
+#include "checks/finding_kinds.hpp"
 #include "scenario/written.hpp"
 #include "workload/kinds.hpp"
 
@@ -163,7 +163,8 @@ double ok_fraction(const metrics::MaelstromMetrics& metrics) {
   return static_cast<double>(metrics.answered) / static_cast<double>(metrics.operations);
 }
 
-std::vector<metrics::Finding> objections(const MaelstromTest& test, const metrics::ProgramResult& run_result) {
+std::vector<metrics::Finding> objections(const MaelstromTest& test,
+                                         const metrics::ProgramResult& run_result) {
   std::vector<metrics::Finding> all = checks::violations_in(run_result);
   for (const metrics::Finding& warning : run_result.findings)
     if (warning.kind.name == checks::kMalformed.name) all.push_back(warning);

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "checks/finding_kinds.hpp"
 #include "checks/evaluation/signature.hpp"
+#include "checks/finding_kinds.hpp"
 
 namespace hearsay::search {
 namespace {

@@ -106,7 +106,8 @@ Test Search::row_of(std::uint64_t round) const {
   Test test = generated_test(tester_.program, catalog_,
                              testgen::seed_of_run(plan_.seed, plan_.shard.value_or(Shard{}).piece(round)));
   tester_.pace.fit(test.test);
-  if (!tester_.program.server()) test.test.recovery_period = std::max(test.recovery_period(), tester_.confirmer.recovery_period());
+  if (!tester_.program.server())
+    test.test.recovery_period = std::max(test.recovery_period(), tester_.confirmer.recovery_period());
 
   const std::uint64_t budget =
       testgen::turn_of(catalog_.scale, testgen::number_of_run(test.test.seed)).lap->budget;
@@ -139,7 +140,8 @@ void Search::take(const Turn& turn, runner::Runs run) {
   if (const std::optional<Confirmation> confirmed = result_of(turn, std::move(run));
       confirmed && !tester_.runner.interrupted())
     note(*confirmed);
-  if (!tester_.program.server() && tester_.confirmer.recovery_period() != recovery_period) is_suspended_ = true;
+  if (!tester_.program.server() && tester_.confirmer.recovery_period() != recovery_period)
+    is_suspended_ = true;
   tester_.recorder.end_generated_run(rounds_done_, work_);
 }
 
@@ -219,9 +221,9 @@ void Search::note(const Confirmation& run) {
       tester_.recorder.leave_undecided(std::string(record::kGenerated),
                                        fmt::format("a run ({}) has no verdict: {}", in_short(test), why));
     counts.unevaluated = result.fails() || !test.may_not_apply || result.is_missing_verdict() ||
-                              result.run_result().too_many_nodes_crashed
-                          ? 1
-                          : 0;
+                                 result.run_result().too_many_nodes_crashed
+                             ? 1
+                             : 0;
   }
   if (counts.reach || !counts.bugs.empty()) note_coverage(test, result, plan_, tester_.recorder);
 }

@@ -8,8 +8,8 @@
 
 #include "base/rounded.hpp"
 #include "base/units.hpp"
-#include "checks/membership_views.hpp"
 #include "checks/kinds.hpp"
+#include "checks/membership_views.hpp"
 
 namespace hearsay::search {
 namespace {

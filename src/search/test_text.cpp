@@ -11,11 +11,11 @@
 
 #include "base/formatting.hpp"
 #include "base/units.hpp"
-#include "checks/membership_views.hpp"
+#include "checks/evaluation/signature.hpp"
 #include "checks/finding_kinds.hpp"
 #include "checks/gaps.hpp"
-#include "checks/evaluation/signature.hpp"
 #include "checks/kinds.hpp"
+#include "checks/membership_views.hpp"
 #include "scenario/groups.hpp"
 
 namespace hearsay::search {
@@ -69,7 +69,8 @@ std::string of_versions(const Test& test, const metrics::Outcome& outcome) {
   const std::uint64_t writes = summary.published + checks::gaps_of(checks::kCommits, programs).unchecked;
   if (checks::losses_in(programs) > 0)
     return fmt::format("{} of {} acknowledged writes were missing on a node {} after the {}",
-                       checks::losses_in(programs), writes, format_rounded(kUsualDeadline + test.recovery_period()),
+                       checks::losses_in(programs), writes,
+                       format_rounded(kUsualDeadline + test.recovery_period()),
                        test.test.steps.empty() ? "last write" : "faults");
   if (has_wrong_keys(programs)) return fmt::format("some keys are wrong after {} writes", writes);
   for (const std::string_view metric : {checks::kGone, checks::kMissing, checks::kDiverged, checks::kUndone})
@@ -111,7 +112,8 @@ std::string refusals_in(const TestResult& result) {
 
 std::string what_held(const Test& test, const TestResult& result) {
   std::vector<std::string> parts;
-  if (!result.outcome.versions.empty() && (result.scenario.programs.durable || result.has_evaluated_versions()))
+  if (!result.outcome.versions.empty() &&
+      (result.scenario.programs.durable || result.has_evaluated_versions()))
     parts.push_back(of_versions(test, result.outcome));
   parts.push_back(of_late_median(test, result));
   for (const checks::MetricSpec* metric : checks::metric_specs())
@@ -145,14 +147,15 @@ std::string in_brief(const Test& test, const TestResult& result,
   if (overtime) parts.push_back("recovered only within " + format_duration(overtime->recovery_period));
   parts.push_back(of_late_median(test, result));
   if (run_result.count_of(checks::kRefused) > 0)
-    parts.push_back(fmt::format("nodes acknowledged {} of {} writes", test.test.versions - run_result.unanswered,
-                                test.test.versions));
+    parts.push_back(fmt::format("nodes acknowledged {} of {} writes",
+                                test.test.versions - run_result.unanswered, test.test.versions));
   for (const checks::MetricSpec* metric : checks::metric_specs())
     if (const std::optional<metrics::MetricStats> stats = run_result.stats_of(metric->name);
         stats && stats->sum > 0)
       parts.push_back(of_metric(*metric, test, run_result));
   if (goes_unnoticed(test, result)) parts.emplace_back("no node was marked dead");
-  if (!result.outcome.versions.empty() && (result.scenario.programs.durable || result.has_evaluated_versions()))
+  if (!result.outcome.versions.empty() &&
+      (result.scenario.programs.durable || result.has_evaluated_versions()))
     parts.push_back(of_versions(test, result.outcome));
   std::string text;
   for (const std::string& part : parts)
@@ -168,7 +171,8 @@ std::string how_late(const metrics::ExtendedWait& overtime) {
 
 std::string what_failed(const verdict::Failure& failure, const TestResult& result) {
   const metrics::Finding& first = failure.finding;
-  if (!failure.is_violation()) return first.text.empty() ? failure.text() : "without any fault, " + first.text;
+  if (!failure.is_violation())
+    return first.text.empty() ? failure.text() : "without any fault, " + first.text;
   if (first.has_untested_attribution) return failure_in_brief(failure, result);
   std::set<std::string> different;
   for (const metrics::Finding& finding : result.run_result().findings_of(first.metric))

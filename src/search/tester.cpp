@@ -6,10 +6,10 @@
 #include <utility>
 
 #include "base/units.hpp"
-#include "checks/finding_kinds.hpp"
 #include "checks/evaluation/flood.hpp"
 #include "checks/evaluation/same_failure.hpp"
 #include "checks/evaluation/signature.hpp"
+#include "checks/finding_kinds.hpp"
 #include "scenario/written.hpp"
 #include "search/coverage.hpp"
 #include "search/releases.hpp"

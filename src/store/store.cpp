@@ -21,7 +21,7 @@ namespace {
 namespace fs = std::filesystem;
 using Access = Database::Access;
 
-constexpr int kBusyTimeoutMs = 500;             // milliseconds; others lock a store for moments only
+constexpr int kBusyTimeoutMs = 500;          // milliseconds; others lock a store for moments only
 constexpr int kSweepBusyTimeoutMs = 10'000;  // which has more to lose
 
 /// SQLite keeps the log beside the file itself, not beside a link to it.

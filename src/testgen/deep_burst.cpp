@@ -39,12 +39,15 @@ class DeepBurstGenerator {
       if (step_generator.generator->min_nodes > builder.test.nodes || effect == Effect::joins) continue;
       if (effect == Effect::stops && !step_generator.generator->has_length)
         continue;  // that takes long, and empties all memories
-      if (step_generator.generator->place == faults::FaultGenerator::Position::aftermath) aftermaths_.push_back(&step_generator);
-      if (step_generator.generator->place == faults::FaultGenerator::Position::prelude) preludes_.push_back(&step_generator);
+      if (step_generator.generator->place == faults::FaultGenerator::Position::aftermath)
+        aftermaths_.push_back(&step_generator);
+      if (step_generator.generator->place == faults::FaultGenerator::Position::prelude)
+        preludes_.push_back(&step_generator);
       if (step_generator.generator->place != faults::FaultGenerator::Position::anywhere) continue;
       StepGenerators& own = weight_of(effect, builder.catalog) > 0 ? by_effect_[effect] : others;
       own.insert(own.end(),
-                 std::size_t{step_generator.generator->weight} * (step_generator.generator->is_narrow ? odds().narrow_generators : 1),
+                 std::size_t{step_generator.generator->weight} *
+                     (step_generator.generator->is_narrow ? odds().narrow_generators : 1),
                  &step_generator);
       if (effect == Effect::separates && step_generator.generator->may_last)
         cuts_.insert(cuts_.end(), step_generator.generator->weight, &step_generator);
@@ -148,7 +151,8 @@ class DeepBurstGenerator {
   }
 
   /// A way with one of these effects. Null if the catalog lacks the effect that is drawn.
-  const StepGenerator* generator_among(std::initializer_list<Effect> effects, const RandomSource& random) const {
+  const StepGenerator* generator_among(std::initializer_list<Effect> effects,
+                                       const RandomSource& random) const {
     const Effect effect = random.one_of("effect", effects);
     return by_effect_.contains(effect) ? generator_with(effect, random) : nullptr;
   }
@@ -206,8 +210,8 @@ class DeepBurstGenerator {
   /// A node is down for long, and meanwhile the step is about it.
   void draw_aftermath(Choice choice) {
     const Duration down = choice.random.time("down", burst_.longest / 2, burst_.longest);
-    const Choice outage = {generator_with(Effect::stops, choice.random), choice.random, choice.node, choice.at,
-                           down};
+    const Choice outage = {generator_with(Effect::stops, choice.random), choice.random, choice.node,
+                           choice.at, down};
     builder_.add(step_of(outage).set("nodes", scenario::Selector::of_nodes({choice.node})));
     made_.push_back(outage);
     if (odds().aftermath_waits_for_line.comes(choice.random, "waits") &&

@@ -27,9 +27,10 @@ bool is_allowed(const StepGenerator& generator, const FaultCatalog& catalog,
   const scenario::SearchConfig& search = catalog.program.search;
   const FaultGenerator::Position place = generator.generator->place;
   const bool has_no_datagrams = traffic.udp.empty() && !traffic.tcp.empty() &&
-                               generator.kind->target == faults::TargetTraffic::datagrams;
+                                generator.kind->target == faults::TargetTraffic::datagrams;
   if (generator.kind->known.effect == scenario::Effect::misleads && !traffic.most_named) return false;
-  return !std::ranges::contains(search.without, generator.kind->known.declaration.name) && !has_no_datagrams &&
+  return !std::ranges::contains(search.without, generator.kind->known.declaration.name) &&
+         !has_no_datagrams &&
          (place == FaultGenerator::Position::anywhere || catalog.program.programs.server) &&
          catalog.nodes.value_or(kMaxNodes) >= generator.generator->min_nodes;
 }
@@ -51,7 +52,7 @@ TestStep StepGenerator::step(const faults::RandomSource& random, const faults::G
 }
 
 void add_step_generators(FaultCatalog& catalog, const FaultFreeTraffic& traffic,
-              const std::function<bool(const TestCase&)>& is_valid) {
+                         const std::function<bool(const TestCase&)>& is_valid) {
   const faults::GeneratorContext context = {catalog.program.programs, catalog.nodes.value_or(3), 0, kSecond,
                                             catalog.is_durable};
   for (const faults::Kind& kind : faults::kinds())
@@ -75,7 +76,8 @@ void add_step_generators(FaultCatalog& catalog, const FaultFreeTraffic& traffic,
         if (kind.known.on_messages && takes([&](TestStep& own) { part.narrow(own); }))
           step_generator.traffic.push_back(part);
 
-      if (!generator.is_narrow || !step_generator.traffic.empty()) catalog.generators.push_back(std::move(step_generator));
+      if (!generator.is_narrow || !step_generator.traffic.empty())
+        catalog.generators.push_back(std::move(step_generator));
     }
   catalog.pairs = pairs_of(catalog);
 }

@@ -80,6 +80,6 @@ using FaultFreeTraffic = metrics::ProgramResult::Traffic;
 /// Adds the ways that fit the program, and that [search] allows, and their pairs. `is_valid` says whether a
 /// test case loads.
 void add_step_generators(FaultCatalog& catalog, const FaultFreeTraffic& traffic,
-              const std::function<bool(const TestCase&)>& is_valid);
+                         const std::function<bool(const TestCase&)>& is_valid);
 
 }  // namespace hearsay::testgen

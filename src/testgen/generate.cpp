@@ -110,7 +110,8 @@ class Generator {
       const RandomSource own = random_.of(fmt::format("round {}", round));
       if (round > 0) end_round();
       begin = end_ + kAroundBurst;
-      if (members_ < test_.nodes) draw_chain(own.of("join"), *step_generators(joins).front(), members_++, begin);
+      if (members_ < test_.nodes)
+        draw_chain(own.of("join"), *step_generators(joins).front(), members_++, begin);
       const std::vector<NodeId> order =
           builder_.shuffled(odds().keeps_focus.comes(random_, "keeps its focus") ? random_ : own);
       focus = order.front();
@@ -168,7 +169,8 @@ class Generator {
       const std::optional<Duration> fault_free_time =
           catalog_.program.programs.server.value().actions.at(scenario::action_of(step)).fault_free_time;
       if (i > 0 && !fault_free_time) return;
-      builder_.add(step.set_at(test_.steps_end() + fault_free_time.value_or(scenario::kFaultFreeTimeBeforeAction) +
+      builder_.add(step.set_at(test_.steps_end() +
+                               fault_free_time.value_or(scenario::kFaultFreeTimeBeforeAction) +
                                (i == 0 ? scale_.turn : builder_.exchange)));
     }
   }
@@ -219,7 +221,8 @@ class Generator {
     const StepGenerators ordinary = placed(Place::anywhere);
     next_lead_ = turn_.count * ((shape_.rounds.max * shape_.chains.max + 1) / 2);
     std::ranges::copy_if(ordinary, std::back_inserter(half_), [&](const StepGenerator* generator) {
-      return generator->generator->may_last || odds().generator_in_run.comes(random_, generator->generator->name);
+      return generator->generator->may_last ||
+             odds().generator_in_run.comes(random_, generator->generator->name);
     });
     if (half_.empty()) half_ = ordinary;
     cuts_ = step_generators([](const StepGenerator* generator) { return generator->generator->may_last; });

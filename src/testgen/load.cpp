@@ -55,7 +55,9 @@ class LoadGenerator {
                   : std::min<std::int64_t>(static_cast<std::int64_t>(test_.versions), 100));
     if (shape_.steps == Steps::none ||
         (turn_.lap >= &scale_.laps.at(3) && odds().long_recovery_period.comes(random_, "waits")))
-      test_.recovery_period = random_.time("quiet", turn_.lap->recovery_period / 2, turn_.lap->recovery_period) / kSecond * kSecond;
+      test_.recovery_period =
+          random_.time("quiet", turn_.lap->recovery_period / 2, turn_.lap->recovery_period) / kSecond *
+          kSecond;
     aim_at_writes();
   }
 

@@ -41,11 +41,12 @@ bool is_possible(const StepPair& pair, const FaultCatalog& catalog) {
   const Effect first = effect_of(pair.first, catalog);
   const Effect second = effect_of(pair.second, catalog);
   if (second == Effect::joins && (!pair.is_on_peer || first == Effect::joins)) return false;
-  if (!catalog.generators[pair.first.step_generator].generator->has_length) return pair.moment != Moment::before_end;
+  if (!catalog.generators[pair.first.step_generator].generator->has_length)
+    return pair.moment != Moment::before_end;
   if (pair.is_on_peer || pair.moment == Moment::after_end) return true;
   if (pair.first == pair.second || (first == Effect::pauses && second == Effect::requests)) return false;
-  return first != Effect::stops ||
-         (catalog.generators[pair.second.step_generator].kind->known.on_messages && pair.moment == Moment::before_end);
+  return first != Effect::stops || (catalog.generators[pair.second.step_generator].kind->known.on_messages &&
+                                    pair.moment == Moment::before_end);
 }
 
 Duration detection_of(const FaultCatalog& catalog) {

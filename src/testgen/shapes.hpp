@@ -136,7 +136,8 @@ struct SharedOdds {
   OneIn one_traffic = {5};  ///< or only one protocol or port
 
   // Of a chain.
-  OneIn generator_in_run = {2};  ///< a way is among those that a run uses beside the first steps of its chains
+  OneIn generator_in_run = {
+      2};  ///< a way is among those that a run uses beside the first steps of its chains
   OneIn short_step = {3};
   OneIn short_after_join = {8};
   OneIn cut_after_join = {2};  ///< a step after a join parts the new node from others
@@ -159,7 +160,7 @@ struct SharedOdds {
   OneIn keeps_focus = {2};  ///< all bursts of a run are about the same node
   OneIn keeps_kinds = {2};
   OneIn long_step = {2};
-  OneIn concurrent = {3};      ///< a step follows another one within an exchange
+  OneIn concurrent = {3};   ///< a step follows another one within an exchange
   OneIn aims_at_any = {3};  ///< of the earlier steps; else at the last one
   OneIn rival = {3};        ///< another node gets an action at the same time
   OneIn same_action = {2};

@@ -110,8 +110,8 @@ void Thresholds::find_recovery_period() {
   usual.recovery_period = kUsual;
   if (const Duration recovery_period = test_.recovery_period.value_or(0);
       recovery_period > kUsual && candidates_.take(usual) == Oracle::Result::passes)
-    find({.of = Category::recovery_period, .fails = recovery_period, .passes = kUsual, .passing = usual}, {recovery_period}, kSecond,
-         [](TestCase& test, Duration less) { test.recovery_period = less; });
+    find({.of = Category::recovery_period, .fails = recovery_period, .passes = kUsual, .passing = usual},
+         {recovery_period}, kSecond, [](TestCase& test, Duration less) { test.recovery_period = less; });
   candidates_.restore(before);
 }
 

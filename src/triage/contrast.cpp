@@ -58,12 +58,13 @@ void add_incarnations(const metrics::RunLog& run_log, NodeId node, Tick since, s
   for (const metrics::RunLog::ProcessRun& incarnation : run_log.processes) {
     if (incarnation.node != node) continue;
     const bool is_immediate_restart = before != nullptr && before->ends == incarnation.starts;
-    if (before != nullptr && !is_immediate_restart) add({before->ends, Deed::Category::end, "(the node goes down)"});
+    if (before != nullptr && !is_immediate_restart)
+      add({before->ends, Deed::Category::end, "(the node goes down)"});
     if (before != nullptr || incarnation.starts > 0)
       add({incarnation.starts, Deed::Category::restart,
-           is_immediate_restart          ? "(the node goes down, and starts again)"
-           : before != nullptr ? "(the node starts again)"
-                               : "(the node starts)"});
+           is_immediate_restart ? "(the node goes down, and starts again)"
+           : before != nullptr  ? "(the node starts again)"
+                                : "(the node starts)"});
     before = &incarnation;
   }
   if (before != nullptr) add({before->ends, Deed::Category::end, "(the node goes down)"});

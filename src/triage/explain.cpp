@@ -6,8 +6,8 @@
 
 #include "checks/evaluation/evaluate.hpp"
 #include "triage/failure_timeline.hpp"
-#include "triage/suggestions.hpp"
 #include "triage/shrink.hpp"
+#include "triage/suggestions.hpp"
 
 namespace hearsay::triage {
 namespace {
@@ -73,7 +73,8 @@ std::optional<VersionSpread> follow(runner::Runner& runner, Scenario scenario, V
   if (runner.interrupted()) return {};
   const auto record = std::ranges::find(outcome.versions, version, &metrics::VersionRecord::version);
   if (record == outcome.versions.end()) return VersionSpread{version};
-  return VersionSpread{version, *record, spread_recorder.last(), wrong_with(version, outcome), spread_recorder.missed()};
+  return VersionSpread{version, *record, spread_recorder.last(), wrong_with(version, outcome),
+                       spread_recorder.missed()};
 }
 
 OtherSeeds try_seeds_in_simulation(runner::Runner& runner, Scenario scenario) {
@@ -163,8 +164,8 @@ std::optional<Explanation> explain(runner::Runner& runner, const Scenario& scena
     if (!found.failures.empty())
       found.cause = cause_of(runner, scenario, found.failures.front());
     else
-      found.other_seeds =
-          before.programs ? try_seeds_on_programs(runner, scenario) : try_seeds_in_simulation(runner, scenario);
+      found.other_seeds = before.programs ? try_seeds_on_programs(runner, scenario)
+                                          : try_seeds_in_simulation(runner, scenario);
   }
   if (runner.interrupted()) {
     found.cause.reset();

@@ -56,9 +56,9 @@ bool is_not_reproduced(const scenario::Scenario& scenario, const metrics::Outcom
   return shrinking.has_failed && !verdict::failure_with(reproducer.signature, scenario, run);
 }
 
-std::string report_of_run(runner::Runner& runner, const report::Result& evaluated, const metrics::Outcome& run,
-                          const record::Reproducer& reproducer, const ShrinkReport& shrinking,
-                          const ReportContext& context) {
+std::string report_of_run(runner::Runner& runner, const report::Result& evaluated,
+                          const metrics::Outcome& run, const record::Reproducer& reproducer,
+                          const ShrinkReport& shrinking, const ReportContext& context) {
   const scenario::Scenario& scenario = evaluated.scenario;
   if (is_not_reproduced(scenario, run, reproducer, shrinking))
     return fmt::format("# A failure that did not reproduce\n{}\n{}\n{}",

@@ -43,8 +43,8 @@ bool is_not_reproduced(const scenario::Scenario& scenario, const metrics::Outcom
 
 /// Returns the report in Markdown, or "" if the run shows no bug. `runner` looks for a similar run that
 /// passes. In real time two runs differ anyway, so it looks for none.
-std::string report_of_run(runner::Runner& runner, const report::Result& evaluated, const metrics::Outcome& run,
-                          const record::Reproducer& reproducer, const ShrinkReport& shrinking,
-                          const ReportContext& context);
+std::string report_of_run(runner::Runner& runner, const report::Result& evaluated,
+                          const metrics::Outcome& run, const record::Reproducer& reproducer,
+                          const ShrinkReport& shrinking, const ReportContext& context);
 
 }  // namespace hearsay::triage

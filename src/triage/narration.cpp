@@ -31,9 +31,9 @@ bool is_hit_by_fault(const Event& sent) {
 struct Likeness {
   Event::Kind kind;
   EventWeight weight;
-  std::string fate = {};     // of messages; empty: they arrive
-  FaultId fault = kNoFault;  // whose window opens
-  bool carries_version = false;        // the version of the timeline
+  std::string fate = {};         // of messages; empty: they arrive
+  FaultId fault = kNoFault;      // whose window opens
+  bool carries_version = false;  // the version of the timeline
   NodeId from = 0;
   NodeId to = 0;
   std::string type = {};
@@ -142,7 +142,8 @@ class Narration {
     if (is_hit && is_since && event.to == node_ && !was_sent_version_) return EventWeight::essential;
     const bool is_near = event.to == node_ || event.from == node_;
     const bool is_of_others = version_ != 0 && event.version != 0 && !carries_version(event);
-    if (is_hit) return carries_version(event) || (is_near && !is_of_others) ? EventWeight::cause : EventWeight::context;
+    if (is_hit)
+      return carries_version(event) || (is_near && !is_of_others) ? EventWeight::cause : EventWeight::context;
     return carries_version(event) || is_near ? EventWeight::context : EventWeight::none;
   }
 
@@ -230,7 +231,8 @@ class Narration {
         order.push_back(&event);
     }
     std::ranges::stable_sort(order, {}, [&](const Event* event) {
-      const bool is_back_immediately = event->kind == Event::Kind::up && downs.contains({event->to, event->at});
+      const bool is_back_immediately =
+          event->kind == Event::Kind::up && downs.contains({event->to, event->at});
       return std::tuple(event->at, is_back_immediately, event->kind != Event::Kind::change,
                         event->kind == Event::Kind::down, is_send(*event));
     });
@@ -269,7 +271,7 @@ class Narration {
   Tick written_ = kNever;
   std::size_t writes_ = 0;
   Tick end_ = kNever;                                    // of the timeline
-  bool was_sent_version_ = false;                                 // some message to the node had the version
+  bool was_sent_version_ = false;                        // some message to the node had the version
   std::map<NodeId, std::vector<const Event*>> changes_;  // when each node went down and came up
 };
 

@@ -17,8 +17,7 @@ inline bool is_write(const metrics::Event& event) {
 }
 inline bool is_send(const metrics::Event& event) { return event.kind == metrics::Event::Kind::send; }
 inline bool is_view_change(const metrics::Event& event) {
-  return event.kind == metrics::Event::Kind::sees_alive ||
-         event.kind == metrics::Event::Kind::sees_dead;
+  return event.kind == metrics::Event::Kind::sees_alive || event.kind == metrics::Event::Kind::sees_dead;
 }
 inline bool is_window(const metrics::Event& event) { return event.kind == metrics::Event::Kind::open; }
 

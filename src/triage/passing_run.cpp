@@ -82,7 +82,8 @@ class MilderRuns {
   std::optional<PassingRun> without(const Names& missing_parts) {
     if (missing_parts.empty() || !tried_.insert(missing_parts).second) return {};
     testgen::TestCase fewer = test_;
-    std::erase_if(fewer.steps, [&](const testgen::TestStep& step) { return missing_parts.contains(step.name); });
+    std::erase_if(fewer.steps,
+                  [&](const testgen::TestStep& step) { return missing_parts.contains(step.name); });
     std::vector<std::string_view> names(faults_.begin(), faults_.end());
     std::erase_if(names, [&](std::string_view name) { return !missing_parts.contains(std::string(name)); });
     return run(fewer,

@@ -74,7 +74,7 @@ RecordedRun record_run(runner::Runner& runner, const scenario::Scenario& scenari
 }
 
 page::SuggestionSet suggestions_for(runner::Runner& runner, const scenario::Scenario& scenario,
-                            const metrics::Outcome& run) {
+                                    const metrics::Outcome& run) {
   constexpr std::uint64_t kMaxFaults = 10;
   constexpr std::uint64_t kMaxMessages = 20'000'000;  // of built-in nodes, in the runs for all faults
   constexpr std::uint64_t kMaxWork = 200'000;         // the same for programs

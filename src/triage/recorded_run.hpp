@@ -61,6 +61,6 @@ RecordedRun record_run(runner::Runner& runner, const scenario::Scenario& scenari
 /// Remedies for the lost versions of a run. For a live run they come from the simulation, but only if that
 /// loses the same versions. For programs there are none in real time, since those runs do not repeat exactly.
 page::SuggestionSet suggestions_for(runner::Runner& runner, const scenario::Scenario& scenario,
-                            const metrics::Outcome& run);
+                                    const metrics::Outcome& run);
 
 }  // namespace hearsay::triage

@@ -136,7 +136,7 @@ std::string ReportExcerpts::answers() const {
   }
   for (const auto& [key, ask] :
        requests_about(finding, nodes.empty() ? *scenario.programs.server
-                                              : scenario::server_of(scenario.programs, nodes.front()))) {
+                                             : scenario::server_of(scenario.programs, nodes.front()))) {
     std::string answers;
     for (const NodeId node : nodes) {
       if (has_steps)

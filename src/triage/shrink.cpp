@@ -209,9 +209,10 @@ class Runs final : public testgen::Oracle, private runner::RunWatcher {
     const auto own = std::ranges::find(evaluation.expectations, target_.expectation.that,
                                        &verdict::ExpectationResult::that);
     const bool is_evaluated = own != evaluation.expectations.end() &&
-                           own->verdict != verdict::Verdict::inconclusive &&
-                           (!outcome.programs || outcome.programs->unevaluated_steps == 0);
-    return is_evaluated && std::ranges::none_of(bugs, &verdict::Failure::is_new) && !same_in(scenario, outcome);
+                              own->verdict != verdict::Verdict::inconclusive &&
+                              (!outcome.programs || outcome.programs->unevaluated_steps == 0);
+    return is_evaluated && std::ranges::none_of(bugs, &verdict::Failure::is_new) &&
+           !same_in(scenario, outcome);
   }
 
   runner::Runner& runner_;
@@ -251,7 +252,8 @@ testgen::TestCase without_idle_steps(const testgen::TestCase& test, const metric
 Duration longer_to_show(Duration before, const verdict::Failure& target,
                         const metrics::RecoveryWaits& waits) {
   const auto recovered = waits.recovered_after.find(checks::stem_of(target.finding));
-  return recovered == waits.recovered_after.end() ? kNever : std::max(2 * before, to_show_again(recovered->second));
+  return recovered == waits.recovered_after.end() ? kNever
+                                                  : std::max(2 * before, to_show_again(recovered->second));
 }
 
 }  // namespace
@@ -321,8 +323,9 @@ std::optional<ShrinkResult> shrink(runner::Runner& runner, const scenario::Scena
     if (!gives_up)
       extended.hints.to_show =
           longer_to_show(plan.hints.to_show, *target, played.outcome->programs.value().waits);
-    return shrink(runner, variant_of(scenario, extend_recovery_period(testgen::TestCase::of(scenario))).value(), listener,
-                  extended);
+    return shrink(runner,
+                  variant_of(scenario, extend_recovery_period(testgen::TestCase::of(scenario))).value(),
+                  listener, extended);
   }
   if (!failure) return {};
   found.toml = minimal.test.toml();

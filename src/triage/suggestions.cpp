@@ -150,7 +150,7 @@ Suggestion suggestion_of(const Changed& changed, const Outcome& before, const Ou
   std::ranges::set_difference(lost, still, std::back_inserter(suggestion.saves));
   std::ranges::set_difference(still, lost, std::back_inserter(suggestion.loses));
   suggestion.messages = static_cast<double>(after.messages.sent) /
-                    static_cast<double>(std::max<std::uint64_t>(before.messages.sent, 1));
+                        static_cast<double>(std::max<std::uint64_t>(before.messages.sent, 1));
   return suggestion;
 }
 
@@ -169,7 +169,7 @@ std::optional<Outcome> run_if_possible(Runner& runner, const Scenario& scenario)
 
 /// Runs each changed scenario that fits in memory.
 std::vector<Suggestion> try_each(Runner& runner, const std::vector<Changed>& changed, const Outcome& before,
-                             bool has_other_seeds, runner::ProgressLine& line) {
+                                 bool has_other_seeds, runner::ProgressLine& line) {
   std::vector<Scenario> scenarios;
   scenarios.reserve(changed.size());
   for (const Changed& each : changed) scenarios.push_back(repeatable(each.scenario));
@@ -232,7 +232,7 @@ std::vector<Changed> without_several_faults(Runner& runner, const Scenario& scen
 /// Finds the least value of the parameter with which no version is lost. Nothing if one more is enough, or if
 /// even some more are not.
 std::optional<Suggestion> enough_of(Runner& runner, const char* parameter, const Scenario& scenario,
-                                const Outcome& before, bool has_other_seeds) {
+                                    const Outcome& before, bool has_other_seeds) {
   constexpr int kMaxSteps = 8;
   constexpr std::uint64_t kMaxMessages = 10'000'000;
   if (!scenario.programs.command.empty() || before.messages.sent > kMaxMessages) return {};
@@ -296,7 +296,7 @@ std::optional<double> usual_rate(Runner& runner, Scenario scenario) {
 }
 
 std::vector<Suggestion> suggestions(Runner& runner, const Scenario& scenario, const Outcome& before,
-                             runner::Listener& listener, std::optional<std::size_t> max_faults) {
+                                    runner::Listener& listener, std::optional<std::size_t> max_faults) {
   const bool has_other_seeds = !max_faults;
   const std::size_t tried = max_faults.value_or(scenario.faults.size());
   Scenario bare = scenario;
@@ -318,8 +318,8 @@ std::vector<Suggestion> suggestions(Runner& runner, const Scenario& scenario, co
       all.push_back(*enough);
   }
   std::ranges::stable_sort(all, {}, [](const Suggestion& suggestion) {
-    const auto gain =
-        static_cast<std::int64_t>(suggestion.saves.size()) - static_cast<std::int64_t>(suggestion.loses.size());
+    const auto gain = static_cast<std::int64_t>(suggestion.saves.size()) -
+                      static_cast<std::int64_t>(suggestion.loses.size());
     const double usual = std::round(100 * suggestion.usual.value_or(0));  // what saves most with other seeds
     return std::tuple(-usual, -gain, suggestion.messages);
   });

@@ -32,9 +32,9 @@ metrics::Outcome run_again(runner::Runner& runner, const scenario::Scenario& sce
 /// their messages. `before` is the outcome of `run_again` without a change. With `max_faults`, it leaves out
 /// only so many faults, and tries no other seeds.
 std::vector<page::Suggestion> suggestions(runner::Runner& runner, const scenario::Scenario& scenario,
-                                   const metrics::Outcome& before,
-                                   runner::Listener& listener = runner::nobody(),
-                                   std::optional<std::size_t> max_faults = {});
+                                          const metrics::Outcome& before,
+                                          runner::Listener& listener = runner::nobody(),
+                                          std::optional<std::size_t> max_faults = {});
 
 /// The share of versions that commit under other seeds. Nothing for a user's program, as that would take too
 /// long.

@@ -3,8 +3,8 @@
 #include <ranges>
 
 #include "base/units.hpp"
-#include "checks/evaluation/fault_kinds.hpp"
 #include "checks/evaluation/evaluate.hpp"
+#include "checks/evaluation/fault_kinds.hpp"
 #include "checks/kinds.hpp"
 
 namespace hearsay::triage {

@@ -7,9 +7,9 @@
 #include "base/formatting.hpp"
 #include "base/rounded.hpp"
 #include "base/units.hpp"
+#include "checks/evaluation/evaluate.hpp"
 #include "checks/finding_kinds.hpp"
 #include "checks/gaps.hpp"
-#include "checks/evaluation/evaluate.hpp"
 #include "checks/request_results.hpp"
 #include "verdict/caveats.hpp"
 #include "verdict/demand.hpp"
@@ -28,7 +28,7 @@ using scenario::Expectation;
 using scenario::Scenario;
 
 void evaluate_rate(const Scenario& scenario, const Condition& condition, const Outcome& outcome,
-                double wrong_fail, ExpectationResult& evaluated) {
+                   double wrong_fail, ExpectationResult& evaluated) {
   RateEvidence demanded = demand(condition, outcome);
   demanded.goal.is_measured = scenario.run.uses_measured_rate;
   evaluated.verdict = evaluate(demanded, wrong_fail);
@@ -44,16 +44,16 @@ void evaluate_rate(const Scenario& scenario, const Condition& condition, const O
     } else if (demanded.rate.versions() > 0) {
       evaluated.is_infinite = true;
       evaluated.why = falls_on_late_write(summary, condition.quantile)
-                       ? "it is beyond the deadline; "
-                       : fmt::format("it is infinite, since too many {} were lost; ",
-                                     outcome.programs ? "writes" : "versions");
+                          ? "it is beyond the deadline; "
+                          : fmt::format("it is infinite, since too many {} were lost; ",
+                                        outcome.programs ? "writes" : "versions");
     }
   } else {
     evaluated.observed = demanded.rate.value();
     if (!demanded.goal.is_measured)
       evaluated.interval = evaluated.verdict == Verdict::pass
-                            ? interval_of_pass(demanded.rate, demanded.goal.at_least)
-                            : demanded.rate.interval();
+                               ? interval_of_pass(demanded.rate, demanded.goal.at_least)
+                               : demanded.rate.interval();
   }
   if (evaluated.verdict == Verdict::inconclusive)
     evaluated.runs_to_decide = runs_to_decide(demanded, wrong_fail, outcome.runs);
@@ -61,7 +61,8 @@ void evaluate_rate(const Scenario& scenario, const Condition& condition, const O
 }
 
 /// Says how much a pass has tolerated or has not checked.
-void add_gaps(const Condition& condition, const metrics::ProgramResult& run_result, ExpectationResult& evaluated) {
+void add_gaps(const Condition& condition, const metrics::ProgramResult& run_result,
+              ExpectationResult& evaluated) {
   const bool counts_findings = condition.spec != nullptr && condition.spec->counts_findings();
   const bool counts_writes = condition.metric == MetricId::commit_rate ||
                              condition.metric == MetricId::commit_latency ||
@@ -69,7 +70,8 @@ void add_gaps(const Condition& condition, const metrics::ProgramResult& run_resu
   std::uint64_t uncounted = counts_writes ? checks::gaps_of(checks::kCommits, run_result).unchecked : 0;
   if (condition.spec != nullptr && condition.spec->name == checks::kDataRecovery)
     for (const std::string_view metric : {checks::kMissing, checks::kDiverged})
-      uncounted += checks::gaps_of(metric, run_result).tolerated + checks::gaps_of(metric, run_result).unchecked;
+      uncounted +=
+          checks::gaps_of(metric, run_result).tolerated + checks::gaps_of(metric, run_result).unchecked;
   const std::string gaps = counts_findings ? checks::gaps_in_words(*condition.spec, run_result, true)
                            : uncounted > 0
                                ? fmt::format("that leaves out {}, which a node need not have or show",
@@ -77,19 +79,20 @@ void add_gaps(const Condition& condition, const metrics::ProgramResult& run_resu
                                : "";
   if (gaps.empty()) return;
   evaluated.has_gaps = true;
-  evaluated.why = counts_findings && evaluated.observed == 0 ? gaps : fmt::format("{}; {}", evaluated.why, gaps);
+  evaluated.why =
+      counts_findings && evaluated.observed == 0 ? gaps : fmt::format("{}; {}", evaluated.why, gaps);
 }
 
 ExpectationResult evaluate_one(const Scenario& scenario, std::size_t index, const Outcome& outcome,
-                            std::size_t rates) {
+                               std::size_t rates) {
   const Expectation& expectation = scenario.expectations[index];
   const Condition& condition = expectation.condition;
   ExpectationResult evaluated{.that = expectation.that,
-                           .observed = {},
-                           .interval = {},
-                           .why = {},
-                           .during = expectation.during,
-                           .severity = expectation.severity};
+                              .observed = {},
+                              .interval = {},
+                              .why = {},
+                              .during = expectation.during,
+                              .severity = expectation.severity};
   const double wrong_fail = kWrongFail / static_cast<double>(rates);
   if (!condition.is_rate())
     evaluate_per_run_bound(scenario, index, outcome, evaluated);
@@ -124,16 +127,16 @@ std::vector<std::string> unevaluated_in(const Scenario& scenario, const Scenario
   for (const auto& [written, evaluated] : std::views::zip(scenario.expectations, evaluation.expectations))
     if (scenario::is_requested(written) && evaluated.severity == scenario::Severity::fail &&
         evaluated.verdict == Verdict::inconclusive && evaluated.is_unobserved)
-      all.push_back(
-          fmt::format(R"(no run has checked {}: {}. Let a run check it, or give it severity = "warn")",
-                      quote(evaluated.that), evaluated.obstacle.empty() ? evaluated.why : evaluated.obstacle));
+      all.push_back(fmt::format(
+          R"(no run has checked {}: {}. Let a run check it, or give it severity = "warn")",
+          quote(evaluated.that), evaluated.obstacle.empty() ? evaluated.why : evaluated.obstacle));
   return all;
 }
 
 bool has_lost_a_node(const Scenario& scenario, const Outcome& outcome) {
-  return std::ranges::any_of(checks::evaluate(scenario, outcome).failures(), [](const metrics::Finding& each) {
-    return each.takes_out && each.metric == checks::kCrashes;
-  });
+  return std::ranges::any_of(
+      checks::evaluate(scenario, outcome).failures(),
+      [](const metrics::Finding& each) { return each.takes_out && each.metric == checks::kCrashes; });
 }
 
 Verdict worst(const ScenarioResult& evaluation) {
@@ -183,7 +186,7 @@ ScenarioResult evaluate(const Scenario& scenario, const Outcome& outcome, std::s
     evaluation.reasons.push_back(std::move(*why));
   const bool do_others_warn = std::ranges::any_of(scenario.expectations, &Expectation::others_warn);
   const bool has_complete_run = scenario::is_regression_test(scenario) && !do_others_warn &&
-                             accept_known_failures(scenario, outcome, evaluation);
+                                accept_known_failures(scenario, outcome, evaluation);
   if (outcome.programs && outcome.programs->unevaluated_steps > 0 && !has_complete_run)
     evaluation.reasons.push_back(
         fmt::format("not everything was checked: the cluster could not go on, and {} came after that",

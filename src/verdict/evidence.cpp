@@ -55,7 +55,7 @@ void add_faults_without_hit(const scenario::Scenario& scenario, const metrics::O
     if (fault.off || rule.is_optional || fault.hit > 0) continue;
     evaluation.missed_faults[evaluation.reasons.size()] = fault.name;
     evaluation.reasons.push_back(fmt::format("fault {} never hit: {}", quote(fault.name),
-                                            cause(fault, rule, scenario.publish.time_of(1))));
+                                             cause(fault, rule, scenario.publish.time_of(1))));
   }
   if (std::optional<std::string> why =
           outcome.programs ? checks::why_no_write_met(*outcome.programs, scenario) : std::nullopt;

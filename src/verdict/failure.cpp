@@ -8,11 +8,11 @@
 #include <set>
 #include <tuple>
 
-#include "checks/finding_kinds.hpp"
-#include "checks/evaluation/fault_kinds.hpp"
 #include "checks/evaluation/evaluate.hpp"
+#include "checks/evaluation/fault_kinds.hpp"
 #include "checks/evaluation/same_failure.hpp"
 #include "checks/evaluation/signature.hpp"
+#include "checks/finding_kinds.hpp"
 #include "verdict/during.hpp"
 
 namespace hearsay::verdict {

@@ -14,15 +14,15 @@
 #include "base/rounded.hpp"
 #include "base/text.hpp"
 #include "base/units.hpp"
+#include "checks/evaluation/same_failure.hpp"
+#include "checks/evaluation/signature.hpp"
 #include "checks/finding_kinds.hpp"
 #include "checks/gaps.hpp"
 #include "checks/invariants.hpp"
-#include "checks/evaluation/same_failure.hpp"
-#include "checks/evaluation/signature.hpp"
 #include "checks/kinds.hpp"
-#include "verdict/uncertainty.hpp"
 #include "verdict/during.hpp"
 #include "verdict/run_values.hpp"
+#include "verdict/uncertainty.hpp"
 
 namespace hearsay::verdict {
 namespace {
@@ -67,7 +67,8 @@ bool may_turn(const Condition& condition, double observed) {
 std::string why_no_metric(const checks::MetricSpec& metric, const Outcome& outcome) {
   if (!outcome.programs) return "only programs in [nodes] have this metric";
   const std::optional<metrics::MetricStats> stats = outcome.programs->stats_of(metric.name);
-  if (const auto why = outcome.programs->unevaluated.find(metric.name); why != outcome.programs->unevaluated.end())
+  if (const auto why = outcome.programs->unevaluated.find(metric.name);
+      why != outcome.programs->unevaluated.end())
     return why->second;
   if (stats)
     return fmt::format("{}{}", outcome.runs > 1 ? "in some runs, " : "",
@@ -221,9 +222,9 @@ std::string apart(const Outcome& outcome, std::size_t run, double keys) {
   int shown = 0;
   for (const metrics::DivergentKey& apart : outcome.served->apart)
     if (apart.run == run && ++shown <= kMaxKeys)
-      text += fmt::format("; {} the newest value of {} (version {}),{} since {}", describe_missing_nodes(apart.behind),
-                          quote(apart.key), apart.newest, apart.behind.size() > 1 ? " the first" : "",
-                          format_duration(apart.since));
+      text += fmt::format("; {} the newest value of {} (version {}),{} since {}",
+                          describe_missing_nodes(apart.behind), quote(apart.key), apart.newest,
+                          apart.behind.size() > 1 ? " the first" : "", format_duration(apart.since));
   return text;
 }
 
@@ -255,13 +256,14 @@ RunExplanation explanation_of(const Condition& condition, const Outcome& outcome
       ++explanation.findings;
     }
   }
-  return explanation.text.empty() ? RunExplanation{outcome.programs->worst_case_of(condition.spec->name, run)} : explanation;
+  return explanation.text.empty() ? RunExplanation{outcome.programs->worst_case_of(condition.spec->name, run)}
+                                  : explanation;
 }
 
 /// Joins the value that fails a condition with its story. A count says what it counts. It is left out if it
 /// only counts the findings that follow.
 std::string with_explanation(const Condition& condition, double value, const std::string& seen,
-                       const RunExplanation& explanation) {
+                             const RunExplanation& explanation) {
   if (explanation.text.empty()) return seen;
   const checks::MetricSpec* const metric = condition.spec;
   if (metric == nullptr || metric->unit != checks::MetricSpec::Unit::count ||
@@ -312,9 +314,10 @@ std::optional<std::vector<std::uint64_t>> runs_that_hold(const Scenario& scenari
   if (condition.is_rate() || !knows_each_run(outcome)) return {};
   std::vector<std::uint64_t> held;
   for (const RunValue& value : by_run(scenario, expectation, outcome))
-    held.push_back(
-        evaluate(condition, value) >= min || (is_optional(scenario, expectation) && std::isnan(value.seen)) ? 1
-                                                                                                         : 0);
+    held.push_back(evaluate(condition, value) >= min ||
+                           (is_optional(scenario, expectation) && std::isnan(value.seen))
+                       ? 1
+                       : 0);
   return held;
 }
 
@@ -347,18 +350,21 @@ std::string nothing_during(const std::string& phase) {
 }
 
 void evaluate_per_run_bound(const Scenario& scenario, std::size_t expectation, const Outcome& outcome,
-                         ExpectationResult& evaluated) {
+                            ExpectationResult& evaluated) {
   const Condition& condition = scenario.expectations[expectation].condition;
   const std::vector<RunValue> runs = by_run(scenario, expectation, outcome);
   const Worst worst = worst_of(condition, runs);
   const double value = worst.value.seen;
   if (std::isnan(value)) {
-    evaluated.obstacle = evaluated.during.empty()
-                          ? why_unobserved(condition, outcome)
-                          : nothing_during(evaluated.during) +
-                                (runs.size() > 1 ? fmt::format(" in seed {}", outcome.seed + worst.run) : "");
-    evaluated.why = (condition.spec != nullptr && outcome.programs ? "not checked: " : "") + evaluated.obstacle;
-    evaluated.is_unobserved = std::ranges::all_of(runs, [](const RunValue& each) { return std::isnan(each.seen); });
+    evaluated.obstacle =
+        evaluated.during.empty()
+            ? why_unobserved(condition, outcome)
+            : nothing_during(evaluated.during) +
+                  (runs.size() > 1 ? fmt::format(" in seed {}", outcome.seed + worst.run) : "");
+    evaluated.why =
+        (condition.spec != nullptr && outcome.programs ? "not checked: " : "") + evaluated.obstacle;
+    evaluated.is_unobserved =
+        std::ranges::all_of(runs, [](const RunValue& each) { return std::isnan(each.seen); });
     if (is_optional(scenario, expectation)) evaluated.verdict = Verdict::pass;
     evaluated.is_waived = evaluated.verdict == Verdict::pass;
     return;
@@ -373,14 +379,15 @@ void evaluate_per_run_bound(const Scenario& scenario, std::size_t expectation, c
   evaluated.observed = shown(condition, value);
   evaluated.is_infinite = !evaluated.observed;
   evaluated.why = condition.metric == MetricId::converged ? apart(outcome, worst.run, value)
-                                                       : seen(condition, worst, outcome);
+                                                          : seen(condition, worst, outcome);
   if (worst.verdict == Verdict::fail)
-    evaluated.why = with_explanation(condition, value, evaluated.why, explanation_of(condition, outcome, worst.run));
+    evaluated.why =
+        with_explanation(condition, value, evaluated.why, explanation_of(condition, outcome, worst.run));
   std::vector<std::string> which;
   if (outcome.runs > 1 && knows_each_run(outcome))
     which.push_back(fmt::format("seed {}", outcome.seed + worst.run));
-  const auto failed =
-      std::ranges::count(runs, Verdict::fail, [&](const RunValue& each) { return evaluate(condition, each); });
+  const auto failed = std::ranges::count(runs, Verdict::fail,
+                                         [&](const RunValue& each) { return evaluate(condition, each); });
   if (runs.size() > 1)
     which.push_back(failed > 0 ? fmt::format("the worst; {} of {} runs failed", failed, runs.size())
                                : fmt::format("the worst of {} runs", runs.size()));

@@ -24,6 +24,6 @@ std::optional<std::size_t> worst_run(const scenario::Scenario& scenario, std::si
 
 /// Judges an expectation that is not on a rate, and fills in `evaluated`.
 void evaluate_per_run_bound(const scenario::Scenario& scenario, std::size_t expectation,
-                         const metrics::Outcome& outcome, ExpectationResult& evaluated);
+                            const metrics::Outcome& outcome, ExpectationResult& evaluated);
 
 }  // namespace hearsay::verdict

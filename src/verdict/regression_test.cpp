@@ -36,13 +36,14 @@ bool accept_known_failures(const scenario::Scenario& scenario, const metrics::Ou
       return each.spec == expectation.condition.spec && each.status <= checks::FindingStatus::follows;
     };
     if (evaluated.verdict == Verdict::fail && (std::ranges::any_of(evaluated_findings.all, is_accepted) ||
-                                            scenario.search.known.contains(expectation.that))) {
+                                               scenario.search.known.contains(expectation.that))) {
       evaluated.severity = scenario::Severity::warn;
       evaluated.why.insert(0, "accepted by [[known]]: ");
     } else if (evaluated.verdict == Verdict::inconclusive && fallen > 0) {
       evaluated.severity = scenario::Severity::warn;
     } else if (expectation.condition.metric == MetricId::signature && fallen > 0) {
-      evaluated.why += fmt::format("; a known failure has ended {} of the runs, and may hide it there", fallen);
+      evaluated.why +=
+          fmt::format("; a known failure has ended {} of the runs, and may hide it there", fallen);
     }
   }
   if (fallen < outcome.runs && (long_runs == 0 || complete_long_runs > 0)) return true;

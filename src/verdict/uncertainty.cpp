@@ -39,7 +39,8 @@ std::uint64_t helped(const Outcome& outcome) {
   if (outcome.delivered_externally == 0) return 0;
   std::uint64_t max = 0;
   for (const VersionRecord& version : outcome.versions) max = std::max(max, version.sent);
-  return max * static_cast<std::uint64_t>(std::ranges::count_if(outcome.versions, &VersionRecord::is_outcome_uncertain));
+  return max * static_cast<std::uint64_t>(
+                   std::ranges::count_if(outcome.versions, &VersionRecord::is_outcome_uncertain));
 }
 
 /// Subtracts `messages` from the messages of the versions, in order. It does not matter of which versions.

@@ -45,7 +45,7 @@ struct ExpectationResult {
   std::string obstacle = {};         ///< Why no run showed the metric. It is empty if one did.
   std::uint64_t runs_to_decide = 0;  ///< About so many runs in all would decide a rate. 0: no number would.
   bool is_infinite = false;          ///< `observed` is missing because it is infinite.
-  bool has_gaps = false;   ///< It passes, but something was tolerated or not checked. `why` says how much.
+  bool has_gaps = false;  ///< It passes, but something was tolerated or not checked. `why` says how much.
   bool is_unobserved = false;  ///< Not one of the runs showed the metric.
 };
 
@@ -105,6 +105,6 @@ std::optional<std::vector<std::uint64_t>> runs_that_hold(const scenario::Scenari
 /// Judges `outcome` by the expectations of `scenario` and its faults' evidence. `rates`: how many rates the
 /// command judges in all.
 ScenarioResult evaluate(const scenario::Scenario& scenario, const metrics::Outcome& outcome,
-                     std::size_t rates = 1);
+                        std::size_t rates = 1);
 
 }  // namespace hearsay::verdict

@@ -18,7 +18,7 @@ struct VerdictInterval {
 };
 
 struct Stretches {
-  std::vector<VerdictInterval> all = {};          ///< alternately pass and fail
+  std::vector<VerdictInterval> all = {};  ///< alternately pass and fail
   std::vector<std::size_t> unknown = {};  ///< inconclusive places, except between exactly two stretches
 };
 

@@ -35,7 +35,8 @@ TEST(Assertions, NoWayToWriteOneHidesIt) {
        {R"("details": {"a": [NaN, -Infinity, "}"]})", R"("details":{"a":-nan,"b":inf})",
         R"("details": {"a": 1e999})", R"("details": {"a": "\udc80"})", "\"id\": \"\xff\"",
         R"("details": null)", R"("assert_type": "Always")"})
-    EXPECT_EQ(violations_in(asserting({more + R"(, "message": "a", "condition": false)"})).size(), 1U) << more;
+    EXPECT_EQ(violations_in(asserting({more + R"(, "message": "a", "condition": false)"})).size(), 1U)
+        << more;
 }
 
 TEST(Assertions, OnlyAHitCounts) {

@@ -2,8 +2,8 @@
 
 #include <gtest/gtest.h>
 
-#include "checks/finding_kinds.hpp"
 #include "checks/evaluation/evaluate.hpp"
+#include "checks/finding_kinds.hpp"
 #include "checks/kinds.hpp"
 #include "tests/checks/written.hpp"
 
@@ -158,7 +158,8 @@ TEST_F(BeliefsOfThree, AMistakeThatIsStillYoungIsNotCalledLasting) {
   cut_off(2, false, 498);
   beliefs_.passed(2, 0, 500 * kSecond);
   figure(kMerge);
-  EXPECT_TRUE(found_.findings_of(kMembershipErrors).at(0).text.starts_with("a live node is still believed dead"));
+  EXPECT_TRUE(
+      found_.findings_of(kMembershipErrors).at(0).text.starts_with("a live node is still believed dead"));
 }
 
 TEST_F(BeliefsOfThree, ARestartBreaksDetectionOffAndBeginsAMerge) {

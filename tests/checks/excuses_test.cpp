@@ -108,7 +108,8 @@ RC_GTEST_PROP(Excuses, AnAddedFaultExcusesNothingOutsideOfItsScope, ()) {
   if (harmed_at < wrong_at) run.harm();
   run.show(bug, wrong, wrong_at);
   if (harmed_at > wrong_at) run.harm();
-  RC_ASSERT(violations_in(run.end()).empty() == may_explain(harm, bug, harmed == wrong, wrong_at - harmed_at));
+  RC_ASSERT(violations_in(run.end()).empty() ==
+            may_explain(harm, bug, harmed == wrong, wrong_at - harmed_at));
 }
 
 TEST(Excuses, EndWhenTheClusterHasBeenRightForAWhile) {

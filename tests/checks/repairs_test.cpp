@@ -135,8 +135,8 @@ TEST_F(Repairs, ARestartedNodeOwesTheWritesOfAPeerThatBelievedItAlive) {
 TEST_F(Repairs, ItOwesNoWriteOfAPeerThatBelievedItDead_OrKnewOnlyItsEarlierIdentity) {
   for (const bool is_outdated : {false, true})
     for (const char* workload : {"versions", "map"})
-      EXPECT_THAT(violations_in(after_missed_write({history::ViewChange{4 * kSecond + 1, 0, 2, false, is_outdated}},
-                                                 workload)),
+      EXPECT_THAT(violations_in(after_missed_write(
+                      {history::ViewChange{4 * kSecond + 1, 0, 2, false, is_outdated}}, workload)),
                   IsEmpty());
 }
 

@@ -61,8 +61,8 @@ TEST(Signatures, OfAMistakenMemberSayHowItWent) {
     run.add(history::NodeChange{
         .at = kSecond, .node = 2, .what = history::NodeChange::Type::killed, .stop_mode = way});
     EXPECT_EQ(signature_of(violations_in(run.end()).at(0)), way == history::NodeChange::StopMode::kill
-                                                              ? "never-seen-dead: after a kill"
-                                                              : "never-seen-dead: after a loss of power");
+                                                                ? "never-seen-dead: after a kill"
+                                                                : "never-seen-dead: after a loss of power");
   }
 }
 

@@ -5,8 +5,8 @@
 
 #include <optional>
 
-#include "checks/membership_views.hpp"
 #include "checks/kinds.hpp"
+#include "checks/membership_views.hpp"
 #include "tests/checks/written.hpp"
 
 namespace hearsay::checks {

@@ -24,7 +24,8 @@ std::pair<Duration, metrics::RecoveryWaits> waited(const RunLimits& limits,
                                                    FindingStatus standing = FindingStatus::fails) {
   RecoveryWait wait(limits, kQuietOfWait, 10 * kSecond);
   Duration time = 0;
-  while (time < wait.recovery_period() && !wait.repeats() && !wait.is_correct_for(RecoveryWait::kShortStabilityWindow)) {
+  while (time < wait.recovery_period() && !wait.repeats() &&
+         !wait.is_correct_for(RecoveryWait::kShortStabilityWindow)) {
     if (time += kSecond; !wait.is_due(time)) continue;
     OpenProblems open;
     if (const std::uint64_t left = missing(time); left > 0)
@@ -67,7 +68,8 @@ TEST(Wait, GoesOnWhileThatShowsProgressAndSaysHowLongItTook) {
                                        }).second;
   EXPECT_FALSE(waits.outlasted);
   EXPECT_LT(waits.needed.value().too_short, 8 * kMinute);
-  EXPECT_THAT(waits.needed->recovery_period, ::testing::AllOf(::testing::Ge(8 * kMinute), ::testing::Le(10 * kMinute)));
+  EXPECT_THAT(waits.needed->recovery_period,
+              ::testing::AllOf(::testing::Ge(8 * kMinute), ::testing::Le(10 * kMinute)));
 }
 
 TEST(Wait, EndsOnceAFailureThatWasSeenHasLastedLongEnough) {

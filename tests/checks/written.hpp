@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "checks/checks.hpp"
-#include "checks/finding_kinds.hpp"
 #include "checks/evaluation/apply_tolerances.hpp"
+#include "checks/finding_kinds.hpp"
 
 namespace hearsay::checks {
 
@@ -95,8 +95,9 @@ class Written {
         scenario_, history_.tolerances().all(),
         [&](const auto& tolerances) -> const ControlResult& {
           ++second_runs;
-          return true_cause && std::ranges::contains(tolerances, *true_cause, &history::Tolerance::cause) ? clean
-                                                                                                    : control;
+          return true_cause && std::ranges::contains(tolerances, *true_cause, &history::Tolerance::cause)
+                     ? clean
+                     : control;
         },
         found_);
     checks_.count();

@@ -37,7 +37,8 @@ class WithCatalogues : public WithServers {
   std::vector<std::string> logged(int node, const std::string& pattern) const {
     std::vector<std::string> all;
     const scenario::Pattern compiled(pattern);
-    for (const std::string& line : lines_of(text_of(directory_.path("logs/n" + std::to_string(node) + ".log"))))
+    for (const std::string& line :
+         lines_of(text_of(directory_.path("logs/n" + std::to_string(node) + ".log"))))
       for (const std::string_view found : compiled.all_in(line)) all.emplace_back(found);
     return all;
   }

@@ -17,9 +17,9 @@ class Complaining : public ::testing::Test {
   /// Writes it.toml. `more` has lines with dotted keys.
   void describe(const std::string& flaw, const std::string& more = "") const {
     directory_.write("it.py", text_of(HEARSAY_SOURCE_DIR "/tests/programs/complaining.py"));
-    directory_.write("base.toml", "cluster.nodes = 3\npublish.versions = 4\n[nodes]\ncommand = 'python3 it.py " +
-                                   flaw +
-                                   R"( {address} {port} {peer}'
+    directory_.write("base.toml",
+                     "cluster.nodes = 3\npublish.versions = 4\n[nodes]\ncommand = 'python3 it.py " + flaw +
+                         R"( {address} {port} {peer}'
 port = 7000
 durable = false
 write = { send = "{version}\n", match = '^ok' }

@@ -54,9 +54,9 @@ class WithImages : public WithServers {
         start +
             "\nhttpd -p 80 -h /tmp\nwhile sleep 1; do wget -q -O- http://n1 http://n2 2>/dev/null; done\n");
     directory_.write("compose.yaml",
-                  "services:\n  n1: &node\n    image: box.tar\n    volumes: ['./node.sh:/node.sh']\n    "
-                  "entrypoint: [sh, /node.sh]\n" +
-                      more + "  n2: *node\n" + others);
+                     "services:\n  n1: &node\n    image: box.tar\n    volumes: ['./node.sh:/node.sh']\n    "
+                     "entrypoint: [sh, /node.sh]\n" +
+                         more + "  n2: *node\n" + others);
   }
 
   Ended run(const std::string& file, const std::vector<std::string>& more = {}) const {
@@ -66,8 +66,8 @@ class WithImages : public WithServers {
   }
 
   Ended run_only_with(const std::string& keys, const std::vector<std::string>& more = {}) const {
-    return run(directory_.write("it.toml",
-                             "extends = 'compose.yaml'\nrun.length = '10s'\nclients.quiet = '10s'\n" + keys),
+    return run(directory_.write(
+                   "it.toml", "extends = 'compose.yaml'\nrun.length = '10s'\nclients.quiet = '10s'\n" + keys),
                more);
   }
 

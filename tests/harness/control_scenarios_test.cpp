@@ -45,7 +45,8 @@ TEST_F(ControlScenarios, AYardstickHasTheSameLinksSizeLoadAndAge) {
 
 TEST_F(ControlScenarios, ALossOfPowerKeepsItsFilesAndTheOtherFaultsStay) {
   follow_up_runs_.without_tolerances(
-      first_, std::vector<history::Tolerance>{{history::Tolerance::Cause::lost_data, {1}, 1, "", 3 * kSecond}});
+      first_,
+      std::vector<history::Tolerance>{{history::Tolerance::Cause::lost_data, {1}, 1, "", 3 * kSecond}});
   const scenario::Scenario& control = started_.at(0);
   EXPECT_EQ(control.seed, 7U);
   ASSERT_THAT(scenario::names(control.faults), ::testing::ElementsAre("off", "noise"));

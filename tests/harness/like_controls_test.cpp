@@ -40,8 +40,8 @@ read = { run = "get", match = '(.+)', every = "1s" })",
 
 TEST_F(LikeControls, ARunOfTheSameSeedIdlesAsLongAsTheFirst) {
   FollowUpRuns follow_up_runs(script());
-  follow_up_runs.without_tolerances(first_,
-                          std::vector<history::Tolerance>{{history::Tolerance::Cause::damage, {1}, {}, "", 0}});
+  follow_up_runs.without_tolerances(
+      first_, std::vector<history::Tolerance>{{history::Tolerance::Cause::damage, {1}, {}, "", 0}});
   follow_up_runs.to(follow_ups::fault_free_writes(first_, kMinute));
   ASSERT_EQ(started_.size(), 2U);
   for (const scenario::Scenario& control : started_)
@@ -50,7 +50,8 @@ TEST_F(LikeControls, ARunOfTheSameSeedIdlesAsLongAsTheFirst) {
 
 TEST_F(LikeControls, ClientsWaitAsLongInARunThatAsksWhatTheySee) {
   for (const scenario::Scenario& calm :
-       {follow_ups::fault_free_reads(first_), follow_ups::fault_free_writers(first_), follow_ups::fault_free_files(first_, true)})
+       {follow_ups::fault_free_reads(first_), follow_ups::fault_free_writers(first_),
+        follow_ups::fault_free_files(first_, true)})
     EXPECT_GE(workload::idle_time(calm), 10 * kMinute) << calm.plan.limits.name;
 }
 

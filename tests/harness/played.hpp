@@ -11,8 +11,8 @@
 #include <vector>
 
 #include "checks/checks.hpp"
-#include "checks/finding_kinds.hpp"
 #include "checks/evaluation/evaluate.hpp"
+#include "checks/finding_kinds.hpp"
 #include "harness/maelstrom/client.hpp"
 #include "harness/maelstrom/hints.hpp"
 #include "harness/maelstrom/protocol.hpp"
@@ -139,7 +139,8 @@ class Played {
   void take(const std::string& from, NodeId node, const Json& body) {
     const std::string type = type_of(body);
     Json answer = {{"type", type + "_ok"}, {"in_reply_to", body["msg_id"]}};
-    if (type == "init" || type == "topology") return at(now_, [=, this] { client.on_reply(node, from, answer); });
+    if (type == "init" || type == "topology")
+      return at(now_, [=, this] { client.on_reply(node, from, answer); });
     asked.push_back({now_, from, node, body});
     if (type == "read")
       answer[kind_.words.result] = state_of(node);

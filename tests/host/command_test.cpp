@@ -6,8 +6,8 @@
 #include <fstream>
 #include <string>
 
-#include "host/temp_directory.hpp"
 #include "host/guard.hpp"
+#include "host/temp_directory.hpp"
 #include "tests/host/written.hpp"
 
 namespace hearsay::host {

@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "host/errors.hpp"
-#include "host/temp_directory.hpp"
 #include "host/node.hpp"
+#include "host/temp_directory.hpp"
 #include "tests/host/machines.hpp"
 #include "tests/host/written.hpp"
 #include "tests/support/needs.hpp"
@@ -73,7 +73,8 @@ TEST(AnExit, HasNoStackOfAFaultThatWasSurvived) {
 TEST(AnExit, ByAPanicOfGoHasTheStackOfItsFault) {
   HEARSAY_NEEDS("go");
   const TempDirectory directory;
-  std::ofstream(directory.path() + "/it.go") << "package main\nvar nowhere *int\nfunc main() { *nowhere = 1 }";
+  std::ofstream(directory.path() + "/it.go")
+      << "package main\nvar nowhere *int\nfunc main() { *nowhere = 1 }";
   const std::string build = "cd " + directory.path() + " && HOME=$PWD go build it.go";
   ASSERT_EQ(std::system(build.c_str()), 0);  // NOLINT(bugprone-command-processor)
   EXPECT_THAT(traced_end_of(directory.path() + "/it").stack, ::testing::StartsWith("main.main"));

@@ -10,10 +10,10 @@
 #include <utility>
 #include <vector>
 
-#include "host/temp_directory.hpp"
 #include "host/guard.hpp"
 #include "host/net/stack.hpp"
 #include "host/node.hpp"
+#include "host/temp_directory.hpp"
 #include "tests/host/written.hpp"
 
 namespace hearsay::host {

@@ -8,10 +8,10 @@
 #include <string>
 
 #include "base/errors.hpp"
-#include "host/temp_directory.hpp"
 #include "host/node_directory.hpp"
 #include "host/own_files.hpp"
 #include "host/page_cache.hpp"
+#include "host/temp_directory.hpp"
 
 namespace hearsay::host {
 namespace {
@@ -79,7 +79,8 @@ TEST_F(OwnFiles, ALinkToAPrivatePathLeadsWhereItDoesForTheNode) {
 TEST_F(OwnFiles, AFolderTakesThePlaceOfALinkAtAnyLevel) {
   const fs::path file = top_ / "etc/more/app.conf";
   node_.write(file, "old");
-  for (fs::path directory = place(file).parent_path(); directory != top_; directory = directory.parent_path()) {
+  for (fs::path directory = place(file).parent_path(); directory != top_;
+       directory = directory.parent_path()) {
     link(directory, real_);
     node_.make();
     node_.write(file, directory.string());

@@ -8,9 +8,9 @@
 #include <string>
 
 #include "base/read_file.hpp"
-#include "host/temp_directory.hpp"
 #include "host/guard.hpp"
 #include "host/page_cache.hpp"
+#include "host/temp_directory.hpp"
 
 namespace hearsay::host {
 namespace {

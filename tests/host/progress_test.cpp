@@ -6,8 +6,8 @@
 
 #include <string>
 
-#include "host/temp_directory.hpp"
 #include "host/node.hpp"
+#include "host/temp_directory.hpp"
 #include "tests/host/machines.hpp"
 #include "tests/host/written.hpp"
 

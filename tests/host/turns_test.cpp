@@ -10,9 +10,9 @@
 #include <string>
 #include <vector>
 
-#include "host/temp_directory.hpp"
 #include "host/guard.hpp"
 #include "host/node.hpp"
+#include "host/temp_directory.hpp"
 #include "tests/host/written.hpp"
 #include "tests/support/needs.hpp"
 
@@ -91,9 +91,10 @@ TEST(Turns, MayEndRightAfterAWrite) {
 
 TEST(Turns, EndWhenTheCallerGivesUp) {
   const TempDirectory directory;
-  Node node({{"while :; do :; done"}, directory.path(), directory.path() + "/log", RandomKey(1, "test"), 0, [] {
-               return true;
-             }});
+  Node node(
+      {{"while :; do :; done"}, directory.path(), directory.path() + "/log", RandomKey(1, "test"), 0, [] {
+         return true;
+       }});
   EXPECT_THROW(node.start(), Abandoned);
 }
 

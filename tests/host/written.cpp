@@ -6,9 +6,9 @@
 #include <csignal>
 #include <filesystem>
 
-#include "host/temp_directory.hpp"
 #include "host/guard.hpp"
 #include "host/node.hpp"
+#include "host/temp_directory.hpp"
 
 namespace hearsay::host {
 

@@ -31,8 +31,8 @@ class MeanTraffic : public ::testing::Test {
     const scenario::Scenario scenario = expecting({});
     const metrics::Outcome outcome = runs_of(now);
     const std::vector<Change> all =
-        compare(samples_of(scenario, runs_of(before)), {scenario, outcome, verdict::evaluate(scenario, outcome)},
-                {.error = 1e-5});
+        compare(samples_of(scenario, runs_of(before)),
+                {scenario, outcome, verdict::evaluate(scenario, outcome)}, {.error = 1e-5});
     return *std::ranges::find(all, "packets", &Change::name);
   }
 

@@ -101,7 +101,8 @@ TEST_P(PlantedNote, OfARun) {
 }
 
 TEST_P(PlantedNote, OfACheck) {
-  CheckResult check = {.result = result(), .against = "baseline.json", .reasons = result().evaluation.reasons};
+  CheckResult check = {
+      .result = result(), .against = "baseline.json", .reasons = result().evaluation.reasons};
   if (GetParam() == Level::failure) {
     check.result.evaluation = {};
     check.changes = {{.name = "planted",

@@ -32,7 +32,7 @@ TEST(SecretReferences, AreSavedInThePlaceOfSecrets_AndReadBackWhereTheSourceExis
   const std::filesystem::path directory = ::testing::TempDir() + fmt::format("hearsay-secrets-{}", getpid());
   std::filesystem::create_directory(directory);
   std::ofstream(directory / ".env") << "MY_TOKEN=\"it's{4711}\"\nMY_WORD=word-4712\nMY_FLAGS=--password "
-                                    "flag-4713\nMY_LEVEL=debug\nMY_SALT=x\n";
+                                       "flag-4713\nMY_LEVEL=debug\nMY_SALT=x\n";
   std::ofstream(directory / "own.env")
       << "MY_URL=db://me:url-4714@host\nMY_PASSWORD_PROD=built-4715-${MY_SALT}\n";
   std::ofstream(directory / "compose.yaml") << R"(

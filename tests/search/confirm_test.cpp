@@ -37,12 +37,12 @@ struct RepairingServer {
       right_after = std::max(right_after, damages || fault.window.length >= gives_up_after ? kNever : repair);
     }
     const metrics::Finding missing_data = {.text = "node 0 lacks a version",
-                                   .kind = {"lacks", ""},
-                                   .version = 1,
-                                   .node = 0,
-                                   .at = kSecond,
-                                   .metric = "missing",
-                                   .scope = {{metrics::Symptom::missing_data}}};
+                                           .kind = {"lacks", ""},
+                                           .version = 1,
+                                           .node = 0,
+                                           .at = kSecond,
+                                           .metric = "missing",
+                                           .scope = {{metrics::Symptom::missing_data}}};
     checks::OpenProblems open;
     if (tolerances.empty()) open.failures = checks::evaluate(scenario, std::vector{missing_data}).all;
     checks::RecoveryWait wait(scenario.plan.limits, scenario.clients.recovery_period.value(), kMinute);
@@ -50,7 +50,7 @@ struct RepairingServer {
     while (waited < wait.recovery_period()) {
       waited = std::min(waited + 5 * kSecond, wait.recovery_period());
       wait.take_sample(waited, waited < right_after ? open : checks::OpenProblems(), false,
-                1'000 + static_cast<std::uint64_t>(waited / kSecond));
+                       1'000 + static_cast<std::uint64_t>(waited / kSecond));
     }
 
     metrics::Outcome outcome = outcome_with(scenario);
@@ -59,8 +59,9 @@ struct RepairingServer {
     if (waited < right_after) found.findings.push_back(missing_data);
     harness::FollowUpRuns follow_up_runs(
         [&](const scenario::Scenario& control) { return harness::ExecutionResult{(*this)(control)}; });
-    checks::apply_tolerances(scenario, tolerances,
-                          std::bind_front(&harness::FollowUpRuns::without_tolerances, &follow_up_runs, scenario), found);
+    checks::apply_tolerances(
+        scenario, tolerances,
+        std::bind_front(&harness::FollowUpRuns::without_tolerances, &follow_up_runs, scenario), found);
     follow_up_runs.report(found);
     found.missing = found.count_of("missing");
     found.measure("missing").add(static_cast<std::int64_t>(found.missing));

@@ -162,7 +162,8 @@ TEST_F(AfterAFailure, AHangIsConfirmedOnOneNode) {
 TEST_F(AfterAFailure, ALongComputationIsNoHang) {
   const Searched searched = tried([](const Scenario& scenario) {
     Outcome outcome = outcome_with(scenario);
-    if (has(scenario, "partition") && scenario.plan.bound_of_hang(1, scenario.programs.hangs_after) < 5 * kSecond)
+    if (has(scenario, "partition") &&
+        scenario.plan.bound_of_hang(1, scenario.programs.hangs_after) < 5 * kSecond)
       crash(outcome, "work", "hang");
     return outcome;
   });
@@ -176,7 +177,8 @@ TEST_F(AfterAFailure, OnlyTheSmallestRunNamesTheCauseOfAGeneratedOne) {
     Outcome outcome = outcome_with(scenario, scenario.name == kSearch && !scenario.faults.empty() ? 1 : 0);
     for (metrics::Finding& finding : outcome.programs->findings) {
       finding.text = "a fault took it";
-      finding.has_untested_attribution = scenario.plan.limits.follow_up_level < scenario::FollowUpLevel::causes;
+      finding.has_untested_attribution =
+          scenario.plan.limits.follow_up_level < scenario::FollowUpLevel::causes;
     }
     return outcome;
   });
@@ -306,7 +308,8 @@ TEST_F(OneBug, AWarningKnowsHowUrgentItIs) {
     Outcome outcome = outcome_with(scenario);
     outcome.programs->add("", {.text = "late", .kind = {"late"}, .request = "sync"});
     outcome.programs->add("", {.text = "odd", .kind = {"odd"}});
-    outcome.programs->add("", {.text = "moved", .kind = {"moved"}, .tolerated = metrics::Finding::Tolerated()});
+    outcome.programs->add("",
+                          {.text = "moved", .kind = {"moved"}, .tolerated = metrics::Finding::Tolerated()});
     return outcome;
   });
   using Urgency = record::Reproducer::Urgency;

@@ -39,7 +39,9 @@ class Try : public Searching {
     return most;
   }
 
-  static Duration quiet_of(const Scenario& scenario) { return scenario.clients.recovery_period.value_or(kDefaultRecoveryPeriod); }
+  static Duration quiet_of(const Scenario& scenario) {
+    return scenario.clients.recovery_period.value_or(kDefaultRecoveryPeriod);
+  }
 
   /// The two durations or numbers of a line "survives … A, fails from B … on".
   static std::pair<std::string, std::string> bounds_in(const record::Reproducer& failure,
@@ -107,7 +109,8 @@ TEST_F(Try, SaysHowLongAPartitionMustBe) {
     const search::Test again = test_named(failure.test.name, plan_.program, failure.test.test.seed);
     EXPECT_EQ(toml_of(again, plan_.program), toml_of(failure.test, plan_.program))
         << "the seed repeats the run";
-    EXPECT_GE(runner::load_text(failure.smallest.value().toml, "it", {}).clients.recovery_period, failure.waited);
+    EXPECT_GE(runner::load_text(failure.smallest.value().toml, "it", {}).clients.recovery_period,
+              failure.waited);
   }
 }
 
@@ -189,7 +192,8 @@ TEST_F(Try, IsNeitherFailedNorMadeUnsureByRunsThatJudgeNothing) {
     for (metrics::FaultHits& fault : outcome.faults) fault.hit = 0;
     if (scenario.seed % 4 == 1) throw CannotRun("it needs real time");
     // It would need more time, which the budget does not allow.
-    if (scenario.seed % 4 == 2 && quiet_of(scenario) == kDefaultRecoveryPeriod) return outcome_with(scenario, 1);
+    if (scenario.seed % 4 == 2 && quiet_of(scenario) == kDefaultRecoveryPeriod)
+      return outcome_with(scenario, 1);
     outcome.programs->cut_short = scenario.seed % 4 != 0;
     if (outcome.programs->cut_short) outcome.versions.clear();
     return outcome;

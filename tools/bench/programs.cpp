@@ -13,9 +13,9 @@
 #include "base/text.hpp"
 #include "cli/input/load.hpp"
 #include "harness/programs.hpp"
-#include "host/temp_directory.hpp"
 #include "host/guard.hpp"
 #include "host/syscalls/table.hpp"
+#include "host/temp_directory.hpp"
 #include "tools/bench/process.hpp"
 #include "tools/bench/servers.hpp"
 
@@ -116,7 +116,8 @@ void run_programs(const ProgramsPlan& plan) {
   const std::string file = directory.path() + "/loss.toml";
   // Both programs must read the scenario, so the other one writes it.
   const std::string& writer = plan.against.empty() ? hearsay : plan.against;
-  for (const std::string& command : plan.commands.empty() ? example_commands(directory.path()) : plan.commands) {
+  for (const std::string& command :
+       plan.commands.empty() ? example_commands(directory.path()) : plan.commands) {
     run_command(fmt::format("{} init --node {} --with loss - > {}", shell_word(writer), shell_word(command),
                             shell_word(file)));
     fmt::print("{}\n", command);

@@ -12,8 +12,8 @@
 
 #include "base/text.hpp"
 
-#include "host/temp_directory.hpp"
 #include "host/guard.hpp"
+#include "host/temp_directory.hpp"
 #include "testgen/generate.hpp"
 
 #include "tools/bench/process.hpp"
@@ -59,8 +59,8 @@ void run_search(const std::vector<std::string>& servers, const std::string& agai
   const host::TempDirectory directory;
   for (const std::string& server : servers) {
     const auto cost_of_try = [&](const std::string& hearsay) {
-      return cost_of_command(fmt::format("{} try --keep {} {}", hearsay, shell_word(directory.path() + "/kept"),
-                                         shell_word(server)));
+      return cost_of_command(fmt::format("{} try --keep {} {}", hearsay,
+                                         shell_word(directory.path() + "/kept"), shell_word(server)));
     };
     const auto show = [&](std::string_view what, const std::function<double(const std::string&)>& measure) {
       const double ours = measure(own);

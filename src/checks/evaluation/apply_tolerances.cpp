@@ -7,10 +7,10 @@
 #include <set>
 
 #include "base/formatting.hpp"
-#include "checks/finding_kinds.hpp"
 #include "checks/evaluation/evaluate.hpp"
 #include "checks/evaluation/shortfall.hpp"
 #include "checks/evaluation/signature.hpp"
+#include "checks/finding_kinds.hpp"
 #include "checks/kinds.hpp"
 
 namespace hearsay::checks {
@@ -58,8 +58,8 @@ bool reaches(const Tolerance& tolerance, const Finding& finding) {
 }
 
 /// An excuse of each node; nothing if some node has none.
-std::optional<std::vector<const Tolerance*>> tolerances_of_side(const std::vector<NodeId>& side,
-                                                          const std::vector<const Tolerance*>& tolerances) {
+std::optional<std::vector<const Tolerance*>> tolerances_of_side(
+    const std::vector<NodeId>& side, const std::vector<const Tolerance*>& tolerances) {
   std::vector<const Tolerance*> used;
   for (const NodeId node : side) {
     const auto own = std::ranges::find_if(tolerances, [node](const Tolerance* each) {
@@ -80,7 +80,7 @@ bool is_violation(const Finding& finding) {
 /// A warning names the likeliest cause. If another one explains the finding, too, a control run must show
 /// that the finding needs the first.
 std::vector<Tolerance> without_needless_causes(const Finding& finding, std::vector<Tolerance> valid,
-                                            const RunWithout& run_without) {
+                                               const RunWithout& run_without) {
   const auto is_alike = [&finding](Finding other) {
     if (other.tolerated) other.metric = other.tolerated->metric;
     return is_same_symptom(finding, other);
@@ -91,13 +91,15 @@ std::vector<Tolerance> without_needless_causes(const Finding& finding, std::vect
     std::vector<Tolerance> others;
     for (const Tolerance& each : valid)
       (warning_of(each) == warning_of(likeliest) ? named : others).push_back(each);
-    if (tolerances_for(finding, others).empty() || std::ranges::none_of(run_without(named).findings, is_alike))
+    if (tolerances_for(finding, others).empty() ||
+        std::ranges::none_of(run_without(named).findings, is_alike))
       return valid;
     valid = std::move(others);
   }
 }
 
-void tolerance(Finding& finding, const std::vector<const Tolerance*>& used, const scenario::Scenario& scenario) {
+void tolerance(Finding& finding, const std::vector<const Tolerance*>& used,
+               const scenario::Scenario& scenario) {
   std::set<std::string> faults;
   for (const Tolerance* each : used)
     for (const FaultId fault : each->faults)
@@ -167,7 +169,7 @@ std::string control_key_for(const Finding& finding, std::span<const Tolerance> t
 }
 
 void apply_tolerances(const scenario::Scenario& scenario, std::span<const Tolerance> tolerances,
-                   const RunWithout& run_without, metrics::ProgramResult& run_result) {
+                      const RunWithout& run_without, metrics::ProgramResult& run_result) {
   if (tolerances.empty()) return;
   std::set<std::string_view> failing;  // the metrics that would fail without any excuse
   for (const EvaluatedFinding& evaluated_finding : evaluate(scenario, run_result.findings).all)
@@ -185,10 +187,12 @@ void apply_tolerances(const scenario::Scenario& scenario, std::span<const Tolera
     if (tolerances_for(finding, valid).empty() || !is_violation(finding)) continue;
     const scenario::RunLimits& limits = scenario.plan.limits;
     const bool would_fail = failing.contains(finding.metric);
-    const bool is_tested = limits.wanted.empty() ? !limits.confirmed_causes.contains(control_key_for(finding, valid))
-                                                 : has_signature(finding, limits.wanted);
+    const bool is_tested = limits.wanted.empty()
+                               ? !limits.confirmed_causes.contains(control_key_for(finding, valid))
+                               : has_signature(finding, limits.wanted);
     using Reproduction = ControlResult::Reproduction;
-    const Reproduction answer = is_tested ? run_without(valid).reproduction_of(finding) : Reproduction::unknown;
+    const Reproduction answer =
+        is_tested ? run_without(valid).reproduction_of(finding) : Reproduction::unknown;
     if (answer == Reproduction::same_failure) continue;
     if (answer == Reproduction::failure_gone) {
       valid = without_needless_causes(finding, std::move(valid), run_without);

@@ -14,7 +14,7 @@ namespace hearsay::checks {
 
 /// The excuses that explain a finding together. Empty if it lies outside of their scopes.
 std::vector<const history::Tolerance*> tolerances_for(const metrics::Finding& finding,
-                                                std::span<const history::Tolerance> tolerances);
+                                                      std::span<const history::Tolerance> tolerances);
 
 /// Leaves `is_repairable` set only where it takes the excuse of a power loss away. Nobody need repair a node
 /// if a lost write is no failure.
@@ -31,6 +31,6 @@ using RunWithout = std::function<const ControlResult&(std::span<const history::T
 /// Excuses each finding that lies in the scope of excuses, unless a run without them has one like it.
 /// It tests no excuse that the limits uphold. If they want one failure, it asks only about that.
 void apply_tolerances(const scenario::Scenario& scenario, std::span<const history::Tolerance> tolerances,
-                   const RunWithout& run_without, metrics::ProgramResult& run_result);
+                      const RunWithout& run_without, metrics::ProgramResult& run_result);
 
 }  // namespace hearsay::checks

@@ -86,7 +86,7 @@ metrics::Finding LossAttribution::why_missing(VersionIndex index, const std::vec
 }
 
 metrics::Finding LossAttribution::finding(const std::string& text, const Seen& seen, VersionIndex index,
-                                NodeId node) const {
+                                          NodeId node) const {
   const ObservedVersions::Trail& own = observed_.trail(index, node);
   return {.text = text,
           .kind = seen.kind,
@@ -94,9 +94,9 @@ metrics::Finding LossAttribution::finding(const std::string& text, const Seen& s
           .node = node,
           .at = seen.at,
           .attributed_faults = seen.attributed_faults,
-          .mark = own.missing_at != kNever   ? "a node that stays up forgets it"
-                  : own.killed != kNever ? "a restart takes it"
-                                         : "it never arrives"};
+          .mark = own.missing_at != kNever ? "a node that stays up forgets it"
+                  : own.killed != kNever   ? "a restart takes it"
+                                           : "it never arrives"};
 }
 
 /// A node that had the version, or was told it, may be why others never got it. Next comes a node to which
@@ -150,12 +150,12 @@ LossAttribution::Seen LossAttribution::forgotten(VersionIndex index, NodeId node
   const bool took_write = node == observed_.write(index).node;
   const Outages::Absence& down = *outages_.absence(node, own.killed - 1);
   Seen seen = {"", kNotRecovered, own.killed};
-  seen.text = fmt::format("{} {} at {}, {} after that node {} the write",
-                          outages_.name_of(down.by, seen.attributed_faults), down.deed(fmt::format("node {}", node)),
-                          format_time(own.killed), format_time(own.killed - own.had),
-                          !took_write                           ? "served"
-                          : observed_.write(index).name.empty() ? "acknowledged"
-                                                                : "made");
+  seen.text = fmt::format(
+      "{} {} at {}, {} after that node {} the write", outages_.name_of(down.by, seen.attributed_faults),
+      down.deed(fmt::format("node {}", node)), format_time(own.killed), format_time(own.killed - own.had),
+      !took_write                           ? "served"
+      : observed_.write(index).name.empty() ? "acknowledged"
+                                            : "made");
 
   if (!history_.is_up(node)) {
     seen.text += ". The node is still down";
@@ -169,7 +169,8 @@ LossAttribution::Seen LossAttribution::forgotten(VersionIndex index, NodeId node
     seen.text += ". It came back without that write";
     if (took_write) seen.kind = kAnswersEarly;
   }
-  if (seen.kind.name == kNotRecovered.name && !observed_.missing_replicas_of(index, history_.readable_nodes()).is_held)
+  if (seen.kind.name == kNotRecovered.name &&
+      !observed_.missing_replicas_of(index, history_.readable_nodes()).is_held)
     seen.kind = kNotReached;
   return seen;
 }
@@ -179,17 +180,19 @@ LossAttribution::Seen LossAttribution::forgotten(VersionIndex index, NodeId node
 LossAttribution::Seen LossAttribution::sent_without_effect(VersionIndex index, NodeId node) const {
   const ObservedVersions::Trail& own = observed_.trail(index, node);
   const ObservedVersions::Holder& holder = observed_.holder(node);
-  Seen seen = {fmt::format("a message with that value reached it at {}", format_time(own.first_sent_at)), kNotReached,
-               own.first_sent_at};
+  Seen seen = {fmt::format("a message with that value reached it at {}", format_time(own.first_sent_at)),
+               kNotReached, own.first_sent_at};
   if (holder.killed != kNever && holder.killed >= own.first_sent_at) {
-    seen.text += ", and " + outages_.text_of(*outages_.absence(node, holder.killed - 1), "it", seen.attributed_faults);
+    seen.text +=
+        ", and " + outages_.text_of(*outages_.absence(node, holder.killed - 1), "it", seen.attributed_faults);
     seen.kind = kNotRecovered;
     return seen;
   }
   seen.text += ", but no read showed the write there";
   if (own.dropped > 0)
-    seen.text += fmt::format(". {} dropped {} with that value", outages_.name_of(own.by, seen.attributed_faults),
-                             format_count(own.dropped, "other message"));
+    seen.text +=
+        fmt::format(". {} dropped {} with that value", outages_.name_of(own.by, seen.attributed_faults),
+                    format_count(own.dropped, "other message"));
   else if (std::max(holder.missed, observed_.holder(own.from).missed) < own.first_sent_at)
     seen.kind = kNotKept;
   return seen;
@@ -242,7 +245,8 @@ LossAttribution::Seen LossAttribution::unexplained(VersionIndex index, NodeId no
 bool LossAttribution::may_be_owned(VersionIndex index) const {
   const Tick killed = observed_.trail(index, observed_.write(index).node).killed;
   for (NodeId node = 0; programs_.server && !programs_.owned && node < observed_.nodes(); ++node)
-    if (const Tick missing_at = observed_.trail(index, node).missing_at; missing_at != kNever && missing_at >= killed)
+    if (const Tick missing_at = observed_.trail(index, node).missing_at;
+        missing_at != kNever && missing_at >= killed)
       return true;
   return false;
 }
@@ -254,13 +258,15 @@ bool LossAttribution::has_spread(VersionIndex index) const {
 }
 
 /// A version that no other node got was lost on its way out, not on its way in.
-std::string LossAttribution::losses_of(VersionIndex index, NodeId node, std::set<FaultId>& attributed_faults) const {
+std::string LossAttribution::losses_of(VersionIndex index, NodeId node,
+                                       std::set<FaultId>& attributed_faults) const {
   const ObservedVersions::Write& write = observed_.write(index);
   std::array ends = {std::pair(node, Outages::Direction::to),
                      std::pair(write.node, Outages::Direction::from)};
   if (!has_spread(index)) std::swap(ends[0], ends[1]);
   for (const auto& [end, way] : ends)
-    if (std::string losses = outages_.losses(end, way, write.asked, attributed_faults); !losses.empty()) return losses;
+    if (std::string losses = outages_.losses(end, way, write.asked, attributed_faults); !losses.empty())
+      return losses;
   return "";
 }
 

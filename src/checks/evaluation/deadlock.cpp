@@ -9,9 +9,9 @@
 
 #include "base/formatting.hpp"
 #include "base/unicode.hpp"
-#include "checks/finding_kinds.hpp"
 #include "checks/evaluation/apply_tolerances.hpp"
 #include "checks/evaluation/evaluate.hpp"
+#include "checks/finding_kinds.hpp"
 #include "checks/traces/frames.hpp"
 #include "checks/traces/trace.hpp"
 #include "scenario/pattern.hpp"
@@ -158,7 +158,8 @@ void name_deadlocks(const scenario::Scenario& scenario, const std::vector<Silent
     run_result.add(kCrashes, std::move(deadlocks[place]));
     const auto part = std::ranges::find_if(
         run_result.findings, [](const metrics::Finding& each) { return each.part_of.has_value(); });
-    std::rotate(part, run_result.findings.end() - 1, run_result.findings.end());  // A cause comes before its parts.
+    std::rotate(part, run_result.findings.end() - 1,
+                run_result.findings.end());  // A cause comes before its parts.
   }
 }
 

@@ -6,11 +6,11 @@
 #include <set>
 #include <utility>
 
-#include "checks/finding_kinds.hpp"
 #include "checks/evaluation/apply_tolerances.hpp"
 #include "checks/evaluation/fault_kinds.hpp"
 #include "checks/evaluation/same_failure.hpp"
 #include "checks/evaluation/signature.hpp"
+#include "checks/finding_kinds.hpp"
 #include "checks/kinds.hpp"
 
 namespace hearsay::checks {
@@ -20,7 +20,8 @@ using history::Tolerance;
 using metrics::Finding;
 
 /// `evaluated_findings` are those of one metric in one run, without the excused ones.
-void apply_bounds(const std::vector<EvaluatedFinding*>& evaluated_findings, const scenario::Scenario& scenario) {
+void apply_bounds(const std::vector<EvaluatedFinding*>& evaluated_findings,
+                  const scenario::Scenario& scenario) {
   metrics::FindingCount all;
   metrics::FindingCount unknown;
   for (EvaluatedFinding* evaluated_finding : evaluated_findings) {
@@ -29,11 +30,12 @@ void apply_bounds(const std::vector<EvaluatedFinding*>& evaluated_findings, cons
     if (evaluated_finding->entry.empty()) unknown.add(evaluated_finding->finding);
   }
   const FindingStatus of_all = status_of_count(all.value(), *evaluated_findings.front()->spec, scenario);
-  const FindingStatus of_unknown = status_of_count(unknown.value(), *evaluated_findings.front()->spec, scenario);
+  const FindingStatus of_unknown =
+      status_of_count(unknown.value(), *evaluated_findings.front()->spec, scenario);
   for (EvaluatedFinding* evaluated_finding : evaluated_findings)
-    evaluated_finding->status = evaluated_finding->entry.empty()    ? of_unknown
-                             : of_all == FindingStatus::fails ? FindingStatus::known
-                                                              : of_all;
+    evaluated_finding->status = evaluated_finding->entry.empty() ? of_unknown
+                                : of_all == FindingStatus::fails ? FindingStatus::known
+                                                                 : of_all;
 }
 
 /// A program for Maelstrom needs all its nodes. A server needs a majority, its only contact, and what
@@ -107,7 +109,7 @@ std::vector<Finding> EvaluatedFindings::failures() const {
 }
 
 EvaluatedFindings evaluate(const scenario::Scenario& scenario, std::span<const Finding> findings,
-                     std::span<const Tolerance> tolerances) {
+                           std::span<const Tolerance> tolerances) {
   EvaluatedFindings evaluated_findings;
   for (const Finding& finding : findings)
     if (const MetricSpec* const metric = metric_named(finding.metric);

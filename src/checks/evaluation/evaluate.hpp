@@ -18,10 +18,10 @@ namespace hearsay::checks {
 /// The gravest comes first. `run` fails by the first three, and `try` only by the first.
 enum class FindingStatus : std::uint8_t {
   fails,
-  known,    ///< an entry of [[known]] accepts it, or its expectation is weakened
-  follows,  ///< a finding that fails or is known has caused it
+  known,      ///< an entry of [[known]] accepts it, or its expectation is weakened
+  follows,    ///< a finding that fails or is known has caused it
   tolerated,  ///< it lies in the scope of an excuse
-  allowed,  ///< the bound of an expectation allows so many
+  allowed,    ///< the bound of an expectation allows so many
   warns,
 };
 
@@ -52,7 +52,7 @@ struct EvaluatedFindings {
 /// Judges each finding that a metric counts. It takes the excused and the known ones out before it applies a
 /// bound. A metric without an expectation gets its default. Findings of several runs are judged run by run.
 EvaluatedFindings evaluate(const scenario::Scenario& scenario, std::span<const metrics::Finding> findings,
-                     std::span<const history::Tolerance> tolerances = {});
+                           std::span<const history::Tolerance> tolerances = {});
 
 /// What so many findings of a metric are, by the expectations of the scenario.
 FindingStatus status_of_count(std::uint64_t count, const scenario::MetricSpec& metric,

@@ -19,9 +19,9 @@ void add_kinds_of(const scenario::Fault& fault, FaultKinds& kinds) {
   if (fault.effect == scenario::Effect::settles) return;
   const scenario::FaultTraits traits = fault.traits();
   kinds.insert(fault.effect == scenario::Effect::requests ? scenario::action_of(fault)
-               : !traits.gap                          ? fault.kind
-               : traits.grace                         ? "stop"
-                                                      : "kill");
+               : !traits.gap                              ? fault.kind
+               : traits.grace                             ? "stop"
+                                                          : "kill");
   if (traits.moves) kinds.insert("new address");
   if (traits.wipes && traits.downtime) kinds.insert("empty folder");
 }

@@ -43,8 +43,8 @@ class FloodMeter final : public history::Observer {
 
   const history::History& history_;
   const metrics::MessageCounts& messages_;
-  std::vector<std::uint64_t> arrivals_;  // by second of the run
-  std::uint64_t arrivals_since_poll_ = 0;         // arrivals
+  std::vector<std::uint64_t> arrivals_;    // by second of the run
+  std::uint64_t arrivals_since_poll_ = 0;  // arrivals
   std::uint64_t before_begin_ = 0;
   std::uint64_t usual_ = 0;  // in a window
 };

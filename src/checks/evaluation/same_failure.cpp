@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "checks/finding_kinds.hpp"
 #include "checks/evaluation/fault_kinds.hpp"
 #include "checks/evaluation/signature.hpp"
+#include "checks/finding_kinds.hpp"
 #include "checks/kinds.hpp"
 
 namespace hearsay::checks {
@@ -61,7 +61,8 @@ const metrics::Finding* ControlResult::counterpart_of(const metrics::Finding& fi
 ControlResult::Reproduction ControlResult::reproduction_of(const metrics::Finding& finding) const {
   const bool is_repeated =
       finding.scope.may_need_an_end()
-          ? std::ranges::any_of(findings, [&](const auto& other) { return is_same_missing_data(finding, other); })
+          ? std::ranges::any_of(findings,
+                                [&](const auto& other) { return is_same_missing_data(finding, other); })
           : counterpart_of(finding) != nullptr;
   if (is_repeated) return Reproduction::same_failure;
   return has_run ? Reproduction::failure_gone : Reproduction::unknown;

@@ -32,8 +32,8 @@ bool is_same_symptom(const metrics::Finding& one, const metrics::Finding& other)
 struct ControlResult {
   enum class Reproduction : std::uint8_t { same_failure, failure_gone, unknown };
 
-  bool has_run = false;  ///< It is false if the cluster did not form, or if the run spent its budget.
-  Duration recovery_period = 0;    ///< The run needed this quiet time, if it waited longer.
+  bool has_run = false;          ///< It is false if the cluster did not form, or if the run spent its budget.
+  Duration recovery_period = 0;  ///< The run needed this quiet time, if it waited longer.
   std::vector<metrics::Finding> findings = {};
 
   /// Returns the finding with the same symptom, or null. It prefers one with the same mark.

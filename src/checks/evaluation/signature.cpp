@@ -13,8 +13,8 @@
 #include "base/secret_mask.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
-#include "checks/finding_kinds.hpp"
 #include "checks/evaluation/same_failure.hpp"
+#include "checks/finding_kinds.hpp"
 #include "checks/kinds.hpp"
 #include "scenario/pattern.hpp"
 

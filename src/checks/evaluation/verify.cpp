@@ -63,8 +63,9 @@ void leave_untested(const Finding& first, std::vector<Finding>& findings) {
     }
 }
 
-/// Verifies one failure, if the run `tests_attribution`. The findings of the run with fewer faults may name other
-/// faults, which are tested next. One run can clear all of them, but only a run of its own convicts one.
+/// Verifies one failure, if the run `tests_attribution`. The findings of the run with fewer faults may name
+/// other faults, which are tested next. One run can clear all of them, but only a run of its own convicts
+/// one.
 void verify_cause(const Finding& failure, const std::set<FaultId>& all, bool tests_attribution,
                   const RunWithoutFaults& run_without, std::vector<Finding>& findings) {
   const Finding* without = failure.needs_a_fault == true ? run_without(all).counterpart_of(failure) : nullptr;
@@ -91,7 +92,8 @@ void verify_cause(const Finding& failure, const std::set<FaultId>& all, bool tes
   for (Finding& finding : findings) {
     if (!is_same_symptom(finding, failure)) continue;
     if (finding.mark == without->mark && innocent == all) finding.needs_a_fault = without->needs_a_fault;
-    if (std::ranges::none_of(finding.attributed_faults, [&](FaultId fault) { return innocent.contains(fault); }))
+    if (std::ranges::none_of(finding.attributed_faults,
+                             [&](FaultId fault) { return innocent.contains(fault); }))
       continue;
     take_cause_of(*without, innocent == all, finding);
   }
@@ -116,15 +118,17 @@ void verify_causes(const scenario::Scenario& scenario, const RunWithoutFaults& r
     // The test may give a failure another kind. Only the signature of a loss does not have the kind.
     const bool is_failure = evaluated_finding.status <= FindingStatus::known;
     const bool tests_attribution = !evaluated_finding.spec->is_loss ||
-                             limits.follow_up_level >= (is_failure ? scenario::FollowUpLevel::causes : scenario::FollowUpLevel::all);
+                                   limits.follow_up_level >= (is_failure ? scenario::FollowUpLevel::causes
+                                                                         : scenario::FollowUpLevel::all);
     if (is_failure) {  // A result tells the first one of each metric.
       if (!limits.seen.contains(signature_of(finding)) && verified.insert(finding.metric + stem).second)
         verify_cause(finding, all, tests_attribution, run_without, run_result.findings);
-    } else if (evaluated_finding.status == FindingStatus::warns && !finding.tolerated && !finding.attributed_faults.empty() &&
-               verified.insert(stem).second) {
+    } else if (evaluated_finding.status == FindingStatus::warns && !finding.tolerated &&
+               !finding.attributed_faults.empty() && verified.insert(stem).second) {
       if (!tests_attribution)
         leave_untested(finding, run_result.findings);
-      else if (!limits.confirmed_causes.contains(stem) && verify_warnings(finding, all, run_without, run_result.findings))
+      else if (!limits.confirmed_causes.contains(stem) &&
+               verify_warnings(finding, all, run_without, run_result.findings))
         run_result.confirmed_causes.insert(stem);
     }
   }

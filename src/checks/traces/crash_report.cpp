@@ -158,7 +158,7 @@ std::string place_of(const ProcessExit& exit) {
   while (helper.is_in(own_frame_in(callers))) callers = callers_of_own_frame(callers);
   if (const std::string caller = own_frame_in(callers); !caller.empty()) location += ", called by " + caller;
   const bool has_message = error_line.is_in(line) || (!line.empty() && !exit.has_signal(SIGSEGV) &&
-                                                     crasher.is_in(own_frame_in(exit.stack)));
+                                                      crasher.is_in(own_frame_in(exit.stack)));
   return has_message ? fmt::format("{}: {}", location, without_data(line)) : location;
 }
 

@@ -96,7 +96,8 @@ std::vector<CheckJob> work_of(const std::vector<std::string>& paths, const Overr
 void report_or_refuse_added(const std::vector<CheckJob>& all, const CheckOptions& options) {
   std::vector<InputProblem> problems;
   for (const CheckJob& work : all)
-    if (work.is_missing_baseline()) problems.push_back({{work.scenario.file}, why_not_in_baseline(work, options)});
+    if (work.is_missing_baseline())
+      problems.push_back({{work.scenario.file}, why_not_in_baseline(work, options)});
   if (problems.empty()) return;
   if (options.dry_run || problems.size() == all.size()) throw InputError(std::move(problems));
   print_error(std::string(InputError(std::move(problems)).what()) + '\n');
@@ -197,7 +198,8 @@ int check(const CheckOptions& options) {
   runner::limit_time(options.time);
   print_heading_of_check(all, options);
   print_commands(all, options);
-  if (const std::string note = options.note_on_subdirectories(); !note.empty()) options.outputs.say_line(note);
+  if (const std::string note = options.note_on_subdirectories(); !note.empty())
+    options.outputs.say_line(note);
   if (options.dry_run) {
     for (const CheckJob& work : all) runner::check_that_it_fits(work.scenario, work.runs);
     return kPass;

@@ -94,8 +94,8 @@ std::vector<runner::Runs> run_variants(const std::vector<Variant>& variants, std
   };
   if (adds_runs(variants, options))
     return compare::run_until_decided(
-        local, variants, {.reference = reference, .has_gate = options.rows.gate, .on_more_runs = on_more_runs},
-        listener);
+        local, variants,
+        {.reference = reference, .has_gate = options.rows.gate, .on_more_runs = on_more_runs}, listener);
 
   std::vector<runner::Runs> first;
   if (!options.repeat) first = compare::run_equally_often(local, variants, 1, listener);
@@ -112,7 +112,8 @@ int measure_rows(std::vector<Variant> variants, std::size_t reference, const Com
     if (options.rows.gate)
       added[i] = compare::watch_traffic(variants[i].scenario);
     else
-      variants[i].scenario.plan.limits = {.name = "row", .follow_up_level = scenario::FollowUpLevel::signatures};
+      variants[i].scenario.plan.limits = {.name = "row",
+                                          .follow_up_level = scenario::FollowUpLevel::signatures};
     if (!options.against.empty()) compare::vary_ages(variants[i].scenario, added[i]);
   }
   std::vector<runner::Runs> all = run_variants(variants, reference, options);

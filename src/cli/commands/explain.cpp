@@ -121,7 +121,8 @@ void print_suggestions(const triage::Explanation& found, const ExplainOptions& o
   };
   table.add({"as it is", "-", "-", "", share(found.usual)});
   for (const page::Suggestion& suggestion : all)
-    table.add({suggestion.with, suggestion.saves.size() == found.lost.size() ? "all" : count(suggestion.saves),
+    table.add({suggestion.with,
+               suggestion.saves.size() == found.lost.size() ? "all" : count(suggestion.saves),
                count(suggestion.loses), fmt::format("{:+}%", std::lround(100 * (suggestion.messages - 1))),
                share(suggestion.usual)});
   options.outputs.say("\n" + table.text("", options.outputs.style().width));

@@ -82,7 +82,8 @@ int run(const RunOptions& options) {
       options.outputs.say_line(options_in_force(scenario, options));
       check_that_it_fits(scenario, options);
     }
-    if (const std::string note = options.note_on_subdirectories(); !note.empty()) options.outputs.say_line(note);
+    if (const std::string note = options.note_on_subdirectories(); !note.empty())
+      options.outputs.say_line(note);
     return kPass;
   }
   runner::catch_interrupts();

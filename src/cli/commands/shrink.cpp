@@ -43,12 +43,12 @@ int shrink(const ShrinkOptions& options) {
     found = shrunk_to("");
     if (found)
       print_error(fmt::format("{} does not fail with its saved signature {}. The result shows {} instead\n",
-                           printable(options.path), quote(saved), quote(found->failure.signature())));
+                              printable(options.path), quote(saved), quote(found->failure.signature())));
   }
   if (!found && runner::interrupted()) return kInterrupted;
   if (!found) {
     print_error(fmt::format("{}: no expectation fails, and no version is lost with seed {}\n", options.path,
-                         scenarios.front().seed));
+                            scenarios.front().seed));
     return kInconclusive;
   }
   std::string text = fmt::format("# The smallest failure like {}, found in {} runs:\n#\n",

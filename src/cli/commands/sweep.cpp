@@ -59,8 +59,9 @@ std::string text_of_sweep(const std::string& path, const Overrides& overrides) {
 
 /// The command that continues this sweep, from any folder.
 std::string command_of(const SweepOptions& options) {
-  return to_this_directory() + program_name() + " sweep " + shell_file(options.path) + options.rows.evaluation_options() +
-         options.measuring() + options.shards.options() + " --store " + shell_file(options.store);
+  return to_this_directory() + program_name() + " sweep " + shell_file(options.path) +
+         options.rows.evaluation_options() + options.measuring() + options.shards.options() + " --store " +
+         shell_file(options.store);
 }
 
 /// A changed program gives other results, so it cannot continue a sweep.

@@ -310,7 +310,8 @@ void open_to_control(http_nodes::Cluster& cluster, const UpOptions& options, con
   printer.keep_in_view(address);
 }
 
-/// `has_external_clients`: outside clients published versions, which the other counts of the summary leave out.
+/// `has_external_clients`: outside clients published versions, which the other counts of the summary leave
+/// out.
 std::string latency_summary(const metrics::CommitLatencies& latencies, bool has_external_clients) {
   if (latencies.committed() == 0) return "Commit latency: no version was committed\n";
   std::vector<std::string> quantiles;

@@ -138,9 +138,11 @@ std::string too_short(const CLI::App& app) {
     for (const CLI::Option* option : command->get_options())
       if (option->get_required() && option->empty() && option->nonpositional())
         missing_parts = fmt::format("{} {}", option->get_name(),
-                              option->get_type_name().substr(0, option->get_type_name().find(':')));
-  if (example == kExamples.end()) return fmt::format("{} needs {}; --help lists all options", name, missing_parts);
-  return fmt::format("{} needs {}, for example: {} {}", name, missing_parts, program_name(), example->command);
+                                    option->get_type_name().substr(0, option->get_type_name().find(':')));
+  if (example == kExamples.end())
+    return fmt::format("{} needs {}; --help lists all options", name, missing_parts);
+  return fmt::format("{} needs {}, for example: {} {}", name, missing_parts, program_name(),
+                     example->command);
 }
 
 std::string fitted(const std::string& help) {

@@ -69,7 +69,8 @@ std::vector<std::string> subdirectories_of(const std::vector<std::string>& paths
 
 std::vector<std::filesystem::path> scenarios_in(const std::string& directory) {
   const Listing listing = listing_of(directory);
-  if (listing.error) throw InputError(fmt::format("{}: cannot be read: {}", directory, listing.error.message()));
+  if (listing.error)
+    throw InputError(fmt::format("{}: cannot be read: {}", directory, listing.error.message()));
   if (!listing.scenarios.empty()) return listing.scenarios;
   const std::vector<std::string> inner = subdirectories_of({directory});
   throw InputError(fmt::format(

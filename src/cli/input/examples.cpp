@@ -18,7 +18,8 @@ std::string own_or_example(const std::string& path) {
   const fs::path plain = fs::path(path).lexically_normal();
   const std::string directory = plain.empty() ? "" : plain.begin()->string();
   std::error_code error;
-  if ((directory != "scenarios" && directory != "examples") || fs::exists(fs::symlink_status(directory, error)))
+  if ((directory != "scenarios" && directory != "examples") ||
+      fs::exists(fs::symlink_status(directory, error)))
     return path;
   const fs::path share = own_path().parent_path().parent_path() / "share/hearsay";
   if (!fs::exists(share / plain, error)) return path;

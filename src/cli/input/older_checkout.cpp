@@ -40,8 +40,9 @@ void take_program(const scenario::Table& older, const scenario::Table& newer, sc
   for (const scenario::Table* table : {&older, &newer})
     for (const scenario::Member& each : table->members) keys.insert(each.key);
   for (const std::string& key : keys) {
-    const bool affects_verdict = section == "nodes." &&
-                        std::ranges::contains(known_with_servers().keys_of_checks, key, &Parameter::name);
+    const bool affects_verdict =
+        section == "nodes." &&
+        std::ranges::contains(known_with_servers().keys_of_checks, key, &Parameter::name);
     const bool is_of_program = scenario::is_of_program(section + key) && !affects_verdict;
     if (is_of_program && text_in(tree, key) == text_in(newer, key)) {
       tree.erase(key);

@@ -16,8 +16,8 @@ struct OlderScenario {
                          ///< today.
 };
 
-/// Returns the scenario that runs in `directory`. It has the conditions of `newer`, and the keys of the program
-/// from the same files in that folder. `settings` apply to both. Throws InputError.
+/// Returns the scenario that runs in `directory`. It has the conditions of `newer`, and the keys of the
+/// program from the same files in that folder. `settings` apply to both. Throws InputError.
 OlderScenario in_older_checkout(const scenario::Scenario& newer, const std::string& directory,
                                 const std::vector<std::string>& settings);
 

@@ -14,8 +14,8 @@ bool is_file(const std::filesystem::path& path);
 /// `try "python3 node.py"`. Words such as DEBUG=1 before the program set variables.
 std::string joined_command(const std::vector<std::string>& words);
 
-/// `command` as it is, or quoted if all of it is the path of a file, such as ./my node.sh. `directory` is where
-/// it starts; empty: here.
+/// `command` as it is, or quoted if all of it is the path of a file, such as ./my node.sh. `directory` is
+/// where it starts; empty: here.
 std::string shell_command(const std::string& command, const std::string& directory = "");
 
 /// The same. Throws InputError if the program is a script that cannot start, such as one with Windows line

@@ -28,9 +28,9 @@ struct StartedProgram {
   friend bool operator==(const StartedProgram&, const StartedProgram&) = default;
 };
 
-/// Returns what a command without placeholders starts. It begins in `directory`, and `variables` have the form
-/// NAME=value. Of several programs in one command, the one after `exec` counts, or else the last that is no
-/// common tool. It does not look into a start script.
+/// Returns what a command without placeholders starts. It begins in `directory`, and `variables` have the
+/// form NAME=value. Of several programs in one command, the one after `exec` counts, or else the last that is
+/// no common tool. It does not look into a start script.
 StartedProgram program_started_by(const std::string& command, const std::string& directory,
                                   const std::vector<std::string>& variables);
 

@@ -10,8 +10,8 @@
 #include "base/units.hpp"
 #include "cli/input/load.hpp"
 #include "report/layout.hpp"
-#include "runner/parallel_for.hpp"
 #include "runner/load.hpp"
+#include "runner/parallel_for.hpp"
 #include "scenario/given_secrets.hpp"
 
 namespace hearsay::cli {

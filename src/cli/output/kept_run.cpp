@@ -81,9 +81,9 @@ std::optional<KeptRun> run_and_keep(const record::Reproducer& reproducer, triage
   if (!recorded.outcome) recorded = triage::record_run(counting, scenario);
   if (!recorded.outcome || recorded.outcome->interrupted) return {};
   const metrics::Outcome& outcome = *recorded.outcome;
-  effort +=
-      keep_run(directory, toml, {scenario, outcome, verdict::evaluate(scenario, outcome), command_to_run(file)},
-               recorded, reproducer, shrinking);
+  effort += keep_run(directory, toml,
+                     {scenario, outcome, verdict::evaluate(scenario, outcome), command_to_run(file)},
+                     recorded, reproducer, shrinking);
   return KeptRun{verdict::failures_of(scenario, outcome), outcome.lag.has_value(),
                  triage::is_not_reproduced(scenario, outcome, reproducer, shrinking), effort};
 }
@@ -207,7 +207,7 @@ void TrialOutputs::keep_scenario(record::Reproducer& failure,
   const bool is_first = !taken.contains(directory_);
   const std::string path = is_first ? directory_ : free_subdirectory(directory_, taken);
   fill_output_directory(path, files_of_scenario(scenario_with_timeline(failure), failure.signature),
-                  is_first ? Subdirectories::replace : Subdirectories::keep);
+                        is_first ? Subdirectories::replace : Subdirectories::keep);
   images::pin_used_images();
   failure.directory = path;
   failure.repeat = command_to_run(path + '/' + kScenarioFile);
@@ -248,9 +248,10 @@ void TrialOutputs::keep_error(const scenario::Scenario& scenario, const std::str
 }
 
 void TrialOutputs::keep_warnings(std::map<record::CoverageItem, record::Reproducer>& examples) const try {
-  const std::string directory = directory_ == kDefaultFailureDirectory
-                                 ? "hearsay-warnings"
-                                 : directory_.substr(0, directory_.find_last_not_of('/') + 1) + "-warnings";
+  const std::string directory =
+      directory_ == kDefaultFailureDirectory
+          ? "hearsay-warnings"
+          : directory_.substr(0, directory_.find_last_not_of('/') + 1) + "-warnings";
   std::map<std::string, std::string> files;
   std::map<std::string, record::Reproducer*> saved;
   for (auto& [item, example] : examples) {

@@ -62,8 +62,8 @@ class TrialOutputs : public Outputs {
                      const std::map<record::CoverageItem, record::Reproducer>& others = {}) const;
 
   /// Replaces the files in the folder of a failure by those of a run of its scenario. It makes that run,
-  /// unless `recorded` has it. Shows what the program said, and then `explanation`. A failure without a folder gets
-  /// only the story. Returns the effort of its runs.
+  /// unless `recorded` has it. Shows what the program said, and then `explanation`. A failure without a
+  /// folder gets only the story. Returns the effort of its runs.
   metrics::SearchEffort keep_run_of(record::Reproducer& failure, triage::RecordedRun recorded = {},
                                     const triage::ShrinkReport& shrinking = {},
                                     const std::string& explanation = "") const;

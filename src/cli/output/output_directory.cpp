@@ -39,7 +39,8 @@ void remove_output_files(const std::filesystem::path& directory) {
   std::error_code error;
   std::ifstream list(directory / kListOfFiles);
   for (std::string hash, name; list >> hash >> name;)
-    if (!name.contains('/') && has_hash(directory / name, hash)) std::filesystem::remove(directory / name, error);
+    if (!name.contains('/') && has_hash(directory / name, hash))
+      std::filesystem::remove(directory / name, error);
 }
 
 /// The subfolders that Hearsay has named and written.
@@ -72,7 +73,8 @@ host::Descriptor locked(const std::string& path) {
 class StandIn {
  public:
   explicit StandIn(const std::filesystem::path& directory)
-      : directory_(directory), aside_(directory.parent_path() / (".hearsay-writes-" + directory.filename().string())) {
+      : directory_(directory),
+        aside_(directory.parent_path() / (".hearsay-writes-" + directory.filename().string())) {
     using Copy = std::filesystem::copy_options;
     std::error_code error;
     std::filesystem::remove_all(aside_, error);
@@ -185,13 +187,14 @@ std::string subdirectory_of_run(const std::string& path, const std::string& name
 std::string directory_for_run_of(const std::string& file, const std::string& path) {
   std::error_code error;
   for (const std::filesystem::path& subdirectory : output_subdirectories(path))
-    if (std::filesystem::equivalent(subdirectory, std::filesystem::absolute(file, error).parent_path(), error))
+    if (std::filesystem::equivalent(subdirectory, std::filesystem::absolute(file, error).parent_path(),
+                                    error))
       return subdirectory;
   return path;
 }
 
 void fill_output_directory(const std::string& path, std::map<std::string, std::string> files,
-                     Subdirectories subdirectories) {
+                           Subdirectories subdirectories) {
   for (auto& [name, text] : files)
     text = report::masked_file(name.substr(name.rfind('.') + 1), std::move(text));
   std::error_code error;
@@ -215,7 +218,8 @@ void fill_output_directory(const std::string& path, std::map<std::string, std::s
   for (const auto& [name, text] : files) check(name, staged.write(name, text));
 
   if (subdirectories == Subdirectories::replace)
-    for (const std::filesystem::path& subdirectory : output_subdirectories(directory)) remove_output_directory(subdirectory);
+    for (const std::filesystem::path& subdirectory : output_subdirectories(directory))
+      remove_output_directory(subdirectory);
   remove_output_files(directory);
   for (const auto& [name, text] : files) {
     if (name != kListOfFiles && name != kIgnoreFile && is_taken(directory / name))

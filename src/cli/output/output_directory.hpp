@@ -35,7 +35,7 @@ std::string directory_for_run_of(const std::string& file, const std::string& pat
 /// as it was. A file of the user that has one of these names is renamed: NAME.1, NAME.2 and so on. Throws
 /// CannotRun.
 void fill_output_directory(const std::string& path, std::map<std::string, std::string> files,
-                     Subdirectories subdirectories = Subdirectories::keep);
+                           Subdirectories subdirectories = Subdirectories::keep);
 
 /// Adds a text to the end of a file of such a folder, unless that has it already, is missing, or the user has
 /// changed it. Throws CannotRun.

@@ -125,8 +125,8 @@ std::vector<report::NextStep> next_steps(const std::vector<CheckJob>& all, const
         needs_baseline
             ? report::NextStep{"Decide",
                                command_of(
-                                   as_in_baseline(undecided,
-                                                  *std::ranges::find(all, false, &CheckJob::is_missing_baseline)),
+                                   as_in_baseline(undecided, *std::ranges::find(
+                                                                 all, false, &CheckJob::is_missing_baseline)),
                                    advised) +
                                    " --update",
                                "Run it with the code and the settings from before the change. Then check "

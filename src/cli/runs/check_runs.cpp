@@ -122,7 +122,7 @@ int run_update(const std::vector<CheckJob>& all, const CheckOptions& options) {
     print_notice(scenario::new_notes_on_given_secrets());
   } else {
     print_error(fmt::format("{} was not {}{}\n", options.baseline, exists ? "changed" : "written",
-                         is_cut_short && !runner::was_signalled() ? ": the time of --for ran out" : ""));
+                            is_cut_short && !runner::was_signalled() ? ": the time of --for ran out" : ""));
   }
   return worse(exit_code, options.outputs.write(report::check_formats(), checks, conclusion));
 }

@@ -15,8 +15,8 @@
 #include "cli/exit_code.hpp"
 #include "cli/heartbeat.hpp"
 #include "cli/input/variants.hpp"
-#include "host/temp_directory.hpp"
 #include "host/launch.hpp"
+#include "host/temp_directory.hpp"
 #include "runner/interrupt.hpp"
 
 namespace hearsay::cli {

@@ -119,15 +119,16 @@ void SuiteEvidence::add(std::size_t index, const report::Result& result) {
       (is_suite_ && result.evaluation.verdict == verdict::Verdict::pass))
     return;
   const std::string directory = is_suite_ ? subdirectory_of_run(options_.keep, name)
-                                       : directory_for_run_of(result.scenario.file, options_.keep);
+                                          : directory_for_run_of(result.scenario.file, options_.keep);
   report::Result one = result_of_one(result, *recorded.outcome);
   if (result.outcome.runs > 1) one.command = command_to_run(directory + '/' + kScenarioFile);
   keep_run(directory, scenario::to_toml(scenario::as_saved(*one.scenario.written)), one, recorded);
   for (const char* const file : {"/page.html", "/report.md"}) kept_files_.emplace(index, directory + file);
-  next_steps_ += report::next_step(
-      "Logs",
-      fmt::format("{}/page.html (seed {}; the folder also has logs and messages)", directory, one.scenario.seed),
-      {});
+  next_steps_ +=
+      report::next_step("Logs",
+                        fmt::format("{}/page.html (seed {}; the folder also has logs and messages)",
+                                    directory, one.scenario.seed),
+                        {});
 }
 
 void SuiteEvidence::add_error(const scenario::Scenario& scenario, const std::string& why) try {
@@ -149,10 +150,12 @@ std::string SuiteEvidence::finish(const report::Results& results, const report::
     return report::index_page(results, files, {conclusion, {}, path});
   };
   if (is_suite_ && has_programs_ && !options_.keep.empty())
-    fill_output_directory(options_.keep, {{"index.html", index_at(options_.keep + "/index.html", kept_files_)}});
+    fill_output_directory(options_.keep,
+                          {{"index.html", index_at(options_.keep + "/index.html", kept_files_)}});
   if (!options_.wants_page()) return "";
   if (!is_suite_ && !pages_.empty()) return std::move(pages_.begin()->second);
-  if (is_suite_ && !directory_of_pages().empty()) fill_output_directory(directory_of_pages(), std::move(pages_));
+  if (is_suite_ && !directory_of_pages().empty())
+    fill_output_directory(directory_of_pages(), std::move(pages_));
   return index_at(options_.outputs.file_of(report::formats().size()), linked_pages_);
 }
 

@@ -73,7 +73,8 @@ UnknownServer::UnknownServer(const std::string& command, drafting::InitialProbe 
 drafting::InitialProbe refuse_server(const std::string& command, const ProgramOptions& options) {
   be_guarded();
   runner::catch_interrupts();
-  drafting::InitialProbe ports = drafting::initial_probe(command, options.shared_paths(), runner::interrupted);
+  drafting::InitialProbe ports =
+      drafting::initial_probe(command, options.shared_paths(), runner::interrupted);
   if (ports.any()) throw UnknownServer(command, std::move(ports));
   const auto is_of_server = [](std::string_view word) {
     return word == "address" || word == "port" || word == "peer" || word == "peers" || word == "first";
@@ -87,7 +88,7 @@ namespace {
 
 /// The probe quotes only standard error, and a server may complain on its standard output.
 std::string why_it_exits_immediately(const std::string& command, const drafting::InitialProbe& alone,
-                                const std::string& of_probe) {
+                                     const std::string& of_probe) {
   const std::string last = alone.log.empty() ? "" : std::string(trimmed(alone.log.back()));
   return fmt::format(
       "{} ends at once, before it listens on a port or gets any input. A program for Maelstrom would wait. "

@@ -251,7 +251,8 @@ void TryPrinter::renamed(record::Reproducer& reproducer) {
 void TryPrinter::joined(record::Reproducer& symptom, const record::Reproducer& failure) {
   heartbeat_.advance_aside({});
   unnamed_.erase(symptom.signature);
-  if (symptom.directory.empty() || failure.directory.empty() || symptom.directory == failure.directory) return;
+  if (symptom.directory.empty() || failure.directory.empty() || symptom.directory == failure.directory)
+    return;
   remove_output_directory(symptom.directory);
   symptom.directory = failure.directory;
   symptom.repeat = failure.repeat;

@@ -115,8 +115,8 @@ class InitialProbeTrial final : ServerTrial {
     const FailureCauses causes(server_, cluster());
     seen_.talks = have_talked();
     seen_.watched = cluster().now();
-    seen_.causes =
-        causes.unsupported().empty() || seen_.talks ? causes.unshared_file(seen_.talks) : causes.unsupported();
+    seen_.causes = causes.unsupported().empty() || seen_.talks ? causes.unshared_file(seen_.talks)
+                                                               : causes.unsupported();
     seen_.unknown_names = causes.unknown_names();
     return seen_;
   }
@@ -128,7 +128,7 @@ class InitialProbeTrial final : ServerTrial {
 };
 
 InitialProbe run_probe(const scenario::ProgramConfig& programs, const std::function<bool()>& is_interrupted,
-               InitialProbe (InitialProbeTrial::*how)()) try {
+                       InitialProbe (InitialProbeTrial::*how)()) try {
   std::signal(SIGPIPE, SIG_IGN);
   const host::CleanupGuard nothing_left;
   return (InitialProbeTrial(programs, is_interrupted).*how)();
@@ -170,16 +170,17 @@ scenario::ProgramConfig as_in_a_container(const std::string& command, std::vecto
 }
 
 InitialProbe initial_probe(const std::string& command, const std::vector<std::string>& shared,
-                     const std::function<bool()>& is_interrupted) {
-  InitialProbe seen = run_probe(as_in_a_container(command, shared), is_interrupted, &InitialProbeTrial::alone);
+                           const std::function<bool()>& is_interrupted) {
+  InitialProbe seen =
+      run_probe(as_in_a_container(command, shared), is_interrupted, &InitialProbeTrial::alone);
   seen.shared = shared;
   return seen;
 }
 
 std::vector<std::string> output_of(const std::string& command,
                                    const std::function<bool()>& is_interrupted) try {
-  return run_probe({.command = command, .server = scenario::Server{.port = kInitialProbePort}}, is_interrupted,
-              &InitialProbeTrial::to_its_end)
+  return run_probe({.command = command, .server = scenario::Server{.port = kInitialProbePort}},
+                   is_interrupted, &InitialProbeTrial::to_its_end)
       .log;
 } catch (const CannotRun&) {  // It may have tried to change a real file.
   return {};
@@ -195,7 +196,8 @@ scenario::RequestSpec usual_write(const InitialProbe& seen) {
   return {.form = Form::run, .text = "bash -c 'printf v{version} >/dev/udp/{address}/{port}'"};
 }
 
-InitialProbe second_probe(const scenario::ProgramConfig& programs, const std::function<bool()>& is_interrupted) {
+InitialProbe second_probe(const scenario::ProgramConfig& programs,
+                          const std::function<bool()>& is_interrupted) {
   return run_probe(programs, is_interrupted, &InitialProbeTrial::with_others);
 }
 

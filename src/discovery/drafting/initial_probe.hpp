@@ -50,15 +50,16 @@ scenario::ProgramConfig as_in_a_container(const std::string& command, std::vecto
 /// Runs the command alone on a virtual machine for some seconds, and returns the ports that it opened. There
 /// are none if it speaks Maelstrom's protocol, or cannot have virtual time, or if interrupted.
 InitialProbe initial_probe(const std::string& command, const std::vector<std::string>& shared,
-                     const std::function<bool()>& is_interrupted);
+                           const std::function<bool()>& is_interrupted);
 
 /// Runs the command alone on a virtual machine, and returns what it printed. Nothing unless it succeeds at
 /// once.
 std::vector<std::string> output_of(const std::string& command, const std::function<bool()>& is_interrupted);
 
-/// The same as `initial_probe` for the first of three nodes of a server, which all run. It also asks that node a
-/// little.
-InitialProbe second_probe(const scenario::ProgramConfig& programs, const std::function<bool()>& is_interrupted);
+/// The same as `initial_probe` for the first of three nodes of a server, which all run. It also asks that
+/// node a little.
+InitialProbe second_probe(const scenario::ProgramConfig& programs,
+                          const std::function<bool()>& is_interrupted);
 
 /// Returns the write that servers which listen like this most often take.
 scenario::RequestSpec usual_write(const InitialProbe& seen);

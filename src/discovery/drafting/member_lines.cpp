@@ -27,7 +27,8 @@ bool do_survivors_report(const Sightings& seen, ObservationPhase when) {
 }
 
 bool is_silent_while_down(const Sightings& seen) {
-  return !is_informative(seen, ObservationPhase::down, 0, kVictim) && !is_informative(seen, ObservationPhase::down, 1, kVictim);
+  return !is_informative(seen, ObservationPhase::down, 0, kVictim) &&
+         !is_informative(seen, ObservationPhase::down, 1, kVictim);
 }
 
 bool fits_alive(const Sightings& seen) {
@@ -100,7 +101,8 @@ class Candidates {
   std::string best(bool (*fits)(const Sightings&), const Pattern& usual, std::string_view like = "") const {
     constexpr std::size_t kAlike = 5;  // letters
 
-    static const Pattern suspicion_words("(?i)suspect|ping|dial|refused|timeout|retry|error|attempt|reconnect|sync");
+    static const Pattern suspicion_words(
+        "(?i)suspect|ping|dial|refused|timeout|retry|error|attempt|reconnect|sync");
     std::vector<std::tuple<bool, bool, bool, bool, std::size_t, std::string>> ranked;
     for (const auto& [text, seen] : seen_)
       if (fits(seen) && has_plain_word(text))
@@ -116,7 +118,7 @@ class Candidates {
 
 /// Whether a survivor believes the victim dead in the end, though it has only restarted quickly.
 bool confuses_incarnations(const MemberPatterns& patterns, const std::vector<NodeOutput>& lines,
-                    const NodeNaming& naming) {
+                           const NodeNaming& naming) {
   const Pattern alive(patterns.alive);
   const Pattern gone(patterns.gone);
   const auto names_victim = [&](const Pattern& pattern, const NodeOutput& line) {
@@ -172,8 +174,9 @@ std::string with_incarnation(std::string_view line, std::string_view name, std::
 }
 
 /// A life is a word that the death of the victim shares with its earlier start, and not with its later one.
-std::optional<MemberPatterns> with_incarnations(const MemberPatterns& patterns, const std::vector<NodeOutput>& lines,
-                                         const NodeNaming& naming) {
+std::optional<MemberPatterns> with_incarnations(const MemberPatterns& patterns,
+                                                const std::vector<NodeOutput>& lines,
+                                                const NodeNaming& naming) {
   static const Pattern words(R"(\w(?:[\w.:-]*\w)?)");
   const auto [earlier, earlier_name] =
       last_about_victim(patterns.alive, ObservationPhase::after, lines, naming);
@@ -208,7 +211,8 @@ std::optional<MemberPatterns> member_patterns_in(const std::vector<NodeOutput>& 
   if (const std::string back = candidates.best(fits_back, alive);
       !back.empty() && !fits_back(candidates.occurrences_of(patterns.alive)))
     patterns.alive += '|' + back;
-  return confuses_incarnations(patterns, lines, naming) ? with_incarnations(patterns, lines, naming) : patterns;
+  return confuses_incarnations(patterns, lines, naming) ? with_incarnations(patterns, lines, naming)
+                                                        : patterns;
 }
 
 }  // namespace hearsay::drafting

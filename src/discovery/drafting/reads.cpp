@@ -55,8 +55,8 @@ void add_paths_to(const std::string& version, const nlohmann::json& value, const
 }
 
 std::optional<scenario::RequestSpec> read_in_responses(const PolledRequest& polled,
-                                                     const AcknowledgedWrite& written,
-                                                     const ServerObservations& observed) {
+                                                       const AcknowledgedWrite& written,
+                                                       const ServerObservations& observed) {
   constexpr std::size_t kMaxDepth = 20;
   std::set<std::string> filters;
   for (const NodeOutput& response : polled.answers)
@@ -70,7 +70,8 @@ std::optional<scenario::RequestSpec> read_in_responses(const PolledRequest& poll
     for (const NodeOutput& response : polled.answers)
       for (const std::string& line :
            filter.empty() ? std::vector{response.text} : scenario::filtered(filter, response.text).lines)
-        for (const std::string_view number : any_number().all_in(line)) found.at(response.node).emplace(number);
+        for (const std::string_view number : any_number().all_in(line))
+          found.at(response.node).emplace(number);
     scenario::RequestSpec request = polled.request;
     request.jq = filter;
     request.match = R"(\d+)";

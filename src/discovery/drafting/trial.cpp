@@ -37,7 +37,7 @@ void ServerTrial::pass(Duration time, const std::function<bool()>& is_done) {
 }
 
 harness::Requests::Response ServerTrial::ask(NodeId node, const scenario::RequestSpec& request,
-                                           Version version) {
+                                             Version version) {
   std::optional<harness::Requests::Response> response;
   if (cluster_.runs(node)) {
     requests_.inquire("init", request, node, kSecond, [&](const auto& given) { response = given; },

@@ -119,7 +119,8 @@ std::optional<scenario::RequestSpec> view_in_lines(const std::vector<NodeOutput>
   return best;
 }
 
-std::optional<scenario::RequestSpec> view_in_responses(const PolledRequest& polled, const NodeNaming& naming) {
+std::optional<scenario::RequestSpec> view_in_responses(const PolledRequest& polled,
+                                                       const NodeNaming& naming) {
   constexpr std::size_t kMaxDepth = 20;
   constexpr std::size_t kMaxTries = 60;
   const std::string& first = polled.answers.at(0).text;

@@ -87,8 +87,8 @@ class Engine final : private faults::NodeControl {
 
   /// What a node answered to the last message that happened.
   struct Reply {
-    bool known = false;  ///< the node already held all versions in the message
-    bool is_delivered = true;   ///< false: a fault drops the response
+    bool known = false;        ///< the node already held all versions in the message
+    bool is_delivered = true;  ///< false: a fault drops the response
     protocol::Payload payload = {};
     std::optional<Event> answer = {};  ///< The sender awaits this. Pass it to `receive_response`.
   };
@@ -307,8 +307,8 @@ class Engine final : private faults::NodeControl {
   Duration transfer_time_ = 0;  // of the request that a node handles
   bool is_in_request_ = false;  // an answer goes into `reply_`, and not into the queue
   std::vector<NodeChange> changes_;
-  std::vector<VersionDelivery> deliveries_;   // this and the lists below are for one instant
-  std::size_t deliveries_before_ = 0;  // how many of them came before the message that a node reads
+  std::vector<VersionDelivery> deliveries_;  // this and the lists below are for one instant
+  std::size_t deliveries_before_ = 0;        // how many of them came before the message that a node reads
   std::vector<Event> received_responses_;
   std::vector<Event> due_timers_;
   std::vector<Event> publishing_;

@@ -32,9 +32,9 @@ struct Event {
   // Only messages use these flags:
   bool is_corrupted : 1 = false;        ///< a fault corrupted it
   bool cut : 1 = false;                 ///< its connection broke: it fails
-  bool expects_response : 1 = false;      ///< its sender will hear the answer
+  bool expects_response : 1 = false;    ///< its sender will hear the answer
   bool loses_response : 1 = false;      ///< a fault drops the response: the sender hears nothing at all
-  bool is_response : 1 = false;           ///< it answers another message
+  bool is_response : 1 = false;         ///< it answers another message
   bool is_uncounted : 1 = false;        ///< the commit counter does not count this message
   bool has_waited : 1 = false;          ///< it has already waited until the node could handle it
   bool is_publish_attempt : 1 = false;  ///< the initiator tries again if nobody answers it

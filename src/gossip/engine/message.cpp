@@ -163,7 +163,8 @@ void Engine::handle_message(const Event& message) {
 
 /// The initiator tries again unless it hears that a node has taken its message.
 void Engine::end_attempt(const Event& message, bool fails) {
-  const bool is_delivered = !message.loses_response && !network_.faults().cuts(message.node, kInitiator, now_);
+  const bool is_delivered =
+      !message.loses_response && !network_.faults().cuts(message.node, kInitiator, now_);
   if (fails || message.is_corrupted || !is_delivered) fail_attempt(message.content);
 }
 

@@ -46,8 +46,8 @@ class Network {
   /// Adds the latency of its link to each message. No fault sees them.
   void add_latency(MessageBatch& batch);
 
-  /// Returns the next batch of copies that faults made in the last `apply_faults`, or null if none is left. The
-  /// later faults have already seen the copies. Valid until the next call.
+  /// Returns the next batch of copies that faults made in the last `apply_faults`, or null if none is left.
+  /// The later faults have already seen the copies. Valid until the next call.
   MessageBatch* next_copies();
 
   /// Sends an addressed batch: faults drop, delay, copy or hold its messages. Calls `sent` with the

@@ -13,7 +13,9 @@ class AntiEntropy final : public Protocol {
 
   void started(Node& me) override { contacts_.begin(me, kNoVersion); }
   void timer(Node& me, VersionIndex, Round round) override { contacts_.exchange(me, round); }
-  Payload on_message(Node& me, NodeId, const Payload& payload) override { return contacts_.compare(me, payload); }
+  Payload on_message(Node& me, NodeId, const Payload& payload) override {
+    return contacts_.compare(me, payload);
+  }
 
  private:
   ContactPolicy contacts_;

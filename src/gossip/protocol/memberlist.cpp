@@ -4,8 +4,8 @@
 #include <utility>
 #include <vector>
 
-#include "gossip/protocol/membership_view.hpp"
 #include "gossip/protocol/contacts.hpp"
+#include "gossip/protocol/membership_view.hpp"
 #include "gossip/protocol/send_queue.hpp"
 
 namespace hearsay::protocol {

@@ -38,7 +38,7 @@ template <typename P>
 std::unique_ptr<Protocol> make(const scenario::GossipConfig& gossip) {
   auto protocol = std::make_unique<P>(gossip);
   protocol->uses_responses = !std::is_same_v<decltype(&P::on_message), decltype(&Protocol::on_message)> ||
-                           !std::is_same_v<decltype(&P::answered), decltype(&Protocol::answered)>;
+                             !std::is_same_v<decltype(&P::answered), decltype(&Protocol::answered)>;
   return protocol;
 }
 

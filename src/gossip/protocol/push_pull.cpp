@@ -27,7 +27,9 @@ class PushPull final : public Protocol {
     if (round < rounds_) me.after(interval_, version, round + 1);
   }
 
-  Payload on_message(Node& me, NodeId, const Payload& payload) override { return exchanges_.compare(me, payload); }
+  Payload on_message(Node& me, NodeId, const Payload& payload) override {
+    return exchanges_.compare(me, payload);
+  }
 
  private:
   std::uint64_t fanout_;

@@ -18,9 +18,9 @@
 #include "harness/images/layers.hpp"
 #include "host/cache_directory.hpp"
 #include "host/descriptor.hpp"
-#include "host/temp_directory.hpp"
 #include "host/guard.hpp"
 #include "host/own_files.hpp"
+#include "host/temp_directory.hpp"
 
 namespace hearsay::images {
 namespace {
@@ -78,7 +78,7 @@ bool is_complete(const std::string& id) {
   if (digest_of(read_file(directory / "config.json", damaged)) != id) return false;
   const ImageExtent extent = extent_of(directory / "root");
   return fs::exists(directory / kExtent) ? read_file(directory / kExtent, damaged) == extent.text()
-                                      : extent.bytes > 0;
+                                         : extent.bytes > 0;
 }
 
 void check_platform(const nlohmann::json& config) {

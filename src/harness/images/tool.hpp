@@ -9,7 +9,7 @@
 namespace hearsay::images {
 
 enum class ToolUse : std::uint8_t {
-  query,  ///< It may take two minutes.
+  query,     ///< It may take two minutes.
   download,  ///< Its standard output goes to our standard error.
   build,     ///< Its standard error is part of its output.
 };

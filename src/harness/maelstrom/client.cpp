@@ -159,7 +159,8 @@ void MaelstromClient::on_reply(NodeId node, const std::string& client, const Jso
   using Type = Rpc::ParsedReply::Type;
   const Rpc::ParsedReply parsed = rpc_.on_reply(node, client, body);
   if (parsed.what == Type::answer)
-    return parsed.operation.writes() ? on_write_reply(parsed.operation, body) : on_read_reply(parsed.operation, body);
+    return parsed.operation.writes() ? on_write_reply(parsed.operation, body)
+                                     : on_read_reply(parsed.operation, body);
   if (parsed.what == Type::refused_init) {
     const std::string refusal = "refused \"init\": " + quoted_output(body.dump());
     if (!history_.has_begun()) throw CannotRun(fmt::format("node {} {}", node, refusal));
@@ -222,8 +223,9 @@ void MaelstromClient::on_read_reply(const Operation& read, const Json& body) {
     sampler_.refused(node, read.number);
     reader.has_refused |= read.purpose == history::Purpose::last;
     if (!is_error)
-      nodes_.report_violation(node, fmt::format("answered \"read\" {}: {}", *wrong, quoted_output(body.dump())),
-                   checks::kUnreadable);
+      nodes_.report_violation(node,
+                              fmt::format("answered \"read\" {}: {}", *wrong, quoted_output(body.dump())),
+                              checks::kUnreadable);
     return;
   }
   const Tick now = nodes_.now();

@@ -25,7 +25,8 @@ class MaelstromClient final : public workload::Client {
     std::function<std::string(NodeId node)> last_words;
 
     /// Notes a mistake. `what` follows the words "node 3".
-    std::function<void(NodeId node, const std::string& what, const metrics::FindingKind& kind)> report_violation;
+    std::function<void(NodeId node, const std::string& what, const metrics::FindingKind& kind)>
+        report_violation;
   };
 
   /// All arguments must outlive it.

@@ -31,7 +31,7 @@ bool add_values(const Json& json, NodeId node, const history::ObservedVersions& 
 }  // namespace
 
 MentionedVersions versions_mentioned_by(const Json& body, NodeId sender, const workload::Kind& kind,
-                          const history::ObservedVersions& observed) {
+                                        const history::ObservedVersions& observed) {
   if (kind.is_sum()) return {};
   std::vector<VersionIndex> carried;
   bool has_others = false;

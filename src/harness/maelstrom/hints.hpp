@@ -12,12 +12,12 @@ namespace hearsay::harness {
 
 struct MentionedVersions {
   std::vector<VersionIndex> versions = {};  ///< ascending
-  bool is_ambiguous = false;                 ///< the message has other numbers, too
+  bool is_ambiguous = false;                ///< the message has other numbers, too
 };
 
 /// Most programs send values under the keys that clients use. If not, any number may be a value that the
 /// sender knows. The messages of a counter tell nothing.
 MentionedVersions versions_mentioned_by(const Json& body, NodeId sender, const workload::Kind& kind,
-                          const history::ObservedVersions& observed);
+                                        const history::ObservedVersions& observed);
 
 }  // namespace hearsay::harness

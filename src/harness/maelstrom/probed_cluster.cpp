@@ -68,7 +68,8 @@ bool ProbedCluster::await(const std::string& type, Duration max) {
   Timeout request_timeout(max, cluster_.now());
   const auto work = [this] { return cluster_.is_virtual() ? 0 : cluster_.work(); };
   Tick looks = type == "init" ? cluster_.now() + kToListen : kNever;
-  while (first_that(is_asked) && !first_that(never_responds) && !request_timeout.is_over(cluster_.now(), work)) {
+  while (first_that(is_asked) && !first_that(never_responds) &&
+         !request_timeout.is_over(cluster_.now(), work)) {
     flow(std::min(request_timeout.next(), looks) - cluster_.now());
     if (cluster_.now() < looks) continue;
     looks += kSecond;

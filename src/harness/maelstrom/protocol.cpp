@@ -104,9 +104,10 @@ Envelope open_envelope(std::string_view line, NodeId sender, NodeId nodes) {
         .kind = checks::kUnknownDestination};
   }
   if (const std::string* from = text_at(message, "src"); from == nullptr || !node_called(*from, nodes))
-    envelope.protocol_error = {.text = fmt::format("sent a message with \"src\" {}, not \"{}\"",
-                                            message["src"].dump().substr(0, kMaxShown), name_of(sender)),
-                        .kind = checks::kWrongSource};
+    envelope.protocol_error = {
+        .text = fmt::format("sent a message with \"src\" {}, not \"{}\"",
+                            message["src"].dump().substr(0, kMaxShown), name_of(sender)),
+        .kind = checks::kWrongSource};
   return envelope;
 }
 

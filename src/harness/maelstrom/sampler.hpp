@@ -45,7 +45,7 @@ class Sampler {
   struct Node {
     std::optional<std::uint64_t> open = {};  // the latest read, until it is answered
     Tick asked = 0;                          // when that was sent
-    Tick saw_activity = kNever;                   // first since then
+    Tick saw_activity = kNever;              // first since then
     Tick known = 0;                          // when the last read that got an answer was sent
     Tick first_activity_since_known = kNever;
     bool was_news = true;

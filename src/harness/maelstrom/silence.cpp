@@ -52,7 +52,8 @@ Silence explain_silence(std::string_view program, const Symptoms& seen) {
   if (!seen.refusal.empty())
     return {fmt::format("{} answered {} with the error {}", program, request, shortened(seen.refusal)), true};
   const std::string protocol_error = protocol_error_in_output(seen);
-  if (!protocol_error.empty()) return {fmt::format("{} did not answer {}: {}", program, request, protocol_error), true};
+  if (!protocol_error.empty())
+    return {fmt::format("{} did not answer {}: {}", program, request, protocol_error), true};
   if (!seen.ended.empty())
     return {fmt::format("{} {} before it answered {}{}\n{}", program, seen.ended, request, log,
                         kHowToPassVariables),

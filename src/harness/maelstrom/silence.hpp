@@ -13,13 +13,13 @@ namespace hearsay::harness {
 struct Symptoms {
   std::string request = {};  ///< its type
   Duration waited = 0;
-  std::string ended = {};        ///< how, as in "exited with status 1"
-  std::string refusal = {};      ///< the text of the error that it answered
-  std::string misdirected = {};  ///< a sentence about an answer to another request, or to a node
-  std::string nonsense = {};     ///< the first lines that were no messages, each with its line end
-  std::string unfinished = {};   ///< what it wrote after its last line end
-  std::string log = {};          ///< the line of its log that may say what went wrong
-  int port = 0;                  ///< on which it listens
+  std::string ended = {};         ///< how, as in "exited with status 1"
+  std::string refusal = {};       ///< the text of the error that it answered
+  std::string misdirected = {};   ///< a sentence about an answer to another request, or to a node
+  std::string nonsense = {};      ///< the first lines that were no messages, each with its line end
+  std::string unfinished = {};    ///< what it wrote after its last line end
+  std::string log = {};           ///< the line of its log that may say what went wrong
+  int port = 0;                   ///< on which it listens
   bool responds_at_exit = false;  ///< the answer came when its input was closed
 };
 

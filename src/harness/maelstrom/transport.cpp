@@ -78,7 +78,8 @@ class Lines final : public Transport {
     if (parts_.transcript != nullptr) parts_.transcript->push_back({now(), node, line});
     client_.spoke(node);
     Envelope envelope = open_envelope(line, node, cluster_.nodes());
-    if (envelope.protocol_error) report_violation(node, envelope.protocol_error->text, envelope.protocol_error->kind);
+    if (envelope.protocol_error)
+      report_violation(node, envelope.protocol_error->text, envelope.protocol_error->kind);
     if (envelope.to == Envelope::To::client) {
       add_to_run_log(name_of(node), envelope.name, envelope.body, 0);
       client_.on_reply(node, envelope.name, envelope.body);
@@ -156,7 +157,8 @@ class Lines final : public Transport {
   /// fault or count sees it.
   void send(NodeId from, Envelope envelope, std::string line) {
     ++sent_[from];
-    MentionedVersions mentioned = versions_mentioned_by(envelope.body, from, kind_, history_.observed_versions());
+    MentionedVersions mentioned =
+        versions_mentioned_by(envelope.body, from, kind_, history_.observed_versions());
     history_.add(history::Message{.at = now(),
                                   .from = from,
                                   .to = envelope.node,

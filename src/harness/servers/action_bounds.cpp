@@ -26,7 +26,8 @@ void ActionBounds::observe(const history::HistoryEvent& record) {
   const auto* const change = std::get_if<history::NodeChange>(&record);
   if (change != nullptr && change->what == history::NodeChange::Type::asked) {
     for (auto& [number, timed] : timed_)
-      timed.overlaps |= timed.by != change->by || (timed.request->fault_free_time && timed.asked < change->at);
+      timed.overlaps |=
+          timed.by != change->by || (timed.request->fault_free_time && timed.asked < change->at);
     if (change->at > last_action_at_) previous_action_at_ = std::exchange(last_action_at_, change->at);
   } else if (change != nullptr || std::holds_alternative<history::OpenFaults>(record)) {
     give_up("a fault acted meanwhile");
@@ -44,7 +45,8 @@ void ActionBounds::give_up(const std::string& why) {
 
 /// Looking costs time, so this looks twice a second, and only between steps.
 void ActionBounds::observe_fault_free_time() {
-  if (!history_.watches_fault_free() || history_.is_waiting() || last_polled_at_ > now() - kSecond / 2) return;
+  if (!history_.watches_fault_free() || history_.is_waiting() || last_polled_at_ > now() - kSecond / 2)
+    return;
   last_polled_at_ = now();
   if (!is_correct_()) wrong_at_ = now();
 }
@@ -57,11 +59,14 @@ std::optional<std::string> ActionBounds::why_not_evaluated(const scenario::Reque
   const Tick last =
       std::max({round_began_, request.fault_free_time ? previous_action_at_ : kEver,
                 steps.last_change([this](FaultId step) { return step != faults_.acting_fault(); })});
-  if (request.fault_free_time > now()) return fmt::format("the run had lasted less than {}", format_duration(fault_free_time));
+  if (request.fault_free_time > now())
+    return fmt::format("the run had lasted less than {}", format_duration(fault_free_time));
   if (last == kEver) return std::nullopt;
-  if (steps.has_open_window() || (request.fault_free_time && steps.fault_free_since() == kNever) || last > now() - fault_free_time)
+  if (steps.has_open_window() || (request.fault_free_time && steps.fault_free_since() == kNever) ||
+      last > now() - fault_free_time)
     return fmt::format("a fault had acted less than {} before", format_duration(fault_free_time));
-  if (!is_correct_() || (request.fault_free_time && wrong_at_ > now() - fault_free_time)) return "the cluster had not settled";
+  if (!is_correct_() || (request.fault_free_time && wrong_at_ > now() - fault_free_time))
+    return "the cluster had not settled";
   return std::nullopt;
 }
 
@@ -113,9 +118,10 @@ void ActionBounds::work() {
       // A request may wait for the effect, or be stuck. So it stays open, and another one follows it.
       const Duration left = timed.deadline() - now();
       timed.next_poll = left >= Requests::kTimeout ? now() + Requests::kTimeout : kNever;
-      requests_.send_command("effect", *timed.request->effect, timed.node, timed.details,
-                     std::max(left, std::min(Requests::kTimeout, timed.request->within)),
-                     [this, own = number](const std::string& failure) { take_response(own, failure); });
+      requests_.send_command(
+          "effect", *timed.request->effect, timed.node, timed.details,
+          std::max(left, std::min(Requests::kTimeout, timed.request->within)),
+          [this, own = number](const std::string& failure) { take_response(own, failure); });
     }
   }
 }

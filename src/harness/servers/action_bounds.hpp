@@ -63,10 +63,10 @@ class ActionBounds {
   std::map<std::uint64_t, Timed> timed_;
   std::uint64_t count_ = 0;
   Tick round_began_ = kEver;
-  Tick last_action_at_ = kEver;         // A node was last told an action at this time.
+  Tick last_action_at_ = kEver;      // A node was last told an action at this time.
   Tick previous_action_at_ = kEver;  // This is the last such time before `last_action_at_`.
-  Tick last_polled_at_ = kEver;       // It last asked whether the cluster is right at this time.
-  Tick wrong_at_ = kEver;     // The last look that found it wrong came at this time.
+  Tick last_polled_at_ = kEver;      // It last asked whether the cluster is right at this time.
+  Tick wrong_at_ = kEver;            // The last look that found it wrong came at this time.
 };
 
 }  // namespace hearsay::harness

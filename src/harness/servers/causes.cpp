@@ -45,7 +45,8 @@ std::string FailureCauses::unshared_file(bool have_talked) const {
   namespace fs = std::filesystem;
   std::map<fs::path, std::set<NodeId>> writers;
   for (NodeId node = 0; node < cluster_.stacks().size(); ++node)
-    if (const host::Disk* const disk = cluster_.disk(node); disk != nullptr && !disk->directory().is_in_image())
+    if (const host::Disk* const disk = cluster_.disk(node);
+        disk != nullptr && !disk->directory().is_in_image())
       disk->for_each_file([&](const fs::path& place) {
         if (host::is_within(place, disk->directory().changed_in_layer()))
           writers[disk->directory().seen_at(place)].insert(node);
@@ -206,8 +207,9 @@ std::string FailureCauses::explained(const std::string& error, bool have_talked,
         no_private_address(error), busy_mount(error), refused_connection()})
     if (!cause.empty()) text += cause + ".\n";
   text = text.empty() ? error : text + "That may be why " + error;
-  return have_talked && !unsupported().empty() ? fmt::format("{}\nThis may be unrelated: {}.", text, unsupported())
-                                           : text;
+  return have_talked && !unsupported().empty()
+             ? fmt::format("{}\nThis may be unrelated: {}.", text, unsupported())
+             : text;
 }
 
 }  // namespace hearsay::harness

@@ -73,7 +73,8 @@ void ServerClient::observe(const history::HistoryEvent& record) {
     requests_.on_log_line(node, line->text);
   }
   if (own_messages() != nullptr) own_messages()->on_output(line->node, line->text);
-  for (Watcher* watcher : watchers_) watcher->on_output(scenario::RequestSpec::Form::log, line->node, line->text);
+  for (Watcher* watcher : watchers_)
+    watcher->on_output(scenario::RequestSpec::Form::log, line->node, line->text);
 }
 
 void ServerClient::note_event(const history::HistoryEvent& record) {
@@ -210,12 +211,15 @@ bool ServerClient::has_last_responses() const {
 void ServerClient::end_last_read() {
   using About = history::Silence::About;
   if (versions_) {
-    for (const NodeId node : versions_->unresponsive_nodes()) history_.add(history::Silence{node, About::versions});
+    for (const NodeId node : versions_->unresponsive_nodes())
+      history_.add(history::Silence{node, About::versions});
     if (versions_->has_read()) note_unresponsive(versions_->unresponsive_nodes(), versions_->watcher());
   }
-  if (statements_ && !statements_->why_nothing()) note_unresponsive(statements_->unresponsive_nodes(), statements_->watcher());
+  if (statements_ && !statements_->why_nothing())
+    note_unresponsive(statements_->unresponsive_nodes(), statements_->watcher());
   if (!members_) return;
-  for (const NodeId node : members_->unresponsive_nodes()) history_.add(history::Silence{node, About::members});
+  for (const NodeId node : members_->unresponsive_nodes())
+    history_.add(history::Silence{node, About::members});
   note_unresponsive(members_->unresponsive_nodes(), members_->watcher());
 }
 
@@ -287,10 +291,11 @@ void ServerClient::conclude(metrics::ProgramResult& run_result) const {
          .kind = checks::kNotFormed});
   if (run_result.missing > 0 && server_.read.value().every == 0 && !scenario::makes_messages(scenario_) &&
       !shows_own_writes())
-    run_result.add(checks::kWarning,
-              {.text = "no node shows the writes that it took itself. If the program reports only those that "
-                       "it gets from others, add own = false to \"read\" in [nodes]",
-               .kind = checks::kOwnUnseen});
+    run_result.add(
+        checks::kWarning,
+        {.text = "no node shows the writes that it took itself. If the program reports only those that "
+                 "it gets from others, add own = false to \"read\" in [nodes]",
+         .kind = checks::kOwnUnseen});
   // A damaged datagram may have given a node that address.
   const bool has_damage =
       std::ranges::contains(scenario_.faults, scenario::Effect::damages, &scenario::Fault::effect);
@@ -313,7 +318,8 @@ void ServerClient::stop_servers(const metrics::ProgramResult& run_result) {
   std::map<NodeId, VersionIndex> held;
   for (const NodeId node : history_.readable_nodes()) {
     held[node] = observed.holder(node).held;
-    if (cluster_.ends_within_a_line(node) && observed.is_missing_any(node, observed.holder(node).unobserved_until))
+    if (cluster_.ends_within_a_line(node) &&
+        observed.is_missing_any(node, observed.holder(node).unobserved_until))
       refuse(node, "it ends in the middle of a line");
   }
   struct LastLines final : Cluster::Listener {

@@ -26,7 +26,8 @@ class ServerClient final : public workload::Client {
   /// The scenario must describe a server. All arguments must outlive the client. See ActionBounds for the
   /// last two.
   ServerClient(const scenario::Scenario& scenario, Cluster& cluster, history::History& history,
-               Inspector& inspector, const faults::FaultLayer& faults, const std::function<bool()>& is_correct);
+               Inspector& inspector, const faults::FaultLayer& faults,
+               const std::function<bool()>& is_correct);
 
   /// Bytes that the network delivered to a node.
   void on_wire_bytes(NodeId node, std::string_view bytes);

@@ -128,7 +128,7 @@ void Invariant::take(NodeId node, Tick asked, const Requests::Response& response
   if (!can_respond(node) || paused_[node] > asked) return;
   const std::optional<std::string> why_waived =
       response.is == Status::yes ? std::nullopt
-                               : history::why_waived(watcher_.ask(node), node, scenario_, history_);
+                                 : history::why_waived(watcher_.ask(node), node, scenario_, history_);
   const Status is = why_waived ? Status::yes : response.is;
   may_relapse_ |=
       history_.phase().phase == history::Phase::wait && is == Status::no && !watcher_.ask(node).only_warns;

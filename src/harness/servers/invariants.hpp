@@ -57,7 +57,7 @@ class Invariant {
   bool may_relapse_ = false;                 // It was violated in the recovery period, or "watch" is long.
   Tick wrong_at_ = 0;                        // An answer last came while the cluster was not right.
   Tick broken_at_ = kEver;                   // An answer last broke the suspended invariant at this time.
-  Tick correct_again_ = kEver;                 // The steps up to this time no longer suspend the invariant.
+  Tick correct_again_ = kEver;               // The steps up to this time no longer suspend the invariant.
   Tick acted_ = kEver;                       // A node was last told an action at this time.
   std::map<NodeId, Tick> wrong_since_;       // It has the nodes that violate it after the faults.
   Watcher watcher_;

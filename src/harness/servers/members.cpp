@@ -65,7 +65,8 @@ bool Members::is_about_an_earlier_incarnation(const Matches& matches, NodeId abo
 void Members::note_incarnation(NodeId about, const std::string& incarnation) {
   if (!starts_before_.emplace(std::pair(about, incarnation), starts_[about]).second) return;
   for (const auto& [pair, process_runs] : incarnations_)
-    if (pair.second == about && !process_runs.empty() && starts_before_.at({about, process_runs.back()}) < starts_[about])
+    if (pair.second == about && !process_runs.empty() &&
+        starts_before_.at({about, process_runs.back()}) < starts_[about])
       note_outdated(pair.first, about);
 }
 
@@ -102,7 +103,7 @@ void Members::detect_ghosts(NodeId node) {
   std::ranges::set_symmetric_difference(before, now, std::back_inserter(changed));
   for (const std::string& text : changed)
     history_.add(history::GhostViewChange{cluster_.run_time(), node, identities.owner_of(text).value(), text,
-                                      now.contains(text)});
+                                          now.contains(text)});
 }
 
 void Members::identified(NodeId node) {

@@ -49,7 +49,9 @@ class Members {
     bool is_usual = false;          // it has listed itself beside another node
   };
 
-  bool is_in(NodeId node) const { return cluster_.has_joined(node) && history_.node_requirements(node).is_member; }
+  bool is_in(NodeId node) const {
+    return cluster_.has_joined(node) && history_.node_requirements(node).is_member;
+  }
   std::vector<bool> apart() const;
   void see(const Matches& matches);
   bool is_about_an_earlier_incarnation(const Matches& matches, NodeId about);
@@ -67,7 +69,7 @@ class Members {
   std::set<std::string> unknown_names_;
   std::vector<std::string> new_unknown_names_;
   Watcher watcher_;
-  std::set<std::pair<NodeId, NodeId>> last_action_at_;                // who has told of whom, since it started
+  std::set<std::pair<NodeId, NodeId>> last_action_at_;      // who has told of whom, since it started
   std::map<std::pair<NodeId, NodeId>, std::string> names_;  // by which one node last named another
   std::map<NodeId, Self> selves_;
   std::map<std::pair<NodeId, NodeId>, std::vector<std::string>>

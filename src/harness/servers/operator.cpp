@@ -22,7 +22,7 @@ Operator::Operator(const scenario::Scenario& scenario, Cluster& cluster, Request
 /// A failure during a fault says nothing against the command, so it gives no warning. The scenario may test
 /// just that, unless the fault is a steady one.
 void Operator::send_command(std::string_view key, const scenario::RequestSpec& request, NodeId node,
-                    const Cluster::Details& details, Duration timeout, Requests::Done done) {
+                            const Cluster::Details& details, Duration timeout, Requests::Done done) {
   const auto is_hindered = [this, node] {
     return history_.disturbances().is_acting([&](FaultId step) {
       return step != kNoFault && step != last_steps_[node] &&
@@ -92,9 +92,10 @@ void Operator::join(NodeId node, std::string words) {
   history_.add(NodeChange{
       .at = cluster_.run_time(), .node = node, .what = NodeChange::Type::joins, .words = std::move(words)});
   send_command(cluster_.server(node).join ? "join" : "setup", *join_of(node), node, details,
-       scenario_.programs.start_within, [this, node](const std::string& failure) {
-         if (failure.empty()) history_.add(NodeChange{cluster_.run_time(), node, NodeChange::Type::joined});
-       });
+               scenario_.programs.start_within, [this, node](const std::string& failure) {
+                 if (failure.empty())
+                   history_.add(NodeChange{cluster_.run_time(), node, NodeChange::Type::joined});
+               });
 }
 
 /// A node is outside if it knows nobody, or if it was removed and somebody does not know it.
@@ -103,7 +104,8 @@ bool Operator::is_outside(NodeId node) const {
   NodeId known = 0;
   NodeId knowing = 0;
   for (NodeId other = 0; other < cluster_.nodes(); ++other) {
-    if (other == node || !history_.is_up(other) || !history_.node_requirements(other).reports_members) continue;
+    if (other == node || !history_.is_up(other) || !history_.node_requirements(other).reports_members)
+      continue;
     ++others;
     known += history_.sees_alive(node, other) ? 1U : 0U;
     knowing += history_.sees_alive(other, node) ? 1U : 0U;
@@ -118,8 +120,8 @@ void Operator::repeat_joins() {
   next_poll_ = cluster_.now() + kPollInterval;
   for (NodeId node = 0; node < cluster_.nodes(); ++node)
     if (const std::optional<scenario::RequestSpec>& request = cluster_.server(node).join;
-        request && request->repeats && history_.takes_writes(node) && history_.node_requirements(node).reports_members &&
-        is_outside(node))
+        request && request->repeats && history_.takes_writes(node) &&
+        history_.node_requirements(node).reports_members && is_outside(node))
       join(node, "is still outside, and is told to join");
 }
 
@@ -156,7 +158,7 @@ void Operator::act(NodeId node, const std::string& action, std::optional<NodeId>
     touched_.insert(node);
   const Cluster::Details details = {.target = target};
   send_command(name, ask, node, details, std::max(scenario_.programs.start_within, 2 * ask.within),
-       bounds_.begin(node, name, ask, details));
+               bounds_.begin(node, name, ask, details));
 }
 
 void Operator::conclude(metrics::ProgramResult& run_result) const {

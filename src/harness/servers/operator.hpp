@@ -56,15 +56,15 @@ class Operator {
   bool is_outside(NodeId node) const;
   void need(std::string_view key, NodeId node, std::string_view failure);
   void send_command(std::string_view key, const scenario::RequestSpec& request, NodeId node,
-            const Cluster::Details& details, Duration timeout, Requests::Done done);
+                    const Cluster::Details& details, Duration timeout, Requests::Done done);
 
   const scenario::Scenario& scenario_;
   Cluster& cluster_;
   Requests& requests_;
   history::History& history_;
   ActionBounds& bounds_;
-  std::set<NodeId> last_action_at_;     // to join, since they last started
-  std::set<NodeId> touched_;  // by a join or an action, which may have left them alone
+  std::set<NodeId> last_action_at_;  // to join, since they last started
+  std::set<NodeId> touched_;         // by a join or an action, which may have left them alone
   std::set<NodeId> removed_;
   std::set<NodeId> leaving_;  // Their request `leave` has not ended.
   Tick next_poll_ = kNever;

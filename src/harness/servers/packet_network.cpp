@@ -22,8 +22,7 @@ Streams::Options stream_options(const scenario::Scenario& scenario, bool keeps_b
       .keeps_bodies = keeps_bodies,
       .port = server.port,
       .ports = static_cast<std::uint16_t>(server.one_process || server.one_host ? scenario.cluster.nodes : 1),
-      .expects_http =
-          uses_http(server.write) || uses_http(server.read) || uses_http(server.members)};
+      .expects_http = uses_http(server.write) || uses_http(server.read) || uses_http(server.members)};
 }
 
 std::uint64_t hash_of_packet(const host::net::Packet& packet) {
@@ -122,7 +121,8 @@ void PacketNetwork::send(Packet packet, Tick now) {
   if (packet.protocol == host::net::Protocol::tcp) {
     const std::string whole = run_log_.is_on() ? packet.bytes : "";
     const Streams::Reading reading = streams_.read(
-        packet, [&] { return is_evaluated ? apply_faults_to_request(packet, link, now) : Streams::Verdict::forward; },
+        packet,
+        [&] { return is_evaluated ? apply_faults_to_request(packet, link, now) : Streams::Verdict::forward; },
         now);
     if (run_log_.is_on() && (reading.is_cut || packet.vanished > 0))
       run_log_.add_taken(packet, whole.substr(reading.is_cut ? 0 : packet.bytes.size()),
@@ -170,7 +170,8 @@ void PacketNetwork::address(ContentId what, const Link& link, Series series, Tic
 
 /// Linux splits a large datagram, and loses it with any fragment. Returns the fault that has dropped one.
 /// If all but one have passed, the datagram itself stands for that last fragment.
-FaultId PacketNetwork::apply_faults_to_fragments(std::size_t bytes, Traffic traffic, const Link& link, Tick now) {
+FaultId PacketNetwork::apply_faults_to_fragments(std::size_t bytes, Traffic traffic, const Link& link,
+                                                 Tick now) {
   constexpr std::size_t kHeaderOfUdp = 8;
   constexpr std::size_t kPayloadOfIp = 1'480;
   const std::size_t further = (bytes + kHeaderOfUdp - 1) / kPayloadOfIp;
@@ -213,7 +214,7 @@ Streams::Verdict PacketNetwork::apply_faults_to_request(const Packet& packet, co
 }
 
 void PacketNetwork::send_without_faults(Packet packet, const Link& link, Tick now,
-                                  const metrics::Connection& connection) {
+                                        const metrics::Connection& connection) {
   const ContentId what = carried_.keep({std::move(packet), link});
   address(what, link, Series::exempt, now);
   network_.add_latency(batch_);

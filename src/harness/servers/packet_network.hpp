@@ -130,7 +130,8 @@ class PacketNetwork {
   Streams::Verdict apply_faults_to_request(const Packet& packet, const Link& link, Tick now);
   void address(ContentId what, const Link& link, Series series, Tick now);
   FaultId apply_faults_to_fragments(std::size_t bytes, Traffic traffic, const Link& link, Tick now);
-  void send_without_faults(Packet packet, const Link& link, Tick now, const metrics::Connection& connection = {});
+  void send_without_faults(Packet packet, const Link& link, Tick now,
+                           const metrics::Connection& connection = {});
   void cut(const Packet& packet, const Link& link, Tick now);
   void note_sent(const MessageBatch& batch, const metrics::Connection& connection = {});
   void leave(const MessageBatch& batch, Tick now);

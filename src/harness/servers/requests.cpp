@@ -18,7 +18,7 @@
 namespace hearsay::harness {
 
 void Requests::send_command(std::string_view key, const scenario::RequestSpec& request, NodeId node,
-                    const Cluster::Details& details, Duration timeout, Done done) {
+                            const Cluster::Details& details, Duration timeout, Done done) {
   requests_.push_back({key, &request, node, details, timeout, std::move(done)});
   if (!request.match.empty())
     requests_.back().must_fit = &patterns_.try_emplace(request.match, request.match).first->second;

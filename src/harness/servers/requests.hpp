@@ -51,7 +51,7 @@ class Requests {
   /// must close the connection. For `stdin` without `match`, the server must read the bytes. `request` must
   /// last until it ends. `key` names it in errors.
   void send_command(std::string_view key, const scenario::RequestSpec& request, NodeId node,
-            const Cluster::Details& details, Duration timeout, Done done);
+                    const Cluster::Details& details, Duration timeout, Done done);
 
   /// The same for what Hearsay does as an operator. The run log gets the request itself.
   void operate(std::string_view key, const scenario::RequestSpec& request, NodeId node,

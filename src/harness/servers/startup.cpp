@@ -68,7 +68,8 @@ bool Startup::listens(NodeId node) const {
 
 bool Startup::is_awaited(NodeId node) const {
   const scenario::NodeRequirements& node_requirements = history_.node_requirements(node);
-  const bool is_needed = node_requirements.holds_versions || (node_requirements.is_member && programs_.server.value().members);
+  const bool is_needed =
+      node_requirements.holds_versions || (node_requirements.is_member && programs_.server.value().members);
   return cluster_.has_joined(node) && !is_ready(node) &&
          (is_needed || !history_.lifecycles().of(node).has_finished);
 }
@@ -97,7 +98,8 @@ void Startup::act() {
       const bool is_set_up = ready_(node);
       if (owing_.contains(node) || (has_set_up_ && !is_set_up && server.setup && !server.setup->on_first))
         set_up(node, owing_.contains(node));
-    } else if (has_ready_request(node) && !nodes_[node].has_reported_ready && nodes_[node].due <= cluster_.now()) {
+    } else if (has_ready_request(node) && !nodes_[node].has_reported_ready &&
+               nodes_[node].due <= cluster_.now()) {
       ask(ready_of(node).value(), node);
     }
   }
@@ -117,13 +119,13 @@ void Startup::ask(const scenario::RequestSpec& ready, NodeId node) {
       (ready.form == scenario::RequestSpec::Form::run ? 500 : 100) * kMillisecond;  // commands are dear
   nodes_[node].due = kNever;
   requests_.send_command(cluster_.server(node).ready ? "ready" : "invariants.healthcheck", ready, node, {},
-                 Requests::kTimeout, [this, node, pause](const std::string& failure) {
-                   nodes_[node] = {.is_starting = true,
-                                   .has_reported_ready = failure.empty(),
-                                   .has_news = failure.empty(),
-                                   .due = cluster_.now() + pause,
-                                   .failure = failure};
-                 });
+                         Requests::kTimeout, [this, node, pause](const std::string& failure) {
+                           nodes_[node] = {.is_starting = true,
+                                           .has_reported_ready = failure.empty(),
+                                           .has_news = failure.empty(),
+                                           .due = cluster_.now() + pause,
+                                           .failure = failure};
+                         });
 }
 
 void Startup::set_up(NodeId node, bool must_succeed) {

@@ -71,8 +71,8 @@ class Startup {
     bool is_starting = false;
     bool is_ready = false;
     bool has_reported_ready = false;  // that it is ready
-    bool has_news = false;  // `act` has not seen that yet, or its identity.
-    Tick due = kNever;      // when it is asked next
+    bool has_news = false;            // `act` has not seen that yet, or its identity.
+    Tick due = kNever;                // when it is asked next
     std::string failure = {};
     scenario::LineWindow window = {};
   };
@@ -85,7 +85,8 @@ class Startup {
   bool has_ready_request(NodeId node) const { return ready_of(node) && !log_patterns_[node]; }
   bool listens(NodeId node) const;
   bool is_serving(NodeId node) const {
-    return !is_job(cluster_.server(node)) && (ready_of(node) ? nodes_[node].has_reported_ready : listens(node));
+    return !is_job(cluster_.server(node)) &&
+           (ready_of(node) ? nodes_[node].has_reported_ready : listens(node));
   }
   void identify(NodeId node);
   void ask(const scenario::RequestSpec& ready, NodeId node);

@@ -104,7 +104,8 @@ std::uint16_t Streams::folded(std::uint16_t port) const {
   return port >= options_.port && port - options_.port < options_.ports ? options_.port : port;
 }
 
-Streams::Reading Streams::read(host::net::Packet& packet, const std::function<Verdict()>& decide_fate, Tick now) {
+Streams::Reading Streams::read(host::net::Packet& packet, const std::function<Verdict()>& decide_fate,
+                               Tick now) {
   bool opens = false;
   if (packet.syn && packet.acknowledged == 0) {
     std::unique_ptr<Connection>& known = connections_[{packet.from, packet.to}];

@@ -12,9 +12,9 @@
 #include "base/errors.hpp"
 #include "base/formatting.hpp"
 #include "base/text.hpp"
-#include "checks/finding_kinds.hpp"
 #include "checks/evaluation/evaluate.hpp"
 #include "checks/evaluation/signature.hpp"
+#include "checks/finding_kinds.hpp"
 #include "checks/kinds.hpp"
 #include "harness/servers/causes.hpp"
 #include "harness/servers/client.hpp"
@@ -305,8 +305,11 @@ void equip_servers(const scenario::Scenario& scenario, Cluster::Options& options
 
 /// Real servers repair slowly: some try a lost peer only every 30 s, and only by chance.
 PhaseTiming pace_of_servers(const scenario::Scenario& scenario) {
-  const Duration recovery_period = scenario.clients.recovery_period.value_or(scenario::recovery_period_for_bounds(scenario, 180 * kSecond));
-  return {.is_watched = true, .recovery_period = recovery_period, .min_correct_time = std::min(30 * kSecond, recovery_period / 2)};
+  const Duration recovery_period = scenario.clients.recovery_period.value_or(
+      scenario::recovery_period_for_bounds(scenario, 180 * kSecond));
+  return {.is_watched = true,
+          .recovery_period = recovery_period,
+          .min_correct_time = std::min(30 * kSecond, recovery_period / 2)};
 }
 
 }  // namespace

@@ -225,7 +225,8 @@ void Versions::see(const Matches& matches) {
   if (matches.is_complete) {
     sample.asked = matches.asked - cluster_.began();
     const Tick before = std::exchange(answered_[matches.node], matches.asked);
-    sample.unchanged_until = (matches.dirty_since == kNever ? before : matches.dirty_since) - cluster_.began();
+    sample.unchanged_until =
+        (matches.dirty_since == kNever ? before : matches.dirty_since) - cluster_.began();
   }
   history_.add(std::move(sample));
 }

@@ -48,8 +48,8 @@ class Versions {
   /// The node's requests are cancelled by others.
   void went_down(NodeId node);
 
-  /// Reads that show all ask each node once more. `unresponsive_nodes` are the nodes that are up, and have not answered
-  /// since, or that are not followed.
+  /// Reads that show all ask each node once more. `unresponsive_nodes` are the nodes that are up, and have
+  /// not answered since, or that are not followed.
   void ask_last();
   std::vector<NodeId> unresponsive_nodes() const;
 

@@ -51,9 +51,11 @@ Watcher::Watcher(std::string_view key, const RequestOf& request_of, const Cluste
   for (NodeId node = 0; node < cluster.nodes(); ++node) {
     const scenario::RequestSpec* const own = request_of(cluster.server(node));
     if (own == nullptr) continue;
-    auto known_request = std::ranges::find(all_requests_, own, [](const WatchedRequest& each) { return &each.request; });
+    auto known_request =
+        std::ranges::find(all_requests_, own, [](const WatchedRequest& each) { return &each.request; });
     if (known_request == all_requests_.end()) {
-      known_request = all_requests_.insert(known_request, WatchedRequest{*own, scenario::Pattern(own->match)});
+      known_request =
+          all_requests_.insert(known_request, WatchedRequest{*own, scenario::Pattern(own->match)});
       if (!own->gone.empty()) known_request->gone.emplace(own->gone);
       if (!own->list.empty()) known_request->list.emplace(own->list);
     }
@@ -163,9 +165,9 @@ void Watcher::request(NodeId node) {
   watched.is_open = true;
   watched.windows = {};
   watched.response = {.node = node,
-                    .is_complete = true,
-                    .asked = cluster_.now(),
-                    .dirty_since = std::exchange(watched.dirty_since, kNever)};
+                      .is_complete = true,
+                      .asked = cluster_.now(),
+                      .dirty_since = std::exchange(watched.dirty_since, kNever)};
   follow(node, cluster_.now());
   if (follows(node)) watched.failure.clear();
   if (hooks_.answered)
@@ -296,7 +298,8 @@ std::string Watcher::why_nothing(std::string_view wanted) const {
                        : match.groups() == 0 ? "; put parentheses around the part that is"
                                              : "");
   if (lines_.empty() && !last_failure_.empty()) return last_failure_;
-  if (std::optional<std::string> inconclusive_reason = filter_inconclusive_reason()) return *inconclusive_reason;
+  if (std::optional<std::string> inconclusive_reason = filter_inconclusive_reason())
+    return *inconclusive_reason;
   if (lines_.empty() && has_output_ && !has_json_output_)
     return fmt::format("{} in [nodes] has a jq filter, but no line that it watches is JSON{}", quote(key_),
                        cluster_.log(0).tail());

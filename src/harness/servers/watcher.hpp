@@ -27,7 +27,8 @@ struct Matches {
   Tick asked = 0;                      ///< on the clock of the machines
   std::vector<std::string> keys = {};  ///< of a map: one for each of `found`, if the pattern finds them
   std::string incarnation = {};        ///< The group "life" of the pattern has found this.
-  Tick dirty_since = kNever;  ///< when `mark_dirty` was first called since the answer before; kNever: it was not
+  Tick dirty_since =
+      kNever;  ///< when `mark_dirty` was first called since the answer before; kNever: it was not
 };
 
 class Watcher {
@@ -152,7 +153,7 @@ class Watcher {
   const Cluster& cluster_;
   Requests& requests_;
   Hooks hooks_;
-  std::list<WatchedRequest> all_requests_;       // errors are about the first
+  std::list<WatchedRequest> all_requests_;              // errors are about the first
   std::vector<const WatchedRequest*> request_of_node_;  // by node
   std::vector<Watched> nodes_;
   NearLines lines_;

@@ -18,7 +18,8 @@ struct Processor {
 };
 const Processor& processor();
 
-/// What the code of the clock finds right after itself. Each read adds `nanos_per_read` to the word at `address`.
+/// What the code of the clock finds right after itself. Each read adds `nanos_per_read` to the word at
+/// `address`.
 struct ClockData {
   std::uint64_t address;
   std::uint64_t nanos_per_read;

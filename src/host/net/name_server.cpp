@@ -91,7 +91,8 @@ std::vector<std::size_t> machines_of(const std::string& name, const Directory& a
   const Directory::Entry* const entry = address_book.find(name);
   if (entry == nullptr) return {};
   std::vector<std::size_t> all = entry->machines;
-  std::erase_if(all, [&](std::size_t machine) { return entry->needs_program && !address_book.runs(machine); });
+  std::erase_if(all,
+                [&](std::size_t machine) { return entry->needs_program && !address_book.runs(machine); });
   return all;
 }
 
@@ -125,7 +126,8 @@ bool is_about(const NameFault& fault, const std::string& name) {
 
 const NameServer::Hosts& NameServer::hosts_of(const Stack& stack) {
   const auto line_of = [&](std::size_t machine, const std::vector<std::string>& names) {
-    return fmt::format("{} {}\n", stack.shown(address_book_.address(machine)).ip_text(), fmt::join(names, " "));
+    return fmt::format("{} {}\n", stack.shown(address_book_.address(machine)).ip_text(),
+                       fmt::join(names, " "));
   };
   const auto is_hit = [&](const std::string& given) {
     return std::ranges::any_of(open_, [&, name = lower_case(given)](const Open& open) {
@@ -167,8 +169,9 @@ bool NameServer::is_open_for(const Open& open, std::size_t machine, const std::s
   if (open.machine != machine) return false;
   const Directory::Entry* const entry = address_book_.find(name);
   return !open.is_over ||
-         (entry != nullptr &&
-          std::ranges::none_of(entry->machines, [this](std::size_t each) { return address_book_.runs(each); }));
+         (entry != nullptr && std::ranges::none_of(entry->machines, [this](std::size_t each) {
+            return address_book_.runs(each);
+          }));
 }
 
 NameServer::LookupEffect NameServer::effect_on(std::size_t machine, const std::string& name) {

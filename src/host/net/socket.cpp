@@ -116,7 +116,7 @@ std::optional<Address> Socket::source_for(const Address& to) const {
     return to.is_v4() ? stack_.address_book().address(stack_.machine_, local_.port) : Address{};
   if (local_.is_any() || local_.is_for_many()) return stack_.source_for(to).with_port(local_.port);
   return stack_.is_own(to) || stack_.address_book().is_for_machines(local_) ? std::optional(local_)
-                                                                         : std::nullopt;
+                                                                            : std::nullopt;
 }
 
 // ---- Connections begin.

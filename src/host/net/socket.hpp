@@ -45,7 +45,7 @@ class Socket {
     bool may_broadcast = false;
     bool loops_multicast = true;
     std::optional<bool> multicasts_on_loopback =
-        {};                        ///< by IP_MULTICAST_IF; nothing: the bound address decides
+        {};                           ///< by IP_MULTICAST_IF; nothing: the bound address decides
     bool receives_all_groups = true;  ///< that other sockets have joined: IP_MULTICAST_ALL
     std::uint8_t time_to_live = 64;
     std::uint8_t multicast_time_to_live = 1;

@@ -86,8 +86,8 @@ std::vector<Stack::OpenConnection> Stack::open_connections() const {
       continue;
     const bool has_dialled = !had_listener_.contains(ends.first.port);
     const bool has_asked = has_dialled && each->has_sent_last && each->tcp.unread().empty();
-    all.push_back(
-        {ends.first, ends.second, each->tcp.last_received(), has_dialled, has_asked ? each->waits_since : kNever});
+    all.push_back({ends.first, ends.second, each->tcp.last_received(), has_dialled,
+                   has_asked ? each->waits_since : kNever});
   }
   return all;
 }
@@ -109,7 +109,7 @@ void Stack::note_listener(std::uint16_t port) {
 
 bool Stack::is_own(const Address& address) const {
   return address_book_.is_for_machines(address) ? address.ip == address_book_.address(machine_).ip
-                                             : address.is_loopback();
+                                                : address.is_loopback();
 }
 
 bool Stack::can_reach(const Address& to) {
@@ -126,7 +126,7 @@ bool Stack::has_no_route(const Address& to) const {
 Address Stack::source_for(const Address& to) const {
   if (!to.is_v4()) return to.is_loopback() ? to.with_port(0) : Address{};
   return to.is_loopback() && !address_book_.is_for_machines(to) ? Address::localhost()
-                                                             : address_book_.address(machine_);
+                                                                : address_book_.address(machine_);
 }
 
 std::uint16_t Stack::free_port_of(std::size_t machine, std::uint32_t number) {
@@ -376,16 +376,18 @@ void Stack::take_datagram(const Packet& packet) {
     const bool is_for_all = group->is_broadcast() || membership.group == Address::v4({224, 0, 0, 1});
     if (!is_for_all && !groups_.contains(membership)) return;
     for (auto [each, end] = bound_.equal_range(packet.to.port); each != end; ++each)
-      if (Socket& socket = *each->second;
-          socket.protocol() == Protocol::udp && socket.peer_.value_or(packet.from) == packet.from &&
-          socket.takes(*group) &&
-          (group->is_broadcast() || socket.options().receives_all_groups || socket.groups_.contains(membership)))
+      if (Socket& socket = *each->second; socket.protocol() == Protocol::udp &&
+                                          socket.peer_.value_or(packet.from) == packet.from &&
+                                          socket.takes(*group) &&
+                                          (group->is_broadcast() || socket.options().receives_all_groups ||
+                                           socket.groups_.contains(membership)))
         socket.take_datagram(packet);
     return;
   }
   if (Socket* socket = find(Protocol::udp, packet.to, packet.from)) return socket->take_datagram(packet);
   if (packet.is_refusal) return;
-  if (!packet.is_of_client && packet.from != NameServer::address() && !address_book_.is_for_machines(packet.to))
+  if (!packet.is_of_client && packet.from != NameServer::address() &&
+      !address_book_.is_for_machines(packet.to))
     Remarks::add(remarks.refused_ports, packet.to.port);
   send({.from = packet.to, .to = packet.from, .is_refusal = true, .is_of_client = packet.is_of_client});
 }

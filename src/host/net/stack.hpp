@@ -107,8 +107,8 @@ class Stack {
   struct OpenConnection {
     Address local;
     Address remote;
-    Tick last_received;        ///< when its last packet came
-    bool has_dialled;  ///< The program has opened it.
+    Tick last_received;  ///< when its last packet came
+    bool has_dialled;    ///< The program has opened it.
 
     /// Since then the program waits for an answer to what it has sent, without a timeout. kNever: it does
     /// not.

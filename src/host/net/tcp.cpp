@@ -275,9 +275,10 @@ void Tcp::probe(Tick now) {
   if (is_window_full && is_orphan_ &&  // It gives up even if the other side answers.
       backed_off(recovery_.round_trip().timeout(), window_probes_) == RoundTrip::kMaxTimeout)
     return fail(ETIMEDOUT);
-  const bool is_overdue = options_.user_timeout <= 0
-                              ? probes_ >= (is_window_full ? kRetries : options_.probes)
-                              : !is_window_full && probes_ > 0 && now - last_received_ >= options_.user_timeout;
+  const bool is_overdue =
+      options_.user_timeout <= 0
+          ? probes_ >= (is_window_full ? kRetries : options_.probes)
+          : !is_window_full && probes_ > 0 && now - last_received_ >= options_.user_timeout;
   if (is_overdue) {
     abort();
     return fail(ETIMEDOUT);

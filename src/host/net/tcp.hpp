@@ -95,7 +95,7 @@ class Tcp {
   std::size_t segment() const { return segment_; }
   std::int64_t congestion_window() const { return recovery_.window(); }
   std::uint64_t expected() const { return receiver_.expected(); }  ///< It has all bytes before this one.
-  Tick last_received() const { return last_received_; }                            ///< when the other side last sent a packet
+  Tick last_received() const { return last_received_; }            ///< when the other side last sent a packet
   bool has_opened() const { return has_opened_; }
   bool is_finished() const { return sender_.is_finished(); }
   bool peer_has_finished() const { return receiver_.is_finished(); }

@@ -173,8 +173,8 @@ SyscallResult on_fsync(Syscall& call) {
 
 SyscallResult on_sync(Syscall& call) {
   if (PageCache* const cache = cache_of(call);
-      cache != nullptr && (call.number() == SYS_sync ||
-                           call.machine.disk->directory().place_on_disk(absolute_path(call, {call.integer(0)}))))
+      cache != nullptr && (call.number() == SYS_sync || call.machine.disk->directory().place_on_disk(
+                                                            absolute_path(call, {call.integer(0)}))))
     cache->sync_all();
   return SyscallResult::give(0);
 }

@@ -92,8 +92,8 @@ void check_change_is_supported(const Syscall& call, const fs::path& seen, Change
   if (!has_free_space(directory.of_run(), 1, true)) refuse_full_disk(disk, seen);
   if (directory.area_of(seen) != Area::layer) return;
   // Docker's overlay has stale mappings, too, so an image keeps them.
-  if ((change == Change::opens || change == Change::writes) && !directory.is_in_image() && !is_taken(*place) &&
-      is_taken(seen))
+  if ((change == Change::opens || change == Change::writes) && !directory.is_in_image() &&
+      !is_taken(*place) && is_taken(seen))
     check_users_of_original(call, seen);
   if (needs_extended_attribute(call, seen, change) &&
       getxattr(directory.of_run().c_str(), "user.hearsay", nullptr, 0) < 0 && errno == ENOTSUP)

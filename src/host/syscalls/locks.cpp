@@ -117,7 +117,8 @@ SyscallResult wait_for_lock(Syscall& call) {
 /// Without a namespace, a key names one object for all nodes and runs.
 SyscallResult on_get_object(Syscall& call) {
   const Disk* const disk = call.machine.disk;
-  if (disk == nullptr || disk->isolation() != nullptr || disk->directory().area_of("/dev/shm") == Area::shared)
+  if (disk == nullptr || disk->isolation() != nullptr ||
+      disk->directory().area_of("/dev/shm") == Area::shared)
     return SyscallResult::go_on();
   refuse_real_thing(disk->owner(), "tried to use an object of System V", "/dev/shm");
 }

@@ -105,8 +105,8 @@ void stamp(FileTimes& all, const ChangedPath& path) {
   const bool exists = lstat(path.place.c_str(), &is) == 0 && !is_removal(is);
   const Nanos date = path.date;
   if (FileTimes::Times* const directory = exists != path.existed || path.change == Change::replaces
-                                           ? all.of(path.place.parent_path(), true)
-                                           : nullptr)
+                                              ? all.of(path.place.parent_path(), true)
+                                              : nullptr)
     directory->modified = directory->changed = date;
   FileTimes::Times* const file = exists ? all.of(path.place, false) : nullptr;
   if (file == nullptr) return;
@@ -144,8 +144,9 @@ std::vector<int> descriptors_for(const Process& process, const fs::path& seen) {
 fs::path absolute_path(const Syscall& call, const NamedPath& path) {
   if (path.text.starts_with('/')) return path.text;
   if (path.text.empty() && path.directory == AT_FDCWD) return {};
-  const fs::path from = path.directory == AT_FDCWD ? target_of(fmt::format("/proc/{}/cwd", call.process.id()))
-                                                : path_of_descriptor(call.machine, call.process, path.directory);
+  const fs::path from = path.directory == AT_FDCWD
+                            ? target_of(fmt::format("/proc/{}/cwd", call.process.id()))
+                            : path_of_descriptor(call.machine, call.process, path.directory);
   return !from.is_absolute() ? fs::path() : path.text.empty() ? from : from / path.text;
 }
 
@@ -200,7 +201,8 @@ std::optional<SyscallResult> before_change(Syscall& call, const NamedPath& path,
   check_change_is_supported(call, *seen, change);
   if (new_length == 0) note_rewrite(call, *seen);
   disk->touch(area);
-  if (area == Area::shared && !disk->directory().is_for_hearsay(*seen)) disk->uses.changed_shared.insert(*seen);
+  if (area == Area::shared && !disk->directory().is_for_hearsay(*seen))
+    disk->uses.changed_shared.insert(*seen);
   if (area == Area::shared && change != Change::attributes && !is_directory(status) && watches_build() &&
       !is_within(*seen, disk->directory().of_run()))
     leave_out_of_build(*seen);

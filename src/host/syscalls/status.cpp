@@ -118,7 +118,8 @@ SyscallResult on_status(Syscall& call) {
   if (!named.text.empty() && call.machine.disk != nullptr && notes_all_files())
     note_status_call(call.machine.disk->directory(), absolute_path(call, named));
   const bool is_new_form = call.number() == SYS_statx;
-  std::optional<struct statx> is = named.text.empty() ? status_of_terminal(call, named.directory) : std::nullopt;
+  std::optional<struct statx> is =
+      named.text.empty() ? status_of_terminal(call, named.directory) : std::nullopt;
   if (!is) is = own_status(call, named, is_new_form ? static_cast<unsigned>(call.argument(3)) : 0);
   if (!is) return SyscallResult::go_on();
   if (call.machine.container && is->stx_uid == geteuid()) is->stx_uid = is->stx_gid = 0;  // as it maps us

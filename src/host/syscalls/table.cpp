@@ -63,7 +63,8 @@ bool is_immediate(const Machine& machine, const TrappedCall& row, const seccomp_
   if (row.is_write && !has_network)
     return !machine.traps_files && argument(0) != STDOUT_FILENO && argument(0) != STDERR_FILENO;
   if (row.files == OnFiles::none || (row.files == OnFiles::names && has_network)) return false;
-  return row.files == OnFiles::immediate || !machine.traps_files || (row.files == OnFiles::inspects && !has_network);
+  return row.files == OnFiles::immediate || !machine.traps_files ||
+         (row.files == OnFiles::inspects && !has_network);
 }
 
 SyscallResult handle_without_network(Syscall& call) {

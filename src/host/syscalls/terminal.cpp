@@ -96,9 +96,7 @@ SyscallResult on_terminal(Syscall& call) {
 }
 
 SyscallFamily terminal_calls() {
-  return {{HEARSAY_CALL(ioctl),
-           on_terminal,
-           {1, {kTerminalQueries.begin(), kTerminalQueries.end()}}}};
+  return {{HEARSAY_CALL(ioctl), on_terminal, {1, {kTerminalQueries.begin(), kTerminalQueries.end()}}}};
 }
 
 }  // namespace hearsay::host

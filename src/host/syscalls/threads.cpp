@@ -38,7 +38,8 @@ SyscallResult on_clone(Syscall& call) {
 SyscallResult on_execve(Syscall& call) {
   call.now();  // the new program gets a new clock
   if (const int path = call.number() == SYS_execveat ? 1 : 0; call.machine.disk != nullptr && watches_build())
-    note_execution(call.machine.disk->directory(), absolute_path(call, named_path(call, path - 1, path, true)));
+    note_execution(call.machine.disk->directory(),
+                   absolute_path(call, named_path(call, path - 1, path, true)));
   call.process.calls_exec();
   return SyscallResult::go_on();
 }

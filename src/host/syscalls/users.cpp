@@ -38,7 +38,8 @@ void admit_other_user(const Syscall& call, uid_t user) {
   add_permissions(directory.of_run(), kSearch);
   for (const std::filesystem::path& each :
        {std::filesystem::path(temporary_directory_of(directory.path())),
-        std::filesystem::path(assertions_of(directory.path())).parent_path(), counters_in(directory.of_run())})
+        std::filesystem::path(assertions_of(directory.path())).parent_path(),
+        counters_in(directory.of_run())})
     add_permissions(each, S_ISVTX | ACCESSPERMS);
   for (std::filesystem::path above = directory.of_run().parent_path(); above != "/";
        above = above.parent_path()) {

@@ -103,9 +103,9 @@ class ArrivalPainter {
       for (std::size_t write = first; write < end; ++write)
         if (write + 1 == end || column(write + 1) > column(write))
           path += fmt::format("H{}V{:.1f}", column(write), y_of(share_of(write + 1, curve)));
-      drawing_.svg +=
-          fmt::format("<path class=\"{}\" style=\"stroke: {}\" d=\"{}H{:.0f}\"/>\n", css_class, colour_of(index),
-                      path, end == curve.times.size() ? right_ : static_cast<double>(column(end)));
+      drawing_.svg += fmt::format("<path class=\"{}\" style=\"stroke: {}\" d=\"{}H{:.0f}\"/>\n", css_class,
+                                  colour_of(index), path,
+                                  end == curve.times.size() ? right_ : static_cast<double>(column(end)));
     };
     add_steps(0, curve.in_time, "curve");
     if (curve.in_time < curve.times.size()) add_steps(curve.in_time, curve.times.size(), "late curve");

@@ -41,8 +41,8 @@ void add_legend(Drawing& drawing, const BarPanel& panel) {
 void add_times(Drawing& drawing, const RunTimes& times, double scale, double y) {
   const auto add_line = [&](std::string_view css_class, double from, double to) {
     drawing.svg +=
-        fmt::format("<line class=\"{}\" x1=\"{:.1f}\" x2=\"{:.1f}\" y1=\"{:.1f}\" y2=\"{:.1f}\"/>\n", css_class,
-                    from, to, y, y);
+        fmt::format("<line class=\"{}\" x1=\"{:.1f}\" x2=\"{:.1f}\" y1=\"{:.1f}\" y2=\"{:.1f}\"/>\n",
+                    css_class, from, to, y, y);
   };
   const auto add_arrowhead = [&](double x, std::string_view colour) {
     drawing.svg +=

@@ -9,16 +9,16 @@
 #include "base/rounded.hpp"
 #include "base/unicode.hpp"
 #include "base/units.hpp"
-#include "checks/membership_views.hpp"
 #include "checks/finding_kinds.hpp"
+#include "checks/membership_views.hpp"
 #include "report/chart/chart.hpp"
 #include "report/chart/row_names.hpp"
 #include "report/compare/bounds.hpp"
 #include "report/compare/cells.hpp"
 #include "report/compare/choice.hpp"
 #include "report/run/result_tables.hpp"
-#include "verdict/uncertainty.hpp"
 #include "verdict/rates.hpp"
+#include "verdict/uncertainty.hpp"
 
 namespace hearsay::report {
 namespace {

@@ -43,7 +43,8 @@ Chart chart_of(const LimitResult& limit) {
                   limit.key == "cluster.nodes" ? "" : ", " + format_count(limit.nodes, "node"),
                   limit.varies_loss && !limit.loss.units.empty() ? std::string(limit.loss.units.back().header)
                                                                  : short_key(limit.key)),
-      fmt::format("{} {} {}", sentence_on_programs({limit.program}), answer(limit), describe_next_fanout(limit))};
+      fmt::format("{} {} {}", sentence_on_programs({limit.program}), answer(limit),
+                  describe_next_fanout(limit))};
   const auto with_fanout = [](std::uint64_t fanout) { return fmt::format(", with fanout {}", fanout); };
   chart.panels.push_back(
       panel_of_search(limit, limit.rows, limit.next ? with_fanout(limit.next->fanout - 1) : ""));

@@ -57,7 +57,8 @@ void add_mark(const ComparisonResult& comparison, const VariantResult& row, RowN
     failures.push_back(fmt::format("worse than the {} in {}",
                                    has_builds(comparison) ? "old build" : "reference", row.relative->in));
   name.mark = !failures.empty() ? "✗ " : !inconclusive_reasons.empty() ? "? " : "";
-  name.why = printable(fmt::format("{}", fmt::join(failures.empty() ? inconclusive_reasons : failures, "; ")));
+  name.why =
+      printable(fmt::format("{}", fmt::join(failures.empty() ? inconclusive_reasons : failures, "; ")));
 }
 
 }  // namespace

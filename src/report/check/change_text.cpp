@@ -282,8 +282,9 @@ std::vector<std::string> sentences_on(Status status, const std::vector<Change>& 
   std::vector<std::string> all;
   all.reserve(by_reason.size());
   for (const auto& [why, metrics] : by_reason)
-    all.push_back(fmt::format("{}, since {}: {}", status == Status::tolerated ? "tolerated" : to_string(status),
-                              why, fmt::join(metrics, status == Status::tolerated ? "; " : ", ")));
+    all.push_back(fmt::format("{}, since {}: {}",
+                              status == Status::tolerated ? "tolerated" : to_string(status), why,
+                              fmt::join(metrics, status == Status::tolerated ? "; " : ", ")));
   return all;
 }
 

@@ -12,8 +12,8 @@
 #include "base/formatting.hpp"
 #include "base/rounded.hpp"
 #include "base/text.hpp"
-#include "checks/finding_kinds.hpp"
 #include "checks/evaluation/signature.hpp"
+#include "checks/finding_kinds.hpp"
 #include "regression/amounts.hpp"
 #include "regression/samples.hpp"
 
@@ -105,7 +105,8 @@ std::string worst_case_in_words(const CheckResult& check, const Change& change) 
     return run_result.unevaluated.at(change.name);
   if (change.spec != nullptr) return run_result.worst_case_of(change.spec->name, run);
   if (change.name == checks::kUnseenWrite) return run_result.worst_case_of(change.name, run);
-  return run_result.worst_case_of(change.name == "acknowledged" ? checks::kRefused : checks::kSlowestWrite, run);
+  return run_result.worst_case_of(change.name == "acknowledged" ? checks::kRefused : checks::kSlowestWrite,
+                                  run);
 }
 
 std::string storm_in_words(const CheckResult& check, const Change& storm) {

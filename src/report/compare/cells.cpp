@@ -12,8 +12,8 @@
 #include "base/unicode.hpp"
 #include "base/units.hpp"
 #include "report/run/result_tables.hpp"
-#include "verdict/uncertainty.hpp"
 #include "verdict/rates.hpp"
+#include "verdict/uncertainty.hpp"
 
 namespace hearsay::report {
 
@@ -218,7 +218,8 @@ LossLegend loss_legend(const ComparisonResult& comparison) {
       break;
     }
   for (const VariantResult& row : comparison.rows)
-    if (const std::string missing_text = describe_missing_after_restart(row.result.outcome); !missing_text.empty()) {
+    if (const std::string missing_text = describe_missing_after_restart(row.result.outcome);
+        !missing_text.empty()) {
       legend.notes.push_back(fmt::format("With {}, {}.", place(row), missing_text));
       break;
     }

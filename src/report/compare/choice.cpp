@@ -50,7 +50,8 @@ BoundsFit fit_of(const Result& result) {
   BoundsFit fit = evaluation.reasons.empty() && evaluation.bugs.empty() ? BoundsFit::met : BoundsFit::unknown;
   for (std::size_t i = 0; i < evaluation.expectations.size(); ++i) {
     const verdict::ExpectationResult& evaluated = evaluation.expectations[i];
-    if (evaluated.severity != scenario::Severity::fail || evaluated.verdict == verdict::Verdict::pass) continue;
+    if (evaluated.severity != scenario::Severity::fail || evaluated.verdict == verdict::Verdict::pass)
+      continue;
     if (evaluated.verdict == verdict::Verdict::fail) return BoundsFit::missed;
     const scenario::Condition& condition = result.scenario.expectations[i].condition;
     const std::optional<double> value = evaluated_value(result, i);
@@ -160,7 +161,7 @@ class Chooser {
       if (evaluated.verdict == verdict::Verdict::inconclusive && !evaluated.obstacle.empty())
         return fmt::format("{} {} was not checked: {}.", text, printable(evaluated.that), evaluated.obstacle);
     return evaluation.reasons.empty() ? text
-                                     : fmt::format("{} {}.", text, capitalized(evaluation.reasons.front()));
+                                      : fmt::format("{} {}.", text, capitalized(evaluation.reasons.front()));
   }
 
   /// Takes out the rows that meet the bounds only for a part of the work, and says so.

@@ -43,7 +43,7 @@ std::vector<std::string> header(const ComparisonResult& comparison) {
 }
 
 void add_ranking(const ComparisonResult& comparison, const VariantResult& row,
-                  std::vector<std::string>& values) {
+                 std::vector<std::string>& values) {
   if (commits_of(row) == nullptr) {
     values.insert(values.end(), {"", "", "",
                                  row.reference  ? "reference"

@@ -10,8 +10,8 @@
 #include "report/loss_words.hpp"
 #include "report/report.hpp"
 #include "verdict/demand.hpp"
-#include "verdict/verdict_intervals.hpp"
 #include "verdict/verdict.hpp"
+#include "verdict/verdict_intervals.hpp"
 
 namespace hearsay::report {
 

@@ -104,7 +104,8 @@ std::string circumstances(const LimitResult& limit) {
 
 /// No number of runs shows that something never happens. So this says how long nothing did.
 std::string remarks_on_runs(const LimitResult& limit) {
-  std::string text = verdict_intervals(limit.rows).all.size() > 2 ? " There is no single breaking point." : "";
+  std::string text =
+      verdict_intervals(limit.rows).all.size() > 2 ? " There is no single breaking point." : "";
   const LimitRow* best = nullptr;
   for (const LimitRow& row : limit.rows)
     if (row.verdict == verdict::Verdict::pass && (best == nullptr || row.runs > best->runs)) best = &row;

@@ -63,7 +63,7 @@ class Feed {
   struct Written {
     metrics::VersionRecord record;
     std::uint64_t learned = 0;  ///< how many learnings the page knows of
-    Tick sent_at = 0;              ///< when they were sent
+    Tick sent_at = 0;           ///< when they were sent
   };
 
   /// A version that is committed or lost.

@@ -44,7 +44,7 @@ struct VersionSpread {
 
   Version version = 0;
   Tick published = 0;
-  std::uint64_t sent = 0;                ///< messages that tell it
+  std::uint64_t sent = 0;                        ///< messages that tell it
   std::vector<VersionDelivery> deliveries = {};  ///< by node, the first time; or by share of the nodes
   std::vector<std::pair<NodeId, Tick>> again =
       {};                     ///< nodes that forgot the version and learned it once more: the last 10,000

@@ -105,8 +105,10 @@ void add_steps(Json& recording, const report::Result& evaluated, const Outcome& 
     steps.push_back({at, text});
   Json commands = Json::array();
   for (const metrics::RunLog::Start& start : run_log.starts) commands.push_back({start.node, start.command});
-  recording["recipe"] = {
-      {"program", evaluated.program}, {"commands", commands}, {"steps", steps}, {"repeat", evaluated.command}};
+  recording["recipe"] = {{"program", evaluated.program},
+                         {"commands", commands},
+                         {"steps", steps},
+                         {"repeat", evaluated.command}};
 }
 
 }  // namespace

@@ -28,9 +28,9 @@ struct SuggestionSet {
   std::string left_out = {};  ///< It says what was too much work to try. It may be empty.
 };
 
-/// The recording of one finished run. `evaluated` has the verdict and the latency to show, which may be of more
-/// runs.
-std::string recording_of(const report::Result& evaluated, const metrics::Outcome& run, const Recorder& recorder,
-                         const SuggestionSet& suggestions);
+/// The recording of one finished run. `evaluated` has the verdict and the latency to show, which may be of
+/// more runs.
+std::string recording_of(const report::Result& evaluated, const metrics::Outcome& run,
+                         const Recorder& recorder, const SuggestionSet& suggestions);
 
 }  // namespace hearsay::page

@@ -102,7 +102,8 @@ Json expectation_object(const verdict::ExpectationResult& evaluated) {
   shown["during"] = evaluated.during.empty() ? Json() : Json(evaluated.during);
   shown["severity"] = evaluated.severity == scenario::Severity::warn ? "warn" : "fail";
   shown["why"] = evaluated.why;
-  shown["in_full"] = evaluated.verdict == verdict::Verdict::pass && !evaluated.is_waived && !evaluated.has_gaps;
+  shown["in_full"] =
+      evaluated.verdict == verdict::Verdict::pass && !evaluated.is_waived && !evaluated.has_gaps;
   return shown;
 }
 

@@ -14,8 +14,8 @@
 #include "report/loss_words.hpp"
 #include "report/metric_cells.hpp"
 #include "report/run/result_tables.hpp"
-#include "verdict/uncertainty.hpp"
 #include "verdict/rates.hpp"
+#include "verdict/uncertainty.hpp"
 
 namespace hearsay::report {
 namespace {

@@ -19,9 +19,9 @@ Json all_findings(const metrics::ProgramResult& programs) {
     all.back()["figure"] = finding.metric.empty() ? Json() : Json(finding.metric);
     all.back()["signature"] = checks::signature_of(finding);
     all.back()["excused"] = finding.tolerated ? Json{{"figure", finding.tolerated->metric},
-                                                   {"kind", finding.tolerated->kind},
-                                                   {"by", finding.tolerated->faults}}
-                                            : Json();
+                                                     {"kind", finding.tolerated->kind},
+                                                     {"by", finding.tolerated->faults}}
+                                              : Json();
   }
   return all;
 }

@@ -8,9 +8,9 @@
 #include "base/check.hpp"
 #include "base/formatting.hpp"
 #include "base/rounded.hpp"
-#include "checks/membership_views.hpp"
-#include "checks/finding_kinds.hpp"
 #include "checks/evaluation/signature.hpp"
+#include "checks/finding_kinds.hpp"
+#include "checks/membership_views.hpp"
 #include "regression/samples.hpp"
 #include "report/report.hpp"
 #include "report/run/result_tables.hpp"
@@ -38,8 +38,8 @@ Notes notes_of_expectations(const Result& result) {
     if (evaluated.verdict == verdict::Verdict::pass) continue;
     const bool fails = evaluated.verdict == verdict::Verdict::fail;
     const Level level = evaluated.severity == scenario::Severity::warn ? Level::warning
-                        : fails                                     ? Level::failure
-                                                                    : Level::inconclusive;
+                        : fails                                        ? Level::failure
+                                                                       : Level::inconclusive;
     if (!fails && !evaluated.obstacle.empty() && metric != nullptr && metric->counts_findings()) {
       by_obstacle[{level, evaluated.obstacle}].push_back(in_full(evaluated));
       continue;
@@ -48,8 +48,8 @@ Notes notes_of_expectations(const Result& result) {
         fails ? signatures_of(metric, result.outcome) : std::vector<std::string>();
     if (fails) metrics.push_back(regression::text_of(evaluated.that, evaluated.during));
     all.push_back({.level = level,
-                   .text = fmt::format("{} {}: {}", in_full(evaluated), fails ? "does not hold" : "is undecided",
-                                       evaluated.why),
+                   .text = fmt::format("{} {}: {}", in_full(evaluated),
+                                       fails ? "does not hold" : "is undecided", evaluated.why),
                    .topic = in_full(evaluated) + (fails ? fmt::format("{}", fmt::join(metrics, "\n")) : "?"),
                    .priority = metric != nullptr ? metric->priority : 0,
                    .has_case = true,
@@ -125,10 +125,11 @@ Notes notes_of(const Result& result) {
   Notes all = notes_of_expectations(result);
   const verdict::ScenarioResult& evaluation = result.evaluation;
   for (std::size_t i = 0; i < evaluation.reasons.size(); ++i)
-    all.push_back(
-        {.level = Level::inconclusive,
-         .text = evaluation.reasons[i],
-         .topic = evaluation.missed_faults.contains(i) ? topic_of_missed(evaluation.missed_faults.at(i)) : ""});
+    all.push_back({.level = Level::inconclusive,
+                   .text = evaluation.reasons[i],
+                   .topic = evaluation.missed_faults.contains(i)
+                                ? topic_of_missed(evaluation.missed_faults.at(i))
+                                : ""});
   for (const std::string& bug : result.evaluation.bugs) all.push_back({Level::failure, bug_report(bug)});
   add_notes_of_programs(result.outcome, all);
   if (scenario::makes_messages(result.scenario) && !result.scenario.faults.empty())

@@ -101,7 +101,8 @@ std::string lost_version(const Outcome& outcome, const VersionRecord& version) {
 std::string mark_of(const verdict::ExpectationResult& evaluated, const TextStyle& style) {
   if (evaluated.is_waived) return "–";
   if (evaluated.has_gaps) return coloured(evaluated.verdict, "(✓)", style);
-  const bool warns = evaluated.severity == scenario::Severity::warn && evaluated.verdict == verdict::Verdict::fail;
+  const bool warns =
+      evaluated.severity == scenario::Severity::warn && evaluated.verdict == verdict::Verdict::fail;
   return warns ? coloured(verdict::Verdict::inconclusive, "!", style)
                : coloured(evaluated.verdict, word_for(evaluated.verdict, "✓", "✗", "?"), style);
 }
@@ -132,7 +133,8 @@ Table expectations_of(const Result& result) {
     const verdict::ExpectationResult& evaluated = result.evaluation.expectations[i];
     const std::string_view name = plain_name_of(result, i);
     table.add({mark_of(evaluated, {}),
-               name.empty() ? in_full(evaluated) : fmt::format("{}: {}", name, in_full(evaluated)), evaluated.why});
+               name.empty() ? in_full(evaluated) : fmt::format("{}: {}", name, in_full(evaluated)),
+               evaluated.why});
   }
   return table;
 }

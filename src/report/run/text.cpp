@@ -9,8 +9,8 @@
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "checks/error_lines.hpp"
-#include "checks/finding_kinds.hpp"
 #include "checks/evaluation/evaluate.hpp"
+#include "checks/finding_kinds.hpp"
 #include "checks/kinds.hpp"
 #include "faults/wording.hpp"
 #include "history/json_log.hpp"
@@ -195,7 +195,7 @@ std::string counts_in_words(const Result& result) {
     if (evaluated.verdict == Verdict::pass) continue;
     ++(evaluated.severity == scenario::Severity::warn ? warned
        : evaluated.verdict == Verdict::fail           ? failed
-                                                   : undecided);
+                                                      : undecided);
   }
   const std::string runs = format_count(result.outcome.runs, "run");
   if (all == 0) return "No expectations were checked in " + runs;

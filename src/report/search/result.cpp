@@ -78,9 +78,10 @@ Json failure_object(const record::Bug& bug) {
           {"may_shrink", failure.may_shrink},
           {"same_as", text_or_null(failure.same_as)},
           {"more_evidence", array_of(bug.more_evidence, [](const record::Reproducer& each) {
-             return Json{{"row", each.test},         {"text", each.text},     {"thresholds", each.thresholds},
-                         {"story", each.timeline},   {"folder", each.directory}, {"repeat", each.repeat},
-                         {"scenario", each.scenario}};
+             return Json{
+                 {"row", each.test},         {"text", each.text},        {"thresholds", each.thresholds},
+                 {"story", each.timeline},   {"folder", each.directory}, {"repeat", each.repeat},
+                 {"scenario", each.scenario}};
            })}};
 }
 

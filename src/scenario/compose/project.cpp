@@ -51,7 +51,9 @@ void Project::interpolate(Yaml& value) {
 std::string Project::name() const {
   static const Pattern odd("^[_-]+|[^a-z0-9_-]");
   const std::string directory =
-      std::filesystem::weakly_canonical(std::filesystem::absolute(directory_ / "file")).parent_path().filename();
+      std::filesystem::weakly_canonical(std::filesystem::absolute(directory_ / "file"))
+          .parent_path()
+          .filename();
   std::string name = variable("COMPOSE_PROJECT_NAME").value_or("");
   if (name.empty()) name = root_["name"].text.empty() ? directory : root_["name"].text;
   return odd.replaced(lower_case(name), "");

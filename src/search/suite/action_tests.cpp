@@ -115,16 +115,18 @@ class ActionSteps {
       add("settle", "settle", "");
     else
       end_round();
-    at_ += steps.empty() ? kSecond : ask(name).fault_free_time.value_or(scenario::kFaultFreeTimeBeforeAction) + kSecond / 4;
+    at_ += steps.empty()
+               ? kSecond
+               : ask(name).fault_free_time.value_or(scenario::kFaultFreeTimeBeforeAction) + kSecond / 4;
   }
 
   void add_action(const std::string& name, std::size_t index = 0) {
     const scenario::RequestSpec& action = ask(name);
     const NodeId node = node_with(name, index);
     add_action_on_nodes(name,
-               action.role.empty() ? std::to_string(node)
-                                   : fmt::format("{{ role = \"{}\", count = 1 }}", action.role),
-               node == 0 ? nodes_ - 1 : 0);
+                        action.role.empty() ? std::to_string(node)
+                                            : fmt::format("{{ role = \"{}\", count = 1 }}", action.role),
+                        node == 0 ? nodes_ - 1 : 0);
   }
 
   void add_action_on_nodes(const std::string& name, const std::string& nodes, NodeId target) {
@@ -154,7 +156,8 @@ constexpr auto kActionTests = std::to_array<ActionTest>({
      true, "Each action whose bound only warns comes once, without any fault."},
     {"action series", [](const scenario::RequestSpec& each) { return each.fault_free_time.has_value(); },
      &ActionSteps::in_a_row, false, "Actions follow each other as soon as their \"calm\" allows."},
-    {"role swaps", [](const scenario::RequestSpec& each) { return each.fault_free_time && !each.role.empty(); },
+    {"role swaps",
+     [](const scenario::RequestSpec& each) { return each.fault_free_time && !each.role.empty(); },
      &ActionSteps::there_and_back, false,
      "The bootstrap node and the nodes that belong to it get an action in turn."},
     {"action overlap", [](const scenario::RequestSpec&) { return true; }, &ActionSteps::concurrent, true,

@@ -37,11 +37,13 @@ std::vector<testgen::TestStep> mixture(const testgen::TestCase& test, const Prog
   const std::vector<NodeId> order = random.of("others").shuffled(kInRealTime.size());
   std::vector<testgen::TestStep> steps;
   for (std::uint64_t left = random.number("faults", 2, 4); left > 0; --left) {
-    const std::string_view generator_name = program.crash && left == 1 ? "crash" : kInRealTime.at(order[left - 1]);
+    const std::string_view generator_name =
+        program.crash && left == 1 ? "crash" : kInRealTime.at(order[left - 1]);
     if (test.nodes >= testgen::StepGenerator::named(generator_name).generator->min_nodes)
-      steps.push_back(drawn_step(generator_name, test, program,
-                                 random.of(generator_name).time("at", 100 * kMillisecond, 600 * kMillisecond),
-                                 random.of(generator_name).time("for", 200 * kMillisecond, 1'500 * kMillisecond)));
+      steps.push_back(
+          drawn_step(generator_name, test, program,
+                     random.of(generator_name).time("at", 100 * kMillisecond, 600 * kMillisecond),
+                     random.of(generator_name).time("for", 200 * kMillisecond, 1'500 * kMillisecond)));
   }
   return steps;
 }

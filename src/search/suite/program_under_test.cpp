@@ -39,7 +39,9 @@ const TestProfile& ProgramUnderTest::profile() const {
   return table.at(static_cast<std::size_t>(file.programs.transport));
 }
 
-Duration ProgramUnderTest::recovery_period() const { return std::max(profile().recovery_period, file.clients.recovery_period.value_or(0)); }
+Duration ProgramUnderTest::recovery_period() const {
+  return std::max(profile().recovery_period, file.clients.recovery_period.value_or(0));
+}
 
 bool expects_only_a_warning(const ProgramUnderTest& program, std::string_view metric) {
   return std::ranges::any_of(program.expectations, [metric](const scenario::Expectation& each) {

@@ -23,7 +23,8 @@ namespace {
 using testgen::step_of;
 using testgen::TestStep;
 
-constexpr Duration kRecoveryPeriodOfTry = 90 * kSecond;  // many servers repair, or try a lost peer, twice a minute
+constexpr Duration kRecoveryPeriodOfTry =
+    90 * kSecond;  // many servers repair, or try a lost peer, twice a minute
 constexpr Duration kHalfMinute = 30 * kSecond;
 
 class ServerTests {
@@ -309,8 +310,10 @@ class ServerTests {
     std::vector<TestStep>& steps = add(kMixed, "Several random faults.", kHalfMinute).test.steps;
     for (const NodeId index : random_.of("mixture").shuffled(static_cast<NodeId>(generator_names.size())))
       if (const faults::RandomSource own = random_.of(generator_names[index]);
-          steps.size() < 3 && blank_.nodes >= testgen::StepGenerator::named(generator_names[index]).generator->min_nodes)
-        steps.push_back(drawn_step(generator_names[index], blank_, program_, own.time("at", kSecond, 10 * kSecond),
+          steps.size() < 3 &&
+          blank_.nodes >= testgen::StepGenerator::named(generator_names[index]).generator->min_nodes)
+        steps.push_back(drawn_step(generator_names[index], blank_, program_,
+                                   own.time("at", kSecond, 10 * kSecond),
                                    own.time("for", 5 * kSecond, 20 * kSecond)));
   }
 

@@ -68,8 +68,8 @@ testgen::TestStep drawn_step(std::string_view generator_name, const testgen::Tes
   const faults::RandomSource random = faults::RandomSource(RandomKey(test.seed, "ladder")).of(generator_name);
   const std::vector<NodeId> targets = scenario::targets_among(program.file.programs, test.nodes);
   const NodeId focus = targets[random.shuffled(static_cast<NodeId>(targets.size())).front()];
-  return testgen::StepGenerator::named(generator_name).step(
-      random, {program.file.programs, test.nodes, focus, length, program.is_durable()}, at);
+  return testgen::StepGenerator::named(generator_name)
+      .step(random, {program.file.programs, test.nodes, focus, length, program.is_durable()}, at);
 }
 
 /// In a map, only an odd write is sure to have a time of its own.
@@ -134,7 +134,8 @@ bool is_severe(const verdict::Failure& bug) {
 bool TestResult::is_severe() const { return std::ranges::any_of(bugs, search::is_severe); }
 
 bool TestResult::is_missing_verdict() const {
-  return run_result().cut_short || run_result().unevaluated_steps > 0 || !run_result().description_error.empty() ||
+  return run_result().cut_short || run_result().unevaluated_steps > 0 ||
+         !run_result().description_error.empty() ||
          std::ranges::any_of(checks::metric_specs(), [this](const checks::MetricSpec* metric) {
            return metric->state == checks::MetricSpec::State::asked &&
                   run_result().unevaluated.contains(metric->name);
@@ -146,8 +147,8 @@ bool TestResult::is_evaluated() const {
   const auto has_seen_a_state = [this](const checks::MetricSpec* metric) {
     return metric->state != checks::MetricSpec::State::none && run_result().stats_of(metric->name);
   };
-  return !is_missing_verdict() &&
-         (!run_result().traffic.services.empty() || std::ranges::any_of(checks::metric_specs(), has_seen_a_state));
+  return !is_missing_verdict() && (!run_result().traffic.services.empty() ||
+                                   std::ranges::any_of(checks::metric_specs(), has_seen_a_state));
 }
 
 std::optional<Duration> TestResult::longest(std::string_view metric) const {

@@ -72,8 +72,8 @@ class Rounds {
 
     Tick published;
     std::deque<std::uint64_t> deliveries = {};  // of nodes whose last round is to come, 8 bytes each
-    std::uint64_t gone = 0;                    // how many learnings were removed before them
-    std::vector<std::uint64_t> passed = {};    // by round - 1: how many learnings had that round
+    std::uint64_t gone = 0;                     // how many learnings were removed before them
+    std::vector<std::uint64_t> passed = {};     // by round - 1: how many learnings had that round
 
     Tick time_of(std::uint64_t delivery) const { return published + static_cast<Tick>(delivery >> 28); }
     std::uint64_t end() const { return gone + deliveries.size(); }
@@ -108,7 +108,7 @@ void Rounds::take(const Due& due, Tick until, std::size_t max, Sends sends) {
     return;
   }
   log.deliveries.erase(log.deliveries.begin(),
-                      log.deliveries.begin() + static_cast<std::ptrdiff_t>(passed - log.gone));
+                       log.deliveries.begin() + static_cast<std::ptrdiff_t>(passed - log.gone));
   log.gone = passed;
 }
 

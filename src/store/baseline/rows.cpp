@@ -61,7 +61,9 @@ std::optional<std::vector<std::uint64_t>> decoded(std::string_view text, std::ui
   std::vector<std::uint64_t> values;
   values.reserve(count);
   Line line(text);
-  const auto next = [&] { return may_have_gaps && line.take('-') ? regression::kNotEvaluated : line.number(); };
+  const auto next = [&] {
+    return may_have_gaps && line.take('-') ? regression::kNotEvaluated : line.number();
+  };
   while (!line.at_end()) {
     std::optional<std::uint64_t> value = next();
     std::uint64_t times = 1;

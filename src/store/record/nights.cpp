@@ -136,8 +136,8 @@ void weigh(const Reproducer& bug, const std::string& test, std::span<const Count
     too_early = std::min(too_early, seen.drawn_before);
     const CoverageItem check = {CoverageItem::Category::check, bug.check};
     const std::uint64_t evaluated = bug.check.empty()                ? counts->runs
-                                 : counts->counts.contains(check) ? counts->counts.at(check)
-                                                                  : 0;
+                                    : counts->counts.contains(check) ? counts->counts.at(check)
+                                                                     : 0;
     if (i > last && !may_hide(bug.signature, nights[last], nights[i]))
       own.since = std::max(own.since, std::min({counts->clean, counts->runs, evaluated}));
     if (i <= last && (has_come || nights[i].record->identity.maker_and_build() ==

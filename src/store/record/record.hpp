@@ -94,8 +94,8 @@ struct SearchReach {
 /// The facts of one run, or of many.
 struct RunCounts {
   std::uint64_t runs = 0;
-  std::uint64_t passed = 0;    ///< These judged a living cluster to the end, and had no new failure.
-  std::uint64_t clean = 0;     ///< These passed, and had no known failure either.
+  std::uint64_t passed = 0;       ///< These judged a living cluster to the end, and had no new failure.
+  std::uint64_t clean = 0;        ///< These passed, and had no known failure either.
   std::uint64_t unevaluated = 0;  ///< These generated runs should have judged a cluster, and did not.
   std::map<CoverageItem, Occurrences> bugs = {};
   std::map<CoverageItem, std::uint64_t> counts =
@@ -152,7 +152,7 @@ struct Reproducer {
   std::vector<std::string> thresholds = {};
   std::vector<std::string> timeline = {};
   std::vector<std::string> log = {};  ///< It is the end of the log of a node that crashed.
-  std::string directory = {};            ///< It is empty if no folder was written.
+  std::string directory = {};         ///< It is empty if no folder was written.
   std::string repeat = {};            ///< It is a command.
   std::string scenario = {};          ///< It is TOML.
   std::uint64_t shard = 1;

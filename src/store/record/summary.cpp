@@ -135,8 +135,9 @@ class Conclusions {
   /// Lists the tests that never ran, and those that have no verdict. If known crashes have left no cluster to
   /// judge after any fault, the tests with such crashes have none.
   void list_open_tests() {
-    const bool has_evaluated_nothing = summary_.first_new() == nullptr &&
-                                    (total_.passed == 0 || counts_of(total_.counts, Category::fault).empty());
+    const bool has_evaluated_nothing =
+        summary_.first_new() == nullptr &&
+        (total_.passed == 0 || counts_of(total_.counts, Category::fault).empty());
     const char* const why = count_parts(&ShardRecord::has_stopped) > 0 ? "not run, because of a failure"
                             : is_finished() ? "not run: the search left it out"
                                             : "not run: the search is not finished";

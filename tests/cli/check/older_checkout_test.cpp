@@ -30,12 +30,12 @@ class OlderCheckout : public ::testing::Test {
   void describe(const std::string& side, const std::string& start,
                 const std::string& file = "timeout") const {
     directory_.write(side + "/it.toml",
-                  "extends = '" HEARSAY_SOURCE_DIR
-                  "/tools/study/beacon/beacon.toml'\n"
-                  "cluster.nodes = 2\npublish.versions = 1\nrun = { first_runs = 6, age = '0s..1s' }\n"
-                  "fault = [{ kind = 'power-off', nodes = 1, at = '2s' }]\n"
-                  "nodes.command = 'read t <" +
-                      file + "; exec " + start + " {tries} {resend} {address} {peer}'");
+                     "extends = '" HEARSAY_SOURCE_DIR
+                     "/tools/study/beacon/beacon.toml'\n"
+                     "cluster.nodes = 2\npublish.versions = 1\nrun = { first_runs = 6, age = '0s..1s' }\n"
+                     "fault = [{ kind = 'power-off', nodes = 1, at = '2s' }]\n"
+                     "nodes.command = 'read t <" +
+                         file + "; exec " + start + " {tries} {resend} {address} {peer}'");
   }
 
   Ended check(const std::string& against = "../base") const {
@@ -150,13 +150,14 @@ TEST_F(OlderCheckout, MustRunItsOwnBuild) {
 }
 
 TEST_F(OlderCheckout, OneWordKeepsTheArguments_AlsoWithoutPlaceholders) {
-  directory_.write("new/it.toml",
-                "nodes = { command = './beacon --every 500', port = 1, env.AT = '{address}', members = { log "
-                "= '(.+)', match = '.+' } }");
-  EXPECT_THAT(
-      hearsay({"check", "it.toml", "--against=../base/beacon", "--dry-run"}, {.directory = directory_.path("new")})
-          .out,
-      HasSubstr("base/beacon --every 500\nnew: ./beacon --every 500\n"));
+  directory_.write(
+      "new/it.toml",
+      "nodes = { command = './beacon --every 500', port = 1, env.AT = '{address}', members = { log "
+      "= '(.+)', match = '.+' } }");
+  EXPECT_THAT(hearsay({"check", "it.toml", "--against=../base/beacon", "--dry-run"},
+                      {.directory = directory_.path("new")})
+                  .out,
+              HasSubstr("base/beacon --every 500\nnew: ./beacon --every 500\n"));
 }
 
 }  // namespace

@@ -29,11 +29,11 @@ class RedCheck : public ::testing::Test {
 
   void add(const std::string& name, const std::string& keys) const {
     directory_.write("suite/" + name + ".toml",
-                  "extends = '" HEARSAY_SOURCE_DIR
-                  "/tools/study/beacon/beacon.toml'\n"
-                  "nodes.command = './beacon {salt} {timeout} {tries} {resend} {address} {peer}'\n"
-                  "cluster.commit = 'alive'\npublish.versions = 5\nrun.first_runs = 6\n" +
-                      keys + '\n');
+                     "extends = '" HEARSAY_SOURCE_DIR
+                     "/tools/study/beacon/beacon.toml'\n"
+                     "nodes.command = './beacon {salt} {timeout} {tries} {resend} {address} {peer}'\n"
+                     "cluster.commit = 'alive'\npublish.versions = 5\nrun.first_runs = 6\n" +
+                         keys + '\n');
   }
 
   Ended here(const std::vector<std::string>& words) const {
@@ -155,8 +155,9 @@ TEST_F(RedCheck, ABaselineOfAnotherReleaseMayBeTheCause) {
   add("calm", "");
   add("death", kDeath);
   measure_baseline({"--set=nodes.values.timeout=4000"});
-  directory_.write("baseline.json", std::regex_replace(text_of(directory_.path("baseline.json")),
-                                                    std::regex("\"hearsay [^\"]*\""), "\"hearsay 0.1.0\""));
+  directory_.write("baseline.json",
+                   std::regex_replace(text_of(directory_.path("baseline.json")),
+                                      std::regex("\"hearsay [^\"]*\""), "\"hearsay 0.1.0\""));
   EXPECT_THAT(on_one_line(check({"--set=nodes.values.timeout=9000"}).out),
               HasSubstr("another release measured the baseline, so Hearsay itself may be the cause"));
 }
@@ -232,7 +233,7 @@ TEST_F(RedCheck, MoreTrafficFails_AndTheGainStandsBesideIt) {
       "interval = '200ms', deadline = '20s' }\nnetwork.latency = '1ms..5ms'\n";
   directory_.write("suite/loss.toml", cluster + "fault = [{ kind = 'drop', probability = '20%' }]");
   directory_.write("suite/pause.toml",
-                cluster + "fault = [{ kind = 'pause', nodes = 11, at = '10ms', for = '4s' }]");
+                   cluster + "fault = [{ kind = 'pause', nodes = 11, at = '10ms', for = '4s' }]");
   ASSERT_EQ(check({"--update", "--repeat=100"}).exit_code, 0);
   const Ended traded = check({"--set=gossip.fanout=4"});
   EXPECT_EQ(traded.exit_code, 1);

@@ -165,7 +165,8 @@ TEST_F(Gate, CheckTellsApartFilesOfOneNameInSubfolders) {
   for (const std::string directory : {"suite/fast", "suite/slow"}) {
     std::filesystem::create_directories(directory_.path(directory));
     directory_.write(directory + "/a.toml", "world = 'sim'\ncluster.nodes = 5\nnetwork.latency = '" +
-                                          std::string(directory == "suite/fast" ? "1ms" : "90ms") + "'\n");
+                                                std::string(directory == "suite/fast" ? "1ms" : "90ms") +
+                                                "'\n");
   }
   EXPECT_EQ(here({"check", "suite", "--recursive", "--update", "--repeat=100"}).exit_code, 0);
   EXPECT_THAT(text_of(directory_.path("baseline.json")),

@@ -26,10 +26,10 @@ class StandardJob : public ::testing::Test {
 
   void describe(const std::string& salt_and_timeout) const {
     directory_.write("server.toml",
-                  "extends = '" HEARSAY_SOURCE_DIR
-                  "/tools/study/beacon/beacon.toml'\nfault = [{ kind = 'kill', nodes = '*' }]\n"
-                  "nodes.command = 'SALT={salt}{timeout} ./beacon " +
-                      salt_and_timeout + " {tries} {resend} {address} {peer}'");
+                     "extends = '" HEARSAY_SOURCE_DIR
+                     "/tools/study/beacon/beacon.toml'\nfault = [{ kind = 'kill', nodes = '*' }]\n"
+                     "nodes.command = 'SALT={salt}{timeout} ./beacon " +
+                         salt_and_timeout + " {tries} {resend} {address} {peer}'");
   }
 
   Ended here(const std::vector<std::string>& words) const {

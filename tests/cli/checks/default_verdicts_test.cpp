@@ -226,7 +226,8 @@ TEST_F(DefaultVerdicts, SuchACertificateHidesNoBug) { EXPECT_EQ(once(with_certif
 TEST_F(DefaultVerdicts, TheLimitOfOpenFilesIsNoCrashOfANode) {
   directory_.write("it.toml", nodes("echo limit $(ulimit -n)", "publish.versions = 2") + "logs = 'logs'");
   const std::vector<std::string> words = {"run", "it.toml", "--repeat=1", "--set=cluster.nodes=12"};
-  const Ended soft = hearsay(words, {.directory = directory_.path(""), .launcher = "ulimit -Sn 64; exec \"$@\""});
+  const Ended soft =
+      hearsay(words, {.directory = directory_.path(""), .launcher = "ulimit -Sn 64; exec \"$@\""});
   EXPECT_EQ(soft.exit_code, 0) << soft.out << soft.err;
   EXPECT_THAT(text_of(directory_.path("logs/n11.log")), HasSubstr("limit 64\n"));
   const Ended hard = hearsay(words, {.directory = directory_.path(""), .most_files = 64});
@@ -247,8 +248,9 @@ TEST_F(DefaultVerdicts, AKeptTestSpellsOutItsFaults_AndInheritsNoExpectation) {
   once(std::string("extends = 'node.toml'\ninherit_expect = false\n") + kRestart, {"--keep=failure"});
   EXPECT_THAT(text_of(directory_.path("failure/scenario.toml")),
               AllOf(HasSubstr("format = 2\n"), HasSubstr("state = \"keep\"")));
-  ASSERT_EQ(
-      hearsay({"keep", "failure", "node.toml", "--to=kept.toml"}, {.directory = directory_.path("")}).exit_code, 0);
+  ASSERT_EQ(hearsay({"keep", "failure", "node.toml", "--to=kept.toml"}, {.directory = directory_.path("")})
+                .exit_code,
+            0);
   const std::string kept = text_of(directory_.path("kept.toml"));
   EXPECT_THAT(kept, AllOf(HasSubstr("format = 2\n"), HasSubstr("state = \"keep\"")));
   EXPECT_THAT(once(kept).out, AllOf(HasSubstr("the bug occurs"), Not(HasSubstr("commit_latency"))));

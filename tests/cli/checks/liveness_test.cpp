@@ -55,9 +55,10 @@ TEST_F(Liveness, TrySavesItsDemandWithTheFailure) {
       command("try", server("once mutes", std::string(kFromLog) + kBestEffort), {"--only", "partition"});
   EXPECT_EQ(tried.exit_code, 1);
   EXPECT_THAT(tried.out, HasSubstr("Signature never-delivers "));
-  EXPECT_EQ(hearsay({"run", "hearsay-failure/scenario.toml", "--repeat", "1"}, {.directory = directory_.path("")})
-                .exit_code,
-            1);
+  EXPECT_EQ(
+      hearsay({"run", "hearsay-failure/scenario.toml", "--repeat", "1"}, {.directory = directory_.path("")})
+          .exit_code,
+      1);
 }
 
 TEST_F(Liveness, AMuteNodeWarnsBesideAKnownLoss) {

@@ -19,9 +19,10 @@ nodes.group = [{ name = "seed", nodes = 0 }, { name = "rest", nodes = "1..2", af
 }
 
 TEST_F(OddServers, ALineAfterABacktraceMayBeForbidden) {
-  directory_.write("lone.sh",
-                "printf '%s\\n' 'up n0' 'up n1' 'up n2' 'stack backtrace:' '   0: app::work' 'ERROR shard 3: "
-                "lost quorum'; exec sleep 1000\n");
+  directory_.write(
+      "lone.sh",
+      "printf '%s\\n' 'up n0' 'up n1' 'up n2' 'stack backtrace:' '   0: app::work' 'ERROR shard 3: "
+      "lost quorum'; exec sleep 1000\n");
   EXPECT_EQ(here({"run", "lone.toml", "--repeat=1", "--set=nodes.forbid=lost quorum"}).exit_code, 1);
 }
 
@@ -29,9 +30,10 @@ TEST_F(OddServers, ALoopOfLongAndShortLivesFailsWheneverTheRunEnds) {
   directory_.write(
       "lone.sh",
       "printf 'up n%s\\n' 0 1 2; if rm $1/long; then sleep 15; else touch $1/long; sleep 1; fi; exit 1\n");
-  directory_.write("it.toml",
-                "extends = 'lone.toml'\ncluster.nodes = 2\nnodes.command = 'sh lone.sh {dir}'\nnodes.restart "
-                "= 'on-failure'\n");
+  directory_.write(
+      "it.toml",
+      "extends = 'lone.toml'\ncluster.nodes = 2\nnodes.command = 'sh lone.sh {dir}'\nnodes.restart "
+      "= 'on-failure'\n");
   for (const std::string length : {"50s", "58s"})
     EXPECT_THAT(here({"run", "it.toml", "--repeat=1", "--set=run.length=" + length}, {"COLUMNS=1000"}).out,
                 HasSubstr("exits again and again"));

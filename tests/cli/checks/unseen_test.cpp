@@ -61,8 +61,8 @@ read = { send = "all\n", match = '\d+', every = "1s" }
   }
 
   Ended run(const std::string& mode, const std::string& more = "", const std::string& heading = "") const {
-    directory_.write("it.toml",
-                  fmt::format("{}extends = 'base.toml'\nnodes.env.MODE = '{}'\n{}\n", heading, mode, more));
+    directory_.write(
+        "it.toml", fmt::format("{}extends = 'base.toml'\nnodes.env.MODE = '{}'\n{}\n", heading, mode, more));
     return hearsay({"run", "it.toml", "--repeat=1", "--json=it.json"}, {.directory = directory_.path("")});
   }
 
@@ -175,7 +175,8 @@ command = "python3 )" HEARSAY_SOURCE_DIR R"(/examples/map.py {address} {port} {p
 port = 7000
 write = { send = "set k{key} {version}\n", match = '^ok' }
 read = { send = "all\n", match = 'k(\d+)=(\d+)', every = "1s" })");
-  expect(hearsay({"run", directory_.path("map.toml"), "--repeat=1"}), 0, "new writes arrive after the faults");
+  expect(hearsay({"run", directory_.path("map.toml"), "--repeat=1"}), 0,
+         "new writes arrive after the faults");
 }
 
 TEST_F(Unseen, EachReadOfAMapIsJudged) {
@@ -245,12 +246,14 @@ fault = [{ kind = "kill", nodes = 1, at = "59s", restart_after = "1s" }])");
 
 TEST_F(Unseen, ASavedFailureNamesAVariableThatDiffers) {
   directory_.write("it.toml",
-                "extends = 'base.toml'\nnodes = { pass_env = ['MODE', 'API_TOKEN'], forbid = 'BUG' }");
+                   "extends = 'base.toml'\nnodes = { pass_env = ['MODE', 'API_TOKEN'], forbid = 'BUG' }");
   const auto with = [this](const std::string& variables, const std::vector<std::string>& words) {
-    return hearsay(words, {.directory = directory_.path(""), .launcher = "exec env " + variables + " \"$@\""});
+    return hearsay(words,
+                   {.directory = directory_.path(""), .launcher = "exec env " + variables + " \"$@\""});
   };
   expect(with("MODE=asserts API_TOKEN=made-up-token", {"run", "it.toml", "--repeat=1", "--keep=kept"}), 1);
-  EXPECT_THAT(text_of(directory_.path("kept/environment.digest")), ::testing::HasSubstr("\nAPI_TOKEN secret\n"));
+  EXPECT_THAT(text_of(directory_.path("kept/environment.digest")),
+              ::testing::HasSubstr("\nAPI_TOKEN secret\n"));
   expect(with("API_TOKEN=made-up-token", {"run", "kept/scenario.toml"}), 0, "the variable MODE is not set");
 }
 

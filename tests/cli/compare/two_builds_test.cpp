@@ -23,14 +23,14 @@ class TwoBuilds : public ::testing::Test {
   TwoBuilds() {
     std::filesystem::create_symlink(std::filesystem::path(HEARSAY_PROGRAM).replace_filename("beacon"),
                                     directory_.path("beacon"));
-    directory_.write("it.toml",
-                  "extends = '" HEARSAY_SOURCE_DIR
-                  "/tools/study/beacon/beacon.toml'\n"
-                  "nodes.command = './beacon {salt} {timeout} {tries} {resend} {address} {peer}'\n"
-                  "nodes.values = { tries = 6, resend = 700 }\npublish = { versions = 4, interval = '2s' }\n"
-                  "expect = [{ that = 'commit_latency.max <= 9s' }]\n"
-                  "fault = [{ name = 'blink', kind = 'drop', probability = 1, protocol = 'udp', "
-                  "at = '1.95s', for = '100ms', every = '2s' }]");
+    directory_.write(
+        "it.toml", "extends = '" HEARSAY_SOURCE_DIR
+                   "/tools/study/beacon/beacon.toml'\n"
+                   "nodes.command = './beacon {salt} {timeout} {tries} {resend} {address} {peer}'\n"
+                   "nodes.values = { tries = 6, resend = 700 }\npublish = { versions = 4, interval = '2s' }\n"
+                   "expect = [{ that = 'commit_latency.max <= 9s' }]\n"
+                   "fault = [{ name = 'blink', kind = 'drop', probability = 1, protocol = 'udp', "
+                   "at = '1.95s', for = '100ms', every = '2s' }]");
   }
 
   Ended compare(std::vector<std::string> words) const {

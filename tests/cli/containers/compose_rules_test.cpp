@@ -81,7 +81,7 @@ TEST_F(ComposeRules, APipedTestRunsInAnyFolder_AndAFileOfTheWorkingFolderGetsAWa
   directory_.write("it.toml", "extends = 'compose.yaml'\nclients.quiet = '1s'\n");
   std::filesystem::create_directory(directory_.path("tests"));
   directory_.write("tests/calm.toml",
-                hearsay({"init", "--node=it.toml", "--with=calm", "-"}, surroundings()).out);
+                   hearsay({"init", "--node=it.toml", "--with=calm", "-"}, surroundings()).out);
   const Ended piped = run("tests/calm.toml", {"--dry-run"});
   EXPECT_EQ(piped.exit_code, 0) << piped.err;
   EXPECT_THAT(piped.err, Not(HasSubstr("working folder")));
@@ -144,8 +144,8 @@ TEST_F(ComposeRules, AFolderInTheMountedProjectGetsANotice) {
   make_image();
   std::filesystem::create_directories(directory_.path("app/data"));
   directory_.write("app/compose.yaml",
-                "services:\n  a: { image: ../box.tar, volumes: ['.:/app'] }\n  b: { image: ../box.tar, "
-                "volumes: ['./data:/data'] }\n");
+                   "services:\n  a: { image: ../box.tar, volumes: ['.:/app'] }\n  b: { image: ../box.tar, "
+                   "volumes: ['./data:/data'] }\n");
   Surroundings inside = surroundings();
   inside.directory = directory_.path("app");
   EXPECT_THAT(hearsay({"run", "compose.yaml", "--dry-run"}, inside).err, HasSubstr("data/ lies in"));

@@ -25,7 +25,7 @@ class ContainerFailures : public WithImages {
   /// Both services have these keys. `more` continues the file.
   void write_pair(const std::string& keys, const std::string& more = "") const {
     directory_.write("compose.yaml",
-                  "services:\n  n1: &node { image: box.tar, " + keys + " }\n  n2: *node\n" + more);
+                     "services:\n  n1: &node { image: box.tar, " + keys + " }\n  n2: *node\n" + more);
   }
 
   std::string file(const std::string& name) const { return text_of(directory_.path(name)); }

@@ -40,8 +40,8 @@ esac)");
   n2: *node
 )");
     directory_.write("it.toml",
-                  "extends = 'compose.yaml'\nrun.length = '2s'\nclients.quiet = '2s'\n"
-                  "nodes.forbid = 'is old'\nnodes.invariants.up.run = 'true'\n");
+                     "extends = 'compose.yaml'\nrun.length = '2s'\nclients.quiet = '2s'\n"
+                     "nodes.forbid = 'is old'\nnodes.invariants.up.run = 'true'\n");
   }
 
   nlohmann::json json_of(const std::string& file, const std::string& option = "--seed=1") const {
@@ -65,8 +65,9 @@ TEST_F(ImageSources, ReplicasWithoutAShellComeFromARegistryOnce) {
   copy) cp -r served "${4#dir:}" ;;
 esac)");
   directory_.write(".env", "REGISTRY=127.0.0.1:1\n");
-  directory_.write("compose.yaml",
-                "services:\n  ring: { image: '${REGISTRY}/ring:1', command: ring, deploy: { replicas: 3 } }");
+  directory_.write(
+      "compose.yaml",
+      "services:\n  ring: { image: '${REGISTRY}/ring:1', command: ring, deploy: { replicas: 3 } }");
   const Ended ended = run_only_with(R"(nodes.members = { log = '^up: (\S+)', gone = '^down: (\S+)' })");
   EXPECT_EQ(ended.exit_code, 0) << ended.err;
   EXPECT_THAT(log_of(2), HasSubstr("runs as 77:88, process 1\n"));
@@ -150,8 +151,8 @@ TEST_F(ImageSources, AnImageThatWasJustBuiltIsNeverSoughtInARegistry) {
   write_tool("docker", "test $1 != image");
   write_tool("skopeo", "false");
   directory_.write("Dockerfile", "");
-  const Ended ended =
-      run(directory_.write("it.yaml", "services: { a: { image: 'app:latest' }, b: { image: app, build: . } }"));
+  const Ended ended = run(
+      directory_.write("it.yaml", "services: { a: { image: 'app:latest' }, b: { image: app, build: . } }"));
   EXPECT_EQ(ended.exit_code, 69);
   EXPECT_THAT(ended.err, HasSubstr("docker has built app"));
   EXPECT_THAT(text_of(directory_.path("calls")), Not(::testing::ContainsRegex("pull |docker://")));
@@ -160,7 +161,7 @@ TEST_F(ImageSources, AnImageThatWasJustBuiltIsNeverSoughtInARegistry) {
 TEST_F(ImageSources, AnInlineDockerfileIsBuiltWholeOrNotAtAll) {
   write_tool("docker", "");
   directory_.write("it.yaml",
-                "services: { a: { build: { dockerfile_inline: " + std::string(200'000, 'x') + " } } }");
+                   "services: { a: { build: { dockerfile_inline: " + std::string(200'000, 'x') + " } } }");
   Surroundings limited = surroundings();
   limited.most_bytes = 100'000;
   EXPECT_THAT(hearsay({"run", "it.yaml"}, limited).err, HasSubstr("Dockerfile: cannot be written"));

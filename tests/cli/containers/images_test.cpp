@@ -218,8 +218,9 @@ TEST_F(Images, ALayerWritesNothingOutsideOfTheCache) {
   write_compose("ls /link/");
   EXPECT_EQ(run_with("").exit_code, 0);
   EXPECT_THAT(log_of(0), HasSubstr("new"));
-  EXPECT_EQ(std::vector<std::filesystem::path>(std::filesystem::directory_iterator(directory_.path("real")), {}),
-            std::vector<std::filesystem::path>{directory_.path("real/old")});
+  EXPECT_EQ(
+      std::vector<std::filesystem::path>(std::filesystem::directory_iterator(directory_.path("real")), {}),
+      std::vector<std::filesystem::path>{directory_.path("real/old")});
 }
 
 TEST_F(Images, WhatDockerWouldDoOtherwiseGetsANoticeOrIsRefused) {

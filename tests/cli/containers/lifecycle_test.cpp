@@ -27,9 +27,9 @@ class ContainerLife : public WithImages {
                   const std::string& volumes = "") const {
     directory_.write("node.sh", script);
     directory_.write("compose.yaml",
-                  "services:\n  n1: &node\n    image: box.tar\n    entrypoint: [sh, /node.sh]\n"
-                  "    volumes: ['./node.sh:/node.sh'" +
-                      volumes + "]\n" + more + "  n2: *node\n");
+                     "services:\n  n1: &node\n    image: box.tar\n    entrypoint: [sh, /node.sh]\n"
+                     "    volumes: ['./node.sh:/node.sh'" +
+                         volumes + "]\n" + more + "  n2: *node\n");
   }
 
   /// As in many official images, root prepares the files, and runs the script again as another user.
@@ -45,11 +45,11 @@ grep app /etc/group; exec peer n1)");
 TEST_F(ContainerLife, ADescriptionRunsTheOwnCommandOfASavedImageAsItsUser) {
   make_image(R"(adds=peer 'config={"Entrypoint": ["peer"], "Cmd": ["n0"], "User": "app"}')");
   for (const std::string image : {"box.tar", "docker-archive:box.tar"}) {
-    const Ended ended =
-        run(directory_.write("it.toml",
-                          "cluster.nodes = 2\nrun.length = '2s'\nclients.quiet = '2s'\n[nodes]\nport = 7000\n"
-                          "members = { log = '^up: (\\S+)', gone = '^down: (\\S+)' }\nimage = '" +
-                              image + "'\n"));
+    const Ended ended = run(
+        directory_.write("it.toml",
+                         "cluster.nodes = 2\nrun.length = '2s'\nclients.quiet = '2s'\n[nodes]\nport = 7000\n"
+                         "members = { log = '^up: (\\S+)', gone = '^down: (\\S+)' }\nimage = '" +
+                             image + "'\n"));
     EXPECT_EQ(ended.exit_code, 0) << ended.err;
     EXPECT_THAT(log_of(1), HasSubstr("runs as 4100:4100, process 1\n"));
   }
@@ -95,8 +95,8 @@ touch /real/new; sleep 2; echo marks: $(cat $marks).; exec peer n1)",
              "", ", './real:/real'");
   std::string compose = text_of(directory_.path("compose.yaml"));
   directory_.write("compose.yaml",
-                compose.replace(compose.find("*node"), 5,
-                                "{ <<: *node, volumes: ['./node.sh:/node.sh'], tmpfs: /real }"));
+                   compose.replace(compose.find("*node"), 5,
+                                   "{ <<: *node, volumes: ['./node.sh:/node.sh'], tmpfs: /real }"));
   for (int time = 0; time < 2; ++time) {
     EXPECT_EQ(run_with("").exit_code, 0);
     EXPECT_THAT(log_of(0), HasSubstr("marks: n1 n1 n1.\n"));

@@ -76,8 +76,8 @@ TEST_F(EvidenceOfAFailure, ComparesWithARunThatWritesAtTheSameTimes) {
 /// The server takes 5 s to get ready.
 TEST_F(EvidenceOfAFailure, ShowsARestartAndNamesEachProgram) {
   directory_.write("late.py",
-                "import runpy, time\nprint('warms up')\ntime.sleep(5)\nrunpy.run_path('" HEARSAY_SOURCE_DIR
-                "/tests/programs/server.py')\n");
+                   "import runpy, time\nprint('warms up')\ntime.sleep(5)\nrunpy.run_path('" HEARSAY_SOURCE_DIR
+                   "/tests/programs/server.py')\n");
   command("run",
           "publish.versions = 0\nrun.length = '1s'\n" + server("resents", kMembers) +
               "values.release = '3'\n[[nodes.group]]\nnodes = 1\ncommand = 'env A=1 python{release} -S "
@@ -86,11 +86,12 @@ TEST_F(EvidenceOfAFailure, ShowsARestartAndNamesEachProgram) {
           {"--repeat=1", "--keep=kept"});
   EXPECT_THAT(
       kept("report.md"),
-      AllOf(HasSubstr("- Program: python3 (Python 3."), HasSubstr("server.py ("),
-            HasSubstr(" with late.py (" +
-                      std::to_string(std::filesystem::file_size(directory_.path("late.py"))) + " bytes, XXH3 "),
-            HasSubstr(
-                "1.000  (the node goes down)\n    3.000  (the node starts again)\n    3.000  warms up\n")));
+      AllOf(
+          HasSubstr("- Program: python3 (Python 3."), HasSubstr("server.py ("),
+          HasSubstr(" with late.py (" +
+                    std::to_string(std::filesystem::file_size(directory_.path("late.py"))) + " bytes, XXH3 "),
+          HasSubstr(
+              "1.000  (the node goes down)\n    3.000  (the node starts again)\n    3.000  warms up\n")));
 }
 
 TEST_F(EvidenceOfAFailure, HasTheEventsOfConnections) {

@@ -73,8 +73,8 @@ for line in sys.stdin:
 
   /// Runs a shell script in the folder, and returns what it printed.
   std::string shell(const std::string& script) const {
-    const std::string command =
-        "cd " + directory_.path("") + " && timeout 60 sh " + directory_.write("script", script) + " >printed 2>&1";
+    const std::string command = "cd " + directory_.path("") + " && timeout 60 sh " +
+                                directory_.write("script", script) + " >printed 2>&1";
     EXPECT_EQ(std::system(command.c_str()), 0) << file("printed");  // NOLINT(bugprone-command-processor)
     return file("printed");
   }
@@ -142,8 +142,9 @@ TEST_F(AFailure, StaysAFailureIfItCannotBeKept) {
 
 TEST_F(AFailure, CanBeStoppedForGdbAndThenGoesOnAsBefore) {
   HEARSAY_NEEDS("gdb");
-  directory_.write("it.toml",
-                "cluster.nodes = 2\npublish.versions = 2\nclients.timed = false\nnodes.command = './node'\n");
+  directory_.write(
+      "it.toml",
+      "cluster.nodes = 2\npublish.versions = 2\nclients.timed = false\nnodes.command = './node'\n");
   const Ended plain = here({"run", "it.toml", "--keep", "kept"});
   nlohmann::json tell;
   for (const nlohmann::json& message : messages_in("kept"))

@@ -145,7 +145,8 @@ TEST_F(Findings, AWarningIsSavedForOneRun_AndGitIgnoresIt) {
   ASSERT_EQ(command("try", described, {"--only", "leave"}).exit_code, 0);
   EXPECT_THAT(text_of(directory_.path("hearsay-warnings/.gitignore")), HasSubstr("*\n"));
   EXPECT_THAT(
-      hearsay({"run", "hearsay-warnings/overdue.toml", "--json", "-"}, {.directory = directory_.path("")}).out,
+      hearsay({"run", "hearsay-warnings/overdue.toml", "--json", "-"}, {.directory = directory_.path("")})
+          .out,
       HasSubstr("still ran"));
 
   directory_.write("hearsay-warnings/overdue.toml", "# mine");

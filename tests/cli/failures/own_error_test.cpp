@@ -73,7 +73,8 @@ TEST_F(OwnError, NoOutputReplacesAModuleOfTheProgram) {
 TEST_F(OwnError, AKeptRunSaysIfAVariableOfItsNodesDiffers) {
   ASSERT_EQ(run("none", "", {"--keep=kept"}).exit_code, 0);
   const auto notice_with = [this](const std::string& variable) {
-    return hearsay({"run", "kept/scenario.toml"}, {.environment = {variable}, .directory = directory_.path("")})
+    return hearsay({"run", "kept/scenario.toml"},
+                   {.environment = {variable}, .directory = directory_.path("")})
         .err;
   };
   EXPECT_THAT(notice_with("PYTHONPATH=/other"), HasSubstr("differs from that of the kept run"));

@@ -28,7 +28,8 @@ TEST(ProgramOfACommand, IsFoundBehindWrappers) {
                                       {"bin/python3 -S app.py app.conf", "app.py"},
                                       {"bin/python3 -m app app.conf", "app.py"}}) {
     const auto [program, script] = program_started_by(command, directory.path(""), {"OWN=bin"});
-    EXPECT_EQ((script.name.empty() ? program : script).path.lexically_normal(), directory.path(file)) << command;
+    EXPECT_EQ((script.name.empty() ? program : script).path.lexically_normal(), directory.path(file))
+        << command;
   }
 }
 
@@ -42,9 +43,9 @@ TEST(ProgramOfACommand, LosesItsInterpreterToAnExecutableInAnotherLanguage) {
                                           {"#!/usr/bin/env python3.11\n", "'./python3' -S "},
                                           {"import os\n", "'./python3' -S "}}) {
     const std::string old = directory.write("old", text);
-    EXPECT_EQ(
-        with_other_program(command, program_started_by(command, directory.path(""), {}), "old", directory.path("")),
-        "A=1 exec " + (interpreter + old) + " {peer}");
+    EXPECT_EQ(with_other_program(command, program_started_by(command, directory.path(""), {}), "old",
+                                 directory.path("")),
+              "A=1 exec " + (interpreter + old) + " {peer}");
   }
 }
 

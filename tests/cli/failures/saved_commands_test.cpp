@@ -56,7 +56,7 @@ TEST_F(SlowHandOver, ACommandThatRepeatsTheRunOfItsStoryAndAReportWithItsThresho
 
 TEST_F(SlowHandOver, ACommandThatRepeatsASearchByTheClockWithoutTheClock) {
   directory_.write("it.toml",
-                sleeper("[search]\nwithout = ['pause', 'stall', 'skew', 'drop', 'reset', 'duplicate']\n"));
+                   sleeper("[search]\nwithout = ['pause', 'stall', 'skew', 'drop', 'reset', 'duplicate']\n"));
   const Ended tried = here({"try", "--for=1ms", "--json=first.json", "it.toml"});
   std::smatch runs;
   ASSERT_TRUE(std::regex_search(tried.out, runs, std::regex(R"( try .*(--runs) (\d+).*it\.toml)")))

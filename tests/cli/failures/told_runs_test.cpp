@@ -56,8 +56,8 @@ expect = [{ that = "commit_rate >= 99%", during = "wifi" }]
 }
 
 TEST_F(ToldRuns, AReportMasksASecretBeforeItCutsALine) {
-  directory_.write("lone.sh",
-                "printf 'up n%s\\n' 0 1 2; sleep 2; printf '%0290d%s\\n' 0 $API_TOKEN; echo end; exit 3\n");
+  directory_.write(
+      "lone.sh", "printf 'up n%s\\n' 0 1 2; sleep 2; printf '%0290d%s\\n' 0 $API_TOKEN; echo end; exit 3\n");
   here({"run", "lone.toml", "--repeat=1", "--keep=k", "--set=nodes.env.API_TOKEN=Tr0ub4dor-3z",
         "--set=run.length=3s"});
   EXPECT_THAT(file("k/report.md"), ::testing::AllOf(HasSubstr("000***"), ::testing::Not(HasSubstr("Tr0ub"))));

@@ -72,7 +72,8 @@ TEST_F(Described, OnlyTheFirstStartOfTheFirstNodeFounds) {
   const Ended ran =
       play(description + fault("restart", "kill", "nodes = 0\nat = '1s'\nrestart_after = '1s'"));
   EXPECT_EQ(ran.exit_code, 0) << ran.out << ran.err;
-  EXPECT_THAT(text_of(directory_.path("kept/n0.log")), ::testing::ContainsRegex("it founds(.|\n)*it joins n0"));
+  EXPECT_THAT(text_of(directory_.path("kept/n0.log")),
+              ::testing::ContainsRegex("it founds(.|\n)*it joins n0"));
   EXPECT_THAT(text_of(directory_.path("kept/n1.log")), Not(HasSubstr("founds")));
 }
 

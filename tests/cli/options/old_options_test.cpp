@@ -99,8 +99,8 @@ TEST_F(OldCommands, AModelIsCheckedAgainstAnotherHearsay) {
 }
 
 TEST_F(OldCommands, WhatTheOtherHearsayRefusesIsShown) {
-  const std::string other =
-      directory_.write("other", "#!/bin/sh\n[ $1 = check ] && echo unknown key && exit 64\necho hearsay 0.0\n");
+  const std::string other = directory_.write(
+      "other", "#!/bin/sh\n[ $1 = check ] && echo unknown key && exit 64\necho hearsay 0.0\n");
   std::filesystem::permissions(other, std::filesystem::perms::owner_all);
   const Ended ended = here({"check", file_, "--against", other});
   EXPECT_EQ(ended.exit_code, 64);

@@ -16,9 +16,10 @@ using ::testing::HasSubstr;
 class TypedValue : public LoneServer {
  protected:
   TypedValue() {
-    directory_.write("it.toml",
-                  "extends = 'lone.toml'\n[nodes]\ncommand = 'sh lone.sh {release}'\nvalues.release = 2.50\n"
-                  "forbid = 'has 1\\.1 '\n");
+    directory_.write(
+        "it.toml",
+        "extends = 'lone.toml'\n[nodes]\ncommand = 'sh lone.sh {release}'\nvalues.release = 2.50\n"
+        "forbid = 'has 1\\.1 '\n");
   }
 
   std::string log_with(const std::vector<std::string>& settings) const {

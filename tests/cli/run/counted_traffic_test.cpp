@@ -65,9 +65,9 @@ TEST_F(WhatARunSees, APatternForDeathsIsNotDoubtedIfItFitsAtAnotherNode) {
 
 TEST_F(WhatARunSees, ALineOfAssertionsThatIsTooLongLeavesThemUnjudged) {
   directory_.write("lines", R"({"antithesis_assert": {"message": "short", "condition": true}})"
-                         "\n"
-                         R"({"antithesis_assert": {"message": "long", "condition": false, "details": ")" +
-                             std::string(1 << 20, 'x') + "\"}}\n");
+                            "\n"
+                            R"({"antithesis_assert": {"message": "long", "condition": false, "details": ")" +
+                                std::string(1 << 20, 'x') + "\"}}\n");
   const Json result =
       once(lone_shell("cat lines >>$ANTITHESIS_SDK_LOCAL_OUTPUT") + expect("violations == 0"));
   EXPECT_EQ(result["verdict"], "inconclusive");

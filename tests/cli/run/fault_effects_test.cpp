@@ -30,9 +30,9 @@ class AsTheFileSays : public ::testing::Test {
   /// Runs two nodes of Python. `me` and `peer` are their addresses, and `wait` sleeps.
   Ended python(const std::string& code, const std::string& fault) const {
     directory_.write("node.py",
-                  "import sys\nfrom socket import *\nfrom time import sleep as wait\nme, peer = ((each, "
-                  "7000) for each in sys.argv[1:])\nprint('up', peer[0])\n" +
-                      code + "\nwait(999)\n");
+                     "import sys\nfrom socket import *\nfrom time import sleep as wait\nme, peer = ((each, "
+                     "7000) for each in sys.argv[1:])\nprint('up', peer[0])\n" +
+                         code + "\nwait(999)\n");
     return command({"run", "--repeat=1", "--json=-"},
                    "cluster.nodes = 2\nrun.length = '20s'\nfault = [" + fault + R"(]
 [nodes]

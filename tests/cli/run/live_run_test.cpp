@@ -21,9 +21,9 @@ class LiveRun : public ::testing::Test {
   /// The initiator tells one node, unless nodes write entries.
   void write_scenario(const std::string& toml) const {
     directory_.write("base.toml",
-                  "cluster.nodes = 5\ngossip.interval = '20ms'\n"
-                  "publish = { versions = 3, interval = '20ms', deadline = '500ms'" +
-                      std::string(!toml.contains("entries") ? ", fanout = 1 }" : " }"));
+                     "cluster.nodes = 5\ngossip.interval = '20ms'\n"
+                     "publish = { versions = 3, interval = '20ms', deadline = '500ms'" +
+                         std::string(!toml.contains("entries") ? ", fanout = 1 }" : " }"));
     directory_.write("it.toml", "extends = 'base.toml'\n" + toml);
   }
 
@@ -91,7 +91,8 @@ TEST_F(LiveRun, StallsChangeNoResultAndEachFormatTellsOfThem) {
       << "five nodes allow five hops";
   EXPECT_GT(stalled["clock_wait_ms"], 500);
   EXPECT_GE(stalled["lag_ms"]["max"], 30);
-  for (const std::string& text : {ended.out, text_of(directory_.path("r.md")), text_of(directory_.path("r.xml"))})
+  for (const std::string& text :
+       {ended.out, text_of(directory_.path("r.md")), text_of(directory_.path("r.xml"))})
     EXPECT_THAT(text, AllOf(HasSubstr("the clock waited"), HasSubstr("Latencies leave that wait out")));
 }
 

@@ -13,8 +13,8 @@ using OddInput = LoneServer;
 
 TEST_F(OddInput, ANodeThatItsHelperStopsIsRefused) {
   directory_.write("lone.sh",
-                "(sleep 1; kill -STOP $$; sleep 8; kill -CONT $$) &\nprintf 'up n%s\\n' 0 1 2\n"
-                "while sleep 0.3; do :; done\n");
+                   "(sleep 1; kill -STOP $$; sleep 8; kill -CONT $$) &\nprintf 'up n%s\\n' 0 1 2\n"
+                   "while sleep 0.3; do :; done\n");
   const Ended ended = here({"run", "lone.toml", "--repeat=1", "--set=run.length=5s"});
   EXPECT_EQ(ended.exit_code, 69);
   EXPECT_THAT(ended.err, HasSubstr("SIGSTOP"));
@@ -22,7 +22,7 @@ TEST_F(OddInput, ANodeThatItsHelperStopsIsRefused) {
 
 TEST_F(OddInput, ATimeoutEndsChurnThatWouldTakeHours) {
   directory_.write("it.toml",
-                "world = 'sim'\ncluster.nodes = 5\nfault = [{ kind = 'churn', rate = '100000000/s' }]\n");
+                   "world = 'sim'\ncluster.nodes = 5\nfault = [{ kind = 'churn', rate = '100000000/s' }]\n");
   EXPECT_THAT(here({"run", "it.toml", "--repeat=1", "--timeout=50ms"}).out,
               HasSubstr("verdict: inconclusive"));
 }
@@ -30,12 +30,13 @@ TEST_F(OddInput, ATimeoutEndsChurnThatWouldTakeHours) {
 TEST_F(OddInput, AThrottleNeverShortensADelay) {
   for (const std::string first :
        {"network.latency = '40m'\nfault = [", "fault = [{ kind = 'delay', delay = '40m' }, "}) {
-    directory_.write("it.toml",
-                  "world = 'sim'\ncluster.nodes = 2\ngossip = { fanout = 2, rounds = 1, interval = '1s' }\n"
-                  "publish = { versions = 2, interval = '1s', deadline = '3h', entries = 1, writers = 0 }\n" +
-                      first +
-                      "{ kind = 'throttle', bytes = '2/m', queue = 1, scope = 'link' }]\n"
-                      "expect = [{ that = 'commit_latency.min >= 40m' }]\n");
+    directory_.write(
+        "it.toml",
+        "world = 'sim'\ncluster.nodes = 2\ngossip = { fanout = 2, rounds = 1, interval = '1s' }\n"
+        "publish = { versions = 2, interval = '1s', deadline = '3h', entries = 1, writers = 0 }\n" +
+            first +
+            "{ kind = 'throttle', bytes = '2/m', queue = 1, scope = 'link' }]\n"
+            "expect = [{ that = 'commit_latency.min >= 40m' }]\n");
     const Ended ended = here({"run", "it.toml", "--repeat=1"});
     EXPECT_EQ(ended.exit_code, 0) << ended.out << ended.err;
   }

@@ -38,9 +38,10 @@ TEST_F(OwnServer, GetsTheRunsThatDecideARate_WhateverTheJobs) {
 
 /// A hundredth of the budget would not pay for the runs of the first scenario.
 TEST_F(OwnServer, ItsBudgetDoesNotDependOnOtherScenarios) {
-  std::vector<std::string> words = {"run", "--fail-fast",
-                                    directory_.write("dear.toml", echo("for i in $(seq 500); do echo $i; done; ",
-                                                                    expect("commit_rate >= 90%")))};
+  std::vector<std::string> words = {
+      "run", "--fail-fast",
+      directory_.write("dear.toml",
+                       echo("for i in $(seq 500); do echo $i; done; ", expect("commit_rate >= 90%")))};
   for (int i = 0; i < 99; ++i)
     words.push_back(
         directory_.write(std::to_string(i) + ".toml", echo("exit 1; ", expect("commit_rate >= 10%"))));
@@ -147,8 +148,9 @@ TEST_F(OwnServer, ALateWriteIsNotCalledLost) {
 
 TEST_F(OwnServer, ATerminalGetsTheBarOfTheWholeCommand) {
   directory_.write("it.toml", echo());
-  const Ended ended = hearsay({"compare", "it.toml", "--loss", "0,10%", "--repeat", "3"},
-                              {.environment = {"TERM=xterm"}, .directory = directory_.path(""), .terminal = true});
+  const Ended ended =
+      hearsay({"compare", "it.toml", "--loss", "0,10%", "--repeat", "3"},
+              {.environment = {"TERM=xterm"}, .directory = directory_.path(""), .terminal = true});
   EXPECT_THAT(ended.out, HasSubstr("[--------------------]   0%  0 of 6 runs done"));
 }
 

@@ -33,7 +33,7 @@ network.latency = "100ms"
 publish = {{ versions = 5, interval = "20ms", deadline = "4s" }}
 nodes.command = "python3 -S {}/tests/programs/quirky.py {}"
 )",
-                                                               HEARSAY_SOURCE_DIR, quirk));
+                                                                  HEARSAY_SOURCE_DIR, quirk));
   std::vector<std::string> words = {"run", file, "--json", "-"};
   for (const std::string& setting : settings) words.push_back("--set=" + setting);
   const Ended ended = Process(words).wait();
@@ -69,7 +69,7 @@ clients.timed = false
 nodes.command = "python3 -S {}/tests/programs/quirky.py none"
 expect = [{{ that = "commit_latency.max <= 1s" }}]
 )",
-                                                               HEARSAY_SOURCE_DIR));
+                                                                  HEARSAY_SOURCE_DIR));
   EXPECT_EQ(hearsay({"run", file}).exit_code, 2);
   EXPECT_EQ(hearsay({"run", file, "--set", "clients.timed=true"}).exit_code, 0);
 }

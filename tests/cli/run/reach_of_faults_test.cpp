@@ -14,7 +14,8 @@ class ReachOfFaults : public SingleRuns {
  protected:
   /// Three machines that run this Python for 8 s. `more` continues [nodes].
   std::string machines(const std::string& code, const std::string& more) const {
-    directory_.write("node.py", "import os, select, socket, sys, time\nme = sys.argv[1]\nprint('up')\n" + code);
+    directory_.write("node.py",
+                     "import os, select, socket, sys, time\nme = sys.argv[1]\nprint('up')\n" + code);
     return "cluster.nodes = 3\nrun.length = '8s'\nclients.quiet = '1s'\n[nodes]\nport = 9\n"
            "ready = { log = '^up' }\ninvariants.up = { run = 'true' }\ncommand = 'python3 -S node.py "
            "{address}'\n" +

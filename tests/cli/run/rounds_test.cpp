@@ -44,9 +44,10 @@ TEST_F(Rounds, EndSoonerWithRecheckAndStillShowAFailure) {
 
 TEST_F(Rounds, OfASearchGiveTheSameResultWithAnyNumberOfJobs) {
   const auto result_with = [&](const char* jobs) {
-    const std::string file = directory_.write("it.toml", "publish.versions = 0\n" + server("shuns", kMembers));
-    const Ended ended =
-        hearsay({"try", "--jobs", jobs, "--runs", "8", "--json", "-", file}, {.directory = directory_.path("")});
+    const std::string file =
+        directory_.write("it.toml", "publish.versions = 0\n" + server("shuns", kMembers));
+    const Ended ended = hearsay({"try", "--jobs", jobs, "--runs", "8", "--json", "-", file},
+                                {.directory = directory_.path("")});
     EXPECT_EQ(ended.exit_code, 1) << ended.err;
     return ended.out;
   };

@@ -36,7 +36,7 @@ TEST_F(CommandsOfContainers, AReportHasTheVariablesOfTheDescription) {
   make_image();
   write_compose("(sleep 3; echo ERROR) &");
   directory_.write("it.toml",
-                "extends = 'compose.yaml'\nnodes = { env.SELF = 'is-{name}', forbid = '^ERROR' }\n");
+                   "extends = 'compose.yaml'\nnodes = { env.SELF = 'is-{name}', forbid = '^ERROR' }\n");
   const Ended ended = hearsay({"try", "--only=calm", "it.toml"}, surroundings());
   ASSERT_EQ(ended.exit_code, 1) << ended.err;
   EXPECT_THAT(text_of(directory_.path("hearsay-failure/report.md")),

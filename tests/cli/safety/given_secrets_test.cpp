@@ -41,7 +41,8 @@ TEST_F(GivenSecret, IsSuppliedToAWrittenTest) {
         "--set=nodes.command=sh lone.sh --password {word} db://me:Kq83@host"});
   EXPECT_THAT(file("calm.toml"), has_only_references());
   EXPECT_THAT(here({"run", "calm.toml"}).err, HasSubstr("COMMAND_SECRET is missing"));
-  directory_.write("lone.sh", "echo \"$* $API_TOKEN\" | tr a-z A-Z\n" + file("lone.sh"));  // No mask knows that.
+  directory_.write("lone.sh",
+                   "echo \"$* $API_TOKEN\" | tr a-z A-Z\n" + file("lone.sh"));  // No mask knows that.
   here({"run", "calm.toml", "--repeat=1", "--set=nodes.logs=logs", kSet},
        {"WORD=first", "COMMAND_SECRET=second"});
   EXPECT_THAT(file("logs/n0.log"), AllOf(HasSubstr("--PASSWORD FIRST DB://ME:SECOND@HOST MADE-UP-KQ81"),
@@ -96,7 +97,7 @@ TEST_F(GivenSecret, ThatWasASwitchStillContinuesItsNights) {
   };
   ASSERT_EQ(night("1").exit_code, 0);
   directory_.write("nights.json", scenario::Pattern("nodes.env.AUTH=optional")
-                                   .replaced(file("nights.json"), "'nodes.env.AUTH=<secret:AUTH>'"));
+                                      .replaced(file("nights.json"), "'nodes.env.AUTH=<secret:AUTH>'"));
   const Ended next = night("2");
   EXPECT_EQ(next.exit_code, 0) << next.err;
 }
@@ -190,8 +191,8 @@ TEST_F(GivenSecret, MatchesAStoredSignatureThatSpellsItOut) {
   directory_.write("lone.sh", "echo \"refused $PSK\"\n" + file("lone.sh"));
   directory_.write("it.toml", "extends = 'lone.toml'\nnodes.pass_env = 'PSK'\nnodes.forbid = 'refused'\n");
   directory_.write("known.toml",
-                "extends = 'it.toml'\n"
-                "known = [{ why = 'later', signature = 'forbidden-line: refused zuquok' }]\n");
+                   "extends = 'it.toml'\n"
+                   "known = [{ why = 'later', signature = 'forbidden-line: refused zuquok' }]\n");
   EXPECT_EQ(here({"try", "--only=calm", "known.toml"}, {"PSK=zuquok"}).exit_code, 0);
   EXPECT_EQ(here({"try", "--only=calm", "known.toml"}, {"PSK=other"}).exit_code, 1);
 
@@ -238,7 +239,7 @@ TEST_F(GivenSecret, IsNotInTheErrorOfAProgramThatTestCannotStart) {
 
 TEST_F(GivenSecret, IsNotInTheFolderThatTestSaves) {
   directory_.write("m.sh", "#!/bin/sh\necho \"has $2\" >&2\nexec python3 -S " HEARSAY_SOURCE_DIR
-                        "/examples/flawed.py selfish\n");
+                           "/examples/flawed.py selfish\n");
   std::filesystem::permissions(directory_.path("m.sh"), std::filesystem::perms::owner_all);
   ASSERT_EQ(here({"test", "-w", "broadcast", "--bin", "./m.sh", "--node-count=2", "--time-limit=1", "--",
                   "--token", "made-up-Kq81"})

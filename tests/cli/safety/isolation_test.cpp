@@ -50,7 +50,8 @@ class Harmless : public WithServers, public ::testing::WithParamInterface<const 
         "it.toml",
         "cluster.nodes = 2\nrun.length = '4s'\nclients.quiet = '2s'\n[nodes]\nport = 1\npass_env = 'M'\n"
         "ready = { log = '^up' }\ninvariants.up = { run = 'true' }\nlogs = '" +
-            directory_.path("logs") + "'\ncommand = 'sh -eu " + directory_.path("script") + " {id}'\n" + more);
+            directory_.path("logs") + "'\ncommand = 'sh -eu " + directory_.path("script") + " {id}'\n" +
+            more);
     return hearsay({"run", file, "--repeat=1"},
                    {.environment = {"TMPDIR=" + machine_ + "/tmp", "M=" + machine_, "COLUMNS=1000"},
                     .directory = directory_.path(from),

@@ -17,9 +17,9 @@ class OwnSurroundings : public ::testing::Test {
  protected:
   std::string idle_server(const std::string& wrapper = "") const {
     return directory_.write("it.toml",
-                         "cluster.nodes = 1\nrun.length = '1s'\nclients.quiet = '1s'\n[nodes]\nport = 1\n"
-                         "ready = { log = '^up' }\ninvariants.well = { run = 'true' }\ncommand = \"" +
-                             wrapper + "sh -c 'echo up; exec sleep infinity'\"\n");
+                            "cluster.nodes = 1\nrun.length = '1s'\nclients.quiet = '1s'\n[nodes]\nport = 1\n"
+                            "ready = { log = '^up' }\ninvariants.well = { run = 'true' }\ncommand = \"" +
+                                wrapper + "sh -c 'echo up; exec sleep infinity'\"\n");
   }
 
   Folder directory_;

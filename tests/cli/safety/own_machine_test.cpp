@@ -204,9 +204,10 @@ TEST_F(OwnLayer, AMaelstromProgramReachesASocketOfTheRealMachine) {
   directory_.write(
       "start",
       "python3 -Sc 'import socket; socket.socket(1).connect(\"socket\")' && exec " HEARSAY_EXAMPLE_NODE);
-  directory_.write("real.toml",
-                "cluster.nodes = 2\npublish = { versions = 1, interval = '10ms' }\nnodes = { time = 'real', "
-                "command = 'sh start' }");
+  directory_.write(
+      "real.toml",
+      "cluster.nodes = 2\npublish = { versions = 1, interval = '10ms' }\nnodes = { time = 'real', "
+      "command = 'sh start' }");
   const Ended ended = hearsay({"run", "real.toml", "--repeat=1"}, {.directory = directory_.path("")});
   EXPECT_EQ(ended.exit_code, 0) << ended.err;
 }

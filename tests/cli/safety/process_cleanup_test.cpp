@@ -28,9 +28,10 @@ class Guard : public ::testing::Test {
   /// The arguments for a run of one node with this script.
   std::vector<std::string> run_of(const std::string& script, std::vector<std::string> options = {}) const {
     directory_.write("script", "echo up\n" + script + "\nexec sleep infinity\n");
-    directory_.write("it.toml",
-                  "cluster.nodes = 1\nrun.length = '1h'\n[nodes]\nport = 1\nready = { log = '^up' }\n"
-                  "invariants.up = { run = 'true' }\nlogs = 'logs'\nshared = '.'\ncommand = 'sh script'\n");
+    directory_.write(
+        "it.toml",
+        "cluster.nodes = 1\nrun.length = '1h'\n[nodes]\nport = 1\nready = { log = '^up' }\n"
+        "invariants.up = { run = 'true' }\nlogs = 'logs'\nshared = '.'\ncommand = 'sh script'\n");
     options.insert(options.begin(), {"run", "it.toml"});
     return options;
   }

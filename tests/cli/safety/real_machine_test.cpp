@@ -27,19 +27,21 @@ class RealMachine : public ::testing::Test {
   Ended run(const std::string& script, const std::string& more = "", const std::string& launcher = "") const {
     directory_.write("script", script + "\necho up\nexec sleep infinity\n");
     directory_.write("it.toml",
-                  "cluster.nodes = 2\nrun.length = '5s'\nclients.quiet = '2s'\n[nodes]\nport = 1\n"
-                  "ready.log = '^up'\nlogs = 'logs'\ncommand = 'sh script'\n" +
-                      (more.contains("invariants") ? more : "invariants.up.run = 'true'\n" + more));
-    return hearsay({"run", "it.toml", "--repeat=1"}, {.directory = directory_.path(""), .launcher = launcher});
+                     "cluster.nodes = 2\nrun.length = '5s'\nclients.quiet = '2s'\n[nodes]\nport = 1\n"
+                     "ready.log = '^up'\nlogs = 'logs'\ncommand = 'sh script'\n" +
+                         (more.contains("invariants") ? more : "invariants.up.run = 'true'\n" + more));
+    return hearsay({"run", "it.toml", "--repeat=1"},
+                   {.directory = directory_.path(""), .launcher = launcher});
   }
 
   /// Runs a script before a correct Maelstrom program, in real time.
   Ended run_in_real_time(const std::string& script, const std::string& launcher = "") const {
     directory_.write("script", "set -e\n" + script + "\nexec " HEARSAY_EXAMPLE_NODE "\n");
     directory_.write("it.toml",
-                  "cluster.nodes = 2\npublish = { versions = 1, interval = '10ms' }\n"
-                  "nodes = { time = 'real', command = 'sh script', shared = '/' }");
-    return hearsay({"run", "it.toml", "--repeat=1"}, {.directory = directory_.path(""), .launcher = launcher});
+                     "cluster.nodes = 2\npublish = { versions = 1, interval = '10ms' }\n"
+                     "nodes = { time = 'real', command = 'sh script', shared = '/' }");
+    return hearsay({"run", "it.toml", "--repeat=1"},
+                   {.directory = directory_.path(""), .launcher = launcher});
   }
 
   std::string python(const std::string& program) const {

@@ -19,9 +19,9 @@ class StartScript : public ::testing::Test {
               const std::string& time = "real") const {
     directory_.write("start", "set -e\n" + script + "\n" HEARSAY_EXAMPLE_NODE "\nexit\n");
     directory_.write("it.toml",
-                  fmt::format("cluster.nodes = 2\npublish = {{ versions = 1, interval = '10ms' }}\n"
-                              "nodes = {{ time = '{}', command = 'sh start' }}",
-                              time));
+                     fmt::format("cluster.nodes = 2\npublish = {{ versions = 1, interval = '10ms' }}\n"
+                                 "nodes = {{ time = '{}', command = 'sh start' }}",
+                                 time));
     const Ended ended = hearsay({"run", "it.toml", "--repeat=1"}, {.directory = directory_.path("")});
     EXPECT_EQ(ended.exit_code, exit_code) << ended.out << ended.err;
     EXPECT_THAT(ended.out + ended.err, ::testing::HasSubstr(words));

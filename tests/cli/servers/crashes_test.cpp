@@ -60,12 +60,12 @@ TEST_F(EndsOfProcesses, APrivateTemporaryFolderIsNoLostDataThatExcusesAFailedSta
   const std::string temporary = std::filesystem::canonical(directory_.path("")) / "tmp";
   std::filesystem::create_directory(temporary);
   directory_.write("it.toml",
-                "cluster.nodes = 1\nclients.quiet = '2s'\n[nodes]\nport = 1\nready = { log = '^up' }\n"
-                "invariants.up = { run = 'true' }\nprivate = ['" +
-                    temporary +
-                    "']\n"
-                    "command = 'mkdir {dir}/old || exit 3; sync; echo up; exec sleep infinity'\n" +
-                    fault("off", "power-off", "nodes = 0\nat = '1s'\nrestart_after = '1s'"));
+                   "cluster.nodes = 1\nclients.quiet = '2s'\n[nodes]\nport = 1\nready = { log = '^up' }\n"
+                   "invariants.up = { run = 'true' }\nprivate = ['" +
+                       temporary +
+                       "']\n"
+                       "command = 'mkdir {dir}/old || exit 3; sync; echo up; exec sleep infinity'\n" +
+                       fault("off", "power-off", "nodes = 0\nat = '1s'\nrestart_after = '1s'"));
   const Ended ended = hearsay({"run", "it.toml", "--repeat=1", "--json=-"},
                               {.environment = {"TMPDIR=" + temporary}, .directory = directory_.path("")});
   EXPECT_EQ(ended.exit_code, 1) << ended.err;

@@ -51,7 +51,9 @@ class Deployment : public WithServers {
     return log(node);
   }
 
-  std::string log(int node) const { return text_of(directory_.path("logs/n" + std::to_string(node) + ".log")); }
+  std::string log(int node) const {
+    return text_of(directory_.path("logs/n" + std::to_string(node) + ".log"));
+  }
 };
 
 TEST_F(Deployment, AServiceOwesNoVersionAndNobodyMissesIt) {
@@ -281,7 +283,7 @@ TEST_F(Deployment, ASupervisorUndoesNoFault) {
 
 TEST_F(Deployment, AFileChangesOneActionOfTheOneThatItExtends) {
   directory_.write("base.toml",
-                machines("true", "actions.a = { run = 'true' }\nactions.b = { run = 'true' }\n"));
+                   machines("true", "actions.a = { run = 'true' }\nactions.b = { run = 'true' }\n"));
   const std::string act = fault("a", "action", "do = 'a'\nnodes = 0\nat = '1s'");
   const std::string own = "extends = 'base.toml'\n[nodes.actions]\nb = { run = 'false' }\n";
   EXPECT_EQ(command("run", own + act, {"--dry-run"}).exit_code, 64);

@@ -28,21 +28,21 @@ nodes.logs = "logs"
 }
 
 TEST_F(Descriptions, ATextThatOnlyBeginsLikeJsonIsNone) {
-  directory_.write("it.toml",
-                "extends = 'lone.toml'\nnodes.invariants.x = { run = 'echo 404 page', jq = '.items[]' }\n");
+  directory_.write(
+      "it.toml", "extends = 'lone.toml'\nnodes.invariants.x = { run = 'echo 404 page', jq = '.items[]' }\n");
   const Ended ended = here({"run", "it.toml", "--repeat=1"}, {"COLUMNS=1000"});
   EXPECT_THAT(ended.out + ended.err, HasSubstr("not JSON"));
 }
 
 TEST_F(Descriptions, APatternMayEndItsLineInsideAGroup) {
   directory_.write("it.toml",
-                "extends = 'lone.toml'\nnodes.invariants.x = { run = 'echo ok', match = '^(ok\\n)$' }\n");
+                   "extends = 'lone.toml'\nnodes.invariants.x = { run = 'echo ok', match = '^(ok\\n)$' }\n");
   EXPECT_EQ(here({"run", "it.toml", "--repeat=1"}).exit_code, 0);
 }
 
 TEST_F(Descriptions, NodesThatDoNotExistWaiveNoInvariant) {
   directory_.write("it.toml",
-                "extends = 'lone.toml'\nnodes.invariants.x = { run = 'false', needs_quorum = '5..7' }\n");
+                   "extends = 'lone.toml'\nnodes.invariants.x = { run = 'false', needs_quorum = '5..7' }\n");
   EXPECT_EQ(here({"run", "it.toml", "--repeat=1"}).exit_code, 1);
 }
 
@@ -57,7 +57,8 @@ nodes.group = [{ nodes = 1, write = { run = "echo 1" } }]
 
 TEST_F(Descriptions, AnInvariantIsReplacedWhateverItsName) {
   directory_.write("base.toml", "extends = 'lone.toml'\nnodes.invariants.files = { run = 'true' }\n");
-  directory_.write("it.toml", "extends = 'base.toml'\nnodes.invariants.files = { send = 'x', match = 'ok' }\n");
+  directory_.write("it.toml",
+                   "extends = 'base.toml'\nnodes.invariants.files = { send = 'x', match = 'ok' }\n");
   EXPECT_EQ(here({"run", "it.toml", "--dry-run"}).exit_code, 0);
 }
 

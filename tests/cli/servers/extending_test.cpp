@@ -103,8 +103,8 @@ TEST_F(Extending, AnInheritedValueMayBeUnusedButNoOwnOne) {
 
 TEST_F(Extending, AKnownServerWorksInEachCommand) {
   directory_.write("it.toml",
-                "extends = 'serf'\ncluster.nodes = 2\nrun.length = '2s'\nclients.quiet = '2s'\n"
-                "publish = { versions = 1, deadline = '2s' }\nnodes.forbid = 'Profile: wan|user-event'\n");
+                   "extends = 'serf'\ncluster.nodes = 2\nrun.length = '2s'\nclients.quiet = '2s'\n"
+                   "publish = { versions = 1, deadline = '2s' }\nnodes.forbid = 'Profile: wan|user-event'\n");
   EXPECT_EQ(here({"run", "it.toml", "--repeat=1", "--keep", "kept", "--set", "nodes.values.profile=local"})
                 .exit_code,
             1);
@@ -178,9 +178,9 @@ TEST_F(Extending, AnOldDescriptionHasItsOwnCommandAndVariables) {
 nodes = { command = "sh {dir}/start {flag}", values = { mode = "new", flag = "-n" }, env.B = "b", forbid = "A=old B=$" })");
   for (const std::string before : {"", "true; "}) {
     directory_.write("old.toml",
-                  "extends = 'base.toml'\nnodes.values.mode = 'old'\nnodes.ready = { run = 'true' }\n"
-                  "nodes.command = '" +
-                      before + "sh {dir}/start'\n");
+                     "extends = 'base.toml'\nnodes.values.mode = 'old'\nnodes.ready = { run = 'true' }\n"
+                     "nodes.command = '" +
+                         before + "sh {dir}/start'\n");
     const Ended ended = here({"try", "--nodes=2", "--from", "old.toml", "new.toml"});
     EXPECT_EQ(ended.exit_code, 1) << ended.out << ended.err;
     EXPECT_THAT(ended.err, HasSubstr("differs in \"forbid\" and \"ready\". That does not count"));
@@ -190,7 +190,7 @@ nodes = { command = "sh {dir}/start {flag}", values = { mode = "new", flag = "-n
 
 TEST_F(Extending, AnOldDescriptionThatStartsNodesInAnotherWayIsRefused) {
   directory_.write("new.toml",
-                kLogger + std::string("files.conf = '{size}'\nvalues.size = 1\ndate = 2030-01-01\n"));
+                   kLogger + std::string("files.conf = '{size}'\nvalues.size = 1\ndate = 2030-01-01\n"));
   for (const auto& [line, key] : {std::pair("files.conf = 'other {size}'", "files"),
                                   {"values.size = 2", "files"},
                                   {"dir = '{dir}'", "dir"},

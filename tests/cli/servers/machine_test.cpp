@@ -235,7 +235,8 @@ print("later", os.read(timers[0], 8)[0]))"),
 TEST_F(OneMachine, ASyncedFileThatCannotBeRestoredIsAnError) {
   const std::string big = directory_.write("big", std::string(200'000, 'x'));
   // Without mounts, the file moves without a copy.
-  directory_.write("it.toml", description("mv " + big + " .; sync; rm big", "shared = '/'\n" + power_off("1s")));
+  directory_.write("it.toml",
+                   description("mv " + big + " .; sync; rm big", "shared = '/'\n" + power_off("1s")));
   const Ended ended =
       hearsay({"run", "it.toml", "--repeat=1"}, {.directory = directory_.path(""), .most_bytes = 100'000});
   EXPECT_EQ(ended.exit_code, 69);

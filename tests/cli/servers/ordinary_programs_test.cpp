@@ -32,19 +32,19 @@ class OrdinaryProgram : public WithServers {
   /// Each node runs this script beside a socket on its port.
   std::string with_script(const std::string& script, const std::string& top = "") const {
     directory_.write("node.py",
-                  "import socket, sys, time\nname, *peers = sys.argv[1:]\n"
-                  "door = socket.socket(type=socket.SOCK_DGRAM)\ndoor.bind(('', 7000))\n"
-                  "door.settimeout(0.5)\nprint('up')\n"
-                  "def make(message):\n"
-                  "  print('made', message)\n"
-                  "  for peer in peers: door.sendto(message.encode(), (peer, 7000))\n"
-                  "def listen(seconds):\n"
-                  "  end = time.time() + seconds\n"
-                  "  while time.time() < end:\n"
-                  "    door.settimeout(max(end - time.time(), 0.001))\n"
-                  "    try: print('heard', door.recv(99).decode())\n"
-                  "    except OSError: pass\n" +
-                      script);
+                     "import socket, sys, time\nname, *peers = sys.argv[1:]\n"
+                     "door = socket.socket(type=socket.SOCK_DGRAM)\ndoor.bind(('', 7000))\n"
+                     "door.settimeout(0.5)\nprint('up')\n"
+                     "def make(message):\n"
+                     "  print('made', message)\n"
+                     "  for peer in peers: door.sendto(message.encode(), (peer, 7000))\n"
+                     "def listen(seconds):\n"
+                     "  end = time.time() + seconds\n"
+                     "  while time.time() < end:\n"
+                     "    door.settimeout(max(end - time.time(), 0.001))\n"
+                     "    try: print('heard', door.recv(99).decode())\n"
+                     "    except OSError: pass\n" +
+                         script);
     return "cluster.nodes = 3\nclients.quiet = '8s'\n" + top +
            "\n[nodes]\ncommand = 'python3 -S node.py {name} {peer}'\nport = 7000\nready = { log = '^up' }\n"
            "write = { log = '^made (\\S+)' }\nread = { log = '^heard (\\S+)' }\n";
@@ -130,7 +130,8 @@ TEST_F(OrdinaryProgram, EachNodeGetsTheAddressesOfANameInAnyOrder) {
 }
 
 TEST_F(OrdinaryProgram, AStaggeredStartUsesUpNoRestarts) {
-  directory_.write("start", "[ $1 = 127.0.1.1 ] && touch up\n[ -e up ] && exec ./truthful set \"$@\"\nexit 1\n");
+  directory_.write("start",
+                   "[ $1 = 127.0.1.1 ] && touch up\n[ -e up ] && exec ./truthful set \"$@\"\nexit 1\n");
   std::string scenario =
       with_client("{address} {peer}", "publish.versions = 1", "restart = 'on-failure:1'\nshared = '.'\n");
   scenario.replace(scenario.find("./truthful set"), std::string("./truthful set").size(), "sh start");
@@ -150,8 +151,8 @@ TEST_F(OrdinaryProgram, AWordInItsLogMakesNoMaelstromProgram) {
 
 TEST_F(OrdinaryProgram, ARequestCanSignalItsNode) {
   directory_.write("node.sh",
-                "echo $$ >$NODE_DIR/pid\ntrap 'echo has $(cat $NODE_DIR/next)' HUP\necho up\n"
-                "while :; do sleep 0.1; done\n");
+                   "echo $$ >$NODE_DIR/pid\ntrap 'echo has $(cat $NODE_DIR/next)' HUP\necho up\n"
+                   "while :; do sleep 0.1; done\n");
   const Ended ended =
       command("run",
               "cluster.nodes = 1\nclients.quiet = '1s'\npublish.versions = 2\n[nodes]\n"
@@ -164,9 +165,9 @@ TEST_F(OrdinaryProgram, ARequestCanSignalItsNode) {
 /// The second node never gets a message.
 TEST_F(OrdinaryProgram, OneLogForAllNodesNamesTheirPorts) {
   directory_.write("all.py",
-                "import socket, time\ndoors = [socket.create_server(('', 7000 + i)) for i in range(3)]\n"
-                "for i in range(99):\n  time.sleep(1)\n  print(f'made m{i}')\n"
-                "  for port in 7000, 7002, 80: print(f'[:{port}] got m{i}')\n");
+                   "import socket, time\ndoors = [socket.create_server(('', 7000 + i)) for i in range(3)]\n"
+                   "for i in range(99):\n  time.sleep(1)\n  print(f'made m{i}')\n"
+                   "  for port in 7000, 7002, 80: print(f'[:{port}] got m{i}')\n");
   const Ended ended = command("run",
                               "cluster.nodes = 3\nclients.quiet = '1s'\npublish.versions = 2\n[nodes]\n"
                               "command = 'python3 -S all.py'\nport = 7000\none_process = true\n"
@@ -258,8 +259,8 @@ TEST_F(OrdinaryProgram, TryLetsAFaultOutlastThePausesBetweenMessages) {
 /// Three messages would last as long as the test, but they come in one burst, and often before the fault.
 TEST_F(OrdinaryProgram, AWrittenTestCountsMoreThanOneBurst) {
   directory_.write("bursts.toml", with_script("for i in range(999):\n  listen(20)\n  make(f'{name}/{i}')\n"));
-  const Ended written =
-      hearsay({"init", "--node=bursts.toml", "--with=missing-route", "-"}, {.directory = directory_.path("")});
+  const Ended written = hearsay({"init", "--node=bursts.toml", "--with=missing-route", "-"},
+                                {.directory = directory_.path("")});
   EXPECT_THAT(written.out, HasSubstr("versions = 7\n")) << written.err;
 }
 

@@ -20,10 +20,10 @@ class StartsOfPrograms : public SingleRuns {
 
 TEST_F(StartsOfPrograms, AProgramBehindAWrapperMayChangeItsWorkingDirectory) {
   directory_.write("node.py", "import os\nos.chdir('/')\nexec(open('" HEARSAY_SOURCE_DIR
-                           "/examples/broadcast.py').read())\n");
+                              "/examples/broadcast.py').read())\n");
   directory_.write("it.toml",
-                "cluster.nodes = 1\npublish.versions = 1\n"
-                "nodes.command = '/bin/true; exec python3 -S node.py'\n");
+                   "cluster.nodes = 1\npublish.versions = 1\n"
+                   "nodes.command = '/bin/true; exec python3 -S node.py'\n");
   const Ended ended = here({"run", "it.toml", "--repeat=1"});
   EXPECT_EQ(ended.exit_code, 0) << ended.err;
   EXPECT_EQ((ended.out + ended.err).find("real time"), std::string::npos) << ended.out << ended.err;

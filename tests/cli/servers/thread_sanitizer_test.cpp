@@ -34,7 +34,8 @@ int main(int words, char** unused) {
   count(unused);
 }
 )");
-  const std::string build = "cd " + directory_.path("") + " && cc -g -pthread -fsanitize=thread -o node node.c";
+  const std::string build =
+      "cd " + directory_.path("") + " && cc -g -pthread -fsanitize=thread -o node node.c";
   ASSERT_EQ(std::system(build.c_str()), 0);  // NOLINT(bugprone-command-processor,concurrency-mt-unsafe)
   const std::string scenario =
       "cluster.nodes = 1\nrun.length = '5s'\nclients.quiet = '1s'\n[nodes]\nport = 1\nrestart = 'always'\n"

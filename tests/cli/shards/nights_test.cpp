@@ -23,9 +23,9 @@ class FileOfNights : public WithServers {
   /// Searches a build of the server with these quirks, and adds the result to the file of nights.
   Ended night(const std::string& seed, const std::string& quirks) const {
     directory_.write("it.toml",
-                  server("{quirks}", std::string(kFromLog) +
-                                         "[search]\nwithout = ['stall', 'kill', 'stop', 'join', "
-                                         "'power-off', 'upgrade', 'partition', 'pause', 'reset']\n"));
+                     server("{quirks}", std::string(kFromLog) +
+                                            "[search]\nwithout = ['stall', 'kill', 'stop', 'join', "
+                                            "'power-off', 'upgrade', 'partition', 'pause', 'reset']\n"));
     here({"try", "--runs", "0", "--seed", seed, "--set", "nodes.values.quirks=" + quirks, "--json",
           "try.json", "it.toml"});
     return here({"merge", "try.json", "--nights", "nights.json", "--html", "nights.html"});

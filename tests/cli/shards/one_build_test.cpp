@@ -26,9 +26,9 @@ class OneBuild : public ::testing::Test {
   void describe(const std::string& start, const std::string& more = "") const {
     directory_.write("a/main.sh", ". ./lib.sh\n" + start + "\necho up; exec sleep infinity\n");
     directory_.write("a/it.toml",
-                  "cluster.nodes = 1\n[nodes]\ncommand = 'sh main.sh'\nport = 1\nready = { log = '^up' }\n"
-                  "invariants.fine = { run = 'true', every = '1h' }\n" +
-                      more);
+                     "cluster.nodes = 1\n[nodes]\ncommand = 'sh main.sh'\nport = 1\nready = { log = '^up' }\n"
+                     "invariants.fine = { run = 'true', every = '1h' }\n" +
+                         more);
   }
 
   Ended in(const std::string& checkout, const std::vector<std::string>& words) const {
@@ -40,7 +40,8 @@ class OneBuild : public ::testing::Test {
   }
 
   void copy_checkout() const {
-    std::filesystem::copy(directory_.path("a"), directory_.path("b"), std::filesystem::copy_options::recursive);
+    std::filesystem::copy(directory_.path("a"), directory_.path("b"),
+                          std::filesystem::copy_options::recursive);
   }
 
   Folder directory_;
@@ -71,10 +72,11 @@ TEST_F(OneBuild, HasTheVariablesAndTheNamesThatNodesFind) {
     EXPECT_THAT(sweep("1").err, HasSubstr(change));
     std::filesystem::remove(directory_.path(file));
   }
-  EXPECT_THAT(hearsay({"sweep", "it.toml", "--vary=seed=1"},
-                      {.environment = {"COLUMNS=1000", "FLAVOR_OF_BUILD=b"}, .directory = directory_.path("a")})
-                  .err,
-              HasSubstr("$FLAVOR_OF_BUILD has appeared"));
+  EXPECT_THAT(
+      hearsay({"sweep", "it.toml", "--vary=seed=1"},
+              {.environment = {"COLUMNS=1000", "FLAVOR_OF_BUILD=b"}, .directory = directory_.path("a")})
+          .err,
+      HasSubstr("$FLAVOR_OF_BUILD has appeared"));
 }
 
 TEST_F(OneBuild, TakesTheSourceOfAModuleForItsCache) {
@@ -137,8 +139,8 @@ TEST_F(OneBuild, IsSeenInRealTime) {
 done
 )");
   directory_.write("a/it.toml",
-                "cluster.nodes = 1\npublish = { versions = 1, deadline = '10ms' }\n"
-                "nodes = { command = 'sh main.sh', time = 'real' }\n");
+                   "cluster.nodes = 1\npublish = { versions = 1, deadline = '10ms' }\n"
+                   "nodes = { command = 'sh main.sh', time = 'real' }\n");
   const Ended first = sweep("1");
   ASSERT_EQ(first.exit_code, 0) << first.err;
   directory_.write("a/lib.sh", "");

@@ -21,9 +21,9 @@ class PartsOfASearch : public SingleRuns {
   /// One machine that logs this word when it starts. "ERROR" is forbidden.
   void write_base(const std::string& word) const {
     directory_.write("base.toml",
-                  "cluster.nodes = 1\n[nodes]\nport = 1\nready = { log = '^up' }\nforbid = 'ERROR'\n"
-                  "members = { log = '^sees (\\S+)', gone = '^misses (\\S+)' }\ncommand = 'echo " +
-                      word + "; echo up; exec sleep infinity'\n");
+                     "cluster.nodes = 1\n[nodes]\nport = 1\nready = { log = '^up' }\nforbid = 'ERROR'\n"
+                     "members = { log = '^sees (\\S+)', gone = '^misses (\\S+)' }\ncommand = 'echo " +
+                         word + "; echo up; exec sleep infinity'\n");
   }
 
   Ended shard() const { return here({"try", "--only=calm", "--shard=1/1", "--store=part.json", "it.toml"}); }
@@ -56,7 +56,7 @@ TEST_F(PartsOfASearch, MergeTellsOfAKnownFailure) {
   const std::string signature = "forbidden-line: ERROR of old";
   write_base("ERROR of old");
   directory_.write("it.toml",
-                "extends = 'base.toml'\nknown = [{ signature = '" + signature + "', why = 'later' }]\n");
+                   "extends = 'base.toml'\nknown = [{ signature = '" + signature + "', why = 'later' }]\n");
   ASSERT_EQ(shard().exit_code, 0);
   const Ended merged = here({"merge", "part.json", "--store=all.json", "--json=merged.json"});
   EXPECT_EQ(merged.exit_code, 0);

@@ -54,7 +54,7 @@ class Shards : public ::testing::Test {
   void use_a_program() const {
     directory_.write("node.py", kNodeThatKeepsAll);
     directory_.write("it.toml",
-                  "cluster.nodes = 1\npublish.versions = 1\nnodes.command = 'python3 -S node.py'\n");
+                     "cluster.nodes = 1\npublish.versions = 1\nnodes.command = 'python3 -S node.py'\n");
   }
 
   /// Writes a part of a search in four shards. With a `kind`, it has failed.
@@ -128,7 +128,7 @@ TEST_F(Shards, KeepNothingOfRealTime) {
   const std::uint16_t port = testing::free_ports(1);
   const testing::Descriptor taken = testing::occupy(port);
   directory_.write("node.py", fmt::format("import socket\nsocket.socket().connect_ex(('127.0.0.1', {}))\n{}",
-                                       port, kNodeThatKeepsAll));
+                                          port, kNodeThatKeepsAll));
   const Ended ended = here({"sweep", "it.toml", "--loss", "0", "--shard", "1/1"});
   EXPECT_EQ(ended.exit_code, 69);
   EXPECT_THAT(ended.err, HasSubstr("no virtual time on this machine"));
@@ -240,7 +240,7 @@ TEST_F(OnSlurm, ASmallSweepIsOneTaskAndKeepsTheTextOfUsers) {
 
 TEST_F(OnSlurm, ATaskThatIsKilledOrRunsTwiceCountsOnce) {
   directory_.write("hook",
-                R"([ $task = 2 ] && mkdir killed 2>/dev/null && { echo machine n1; exit; }; sh "$word")");
+                   R"([ $task = 2 ] && mkdir killed 2>/dev/null && { echo machine n1; exit; }; sh "$word")");
   const Ended ended = here(in_three_tasks());
   EXPECT_THAT(ended.err, AllOf(HasSubstr("task 2 ended early on n1"), HasSubstr("submitted task 2 of 3")));
   EXPECT_EQ(ended.out, csv_of_one_machine());
@@ -260,15 +260,15 @@ TEST_F(OnSlurm, AMachineWithAnotherProgramIsLeftOut) {
 TEST_F(OnSlurm, APartOfAnotherScenarioIsNotMixedIn) {
   directory_.write("same.toml", text("it.toml"));
   directory_.write("hook",
-                R"([ $node = n2 ] || echo 'seed = 9' >>it.toml; sh "$word"; cp same.toml it.toml; exit)");
+                   R"([ $node = n2 ] || echo 'seed = 9' >>it.toml; sh "$word"; cp same.toml it.toml; exit)");
   const Ended ended = here(in_three_tasks());
   EXPECT_THAT(ended.err, AllOf(HasSubstr("machine n1 is left out"), HasSubstr("seed = 9")));
   EXPECT_EQ(ended.out, csv_of_one_machine());
 }
 
 TEST_F(OnSlurm, NoMachineIsBlamedForAnEditOrForARowThatCannotRun) {
-  directory_.write("hook",
-                R"(echo "machine $node"; echo "cannot run here: a node exited"; echo "exit code 69"; exit)");
+  directory_.write(
+      "hook", R"(echo "machine $node"; echo "cannot run here: a node exited"; echo "exit code 69"; exit)");
   EXPECT_THAT(here(in_three_tasks()).err, HasSubstr("these tasks failed 3 times"));
   directory_.write("hook", "echo '# more' >>it.toml; [ $task != 1 ] || sed -i '1i seed = 9' it.toml");
   const Ended edited = here(in_three_tasks());
@@ -279,7 +279,7 @@ TEST_F(OnSlurm, NoMachineIsBlamedForAnEditOrForARowThatCannotRun) {
 
 TEST_F(OnSlurm, NoMachineIsBlamedIfAFileOfASearchIsEdited) {
   directory_.write("base.toml",
-                "[nodes]\ncommand = 'sh {dir}/start'\nport = 1\nfiles.start = { file = 'start.sh' }\n");
+                   "[nodes]\ncommand = 'sh {dir}/start'\nport = 1\nfiles.start = { file = 'start.sh' }\n");
   directory_.write("new.toml", "extends = 'base.toml'\n");
   directory_.write("old.toml", "extends = 'base.toml'\n");
   directory_.write("start.sh", "sleep infinity\n");

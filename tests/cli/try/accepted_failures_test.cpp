@@ -52,7 +52,8 @@ int main(int count, char **deeds) {
   return 2;
 }
 )c");
-    const std::string build = fmt::format("cc -g -o {} {}", directory_.path("node"), directory_.path("node.c"));
+    const std::string build =
+        fmt::format("cc -g -o {} {}", directory_.path("node"), directory_.path("node.c"));
     EXPECT_EQ(std::system(build.c_str()), 0);  // NOLINT(concurrency-mt-unsafe,bugprone-command-processor)
   }
 
@@ -68,7 +69,7 @@ forbid = "^ERROR"
 hangs_after = "300ms"
 invariants.fine = {{ run = "true" }}
 )",
-                                         more, deeds));
+                                            more, deeds));
     words.insert(words.end(), {"--json", "result.json", "it.toml"});
     ended_ = hearsay(words, {.environment = {"COLUMNS=400"}, .directory = directory_.path("")});
     return Json::parse(text_of(directory_.path("result.json")));

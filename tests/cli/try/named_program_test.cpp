@@ -20,16 +20,18 @@ class NamedProgram : public ::testing::Test {
  protected:
   /// Writes a server that only says that it is up.
   void write_server(const std::string& name, const std::string& release = "") const {
-    const std::string path = directory_.write(name, "#!/bin/sh\necho up " + release + "; exec sleep infinity\n");
+    const std::string path =
+        directory_.write(name, "#!/bin/sh\necho up " + release + "; exec sleep infinity\n");
     std::filesystem::permissions(path, std::filesystem::perms::owner_all);
   }
 
   /// `more` continues [nodes].
   void describe(const std::string& command, const std::string& more = "") const {
-    directory_.write("it.toml",
-                  "cluster.nodes = 2\n[nodes]\nport = 1\nready = { log = '^up' }\ninvariants.fine = { run = "
-                  "'true' }\ncommand = '" +
-                      command + "'\n" + more);
+    directory_.write(
+        "it.toml",
+        "cluster.nodes = 2\n[nodes]\nport = 1\nready = { log = '^up' }\ninvariants.fine = { run = "
+        "'true' }\ncommand = '" +
+            command + "'\n" + more);
   }
 
   Ended here(const std::vector<std::string>& words) const {
@@ -101,7 +103,8 @@ TEST_F(NamedProgram, IsLeftOutOfTheAdviceToEnlargeABaseline) {
 
 TEST(PipeBehindDevStdout, GetsOnlyTheResult) {
   const Folder directory;
-  const Ended ended = hearsay({"run", directory.write("it.toml", quick()), "--world=sim", "--json=/dev/stdout"});
+  const Ended ended =
+      hearsay({"run", directory.write("it.toml", quick()), "--world=sim", "--json=/dev/stdout"});
   EXPECT_TRUE(nlohmann::json::accept(ended.out)) << ended.out;
   EXPECT_THAT(ended.err, HasSubstr("published"));
 }

@@ -132,8 +132,8 @@ TEST_F(HiddenByAPass, ARequestWithoutATimeoutFails) {
   const std::string closes = "timeout = 30";  // A connection that closes would end the wait.
   node.replace(node.find(closes), closes.size(), "protocol_version = 'HTTP/1.1'");
   directory_.write("it.toml", "extends = '" HEARSAY_SOURCE_DIR
-                           "/scenarios/servers/http.toml'\ncluster.nodes = 2\n"
-                           "nodes.command = 'python3 node.py {address}:{port} {peer}:{port}'");
+                              "/scenarios/servers/http.toml'\ncluster.nodes = 2\n"
+                              "nodes.command = 'python3 node.py {address}:{port} {peer}:{port}'");
   directory_.write("node.py", node);
   EXPECT_EQ(here({"try", "--only=lost answers", "it.toml"}).exit_code, 0);
   const std::string timeout = ", timeout=3";

@@ -19,8 +19,8 @@ using SlowRedis = SingleRuns;
 TEST_F(ServersByName, TryKnowsTheProgramBehindEachCommonName) {
   for (const auto& [name, program] : {std::pair("redis", "redis-server"), std::pair("nats", "nats-server"),
                                       std::pair("alertmanager", "prometheus-alertmanager")}) {
-    const Ended ended =
-        hearsay({"try", name}, {.environment = {"PATH=" + directory_.path("")}, .directory = directory_.path("")});
+    const Ended ended = hearsay(
+        {"try", name}, {.environment = {"PATH=" + directory_.path("")}, .directory = directory_.path("")});
     EXPECT_EQ(ended.exit_code, 69) << name;
     EXPECT_THAT(ended.err, ::testing::HasSubstr(program));
   }
@@ -31,8 +31,9 @@ TEST_F(ServersByName, ANameMeansTheServer_UnlessTheCommandIsComplete) {
     std::filesystem::permissions(directory_.write(name, "#!/bin/sh\n"), std::filesystem::perms::owner_all);
   };
   const auto described = [&](const char* node) {
-    return hearsay({"init", "--node", node, "-"},
-                   {.environment = {"PATH=" + directory_.path(""), "COLUMNS=1000"}, .directory = directory_.path("")});
+    return hearsay(
+        {"init", "--node", node, "-"},
+        {.environment = {"PATH=" + directory_.path(""), "COLUMNS=1000"}, .directory = directory_.path("")});
   };
   for (const char* name : {"nats", "nats-server", "alertmanager"}) install(name);
   EXPECT_THAT(described("nats").out, ::testing::HasSubstr("\"nats-server "));

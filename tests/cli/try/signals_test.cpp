@@ -36,7 +36,7 @@ ready = {{ run = "true" }}
 invariants.never = {{ run = "false", always = true }}
 command = "setsid --wait sh -c 'while :; do sleep 1000; done' {}"
 )",
-                                         directory_.path("node")));
+                                            directory_.path("node")));
   }
 
   bool has_processes() const {

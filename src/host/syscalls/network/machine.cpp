@@ -97,7 +97,7 @@ std::optional<std::string> text_of_machine(const Syscall& call, const std::strin
 }
 
 std::optional<SyscallResult> intercept_open(const Syscall& call, const std::string& path,
-                                          const OpenRequest& opening) {
+                                            const OpenRequest& opening) {
   constexpr std::array kOfSystem = {"/usr/", "/lib", "/proc/", "/sys/", "/dev/"};
   const bool reads = (opening.flags & O_ACCMODE) == O_RDONLY;
   const auto has_it = [&](const char* directory) { return path.starts_with(directory); };

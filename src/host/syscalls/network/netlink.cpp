@@ -127,7 +127,7 @@ SyscallResult send_netlink(Syscall& call, const File& file) {
     if (request.nlmsg_len < sizeof request || request.nlmsg_len > bytes.size() - at) break;
     const std::string reply =
         netlink_response(*call.machine.network, request,
-                       bytes.substr(at + sizeof request, request.nlmsg_len - sizeof request));
+                         bytes.substr(at + sizeof request, request.nlmsg_len - sizeof request));
     send(file.as<KernelSocket>().kernel.number(), reply.data(), reply.size(), MSG_DONTWAIT | MSG_NOSIGNAL);
   }
   return SyscallResult::give(std::ssize(bytes));

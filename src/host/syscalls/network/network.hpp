@@ -93,7 +93,7 @@ void signal_owners(Machine& machine);
 /// Refuses to open a file through which a program could change the real machine, and notes those that it
 /// reads.
 std::optional<SyscallResult> intercept_open(const Syscall& call, const std::string& path,
-                                          const OpenRequest& opening);
+                                            const OpenRequest& opening);
 
 /// Programs read /etc/hosts again only if its time or its size has changed.
 struct statx status_of_hosts(const net::Stack& stack);

@@ -300,12 +300,14 @@ std::string control_messages(const Syscall& call, const File& file, const net::S
   };
   const net::Stack& stack = *call.machine.network;
   const net::Address seen = stack.shown(to);
-  const net::Address own = to.is_for_many() ? stack.shown(stack.address_book().address(stack.machine())) : seen;
-  in_pktinfo four = {(to.is_for_many() && !datagram.is_on_loopback) || stack.address_book().is_for_machines(seen)
-                         ? kEthernet
-                         : kLoopback,
-                     {},
-                     {}};
+  const net::Address own =
+      to.is_for_many() ? stack.shown(stack.address_book().address(stack.machine())) : seen;
+  in_pktinfo four = {
+      (to.is_for_many() && !datagram.is_on_loopback) || stack.address_book().is_for_machines(seen)
+          ? kEthernet
+          : kLoopback,
+      {},
+      {}};
   in6_pktinfo six = {{}, static_cast<unsigned>(four.ipi_ifindex)};
   std::memcpy(&four.ipi_spec_dst, &own.ip[12], sizeof four.ipi_spec_dst);
   std::memcpy(&four.ipi_addr, &seen.ip[12], sizeof four.ipi_addr);

@@ -22,7 +22,8 @@ namespace {
 SyscallResult give_socket(Syscall& call, std::shared_ptr<net::Socket> made, int flags,
                           VirtualSocket::Options options = {}) {
   if (!made) {
-    call.machine.network->note_unsupported(fmt::format("room for more than {} sockets", net::Stack::kMaxSockets));
+    call.machine.network->note_unsupported(
+        fmt::format("room for more than {} sockets", net::Stack::kMaxSockets));
     return SyscallResult::give(-ENFILE);
   }
   made->report_to(call.machine.has_news);
@@ -42,15 +43,17 @@ SyscallResult on_new_socket(Syscall& call) {
   if (family == AF_UNIX) return handle_without_network(call);
   if (family == AF_NETLINK) return open_netlink(call);
   if (family != AF_INET && family != AF_INET6)
-    return note_unsupported(family == AF_PACKET ? "raw sockets" : fmt::format("sockets of the family {}", family),
-                 EAFNOSUPPORT);
+    return note_unsupported(
+        family == AF_PACKET ? "raw sockets" : fmt::format("sockets of the family {}", family), EAFNOSUPPORT);
   const int type = call.integer(1) & ~(SOCK_NONBLOCK | SOCK_CLOEXEC);
   if (type != SOCK_STREAM && type != SOCK_DGRAM)
-    return type == SOCK_RAW ? note_unsupported("raw sockets", EPERM) : note_unsupported("SCTP or DCCP", ESOCKTNOSUPPORT);
+    return type == SOCK_RAW ? note_unsupported("raw sockets", EPERM)
+                            : note_unsupported("SCTP or DCCP", ESOCKTNOSUPPORT);
   const bool is_tcp = type == SOCK_STREAM;
   if (call.integer(2) != 0 && call.integer(2) != (is_tcp ? IPPROTO_TCP : IPPROTO_UDP))
-    return call.integer(2) == IPPROTO_MPTCP ? SyscallResult::give(-EPROTONOSUPPORT)
-                                            : note_unsupported("protocols other than UDP and TCP", EPROTONOSUPPORT);
+    return call.integer(2) == IPPROTO_MPTCP
+               ? SyscallResult::give(-EPROTONOSUPPORT)
+               : note_unsupported("protocols other than UDP and TCP", EPROTONOSUPPORT);
   return give_socket(call,
                      call.machine.network->open(is_tcp ? net::Protocol::tcp : net::Protocol::udp,
                                                 family == AF_INET6, call.machine.is_client),

@@ -62,7 +62,8 @@ std::optional<std::string> abstract_name(const Syscall& call) {
 long send_in_place(const Syscall& call, const File& file, sockaddr_un& address, socklen_t size) {
   constexpr std::uint64_t kMax = 1 << 20;
   const auto header = call.number() == SYS_sendmsg ? call.get<msghdr>(1) : msghdr{};
-  if (header.msg_controllen > 0) call.machine.network->note_unsupported("control messages to an abstract name");
+  if (header.msg_controllen > 0)
+    call.machine.network->note_unsupported("control messages to an abstract name");
   std::string bytes;
   for (const Buffer& buffer : buffers_of(call)) {
     const std::size_t before = bytes.size();
