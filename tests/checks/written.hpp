@@ -30,6 +30,7 @@ inline scenario::Scenario written_server(const std::string& workload, auto chang
                              .read = scenario::RequestSpec{}};
   change(server);
   scenario.programs.server = server;
+  scenario.publish.has_planned_versions = true;
   return scenario;
 }
 inline scenario::Scenario written_server(const std::string& workload = "versions") {

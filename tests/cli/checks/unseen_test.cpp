@@ -102,7 +102,7 @@ TEST_F(Unseen, AForbiddenLineDoesNotWaitInTheBufferOfARuntime) {
 
 TEST_F(Unseen, ALogThatEndsWithinALineMayHideAForbiddenOne) {
   expect(run("cuts", "nodes.forbid = 'BUG'"), 2, "ends in the middle of a line");
-  expect(run("dots", "nodes.forbid = 'BUG'"), 0);
+  expect(run("dots", "nodes = { forbid = 'BUG', silent_log = true }"), 0);
 }
 
 TEST_F(Unseen, AnAssertionIsSeenOrGivesNoPass) {
@@ -245,8 +245,7 @@ fault = [{ kind = "kill", nodes = 1, at = "59s", restart_after = "1s" }])");
 }
 
 TEST_F(Unseen, ASavedFailureNamesAVariableThatDiffers) {
-  directory_.write("it.toml",
-                   "extends = 'base.toml'\nnodes = { pass_env = ['MODE', 'API_TOKEN'], forbid = 'BUG' }");
+  directory_.write("it.toml", "extends = 'base.toml'\nnodes = { pass_env = ['MODE', 'API_TOKEN'] }");
   const auto with = [this](const std::string& variables, const std::vector<std::string>& words) {
     return hearsay(words,
                    {.directory = directory_.path(""), .launcher = "exec env " + variables + " \"$@\""});
