@@ -5,13 +5,15 @@
 
 namespace hearsay::runner {
 
-/// Passes jobs on to another runner, and sums the effort of the results that its caller takes.
+/// A `Runner` that forwards jobs to another runner, and adds the work of each delivered result to a
+/// `metrics::SearchEffort`.
 class CountingRunner final : public Runner {
  public:
-  /// Both must outlive this object.
+  /// `next` and `effort` must outlive this object.
   CountingRunner(Runner& next, metrics::SearchEffort& effort) : next_(next), effort_(effort) {}
 
-  /// For a caller that may discard a result. It calls `count` for the others.
+  /// Returns the wrapped runner, for a caller that may discard some results. That caller passes the results
+  /// that it keeps to `count`.
   Runner& uncounted() { return next_; }
 
   void count(const Runs& runs) {
@@ -33,7 +35,7 @@ class CountingRunner final : public Runner {
     next_.run_each(scenarios, count_and_take, watch);
   }
 
-  /// The rows of a grid do not count.
+  /// Forwards the grid without counting its effort.
   void run_grid(const std::vector<const scenario::Scenario*>& rows, std::uint32_t runs,
                 const OutcomeCallback& keep, RowWatch& watch) override {
     next_.run_grid(rows, runs, keep, watch);

@@ -21,7 +21,7 @@ namespace {
 
 using File = std::unique_ptr<std::FILE, int (*)(std::FILE*)>;
 
-/// The next line, without its end; empty when there is none.
+/// Reads the next line, without its newline. Returns an empty string at the end of the file.
 std::string next_line(const File& file) {
   std::string line;
   for (int letter; (letter = getc_unlocked(file.get())) != EOF && letter != '\n';)
@@ -29,7 +29,7 @@ std::string next_line(const File& file) {
   return line;
 }
 
-/// The file is ready to be read from its start.
+/// Calls `run`, and returns its trace as a temporary file that is positioned at its start.
 File trace_of(const scenario::Scenario& scenario, const std::function<void(metrics::EventSink&)>& run) {
   File file(std::tmpfile(), &std::fclose);
   if (file == nullptr)
@@ -43,7 +43,7 @@ File trace_of(const scenario::Scenario& scenario, const std::function<void(metri
 
 std::string shown(const std::string& line) { return line.empty() ? "(the trace has ended)" : line; }
 
-/// Runs the scenario twice more, and says how the two traces differ.
+/// Runs the scenario twice more with tracing, and returns a text that says where the two traces differ.
 std::string explanation(const Run& run, const scenario::Scenario& scenario, engine::Observer& observer) {
   bool interrupted = false;
   const auto once = [&](metrics::EventSink& sink) {
@@ -58,7 +58,7 @@ std::string explanation(const Run& run, const scenario::Scenario& scenario, engi
       difference->line, shown(difference->first), shown(difference->second));
 }
 
-/// The outcome of a run, with the digest of its events.
+/// Runs the scenario, and returns its outcome with `trace_digest` set to the hash of its events.
 metrics::Outcome digested(const Run& run, const scenario::Scenario& scenario, engine::Observer& observer) {
   metrics::EventDigest digest;
   EventObserver listening(observer, digest);
@@ -69,7 +69,8 @@ metrics::Outcome digested(const Run& run, const scenario::Scenario& scenario, en
 
 using Messages = std::vector<metrics::RunLog::Message>;
 
-/// Shows the part of a message in which it differs from the `other` one.
+/// Describes `message` for an error text. If its body differs from that of `other`, shows the bytes around
+/// the first difference; otherwise, shows how its delivery ended.
 std::string shown(const metrics::RunLog::Message& message, const metrics::RunLog::Message& other) {
   constexpr std::size_t kContext = 16;
   const auto seconds = [](Tick time) { return fmt::format("{:.6f}s", static_cast<double>(time) / kSecond); };
@@ -98,8 +99,9 @@ std::string difference_between(const Messages& first, const Messages& second) {
                                                      first.size(), second.size());
 }
 
-/// Events do not have the bytes of messages, and a run log does. A program is no part of Hearsay, so a
-/// difference is no bug of Hearsay's.
+/// The determinism check for a user's program. It compares the run logs as well as the digests, because
+/// events do not contain the bytes of messages. A difference is caused by the program, so this throws
+/// `CannotRun` instead of `Bug`.
 metrics::Outcome checked_programs(const Run& run, const Run& again, scenario::Scenario scenario,
                                   engine::Observer& observer) {
   scenario.plan.keeps_run_log = true;
@@ -110,7 +112,8 @@ metrics::Outcome checked_programs(const Run& run, const Run& again, scenario::Sc
   scenario.programs.logs.clear();
   metrics::Outcome second = again(scenario, observer);
   outcome.interrupted = second.interrupted;
-  if (outcome.interrupted) return outcome;  // the second run may not have reached a crash
+  // The second run may have been stopped before a crash that the first one had.
+  if (outcome.interrupted) return outcome;
   const auto& first = outcome.programs.value().run_log->messages;
   const auto& other = second.programs.value().run_log->messages;
   if (first == other && outcome.trace_digest == second.trace_digest) return outcome;

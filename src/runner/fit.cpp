@@ -30,9 +30,10 @@
 namespace hearsay::runner {
 namespace {
 
+/// The estimate for a simulation whose trial has used up the available memory.
 constexpr double kNoSpace = std::numeric_limits<double>::infinity();
 
-/// The size of a simulation. Its memory grows about as the product of the two.
+/// The size of a simulation. Its memory use is roughly proportional to `nodes` times `fanout`.
 struct Size {
   NodeId nodes;
   std::uint64_t fanout;
@@ -45,7 +46,8 @@ Size size_of(const scenario::Scenario& scenario) {
           scenario.gossip.has("fanout") ? scenario.gossip.get<std::uint64_t>("fanout") : 1};
 }
 
-/// About the most messages that a run can send: each node sends each version in each of its rounds.
+/// Returns a rough upper bound on the messages of one run. It assumes that each node sends each version in
+/// every round.
 double max_messages(const scenario::Scenario& scenario) {
   const auto number = [](const scenario::Parameters& of, std::string_view name, double otherwise) {
     return of.has(name) ? static_cast<double>(of.get<std::uint64_t>(name)) : otherwise;
@@ -65,10 +67,11 @@ double max_messages(const scenario::Scenario& scenario) {
   return messages;
 }
 
-/// The sizes of the trials, the smallest first. Each is a quarter of the next. Tables grow by doubling, so
-/// they are as full in each trial as in the real run.
+/// Returns the sizes of the trials, smallest first. Each is a quarter of the next. Containers grow by
+/// doubling, so with this ratio they have the same load factor in each trial as in the real run.
 std::vector<Size> trial_sizes(Size size) {
-  constexpr NodeId kTypical = 16;  // use smaller clusters only to get two trials
+  // Trials with fewer nodes are used only if there would otherwise be fewer than two trials.
+  constexpr NodeId kTypical = 16;
   std::vector<Size> sizes;
   for (;;) {
     if (size.nodes / 4 >= size.fanout)
@@ -80,7 +83,8 @@ std::vector<Size> trial_sizes(Size size) {
   }
 }
 
-/// Scales the limit of a fault, and the rates that all nodes share.
+/// Multiplies the cluster-wide quantities of a fault by `share`: its hit limit, and the rates and queue size
+/// that all nodes share.
 void scale_totals(scenario::Fault& fault, double share) {
   const auto scale = [share](std::uint64_t& count) {
     count = 1 + static_cast<std::uint64_t>(static_cast<double>(count) * share);
@@ -93,7 +97,8 @@ void scale_totals(scenario::Fault& fault, double share) {
   }
 }
 
-/// Returns the scenario at a smaller size. Each selector keeps its share of the cluster.
+/// Returns the scenario scaled down to `size`. Each node selector still selects the same fraction of the
+/// cluster.
 scenario::Scenario shrunk_to(Size size, scenario::Scenario scenario) {
   const auto scaled = [size, all = scenario.cluster.nodes](std::uint64_t number) {
     return static_cast<NodeId>(number * size.nodes / all);
@@ -125,17 +130,17 @@ scenario::Scenario shrunk_to(Size size, scenario::Scenario scenario) {
                                     pid_t parent) noexcept {
   prctl(PR_SET_PDEATHSIG, SIGKILL);
   if (getppid() != parent) _exit(1);
-  std::set_new_handler([] { _exit(1); });  // the real run reports any error
+  std::set_new_handler([] { _exit(1); });  // Fail silently. The real run will report the error.
   std::set_terminate([] { _exit(1); });
   engine::Observer observer;
   (with_events ? sim::run_event_by_event : sim::run)(scenario, observer);
   _exit(0);
 }
 
-/// Simulates the scenario in a child process, and returns its peak memory in bytes. Returns 0 if the child
-/// fails, and kNoSpace if it uses up the available memory.
+/// Simulates the scenario in a child process, and returns the child's peak memory in bytes. Returns 0 if the
+/// child fails, and `kNoSpace` if it uses up the available memory.
 double peak_bytes(const scenario::Scenario& scenario, bool with_events) {
-  malloc_trim(0);  // else the child reuses free memory, and seems to need less
+  malloc_trim(0);  // Otherwise the child would reuse freed memory, and seem to need less.
   const double limit = memory_available();
   const pid_t parent = getpid();
   const pid_t child = fork();
@@ -161,11 +166,12 @@ bool remembers_links(const scenario::Fault& fault) {
          (fault.has("correlation") && fault.get<double>("correlation") > 0);
 }
 
-/// Estimates the memory of one run from larger and larger trials. Stops as soon as it is clear that the run
-/// needs less than `enough`, or far more than `limit`. Returns 0 if a trial fails, and kNoSpace if even a
-/// trial does not fit.
+/// Estimates the memory of one run in bytes, by extrapolating from increasingly large trials. Stops as soon
+/// as it is clear that the run needs less than `enough`, or far more than `limit`. Returns 0 if a trial
+/// fails, and `kNoSpace` if even a trial does not fit.
 double bytes_needed(const scenario::Scenario& scenario, bool with_events, double enough, double limit) {
-  constexpr double kClearGrowth = 64 * kMebibyte;  // less may be noise, or a cost that does not grow
+  // Less growth between two trials may be noise, or a fixed cost.
+  constexpr double kClearGrowth = 64 * kMebibyte;
   const bool has_links = std::ranges::any_of(scenario.faults, remembers_links);
   const Size all = size_of(scenario);
   int trials = 0;
@@ -176,7 +182,8 @@ double bytes_needed(const scenario::Scenario& scenario, bool with_events, double
   for (const Size size : trial_sizes(all)) {
     const double share = size.product() / all.product();
     const double bytes = peak_bytes(shrunk_to(size, scenario), with_events);
-    if (bytes == kNoSpace && trials >= 2 && need > limit) break;  // keeps the better estimate
+    // The earlier trials gave a number, which is more useful than `kNoSpace`.
+    if (bytes == kNoSpace && trials >= 2 && need > limit) break;
     if (bytes == 0 || bytes == kNoSpace) return bytes;
     const double growth = std::max(bytes - last_bytes, kMebibyte);
     need = bytes + growth / (share - last_share) * (1 - share);
@@ -184,7 +191,8 @@ double bytes_needed(const scenario::Scenario& scenario, bool with_events, double
     const bool is_clear = ++trials >= 2 && growth >= kClearGrowth;
     // If memory is proportional to the size, each trial grows four times as much as the one before.
     if (is_clear && growth <= 5 * last_growth && need < limit / 2) break;
-    // Growth can end, for example if a version never reaches all nodes. So only a large trial may refuse.
+    // Memory use can level off, for example if a version never reaches all nodes. So only a large trial is
+    // enough evidence that the run does not fit.
     const bool has_doubled = bytes >= 2 * last_bytes;
     if (is_clear && has_doubled && bytes >= limit / 32 && need > 2 * limit) break;
     last_share = share;
@@ -194,7 +202,8 @@ double bytes_needed(const scenario::Scenario& scenario, bool with_events, double
   return need;
 }
 
-/// Calls `bytes_needed` once for all copies of a scenario that differ only in their seeds.
+/// Returns `bytes_needed`, cached so that copies of a scenario that differ only in their seeds are measured
+/// once.
 double measured_once(const scenario::Scenario& scenario, const MemoryFit& how, double enough, double limit) {
   using Identity = std::tuple<std::shared_ptr<const scenario::Table>, double, std::size_t, bool, double>;
   static std::mutex mutex;
@@ -208,7 +217,8 @@ double measured_once(const scenario::Scenario& scenario, const MemoryFit& how, d
   return known[identity] = bytes_needed(scenario, how.with_events, enough, limit);
 }
 
-/// `what`: the things that need the memory. `lower`: the settings that help.
+/// Throws `CannotRun` because `what`, such as "1000 nodes", needs `need` bytes. `lower` names the settings
+/// that the user can reduce.
 [[noreturn]] void refuse(const std::string& what, double need, std::string_view lower) {
   const std::string amounts =
       need == kNoSpace
@@ -222,11 +232,14 @@ double measured_once(const scenario::Scenario& scenario, const MemoryFit& how, d
 }  // namespace
 
 std::uint32_t runs_that_fit(const scenario::Scenario& scenario, std::uint32_t max, MemoryFit how) {
-  constexpr double kPerResult = 2 * sizeof(metrics::VersionRecord);  // a list needs room to grow
-  constexpr double kPerMessage = 256;                                // at most
+  // Bytes per version, doubled for the spare capacity of a vector.
+  constexpr double kPerResult = 2 * sizeof(metrics::VersionRecord);
+  constexpr double kPerMessage = 256;  // An upper bound on the bytes per message.
   end_when_memory_runs_out();
-  static const double limit = memory_limit();  // read once, since a sweep asks for each of its rows
-  static const double for_all = 0.75 * memory_available();  // leaves room for an estimate that is too low
+  // Read only once, since a sweep calls this function for each row.
+  static const double limit = memory_limit();
+  // The budget for all parallel runs. It leaves a margin, in case the estimate is too low.
+  static const double for_all = 0.75 * memory_available();
   const double results = kPerResult * how.runs * static_cast<double>(scenario.publish.versions);
   if (results > limit)
     refuse(fmt::format("the results of {} runs of {} versions", how.runs, scenario.publish.versions), results,

@@ -1,7 +1,8 @@
 #pragma once
 
-// Whether a simulation fits in memory. Its needs depend on the protocol, the faults and the latencies. So
-// Hearsay runs trials, which are smaller copies of the simulation, and scales their memory up.
+// Estimates whether a simulation fits in memory. Its memory use depends on the protocol, the faults and the
+// latencies, so no formula predicts it. Instead, Hearsay runs scaled-down copies of the simulation ("trials")
+// and extrapolates from their peak memory.
 
 #include <cstdint>
 
@@ -10,15 +11,17 @@
 
 namespace hearsay::runner {
 
+/// The facts about a job, besides its scenario, that `runs_that_fit` needs.
 struct MemoryFit {
-  std::uint32_t runs = 1;          ///< how many runs there are; Hearsay keeps the results of all
-  bool with_events = false;        ///< an observer will ask for events, which needs more memory
-  Listener* listener = &nobody();  ///< hears that Hearsay measures
+  std::uint32_t runs = 1;          ///< The total number of runs. The results of all of them stay in memory.
+  bool with_events = false;        ///< Whether an observer will request events, which needs more memory.
+  Listener* listener = &nobody();  ///< Receives a progress message while the trials run.
 };
 
-/// Returns how many simulations of `scenario` fit in memory at the same time: 1 to `max`. Throws CannotRun
-/// if not even one fits, and Interrupted if the user interrupts. Do not call this while other threads work.
-/// Also calls `end_when_memory_runs_out`, since an estimate can be too low.
+/// Returns how many simulations of `scenario` fit in memory at the same time, from 1 to `max`. Throws
+/// `CannotRun` if not even one fits, and `Interrupted` if the user interrupts. It may fork, so do not call it
+/// while other threads are working. It also calls `end_when_memory_runs_out`, since the estimate can be too
+/// low.
 std::uint32_t runs_that_fit(const scenario::Scenario& scenario, std::uint32_t max, MemoryFit how = {});
 
 }  // namespace hearsay::runner

@@ -14,14 +14,16 @@ namespace hearsay::runner {
 namespace {
 
 std::atomic<bool> was_interrupted = false;
+/// The number of `InterruptShield` objects that exist.
 std::atomic<int> undisturbed = 0;
 std::atomic<Duration> time_limit = kNever;
 const auto launch = std::chrono::steady_clock::now();
 
 Duration since_launch() { return (std::chrono::steady_clock::now() - launch) / std::chrono::microseconds(1); }
 
-/// When the first signal came, in milliseconds; 0: none has. A signal to the process group comes twice:
-/// directly, and queued by the guard. So each way has its own time.
+/// The time of the first signal, in milliseconds, or 0 if there was none. A signal to the process group
+/// arrives twice: directly (index 0), and forwarded with `sigqueue` by the guard process of host/guard.hpp
+/// (index 1). Each path has its own time, so that the copy does not count as a second signal.
 std::array<std::atomic<std::int64_t>, 2> first_signals = {};
 static_assert(std::atomic<std::int64_t>::is_always_lock_free, "else a signal handler must not touch it");
 
@@ -46,7 +48,8 @@ void catch_interrupts() {
   for (const int number : {SIGINT, SIGTERM, SIGHUP}) {
     struct sigaction before = {};
     sigaction(number, nullptr, &before);
-    if (number != SIGHUP || before.sa_handler != SIG_IGN) sigaction(number, &action, nullptr);  // for nohup
+    // Under `nohup`, SIGHUP stays ignored.
+    if (number != SIGHUP || before.sa_handler != SIG_IGN) sigaction(number, &action, nullptr);
   }
 }
 

@@ -1,5 +1,8 @@
 #pragma once
 
+// Ends a command's work early, after a signal or when the time limit of --for is reached. Long operations
+// poll `interrupted`, and return the results that they have so far.
+
 #include <exception>
 #include <optional>
 
@@ -7,26 +10,28 @@
 
 namespace hearsay::runner {
 
-/// From now on the first ^C, SIGTERM or SIGHUP only makes `interrupted` true. A second one ends the program
-/// at once, with exit code 130. Signals that a program sends within a quarter of a second count as one, since
-/// `timeout` signals both its child and the process group.
+/// Installs signal handlers. The first ^C, SIGTERM or SIGHUP then only makes `interrupted` return true. A
+/// second one exits immediately, with code 130. Signals that another program sends within a quarter of a
+/// second count as one, since `timeout` signals both its child and the process group.
 void catch_interrupts();
 
-/// Lets the whole command last so long, from the start of the process. Work that has begun gets a grace of a
-/// tenth of that time, or of five seconds. `interrupted` becomes true after six tenths of the grace.
+/// Limits the wall time of the whole command, measured from the start of the process. Work in progress gets a
+/// grace period of a tenth of `limit`, but at least five seconds. `interrupted` becomes true after 60% of the
+/// grace period.
 void limit_time(std::optional<Duration> limit);
 
-/// The share of that time that has passed. It is 0 without a limit.
+/// Returns the fraction of the time limit that has elapsed, or 0 if there is no limit.
 double share_of_time();
 
-/// Whether such a signal has come.
+/// Whether ^C, SIGTERM or SIGHUP has been received.
 bool was_signalled();
 
-/// Whether the work must end, for a signal or for the limit. Safe to call from any thread.
+/// Whether the work must stop, because of a signal or the time limit. Safe to call from any thread.
 bool interrupted();
 
-/// While this exists, `interrupted` is false until the grace is nearly over, so that some last work can end.
-/// A second signal still ends the program at once.
+/// Lets final work, such as saving a failure, finish after an interruption. While an instance exists,
+/// `interrupted` ignores the first signal, and stays false until 90% of the time limit's grace period has
+/// passed. A second signal still exits immediately.
 struct InterruptShield {
   InterruptShield();
   ~InterruptShield();
@@ -34,7 +39,7 @@ struct InterruptShield {
   InterruptShield& operator=(const InterruptShield&) = delete;
 };
 
-/// Thrown if the work is interrupted before a run has begun.
+/// Thrown if the work is interrupted before it has any result.
 class Interrupted : public std::exception {};
 
 }  // namespace hearsay::runner

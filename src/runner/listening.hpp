@@ -10,8 +10,8 @@
 
 namespace hearsay::runner {
 
-/// Passes all calls on to another observer, which must outlive it. A subclass overrides those that it adds
-/// to.
+/// An observer that forwards all calls to `next`, which must outlive it. A subclass overrides only the calls
+/// that it wants to intercept.
 template <typename Base = engine::Observer>
 class ForwardingObserver : public Base {
  public:
@@ -34,7 +34,8 @@ class ForwardingObserver : public Base {
   Base& next_;
 };
 
-/// An observer that passes the events of a run to a sink, and everything to another observer.
+/// An observer that copies the events of a run to a sink, and forwards all calls and events to another
+/// observer.
 class EventObserver : public ForwardingObserver<>, private metrics::EventSink {
  public:
   /// `observer` and `sink` must outlive this object.
@@ -57,7 +58,7 @@ class EventObserver : public ForwardingObserver<>, private metrics::EventSink {
   }
 
   metrics::EventSink& sink_;
-  metrics::EventSink* its_sink_ = nullptr;  // the sink of the other observer; null: it has none
+  metrics::EventSink* its_sink_ = nullptr;  // The event sink of the wrapped observer; null if it has none.
 };
 
 }  // namespace hearsay::runner

@@ -29,7 +29,8 @@ scenario::Registry make_known() {
   known.zero_metrics = [](const scenario::Scenario& scenario) {
     std::vector<const checks::MetricSpec*> all =
         checks::metrics_that_are(checks::MetricSpec::Zero::always, scenario);
-    // Stores know an expectation by its place, so this one comes last.
+    // Stored results identify an expectation by its index. This metric goes last, so that it shifts no other
+    // index.
     if (scenario.programs.server && scenario::has_last_writes(scenario) && !scenario.faults.empty())
       all.push_back(checks::metric_named(checks::kUndelivered));
     return all;
@@ -40,7 +41,7 @@ scenario::Registry make_known() {
   return known;
 }
 
-/// Why a run could never show recovery. Nothing if it can.
+/// Returns why a run of the scenario could never measure the metric `recovery`, or nothing if it can.
 std::optional<std::string> unobserved_recovery(const scenario::Scenario& scenario) {
   const std::optional<faults::Outage> outage = faults::outage(scenario);
   if (!outage)
@@ -53,6 +54,7 @@ std::optional<std::string> unobserved_recovery(const scenario::Scenario& scenari
       format_duration(outage->heals), format_duration(last));
 }
 
+/// Adds a problem for each reason why `expectation` cannot be evaluated in this scenario.
 void check(const scenario::Scenario& scenario, const scenario::Expectation& expectation,
            std::vector<InputProblem>& problems) {
   const verdict::Condition& condition = expectation.condition;

@@ -8,15 +8,16 @@
 
 namespace hearsay::runner {
 
-/// All worlds, protocols and faults that a scenario may name.
+/// Returns the registry of all worlds, protocols, faults, workloads and metrics that a scenario may name.
 const scenario::Registry& known();
 
-/// Reads a scenario from a text, which errors call `file`. Applies `settings` on top, and checks everything.
-/// Throws InputError.
+/// Parses the scenario in `text`, applies the overrides in `settings` (KEY=VALUE), and validates the result.
+/// `file` is the name used in error messages. Throws `InputError`.
 scenario::Scenario load_text(const std::string& text, const std::string& file,
                              const std::vector<std::string>& settings);
 
-/// Checks what the scenario reader cannot check. Throws InputError.
+/// Checks the rules that the scenario reader cannot check, since they need knowledge of faults and metrics.
+/// Throws `InputError`.
 void validate(const scenario::Scenario& scenario);
 
 }  // namespace hearsay::runner

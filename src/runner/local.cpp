@@ -11,7 +11,7 @@
 namespace hearsay::runner {
 namespace {
 
-/// Passes everything on to a watch, and also ends the runs after a signal.
+/// Forwards all calls to a `RunWatcher`, and also interrupts the runs when `runner::interrupted` is true.
 class SignalWatch final : public ForwardingObserver<RunWatcher> {
  public:
   using ForwardingObserver::ForwardingObserver;
@@ -23,6 +23,7 @@ class SignalWatch final : public ForwardingObserver<RunWatcher> {
   bool interrupted() override { return runner::interrupted() || next_.interrupted(); }
 };
 
+/// The equivalent of `SignalWatch` for a `RowWatch`.
 class SignalRowWatch final : public RowWatch {
  public:
   explicit SignalRowWatch(RowWatch& watch) : watch_(watch) {}
@@ -34,7 +35,7 @@ class SignalRowWatch final : public RowWatch {
   RowWatch& watch_;
 };
 
-/// Calls `on_overload` while a run is far too much for the machine.
+/// Calls `on_overload` for each progress report which says that the machine cannot keep up with the run.
 class OverloadWatch final : public ForwardingObserver<> {
  public:
   OverloadWatch(engine::Observer& next, std::function<void()> on_overload)
@@ -49,10 +50,10 @@ class OverloadWatch final : public ForwardingObserver<> {
   std::function<void()> on_overload_;
 };
 
-/// One series: a different scenario for each run.
+/// The pool of `run_each`. It has a single series, in which each run has a different scenario.
 class Batch final : public OrderedPool {
  public:
-  /// `refused` says why a scenario cannot start, or has null.
+  /// `refused[i]` is the exception that prevents scenario `i` from starting, or null if it can start.
   Batch(const std::vector<scenario::Scenario>& scenarios, std::vector<std::exception_ptr> refused,
         std::uint32_t threads, Run run, const RunsCallback& take, RunWatcher& watch)
       : OrderedPool({.length = static_cast<std::uint32_t>(scenarios.size()),
@@ -96,8 +97,9 @@ class Batch final : public OrderedPool {
 
 }  // namespace
 
-/// Returns `run` with the guard around it. The guard may also explain why a run has failed. A live run that
-/// overloads the machine gets advice, once for all runs; such runs never overlap.
+/// Wraps `run` in calls of `guard_`. The guard is also called after `CannotRun`, since its own exception may
+/// be the better explanation. The first live run that overloads the machine causes a notice. `has_advised_`
+/// needs no lock, because live runs never overlap.
 Run LocalRunner::guarded(Run run) {
   return [this, run = std::move(run)](const scenario::Scenario& scenario, engine::Observer& observer) {
     OverloadWatch advising(observer, [&] {

@@ -10,12 +10,13 @@
 
 namespace hearsay::runner {
 
-/// Runs jobs on the threads of this machine, as many at once as fit in memory. It ends them after ^C or
-/// SIGTERM, or when the time is over: see interrupt.hpp.
+/// Runs jobs on the threads of this machine, with as many concurrent runs as fit in memory. It stops them
+/// after a signal or at the command's time limit: see interrupt.hpp.
 class LocalRunner final : public Runner {
  public:
-  /// `threads`: the most runs at once. `listener` hears when the runner measures memory, and must outlive it.
-  /// `guard` is called before and after each run, and refuses it by throwing.
+  /// `threads` is the maximum number of concurrent runs. `listener` receives notices and the progress of
+  /// memory measurements, and must outlive the runner. `guard` is called before and after each run, and can
+  /// reject the run by throwing.
   explicit LocalRunner(
       std::uint32_t threads = processors(), Listener& listener = nobody(),
       std::function<void()> guard = [] {})
@@ -37,6 +38,7 @@ class LocalRunner final : public Runner {
   std::uint32_t threads_;
   Listener& listener_;
   std::function<void()> guard_;
+  /// Whether the notice about an overloaded machine has been given.
   bool has_advised_ = false;
 };
 

@@ -16,7 +16,8 @@
 namespace hearsay::runner {
 namespace {
 
-/// Nearly all memory that other programs leave to this one, on the machine and in the container.
+/// Returns 95% of the memory that other processes leave to this one, within the container's limit if there is
+/// one.
 double free_for_us() {
   return 0.95 * std::min(memory_of_container(), memory_in_use(getpid()) + memory_unused());
 }
@@ -50,10 +51,10 @@ void end_when_memory_runs_out() {
   if (!memory_alarm) return;
   static std::once_flag started;
   std::call_once(started, [] {
-    free_for_us();  // the first call allocates, which the thread must not do
+    free_for_us();  // The first call allocates, and the watcher thread must not allocate.
     try {
-      // A thread that starts may hold locks of the allocator. A child that is forked then would wait for
-      // ever.
+      // Wait until the thread is running. While it starts, it may hold a lock of the allocator, and a child
+      // forked at that moment would deadlock.
       static std::latch runs(1);
       std::thread([] {
         runs.count_down();

@@ -8,26 +8,29 @@ namespace hearsay::runner {
 
 inline constexpr double kMebibyte = 1 << 20;
 
-/// Returns `ulimit -m` if it is set, else nearly all memory that is free for Hearsay.
+/// Returns the value of `ulimit -m` if it is set. Otherwise, returns 95% of the memory that is free or
+/// already used by Hearsay.
 double memory_limit();
 
-/// Returns the limit, or the free memory if that is less.
+/// Returns `memory_limit`, or the memory that Hearsay can really get if that is less.
 double memory_available();
 
-/// "740 MiB", "23.5 GiB" or "450 GiB".
+/// Formats a size such as "740 MiB", "23.5 GiB" or "450 GiB".
 std::string format_bytes(double bytes);
 
-/// How the program tells its user about memory.
+/// The callbacks that report memory problems to the user.
 struct MemoryAlarm {
-  void (*end)(const std::string& why);  ///< must end the program
+  void (*end)(const std::string& why);  ///< Reports that memory ran out. Must exit the process.
   void (*warn)(const std::string& why);
 };
 
-/// Call this before there are threads. Without an alarm, nobody watches the memory.
+/// Sets the callbacks for `end_when_memory_runs_out`, which does nothing without them. Call this before any
+/// thread starts.
 void set_memory_alarm(MemoryAlarm alarm);
 
-/// From now on, the alarm ends Hearsay when it has used up the available memory. Else the kernel would kill
-/// it without a message. A thread watches this, because one step of a simulation can allocate any amount.
+/// Starts a thread that calls `MemoryAlarm::end` when Hearsay has used up the available memory. Otherwise the
+/// kernel would kill the process without a message. A thread is needed because a single step of a simulation
+/// can allocate any amount. Later calls do nothing.
 void end_when_memory_runs_out();
 
 }  // namespace hearsay::runner

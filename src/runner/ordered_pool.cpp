@@ -50,7 +50,8 @@ void OrderedPool::work() {
   }
 }
 
-/// Waits until a run may start, and marks it as started. Returns nothing if no further run will.
+/// Blocks until a run may start, marks it as started, and returns it. Returns nothing if no further run will
+/// start.
 std::optional<OrderedPool::Task> OrderedPool::take() {
   std::unique_lock lock(mutex_);
   while (!is_stopped_ && !is_interrupted()) {
@@ -66,6 +67,8 @@ std::optional<OrderedPool::Task> OrderedPool::take() {
   return {};
 }
 
+/// Marks the next run of one series as started, and returns it. Returns nothing if the length, the start
+/// limit or the lookahead limit allows none. The caller holds the lock.
 std::optional<OrderedPool::Task> OrderedPool::take_from(std::size_t number, Series& series) {
   std::uint32_t end = std::min<std::uint32_t>(length_, start_limit_);
   if (shape_.is_lookahead_bounded) end = std::min(end, series.consumed + kMaxAheadAThread * shape_.threads);

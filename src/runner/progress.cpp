@@ -63,7 +63,7 @@ ProgressLine::~ProgressLine() {
   if (shown_) listener_.progress("");
 }
 
-// Limits the rate of updates, since short runs end too fast for a terminal.
+// Updates are rate-limited, since short runs finish faster than a terminal can show them.
 bool ProgressLine::is_due() const {
   constexpr Duration kShowEvery = 50 * kMillisecond;
   return !shown_ || stopwatch_.passed() >= *shown_ + kShowEvery;
@@ -77,10 +77,11 @@ void ProgressLine::say(const std::string& text, double done) {
 }
 
 Completion WorkPlan::completion() const {
-  constexpr double kMinToTime = 0.25;  // The beginning of a run says little about its cost.
+  // The fraction of a run that must be done before its time is a usable estimate.
+  constexpr double kMinToTime = 0.25;
   double done = 0;
   double spent = 0;
-  double left = 0;  // for the parts whose cost is known
+  double left = 0;  // The remaining time of the parts that have been timed.
   double untimed_runs = 0;
   double sum_of_costs = 0;
   double timed_parts = 0;
@@ -126,7 +127,8 @@ void Progress::report_failure() {
         fmt::format("✗ {}{}{}", what_, what_.empty() ? "" : ", ", std::exchange(failure_, "")));
 }
 
-/// Once a run has ended, the count of runs says enough.
+/// Reports the progress within a run, but only until the part's first run has finished. After that, the
+/// status line only counts runs.
 void Progress::progress(const engine::Progress& progress) {
   constexpr double kMaxOfRun = 0.99;
   report_failure();
@@ -149,7 +151,8 @@ void Progress::count(std::uint64_t runs) {
   notify("");
 }
 
-/// The line reads like "loss: 0 of 24 runs done; starting the nodes".
+/// Sends the completion and a status line to the listener. The line looks like "loss: 0 of 24 runs done;
+/// starting the nodes", where `state` is the last clause.
 void Progress::notify(const std::string& state) {
   if (!line_.is_due()) return;
   const auto done = static_cast<std::uint64_t>(part_.done);

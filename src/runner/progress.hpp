@@ -1,5 +1,8 @@
 #pragma once
 
+// Progress reporting. A command describes its expected runs in a `WorkPlan`, and watches each group of runs
+// with a `Progress`. That sends status lines and an estimate of the remaining time to a `Listener`.
+
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -14,10 +17,10 @@
 
 namespace hearsay::runner {
 
-/// "1 min 2 s": the two largest units that are not zero.
+/// Formats a duration with at most two units, such as "5 s", "1 min 2 s" or "3 h 4 min".
 std::string in_words(double seconds);
 
-/// Measures the time since its construction.
+/// Measures the wall time since its construction.
 class Stopwatch {
  public:
   Duration passed() const {
@@ -28,7 +31,8 @@ class Stopwatch {
   std::chrono::steady_clock::time_point begin_ = std::chrono::steady_clock::now();
 };
 
-/// Measures the processor time of this process, and of the programs that it has run to their end.
+/// Measures the processor time since its construction, of this process and of its child processes that have
+/// exited.
 class ProcessorClock {
  public:
   Duration passed() const { return now() - begin_; }
@@ -39,42 +43,46 @@ class ProcessorClock {
   Duration begin_ = now();
 };
 
-/// How the true time relates to an estimate.
+/// How the actual remaining time relates to an estimate.
 enum class EstimateKind : std::uint8_t {
   about,
   at_least,
   at_most,
-  if_unchanged,  ///< A check ends sooner or later if something got worse.
-  unknown,       ///< The work goes on until it has a decision.
+  if_unchanged,  ///< The estimate holds only if `check` finds no regression.
+  unknown,       ///< There is no estimate, since runs are added until a change is decided.
 };
 
-/// How far a whole command has come.
+/// The progress of a whole command.
 struct Completion {
+  /// The fraction of the work that is done.
   double share = 0;
-  std::optional<Duration> left = {};  ///< It is empty while nothing shows how long the rest takes.
+  /// The estimated remaining wall time; empty if there is no estimate yet.
+  std::optional<Duration> left = {};
   EstimateKind estimate = EstimateKind::about;
 };
 
-/// Hears how far the work has come. Calls never overlap.
+/// Receives progress messages. Calls never overlap.
 class Listener {
  public:
   virtual ~Listener() = default;
 
-  /// `line` replaces the line before it. An empty one says that this step of the work has ended.
+  /// Replaces the current status line with `line`. An empty line means that the current step of the work has
+  /// ended.
   virtual void progress(const std::string& /*line*/) {}
 
-  /// The next lines of progress belong to a command that has come so far. It is empty if that is unknown, or
-  /// when the work is over.
+  /// Reports the progress of the whole command, to be shown with the following status lines. `completion` is
+  /// empty if the progress is unknown, or when the work is over.
   virtual void completed(const std::optional<Completion>& /*completion*/) {}
 
-  /// A line that stays, and that must not wait for the result.
+  /// Reports a message that should be shown immediately and, unlike a status line, stay visible.
   virtual void notice(const std::string& /*line*/) {}
 };
 
-/// A listener that ignores everything.
+/// Returns a listener that ignores everything.
 Listener& nobody();
 
-/// The progress of one step of the work. The destructor tells the listener that the step has ended.
+/// The rate-limited status line of one step of the work. The destructor notifies the listener that the step
+/// has ended.
 class ProgressLine {
  public:
   explicit ProgressLine(Listener& listener) : listener_(listener) {}
@@ -82,14 +90,14 @@ class ProgressLine {
   ProgressLine(const ProgressLine&) = delete;
   ProgressLine& operator=(const ProgressLine&) = delete;
 
-  /// Tells `text`, unless the line changed a moment ago. `done` is the share of the work that is done since
-  /// construction. If it is not 0, the line also says how long the rest will take.
+  /// Sends `text` to the listener, unless the line changed within the last 50 ms. `done` is the fraction of
+  /// the work finished since construction. If it is not 0, an estimate of the remaining time is appended.
   void say(const std::string& text, double done = 0);
 
-  /// Whether `say` would tell a text now.
+  /// Whether the rate limit would let `say` send a text now.
   bool is_due() const;
 
-  /// For a text that may stand for long.
+  /// Sends `text` regardless of the rate limit. Use it if the next update may be a long time away.
   void say_now(const std::string& text) {
     shown_.reset();
     say(text);
@@ -98,13 +106,14 @@ class ProgressLine {
  private:
   Listener& listener_;
   Stopwatch stopwatch_;
-  std::optional<Duration> shown_ = {};  // when the line last changed
+  // When the line last changed, by `stopwatch_`; empty before the first text.
+  std::optional<Duration> shown_ = {};
 };
 
-/// Ends runs when some time has passed since its construction.
+/// A watcher that interrupts runs once a given wall time has passed since its construction.
 class TimeLimit : public RunWatcher {
  public:
-  /// `limit`: nothing means no limit.
+  /// An empty `limit` means no limit.
   explicit TimeLimit(std::optional<Duration> limit) : limit_(limit) {}
 
   bool interrupted() override { return limit_ && stopwatch_.passed() >= *limit_; }
@@ -114,21 +123,22 @@ class TimeLimit : public RunWatcher {
   Stopwatch stopwatch_;
 };
 
-/// The runs that a command expects to make. They come in parts, such as scenarios, whose runs may differ in
-/// cost. A part that has made no run is taken to cost what the others do.
+/// Tracks the runs that a command expects to make, in order to estimate its remaining time. The runs are
+/// grouped into parts, such as scenarios, and each part has its own time per run. A part that has not been
+/// timed yet is assumed to cost the average of the others.
 class WorkPlan {
  public:
-  /// Each part begins with a plan of one run.
+  /// Each part initially expects one run.
   explicit WorkPlan(Listener& listener, std::size_t parts = 1, EstimateKind estimate = EstimateKind::about)
       : listener_(listener), parts_(parts), estimate_(estimate) {}
   ~WorkPlan() { listener_.completed({}); }
   WorkPlan(const WorkPlan&) = delete;
   WorkPlan& operator=(const WorkPlan&) = delete;
 
-  /// The part will have so many runs in all.
+  /// Sets the total number of runs that `part` is expected to make.
   void expect(std::size_t part, std::uint64_t runs) { parts_.at(part).expected = runs; }
 
-  /// The part makes no further run.
+  /// Records that `part` makes no further runs.
   void finish(std::size_t part) { expect(part, 0); }
 
   void set_estimate(EstimateKind estimate) { estimate_ = estimate; }
@@ -140,7 +150,8 @@ class WorkPlan {
 
   struct Part {
     std::uint64_t expected = 1;
-    double done = 0;  // A part's only run also counts while it is under way.
+    // The number of finished runs. If the part has a single run, the finished fraction of that run.
+    double done = 0;
     Duration spent = 0;
   };
 
@@ -149,11 +160,12 @@ class WorkPlan {
   EstimateKind estimate_;
 };
 
-/// Watches some runs of one part of a plan: tells their progress, and ends them at a time limit.
+/// Watches a group of runs in one part of a `WorkPlan`. It reports their progress to the plan's listener, and
+/// interrupts them at a time limit.
 class Progress final : public TimeLimit {
  public:
-  /// The part gets `runs` further runs, even if the plan has fewer. `what` says what the runs try, if that is
-  /// not clear. All of them together may take as long as `limit`.
+  /// Watches `runs` further runs of `part`, and raises the part's expected count if that is too low. `what`
+  /// labels the status line, and may be empty. `limit` bounds the total wall time of these runs.
   Progress(WorkPlan& plan, std::size_t part, std::uint64_t runs, std::string what = "",
            std::optional<Duration> limit = {});
 
@@ -161,12 +173,13 @@ class Progress final : public TimeLimit {
   void failed(const std::string& finding) override;
   void done(std::uint32_t runs) override { count(runs); }
 
-  /// So many of these runs are done.
+  /// Reports that `runs` of the watched runs are finished in total.
   void count(std::uint64_t runs);
 
   void set_what(std::string what) { what_ = std::move(what); }
 
-  /// The first failure then gets a notice, unless the runs end within a second anyway.
+  /// Requests a notice for the first failure. The notice is skipped if the runs end within a second, since
+  /// the result then follows anyway.
   void announce_failure() { announces_ = true; }
 
  private:
@@ -175,17 +188,19 @@ class Progress final : public TimeLimit {
 
   WorkPlan& plan_;
   WorkPlan::Part& part_;
+  /// The state of `part_` when this object was constructed.
   WorkPlan::Part before_;
   std::uint64_t done_ = 0;
-  bool is_overdue_ = false;  // The only run has passed its expected end.
+  bool is_overdue_ = false;  // Whether the part's single run has passed its expected end.
   bool announces_ = false;
-  std::string failure_;  // It waits for its notice.
+  std::string failure_;  // The failure to announce once a second has passed; empty if there is none.
   std::string what_;
   ProgressLine line_;
   Stopwatch stopwatch_;
 };
 
-/// Tells the progress of a batch that follows so many `earlier` runs.
+/// Watches one batch of runs, and reports to the `Progress` of all batches. `earlier` is the number of runs
+/// in the previous batches.
 class LaterBatch final : public ForwardingObserver<RunWatcher> {
  public:
   LaterBatch(Progress& all, std::uint64_t earlier) : ForwardingObserver(all), all_(all), earlier_(earlier) {}

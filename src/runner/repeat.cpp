@@ -9,7 +9,7 @@
 namespace hearsay::runner {
 namespace {
 
-/// One series: the seeds of a scenario.
+/// The pool of `run_all`. It has a single series, with one run for each seed.
 class Repeater final : public OrderedPool {
  public:
   Repeater(const scenario::Scenario& scenario, std::uint32_t repeat, std::uint32_t jobs, const Run& run,
@@ -32,7 +32,7 @@ class Repeater final : public OrderedPool {
   }
 
  private:
-  /// The first run starts in any case, so that there is an outcome.
+  /// The first run always starts, even after an interruption, so that there is an outcome.
   bool is_interrupted() override { return started() > 0 && watch_.interrupted(); }
 
   Runs run(const Task& task) override {
@@ -52,7 +52,7 @@ class Repeater final : public OrderedPool {
     try {
       metrics::Outcome outcome =
           run_(scenario, is_parallel_ ? shared : static_cast<engine::Observer&>(watch_));
-      // All runs of programs that have begun count, since a later one may have seen a crash.
+      // For a user's program, keep all runs that have started, since a later one may have seen a crash.
       if (outcome.interrupted)
         truncate(outcome.programs ? static_cast<std::uint32_t>(started()) : task.index + 1);
       return {std::move(outcome), nullptr};
@@ -93,8 +93,8 @@ class Repeater final : public OrderedPool {
   const HasEnoughRuns& enough_;
   const std::uint32_t step_;
 
-  std::uint32_t wanted_;         // all runs, or as many as were enough
-  std::uint32_t next_test_ = 1;  // the number of runs after which `enough_` is called again
+  std::uint32_t wanted_;         // The requested number of runs, lowered once `enough_` returns true.
+  std::uint32_t next_test_ = 1;  // The number of runs after which `enough_` is called again.
   std::optional<metrics::Outcome> merged_;
   std::exception_ptr thrown_;
 };

@@ -1,6 +1,6 @@
 #pragma once
 
-// The runs of one scenario under many seeds, on several threads.
+// Runs one scenario with many seeds, on several threads.
 
 #include <cstdint>
 #include <exception>
@@ -16,47 +16,50 @@ namespace hearsay::runner {
 /// Runs a scenario once, from start to end.
 using Run = std::function<metrics::Outcome(const scenario::Scenario& scenario, engine::Observer& observer)>;
 
-/// Watches over all runs of a scenario. With one job, each run reports to it as to any observer. With several
-/// jobs, runs only call `interrupted` and `failed`, from their threads, and the oldest run also reports its
-/// progress.
+/// Observes all runs of a scenario. With one thread, each run uses it as an ordinary observer. With several
+/// threads, runs call only `interrupted` and `failed`, from their own threads, and the oldest unfinished run
+/// also calls `progress`.
 class RunWatcher : public engine::Observer {
  public:
   /// Reports how many runs are done. Calls never overlap.
   virtual void done(std::uint32_t /*runs*/) {}
 
-  /// For `Runner::run_each`: whether the scenario with this index is no longer needed. Its run then does not
-  /// start, or is interrupted. Runs call this from their threads.
+  /// For `Runner::run_each`: whether the scenario with this index is no longer needed. If so, its run does
+  /// not start, or is interrupted. Called from the threads of the runs.
   virtual bool skips(std::size_t /*index*/) { return false; }
 
-  /// Whether `skips` may ever say so. While a slow run holds up the results, the other runs start first.
+  /// Whether `skips` may ever return true for this index. While a slow run delays the results, runs that
+  /// cannot be skipped start first.
   virtual bool may_skip(std::size_t /*index*/) { return false; }
 };
 
-/// What came of all runs of a scenario.
+/// The result of all runs of a scenario.
 struct Runs {
-  std::optional<metrics::Outcome> outcome;  ///< the merged outcome of the runs that ended; nothing: none did
-  std::exception_ptr thrown;                ///< the exception that stopped the runs, if any
-  Duration spent = 0;                       ///< Their wall time. It is 0 if nobody has measured it.
+  std::optional<metrics::Outcome> outcome;  ///< The merged outcome of the runs that ended; empty if none did.
+  std::exception_ptr thrown;                ///< The exception that stopped the runs, or null.
+  Duration spent = 0;                       ///< The wall time of the runs; 0 if it was not measured.
 };
 
-/// Returns whether the runs so far are enough. From call to call, their number grows by about a twentieth.
+/// Returns whether the runs merged so far are enough, so that no more are needed. Between two calls, the
+/// number of runs grows by about 5%.
 using HasEnoughRuns = std::function<bool(const metrics::Outcome& merged)>;
 
-/// Runs `scenario` under `repeat` seeds: seed, seed + 1, …, at most `jobs` at once. Merges the runs in the
-/// order of their seeds. `run` must be safe to call from several threads at once. `repeat` and `jobs` must be
-/// at least 1.
+/// Runs `scenario` with `repeat` consecutive seeds, starting at its own, on at most `jobs` threads. Merges
+/// the outcomes in seed order, so the result does not depend on `jobs`. `run` must be thread-safe. `repeat`
+/// and `jobs` must be at least 1.
 ///
-/// The result does not depend on `jobs`. The first run, in the order of seeds, that is interrupted or throws
-/// is the last one that counts. If it was interrupted, the result has the runs before it and its own part. If
-/// it threw, the result has the runs before it and the exception. If `watch` interrupts between two runs, the
-/// result has the runs that are done. In all these cases, the outcome is marked as interrupted.
-/// Programs are an exception: after an interruption, all their runs that have begun count.
+/// The first run, in seed order, that is interrupted or throws is the last one that counts:
+///  - If it was interrupted, the result has the earlier runs and its partial outcome.
+///  - If it threw, the result has the earlier runs and the exception.
+///  - If `watch` interrupts between two runs, the result has the finished runs.
+/// In all these cases, the outcome is marked as interrupted. The runs of a user's program are an exception:
+/// after an interruption, all that have started count.
 ///
-/// With `enough`, `repeat` is the greatest number of runs. Runs after those that were enough do not count,
-/// and the outcome is marked as sequential. With a `step`, no run starts in vain: the first run goes alone,
-/// and `enough` is asked before each further batch of at least so many runs.
+/// If `enough` is set, `repeat` is only the maximum. Once `enough` returns true, later runs are discarded.
+/// The outcome is marked as `sequential`. If `step` is also set, no run starts only to be discarded: the
+/// first run executes alone, and `enough` is called before each further batch of at least `step` runs.
 ///
-/// Memory holds the merged outcome, and the outcomes of at most kMaxAheadAThread runs for each thread.
+/// Memory holds the merged outcome, and at most `kMaxAheadAThread` unmerged outcomes per thread.
 Runs run_all(const scenario::Scenario& scenario, std::uint32_t repeat, std::uint32_t jobs, const Run& run,
              RunWatcher& watch, const HasEnoughRuns& enough = {}, std::uint32_t step = 0);
 

@@ -9,7 +9,7 @@
 namespace hearsay::runner {
 namespace {
 
-/// One series for each row.
+/// The pool of `run_rows`. It has one series for each row.
 class RowRunner final : public OrderedPool {
  public:
   RowRunner(const std::vector<const scenario::Scenario*>& rows, std::uint32_t repeat, std::uint32_t jobs,
@@ -51,10 +51,10 @@ class RowRunner final : public OrderedPool {
   const Run& run_;
   const OutcomeCallback& keep_;
   RowWatch& watch_;
-  std::vector<std::unique_ptr<metrics::Outcome>>
-      merged_;  // by row; null before its first run and after its last
+  // The merged outcome of each row; null before its first run and after its last.
+  std::vector<std::unique_ptr<metrics::Outcome>> merged_;
 
-  std::mutex watch_mutex_;  // Also guards the two counts.
+  std::mutex watch_mutex_;  // Serializes the calls of `watch_.done`, and guards the two counters below.
   std::uint64_t runs_done_ = 0;
   std::size_t rows_done_ = 0;
 };

@@ -1,6 +1,7 @@
 #pragma once
 
-// The runs of many scenarios, each under many seeds, on several threads.
+// Runs many scenarios, each with many seeds, on several threads. Each scenario is one *row* of a comparison
+// or a sweep.
 
 #include <cstddef>
 #include <cstdint>
@@ -14,7 +15,7 @@
 
 namespace hearsay::runner {
 
-/// Watches over the runs of many rows.
+/// Observes the runs of `run_rows`.
 class RowWatch {
  public:
   virtual ~RowWatch() = default;
@@ -22,23 +23,23 @@ class RowWatch {
   /// Returns whether to stop everything. Called often, from all threads.
   virtual bool interrupted() = 0;
 
-  /// So many runs and rows are done. Calls never overlap.
+  /// Reports the total numbers of finished runs and rows. Calls never overlap.
   virtual void done(std::uint64_t runs, std::size_t rows) = 0;
 };
 
 /// Receives the merged outcome of all runs of a row, on any thread, at any time.
 using OutcomeCallback = std::function<void(std::size_t row, metrics::Outcome outcome)>;
 
-/// Runs every row under `repeat` seeds: seed, seed + 1, …. At most `jobs` runs go on at once. They may
-/// belong to different rows, so that no processor waits for the last run of a row. The runs of a row are
-/// merged in the order of their seeds, so the result does not depend on `jobs`. `run` and `keep` must be safe
-/// to call from several threads at once. `repeat` and `jobs` must be at least 1.
+/// Runs every row with `repeat` consecutive seeds, starting at its own, and passes each finished row to
+/// `keep`. At most `jobs` runs execute concurrently. They may belong to different rows, so that no processor
+/// waits for the last run of a row. The runs of a row are merged in seed order, so the result does not depend
+/// on `jobs`. `run` and `keep` must be thread-safe. `repeat` and `jobs` must be at least 1.
 ///
-/// Rows start in their order. If `watch` interrupts, or if a run or `keep` throws, everything stops early,
-/// and rows that are not finished are dropped. Returns the exception of the first row that threw, or null.
+/// Rows start in order. If `watch` interrupts, or if a run or `keep` throws, everything stops early, and
+/// unfinished rows are dropped. Returns the exception of the first row that threw, or null.
 ///
-/// For each row at work, memory holds its merged outcome, and the outcomes of at most kMaxAheadAThread runs
-/// for each thread.
+/// For each row in progress, memory holds its merged outcome, and at most `kMaxAheadAThread` unmerged
+/// outcomes per thread.
 std::exception_ptr run_rows(const std::vector<const scenario::Scenario*>& rows, std::uint32_t repeat,
                             std::uint32_t jobs, const Run& run, const OutcomeCallback& keep, RowWatch& watch);
 

@@ -1,6 +1,6 @@
 #pragma once
 
-// A runner turns jobs into outcomes. Every run that Hearsay judges starts here.
+// The `Runner` interface, through which commands execute scenarios. See README.md for an overview.
 
 #include <cstddef>
 #include <cstdint>
@@ -18,23 +18,24 @@
 
 namespace hearsay::runner {
 
-/// Runs a scenario once in the world that it names, and adds the run's values for the expectations.
+/// Runs a scenario once in the world that it names, and fills in `run_values`, the per-run values that its
+/// expectations need.
 metrics::Outcome run_in_its_world(const scenario::Scenario& scenario, engine::Observer& observer);
 
-/// The runs of one scenario: with its seed, seed + 1, ….
+/// A request to run one scenario with consecutive seeds, starting at its own.
 struct Job {
   scenario::Scenario scenario;
   std::uint32_t runs = 1;
-  HasEnoughRuns enough = {};   ///< if given, runs are added until they are enough
-  std::uint32_t max_runs = 0;  ///< with `enough`: the greatest number of runs
-  std::uint32_t step = 0;      ///< with `enough`: see run_all
-  bool with_events = false;    ///< an observer will ask for events, which needs more memory
+  HasEnoughRuns enough = {};   ///< If set, runs are added until this returns true.
+  std::uint32_t max_runs = 0;  ///< With `enough`: the maximum number of runs.
+  std::uint32_t step = 0;      ///< With `enough`: the minimum batch size. See `run_all`.
+  bool with_events = false;    ///< Whether an observer will request events, which needs more memory.
 
-  /// Makes one run. A command replaces it to add something, such as a trace.
+  /// Executes one run. A command can replace this function to add something, such as a trace.
   Run run = run_in_its_world;
 };
 
-/// Tells a sink all that happens in a run, unless the sink is null.
+/// A watcher that sends all events of a run to `sink`. With a null sink, it requests no events.
 class WithSink final : public RunWatcher {
  public:
   explicit WithSink(metrics::EventSink* sink) : sink_(sink) {}
@@ -44,11 +45,11 @@ class WithSink final : public RunWatcher {
   metrics::EventSink* sink_;
 };
 
-/// Receives what came of a scenario. Returns whether the scenarios after it are still needed.
+/// Receives the result of the scenario with this index. Returns whether the later scenarios are still needed.
 using RunsCallback = std::function<bool(std::size_t index, Runs run)>;
 
-/// Each outcome has its run values (verdict::run_values_of). No result depends on how many runs go on at
-/// once.
+/// Executes scenarios, and returns their outcomes with `run_values` filled in (see `verdict::run_values_of`).
+/// No result depends on the number of concurrent runs.
 class Runner {
  public:
   virtual ~Runner() = default;
@@ -57,45 +58,45 @@ class Runner {
   /// exception.
   virtual Runs run(const Job& job, RunWatcher& watch) = 0;
 
-  /// Runs each scenario once, several at the same time. Calls `take` in the order of the scenarios; these
-  /// calls never overlap, and may start single runs. A run that throws does not stop the others. After an
-  /// interruption, no further run starts, and `take` still gets those that have started. A run that the watch
-  /// skips has no outcome, or an interrupted one.
+  /// Runs each scenario once, several of them concurrently. Calls `take` in the order of the scenarios; these
+  /// calls never overlap, and may themselves start single runs. A run that throws does not stop the others.
+  /// After an interruption, no further run starts, and `take` still receives those that have started. A run
+  /// that `watch` skips has no outcome, or an interrupted one.
   virtual void run_each(const std::vector<scenario::Scenario>& scenarios, const RunsCallback& take,
                         RunWatcher& watch) = 0;
 
-  /// Runs each row `runs` times, as `run_rows` does. Throws what the first failed row threw.
+  /// Runs each row `runs` times, as `run_rows` does. Rethrows the exception of the first row that threw.
   virtual void run_grid(const std::vector<const scenario::Scenario*>& rows, std::uint32_t runs,
                         const OutcomeCallback& keep, RowWatch& watch) = 0;
 
-  /// Whether everything is to end. The runner then ends its runs, whatever their watch says.
+  /// Whether all work must stop. The runner then interrupts its runs, regardless of their watcher.
   virtual bool interrupted() = 0;
 
-  /// Whether only the limit on the command's time has ended the work.
+  /// Whether the work was stopped by the command's time limit, and not by a signal.
   virtual bool is_out_of_time() { return false; }
 
-  /// The share of that time that has passed. It is 0 without a limit.
+  /// Returns the fraction of the command's time limit that has elapsed, or 0 if there is no limit.
   virtual double share_of_time() { return 0; }
 
-  /// It gets the notices about runs.
+  /// Returns the listener that receives notices about runs.
   virtual Listener& listener() { return nobody(); }
 };
 
-/// The outcome of a whole run. Null if the run was interrupted, or threw CannotRun. Throws all other
-/// exceptions of the run. `refusal` gets the text of a CannotRun, unless it is null.
+/// Returns the outcome of a completed run, or null if the run was interrupted or threw `CannotRun`. Rethrows
+/// any other exception of the run. If `refusal` is not null, it receives the message of the `CannotRun`.
 const metrics::Outcome* outcome_unless_refused(const Runs& run, std::string* refusal = nullptr);
 
-/// Runs a scenario `runs` times, and merges the runs. Throws what a run threw. Returns nothing if
-/// interrupted.
+/// Runs a scenario `runs` times, and returns the merged outcome, or nothing if interrupted. Rethrows the
+/// exception of a run.
 std::optional<metrics::Outcome> run_merged(Runner& runner, const scenario::Scenario& scenario,
                                            std::uint32_t runs, RunWatcher& watch);
 
-/// The same for runs that are the whole work, as far as the listener knows.
+/// Like the overload above, but reports the runs to `listener` as the whole work of the command.
 std::optional<metrics::Outcome> run_merged(Runner& runner, const scenario::Scenario& scenario,
                                            std::uint32_t runs, Listener& listener = nobody());
 
-/// Runs a scenario once, and tells `events` all that happens, unless it is null. Throws what the run threw.
-/// After an interruption, the outcome is marked so, and may be empty.
+/// Runs a scenario once, and sends its events to `events` unless that is null. Rethrows the exception of the
+/// run. After an interruption, the outcome is marked as interrupted, and may be empty.
 metrics::Outcome run_once(Runner& runner, const scenario::Scenario& scenario,
                           metrics::EventSink* events = nullptr);
 

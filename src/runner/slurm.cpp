@@ -25,10 +25,11 @@
 namespace hearsay::runner {
 namespace {
 
-constexpr int kMaxFailuresOfTask = 3;  // in a row, without a new result
+constexpr int kMaxFailuresOfTask = 3;  // Consecutive failures without a new result.
 constexpr int kMaxFailuresOfQueue = 5;
 
-// The shell outlives SIGTERM, so that Hearsay has the time to save its part.
+// The batch script of each task. Its shell traps SIGTERM, so that Hearsay has time to save the task's part
+// file.
 constexpr std::string_view kJobScript = R"(#!/bin/sh
 trap : TERM
 exec >>{here}/{folder}/"$SLURM_ARRAY_TASK_ID.log" 2>&1
@@ -41,11 +42,11 @@ echo "exit code $code"
 exit $code
 )";
 
-/// What the script and Slurm wrote for a task.
+/// A summary of the log file of one task.
 struct TaskLog {
-  std::string machine;    ///< empty: there is no log
-  std::string said;       ///< its last line
-  bool is_unfit = false;  ///< Hearsay did not start on that machine, or refused to work there
+  std::string machine;    ///< The name of the task's machine; empty if there is no log.
+  std::string said;       ///< The last line of output.
+  bool is_unfit = false;  ///< Whether Hearsay could not start on that machine, or refused to work there.
 };
 
 TaskLog read_task_log(const std::string& path) {
@@ -58,7 +59,8 @@ TaskLog read_task_log(const std::string& path) {
   std::ifstream file(path);
   for (std::string line; std::getline(file, line);) {
     const bool is_exit = line.starts_with(kExit);
-    // Exit code 69 may also mean that one row cannot run anywhere.
+    // Exit code 69 alone is no sign of a bad machine: it may also mean that one row cannot run anywhere. So
+    // the message must mention "this machine".
     if (is_exit) log.is_unfit = unfit.contains(line.substr(kExit.size())) || is_machine_failure;
     is_machine_failure |= line.contains("this machine");
     if (log.machine.empty() && line.starts_with(kMachine))
@@ -69,7 +71,9 @@ TaskLog read_task_log(const std::string& path) {
   return log;
 }
 
-/// Slurm expands each % in the path of a log, also in its folders. After a backslash it expands none.
+/// Returns the --output pattern for the task logs in `directory`. Slurm expands each % in the path, so those
+/// in the directory are doubled. A backslash turns off all expansion, so for such a path Slurm's own output
+/// is discarded.
 std::string pattern_of_logs(const std::string& directory) {
   std::string pattern;
   for (const char letter : std::filesystem::absolute(directory).string())
@@ -77,6 +81,8 @@ std::string pattern_of_logs(const std::string& directory) {
   return !pattern.contains('\\') ? pattern + "/%a.log" : "/dev/null";
 }
 
+/// Implements `run_on_slurm`: polls Slurm's queue, collects the parts of ended tasks, and resubmits
+/// unfinished ones.
 class JobArray {
  public:
   JobArray(const SlurmPlan& plan, SlurmWork& work, Listener& listener)
@@ -137,7 +143,8 @@ class JobArray {
                                 fmt::arg("folder", plan_.name), fmt::arg("last_words", plan_.last_words)));
   }
 
-  /// Returns the tasks that must be submitted.
+  /// Collects the parts of the tasks that are not in the queue, and returns those tasks that must be
+  /// submitted.
   std::vector<std::uint32_t> settle_ended_tasks() {
     std::vector<std::uint32_t> again;
     for (const std::uint32_t task : std::vector(open_.begin(), open_.end())) {
@@ -189,7 +196,8 @@ class JobArray {
     }
   }
 
-  /// Call this when a task has failed: no machine is to blame if the work itself has changed.
+  /// Cancels all tasks and throws `CannotRun` if an input file or the user's build has changed. Called after
+  /// a task fails, since the change is then the cause, and not the task's machine.
   void check_inputs_unchanged() const {
     std::optional<std::string> change = change_since(work_.build(), MissingFile::is_fine);
     for (const auto& [path, hash] : inputs_)
@@ -201,12 +209,14 @@ class JobArray {
                     "sweep or search");
   }
 
+  // Excludes a machine from all later submissions.
   void leave_out(const std::string& machine, const std::string& why) {
     if (unfit_.insert(machine).second)
       listener_.notice(fmt::format("machine {} is left out: {}", machine, why));
   }
 
-  /// A later --exclude replaces an earlier one, so ours repeats the user's.
+  /// Returns the options for `sbatch`. A later --exclude overrides an earlier one, so the one added here
+  /// repeats the user's list.
   std::vector<std::string> options_of_sbatch() const {
     constexpr std::string_view kExclude = "--exclude=";
     std::vector<std::string> options = plan_.options;
@@ -260,7 +270,7 @@ class JobArray {
                           waiting, reason.empty() ? "" : " (" + reason + ")"));
   }
 
-  /// The longer the work has taken, the less often Hearsay asks Slurm.
+  /// Sleeps until the next poll of the queue. The interval grows with the elapsed time, from 200 ms to 30 s.
   void pause() const {
     using std::chrono_literals::operator""ms;
     const Clock::time_point until =
@@ -268,7 +278,7 @@ class JobArray {
     while (Clock::now() < until && !interrupted()) std::this_thread::sleep_for(20ms);
   }
 
-  /// A busy Slurm fails to answer now and then.
+  /// Refreshes `queue_`. Tolerates a few consecutive errors, since a busy Slurm sometimes fails to respond.
   void poll_queue() {
     try {
       queue_ = slurm_.queue();
@@ -279,7 +289,7 @@ class JobArray {
     }
   }
 
-  /// Gives the tasks some seconds to save their parts.
+  /// Cancels the tasks, gives them up to five seconds to save their parts, and collects the parts.
   void cancel() {
     slurm_.cancel();
     listener_.notice("cancelled the tasks; the same command continues");
@@ -298,21 +308,23 @@ class JobArray {
   std::uint32_t shards_ = 0;
   std::map<std::uint32_t, SlurmClient::Task> queue_;
   int failures_of_queue_ = 0;
-  std::set<std::uint32_t> open_;     // neither done nor given up
-  std::set<std::uint32_t> started_;  // were in the queue while this command ran
+  std::set<std::uint32_t> open_;     // The tasks that are neither done nor given up.
+  std::set<std::uint32_t> started_;  // The tasks that were in the queue at some time during this command.
   std::set<std::uint32_t> given_up_;
   std::map<std::uint32_t, int> failures_;
-  std::map<std::string, std::string> inputs_;  // the hash of each
-  std::set<std::string> unfit_;                // machines
+  std::map<std::string, std::string> inputs_;  // The initial hash of each input file, by path.
+  std::set<std::string> unfit_;                // The machines that are excluded from submissions.
 };
 
 }  // namespace
 
-// A lost connection must not cancel the work of a night.
+// SIGTERM and SIGHUP get their default action, so that a lost SSH connection ends this process without
+// cancelling the tasks.
 void run_on_slurm(const SlurmPlan& plan, SlurmWork& work, Listener& listener) {
   catch_interrupts();
   std::signal(SIGTERM, SIG_DFL);
-  if (std::signal(SIGHUP, SIG_DFL) == SIG_IGN) std::signal(SIGHUP, SIG_IGN);  // for nohup
+  // Under `nohup`, SIGHUP stays ignored.
+  if (std::signal(SIGHUP, SIG_DFL) == SIG_IGN) std::signal(SIGHUP, SIG_IGN);
   JobArray(plan, work, listener).run();
 }
 

@@ -1,6 +1,7 @@
 #pragma once
 
-// Runs the shards of a command as the tasks of a job array: docs/nights.md.
+// Runs the shards of a command as the tasks of a Slurm job array. Each task writes the results of its shard
+// to a *part* file, which the submitting process collects. See docs/nights.md.
 
 #include <cstdint>
 #include <string>
@@ -12,43 +13,52 @@
 
 namespace hearsay::runner {
 
-/// The variable that tells a task which Hearsay and which description it must have.
+/// The environment variable that passes `SlurmPlan::maker` to a task.
 inline constexpr const char* kMakerVariable = "HEARSAY_MAKER";
 
+/// Describes the job array to submit.
 struct SlurmPlan {
-  std::string name;  ///< of the jobs and of their folder here; the same work must always get the same name
+  /// The name of the jobs, and of their subdirectory in the working directory. The same work must always get
+  /// the same name, so that a later command can resume it.
+  std::string name;
+  /// Identifies the Hearsay release and the description. A task refuses to run if its own differ.
   std::string maker;
-  std::string command;  ///< for the shell: "sweep my.toml". Each task adds --shard, --store and --jobs
-  std::string last_words = {};            ///< for the shell; they follow these options
-  std::vector<std::string> options = {};  ///< of sbatch
-  std::vector<std::string> inputs = {};   ///< files that tasks read, and that must not change meanwhile
+  /// Hearsay's arguments in shell syntax, such as "sweep my.toml". Each task appends --shard, --store and
+  /// --jobs.
+  std::string command;
+  std::string last_words = {};            ///< Shell words that go after the appended options.
+  std::vector<std::string> options = {};  ///< Further options for `sbatch`.
+  std::vector<std::string> inputs = {};   ///< Files that the tasks read, and that must not change meanwhile.
 };
 
-/// What the tasks work on.
+/// The work that is split into shards: a sweep or a search. It holds the results collected so far.
 class SlurmWork {
  public:
   virtual ~SlurmWork() = default;
 
-  /// How many shards the work has. Only asked if no earlier command began it.
+  /// Returns how many shards to split the work into. Not called when the work of an earlier command is
+  /// resumed.
   virtual std::uint32_t count_shards() = 0;
 
-  /// Whether all results of a shard are in.
+  /// Whether all results of a shard have been collected.
   virtual bool is_done(Shard shard) = 0;
 
-  /// May write results that are known to `part`, before a task starts.
+  /// Called before a task starts. May write results that are already known to the file `part`, so that the
+  /// task skips them.
   virtual void prepare(Shard /*shard*/, const std::string& /*part*/) {}
 
-  /// Takes in the results of a part, and returns whether any were new. Throws InputError if the part is
-  /// damaged or of other work.
+  /// Merges the results in the file `part`, and returns whether any were new. Throws `InputError` if the file
+  /// is damaged or belongs to other work.
   virtual bool collect(Shard shard, const std::string& part) = 0;
 
-  /// The files that the results so far have used.
+  /// Returns the hashes of the user's files that the runs collected so far have used.
   virtual BuildFiles build() { return {}; }
 };
 
-/// Submits the shards that are neither done nor in Slurm's queue, until all are done. Then removes their
-/// folder. After ^C, cancels the tasks, collects their parts, and returns. SIGTERM and SIGHUP end this
-/// process at once, and the tasks go on. Throws CannotRun if Slurm refuses, or a shard fails again and again.
+/// Submits the shards that are neither done nor in Slurm's queue, and repeats that until all are done. Then
+/// removes the directory `plan.name`. After ^C, it cancels the tasks, collects their parts, and returns.
+/// SIGTERM and SIGHUP end this process immediately, and leave the tasks running. Throws `CannotRun` if a
+/// Slurm command fails, or if a shard fails repeatedly.
 void run_on_slurm(const SlurmPlan& plan, SlurmWork& work, Listener& listener);
 
 }  // namespace hearsay::runner

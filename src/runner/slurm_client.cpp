@@ -20,7 +20,9 @@ namespace {
 /// Runs a command without a shell, and returns its standard output. The command has its own process group, so
 /// that ^C does not end it halfway.
 std::string run_slurm_command(const std::vector<std::string>& words) {
-  std::vector<char*> variables;  // those of squeue and scancel would narrow or widen which jobs they see
+  // The environment without SQUEUE_* and SCANCEL_*, which would change the set of jobs that those commands
+  // select.
+  std::vector<char*> variables;
   for (char** each = environ; *each != nullptr; ++each)
     if (const std::string_view variable = *each;
         !variable.starts_with("SQUEUE_") && !variable.starts_with("SCANCEL_"))
@@ -49,7 +51,8 @@ std::string this_user() { return fmt::format("--user={}", getuid()); }
 
 }  // namespace
 
-// Slurm would start a requeued task only after two minutes. Hearsay submits it again at once.
+// Requeueing is turned off, since Slurm would wait two minutes before restarting the task. Hearsay resubmits
+// it immediately instead.
 void SlurmClient::submit(const std::string& script, const std::vector<std::uint32_t>& tasks,
                          std::vector<std::string> options) const {
   options.insert(options.begin(), {"sbatch", "--no-requeue"});

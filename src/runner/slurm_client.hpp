@@ -1,6 +1,6 @@
 #pragma once
 
-// The commands of Slurm: sbatch, squeue and scancel.
+// Wraps Slurm's commands `sbatch`, `squeue` and `scancel`.
 
 #include <cstdint>
 #include <map>
@@ -10,22 +10,22 @@
 
 namespace hearsay::runner {
 
-/// The job arrays of this user that have one name. Each function throws CannotRun if Slurm is not installed
-/// or refuses, and quotes Slurm.
+/// Controls the current user's job arrays that have a given name. Each function throws `CannotRun` if Slurm
+/// is not installed, or with Slurm's message if its command fails.
 class SlurmClient {
  public:
   struct Task {
     bool waits = false;
-    std::string reason;  ///< why it waits
+    std::string reason;  ///< Slurm's reason why the task is pending.
   };
 
   explicit SlurmClient(std::string name) : name_(std::move(name)) {}
 
-  /// Submits `script` once for each of `tasks`, which must rise.
+  /// Submits `script` as a job array with the indices `tasks`, which must be in ascending order.
   void submit(const std::string& script, const std::vector<std::uint32_t>& tasks,
               std::vector<std::string> options) const;
 
-  /// The tasks that have not ended, by their numbers.
+  /// Returns the tasks that have not ended, by array index.
   std::map<std::uint32_t, Task> queue() const;
 
   void cancel() const;

@@ -5,8 +5,8 @@
 
 namespace hearsay::runner {
 
-/// An observer that passes the events of one run to a trace. If that cannot be written, it interrupts the
-/// run.
+/// An observer that writes the events of one run to a trace. It interrupts the run if the trace cannot be
+/// written.
 class Tracing final : public EventObserver {
  public:
   Tracing(engine::Observer& observer, report::TraceWriter& writer)
