@@ -14,8 +14,8 @@ namespace {
 using scenario::Member;
 using scenario::Table;
 
-/// Returns the [nodes] of a shipped description for one node: with its ports, and without what it cannot
-/// answer.
+/// Adapts the [nodes] table of a shipped description to one node: substitutes the node's ports, and removes
+/// the requests that the node cannot serve.
 Table requests_for(Table request_tables, const NodeAccess& access) {
   const std::int64_t usual = std::get<std::int64_t>(request_tables.find("port")->node.value);
   const auto is_out_of_reach = [&](Member& request) {
@@ -43,8 +43,9 @@ Table requests_for(Table request_tables, const NodeAccess& access) {
   return request_tables;
 }
 
-/// Replaces the name of each set of nodes by their ids. If a set is empty, the invariant survives no death.
-/// Without groups, all nodes are alike, and their number may vary.
+/// In `needs_all`, `needs_any` and `needs_quorum` of an invariant, replaces the name of a node set (see
+/// `selects` in probes.hpp) with its node ids. If the set is empty, the invariant needs all nodes. Without
+/// groups, the set becomes "*", since all nodes are alike and their number may vary.
 void name_needed_nodes(Table& invariant, const std::map<NodeId, NodeAccess>& accesses, bool has_groups) {
   for (const char* const key : {"needs_all", "needs_any", "needs_quorum"}) {
     const auto set = invariant.find_text(key);
@@ -60,7 +61,8 @@ void name_needed_nodes(Table& invariant, const std::map<NodeId, NodeAccess>& acc
   }
 }
 
-/// Returns the recovery period that a node needs, and takes out the values that only this uses.
+/// Evaluates the expression `quiet` of the shipped description with the probed values of one node, and
+/// returns that recovery period. Removes the values that the expression uses from `request_tables`.
 std::optional<Duration> take_recovery_period(const Table& shipped, Table& request_tables) {
   const auto sum = shipped.find_text("quiet");
   if (sum == nullptr) return {};

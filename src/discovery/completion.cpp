@@ -51,7 +51,9 @@ void set_date_and_addresses(CompletedDescription& done, const scenario::Scenario
   }
 }
 
-/// A description may turn off a healthcheck that Docker would run, so that only gets a notice.
+/// Checks that each service which another one waits for (`service_healthy`) has a healthcheck, and throws
+/// `CannotRun` if not. A healthcheck that the description turns off only causes a notice, since Docker would
+/// still run it.
 void check_awaited_healthchecks(Notices& notices, scenario::Table& tree, const scenario::Scenario& read) {
   for (const NodeId node : nodes_with_images(read))
     for (const auto& [name, dependency] : container_of(read, node).dependencies)
@@ -75,7 +77,7 @@ void check_awaited_healthchecks(Notices& notices, scenario::Table& tree, const s
       }
 }
 
-/// Returns 0 if it has none.
+/// Returns a port of the service that is not ephemeral, preferring TCP. Returns 0 if there is none.
 std::uint16_t lasting_port_of(const metrics::ProgramResult::Service& service, NodeId node) {
   for (const std::set<std::uint16_t>* ports : {&service.tcp, &service.udp})
     if (const auto port = std::ranges::find_if_not(
@@ -85,8 +87,8 @@ std::uint16_t lasting_port_of(const metrics::ProgramResult::Service& service, No
   return 0;
 }
 
-/// Says which node is which service, and what the first run has shown of it. `services` is empty if that run
-/// failed.
+/// Adds a notice that maps nodes to services, with what the first run showed about each. `services` is empty
+/// if that run failed.
 void report_services(Notices& notices, const scenario::Scenario& read, const Services& services) {
   std::vector<std::string> all;
   for (const NodeId node : nodes_with_images(read))
@@ -99,6 +101,7 @@ void report_services(Notices& notices, const scenario::Scenario& read, const Ser
     notices.push_back(printable(fmt::format("{}: {}", read.file, fmt::join(all, ", "))));
 }
 
+/// Whether no container crashed, and no long-running container received a packet from another node.
 bool is_silent(const Services& services) {
   return std::ranges::none_of(services, [](const auto& each) {
     return each.has_crashed || (!each.senders.empty() && !each.has_finished);
@@ -116,6 +119,7 @@ bool is_silent(const Services& services) {
                             fmt::join(names, ", "))));
 }
 
+/// Marks a service as a one-off job: it is not a cluster member, and gets no requests.
 void note_job(scenario::Table& service) {
   service.set("member", false);
   for (const char* const key :
@@ -123,7 +127,8 @@ void note_job(scenario::Table& service) {
     service.set(key, false);
 }
 
-/// A job cannot answer requests, so the first look makes none but the healthcheck.
+/// Removes all requests from a service except its healthcheck. The first run must not make them, since the
+/// service may be a job, which cannot respond.
 void keep_only_the_start(scenario::Table& service) {
   for (const char* const key : {"write", "delete", "read", "members", "agree", "roles", "actions", "remove",
                                 "join", "leave", "setup", "owned"})
@@ -132,7 +137,9 @@ void keep_only_the_start(scenario::Table& service) {
                 [](const scenario::Member& each) { return each.key != scenario::kHealthcheck; });
 }
 
-/// A cluster that does not form gets no writes and no operations. A scenario that needs them is not to blame.
+/// If `tree` is invalid and its cluster does not form, throws `CannotRun` with the reason why it does not
+/// form. Such a cluster gets no writes or operations from the known server, so a validation error about
+/// missing ones would mislead the user.
 void refuse_if_invalid_and_unformed(runner::Runner& runner, const scenario::Table& tree) {
   const std::string within = "nodes.start_within=2m";
   try {
@@ -144,6 +151,8 @@ void refuse_if_invalid_and_unformed(runner::Runner& runner, const scenario::Tabl
   }
 }
 
+/// Makes the first run, records each service's port and whether it is a job, and then tries to recognize a
+/// known server.
 void add_what_a_run_shows(runner::Runner& runner, CompletedDescription& done, const scenario::Scenario& read,
                           const HasProgram& has_program) {
   scenario::Table& tree = done.tree;

@@ -1,4 +1,4 @@
-// Completes a description whose nodes run in images, so that each later run needs no further look.
+// Completes a description whose nodes run in container images, so that later runs need no discovery.
 #pragma once
 
 #include "discovery/services.hpp"
@@ -6,8 +6,9 @@
 
 namespace hearsay::discovery {
 
-/// One run without faults shows the jobs and the ports. If the description has no requests, it gets those of
-/// a known server. `read` is what the tree says now.
+/// Runs the containers without faults to find their ports, and which of them are one-off jobs, and adds that
+/// to `done`. If the description has no requests, it gets those of a known server that the containers run.
+/// `read` is the scenario parsed from `done.tree`. If the containers cannot run, the result has a `refusal`.
 CompletedDescription complete(runner::Runner& runner, CompletedDescription done,
                               const scenario::Scenario& read, const HasProgram& has_program);
 

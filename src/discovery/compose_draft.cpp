@@ -32,7 +32,8 @@ extends = {2}
 # restart_after = "20s"
 )";
 
-/// The search for requests starts the first three nodes alone.
+/// Finds requests for the services of a compose file. The probe starts only the first three nodes, so those
+/// must be cluster members.
 DraftedRequests requests_of_services(runner::Runner& runner, const scenario::Scenario& scenario) {
   bool can_probe = scenario.cluster.nodes >= drafting::kNodes;
   for (NodeId node = 0; can_probe && node < drafting::kNodes; ++node)

@@ -56,20 +56,23 @@ constexpr std::string_view kDraft = R"(# A server, for Hearsay. On a virtual mac
 # probability = "20%"
 {log})";
 
+/// A candidate configuration, and what a probe of three nodes observed with it.
 struct Draft {
   scenario::ProgramConfig programs;
   drafting::InitialProbe seen;
+  // The number of nodes if a single process hosts all of them, otherwise 0.
   std::size_t nodes_in_process = 0;
 };
 
-/// How many ports follow each other from the first on.
+/// Returns how many ports at the start of the list are consecutive numbers.
 std::size_t in_a_row(const Ports& ports) {
   std::size_t count = 0;
   while (count < ports.size() && ports[count] == ports[0] + count) ++count;
   return count;
 }
 
-/// A number in a command, with the name of localhost before it if there is one.
+/// A possible port number in a command, with offsets into the command. `begin` includes a prefix such as
+/// "localhost:", and `digits` is where the number starts.
 struct PortInCommand {
   std::size_t begin;
   std::size_t digits;
@@ -88,8 +91,10 @@ std::vector<PortInCommand> ports_in_command(std::string_view command) {
   return all;
 }
 
-/// Its own ports become {port} or {port+N}. Others are peers if they are near them, or if the node looked for
-/// them: one is the first node, and several in a row are all.
+/// Replaces the port numbers in `command` with placeholders, for nodes that share one host. A port that the
+/// node listens on becomes {port} or {port+N}, relative to `base`. Another port belongs to a peer if it is
+/// close to one of those, or if the node tried to connect to it. A single peer port becomes {first:…}, and a
+/// list of them becomes {peers…} or {nodes…}.
 std::string with_placeholders(const std::string& command, int base, const drafting::InitialProbe& seen) {
   constexpr int kNear = 20;
   const auto is_own = [&](int port) {
@@ -129,7 +134,8 @@ std::string with_placeholders(const std::string& command, int base, const drafti
   return text + command.substr(done);
 }
 
-/// A name in the command that nobody has stands for all nodes. Returns whether there was any.
+/// Makes each host name that failed to resolve, and that occurs in the command, resolve to all nodes. Returns
+/// whether any name was added.
 bool add_missing_names(const drafting::InitialProbe& seen, scenario::ProgramConfig& programs) {
   const std::size_t before = programs.names.size();
   for (const std::string& name : seen.unknown_names)
@@ -158,7 +164,9 @@ std::string deployment_of(const scenario::ProgramConfig& programs) {
   return text;
 }
 
-/// Nodes get machines of their own, unless they talk only if they share one.
+/// Probes deployments of the command, and returns the best one. Each node gets its own machine, unless the
+/// nodes communicate only if they share a host. Three or more consecutive ports suggest that one process
+/// hosts all nodes.
 Draft best_draft(const std::string& command, const drafting::InitialProbe& alone) {
   const Ports& ports = in_a_row(alone.udp) > in_a_row(alone.tcp) ? alone.udp : alone.tcp;
   const bool has_port = command.contains("{port");
@@ -211,7 +219,8 @@ std::string remarks_on(const Draft& draft) {
   return text;
 }
 
-/// One line of each kind: lines that differ only in their numbers are alike.
+/// Returns sample log lines as TOML comments, one of each kind. Lines that differ only in their digits are of
+/// the same kind.
 std::string sample_of(const std::vector<std::string>& log) {
   constexpr std::size_t kMaxLines = 20;
   std::set<std::string> kinds;
@@ -235,7 +244,8 @@ std::string shape_of(const Draft& draft) {
              : "";
 }
 
-/// Clients use HTTP or TCP rather than UDP.
+/// Chooses the draft's `port`, which takes client requests. Prefers HTTP, then other TCP ports, since clients
+/// rarely use UDP.
 std::uint16_t port_of(const Draft& draft) {
   const bool is_fixed = !shape_of(draft).empty() || draft.programs.command.contains("{port");
   const std::uint16_t first = draft.programs.server.value().port;
@@ -247,7 +257,8 @@ std::uint16_t port_of(const Draft& draft) {
   return lasting == tcp.end() || std::ranges::contains(tcp, first) ? first : *lasting;
 }
 
-/// The date is late in the day, so that a certificate of today is valid.
+/// Returns the TOML text of the draft. Its `date` is the end of the current day, so that a certificate issued
+/// today is already valid.
 std::string text_of(const Draft& draft, const DraftedRequests& requests, const drafting::InitialProbe& alone,
                     const DraftNames& names) {
   return fmt::format(kDraft, fmt::arg("ports", alone.ports_in_words()), fmt::arg("hearsay", names.hearsay),
@@ -269,7 +280,7 @@ std::string text_of(const Draft& draft, const DraftedRequests& requests, const d
 DescriptionDraft draft_description(runner::Runner& runner, const std::string& command,
                                    const drafting::InitialProbe& alone, const DraftNames& names) {
   const Draft draft = best_draft(command, alone);
-  // With five nodes, some learn of a death only by gossip.
+  // Requests are tried with five nodes, so that some nodes learn of a death only by gossip.
   const auto why_not = [&](const DraftedRequests& each, std::string_view faults) {
     return trouble_of(runner, text_of(draft, each, alone, names).append(faults), {"cluster.nodes=5"});
   };

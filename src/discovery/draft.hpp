@@ -7,19 +7,22 @@
 
 namespace hearsay::discovery {
 
+/// A generated description, for the user to edit.
 struct DescriptionDraft {
   std::string text;
-  std::string remarks;  ///< lines that say which requests were tried, and what came of them
+  std::string remarks;  ///< Lines for the terminal that say which requests were tried, and with what result.
 };
 
-/// The commands in the comments of a draft have these words.
+/// The names to use in the example commands in a draft's comments: Hearsay's executable, and the draft's
+/// file.
 struct DraftNames {
   std::string hearsay;
   std::string file;
 };
 
-/// A commented description to start from. `alone` is the first look at the command. This runs three nodes
-/// several times, to see how they find each other and which requests work.
+/// Drafts a commented description of the server that `command` starts. `alone` is the result of
+/// `drafting::initial_probe` for the command. This runs small clusters several times, to see how the nodes
+/// find each other and which requests work.
 DescriptionDraft draft_description(runner::Runner& runner, const std::string& command,
                                    const drafting::InitialProbe& alone, const DraftNames& names);
 

@@ -19,7 +19,8 @@ namespace {
 
 constexpr std::size_t kMaxTriedRequests = 4;
 
-/// A node is killed for good, and another one restarts before the others can have noticed its death.
+/// The faults that test `members`. One node is killed permanently, and another one restarts before its peers
+/// can have noticed its death.
 constexpr std::string_view kKillAndRestart = R"(
 [[fault]]
 kind = "kill"
@@ -32,7 +33,8 @@ at = "20s"
 restart_after = "1s"
 )";
 
-/// Patterns and filters are literal strings where they can be, so that they need no escapes.
+/// Formats a request as a line of TOML. Patterns and filters become literal strings where possible, so that
+/// they need no escapes.
 std::string request_line(std::string_view key, const scenario::RequestSpec& request, std::uint16_t port) {
   using Form = scenario::RequestSpec::Form;
   std::vector<std::string> parts;
@@ -72,10 +74,15 @@ std::string as_comments(std::string_view lines) {
   return text;
 }
 
+/// Candidate requests as lines of TOML, and the result of running the draft with them.
 struct TriedLines {
   std::string lines;
-  bool sees_most = false;        ///< A bug that these lines show must not be hidden by weaker ones.
-  bool may_miss_deaths = false;  ///< A death that a node learns by gossip may have another line in its log.
+  /// Whether the candidate has `identity`, and so observes the most. A bug that it shows must not be hidden
+  /// by falling back to a weaker candidate.
+  bool sees_most = false;
+  /// Whether the candidate matches log lines about deaths. A death learned by gossip may be logged with
+  /// different words.
+  bool may_miss_deaths = false;
   RunTrouble trouble = {};
 
   bool shows_a_bug() const {
@@ -83,7 +90,8 @@ struct TriedLines {
   }
 };
 
-/// Returns the first lines that work, or else the first ones.
+/// Tries the candidates in order, and returns the first one that works, or that has `sees_most` and shows a
+/// bug. If there is none, returns the first candidate.
 TriedLines first_that_works(std::vector<TriedLines> all,
                             const std::function<RunTrouble(const std::string&)>& try_lines) {
   all.resize(std::min(all.size(), kMaxTriedRequests));
@@ -121,7 +129,7 @@ DraftedRequests guessed_requests(const drafting::InitialProbe& seen, std::uint16
     requests.members =
         R"(# members = { http = "GET /members", jq = '.[] | select(.state == "alive") | .name', every = "1s" })"
         "\n";
-  } else if (is_one_process) {  // All nodes share one log.
+  } else if (is_one_process) {  // All nodes share one log, so `read` has to inspect the packets.
     requests.versions += "read = { wire = 'v(\\d+)' }\n" + run;
   } else if (seen.reads_input) {
     requests.versions += log + "# read = { stdin = \"list\\n\", match = 'v(\\d+)', every = \"1s\" }\n";

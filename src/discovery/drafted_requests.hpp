@@ -1,6 +1,6 @@
 #pragma once
 
-// The requests of a drafted description.
+// Chooses the requests of a drafted description, and tries them out.
 
 #include <cstdint>
 #include <functional>
@@ -12,23 +12,26 @@
 
 namespace hearsay::discovery {
 
-/// Each part is whole lines of TOML.
+/// The requests of a draft. `headers`, `versions` and `members` each hold complete lines of TOML.
 struct DraftedRequests {
   std::string headers = {};
-  std::string versions = {};      ///< It has `write` and `read`.
-  std::string members = {};       ///< It may have `identity`, too.
-  std::string remarks = {};       ///< These plain lines say which requests were tried, and what came of them.
-  bool do_writes_spread = false;  ///< In a run with these requests, each write reached all nodes.
+  std::string versions = {};      ///< The keys `write` and `read`.
+  std::string members = {};       ///< The key `members`, and perhaps `identity`.
+  std::string remarks = {};       ///< Plain text that says which requests were tried, and with what result.
+  bool do_writes_spread = false;  ///< Whether each write reached all nodes in a run with these requests.
 };
 
-/// Returns the usual requests for a server that listens like this. `port` is its key of that name.
+/// Returns typical, untested requests for a server that listens as `seen` describes. `port` is the value of
+/// the description's key `port`.
 DraftedRequests guessed_requests(const drafting::InitialProbe& seen, std::uint16_t port,
                                  bool is_one_process = false);
 
-/// Runs the description with these requests and faults.
+/// Runs the draft with `requests` and the TOML in `faults`, and returns what went wrong.
 using TryRequests = std::function<RunTrouble(const DraftedRequests& requests, std::string_view faults)>;
 
-/// Finds requests in a run of three nodes, and tries each. A guess that does not work becomes a comment.
+/// Infers requests from a run of three nodes, and tests the candidates with `why_not`. A request that does
+/// not work is commented out. `is_evaluated_anyway` says that the description needs no working request, as
+/// for a compose file.
 DraftedRequests tried_requests(const scenario::ProgramConfig& programs, const drafting::InitialProbe& seen,
                                std::uint16_t port, const TryRequests& why_not, bool is_evaluated_anyway);
 

@@ -14,8 +14,8 @@ namespace hearsay::discovery {
 
 namespace {
 
-/// A storm would stall the command before its first result. The run has seen the services by then, so it may
-/// end.
+/// Runs the scenario once, with a traffic limit. Without the limit, a traffic storm would stall the command
+/// before its first result. Ending early is safe, since the run has observed the services by then.
 metrics::Outcome outcome_of_one_run(runner::Runner& runner, scenario::Scenario scenario) {
   constexpr std::uint64_t kPacketsOfNode = 10'000;
   scenario.plan.traffic_limit = {kPacketsOfNode * scenario.cluster.nodes, 10 * kSecond};
@@ -28,7 +28,8 @@ metrics::Outcome outcome_of_one_run(runner::Runner& runner, scenario::Scenario s
 
 }  // namespace
 
-/// Values that no request uses are no mistake once a setting has changed [nodes].
+/// `nodes.hangs_after` is set to the value that it already has. Once any setting changes [nodes], the reader
+/// accepts values that no request uses.
 Services services_after(runner::Runner& runner, const scenario::Table& tree, const scenario::Scenario& read,
                         const std::string& length) {
   const std::vector<std::string> settings = {
@@ -56,7 +57,7 @@ RunTrouble trouble_of(runner::Runner& runner, const std::string& description,
 } catch (const CannotRun& error) {
   std::string_view why = error.what();
   why = why.substr(0, why.find('\n'));
-  // A clause that ends with a colon leads to the next lines.
+  // Drop a last clause that ends with a colon, since it introduces the lines that were cut off.
   return {printable(why.ends_with(':') ? why.substr(0, why.rfind(';')) : why),
           {},
           dynamic_cast<const WritesFail*>(&error) != nullptr};

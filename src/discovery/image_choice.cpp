@@ -19,7 +19,8 @@
 namespace hearsay::discovery {
 namespace {
 
-/// Returns the container of a node with the image that it asks for now.
+/// Returns the container of a node. With `nodes.pinned = false`, the pin is removed from its image name, so
+/// that the current image is used.
 scenario::Container wanted_container(const scenario::Scenario& read, NodeId node) {
   scenario::Container container = container_of(read, node);
   if (!read.programs.pins_images && images::has_pin(container.image))
@@ -27,8 +28,9 @@ scenario::Container wanted_container(const scenario::Scenario& read, NodeId node
   return container;
 }
 
-/// All builds come first, since a service may use the image of a later one. Equal builds give one image,
-/// which has the first of their names. Returns that for each name.
+/// Builds all images. This happens before any image is resolved, since a service may use the image that a
+/// later service builds. Identical builds give one image, under the first of their names. Returns a map from
+/// each name to that first name.
 std::map<std::string, std::string> build_all(const scenario::Scenario& read) {
   using Named = std::pair<scenario::ImageBuild, std::vector<std::string>>;
   std::vector<Named> all;
@@ -52,9 +54,11 @@ std::map<std::string, std::string> build_all(const scenario::Scenario& read) {
   return built_as;
 }
 
-/// Returns what follows the name of the image in a caveat, if one is needed.
+/// Returns a caveat if the image may be out of date. The text continues a sentence that starts with the
+/// image's name.
 std::optional<std::string> caveat_for(const scenario::Container& container, const images::Image& image) {
-  static std::set<std::string> chosen;  // A command may read a description again that it has completed.
+  // The images that this process has pinned. They get no caveat if a completed description is loaded again.
+  static std::set<std::string> chosen;
   if (!images::has_pin(container.image)) {
     chosen.insert(image.pinned());
     if (image.why_cached.empty()) return std::nullopt;
@@ -80,7 +84,8 @@ void add_healthcheck_of(const images::Image& image, scenario::Table& service) {
 CompletedDescription with_images(scenario::Table tree, const scenario::Scenario& read) {
   host::Isolation::check_for_images();
   const std::map<std::string, std::string> built_as = build_all(read);
-  tree.table_at("nodes").erase("pinned");  // A failure of this run must name its own images.
+  // A scenario saved from this run must keep its pins, so that it runs the same images.
+  tree.table_at("nodes").erase("pinned");
   std::set<std::string> caveats;
   for (const NodeId node : nodes_with_images(read)) {
     scenario::Container container = wanted_container(read, node);

@@ -5,11 +5,12 @@
 
 namespace hearsay::discovery {
 
-/// Builds or gets each image, and writes its id and its healthcheck into the tree. A caveat names each image
-/// that may be old. Throws CannotRun.
+/// Builds or pulls each image, and writes its pinned id and its healthcheck into `tree`. Adds a caveat for
+/// each image that may be out of date. `read` is the scenario parsed from `tree`. Throws `CannotRun`.
 CompletedDescription with_images(scenario::Table tree, const scenario::Scenario& read);
 
-/// `read` must outlive the result.
+/// Returns a function that checks whether a node's image contains a program. `read` must outlive that
+/// function.
 HasProgram programs_of_images(const scenario::Scenario& read);
 
 }  // namespace hearsay::discovery

@@ -34,7 +34,8 @@ std::set<std::filesystem::path> configuration_files_in(const scenario::Mount& mo
   return files;
 }
 
-/// Returns the command, the variables and the mounted configuration of a node, without its files of secrets.
+/// Returns the text in which to search for a node's credentials: its command, its environment, and its
+/// mounted configuration files except for secrets. Comments are removed, and variables are expanded.
 std::string configuration_of(const scenario::Scenario& read, NodeId node) {
   const scenario::Container& container = container_of(read, node);
   const scenario::Group* const group = scenario::group_of(read.programs, node);
@@ -58,8 +59,8 @@ std::string configuration_of(const scenario::Scenario& read, NodeId node) {
   return text;
 }
 
-/// The first guess has no credentials. If an entry has several patterns, their first matches belong together,
-/// and so on.
+/// Returns the credentials to try, each as keys for [nodes]. The first guess is empty. If a [[credentials]]
+/// entry has several patterns, such as a user and a password, each guess combines their n-th matches.
 std::vector<Table> guesses_of_credentials(const Table& shipped, const std::string& configuration) {
   constexpr std::size_t kMaxGuesses = 6;
   std::vector<Table> all(1);
@@ -86,7 +87,8 @@ std::string name_of_probe(std::size_t number, std::uint16_t port) {
   return fmt::format("probe-{}-{}", number, port);
 }
 
-/// Each probe becomes an invariant for each port of the node.
+/// Adds each probe to `keys` as an invariant on its default port, or on every TCP port of the node if the
+/// default port is closed.
 void add_probes(std::vector<Table> probes, const metrics::ProgramResult::Service& service, Table& keys) {
   for (std::size_t i = 0; i < probes.size(); ++i)
     for (const std::uint16_t port : service.tcp)
@@ -145,7 +147,7 @@ std::map<NodeId, NodeAccess> probe(runner::Runner& runner, const Table& tree, co
       add_probes(probes, services.at(node), keys);
       scenario::merge_nodes(table_of_node(asking, read, node), std::move(keys));
     }
-    // A server may accept credentials only after it has elected a leader.
+    // Runs with credentials last longer, since a server may accept them only after it has elected a leader.
     const Services answered = services_after(runner, asking, read, guess == 0 ? "5s" : "1m");
     std::erase_if(open, [&](const auto& each) {
       const auto& [node, guesses] = each;

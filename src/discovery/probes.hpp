@@ -1,22 +1,28 @@
-// Finds out how the containers of a known server can be asked: on which ports, and with which password.
+// Finds out how to query the containers of a known server: on which ports, and with which credentials.
 //
-// A description in scenarios/servers/images has two lists for that:
+// The server's description in scenarios/servers/images has two lists for this purpose.
 //
-// [[probe]]        `request` must succeed on the port that stands for the usual `port`. Else the node gets no
-//                  request to that port, or with `for`, none of those keys. `value` names what its pattern
-//                  finds. `selects` names the nodes on which it succeeds, for `needs_all` and its like.
-//                  A probe with `caveat` or `refusal` looks for a bad setting. If it succeeds, that sentence
-//                  becomes a warning or an error.
-// [[credentials]]  `find` has a pattern for each value, such as a password. The other keys belong to [nodes].
+// Each [[probe]] has a `request` and a default `port`. The request is sent to that port, or to all TCP ports
+// of the node if that port is closed. The port on which it succeeds replaces the default one. If it succeeds
+// on none, the node gets no request for that port. Optional keys:
+//  - `for`: a failure disables only the listed keys of [nodes].
+//  - `value`: the name under which to save the text that the request's pattern captures.
+//  - `selects`: a name for the set of nodes on which the probe succeeds, for use in `needs_all`, `needs_any`
+//    and `needs_quorum`.
+//  - `caveat`, `refusal`: the probe detects a bad setting. If it succeeds, this text becomes a warning or an
+//    error, respectively.
 //
-// It may also have these keys:
+// Each [[credentials]] entry has a table `find`, with one pattern for each value, such as a password. The
+// patterns are matched against the node's configuration. The entry's other keys are added to [nodes].
 //
-// quiet            A recovery period that follows the values.
-// premises         For an invariant of the usual description, what takes the place of its `needs_all`.
-// formed_by        The cluster has not formed unless this invariant holds without faults.
+// The description may also have these keys:
+//  - `quiet`: the recovery period, as an expression over the probed values.
+//  - `premises`: for each named invariant of the base description, the keys that replace its `needs_all`.
+//  - `formed_by`: an invariant that must hold without faults, or else the cluster counts as not formed.
 //
-// A probe says nothing about the state of the cluster. So a check whose probes succeed is always kept.
-// Hearsay asks a node over its own loopback interface, so only a probe shows that it refuses other clients.
+// A probe tests only whether a request is possible, not whether the cluster is healthy. So a check whose
+// probes succeed is always kept, even if it fails. Hearsay queries a node over that node's loopback
+// interface, so only a probe can reveal that the node rejects remote clients.
 #pragma once
 
 #include <cstdint>
@@ -30,25 +36,27 @@
 
 namespace hearsay::discovery {
 
-/// How one node can be asked.
+/// What the probes have found out about one node.
 struct NodeAccess {
-  std::map<std::int64_t, std::int64_t> ports =
-      {};                                  ///< It has the node's own port for each usual one that answers.
-  std::set<std::string> refused = {};      ///< These keys of [nodes] do not work on it.
-  scenario::Table keys = {};               ///< It needs these keys of [nodes], such as "login" and "values".
-  std::set<std::string> selected_by = {};  ///< See `selects`.
+  /// Maps each default port whose probe succeeded to the node's actual port.
+  std::map<std::int64_t, std::int64_t> ports = {};
+  std::set<std::string> refused = {};  ///< The keys of [nodes] that do not work on this node.
+  scenario::Table keys = {};  ///< The keys of [nodes] that this node needs, such as `login` and `values`.
+  std::set<std::string> selected_by = {};  ///< The `selects` names of the probes that succeeded.
   bool needs_credentials = false;
   std::set<std::string> caveats = {};
+  /// Why the node's configuration cannot be tested; empty if it can.
   std::string refusal = {};
 };
 
-/// Probes these nodes, in one short run for each guess of the credentials. Throws CannotRun.
+/// Probes `nodes` as the description `shipped` specifies, with one short run for each guess of the
+/// credentials. Throws `CannotRun`.
 std::map<NodeId, NodeAccess> probe(runner::Runner& runner, const scenario::Table& tree,
                                    const scenario::Scenario& read, const scenario::Table& shipped,
                                    const std::vector<NodeId>& nodes, const Services& services);
 
-/// If a password of this node comes from a mounted file, saved scenarios get a reference to that file
-/// instead.
+/// If a password of `node` was found in a mounted file, changes `tree` so that saved scenarios refer to that
+/// file instead of containing the password.
 void refer_to_mounted_passwords(scenario::Table& tree, const scenario::Scenario& read,
                                 const scenario::Table& shipped, NodeId node);
 

@@ -26,13 +26,16 @@ using scenario::Member;
 using scenario::Table;
 using Keys = std::vector<std::string>;
 
+/// Adds the requests of one `ServerCandidate` to a description, and tests them in fault-free runs. It works
+/// on a copy of the tree, which `finish` writes back.
 class Recognition {
  public:
   Recognition(runner::Runner& runner, CompletedDescription& done, const scenario::Scenario& read,
               const FirstRun& first, ServerCandidate server)
       : runner_(runner), done_(done), read_(read), first_(first), server_(std::move(server)) {}
 
-  /// Returns false, and adds nothing, if neither members nor data can be checked.
+  /// Adds the requests for the main cluster. Returns false, and leaves the tree unchanged, if neither members
+  /// nor data can be checked.
   bool add() {
     for (NodeId node = 0; node < read_.cluster.nodes; ++node)
       if (!server_.request_tables.contains(node)) table_of_node(tree_, read_, node).set("member", false);
@@ -58,7 +61,8 @@ class Recognition {
     return true;
   }
 
-  /// A scenario has one list of members, and one kind of writes. A second cluster gets only its invariants.
+  /// Adds only the invariants, for a second cluster in the same description. A scenario has a single
+  /// membership and a single kind of write, and those belong to the main cluster.
   void add_invariants() {
     add_access();
     take_if_evaluable({"invariants"});
@@ -112,7 +116,8 @@ class Recognition {
             server_.request_tables.size()));
   }
 
-  /// Returns the tree with these keys of the known server on its nodes.
+  /// Returns `tree` with the known server's `keys` added to each of its nodes. What the tree already has
+  /// takes precedence.
   Table with(Table tree, const Keys& keys) const {
     for (const auto& [node, request_tables] : server_.request_tables)
       for (const std::string& key : keys) {
@@ -138,7 +143,8 @@ class Recognition {
                          [this](const std::string& key) { return nodes_with(key) > 0; });
   }
 
-  /// Adds the server's own "setup", once. Returns whether it did.
+  /// Adds the known server's `setup`, which joins the nodes. Returns false if it has none, or if it was added
+  /// before.
   bool form_cluster() {
     if (nodes_with("setup") == 0 || std::exchange(has_setup_, true)) return false;
     tree_ = with(tree_, {"setup"});
@@ -146,7 +152,8 @@ class Recognition {
     return true;
   }
 
-  /// A check is left out only if its run could not judge it, as when the log lacks its lines.
+  /// Tries `keys` in a run, and adds them even if a check fails. They are left out, with a notice, only if
+  /// the run could not evaluate them, for example because the expected log lines are missing.
   RunTrouble take_if_evaluable(const Keys& keys) {
     if (nodes_with(keys.front()) == 0) return {};
     RunTrouble trouble = trouble_with(keys);
@@ -159,8 +166,9 @@ class Recognition {
     return trouble;
   }
 
-  /// If the cluster does not form, "members" stays, and the command's own run tells which node is missing.
-  /// Hearsay does not finish the work of a job.
+  /// Adds the requests one at a time, after they have failed together. If the cluster does not form,
+  /// `members` is kept, so that the command's real run reports which node is missing. If the description has
+  /// a job, Hearsay does not join the nodes, since that may be the job's purpose.
   void take_one_by_one() {
     if (nodes_with("members") > 0 && take_if_evaluable({"identity"}).has_run()) {
       take({"members"});
@@ -200,8 +208,9 @@ class Recognition {
     }
   }
 
-  /// These would change the cluster, so they are not tried. A command needs its program, and knows only the
-  /// usual port.
+  /// Adds the operations (`join`, `leave`, `remove`, roles and actions) without trying them, since they would
+  /// change the cluster. An operation that runs a command is left out unless the image has that program, and
+  /// the nodes use the default port without credentials.
   void add_operations() {
     std::set<std::string> programs;
     std::set<std::string> left_out;
@@ -239,10 +248,13 @@ class Recognition {
   Keys taken_;
   bool has_setup_ = false;
   bool has_formed_ = true;
-  bool loses_without_faults_ = false;  // Then a lost version does not only warn.
+  // Whether the write check failed without faults. The shipped expectations, which may turn a lost write into
+  // a warning, are then not added.
+  bool loses_without_faults_ = false;
 };
 
-/// Returns the nodes of each known program that several members run. The most frequent one comes first.
+/// Groups the cluster members by the known program that they run. Returns the groups that have at least two
+/// nodes, largest first.
 std::vector<std::vector<NodeId>> nodes_of_known_programs(const scenario::Scenario& read,
                                                          const Services& services) {
   std::map<std::string_view, std::vector<NodeId>> known;
@@ -257,7 +269,8 @@ std::vector<std::vector<NodeId>> nodes_of_known_programs(const scenario::Scenari
   return all;
 }
 
-/// A server may exit with 0 after a bad option, and then looks like a job.
+/// Adds a caveat for each job that has the servers' `image` but received no packets. It may really be a
+/// server that exited with 0 because of a bad option.
 void flag_idle_jobs(const std::string& image, const scenario::Scenario& read, const Services& services,
                     CompletedDescription& done) {
   for (const NodeId node : nodes_with_images(read))
@@ -307,7 +320,8 @@ RecognitionLevel recognize(runner::Runner& runner, CompletedDescription& done, c
   const std::set<NodeId> gossiping = gossiping_nodes(read, first.services);
   std::optional<CompletedDescription> unchecked;
   for (const std::vector<NodeId>& nodes : nodes_of_known_programs(read, first.services)) {
-    // Servers that never talk, beside services that do, are a cluster only if Hearsay can join them.
+    // If these servers never talk to each other while other services do, they count as a cluster only if the
+    // known server has a `setup` to join them.
     const bool are_idle = !gossiping.empty() && !talk_to_each_other(nodes, first.services);
     CompletedDescription marked = done;
     mark_recognized(nodes, read, first.services, marked);

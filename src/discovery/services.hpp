@@ -1,6 +1,7 @@
 #pragma once
 
-// A description with images, as a tree that Hearsay completes.
+// Helpers for completing a description with container images. Throughout this module, `tree` is the
+// description's TOML tree, which gets edited, and `read` is the scenario that was parsed from it.
 
 #include <functional>
 #include <set>
@@ -16,32 +17,32 @@ namespace hearsay::discovery {
 /// Returns the table that describes a node: that of its group, or else [nodes].
 scenario::Table& table_of_node(scenario::Table& tree, const scenario::Scenario& read, NodeId node);
 
-/// Returns only the cluster and its nodes, as TOML.
+/// Returns the [cluster] and [nodes] tables of `tree` as TOML, without the keys `logs` and `coverage`.
 std::string without_faults(const scenario::Table& tree);
 
 std::vector<NodeId> nodes_with_images(const scenario::Scenario& read);
 const scenario::Container& container_of(const scenario::Scenario& read, NodeId node);
 std::string name_of_service(const scenario::Scenario& read, NodeId node);
 
-/// It has what a run has shown of each node.
+/// What a run has observed of each node, indexed by node id.
 using Services = std::vector<metrics::ProgramResult::Service>;
 
-/// Whether one of these nodes has sent a packet to another one of them.
+/// Whether any of `nodes` has sent a packet to another of them.
 bool talk_to_each_other(const std::vector<NodeId>& nodes, const Services& services);
 
-/// Returns the members that talk to another member with the same program.
+/// Returns the cluster members that exchange packets with another member that runs the same program.
 std::set<NodeId> gossiping_nodes(const scenario::Scenario& read, const Services& services);
 
-/// Whether the image of a node has a program.
+/// Returns whether the image of a node contains a program.
 using HasProgram = std::function<bool(NodeId node, const std::string& program)>;
 
-/// A description with all that Hearsay has added so far.
+/// A description, with everything that discovery has added so far.
 struct CompletedDescription {
   scenario::Table tree;
-  std::vector<std::string> notices =
-      {};  ///< These sentences say what Hearsay has found out, or has left out.
-  std::vector<std::string> caveats = {};  ///< See scenario::Scenario.
-  std::string refusal = {};               ///< It says why the containers cannot run. It is empty if they can.
+  /// Messages for the user about what was discovered or left out.
+  std::vector<std::string> notices = {};
+  std::vector<std::string> caveats = {};  ///< Warnings to show beside the verdict, such as an old image.
+  std::string refusal = {};               ///< Why the containers cannot run; empty if they can.
 };
 
 }  // namespace hearsay::discovery

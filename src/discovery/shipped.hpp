@@ -1,4 +1,4 @@
-// The servers whose descriptions come with Hearsay.
+// The known servers, whose descriptions are compiled into Hearsay from scenarios/servers.
 #pragma once
 
 #include <array>
@@ -11,11 +11,12 @@ namespace hearsay::discovery {
 
 struct KnownServer {
   std::string_view program;
-  std::string_view verb;  // its first argument, which users may leave out
+  std::string_view verb;  // The subcommand that starts a node, such as "agent". Users may omit it.
+  /// A hint on how to install the server.
   std::string_view install;
-  std::string_view like = program;   // whose description it has
-  std::string_view runs = program;   // the program of its nodes
-  std::string_view upstream = runs;  // Its makers call that program so.
+  std::string_view like = program;   // The name of the shipped description that it uses.
+  std::string_view runs = program;   // The executable that its nodes run.
+  std::string_view upstream = runs;  // The upstream name of that executable, if Debian renames it.
 };
 
 inline constexpr std::array kKnownServers = {
@@ -32,20 +33,22 @@ inline constexpr std::array kKnownServers = {
     KnownServer{"prometheus-alertmanager", "", "on Debian and Ubuntu: apt install prometheus-alertmanager",
                 "prometheus-alertmanager", "prometheus-alertmanager", "alertmanager"}};
 
-/// The text of a file below scenarios/servers, such as "serf.toml". Empty if there is none.
+/// Returns the text of a file below scenarios/servers, such as "serf.toml", or an empty string if there is
+/// none.
 std::string_view shipped_file(std::string_view name);
 
-/// Returns the description with this name, such as "serf", with the files that it includes.
+/// Parses the shipped description with this name, such as "serf", and resolves the files that it includes.
 scenario::Table shipped_tree(std::string_view name);
 
-/// Returns "redis-server" for "redis", and so on. It returns any other word as it is.
+/// Maps a common name to its program, such as "redis" to "redis-server". Returns any other word unchanged.
 std::string_view program_called(std::string_view word);
 
-/// Returns the known servers that a process with this name may be: Redis may be a cluster or a Sentinel. The
-/// name may be cut to 15 bytes.
+/// Returns the known servers that a process with this name may be. There can be several: redis-server may be
+/// a cluster node or a Sentinel. The name may be truncated to 15 bytes, as the kernel does.
 std::vector<const KnownServer*> servers_behind(std::string_view process);
 
-/// Returns the description of a known server as it holds in an image. Its knobs have become values.
+/// Returns the description of a known server, merged with its overrides in scenarios/servers/images. Each
+/// knob is fixed at its first value.
 scenario::Table description_in_image(const KnownServer& known);
 
 }  // namespace hearsay::discovery

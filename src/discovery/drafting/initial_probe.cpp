@@ -27,7 +27,8 @@ namespace {
 using harness::FailureCauses;
 using host::net::Protocol;
 
-/// A line of a log may have that word, too.
+/// Whether `line` is Maelstrom's `init_ok` response. It must look like a JSON message, since a log line may
+/// contain that word too.
 bool responds_to_init(std::string_view line) {
   static const scenario::Pattern response(R"(^\s*\{.*"type"\s*:\s*"init_ok")");
   return response.is_in(line) && line.contains("\"body\"");
@@ -66,7 +67,7 @@ class InitialProbeTrial final : ServerTrial {
     std::ranges::copy_if(seen.tcp, std::back_inserter(seen.http),
                          [this](std::uint16_t port) { return responds_in_http(port); });
     if (!cluster().runs(0)) return seen;
-    seen_.log = seen.log;  // without its complaints about those requests
+    seen_.log = seen.log;  // Drop the error lines that the HTTP probes caused.
     cluster().send(0, "help");
     wait(kSecond);
     seen.reads_input = !cluster().runs(0) || cluster().program(0).standard().has_read_all();
@@ -103,8 +104,8 @@ class InitialProbeTrial final : ServerTrial {
 
   InitialProbe conclude() {
     host::net::Stack& stack = cluster().stack(0);
-    if (!seen_.any())
-      seen_.tcp.assign(stack.had_listener().begin(), stack.had_listener().end());  // it has ended at once
+    // The program exited immediately, so use the ports that it had opened before.
+    if (!seen_.any()) seen_.tcp.assign(stack.had_listener().begin(), stack.had_listener().end());
     seen_.sought.assign(stack.remarks.refused_ports.begin(), stack.remarks.refused_ports.end());
     seen_.only_localhost =
         cluster().runs(0) && !seen_.tcp.empty() && std::ranges::all_of(seen_.tcp, [&](std::uint16_t port) {
@@ -124,7 +125,7 @@ class InitialProbeTrial final : ServerTrial {
   const scenario::Server& server_;
   InitialProbe seen_;
   bool speaks_maelstrom_ = false;
-  std::optional<ProcessExit> exit_;  // of the first node that ended
+  std::optional<ProcessExit> exit_;  // The exit of the first node that ended.
 };
 
 InitialProbe run_probe(const scenario::ProgramConfig& programs, const std::function<bool()>& is_interrupted,
@@ -149,7 +150,8 @@ std::string InitialProbe::ports_in_words() const {
   return fmt::format("{}", fmt::join(parts, " and "));
 }
 
-/// A last name with a dot is that of a file.
+/// If the last component of a path has an extension, it is taken for a file, and its parent becomes the
+/// private directory.
 scenario::ProgramConfig as_in_a_container(const std::string& command, std::vector<std::string> shared) {
   static const scenario::Pattern paths(R"([\s=]['"]?((?:/[\w-][\w.-]*)+))");
   scenario::Server server = {.port = kInitialProbePort};
@@ -182,7 +184,7 @@ std::vector<std::string> output_of(const std::string& command,
   return run_probe({.command = command, .server = scenario::Server{.port = kInitialProbePort}},
                    is_interrupted, &InitialProbeTrial::to_its_end)
       .log;
-} catch (const CannotRun&) {  // It may have tried to change a real file.
+} catch (const CannotRun&) {  // The program may have tried to modify a real file.
   return {};
 }
 

@@ -1,6 +1,7 @@
 #pragma once
 
-// Finds out whether an unknown program is a server, and of which kind, without opening a real port.
+// Finds out whether an unknown program is a server, and of which kind. The program runs on a virtual machine,
+// so it opens no real port.
 
 #include <cstdint>
 #include <functional>
@@ -14,54 +15,63 @@
 
 namespace hearsay::drafting {
 
-inline constexpr std::uint16_t kInitialProbePort = 8000;  ///< what {port} stands for
+inline constexpr std::uint16_t kInitialProbePort = 8000;  ///< The value of {port} during a probe.
 
-/// A machine gives these ports to programs that ask for any, so the next start may get others.
+/// Whether `port` is ephemeral: the virtual machine of `node` assigns such ports to programs that request any
+/// free port, so the next start may get a different one.
 inline bool is_chosen_by_chance(std::uint16_t port, NodeId node = 0) {
   const std::uint16_t first = host::net::Stack::free_port_of(node, 0);
   return port >= first && port < first + 1'024;
 }
 
+/// What a short run revealed about a program. `tcp` and `udp` are the ports on which node 0 listened.
 struct InitialProbe {
   std::vector<std::uint16_t> tcp = {};
   std::vector<std::uint16_t> udp = {};
-  bool only_localhost = false;           ///< it has ports of TCP, but no other machine can reach any of them
-  std::vector<std::uint16_t> http = {};  ///< those of TCP that answer in HTTP
-  std::vector<std::uint16_t> sought = {};  ///< ports of localhost that it tried, and where nobody listened
+  bool only_localhost = false;  ///< Whether it has TCP ports, but no other machine can reach any of them.
+  std::vector<std::uint16_t> http = {};  ///< The TCP ports that respond in HTTP.
+  /// The localhost ports that it tried to reach, and on which nothing listened.
+  std::vector<std::uint16_t> sought = {};
   bool reads_input = false;
-  bool talks = false;         ///< with other nodes
-  Duration watched = 0;       ///< how long the nodes ran
-  std::string end = {};       ///< "node 1 exited with status 2"; empty: all still run
-  bool ends_unasked = false;  ///< it ended before it had any input, and printed no stack trace
-  std::string causes = {};    ///< what the machines lack, or a file that nodes must share; may be empty
-  std::vector<std::string> log = {};  ///< its first lines
+  bool talks = false;    ///< Whether the nodes sent data to each other.
+  Duration watched = 0;  ///< The virtual time for which the nodes ran.
+  std::string end = {};  ///< The first exit, such as "node 1 exited with status 2"; empty if no node exited.
+  bool ends_unasked = false;  ///< Whether it exited before it received any input, and printed no stack trace.
+  /// A likely cause of trouble: a feature that the virtual machines do not support, or a file that the nodes
+  /// must share. May be empty.
+  std::string causes = {};
+  std::vector<std::string> log = {};  ///< The first log lines of node 0.
 
+  /// The host names that it looked up, and that belong to no node.
   std::set<std::string> unknown_names = {};
-  std::vector<std::string> shared = {};  ///< The user has shared these paths with it.
+  /// The real paths that the user has shared with the program (`nodes.shared`).
+  std::vector<std::string> shared = {};
 
   std::string ports_in_words() const;
   bool any() const { return !tcp.empty() || !udp.empty(); }
 };
 
-/// A server with this command, as in a container. It has an address in 10.0.0.0/24. The folders in the
-/// command that this machine lacks are private, if the machine allows that.
+/// Returns a server configuration that runs `command` as a container would. Each node has an address in
+/// 10.0.0.0/24. Directories that the command names but that do not exist here become private to each node, if
+/// this machine supports that.
 scenario::ProgramConfig as_in_a_container(const std::string& command, std::vector<std::string> shared);
 
-/// Runs the command alone on a virtual machine for some seconds, and returns the ports that it opened. There
-/// are none if it speaks Maelstrom's protocol, or cannot have virtual time, or if interrupted.
+/// Runs one instance of the command on a virtual machine for a few seconds, and returns the ports that it
+/// opened. The result has no ports if the program speaks Maelstrom's protocol, if it cannot run in virtual
+/// time, or after an interruption.
 InitialProbe initial_probe(const std::string& command, const std::vector<std::string>& shared,
                            const std::function<bool()>& is_interrupted);
 
-/// Runs the command alone on a virtual machine, and returns what it printed. Nothing unless it succeeds at
-/// once.
+/// Runs one instance of the command on a virtual machine, and returns the lines that it printed. Returns no
+/// lines unless it exits with status 0 within a second.
 std::vector<std::string> output_of(const std::string& command, const std::function<bool()>& is_interrupted);
 
-/// The same as `initial_probe` for the first of three nodes of a server, which all run. It also asks that
-/// node a little.
+/// Like `initial_probe`, but runs three nodes, and reports on node 0. It also tests which ports of that node
+/// speak HTTP, and whether it reads standard input.
 InitialProbe second_probe(const scenario::ProgramConfig& programs,
                           const std::function<bool()>& is_interrupted);
 
-/// Returns the write that servers which listen like this most often take.
+/// Returns the most common write request for a server that listens as `seen` describes.
 scenario::RequestSpec usual_write(const InitialProbe& seen);
 
 }  // namespace hearsay::drafting

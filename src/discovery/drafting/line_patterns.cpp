@@ -16,7 +16,8 @@ namespace {
 
 using Paths = std::vector<std::string>;
 
-/// A nested path gets a question mark, since another line may have a string in the place of its object.
+/// Returns a jq filter that prints the fields at `paths`, separated by spaces. A nested path gets jq's `?`
+/// operator, since another line may have a string in place of the enclosing object.
 std::string filter_that_shows(const Paths& paths) {
   Paths safe;
   for (const std::string& path : paths) safe.push_back(path.rfind('.') > 0 ? path + '?' : path);
@@ -24,7 +25,8 @@ std::string filter_that_shows(const Paths& paths) {
                           : fmt::format(R"~(select({}) | "\({})")~", safe.back(), fmt::join(safe, R"() \()"));
 }
 
-/// Each list ends with the field that tells.
+/// Returns the combinations of fields that are worth projecting from one JSON line. Each ends with a field
+/// for which `is_informative` is true.
 std::set<Paths> fields_to_show(const history::LogFields& fields,
                                const std::function<bool(std::string_view)>& is_informative) {
   const std::string message = history::path_of_message(fields);
@@ -48,7 +50,7 @@ std::string pattern_for(std::string_view text) {
   static const scenario::Pattern number(R"([\w.:-]*\d[\w.:-]*)");
   std::string pattern;
   const std::string plain = number.replaced(text, "0");
-  // A pattern matches bytes in a line that is not UTF-8, and so a dot stands for any byte of such a line.
+  // If the text is not UTF-8, patterns match it byte by byte. Each non-ASCII byte then becomes a dot.
   const bool has_characters = scenario::is_utf8(plain);
   for (const char letter : plain) {
     const auto byte = static_cast<unsigned char>(letter);

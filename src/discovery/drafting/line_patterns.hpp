@@ -1,6 +1,6 @@
 #pragma once
 
-// Makes patterns and filters from lines of logs.
+// Derives regular expressions and jq filters from sample log lines.
 
 #include <functional>
 #include <string>
@@ -11,27 +11,30 @@
 
 namespace hearsay::drafting {
 
-/// Returns a pattern that fits the text. A word with a digit differs between lines, so any word fits there.
+/// Returns a pattern that matches `text`. A word with a digit usually varies between lines, so the pattern
+/// accepts any word in its place.
 std::string pattern_for(std::string_view text);
 
-/// Returns the group that finds `word`, which is a view into the line.
+/// Returns a capture group that matches `word`, which must be a view into `line`.
 std::string group_for(std::string_view line, std::string_view word);
 
-/// Returns the patterns with `group` in the place of `word`, and up to four words of the line on each side.
+/// Returns candidate patterns that have `group` in place of `word`, with up to four words of `line` on each
+/// side as context. `word` must be a view into `line`.
 std::vector<std::string> patterns_around(std::string_view line, std::string_view word,
                                          const std::string& group);
 
-/// Whether a pattern has a plain word, and so fits only lines of one kind.
+/// Whether a pattern contains a literal word, and so matches only one kind of line.
 bool has_plain_word(std::string_view pattern);
 
-/// The logs as a filter of jq shows them. Without a filter, they are the lines that are no JSON.
+/// The logs after applying the filter `jq`. If `jq` is empty, `lines` has the lines that are not JSON.
 struct LogProjection {
   std::string jq;
   std::vector<NodeOutput> lines = {};
 };
 
-/// Returns the plain lines, and then projections of the lines of JSON. Each shows the message of a line, and
-/// a field for which `is_informative` is true. Later ones also show one other field, such as a state.
+/// Returns the ways to view the logs as plain text. The first projection has the lines that are not JSON.
+/// Each of the others shows the message of a JSON line, and one field for which `is_informative` is true.
+/// Later projections also show one more field, such as a state.
 std::vector<LogProjection> projections_of(const std::vector<NodeOutput>& lines,
                                           const std::function<bool(std::string_view)>& is_informative);
 

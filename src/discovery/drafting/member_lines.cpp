@@ -15,7 +15,7 @@ namespace {
 
 using scenario::Pattern;
 
-/// What a pattern finds in all logs: when which node named which other one.
+/// The matches of one pattern in all logs, counted by (phase, node that logged the line, node that it names).
 using Sightings = std::map<std::tuple<ObservationPhase, NodeId, NodeId>, int>;
 
 bool is_informative(const Sightings& seen, ObservationPhase when, NodeId node, NodeId about) {
@@ -49,7 +49,8 @@ bool fits_gone(const Sightings& seen) {
          });
 }
 
-/// A call that has failed says nothing of what the node believes, unless the line also draws a conclusion.
+/// Whether `line` only reports a failed network call. Such a line says nothing about the node's membership
+/// view, unless it also has a word such as "dead".
 bool is_error_message(std::string_view line) {
   static const Pattern error(
       R"((?i)refused|broken pipe|connection reset|no route|i/o timeout|deadline exceeded|errno|exception|(?:error|failed|unable|cannot|can't|could not|couldn't)(?: to| while)? (?:send|connect|dial|ping|reach|sync|gossip|writ|read|post|push|contact)|(?:send|connect|dial|ping|sync|gossip|write|request|push)\w* (?:to |with )?\S* ?(?:failed|error))");
@@ -57,15 +58,17 @@ bool is_error_message(std::string_view line) {
   return error.is_in(line) && !conclusion.is_in(line);
 }
 
+/// Generates candidate patterns from the log lines that name the victim, and records the `Sightings` of each.
 class Candidates {
  public:
   Candidates(const std::vector<NodeOutput>& lines, const NodeNaming& naming) {
     const auto& named = naming.node_of;
     constexpr std::size_t kMaxPatterns = 5'000;
-    constexpr std::size_t kMaxBytes = 400;  // of a line
-    constexpr int kMaxAlike = 3;            // lines of one node that tell the same
+    constexpr std::size_t kMaxBytes = 400;  // Only this prefix of a line is used to generate patterns.
+    constexpr int kMaxAlike = 3;            // The maximum number of similar lines used per node and phase.
     std::vector<const NodeOutput*> informative;
-    // Each place in a line has its own count, since the "01" of a date seems to name a node, too.
+    // Counts similar lines. Each word position has its own count, since the "01" of a date also seems to name
+    // a node.
     std::map<std::tuple<ObservationPhase, NodeId, NodeId, std::string, int>, int> alike;
     for (const NodeOutput& line : lines) {
       if (line.when > ObservationPhase::after) break;
@@ -96,10 +99,11 @@ class Candidates {
 
   const Sightings& occurrences_of(const std::string& pattern) const { return seen_.at(pattern); }
 
-  /// The best pattern has a usual word, begins as `like` does, and has no word that tells of a mere attempt.
-  /// It fits once for each event. Of those, the shortest wins. Empty if none fits.
+  /// Returns the best pattern whose matches satisfy `fits`, or an empty string if there is none. In order of
+  /// priority, it prefers a pattern that contains a word of `usual`, starts as `like` does, has no word that
+  /// suggests a mere suspicion or attempt, matches only once per event, and is short.
   std::string best(bool (*fits)(const Sightings&), const Pattern& usual, std::string_view like = "") const {
-    constexpr std::size_t kAlike = 5;  // letters
+    constexpr std::size_t kAlike = 5;  // How many leading characters must equal those of `like`.
 
     static const Pattern suspicion_words(
         "(?i)suspect|ping|dial|refused|timeout|retry|error|attempt|reconnect|sync");
@@ -116,7 +120,8 @@ class Candidates {
   std::map<std::string, Sightings> seen_;
 };
 
-/// Whether a survivor believes the victim dead in the end, though it has only restarted quickly.
+/// Whether, according to `patterns`, a survivor ends up seeing the victim as dead although it only restarted
+/// quickly.
 bool confuses_incarnations(const MemberPatterns& patterns, const std::vector<NodeOutput>& lines,
                            const NodeNaming& naming) {
   const Pattern alive(patterns.alive);
@@ -135,8 +140,8 @@ bool confuses_incarnations(const MemberPatterns& patterns, const std::vector<Nod
   return !wrongly_reported.empty();
 }
 
-/// Returns the last line of node 0 in a phase in which the pattern finds the victim, and the word that it
-/// finds.
+/// Returns the last line of node 0 in phase `when` in which the pattern `text` captures the victim's name,
+/// together with that name.
 std::pair<std::string_view, std::string_view> last_about_victim(const std::string& text,
                                                                 ObservationPhase when,
                                                                 const std::vector<NodeOutput>& lines,
@@ -149,7 +154,8 @@ std::pair<std::string_view, std::string_view> last_about_victim(const std::strin
   return last;
 }
 
-/// Returns a pattern for the part of the line that has the name, the life, and what `known` matches.
+/// Returns a pattern for the part of `line` that covers the node's `name`, its `incarnation` id, and the
+/// match of the pattern `known`. The id is captured in the named group `scenario::kIncarnation`.
 std::string with_incarnation(std::string_view line, std::string_view name, std::string_view incarnation,
                              const std::string& known) {
   const std::string_view matched = Pattern('(' + known + ')').first_in(line);
@@ -173,7 +179,9 @@ std::string with_incarnation(std::string_view line, std::string_view name, std::
   return pattern + pattern_for({done, std::max(done, matched.end())});
 }
 
-/// A life is a word that the death of the victim shares with its earlier start, and not with its later one.
+/// Extends both patterns to capture an incarnation id, or returns nothing if the lines have none. The id is a
+/// word that the line about the victim's death shares with the line about its earlier start, but not with the
+/// line about its later start.
 std::optional<MemberPatterns> with_incarnations(const MemberPatterns& patterns,
                                                 const std::vector<NodeOutput>& lines,
                                                 const NodeNaming& naming) {
@@ -197,7 +205,7 @@ std::optional<MemberPatterns> with_incarnations(const MemberPatterns& patterns,
 
 }  // namespace
 
-/// A node that comes back may have another line than a new one.
+/// A rejoin may be logged differently from a first join. In that case, `alive` gets a second alternative.
 std::optional<MemberPatterns> member_patterns_in(const std::vector<NodeOutput>& lines,
                                                  const NodeNaming& naming) {
   static const Pattern alive(

@@ -1,6 +1,6 @@
 #pragma once
 
-// Finds patterns for `members` in logs that tell of each node that comes and goes.
+// Finds patterns for `members` in logs that have a line for each peer that joins or fails.
 
 #include <optional>
 #include <string>
@@ -10,13 +10,15 @@
 
 namespace hearsay::drafting {
 
+/// The patterns for log lines that report a peer as alive, and as gone. Each captures the peer's name.
 struct MemberPatterns {
   std::string alive;
   std::string gone;
 };
 
-/// With the patterns, each node sees the others before the kill, and both survivors see the victim go. They
-/// do not take the end of its earlier incarnation for a death. Returns nothing if no lines show that.
+/// Returns patterns with which each node sees the others alive before the kill, and both survivors see the
+/// victim fail. After the quick restart, the patterns must not mistake the end of the victim's previous
+/// incarnation for a new death. Returns nothing if the logs allow no such patterns.
 std::optional<MemberPatterns> member_patterns_in(const std::vector<NodeOutput>& lines,
                                                  const NodeNaming& naming);
 

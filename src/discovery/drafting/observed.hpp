@@ -1,6 +1,7 @@
 #pragma once
 
-// What three nodes show in a short run. One of them is killed twice, and then clients guess how to write.
+// The observations from a short run of three nodes, from which requests are inferred. One node, the *victim*,
+// is killed and restarted twice. Then a client tries common ways to write.
 
 #include <array>
 #include <cstdint>
@@ -22,25 +23,25 @@ inline constexpr NodeId kVictim = 2;
 enum class ObservationPhase : std::uint8_t {
   before,   ///< All nodes are up.
   down,     ///< The victim has been killed.
-  after,    ///< It has started again.
-  again,    ///< It has been killed once more, and has started again after a second.
+  after,    ///< The victim has been restarted.
+  again,    ///< The victim has been killed again, and restarted after one second.
   written,  ///< Clients have tried to write.
 };
 
-/// A line of a log, or a whole answer.
+/// One log line of a node, or one complete response.
 struct NodeOutput {
   NodeId node;
   ObservationPhase when;
   std::string text;
 };
 
-/// A request of HTTP that the nodes answer. Each node that is up was asked at the end of each phase.
+/// An HTTP request that the nodes accept, with the response of each running node at the end of each phase.
 struct PolledRequest {
   scenario::RequestSpec request;
   std::vector<NodeOutput> answers = {};
 };
 
-/// A write that nodes 0 and 1 have acknowledged, each with its own version.
+/// A write request that nodes 0 and 1 both acknowledged. `versions[i]` is the version written to node `i`.
 struct AcknowledgedWrite {
   scenario::RequestSpec request;
   std::array<std::string, 2> versions;
@@ -52,10 +53,11 @@ struct ServerObservations {
   std::vector<AcknowledgedWrite> writes = {};
 };
 
-/// How words name nodes.
+/// Maps the words in logs and responses to the nodes that they name.
 struct NodeNaming {
   std::function<std::optional<NodeId>(std::string_view)> node_of;
-  std::set<std::string, std::less<>> earlier = {};  ///< The victim had these names before its last start.
+  /// The names that the victim had only before its last start.
+  std::set<std::string, std::less<>> earlier = {};
 };
 
 }  // namespace hearsay::drafting

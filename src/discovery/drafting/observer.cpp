@@ -31,7 +31,8 @@ class Observer final : ServerTrial {
            const std::function<bool()>& is_interrupted)
       : ServerTrial(programs, is_interrupted), command_(programs.command), seen_(seen) {}
 
-  /// A small number names a node only if the command tells nodes their ids.
+  /// Runs all phases, and derives the suggestions. A single digit counts as a node's name only if the command
+  /// contains {id}.
   Suggestions suggest() {
     start_all();
     pass(30 * kSecond);
@@ -80,7 +81,8 @@ class Observer final : ServerTrial {
             .headers = headers_};
   }
 
-  /// A server that refuses a request gets each secret of its own command, in the usual headers.
+  /// Sends a request to node 0. After the first 401 or 403, it retries with each secret from the server's
+  /// command in the common authentication headers, and keeps the header that works.
   Response ask_with_credentials(scenario::RequestSpec request) {
     Response response = ask(0, request);
     if (!wants_credentials(response) || std::exchange(is_refused_, true)) return response;
@@ -95,7 +97,8 @@ class Observer final : ServerTrial {
     return response;
   }
 
-  /// Paths that the log names come first. A path that answers as an unknown one does adds nothing.
+  /// Finds the paths on `port` that are worth polling or writing to. Paths that occur in the log are tried
+  /// first. A path is not polled if its response equals that of a nonexistent path.
   void find_paths(std::uint16_t port) {
     constexpr std::size_t kMaxPolled = 12;
     constexpr std::size_t kMaxNamed = 20;
@@ -133,7 +136,8 @@ class Observer final : ServerTrial {
     lines_of_phase_ = 0;
   }
 
-  /// Each write has versions of its own, which are unlikely to stand in a log by chance.
+  /// Tries the candidate write requests, and records those that nodes 0 and 1 acknowledge. Each uses its own
+  /// version numbers, which are unlikely to occur in a log by chance.
   void try_writes() {
     std::vector<scenario::RequestSpec> writes;
     for (const auto& [port, path] : paths_for_writes_)

@@ -9,8 +9,9 @@
 
 namespace hearsay::drafting {
 
-/// Kills one node twice, asks the paths that servers of HTTP often have, and tries some usual ways to write.
-/// `seen` is the second look at these programs.
+/// Runs three nodes through the phases of `ObservationPhase`: kills one node twice, polls common HTTP paths,
+/// and tries common ways to write. Returns the requests that the observations suggest. `seen` is the result
+/// of `second_probe` for `programs`.
 Suggestions suggest_requests(const scenario::ProgramConfig& programs, const InitialProbe& seen,
                              const std::function<bool()>& is_interrupted);
 

@@ -13,7 +13,7 @@
 namespace hearsay::drafting {
 namespace {
 
-/// What a request gives for each life of each node.
+/// The words that a candidate request returns, by (node, incarnation).
 using NamesByIncarnation = std::map<std::pair<NodeId, int>, std::set<std::string>>;
 
 constexpr int kLastIncarnation = 2;
@@ -74,6 +74,8 @@ class OwnNameFinder {
   }
 
  private:
+  // Whether `word` may be an identity: it has a digit, several nodes use it, and it is not an ordinary name
+  // or address.
   bool may_be_one(std::string_view word) const {
     constexpr std::size_t kMinLetters = 4;
     const auto users = users_.find(word);
@@ -81,7 +83,8 @@ class OwnNameFinder {
            users != users_.end() && users->second.size() > 1 && !plain_.node_of(word);
   }
 
-  /// A node tells its identity among its first lines. The shortest pattern comes first.
+  /// Returns candidate patterns as (length, pattern), shortest first. They come from node 0's lines before
+  /// the kill, since a node logs its identity at startup.
   std::set<std::pair<std::size_t, std::string>> patterns_of(const std::vector<NodeOutput>& lines) const {
     constexpr std::size_t kMaxPatterns = 2'000;
     std::set<std::pair<std::size_t, std::string>> all;
@@ -94,7 +97,7 @@ class OwnNameFinder {
     return all;
   }
 
-  /// Each life must give one name, and no two nodes the same.
+  /// Accepts `request` if it returns exactly one name for each incarnation, and no two nodes share a name.
   std::optional<OwnNames> checked(const scenario::RequestSpec& request,
                                   const NamesByIncarnation& lifecycles) const {
     std::map<std::string, NodeId, std::less<>> owners;
@@ -116,7 +119,7 @@ class OwnNameFinder {
 
   const ServerObservations& observed_;
   const NodeNaming& plain_;
-  std::map<std::string_view, std::set<NodeId>> users_;  // These nodes have said each word.
+  std::map<std::string_view, std::set<NodeId>> users_;  // For each word, the nodes whose output contains it.
 };
 
 }  // namespace

@@ -1,6 +1,6 @@
 #pragma once
 
-// Finds a request for `identity`.
+// Finds a request for `identity`, which returns the id that a node has generated for itself.
 
 #include <optional>
 
@@ -8,13 +8,14 @@
 
 namespace hearsay::drafting {
 
+/// A request for `identity`, and the identities that it returned.
 struct OwnNames {
   scenario::RequestSpec request;
-  NodeNaming naming;  ///< It knows only the identities.
+  NodeNaming naming;  ///< Resolves only the identities, not names or addresses.
 };
 
-/// An identity is a word that each node gives for itself, and that other nodes use. `plain` knows the names
-/// and addresses, which are no identities.
+/// Looks for a request that returns each node's identity: a word that the node reports for itself, and that
+/// other nodes also use. `plain` resolves the ordinary names and addresses, which do not count as identities.
 std::optional<OwnNames> own_names_in(const ServerObservations& observed, const NodeNaming& plain);
 
 }  // namespace hearsay::drafting

@@ -22,7 +22,8 @@ const scenario::Pattern& any_number() {
   return number;
 }
 
-/// Returns the request if each node shows the versions of the others, and no number that nobody wrote.
+/// Returns `request`, with `shows_own` set, if nodes 0 and 1 each show the other's version, and no node shows
+/// a number that was never written.
 std::optional<scenario::RequestSpec> if_it_reads(scenario::RequestSpec request, const NumbersOfNodes& found,
                                                  const AcknowledgedWrite& written,
                                                  const ServerObservations& observed) {
@@ -39,7 +40,8 @@ std::optional<scenario::RequestSpec> if_it_reads(scenario::RequestSpec request, 
   return request;
 }
 
-/// A key with a digit stands for all keys of its object.
+/// Adds the jq path of each scalar within `value` that contains `version`. An array index, or a key with a
+/// digit, is generalized to all elements of its parent.
 void add_paths_to(const std::string& version, const nlohmann::json& value, const std::string& path,
                   std::set<std::string>& paths) {
   if (!value.is_structured()) {
@@ -82,7 +84,8 @@ std::optional<scenario::RequestSpec> read_in_responses(const PolledRequest& poll
   return {};
 }
 
-/// The best pattern also shows a node's own version, and is short.
+/// Returns the best log pattern that works as `read`. It prefers one that also shows a node's own writes, and
+/// then the shortest.
 std::optional<scenario::RequestSpec> read_in_lines(const LogProjection& projection,
                                                    const AcknowledgedWrite& written,
                                                    const ServerObservations& observed) {

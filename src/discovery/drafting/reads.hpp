@@ -8,8 +8,8 @@
 
 namespace hearsay::drafting {
 
-/// With each request, nodes 0 and 1 show each other's version of the write. Polled answers come before lines
-/// of logs, since they also show what a node has lost.
+/// Returns the read requests with which nodes 0 and 1 each show the version that was written to the other.
+/// HTTP requests come before log patterns, since polling also reveals data that a node has lost.
 std::vector<scenario::RequestSpec> reads_for(const AcknowledgedWrite& written,
                                              const ServerObservations& observed);
 

@@ -39,7 +39,8 @@ std::vector<std::string> lines_after_kill(const std::vector<NodeOutput>& lines) 
   return all;
 }
 
-/// Whole views come first, since a missed line cannot mislead them.
+/// Returns candidates for `members`. Requests that return a complete membership view come before patterns for
+/// single changes, where one missed line would leave the view wrong.
 std::vector<scenario::RequestSpec> requests_for_members(const ServerObservations& observed,
                                                         const NodeNaming& naming) {
   std::vector<scenario::RequestSpec> all;
@@ -63,7 +64,7 @@ std::vector<scenario::RequestSpec> requests_for_members(const ServerObservations
 
 }  // namespace
 
-/// Identities come first, since they tell the lives of a node apart.
+/// Candidates with `identity` come first, since they distinguish the incarnations of a node.
 Suggestions suggestions_from(const ServerObservations& observed, const NodeNaming& plain) {
   Suggestions all = {.after_kill = lines_after_kill(observed.lines)};
   if (const std::optional<OwnNames> own = own_names_in(observed, plain))

@@ -1,6 +1,7 @@
 #pragma once
 
-// The requests that a short run suggests for a description. None of them has been tried yet.
+// Infers candidate requests for a description from the observations of a short run. The caller still has to
+// test them.
 
 #include <map>
 #include <optional>
@@ -21,14 +22,17 @@ struct SuggestedVersions {
   scenario::RequestSpec read;
 };
 
-/// The most promising ones come first.
+/// The candidate requests. In each list, the most promising ones come first.
 struct Suggestions {
   std::vector<SuggestedMembers> members = {};
   std::vector<SuggestedVersions> versions = {};
-  std::map<std::string, std::string> headers = {};  ///< The server accepts requests only with these.
-  bool needs_credentials = false;  ///< It asks for credentials that its command does not have.
-  std::vector<std::string> after_kill =
-      {};  ///< The survivors logged these lines. New kinds of line come first.
+  /// The HTTP headers without which the server rejects requests.
+  std::map<std::string, std::string> headers = {};
+  /// Whether the server demands credentials that its command does not contain.
+  bool needs_credentials = false;
+  /// Sample lines that the survivors logged after the kill. Kinds of line that did not occur before the kill
+  /// come first.
+  std::vector<std::string> after_kill = {};
 };
 
 Suggestions suggestions_from(const ServerObservations& observed, const NodeNaming& plain);

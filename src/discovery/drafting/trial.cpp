@@ -20,7 +20,8 @@ void ServerTrial::start_all() {
 }
 
 void ServerTrial::pass(Duration time, const std::function<bool()>& is_done) {
-  constexpr std::uint64_t kMaxStepsOfSecond = 4'000;  // Three nodes may wake each millisecond.
+  // Allows each of the three nodes to wake up every millisecond.
+  constexpr std::uint64_t kMaxStepsOfSecond = 4'000;
   const auto max_steps =
       kMaxStepsOfSecond * static_cast<std::uint64_t>(std::max<Duration>(10, time / kSecond));
   const Tick end = cluster_.now() + time;

@@ -1,7 +1,7 @@
 #pragma once
 
-// Up to three nodes of an unknown server on a network without faults, with a client that waits for each
-// answer.
+// The base class of the probes. It runs up to three nodes of an unknown server on a fault-free network, and
+// has a blocking client.
 
 #include <functional>
 
@@ -19,21 +19,22 @@ class ServerTrial : public harness::Cluster::Listener {
  protected:
   void start_all();
 
-  /// Lets time pass while the first node runs. It stops early if `is_done`, or if a program floods its
-  /// output.
+  /// Advances virtual time by `time`. Stops early if node 0 exits, if `is_done` returns true, or if the
+  /// programs take too many steps, as when one floods its output.
   void pass(Duration time, const std::function<bool()>& is_done = {});
 
-  /// The answer is missing if the node does not run, or if this machine lacks the command.
+  /// Sends a request, and waits for the response. Its status is `missing` if the node is not running, or if
+  /// the request's command is not installed on this machine.
   harness::Requests::Response ask(NodeId node, const scenario::RequestSpec& request, Version version = 0);
 
   harness::Cluster& cluster() { return cluster_; }
   bool have_talked() const { return have_talked_; }
 
-  /// Runs after each step of time.
+  /// Called after each step of virtual time.
   virtual void stepped() {}
 
  private:
-  /// Returns whether there were any.
+  /// Delivers all pending packets, and returns whether there were any.
   bool carry_packets();
 
   harness::Cluster cluster_;

@@ -30,7 +30,8 @@ std::set<NodeId> nodes_among(const Words& words, const NodeNaming& naming) {
   return nodes;
 }
 
-/// A victim that comes back may fail to join, so only the first two phases count.
+/// Whether both survivors list the victim before the kill but not after it, and list each other throughout.
+/// Later phases are ignored, since the restarted victim may fail to rejoin.
 bool follows_the_kill(ViewsOfPhases views) {
   return std::ranges::all_of(std::array<NodeId, 2>{0, 1}, [&](NodeId node) {
     const std::set<NodeId>& before = views[{ObservationPhase::before, node}];
@@ -40,7 +41,8 @@ bool follows_the_kill(ViewsOfPhases views) {
   });
 }
 
-/// A list that begins with a bracket ends with one. Any other ends with its line.
+/// Returns candidate patterns that capture a list of nodes in a log line. A list that starts with a bracket
+/// ends at the closing bracket. Any other list extends to the end of the line.
 std::set<std::string> list_patterns_of(const std::vector<NodeOutput>& lines, const NodeNaming& naming) {
   constexpr std::size_t kMaxPatterns = 500;
   constexpr std::string_view kOpening = "[({";
@@ -65,11 +67,13 @@ std::set<std::string> list_patterns_of(const std::vector<NodeOutput>& lines, con
   return all;
 }
 
-/// A filter, and how far down it stands among those to try.
+/// Candidate jq filters as (rank, length, filter), in the order in which to try them.
 using RankedFilters = std::set<std::tuple<int, std::size_t, std::string>>;
 
-/// `each` gives the elements of a list, and `name` leads from one of them to its name. A state such as
-/// "alive" is the best sign, since many servers list their dead for a while.
+/// Adds filters that extract node names from a list. The filter `each` yields the list's elements, and `name`
+/// is the path from an element to its name. Each short field in `states` gives a further filter that selects
+/// by that field. A state such as "alive" ranks best, since many servers keep listing dead members for a
+/// while.
 void add_filters_for(const std::string& each, const std::string& name, const history::LogFields& states,
                      RankedFilters& filters) {
   static const scenario::Pattern usual(R"((?i)alive|\bup\b|active|online|healthy|\bconnected|\breachable)");

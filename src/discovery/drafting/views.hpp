@@ -1,6 +1,7 @@
 #pragma once
 
-// Finds requests for `members` that give the whole view of a node: one line of a log, or an answer in JSON.
+// Finds requests for `members` that return a node's complete membership view, either in one log line or in a
+// JSON response.
 
 #include <optional>
 #include <vector>
@@ -9,8 +10,8 @@
 
 namespace hearsay::drafting {
 
-/// With each of these requests, the survivors list all other nodes that are up at the end of each phase, and
-/// none that is down.
+/// Each of these two functions returns a request with which both survivors list all their peers before the
+/// kill, and list each other but not the victim after it. It returns nothing if there is no such request.
 std::optional<scenario::RequestSpec> view_in_lines(const std::vector<NodeOutput>& lines,
                                                    const NodeNaming& naming);
 std::optional<scenario::RequestSpec> view_in_responses(const PolledRequest& polled, const NodeNaming& naming);
