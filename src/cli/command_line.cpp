@@ -38,13 +38,14 @@ constexpr const char* kCompiler = "clang " __clang_version__;
 constexpr const char* kCompiler = "g++ " __VERSION__;
 #endif
 
-/// `lines` without the last end of line.
+/// Returns `lines` without its trailing newline.
 std::string without_end(std::string lines) {
   if (lines.ends_with('\n')) lines.pop_back();
   return lines;
 }
 
-/// Returns the arguments in reverse, as CLI11 takes them. `help COMMAND` means `--help COMMAND`.
+/// Returns the arguments in reverse order, as CLI11 expects them. Rewrites `help COMMAND` to `--help
+/// COMMAND`.
 std::vector<std::string> reversed_arguments(int argc, char** argv) {
   std::vector<std::string> words(argv + 1, argv + argc);
   if (words.front() == "help") words.front() = "--help";
@@ -123,7 +124,9 @@ int run_command(int argc, char** argv, const char* version, const char* commit) 
 
 void warn_of_memory(const std::string& why) { print_error("warning: " + why + "\n"); }
 
-/// If an exception leaves the nested initializers of these tables, the code of GCC 16 frees memory twice.
+/// Builds the static tables of faults and protocols up front, and exits if memory runs out meanwhile. If
+/// `std::bad_alloc` were thrown from their nested initializers, the code that GCC 16 generates would free
+/// memory twice.
 void make_tables() {
   std::set_new_handler(end_without_memory);
   faults::kinds();
@@ -131,7 +134,8 @@ void make_tables() {
   std::set_new_handler(nullptr);
 }
 
-/// Ends the program after an exception that nobody can catch, such as in a destructor that needs memory.
+/// The terminate handler. It reports an exception that cannot be caught, such as one from a destructor that
+/// needs memory, and exits.
 [[noreturn]] void exit_immediately() {
   if (!std::current_exception()) std::abort();
   try {
@@ -143,17 +147,19 @@ void make_tables() {
   }
 }
 
-/// Keeps files from getting the number of a closed standard stream. Writes to a closed stdout still fail.
+/// Opens /dev/null in place of each closed standard stream, so that no other file gets its descriptor. For
+/// stdout it is opened read-only, so that writes still fail.
 void reserve_closed_streams() {
   for (const int stream : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO})
     if (fcntl(stream, F_GETFD) < 0) open("/dev/null", stream == STDERR_FILENO ? O_WRONLY : O_RDONLY);
 }
 
-/// Our parent may have blocked or ignored signals. Without SIGCHLD, the exit codes of children are lost.
-/// SIGTERM tells us that a guard was killed.
+/// Resets the signals that the parent process may have blocked or ignored. If SIGCHLD were ignored, the exit
+/// codes of children would be lost. SIGTERM is how Hearsay learns that a guard process (host/guard.hpp) was
+/// killed.
 ///
-/// Ignores SIGPIPE and SIGXFSZ. So a closed pipe, or a file at its size limit, is an error of one write, not
-/// the end of the program.
+/// Ignores SIGPIPE and SIGXFSZ, so that a closed pipe or a file size limit only fails one write, instead of
+/// killing the process.
 void set_up_signals() {
   for (const int number : {SIGCHLD, SIGTERM}) std::signal(number, SIG_DFL);
   for (const int number : {SIGPIPE, SIGXFSZ}) std::signal(number, SIG_IGN);

@@ -20,7 +20,7 @@ std::ptrdiff_t rank(int exit_code) {
   return std::find(std::begin(kRanks), std::end(kRanks), exit_code) - std::begin(kRanks);
 }
 
-/// Escapes control characters: names of files may have some that a terminal would execute.
+/// Escapes control characters. A file name in a message may contain some that a terminal would interpret.
 std::string on_a_terminal(std::string_view text) { return printable(text, "\n"); }
 
 Failure cannot_run(std::string_view why) { return {kCannotRun, "cannot run here: " + on_a_terminal(why)}; }

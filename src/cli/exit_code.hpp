@@ -6,8 +6,8 @@
 
 namespace hearsay::cli {
 
-/// The exit codes of the program. If there are several results, the first of these counts: interrupted, bug,
-/// cannot_run, bad_usage, failed, inconclusive, pass.
+/// Hearsay's exit codes. If a command has several results, the worst one counts. From worst to best:
+/// `kInterrupted`, `kBug`, `kCannotRun`, `kBadUsage`, `kFailed`, `kInconclusive`, `kPass`.
 enum ExitCode : int {
   kPass = 0,
   kFailed = 1,
@@ -18,19 +18,20 @@ enum ExitCode : int {
   kInterrupted = 130,
 };
 
-/// Returns the exit code that comes first in the ranking above.
+/// Returns the worse of two exit codes, by the ranking above.
 int worse(int one, int other);
 
-/// Returns kBug if a result shows a bug in Hearsay, else the code of the verdict. No verdict is a pass.
+/// Returns `kBug` if a result shows a bug in Hearsay, and otherwise the code of the verdict. A conclusion
+/// without a verdict gives `kPass`.
 int exit_code_of(const report::Conclusion& conclusion);
 
-/// An exception, as exit code and message.
+/// An exception, converted to an exit code and a message.
 struct Failure {
   int exit_code;
   std::string why;
 };
 
-/// Converts the exception that is being handled. Call this only in a catch block.
+/// Converts the exception that is being handled to a `Failure`. Call this only in a catch block.
 Failure failure();
 
 }  // namespace hearsay::cli

@@ -18,8 +18,8 @@
 
 namespace hearsay::cli {
 
-/// A thread that is still starting must not hold a lock when another one starts a program. It takes no
-/// signals, so that they interrupt the work.
+/// Waits until the thread is running, since a starting thread may hold a lock while another thread forks. The
+/// thread blocks all signals, so that they are delivered to the threads that do the work.
 void Heartbeat::start() {
   sigset_t all;
   sigset_t before;
@@ -35,7 +35,7 @@ void Heartbeat::start() {
     });
     has_started.wait();
   } catch (const std::system_error&) {
-    is_over_ = true;  // The command also works in silence.
+    is_over_ = true;  // No thread is available. The command still works, without a heartbeat.
   }
   pthread_sigmask(SIG_SETMASK, &before, nullptr);
 }
@@ -69,7 +69,7 @@ void Heartbeat::completed(const std::optional<runner::Completion>& completion) {
   since_completion_ = {};
 }
 
-/// Replaces the progress line on stderr, cut to the width of the terminal.
+/// Replaces the status line on stderr, truncated to the width of the terminal.
 void Heartbeat::draw(const std::string& line) const {
   if (is_muted_ || !takes_escape_codes(STDERR_FILENO)) return;
   const std::string shown = printable(line);
@@ -85,7 +85,7 @@ void Heartbeat::advance_aside(std::optional<double> share) {
 
 double Heartbeat::share() const { return aside_.value_or(completion_.value().share); }
 
-/// Returns "about 30 s left". It is empty if that time is unknown, or has passed.
+/// Returns a text such as "about 30 s left", or an empty one if the remaining time is unknown or has run out.
 std::string Heartbeat::time_left() const {
   using enum runner::EstimateKind;
   const runner::Completion& completion = completion_.value();
@@ -99,7 +99,7 @@ std::string Heartbeat::time_left() const {
                      completion.estimate == if_unchanged ? " if green" : "");
 }
 
-/// "[#####---------------]  25%  about 30 s left  trying loss"
+/// Returns the line for a terminal, such as "[#####---------------]  25%  about 30 s left  trying loss".
 std::string Heartbeat::line_with_bar() const {
   constexpr int kWidth = 20;
   if (line_.empty() || !completion_) return line_;
@@ -109,7 +109,7 @@ std::string Heartbeat::line_with_bar() const {
                      left.empty() ? "" : left + "  ", line_);
 }
 
-/// "after 28 s, at 25%, about 1 min 24 s left: trying loss"
+/// Returns the line for a log, such as "after 28 s, at 25%, about 1 min 24 s left: trying loss".
 std::string Heartbeat::line_for_log() const {
   std::string text =
       "after " + runner::in_words(std::floor(static_cast<double>(since_start_.passed()) / kSecond));

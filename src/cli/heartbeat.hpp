@@ -1,7 +1,8 @@
 #pragma once
 
-// Shows that long work goes on. A terminal gets a bar with a line of progress. A pipe or a log gets the same
-// facts as a plain line, whenever the command has been silent for nearly 30 s.
+// Shows that a long command is still running. On a terminal, it draws a progress bar with a status line.
+// Whenever the command has printed nothing for nearly 30 s, it also prints the same facts as a plain line,
+// for pipes and CI logs.
 
 #include <condition_variable>
 #include <functional>
@@ -21,21 +22,22 @@ class Heartbeat final : public runner::Listener {
   Heartbeat(const Heartbeat&) = delete;
   Heartbeat& operator=(const Heartbeat&) = delete;
 
-  /// Between these two calls, a thread breaks each long silence.
+  /// Start and stop the background thread, which redraws the bar and prints a line after each long silence.
   void start();
   void stop();
 
-  /// From now on, only notices are shown.
+  /// Turns off the bar and the periodic lines. Notices are still shown.
   void silence();
 
   void progress(const std::string& line) override;
   void notice(const std::string& line) override;
   void completed(const std::optional<runner::Completion>& completion) override;
 
-  /// The bar shows this share of a piece of work beside the plan. Without a share, it shows all work again.
+  /// Makes the bar show `share`, the progress of an unplanned side task such as shrinking. An empty `share`
+  /// switches back to the progress of the whole command.
   void advance_aside(std::optional<double> share);
 
-  /// Lets `print` write, while no line of progress is in its way.
+  /// Clears the status line, and calls `print`. The line is not redrawn during that call.
   void between(const std::function<void()>& print);
 
  private:
@@ -48,7 +50,7 @@ class Heartbeat final : public runner::Listener {
 
   Duration longest_silence_;
   std::thread thread_;
-  std::recursive_mutex mutex_;  // of all that follows
+  std::recursive_mutex mutex_;  // Guards all members below.
   std::condition_variable_any ends_;
   bool is_over_ = false;
   bool is_muted_ = false;
@@ -59,10 +61,11 @@ class Heartbeat final : public runner::Listener {
   runner::Stopwatch since_start_;
 };
 
-/// Returns the one of this process.
+/// Returns the process-wide heartbeat.
 Heartbeat& heartbeat();
 
-/// Calls host::be_guarded, whose forks no thread survives.
+/// Calls `host::be_guarded`, which forks the processes that clean up after Hearsay. Threads do not survive a
+/// fork, so this stops the heartbeat's thread and restarts it afterwards.
 void be_guarded();
 
 }  // namespace hearsay::cli

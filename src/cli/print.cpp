@@ -18,7 +18,7 @@
 namespace hearsay::cli {
 namespace {
 
-int first_error = 0;  // errno
+int first_error = 0;  // The `errno` of the first failed write to stdout, or 0.
 
 const runner::Stopwatch& since_launch() {
   static const runner::Stopwatch stopwatch;
@@ -31,14 +31,16 @@ void note_error(bool failed) {
   if (failed && first_error == 0) first_error = errno;
 }
 
-/// The length of the colour code that `text` begins with, if Hearsay uses that code. Else 0.
+/// If `text` starts with one of the colour codes that Hearsay uses, returns the length of that code.
+/// Otherwise returns 0.
 std::size_t own_colour(std::string_view text) {
   for (const std::string_view code : {"\x1b[31m", "\x1b[32m", "\x1b[33m", "\x1b[0m"})
     if (text.starts_with(code)) return code.size();
   return 0;
 }
 
-/// GitHub ignores spaces of any script at the beginning of a line.
+/// Breaks GitHub's workflow commands with a backslash. GitHub skips any Unicode whitespace at the start of a
+/// line, so a line's start extends to its first visible ASCII character.
 std::string without_commands(std::string_view text) {
   std::string out;
   bool begins_line = true;
@@ -52,7 +54,7 @@ std::string without_commands(std::string_view text) {
   return out;
 }
 
-/// The value of a variable of the environment. It is empty if the variable is not set.
+/// Returns the value of an environment variable, or an empty string if it is not set.
 std::string_view variable_text(const char* name) {
   const char* const value = std::getenv(name);
   return value == nullptr ? "" : value;

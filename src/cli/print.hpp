@@ -1,6 +1,7 @@
 #pragma once
 
-// All output goes through here. Text for people may hold what users wrote, so it is made harmless first.
+// All output to stdout and stderr goes through these functions. Human-readable text may quote scenarios and
+// the logs of programs, so it is sanitized first: see `harmless`.
 
 #include <cstddef>
 #include <string>
@@ -10,14 +11,15 @@
 
 namespace hearsay::cli {
 
-/// Text that is printed exactly as it is: results in a format, and Hearsay's own commands to GitHub.
+/// Text that is printed without sanitizing, such as a result in a file format, or Hearsay's own commands for
+/// GitHub Actions.
 struct VerbatimText {
   std::string text;
 };
 
-/// The text without secrets, and with nothing that a terminal or GitHub Actions would obey. Control
-/// characters are escaped, except line ends, tabs and, with `colour`, the colours of verdicts. A backslash
-/// breaks "::" at the beginning of a line, and "##[" anywhere.
+/// Masks secrets, and neutralizes anything that a terminal or GitHub Actions would interpret. Control
+/// characters are escaped, except for newlines, tabs and, with `colour`, Hearsay's own colour codes. A
+/// backslash is inserted into "##[" anywhere, and before "::" at the start of a line.
 std::string harmless(std::string_view plain, bool colour = false);
 
 /// Prints to standard output, and flushes it. If that fails, the text is lost, and `lost_output` returns
@@ -25,33 +27,34 @@ std::string harmless(std::string_view plain, bool colour = false);
 void print(std::string_view text);
 void print(const VerbatimText& verbatim);
 
-/// Whether something could not be printed.
+/// Whether a write to standard output has failed.
 bool lost_output();
 
-/// Prints a notice to stderr. The results must be complete without it.
+/// Prints a notice to stderr. Use it only for text that the results do not depend on.
 void print_notice(std::string_view text);
 void print_notice(const VerbatimText& verbatim);
 
-/// Prints problems to stderr, one per line. Wraps the lines only on a terminal: editors and logs need whole
-/// ones.
+/// Prints problems to stderr, one per line. Lines are wrapped only on a terminal, since editors and logs need
+/// them unbroken.
 void print_error(std::string_view problems);
 
 /// Whether the descriptor is a terminal that understands escape codes. With TERM=dumb, none does.
 bool takes_escape_codes(int descriptor);
 
-/// Whether text for this descriptor gets colours. A NO_COLOR that is not empty turns them off.
+/// Whether text for this descriptor should be coloured. A non-empty NO_COLOR turns colours off.
 bool takes_colours(int descriptor);
 
 Duration time_since_output();
 
-/// Returns the heartbeat, as a listener. With `quiet`, it shows only notices.
+/// Returns the `Heartbeat` as a listener. `quiet` silences it for the rest of the command, except for
+/// notices.
 runner::Listener& progress_line(bool quiet = false);
 
-/// How many columns a terminal has. Elsewhere, as many as $COLUMNS says, or 80.
+/// Returns the width of the terminal. If the descriptor is not a terminal, returns $COLUMNS, or 80.
 std::size_t columns_of(int descriptor);
 
-/// Call this at the end, with the exit code so far. If output was lost, returns the worse of `exit_code` and
-/// kCannotRun. Then it also prints why, unless the reader just closed the pipe.
+/// Returns the final exit code, given the code so far. If a write to stdout has failed, that is the worse of
+/// `exit_code` and `kCannotRun`. The error is then also printed, unless the reader merely closed the pipe.
 int exit_code_of_output(int exit_code);
 
 }  // namespace hearsay::cli

@@ -41,14 +41,15 @@ using scenario::Scenario;
 
 constexpr std::uint32_t kRunsOfACheck = 1'000;
 
-/// A baseline has fields of its own for the scale, the name and the seed. It needs no port.
+/// Whether a scenario key is left out of the keys that a baseline stores. The baseline has separate fields
+/// for the scale, the name and the seed, and the port does not affect results.
 bool is_unstored(const std::string& key) {
   return scenario::role_of(key) == scenario::KeyRole::scale || key == "name" || key == "seed" ||
          key == "format" || key == "cluster.start_port";
 }
 
-/// A baseline finds scenarios by name. So those that share a name get their folder before it, as seen from
-/// the baseline.
+/// Prefixes scenarios that share a name with their directory, relative to the baseline file. A baseline looks
+/// up scenarios by name, so the names must be unique.
 void rename_namesakes(std::vector<Scenario>& scenarios, const std::string& baseline) {
   namespace fs = std::filesystem;
   std::map<std::string, int> uses;
@@ -59,6 +60,7 @@ void rename_namesakes(std::vector<Scenario>& scenarios, const std::string& basel
       each.name = (fs::proximate(fs::absolute(each.file).parent_path(), base) / each.name).lexically_normal();
 }
 
+/// Loads the scenarios, and returns one job for each, with the keys to compare and the number of runs.
 std::vector<CheckJob> work_of(const std::vector<std::string>& paths, const Overrides& overrides,
                               const CheckOptions& options) {
   std::vector<CheckJob> all;
@@ -72,7 +74,8 @@ std::vector<CheckJob> work_of(const std::vector<std::string>& paths, const Overr
         scenario.files.empty() ? scenario::keys_of(*scenario.written)
                                : scenario::keys_of(scenario.file, known_with_servers(), overrides.settings());
     for (const auto& [key, usual] :
-         scenario::keys_of(scenario::without_date_of_mounts(*scenario.written)))  // "KILL" is "kill"
+         // Use the normalized spelling of each value, so that "KILL" equals "kill".
+         scenario::keys_of(scenario::without_date_of_mounts(*scenario.written)))
       if (keys.contains(key)) keys[key] = usual;
     if (overrides.loss) keys[kLossKey] = *overrides.loss;
     std::erase_if(keys, [](const auto& key) { return is_unstored(key.first); });
@@ -92,7 +95,8 @@ std::vector<CheckJob> work_of(const std::vector<std::string>& paths, const Overr
   return all;
 }
 
-/// A scenario that the baseline lacks stops the command only if nothing else would be compared.
+/// Reports the scenarios that are missing from the baseline. Throws `InputError` instead in a dry run, or if
+/// no scenario is left to compare.
 void report_or_refuse_added(const std::vector<CheckJob>& all, const CheckOptions& options) {
   std::vector<InputProblem> problems;
   for (const CheckJob& work : all)
@@ -103,7 +107,8 @@ void report_or_refuse_added(const std::vector<CheckJob>& all, const CheckOptions
   print_error(std::string(InputError(std::move(problems)).what()) + '\n');
 }
 
-/// Throws before anything is measured if the baseline could not be written, or not be read again.
+/// Throws if the new baseline could not be written, or could not be read back. Called before any run, so that
+/// no measurement is wasted.
 void check_storable(const std::vector<CheckJob>& all, const CheckOptions& options) {
   baseline::check_writable(options.baseline);
   if (std::filesystem::exists(options.baseline)) static_cast<void>(baseline::read(options.baseline));
@@ -117,7 +122,8 @@ void check_storable(const std::vector<CheckJob>& all, const CheckOptions& option
   }
 }
 
-/// Without --world, a model runs in real time if its baseline did.
+/// Switches each simulated scenario to the live world if its baseline was measured there, unless --world was
+/// given.
 void follow_worlds(const Baseline& baseline, const CheckOptions& options, std::vector<CheckJob>& all) {
   if (options.overrides.world_given) return;
   Overrides live = options.overrides;
@@ -130,7 +136,7 @@ void follow_worlds(const Baseline& baseline, const CheckOptions& options, std::v
   }
 }
 
-/// Reports scenarios that are in the baseline but no longer in the folders that are checked.
+/// Reports scenarios that are in the baseline, but no longer in the checked directories.
 void print_missing(const Baseline& baseline, const std::vector<CheckJob>& all, const CheckOptions& options) {
   const auto is_dir = [](const std::string& path) { return std::filesystem::is_directory(path); };
   if (std::ranges::none_of(options.paths, is_dir)) return;
@@ -143,7 +149,8 @@ void print_missing(const Baseline& baseline, const std::vector<CheckJob>& all, c
                                          listed(names, "and"), names.size() == 1 ? "was" : "were"));
 }
 
-/// A dry run and a small update name each scenario, since no results follow.
+/// Prints what will be checked. A dry run and a small update print one line per scenario, since no table of
+/// results follows.
 void print_heading_of_check(const std::vector<CheckJob>& all, const CheckOptions& options) {
   constexpr std::size_t kMaxNamed = 4;
   if (all.size() > kMaxNamed && !options.dry_run && options.update)

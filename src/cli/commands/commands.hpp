@@ -1,6 +1,6 @@
 #pragma once
 
-// The subcommands of hearsay, one file each.
+// The subcommands of `hearsay`. Each is implemented in its own file.
 
 #include <CLI/CLI.hpp>
 

@@ -1,4 +1,4 @@
-// `hearsay compare`: the same work under several settings, side by side.
+// `hearsay compare`: runs scenarios under several settings, and shows the results side by side, one row each.
 
 #include <fmt/format.h>
 
@@ -63,17 +63,18 @@ std::string command_of(const CompareOptions& options) {
   return command + scenario::concealed_options(options.rows.evaluation_options() + options.measuring());
 }
 
-/// Whether runs are added until the rows are decided. Simulations are cheap, and use their whole budget at
-/// once.
+/// Whether runs are added in stages until the comparison of the rows is decided. Simulations are cheap, so
+/// they make all their runs in one batch instead.
 bool adds_runs(const std::vector<Variant>& variants, const CompareOptions& options) {
   return !options.repeat && std::ranges::any_of(variants, [](const Variant& each) {
     return !runner::world_named(each.scenario.world).deterministic;
   });
 }
 
-/// How many runs each simulated row gets by default. `first` has one run of each row.
+/// Returns the default number of runs for each simulated row, from a budget of messages. `first` has the
+/// result of one run of each row.
 std::uint32_t runs_for(const std::vector<runner::Runs>& first) {
-  constexpr std::uint64_t kMessages = 20'000'000;  // of all rows
+  constexpr std::uint64_t kMessages = 20'000'000;  // The budget for all rows together.
   constexpr std::uint64_t kMaxOfARow = 1'000;
   std::uint64_t messages = 0;
   for (const runner::Runs& row : first)
@@ -82,7 +83,8 @@ std::uint32_t runs_for(const std::vector<runner::Runs>& first) {
       std::clamp<std::uint64_t>(kMessages / std::max<std::uint64_t>(messages, 1), 1, kMaxOfARow));
 }
 
-/// After an error or an interruption, the remaining runs are left out.
+/// Runs all rows, and returns the merged runs of each. After an error or an interruption, the remaining runs
+/// are skipped.
 std::vector<runner::Runs> run_variants(const std::vector<Variant>& variants, std::size_t reference,
                                        const CompareOptions& options) {
   runner::Listener& listener = progress_line(options.quiet);
@@ -155,7 +157,7 @@ int measure_rows(std::vector<Variant> variants, std::size_t reference, const Com
                show_comparison(std::move(comparison), reference_row, options.rows, stopwatch.passed()));
 }
 
-/// Says how much work the command may do.
+/// Prints how many runs, or how much real time, the command may need.
 void announce_work(const std::vector<Variant>& variants, const CompareOptions& options) {
   if (adds_runs(variants, options) && options.rows.gate &&
       !variants.front().scenario.programs.command.empty())
@@ -193,7 +195,7 @@ void refuse_lists(const std::vector<std::string>& settings) {
   }
 }
 
-/// Returns each row twice: with the program of --against, and with its own.
+/// Returns each row twice: first with the program of --against, then with the scenario's own program.
 std::vector<Variant> with_both_builds(const std::vector<Variant>& variants, const std::string& against) {
   std::vector<Variant> all;
   std::set<std::string> notices;

@@ -1,4 +1,4 @@
-// `hearsay explain`: why versions were lost, and what would have saved them.
+// `hearsay explain`: shows why versions were lost, and which changes would have prevented that.
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -42,7 +42,7 @@ struct ExplainOptions {
   Outputs outputs;
 };
 
-/// "3, 7, 12". If there are many, the first ones and the number of others.
+/// Formats a list such as "3, 7, 12". A long list is cut short, and ends with the number of omitted versions.
 std::string some_versions(const std::vector<Version>& versions) {
   constexpr std::size_t kMax = 8;
   if (versions.empty()) return "none";
@@ -147,7 +147,8 @@ std::string where_any_fails(const triage::OtherSeeds& seed_trials, bool has_vers
                      scenario::concealed_options(with_seed.options()));
 }
 
-/// Says how a live run differs from the simulation. All other explanations are about the simulation.
+/// Prints whether the live run lost the same versions as the simulation. The rest of the output is about the
+/// simulation.
 void say_live(const Scenario& scenario, const std::vector<Version>& live, const std::vector<Version>& lost,
               const Outputs& outputs) {
   outputs.say_line(

@@ -1,3 +1,5 @@
+// `hearsay init`: writes a starter scenario, a draft description of a server, or tests for a program.
+
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -104,7 +106,8 @@ interval = "100ms"
 constexpr const char* kFile = "scenario.toml";
 constexpr const char* kStandard = "standard";
 
-/// Shows the values of the preset only in comments, so that the scenario overrides none of them.
+/// Returns the [gossip] table for a preset. The preset's values appear only as comments, so that the scenario
+/// overrides none of them.
 std::string gossip_like(const std::string& name) {
   std::string text = fmt::format(
       "[gossip]\nlike = \"{}\"\n# The preset has these values. A key that you write overrides its value.\n",
@@ -116,7 +119,8 @@ std::string gossip_like(const std::string& name) {
   return text;
 }
 
-/// `like` is the name of a preset, or empty.
+/// Returns the starter scenario for the file `name`. `like` is the name of a preset, or empty for the default
+/// protocol.
 std::string text_for(const std::string& name, const std::string& like) {
   return fmt::format(kScenario, program_name(), printable(shell_file(name)),
                      like.empty() ? std::string(kOwnGossip) : gossip_like(like));
@@ -126,7 +130,7 @@ struct InitOptions {
   std::string name = kFile;
   std::string like;
   std::string node;
-  std::string row;  // empty: "loss"
+  std::string row;  // The test to write (--with); empty means "loss".
   ProgramOptions program;
   std::optional<std::uint64_t> seed;
 };
@@ -147,7 +151,8 @@ DescriptionDraft text_for_compose(const std::string& compose, const std::string&
   return discovery::draft_for_compose(runner, scenario, path, names_in_draft(file));
 }
 
-/// Returns the file that gets the text. It is empty for a pipe or a terminal.
+/// Returns the file that the output ends up in: `name`, or for "-" the file that stdout is redirected to.
+/// Empty for a pipe or a terminal.
 std::filesystem::path place_of(const std::string& name) {
   if (name != "-") return name;
   std::error_code error;
@@ -155,7 +160,8 @@ std::filesystem::path place_of(const std::string& name) {
   return std::filesystem::is_regular_file(file, error) ? file : "";
 }
 
-/// The scenario in which `hearsay try` tries a program. For an unknown server, a description to start from.
+/// Implements --node. Returns one of the tests of `hearsay try` as a scenario or, for an unknown server, a
+/// draft description.
 DescriptionDraft text_for_program(const InitOptions& options) {
   const std::string command = checked_command(options.node);
   const std::string file = options.name == "-" ? kFile : options.name;
@@ -170,8 +176,10 @@ DescriptionDraft text_for_program(const InitOptions& options) {
                                ? search::standard_test(runner, probed->program, seed, row, progress_line())
                                : search::test_named(row, probed->program, seed);
     if (runner::interrupted()) throw runner::Interrupted();
-    if (!written.why_not.empty()) search::scenario_of(written, probed->program);  // It may not even load.
-    written.test.is_timed |= probed->program.is_polled();                         // for check and compare
+    // A test that does not apply to this program may be invalid. Loading it then throws.
+    if (!written.why_not.empty()) search::scenario_of(written, probed->program);
+    // `check` and `compare` need the extra reads that measure latency.
+    written.test.is_timed |= probed->program.is_polled();
     if (options.row.empty()) return {search::toml_of(written, probed->program), ""};
     return {TestFiles(command, probed->program).text_of(written, place_of(options.name)), ""};
   } catch (const UnknownServer& server) {

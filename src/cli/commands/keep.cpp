@@ -1,4 +1,4 @@
-// `hearsay keep`: a failure becomes a regression test.
+// `hearsay keep`: turns a saved failure into a regression test.
 
 #include <fmt/format.h>
 
@@ -52,7 +52,8 @@ std::filesystem::path free_path(const std::filesystem::path& directory, const st
   return path;
 }
 
-/// Returns the path of the new test, and makes its folder. It is never that of an existing file.
+/// Returns the path for the new test, and creates its directory. `to` is either a new .toml file, or a
+/// directory in which an unused name is derived from `signature`.
 std::filesystem::path path_of_test(const std::string& to, const std::string& signature) {
   std::filesystem::path path =
       lower_case(to).ends_with(".toml") ? std::filesystem::path(to) : free_path(to, file_stem_of(signature));
@@ -62,6 +63,7 @@ std::filesystem::path path_of_test(const std::string& to, const std::string& sig
   return path;
 }
 
+/// Reruns a failure, writes its regression test, and measures how many of the test's runs reproduce the bug.
 class Keeper {
  public:
   explicit Keeper(const KeepOptions& options)
@@ -110,7 +112,8 @@ class Keeper {
     write_scenario(path_, text);
   }
 
-  /// A shrunk test has just enough load to show its bug, so a larger limit in the program would hide that.
+  /// Also writes the original, unshrunk scenario as a test. The shrunk test has just enough load to trigger
+  /// the bug, so merely raising a limit in the program would make it pass.
   void write_unshrunk() {
     if (!original_ || bug_.signature.empty()) return;
     unshrunk_ = free_path(path_.parent_path(), path_.stem().string() + "_unshrunk");
@@ -145,7 +148,8 @@ class Keeper {
     return kInconclusive;
   }
 
-  /// Returns the keys of [nodes] that say how a node starts, and in which the failure differs.
+  /// Returns those keys of [nodes] that control how a node starts, and that differ between the failure's
+  /// scenario and the description.
   std::vector<std::string_view> keys_of_the_failure() const {
     const auto text_of = [](const scenario::Scenario& scenario, std::string_view key) {
       const scenario::Member* const member = (*scenario.written)["nodes"].table().find(key);

@@ -1,4 +1,4 @@
-// `hearsay limit`: where a condition ceases to hold as one key changes.
+// `hearsay limit`: varies one key, and finds the value at which a condition stops holding.
 
 #include <fmt/format.h>
 
@@ -39,7 +39,8 @@ struct LimitOptions {
   Outputs outputs;
 };
 
-/// Whether the scenario takes this value. Other errors show later, when all rows are read.
+/// Whether the scenario loads with this setting. Unrelated errors also give false, and are reported later,
+/// when all rows are loaded.
 bool takes(const LimitOptions& options, const Setting& setting) {
   try {
     variants({options.path}, options.overrides, {{setting}});
@@ -49,7 +50,8 @@ bool takes(const LimitOptions& options, const Setting& setting) {
   }
 }
 
-/// If versions are lost at every value: the command that explains it at the best one.
+/// If the condition fails at every value, returns a line that suggests `hearsay explain` at the value with
+/// the least loss. Otherwise returns an empty string.
 std::string what_would_help(const report::LimitResult& limit, const LimitOptions& options) {
   const auto holds = [](const report::LimitRow& row) { return row.verdict != verdict::Verdict::fail; };
   const auto lost = [](const report::LimitRow& row) { return row.versions - row.committed; };
@@ -64,7 +66,8 @@ std::string what_would_help(const report::LimitResult& limit, const LimitOptions
                      scenario::concealed_options(there.options()));
 }
 
-/// Says which other searches a user should make before relying on this one.
+/// Prints hints on settings that strongly affect the limit, which the user should try before relying on the
+/// result.
 void suggest_searches(const scenario::Scenario& scenario, const std::string& key, const Outputs& outputs) {
   if (!scenario.programs.command.empty() && key != "publish.deadline")
     outputs.say_line(
@@ -97,7 +100,7 @@ int search(const LimitOptions& options) {
                                        rows.back().settings.front().value));
   compare::SearchOptions search = options.search;
   search.few_runs = !rows.front().scenario.programs.command.empty();
-  constexpr std::uint32_t kAboutRuns = 2'000;  // of the whole search
+  constexpr std::uint32_t kAboutRuns = 2'000;  // A rough total for the whole search.
   options.outputs.say(runner::real_time_notice({&rows.front().scenario},
                                                search.few_runs ? compare::kRunsOfASearch : kAboutRuns));
   runner::LocalRunner local(options.jobs, progress_line(options.quiet));

@@ -1,3 +1,5 @@
+// `hearsay list`: prints reference tables of faults, metrics, checks, tests, protocols, keys and formats.
+
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -76,7 +78,8 @@ std::string how_written(const Parameter& parameter) {
 
 using report::Align;
 
-/// The parameters, one name a line, with their meanings and values.
+/// Returns a table of the parameters of a fault or a protocol, with their meanings, allowed values and
+/// defaults.
 report::Table parameters_of(const Declaration& declaration) {
   report::Table table({{"", Align::left}, {"", Align::left}});
   for (const Parameter& parameter : declaration.parameters) {
@@ -215,7 +218,7 @@ void list_tests() {
           '\n');
 }
 
-/// What each command that writes results can write.
+/// Lists the output formats of each command.
 void list_formats() {
   report::Table table({{"", Align::left}, {"", Align::left}});
   const auto add = [&](std::string_view command, std::string_view format, std::string_view summary) {

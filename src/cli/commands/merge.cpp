@@ -1,4 +1,5 @@
-// `hearsay merge`: joins the parts of a sweep, or of a search.
+// `hearsay merge`: joins the part files that the shards of a sweep or a search have written. With --nights,
+// it also adds the search to a history file, in which each search is one "night".
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -37,7 +38,8 @@ struct MergeOptions {
   ComparisonOptions rows;
 };
 
-/// Throws InputError if a format was asked for that is not among these.
+/// Throws `InputError` if the user requested a format that is not in `allowed`. `whose` names the input in
+/// the message.
 void allow_only(const Outputs& outputs, const std::vector<std::string_view>& allowed,
                 std::string_view whose) {
   const auto& formats = report::comparison_formats();
@@ -47,7 +49,8 @@ void allow_only(const Outputs& outputs, const std::vector<std::string_view>& all
                                    fmt::join(allowed, ", --")));
 }
 
-/// Each scenario gets the command that repeats it from the file of nights.
+/// Returns the histories in `nights`. Each saved scenario gets a command that replays it from the history
+/// file at `path`.
 std::vector<record::NightHistory> histories_in(const record::Nights& nights, const std::string& path) {
   std::vector<record::NightHistory> histories = record::histories_of(nights);
   for (record::NightHistory& history : histories)
@@ -60,8 +63,8 @@ std::vector<record::NightHistory> histories_in(const record::Nights& nights, con
   return histories;
 }
 
-/// Gives each scenario of the search its command from the histories. The search's own command names a folder
-/// or a part, which this machine may lack.
+/// Replaces the replay command of each scenario in `search` with the one from `histories`. The search's own
+/// command names a directory or a part file that may not exist on this machine.
 void take_commands(record::SearchRecord& search, const std::vector<record::NightHistory>& histories) {
   for (const record::NightHistory& history : histories)
     for (const record::Trend& trend : history.trends) {
@@ -94,7 +97,8 @@ int show_nights(const MergeOptions& options) {
       [&](std::size_t format) { return report::to_html(nights, histories, outputs.file_of(format)); });
 }
 
-/// Joins the parts of each search. A store holds one search; without it, each further one is another night.
+/// Reads the part files, and joins those of the same search. With --store, all parts must belong to one
+/// search, which is saved there. Without it, each further search becomes another night.
 std::vector<record::Night> searches_in(const MergeOptions& options) {
   record::Nights given;
   for (const std::string& part : options.parts) {
@@ -110,7 +114,8 @@ std::vector<record::Night> searches_in(const MergeOptions& options) {
   return given.all;
 }
 
-/// The formats have the last search.
+/// Merges and prints the searches, and updates the history file. If there are several searches, the output
+/// files describe the last one.
 int merge_search(const MergeOptions& options) {
   const Outputs& outputs = options.rows.outputs;
   allow_only(outputs, {"json", "junit", "markdown", "html"}, "a search");
@@ -162,7 +167,8 @@ int merge_parts(MergeOptions options) {
   options.rows.outputs.check(inputs);
   if (options.parts.empty()) return show_nights(options);
   if (looks_like_search(options.parts.front()) || !options.nights.empty()) return merge_search(options);
-  std::erase_if(options.parts, [&](const std::string& part) {  // *.db names the store, too, the second time
+  // When the command is repeated, a glob such as *.db also matches the store.
+  std::erase_if(options.parts, [&](const std::string& part) {
     std::error_code error;
     return std::filesystem::equivalent(part, options.store, error);
   });

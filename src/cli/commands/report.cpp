@@ -1,4 +1,4 @@
-// `hearsay report`: what a sweep has measured so far.
+// `hearsay report`: shows the results that a sweep has stored so far.
 
 #include <memory>
 #include <string>

@@ -1,4 +1,5 @@
-// `hearsay run`: scenarios to a verdict.
+// `hearsay run`: runs scenarios, and gives a verdict. This file parses and validates the options;
+// runs/suite.cpp does the work.
 
 #include <fmt/format.h>
 

@@ -1,4 +1,4 @@
-// `hearsay shrink`: the smallest scenario that still fails in the same way.
+// `hearsay shrink`: finds the smallest scenario that still fails in the same way.
 
 #include <fmt/format.h>
 
@@ -38,7 +38,8 @@ int shrink(const ShrinkOptions& options) {
   };
   const std::string saved = saved_signature_of(scenarios.front().file);
   std::optional<triage::ShrinkResult> found = shrunk_to(saved);
-  // The folder may be that of a warning, or have the signature of an earlier release.
+  // Retry with any failure. The saved signature may be that of a warning, or may come from an earlier
+  // release.
   if (!found && !saved.empty() && !runner::interrupted()) {
     found = shrunk_to("");
     if (found)

@@ -1,4 +1,5 @@
-// `hearsay sweep`: a grid of settings, measured row by row into a store that outlives the program.
+// `hearsay sweep`: measures a grid of settings row by row. Each finished row goes to a store (an SQLite
+// file), so that an interrupted sweep can be resumed.
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -57,14 +58,15 @@ std::string text_of_sweep(const std::string& path, const Overrides& overrides) {
   return scenario::text_in_force(path, known_with_servers(), overrides.settings(), text_behind(path));
 }
 
-/// The command that continues this sweep, from any folder.
+/// Returns the command that resumes this sweep from any directory.
 std::string command_of(const SweepOptions& options) {
   return to_this_directory() + program_name() + " sweep " + shell_file(options.path) +
          options.rows.evaluation_options() + options.measuring() + options.shards.options() + " --store " +
          shell_file(options.store);
 }
 
-/// A changed program gives other results, so it cannot continue a sweep.
+/// Returns a callback that rejects a store if the user's program has changed since its rows were measured.
+/// The new rows would not be comparable with them.
 store::BuildCheck check_of_build(const SweepOptions& options) {
   return [&options](const BuildFiles& build) {
     const MissingFile missing = options.shards.on_slurm ? MissingFile::is_fine : MissingFile::is_change;
@@ -91,11 +93,12 @@ store::SweepPlan plan_of(const SweepOptions& options, const std::vector<Variant>
       throw InputError(
           fmt::format("two rows have the same settings: {}", store::to_string(plan.rows.back())));
   }
-  variants_of_text(plan.scenario, plan.file, {plan.rows.front()});  // the stored text must be readable
+  // Throws now if the stored text could not be loaded later.
+  variants_of_text(plan.scenario, plan.file, {plan.rows.front()});
   return plan;
 }
 
-/// Shows how far a sweep has come.
+/// Reports the progress of a sweep.
 class SweepWatch final : public runner::RowWatch {
  public:
   SweepWatch(runner::Listener& listener, std::size_t rows, std::size_t missing, std::uint32_t repeat)
@@ -114,13 +117,13 @@ class SweepWatch final : public runner::RowWatch {
   std::string rows_done(std::size_t rows) const { return fmt::format("{} of {} rows", there_ + rows, rows_); }
 
   std::size_t rows_;
-  std::size_t there_;  // finished before it began
+  std::size_t there_;  // The number of rows that were finished before this command.
   runner::WorkPlan plan_;
   runner::Progress progress_;
 };
 
-/// The checksum of a row covers its texts, so they are masked before the store gets them. All but three are
-/// among its details.
+/// Masks the secrets in a row. This must happen before the row is stored, since its checksum covers its
+/// texts. Three kinds of text are masked directly, and all others through the row's JSON details.
 store::StoredRow masked_row(store::StoredRow row) {
   if (!row.outcome.programs || secret_mask().is_empty()) return row;
   metrics::ProgramResult& programs = *row.outcome.programs;
@@ -136,7 +139,7 @@ store::StoredRow masked_row(store::StoredRow row) {
 
 using KeepRow = std::function<void(std::size_t row, const store::StoredRow& measured)>;
 
-/// Measures the rows that the store lacks: all of them, or those of the shard.
+/// Measures the rows that are missing from the store. With --shard, measures only that shard's rows.
 void measure_missing(const SweepOptions& options, const std::vector<Variant>& variants,
                      const store::Store& store, const KeepRow& keep) {
   std::size_t own = 0;
@@ -163,7 +166,8 @@ void measure_missing(const SweepOptions& options, const std::vector<Variant>& va
       .run_grid(scenarios, runs, keep_outcome, watch);
 }
 
-/// If `fill` throws, says why: the rows that are finished are still of use.
+/// Calls `fill`. If it throws, prints and returns the error instead of propagating it, so that the finished
+/// rows can still be shown.
 Failure try_filling(const std::function<void()>& fill) {
   try {
     fill();
@@ -175,7 +179,8 @@ Failure try_filling(const std::function<void()>& fill) {
   }
 }
 
-/// Slurm's signal to end a task reaches the user's programs, too. So rows that end after it do not count.
+/// Measures the rows of one shard into a part file. Rows that finish after an interruption are discarded,
+/// since Slurm's termination signal also reaches the user's programs.
 int sweep_shard(const SweepOptions& options, const std::vector<Variant>& variants,
                 const store::SweepPlan& plan) {
   const Shard shard = options.shards.shard.value();
@@ -235,8 +240,8 @@ std::string sweep_in_force(const store::SweepPlan& plan, const std::vector<Varia
   return line;
 }
 
-/// A reference in one plan may stand where the other one has a plain setting. A gate must not guess that both
-/// mean the same.
+/// Throws `InputError` if the stored scenario text differs from the requested one. One may have a reference
+/// to a secret where the other has a plain value, and --gate must not assume that the two are equal.
 void refuse_other_setting(const store::SweepPlan& stored, const store::SweepPlan& asked,
                           const SweepOptions& options) {
   if (stored.scenario == asked.scenario) return;

@@ -44,7 +44,7 @@ struct TestOptions {
   search::MaelstromTest test;
   std::string bin;
   std::vector<std::string> arguments;
-  std::vector<std::string> names;  // of nodes
+  std::vector<std::string> names;  // The node names from --nodes. Only their number is used.
   std::optional<NodeId> nodes;
   std::string concurrency = "1n";
   std::string availability = "0";
@@ -63,7 +63,7 @@ void check_workload(const std::string& name) {
                                listed({names.begin(), names.end()}, "and"), quote(name)));
 }
 
-/// "10", or "2n" for two on each node.
+/// Parses --concurrency into a number of clients: "10" means ten, and "2n" means two per node.
 std::uint32_t clients_of(const std::string& concurrency, NodeId nodes) {
   constexpr std::uint64_t kMax = 10'000;
   const bool is_for_each = concurrency.ends_with('n');
@@ -79,7 +79,7 @@ std::uint32_t clients_of(const std::string& concurrency, NodeId nodes) {
   return static_cast<std::uint32_t>(clients);
 }
 
-/// Throws InputError.
+/// Validates the options, and converts them to a test. Throws `InputError`.
 search::MaelstromTest test_of(const TestOptions& options) {
   search::MaelstromTest test = options.test;
   check_workload(test.workload);
@@ -90,8 +90,8 @@ search::MaelstromTest test_of(const TestOptions& options) {
         program_name() + " run test.toml --keep FOLDER");
   std::vector<std::string> words = options.arguments;
   words.insert(words.begin(), options.bin);
-  if (!options.bin.contains('/') && is_file(options.bin))
-    words[0].insert(0, "./");  // for Maelstrom, it is a path
+  // Maelstrom treats --bin as a path, and does not search PATH.
+  if (!options.bin.contains('/') && is_file(options.bin)) words[0].insert(0, "./");
   test.command = checked_command(joined_command(words));
   if (!options.names.empty()) test.nodes = static_cast<NodeId>(options.names.size());
   test.nodes = options.nodes.value_or(test.nodes);
@@ -112,7 +112,7 @@ void print_logs(const std::string& directory, NodeId nodes) {
   }
 }
 
-/// The rows have the names that Maelstrom's results have.
+/// Formats the metrics as a table, with the names that Maelstrom uses in its results.
 std::string table_of(const search::MaelstromTest& test, const metrics::MaelstromMetrics& metrics) {
   report::Table table({{"", report::Align::left}, {"", report::Align::left}});
   std::vector<std::string> partitions;
@@ -136,7 +136,7 @@ std::string table_of(const search::MaelstromTest& test, const metrics::Maelstrom
   return table.text("  ", columns_of(1));
 }
 
-/// The seeds of one command.
+/// Runs the seeds of one `hearsay test` command until one does not pass, and shrinks a failure.
 class Tests {
  public:
   Tests(const TestOptions& options, const search::MaelstromTest& test)
@@ -167,7 +167,7 @@ class Tests {
 
   scenario::Scenario loaded() const { return runner::load_text(search::scenario_of(test_), "test", {}); }
 
-  /// Returns false if interrupted.
+  /// Runs and evaluates the current seed. Returns false if interrupted.
   bool run_seed() {
     scenario::Scenario scenario = loaded();
     const host::TempDirectory logs;
@@ -228,7 +228,7 @@ class Tests {
   }
 
   void examine() {
-    constexpr std::uint64_t kToShrink = 200'000;  // steps of work
+    constexpr std::uint64_t kToShrink = 200'000;  // The budget for shrinking, in steps of work.
     const std::optional<triage::ShrinkResult> smallest =
         can_shrink_ ? triage::shrink(local_, loaded(), progress_line(), {.max = kToShrink}) : std::nullopt;
     if (runner::interrupted()) outputs_.save(result_);
@@ -279,7 +279,8 @@ int test_program(const TestOptions& options) {
   return Tests(options, test).run();
 }
 
-/// CLI::Range lets "nan" pass, and prints six decimals.
+/// Validates a number from `min` to `max`. `CLI::Range` is unsuitable, since it accepts "nan" and prints six
+/// decimals.
 CLI::Validator number_from(double min, double max) {
   return {[min, max](const std::string& text) {
             double number = 0;
@@ -289,7 +290,8 @@ CLI::Validator number_from(double min, double max) {
           ""};
 }
 
-/// Options that change nothing for these workloads, in Maelstrom too; and those that get an error.
+/// Adds Maelstrom's options that the help does not list. Most are ignored, as Maelstrom ignores them for
+/// these workloads. The --log-net options cause an error that names an alternative.
 void add_unlisted(CLI::App& command, TestOptions& options) {
   for (const char* name : {"--consistency-models", "--key-count", "--max-txn-length", "--max-writes-per-key"})
     command.add_option(name)->expected(1)->group("");

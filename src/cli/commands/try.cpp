@@ -1,4 +1,5 @@
-// `hearsay try`: which faults a user's program survives, in some seconds.
+// `hearsay try`: runs the fixed tests and the random search on a user's program, and reports which faults it
+// survives.
 
 #include <fmt/format.h>
 
@@ -38,6 +39,7 @@
 namespace hearsay::cli {
 namespace {
 
+/// Runs the tests and the search on this machine, and returns the exit code.
 int try_here(const search::TryPlan& plan, const TryOptions& options, record::SearchRecord record) try {
   runner::LocalRunner local(options.jobs, runner::nobody(), [&] {
     if (plan.shard) host::refuse_changed_build();
@@ -59,7 +61,8 @@ int try_here(const search::TryPlan& plan, const TryOptions& options, record::Sea
   throw;
 }
 
-/// The file may also have the parts of other shards.
+/// Runs or resumes one shard. `saved` is the content of the --store file, which may also hold the parts of
+/// other shards.
 int try_shard(const search::TryPlan& plan, const TryOptions& options, record::SearchRecord saved) {
   const std::uint32_t shard = plan.shard.value().number;
   if (!saved.parts.contains(shard)) return try_here(plan, options, {saved.identity});
@@ -99,15 +102,18 @@ int try_on_slurm(const TryOptions& options, const std::vector<std::string>& inpu
   return worse(exit_code, options.outputs.conclude(result));
 }
 
-/// Returns a checksum of all that decides what a run can show. Entries of [[known]] change no run.
+/// Returns a checksum of everything that determines which failures a run can show. [[known]] is left out,
+/// since its entries change no run.
 std::string conditions_of(const search::ProgramUnderTest& program, const TryOptions& options) {
   scenario::Table keys =
       program.file.written ? scenario::without_date_of_mounts(*program.file.written) : scenario::Table();
   keys.erase("known");
-  keys = scenario::with_given_secrets(std::move(keys));  // The nights of earlier releases have this checksum.
+  // Keeps the checksum equal to those that earlier releases wrote to history files (--nights).
+  keys = scenario::with_given_secrets(std::move(keys));
   std::string command;
   std::istringstream words(tried_command(options.command));
-  for (std::string word; words >> word;)  // The folder of a program may change from night to night.
+  // Strip directories, since the program's location may change between nightly searches.
+  for (std::string word; words >> word;)
     command += ' ' + (!word.contains('=') ? word.substr(word.rfind('/') + 1) : word);
   return short_checksum(fmt::format("{}\n{} {} {} {} {}", scenario::to_toml(keys), command, program.workload,
                                     program.nodes.value_or(0), program.crash, program.from));
@@ -211,7 +217,7 @@ void add_try(CLI::App& app, int& exit_code) {
       "Write options before the program, which gets all words after its name. After the last fault, all "
       "nodes "
       "must get all writes, and know who is alive. In virtual time, they may take five minutes for that.");
-  command.prefix_command();  // the words after the program are its own arguments
+  command.prefix_command();  // The words after the program are passed to the program.
   command.callback([options, &command, &exit_code] {
     complete_options(*options, command);
     exit_code = options->outputs.reporting_errors(options->command, [&] { return try_program(*options); });

@@ -1,3 +1,8 @@
+// `hearsay up`: keeps a live cluster of built-in nodes running, with a dashboard and a control API.
+//
+// Its output and environment variables (such as NUM_GOROUTINES) are compatible with "the original program":
+// the gossip simulation in Go from which Hearsay grew.
+
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -41,17 +46,17 @@ struct UpOptions {
   std::string token_file;
 };
 
-/// Prints the progress of versions in the same words as the original program, and also what faults do to the
+/// Prints the progress of each version in the original program's words, and also the effects of faults on the
 /// cluster.
 class Printer final : public engine::Observer, private metrics::EventSink {
  public:
-  /// `every_node`: a version commits only when all nodes have it, even those that are down.
+  /// `every_node` says that a version commits only when all nodes have it, including those that are down.
   explicit Printer(bool every_node) : every_node_(every_node) {}
 
-  /// `fault` returns the name of a fault, given its number in an event.
+  /// Sets the function that maps the fault id of an event to the fault's name.
   void name_faults_by(std::function<std::string(FaultId)> fault) { fault_ = std::move(fault); }
 
-  /// On a terminal, this line stays below all others.
+  /// Sets a status line that stays below all other output on a terminal.
   void keep_in_view(std::string line) {
     last_line_ = std::move(line);
     progress_line().progress(last_line_);
@@ -100,8 +105,8 @@ class Printer final : public engine::Observer, private metrics::EventSink {
         say(fmt::format("Node {} goes down\n", event.to));
         down_.insert(event.to);
         for (auto& [version, missing] : missing_) {
-          if (event.incarnation != incarnations_[event.to])
-            missing.insert(event.to);  // the node forgot all versions
+          // The node has lost its state, and so all versions.
+          if (event.incarnation != incarnations_[event.to]) missing.insert(event.to);
           if (missing.contains(event.to)) print_if_waits(version, missing);
         }
         incarnations_[event.to] = event.incarnation;
@@ -127,7 +132,8 @@ class Printer final : public engine::Observer, private metrics::EventSink {
     }
   }
 
-  /// Warns each time the lag has doubled. Else users would blame their gossip for the versions that are lost.
+  /// Warns each time the machine's lag behind the schedule has doubled. Otherwise users would attribute the
+  /// lost versions to their gossip settings.
   void warn_of_lag(Duration lag) {
     if (lag < next_warning_) return;
     next_warning_ = 2 * lag;
@@ -138,7 +144,7 @@ class Printer final : public engine::Observer, private metrics::EventSink {
                     lag / kSecond));
   }
 
-  /// Prints a line if only nodes that are down still lack the version.
+  /// Prints a line if the version is missing only on nodes that are down.
   void print_if_waits(Version version, const std::set<NodeId>& missing) const {
     const auto is_down = [this](NodeId node) { return down_.contains(node); };
     if (!every_node_ || missing.empty() || missing.size() > down_.size()) return;
@@ -148,7 +154,8 @@ class Printer final : public engine::Observer, private metrics::EventSink {
             : fmt::format("Version {} waits for {} nodes, which are down\n", version, missing.size()));
   }
 
-  static constexpr std::size_t kMaxWatched = 1'000;  // versions; the oldest ones are forgotten
+  // The maximum size of `missing_`. Beyond it, the oldest version is dropped.
+  static constexpr std::size_t kMaxWatched = 1'000;
 
   std::string last_line_;
   bool full_ = false;
@@ -158,11 +165,12 @@ class Printer final : public engine::Observer, private metrics::EventSink {
   bool every_node_;
   std::set<NodeId> down_;
   std::map<NodeId, Incarnation> incarnations_;
-  std::map<Version, std::set<NodeId>> missing_;  // for each uncommitted version
+  // For each uncommitted version, the nodes that do not have it.
+  std::map<Version, std::set<NodeId>> missing_;
 };
 
-/// An environment variable of the original program: a whole number from `min` to `max`. Nothing if it is
-/// not set.
+/// Reads one of the original program's environment variables, as an integer from `min` to `max`. Returns
+/// nothing if it is not set.
 std::optional<std::int64_t> environment(const char* name, std::int64_t min, std::int64_t max) {
   const char* text = std::getenv(name);
   if (text == nullptr || *text == '\0') return std::nullopt;
@@ -174,7 +182,8 @@ std::optional<std::int64_t> environment(const char* name, std::int64_t min, std:
   return value;
 }
 
-/// A flag or an environment variable that stands for a setting.
+/// A flag or an environment variable that stands for a scenario setting. `typed` is the user's spelling, for
+/// error messages.
 struct Flag {
   std::string typed;
   std::string setting;
@@ -182,8 +191,8 @@ struct Flag {
 
 constexpr const char* kBeneath = "the environment";
 
-/// The defaults below the scenario file, one setting a line. They are those of the original program, which
-/// its environment variables change. As in that program, NUM_GOROUTINES = 5 gives the nodes 0 to 5.
+/// Returns the default settings, which the scenario file overrides. They are the original program's defaults,
+/// as changed by its environment variables. As in that program, NUM_GOROUTINES=5 gives the nodes 0 to 5.
 std::vector<Flag> beneath_the_file() {
   const auto variable = [](const char* name, std::int64_t value) {
     return fmt::format("{}={} in {}", name, value, kBeneath);
@@ -221,6 +230,7 @@ std::vector<Flag> flags(const UpOptions& options) {
   return flags;
 }
 
+/// Changes the location of each problem in a generated setting to the flag or variable that the user typed.
 std::vector<InputProblem> as_typed(std::vector<InputProblem> problems, const std::vector<Flag>& flags,
                                    const std::vector<Flag>& beneath) {
   for (InputProblem& problem : problems) {
@@ -232,7 +242,7 @@ std::vector<InputProblem> as_typed(std::vector<InputProblem> problems, const std
   return problems;
 }
 
-/// What a scenario may name if it publishes for ever.
+/// Returns the registry for reading a scenario that publishes versions indefinitely.
 scenario::Registry endless() {
   scenario::Registry known = known_with_servers();
   known.endless = true;
@@ -254,7 +264,8 @@ scenario::Scenario read(const UpOptions& options) {
   }
 }
 
-/// Reads the port from "127.0.0.1:9000", "localhost:9000" or "9000". Refuses other hosts. Empty: a free port.
+/// Parses the port from "127.0.0.1:9000", "localhost:9000" or "9000", and rejects other hosts. An empty
+/// address gives 0, which means any free port.
 std::uint16_t control_port(const std::string& address) {
   if (address.empty()) return 0;
   const std::size_t colon = address.rfind(':');
@@ -267,15 +278,15 @@ std::uint16_t control_port(const std::string& address) {
   return *port;
 }
 
-/// The token must fit into an HTTP header, or nobody could send it.
+/// Throws `InputError` unless the token is valid in an HTTP header. `where` names its source.
 void check_token(const std::string& token, const std::string& where) {
   const auto visible = [](char letter) { return letter > ' ' && letter <= '~'; };
   if (token.empty() || token.size() > 256 || !std::all_of(token.begin(), token.end(), visible))
     throw InputError(where + ": must be 1 to 256 visible ASCII characters, without spaces");
 }
 
-/// The token that the user chose. Empty if there is none. It may come from a file or the environment, since
-/// every user of the machine can read command lines.
+/// Returns the control token that the user chose, or an empty string. It can also come from a file or the
+/// environment, since every user of the machine can read command lines.
 std::string token_of(const UpOptions& options) {
   constexpr const char* kVariable = "HEARSAY_CONTROL_TOKEN";
   std::string token = options.token;
@@ -292,8 +303,8 @@ std::string token_of(const UpOptions& options) {
   return token;
 }
 
-/// Prints the address of the page to stderr, since stdout has the lines of the original program. Does not
-/// show a token that the user chose.
+/// Starts the dashboard and the control API. The dashboard's address goes to stderr, since stdout has the
+/// original program's output. A token that the user chose is never printed.
 void open_to_control(http_nodes::Cluster& cluster, const UpOptions& options, const std::string& token,
                      page::Recorder& recorder, Printer& printer) {
   const bool own_token = !token.empty();
@@ -310,8 +321,8 @@ void open_to_control(http_nodes::Cluster& cluster, const UpOptions& options, con
   printer.keep_in_view(address);
 }
 
-/// `has_external_clients`: outside clients published versions, which the other counts of the summary leave
-/// out.
+/// Formats the quantiles of the commit latency. `has_external_clients` says that external clients also
+/// published versions, which this line includes but the summary's other counts do not.
 std::string latency_summary(const metrics::CommitLatencies& latencies, bool has_external_clients) {
   if (latencies.committed() == 0) return "Commit latency: no version was committed\n";
   std::vector<std::string> quantiles;

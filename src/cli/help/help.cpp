@@ -14,7 +14,7 @@
 namespace hearsay::cli {
 namespace {
 
-/// A whole command, and the question that it answers.
+/// An example command line, and the user's question that it answers.
 struct Example {
   std::string_view command;
   std::string_view question;
@@ -74,7 +74,7 @@ std::string line_of(const Example& example) {
   return fmt::format("  {:<28}  {} {}\n", example.question, program_name(), example.command);
 }
 
-/// What an option takes, in a word: "sim|live", "N", "FILE".
+/// Returns the placeholder for an option's value in the help, such as "sim|live", "N" or "FILE".
 std::string taken_by(const CLI::Option& option) {
   std::string type = option.get_type_name();
   const std::size_t rule = type.find(':');
@@ -147,13 +147,13 @@ std::string too_short(const CLI::App& app) {
 
 std::string fitted(const std::string& help) {
   constexpr std::size_t kWidth = 80;
-  constexpr std::size_t kBegin = 30;  // column where the description of an option begins
+  constexpr std::size_t kBegin = 30;  // The column at which the description of an option begins.
   std::istringstream lines(help);
   std::string text;
   for (std::string line; std::getline(lines, line);) {
     const bool of_option = line.size() > kBegin && line[0] == ' ' && line[kBegin - 1] == ' ';
     const std::size_t begin = of_option ? kBegin : 0;
-    if (line.contains(fmt::format("  {} ", program_name()))) {  // An example stays whole.
+    if (line.contains(fmt::format("  {} ", program_name()))) {  // Example commands are not wrapped.
       text += line + '\n';
       continue;
     }

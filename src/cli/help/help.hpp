@@ -6,19 +6,21 @@
 
 namespace hearsay::cli {
 
-/// Sets the format of the help of `app` and its commands: first examples of whole commands, then options.
+/// Sets the help formatter of `app` and its subcommands. The help shows example commands first, then the
+/// options.
 void shape_help(CLI::App& app);
 
-/// Puts the commands that have no heading yet under this one.
+/// Lists all subcommands that have no heading yet under `heading` in the help.
 void group_commands(CLI::App& app, const std::string& heading);
 
-/// An overview of Hearsay: for each command, a question and an example that answers it.
+/// Returns the text that `hearsay` prints without arguments: for each command, a question and an example that
+/// answers it.
 std::string overview();
 
-/// What to tell the user of a command that lacks arguments. `app` must have parsed the command line.
+/// Returns the error message for a command with missing arguments. `app` must have parsed the command line.
 std::string too_short(const CLI::App& app);
 
-/// Wraps the text to lines of at most 80 characters.
+/// Wraps a help text to lines of at most 80 characters.
 std::string fitted(const std::string& help);
 
 }  // namespace hearsay::cli

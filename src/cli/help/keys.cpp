@@ -12,12 +12,12 @@
 namespace hearsay::cli {
 namespace {
 
-using scenario::toml_string;  // It is also a string of JSON.
+using scenario::toml_string;  // Its output is also a valid JSON string.
 using ListedTables = std::vector<scenario::ListedTable>;
 
 std::string schema_of(const scenario::ListedKey& listed, const ListedTables& all);
 
-/// Returns the keywords that allow the keys of a table, and no others.
+/// Returns the JSON Schema keywords that allow the keys of a table, and no others.
 std::string properties_of(const scenario::ListedTable& table, std::string_view variant,
                           const ListedTables& all) {
   std::vector<std::string> keys;
@@ -32,7 +32,8 @@ std::string schema_of(const scenario::ListedTable& table, const ListedTables& al
   return table.repeats ? fmt::format(R"({{"type": "array", "items": {}}})", object) : object;
 }
 
-/// A request has no "type", since false takes one away.
+/// Returns the schema of one key. The schema of a request has no "type", since its value can be a table, or
+/// `false` to disable the request.
 std::string schema_of(const scenario::ListedKey& listed, const ListedTables& all) {
   const scenario::KeyDocumentation& about = listed.key.about;
   const auto inner =

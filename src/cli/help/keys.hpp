@@ -1,6 +1,6 @@
 #pragma once
 
-// Shows the declared keys of scenarios to people and to editors.
+// Documents the keys of scenarios: as text for `hearsay list keys`, and as a JSON Schema for editors.
 
 #include <string>
 #include <vector>
@@ -9,10 +9,11 @@
 
 namespace hearsay::cli {
 
-/// One line for each meaning, with its default, and a last one for the values.
+/// Returns the documentation of a key: one line for each of its meanings, with the default, and a last line
+/// with the allowed values.
 std::vector<std::string> described(const scenario::ListedKey& key);
 
-/// The line that begins a table in a scenario: "[cluster]", "[[fault]]".
+/// Returns the TOML header of a table, such as "[cluster]" or "[[fault]]".
 std::string heading(const scenario::ListedTable& table);
 
 /// Returns a JSON Schema, with which editors complete keys and values.

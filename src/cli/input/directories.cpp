@@ -35,7 +35,8 @@ Listing listing_of(const std::filesystem::path& directory) {
   return all;
 }
 
-/// Finds the folders that have scenarios, or cannot be read. It visits each only once, even through links.
+/// Finds the subdirectories that contain scenarios, or that cannot be read. It visits each only once, even
+/// through symbolic links.
 class DirectoryWalk {
  public:
   bool is_new(const std::filesystem::path& directory) {
@@ -56,7 +57,7 @@ class DirectoryWalk {
   std::set<std::filesystem::path> seen_;
 };
 
-/// Returns the subfolders with scenarios that are not among the paths themselves.
+/// Returns the subdirectories of `paths` that contain scenarios, except those that are in `paths` themselves.
 std::vector<std::string> subdirectories_of(const std::vector<std::string>& paths) {
   DirectoryWalk walk;
   for (const std::string& path : paths) walk.is_new(path);

@@ -1,6 +1,6 @@
 #pragma once
 
-// A folder of scenarios is a test suite.
+// Finds the scenarios in directories. A directory of scenarios is a test suite.
 
 #include <CLI/CLI.hpp>
 
@@ -10,11 +10,11 @@
 
 namespace hearsay::cli {
 
-/// Returns the .toml files of a folder that are not hidden, in the order of their names. Throws InputError if
-/// it has none, or cannot be read.
+/// Returns the non-hidden .toml files of a directory, sorted by name. Throws `InputError` if it has none, or
+/// cannot be read.
 std::vector<std::filesystem::path> scenarios_in(const std::string& directory);
 
-/// The scenarios and folders that a command was given.
+/// The scenario files and directories that a command was given.
 struct SuiteOptions {
   std::vector<std::string> paths;
   bool is_recursive = false;
@@ -22,11 +22,11 @@ struct SuiteOptions {
   /// Adds the positional arguments and --recursive.
   void add_suite_to(CLI::App& command);
 
-  /// Returns the paths. With --recursive, all their subfolders that have scenarios follow.
+  /// Returns the paths to load. With --recursive, all subdirectories that contain scenarios are appended.
   std::vector<std::string> suite() const;
 
-  /// Returns a sentence that names the subfolders with scenarios that do not run. It is empty if there is
-  /// none.
+  /// Returns a sentence that names the subdirectories whose scenarios are skipped without --recursive. Empty
+  /// if there are none.
   std::string note_on_subdirectories() const;
 };
 

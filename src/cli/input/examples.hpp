@@ -1,7 +1,7 @@
 #pragma once
 
-// The folders `scenarios` and `examples` of an installed Hearsay. The documents name their files as in the
-// repository, and these commands must also work in any other folder.
+// Finds the directories `scenarios` and `examples` of an installed Hearsay. The manual's commands name their
+// files by repository-relative paths, and must also work in any other directory.
 
 #include <string>
 
@@ -11,11 +11,11 @@ class App;
 
 namespace hearsay::cli {
 
-/// The installed file that `path` names, if the current folder has nothing called like the first part of
-/// `path`. Then it says so once, on stderr. Otherwise, returns `path`.
+/// If `path` is below `scenarios` or `examples`, and the working directory has no entry of that name, returns
+/// the installed copy of the file, and prints a notice once. Otherwise returns `path`.
 std::string own_or_example(const std::string& path);
 
-/// Makes all commands of `app` look for their scenarios in this way.
+/// Applies `own_or_example` to the scenario arguments of all subcommands of `app`.
 void find_examples(CLI::App& app);
 
 }  // namespace hearsay::cli

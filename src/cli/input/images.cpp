@@ -20,7 +20,7 @@ namespace hearsay::cli {
 std::vector<std::string> complete_images(scenario::Table& tree, const scenario::Scenario& read) {
   be_guarded();
   scenario::register_secrets_of(read);
-  static std::recursive_mutex mutex;  // Several threads read the rows of a grid.
+  static std::recursive_mutex mutex;  // The rows of a grid are loaded on several threads.
   const std::scoped_lock lock(mutex);
   static std::map<std::string, discovery::CompletedDescription> completed;
   const std::string key = scenario::to_toml(tree);

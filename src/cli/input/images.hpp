@@ -1,4 +1,4 @@
-// Completes a description with images while it is read, and prints what that has shown.
+// The scenario reader's hook for descriptions with container images.
 #pragma once
 
 #include <string>
@@ -8,7 +8,9 @@
 
 namespace hearsay::cli {
 
-/// `read` is what the tree says now. Returns the caveats. Throws CannotRun.
+/// Pins the images in `tree`, completes it with `discovery::complete`, and prints the notices. The result is
+/// cached for the process. `read` is the scenario parsed from `tree`. Returns the caveats for the verdict.
+/// Throws `CannotRun`.
 std::vector<std::string> complete_images(scenario::Table& tree, const scenario::Scenario& read);
 
 /// Prints a sentence to standard error, unless it was printed before.

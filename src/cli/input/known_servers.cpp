@@ -28,7 +28,7 @@ std::string& command_in(scenario::Table& tree) {
   return std::get<scenario::Text>(tree.table_at("nodes").find("command")->node.value).text;
 }
 
-/// Changes the program of each request and of each group.
+/// Replaces `program` with `path` at the start of every `run` and `command` value within `node`.
 void replace_program(scenario::Node& node, bool is_command, std::string_view program,
                      const std::string& path) {
   if (auto* const table = std::get_if<scenario::Table>(&node.value))
@@ -41,7 +41,7 @@ void replace_program(scenario::Node& node, bool is_command, std::string_view pro
     line->text.replace(0, program.size(), path);
 }
 
-/// Returns null if a name or a path means no known server.
+/// Returns the known server that a name or a path refers to, or null.
 const KnownServer* server_called(const std::string& word) {
   const std::string name = std::filesystem::path(discovery::program_called(word)).filename();
   for (const auto field : {&KnownServer::program, &KnownServer::upstream})
@@ -50,7 +50,8 @@ const KnownServer* server_called(const std::string& word) {
   return nullptr;
 }
 
-/// Prefers Debian's name, such as prometheus-alertmanager, to the upstream one.
+/// Returns the executable to start for a known server that the user called `word`. It prefers Debian's name,
+/// such as prometheus-alertmanager, to the upstream one.
 std::filesystem::path program_to_start(const KnownServer& known, std::filesystem::path word) {
   if (word.has_parent_path())
     return word.filename() == known.upstream ? word : word.replace_filename(known.runs);
@@ -78,7 +79,8 @@ bool has_common_name(const std::string& word) {
   return discovery::program_called(name) != name && !installed_file(word).empty();
 }
 
-/// The user's path takes the place of the program's name, also where the program is its own client.
+/// The user's path replaces the program's name everywhere, including in requests that use the server's
+/// executable as a client.
 std::optional<std::string> known_description(const std::string& command, bool needs_program) {
   const ProgramInCommand written = program_in(command);
   const KnownServer* const known = server_called(written.program);

@@ -1,6 +1,6 @@
 #pragma once
 
-// The servers whose descriptions come with Hearsay.
+// Resolves the names of known servers, such as `serf`, to the descriptions that ship with Hearsay.
 
 #include <optional>
 #include <string>
@@ -11,24 +11,27 @@
 
 namespace hearsay::cli {
 
-/// The names of their programs.
+/// Returns the program names of all known servers.
 std::vector<std::string_view> known_servers();
 
-/// Whether a word names an installed program that has the common name of a known server, such as "redis".
+/// Whether `word` names an installed program whose name is also the short name of a known server, such as
+/// "redis".
 bool has_common_name(const std::string& word);
 
-/// The description of the known server that a command for the shell names, as TOML. It has the command's path
-/// of the program, and its further words. Nothing if the command names none. With `needs_program`, throws
-/// CannotRun if the server is not installed.
+/// If a shell command starts a known server, returns that server's description as TOML, with the command's
+/// program path and extra arguments substituted. Otherwise returns nothing. With `needs_program`, throws
+/// `CannotRun` if the server is not installed.
 std::optional<std::string> known_description(const std::string& command, bool needs_program = true);
 
-/// Whether the nodes run a known server, or clients write and read as those of a known server do.
+/// Whether the nodes run a known server, or the description's `write` and `read` match those of a known
+/// server.
 bool is_known_server(const scenario::ProgramConfig& programs);
 
-/// All that a scenario file may name. Its `extends` may name a known server.
+/// Returns `runner::known`, extended so that `extends` can name a known server, and images are completed
+/// during loading.
 const scenario::Registry& known_with_servers();
 
-/// The description of a plain HTTP node with this command.
+/// Returns the shipped description of a plain HTTP node (http.toml), with `command` as its command.
 std::string plain_description(const std::string& command);
 
 }  // namespace hearsay::cli

@@ -44,7 +44,8 @@ void collect(std::vector<InputProblem>& problems, Work work) {
 
 }  // namespace
 
-/// A file with the name of a known server wins, unless it is that program.
+/// An existing file takes precedence over a known server of the same name, unless the file is an executable
+/// program.
 std::optional<std::string> text_behind(const std::string& name) {
   if (std::optional<std::string> of_search = read_scenario_in_search(name)) return of_search;
   std::error_code error;

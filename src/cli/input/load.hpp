@@ -8,12 +8,12 @@
 
 namespace hearsay::cli {
 
-/// The scenario that a name stands for which is no file of a scenario: a known server, or a failure in the
-/// file of a search. Nothing for any other name.
+/// Returns the scenario text for a name that is not a scenario file: a known server, or "FILE#ID" for a
+/// failure saved in the file of a search. Returns nothing for any other name.
 std::optional<std::string> text_behind(const std::string& name);
 
-/// Reads every file, and every .toml file of every folder that is not hidden, in order of names. Applies
-/// `settings` on top, and checks everything. Throws one InputError with the problems of all files.
+/// Loads and validates the scenarios in `paths`, with the overrides in `settings`. A directory stands for its
+/// non-hidden .toml files, sorted by name. Throws one `InputError` with the problems of all files.
 std::vector<scenario::Scenario> load(const std::vector<std::string>& paths,
                                      const std::vector<std::string>& settings);
 

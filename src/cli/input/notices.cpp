@@ -18,7 +18,8 @@
 namespace hearsay::cli {
 namespace {
 
-/// Whether each pair also reads as a list of nodes, and no two of these lists share a node.
+/// Whether the pairs in a partition's `between` were probably meant as sides: there are several, each also
+/// reads as a list of nodes, and no node occurs twice.
 bool looks_like_sides(std::span<const scenario::PartitionSides> pairs) {
   std::vector<scenario::NodeRange> all;
   for (const scenario::PartitionSides& pair : pairs)
@@ -69,7 +70,7 @@ std::string notice_on_list(std::string_view text, bool is_command) {
               : "";
 }
 
-/// Looks at each text within a node of the tree.
+/// Calls `notice_on_list` for each string within the TOML value `node`, recursively.
 void add_notices_on_lists(const scenario::Node& node, std::string_view key, std::vector<std::string>& all) {
   if (const auto text = node.as<scenario::Text>())
     all.push_back(notice_on_list(text->text, key == "command" || key == "run"));

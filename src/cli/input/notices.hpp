@@ -4,11 +4,11 @@
 
 namespace hearsay::cli {
 
-/// Tells on stderr what is valid in a scenario, but probably does not do what its author expects. Each notice
-/// comes once in a command.
+/// Prints notices to stderr about parts of a scenario that are valid, but probably do not do what the author
+/// expects. Each notice is printed only once.
 void print_notices(const scenario::Scenario& scenario);
 
-/// The same for the command of a server that has no description yet.
+/// Like `print_notices`, for the command of a server that has no description yet.
 void print_notices_on_command(const std::string& command);
 
 }  // namespace hearsay::cli

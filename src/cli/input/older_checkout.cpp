@@ -29,8 +29,10 @@ namespace {
 
 namespace fs = std::filesystem;
 
-/// Gives `tree` the keys of the program that a file had in its `older` form, wherever it has those of the
-/// `newer` form. The keys of checks, such as `forbid`, judge both builds alike.
+/// Replaces the keys in `tree` that describe the program with their older values. `older` and `newer` are the
+/// two versions of one file. A key is replaced only if `tree` has its value from `newer`, that is, if no
+/// other file overrides it. The keys of checks, such as `forbid`, stay, so that both builds are evaluated
+/// alike.
 void take_program(const scenario::Table& older, const scenario::Table& newer, scenario::Table& tree,
                   const std::string& section = "") {
   const auto text_in = [](const scenario::Table& table, const std::string& key) {
@@ -53,7 +55,7 @@ void take_program(const scenario::Table& older, const scenario::Table& newer, sc
   }
 }
 
-/// Returns the top of the repository that has a folder, or else the folder.
+/// Returns the root of the Git repository that contains `directory`, or `directory` itself if there is none.
 fs::path top_of_repository(const fs::path& directory) {
   std::error_code error;
   for (fs::path top = directory; top.has_filename(); top = top.parent_path())
@@ -61,12 +63,12 @@ fs::path top_of_repository(const fs::path& directory) {
   return directory;
 }
 
-/// The tops of the two checkouts. The older one may lie in the newer one.
+/// The root directories of the two checkouts. The older one may be inside the newer one.
 struct TwoCheckouts {
   fs::path older;
   fs::path newer;
 
-  /// Whether the file at this relative path is the same in both.
+  /// Whether the file at this relative path has the same content in both checkouts.
   bool agree_on(const fs::path& name) const {
     return content_hash(older / name) == content_hash(newer / name);
   }
@@ -77,7 +79,9 @@ TwoCheckouts tops_of_checkouts(const fs::path& checkout) {
   return tops.older == tops.newer ? TwoCheckouts{checkout, fs::current_path()} : tops;
 }
 
-/// An installed file is a copy of one in a checkout, and has its name. Empty files are copies of anything.
+/// Throws `CannotRun` if the nodes used an installed copy of a file that differs between the checkouts.
+/// `by_name` has the used files outside both checkouts, by file name. A copy has the same name and content;
+/// empty files are ignored, since they all match.
 void refuse_installed_copies(const TwoCheckouts& tops, const std::multimap<fs::path, fs::path>& by_name) {
   for (const fs::path& top : {tops.newer, tops.older})
     for (fs::recursive_directory_iterator each(top, fs::directory_options::skip_permission_denied);
@@ -132,11 +136,12 @@ OlderScenario in_older_checkout(const scenario::Scenario& newer, const std::stri
   return older;
 }
 
-/// A program that only the system has is the same on both sides, and then only the descriptions differ.
+/// The system's own files are allowed. If the program is installed only there, both sides run it, and only
+/// their descriptions differ.
 void need_own_build(const std::string& checkout, const BuildFiles& found) {
   const TwoCheckouts tops = tops_of_checkouts(checkout);
   bool uses_checkout = false;
-  std::multimap<fs::path, fs::path> unmatched_files;  // by their last part
+  std::multimap<fs::path, fs::path> unmatched_files;  // The used files outside both checkouts, by file name.
   for (const auto& [name, hash] : found) {
     if (!name.starts_with('/') || name.ends_with('/') || hash == kHashOfAbsent) continue;
     const fs::path file = fs::weakly_canonical(name);

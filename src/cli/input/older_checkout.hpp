@@ -1,6 +1,6 @@
 #pragma once
 
-// `check --against FOLDER`: the older build is another checkout of the project.
+// Supports `check --against DIR`, where the older build is another checkout of the user's project.
 
 #include <string>
 #include <vector>
@@ -12,16 +12,19 @@ namespace hearsay::cli {
 
 struct OlderScenario {
   scenario::Scenario scenario;
-  bool has_description;  ///< Otherwise the checkout has none of its files, and the program is described as
-                         ///< today.
+  /// Whether the checkout has one of the scenario's files. If not, the older program runs with the newer
+  /// description.
+  bool has_description;
 };
 
-/// Returns the scenario that runs in `directory`. It has the conditions of `newer`, and the keys of the
-/// program from the same files in that folder. `settings` apply to both. Throws InputError.
+/// Returns the scenario for the older build in `directory`. It keeps the faults and checks of `newer`, but
+/// takes the keys that describe the program from the corresponding files in `directory`. `settings` apply to
+/// both builds. Throws `InputError`.
 OlderScenario in_older_checkout(const scenario::Scenario& newer, const std::string& directory,
                                 const std::vector<std::string>& settings);
 
-/// Throws CannotRun if the files that nodes have `found` show that they did not run the build in `checkout`.
+/// Throws `CannotRun` if `found`, the files that the older build's nodes used, shows that they ran code from
+/// outside `checkout`. Both sides of the comparison would then be the same build.
 void need_own_build(const std::string& checkout, const BuildFiles& found);
 
 }  // namespace hearsay::cli

@@ -15,7 +15,8 @@
 namespace hearsay::cli {
 namespace {
 
-/// Groups and faults with a command of their own keep their arguments, and get the older program or script.
+/// Replaces the scenario's command with `older`. Groups and faults that have a different command keep their
+/// arguments, and only get the older program or script.
 void replace_whole_command(const std::string& older, scenario::Scenario& scenario) {
   const std::string& directory = scenario.programs.directory;
   const std::string newer = scenario.programs.command;

@@ -21,13 +21,15 @@ namespace {
 
 namespace fs = std::filesystem;
 
-/// The path of a program, quoted so that the shell does not take it for a variable either.
+/// Quotes the path of a program. A path with "=" is always quoted, so that the shell does not take it for an
+/// assignment.
 std::string program_word(const std::string& path) {
   const std::string word = shell_word(path);
   return word == path && path.contains('=') ? "'" + path + "'" : word;
 }
 
-/// The first line of a file, with its carriage return, or as much of it as the kernel reads.
+/// Returns the first line of a file, including any carriage return. It reads at most 256 bytes, as the kernel
+/// does for "#!".
 std::string first_line_of(const fs::path& file) {
   std::error_code unreadable;
   const std::string line = read_file(file, unreadable, 256);
@@ -36,7 +38,8 @@ std::string first_line_of(const fs::path& file) {
 
 constexpr std::string_view kMarkOfUtf8 = "\xEF\xBB\xBF";
 
-/// What an editor of Windows did to a script with this first line, if anything.
+/// Given the first line of a script, describes what a Windows editor did to it (UTF-16, a byte order mark or
+/// CRLF), and how to fix that. Returns nothing if the line is fine.
 std::optional<std::string> damage_in(std::string_view line, const std::string& script) {
   const std::string file = shell_word(script);
   if (line.starts_with("\xFF\xFE") || line.starts_with("\xFE\xFF"))
@@ -49,8 +52,9 @@ std::optional<std::string> damage_in(std::string_view line, const std::string& s
                      has_mark ? R"(1s/^\xEF\xBB\xBF//;)" : "", has_returns ? R"(s/\r$//)" : "", file);
 }
 
-/// Some damaged scripts still run. After a byte order mark the kernel sees no "#!", so the shell runs the
-/// script itself. And some interpreters ignore a carriage return after an option.
+/// Whether a script with this first line may run despite a byte order mark or CRLF. After a byte order mark,
+/// the kernel sees no "#!", so the shell runs the script itself. And some interpreters ignore a carriage
+/// return after an option.
 bool may_run_anyway(std::string_view line) {
   if (line.starts_with(kMarkOfUtf8))
     return line.ends_with("sh") || line.contains("sh -") ||
@@ -110,7 +114,8 @@ ProgramInCommand program_in(const std::string& command) {
   return {command.substr(0, words[0].begin), words[0].text, command.substr(words[0].end)};
 }
 
-/// A word that is no file may be a command itself, as after `sh -c`.
+/// A quoted word that is not a file is searched recursively, since it may be a command itself, as after `sh
+/// -c`.
 std::vector<fs::path> files_in(const std::string& command, const std::string& directory) {
   std::vector<fs::path> files;
   for (const SimpleCommand& simple : simple_commands_in(command)) {

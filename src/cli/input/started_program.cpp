@@ -30,32 +30,33 @@ std::filesystem::path executable_file(const std::string& program, const std::fil
   return {};
 }
 
-/// Whether `program` is an interpreter, and may take `file` for its script. It goes only by their names.
+/// Whether `program` is an interpreter that could take `file` as its script. Only the names are considered.
 bool interprets(const std::filesystem::path& program, const std::filesystem::path& file) {
   static const Pattern interpreter(
       R"(^(?:env|python|pypy|nodejs|deno|bun|ruby|perl|php|lua|luajit|java|dotnet|mono|bb|clojure|elixir|escript|beam\.smp|julia|go|(?:[bd]?a|z|k)?sh)[\d.]*$)");
-  // Many servers are called "node", too, and their first file is a configuration.
+  // Many servers are also called "node", and take a configuration file. So "node" counts as Node.js only if
+  // the file looks like JavaScript or TypeScript.
   static const Pattern node(R"(^node[\d.]*$)");
   static const Pattern of_javascript(R"(^(?:\.[cm]?[jt]sx?)?$)");
   const std::string name = program.filename();
   return node.is_in(name) ? of_javascript.is_in(file.extension().string()) : interpreter.is_in(name);
 }
 
-/// Reads a command as a shell would run it, and keeps the program that fits best.
+/// Walks through a command as a shell would, and keeps the best candidate for its main program.
 class ProgramFinder {
  public:
   explicit ProgramFinder(const std::string& directory) : directory_(directory) {}
 
   const StartedProgram& found() const { return found_; }
 
-  /// Returns whether the word has the form NAME=value, and then sets that variable.
+  /// If `word` has the form NAME=value, sets that variable and returns true.
   bool assign(const std::string& word) {
     if (!sets_variable(word)) return false;
     variables_[word.substr(0, word.find('='))] = word.substr(word.find('=') + 1);
     return true;
   }
 
-  /// Leaves out the files of redirections, and the filters behind a pipe.
+  /// Examines each simple command in `command`, except for targets of redirections and commands after a pipe.
   void read(const std::string& command) {
     static const Pattern is_beside(R"([<>]&?\s*\(?\s*$|(?:^|[^|])\|&?\s*$)");
     for (const SimpleCommand& each : simple_commands_in(command))
@@ -65,7 +66,8 @@ class ProgramFinder {
  private:
   using Words = std::span<const ShellWord>;
 
-  /// A program takes the place of one that has no higher rank.
+  /// How likely a candidate is to be the main program, lowest first. A later candidate replaces an earlier
+  /// one of equal or lower rank.
   enum class Rank : std::uint8_t { tool, missing, installed, replaces_shell };
 
   std::string value_of(const std::string& name) const {
@@ -92,7 +94,8 @@ class ProgramFinder {
     return executable_file(program, directory_, value_of("PATH"));
   }
 
-  /// After a wrapper, the next word that is a program counts. The words before that are options.
+  /// Finds the program of one simple command. After a wrapper such as `env` or `nice`, that is the next word
+  /// that names an executable; the words in between are the wrapper's options.
   void read_words(Words words) {
     static const Pattern wrapper(
         R"(^(?:env|exec|command|time|timeout|nice|ionice|chrt|taskset|prlimit|nohup|setsid|stdbuf|tini|dumb-init|valgrind)$)");
@@ -156,7 +159,7 @@ class ProgramFinder {
   Rank rank_ = Rank::tool;
 };
 
-/// Whether an executable file is not written for the interpreter of `own`.
+/// Whether the executable `file` is a binary, or a script for a different interpreter than that of `own`.
 bool has_other_language(const std::filesystem::path& file, const StartedProgram& own) {
   static const Pattern in_first_line(
       R"(^#![ \t]*(?:\S*/env[ \t]+(?:(?:-\S+|\S+=\S*)[ \t]+)*)?(?:\S*/)?([A-Za-z]+))");
@@ -216,7 +219,8 @@ std::string with_other_program(std::string command, const StartedProgram& own, c
   for (std::size_t i = words.size(); i-- > 0;) {
     const std::size_t end = words[i].end;
     const std::string before = command.substr(0, words[i].begin);
-    // An argument may have the program's name, too.
+    // An argument may have the same name as the program, so check that replacing this word really changes
+    // what is started.
     if (end > changed_from || !is_own(words[i].text) ||
         (started_by(std::string(last_command_in(before)) + shell_word(path)).*part).name != path)
       continue;

@@ -8,35 +8,36 @@
 
 namespace hearsay::cli {
 
-/// The file of a program, as the shell finds it. Empty if there is none.
+/// Returns the executable that the shell would find for `program`, or an empty path if there is none.
 std::filesystem::path installed_file(const std::string& program);
 
-/// Whether a program runs scripts or archives, such as python3 or java. It goes only by the name.
+/// Whether a program runs scripts or archives, as python3 or java does. Only its name is considered.
 bool is_interpreter(const std::filesystem::path& program);
 
 struct NamedFile {
-  std::string name = {};            ///< The command calls it so.
-  std::filesystem::path path = {};  ///< This is empty if there is no such file.
+  std::string name = {};            ///< The name as written in the command.
+  std::filesystem::path path = {};  ///< The resolved file; empty if it does not exist.
 
   friend bool operator==(const NamedFile&, const NamedFile&) = default;
 };
 
 struct StartedProgram {
   NamedFile program = {};
-  NamedFile script = {};  ///< Only an interpreter has one.
+  NamedFile script = {};  ///< The script, if `program` is an interpreter. Otherwise empty.
 
   friend bool operator==(const StartedProgram&, const StartedProgram&) = default;
 };
 
-/// Returns what a command without placeholders starts. It begins in `directory`, and `variables` have the
-/// form NAME=value. Of several programs in one command, the one after `exec` counts, or else the last that is
-/// no common tool. It does not look into a start script.
+/// Returns the program and the script that `command` starts. The command must have no placeholders.
+/// `directory` is its working directory, and `variables` have the form NAME=value. If the command runs
+/// several programs, the one after `exec` counts, or else the last one that is not a common shell utility.
+/// The contents of a start script are not examined.
 StartedProgram program_started_by(const std::string& command, const std::string& directory,
                                   const std::vector<std::string>& variables);
 
-/// Returns a command that starts `other` wherever `command` starts the program `own`, or its script. It is
-/// empty if the command nowhere names that file. An executable in another language also replaces the
-/// interpreter.
+/// Returns `command` with `other` in place of the program or script `own`. Returns an empty string if the
+/// command does not name that file. If `other` is an executable in a different language than the script, it
+/// replaces the interpreter too.
 std::string with_other_program(std::string command, const StartedProgram& own, const std::string& other,
                                const std::string& directory);
 

@@ -20,7 +20,8 @@ struct Named {
   std::string name;
 };
 
-/// The command that got an unknown word. Its options come after its name.
+/// Returns the command or subcommand that received the first unknown word. A word belongs to the last command
+/// name before it.
 Named with_unknown(const CLI::App& app, const std::string& name) {
   const std::vector<CLI::App*> named = app.get_subcommands();
   if (named.empty() || !app.remaining().empty()) return {app, name};
@@ -43,7 +44,8 @@ std::vector<std::string> options_of(const CLI::App& command) {
   return names;
 }
 
-/// A hint for options that people guess. It applies to the commands that have the option `needs`.
+/// A hint for options that users often guess but that do not exist. `words` lists them, separated by spaces.
+/// The hint applies to the commands that have the option `needs`.
 struct OptionGuess {
   std::string_view words;
   std::string_view needs;
@@ -84,7 +86,8 @@ bool offers_option(const CLI::App& command, std::string_view name) {
   return std::ranges::contains(options_of(command), name);
 }
 
-/// Says what this command accepts instead of a guessed option. Empty if it has nothing like it.
+/// Returns a hint on what `command` accepts instead of the guessed option `name`, or an empty string if there
+/// is none.
 std::string hint_for_guess(const CLI::App& command, const std::string& name) {
   for (const OptionGuess& guess : kOptionGuesses)
     if (is_among_words(name, guess.words) && offers_option(command, guess.needs))
@@ -96,7 +99,7 @@ std::string hint_for_guess(const CLI::App& command, const std::string& name) {
   return fmt::format("to write a file, give its name to one of {}", fmt::join(formats, ", "));
 }
 
-/// Names the other commands that have this option. Empty if there is none.
+/// Returns a hint that names the other commands that have this option, or an empty string if none does.
 std::string hint_of_other_commands(const CLI::App& command, const std::string& name) {
   if (command.get_parent() == nullptr) return "";
   std::vector<std::string> owners;
@@ -137,7 +140,7 @@ std::optional<std::string> unknown_word(const CLI::App& app) {
   const Named named = with_unknown(app, "hearsay");
   const std::string& word = unknown.front();
   if (word.starts_with("-") && word != "-") return unknown_option(named, word);
-  if (named.command.get_prefix_command()) return std::nullopt;  // the word is the user's program
+  if (named.command.get_prefix_command()) return std::nullopt;  // The word is the user's program.
   const std::vector<std::string> commands = commands_of(named.command);
   if (commands.empty()) return fmt::format("{}: unexpected argument {}", named.name, quote(word));
   if (&named.command == &app && is_among_words(word, "validate verify lint dry-run"))

@@ -7,9 +7,9 @@
 
 namespace hearsay::cli {
 
-/// Call this for a command line that `app` refused, or whose command takes any words. Finds the first word
-/// that is not a command or an option, and says which one the user may have meant. Nothing if there is no
-/// such word.
+/// Returns an error message for the first word that is neither a command nor an option, with a guess at what
+/// the user meant. Returns nothing if there is no such word. Call this after `app` has rejected the command
+/// line, or if the subcommand accepts arbitrary words.
 std::optional<std::string> unknown_word(const CLI::App& app);
 
 }  // namespace hearsay::cli

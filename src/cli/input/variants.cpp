@@ -19,7 +19,7 @@ namespace {
 
 using scenario::Scenario;
 
-/// Reads a scenario with the settings of a row on top of what it says.
+/// Loads a scenario with the settings of one row applied.
 using ReadRow = std::function<Scenario(const Settings& row)>;
 
 std::vector<Variant> read_rows(const ReadRow& read, const std::vector<Settings>& rows) {
@@ -107,7 +107,8 @@ std::vector<Variant> variants_of_text(const std::string& text, const std::string
 
 namespace {
 
-/// A comma and the text of all variants, if that is the same for all. Else empty.
+/// Returns ", " and the value of `text`, if that is the same for all variants. Otherwise returns an empty
+/// string.
 template <typename Text>
 std::string if_common(const std::vector<Variant>& variants, Text text) {
   const std::string of_first = text(variants.front().scenario);

@@ -1,6 +1,7 @@
 #pragma once
 
-// Scenarios under several settings.
+// Loads scenarios under several settings. A *row* is one combination of settings, and a `Variant` is a
+// scenario loaded with one row.
 
 #include <CLI/CLI.hpp>
 
@@ -19,7 +20,7 @@ namespace hearsay::cli {
 /// The key that `--loss` varies.
 inline constexpr const char* kLossKey = "fault.loss.probability";
 
-/// Reads "0..70%:10%", as `--loss` takes it: an axis of kLossKey. Throws InputError.
+/// Parses the value of `--loss`, such as "0..70%:10%", into an axis for `kLossKey`. Throws `InputError`.
 Axis parse_loss(const std::string& text);
 
 /// The options that say which settings vary.
@@ -27,40 +28,42 @@ struct GridOptions {
   std::vector<std::string> vary;
   std::optional<std::string> loss;
 
-  /// --vary and --loss.
+  /// Adds the options --vary and --loss.
   void add_to(CLI::App& command);
 
-  /// The options as text: " --vary gossip.fanout=2,3,4".
+  /// Returns the options as command-line text, such as " --vary gossip.fanout=2,3,4".
   std::string options() const;
 
-  /// All combinations. Throws InputError.
+  /// Returns all combinations of the varied values. Throws `InputError`.
   std::vector<Settings> rows() const;
 };
 
 using compare::Variant;
 
-/// Every scenario of `paths` with every row of settings, file by file, with `overrides` on top. All of them
-/// get the seed of the first, so that they share random numbers, unless the settings vary the seed. Throws
-/// InputError with all problems.
+/// Loads every scenario of `paths` with `overrides` and each of `rows`, file by file. All variants get the
+/// seed of the first, so that they use the same random numbers, unless the rows vary the seed. Throws one
+/// `InputError` with all problems.
 std::vector<Variant> variants(const std::vector<std::string>& paths, const Overrides& overrides,
                               const std::vector<Settings>& rows);
 
-/// The same for one scenario, given as the complete text from scenario::text_in_force. `file` is the name
-/// that the user gave.
+/// Like `variants`, for one scenario that is given as its complete text (from `scenario::text_in_force`).
+/// `file` is the name that the user gave.
 std::vector<Variant> variants_of_text(const std::string& text, const std::string& file,
                                       const std::vector<Settings>& rows);
 
-/// `settings`, followed by those of a row, which override them.
+/// Returns `settings` followed by those of `row`, which therefore take precedence.
 std::vector<std::string> with_row(std::vector<std::string> settings, const Settings& row);
 
-/// The scenarios of `paths` under `overrides`, `loss` included. Throws as `load` does.
+/// Loads the scenarios of `paths` with `overrides`, including `Overrides::loss`. Throws as the `load` of
+/// load.hpp does.
 std::vector<scenario::Scenario> load(const std::vector<std::string>& paths, const Overrides& overrides);
 
-/// What all variants have in common, and the number of runs of each: ", seed 1, world sim". The text follows
-/// the number of variants. `variants` must not be empty.
+/// Returns the properties that all variants share, and the number of runs of each, for the end of a heading:
+/// ", seed 1, world sim". `variants` must not be empty.
 std::string in_common(const std::vector<Variant>& variants, std::uint32_t repeat);
 
-/// Returns the command that runs a scenario, without --repeat and --seed. `added` are further settings.
+/// Returns the `hearsay run` command for a scenario, with the overrides `alone` and the further settings
+/// `added`, but without --repeat and --seed.
 std::string command_to_run(const scenario::Scenario& scenario, Overrides alone,
                            const std::vector<std::string>& added);
 

@@ -22,7 +22,7 @@ constexpr std::string_view kForm =
 constexpr std::string_view kRangeForm =
     "write a range as FROM..TO:STEP, such as 0..70%:10%, with one unit, FROM not above TO, and STEP above 0";
 
-/// A number as it was written: `digits` in units of 10^-places, and a unit.
+/// An exact decimal number with its unit. Its value is `digits` / 10^`places`.
 struct Written {
   std::int64_t digits = 0;
   int places = 0;
@@ -73,10 +73,11 @@ struct Range {
   Written from;
   Written to;
   std::optional<Written> step;
-  bool has_units = false;  ///< durations in different units, now all in microseconds
+  bool has_units = false;  ///< Whether the parts are durations that `unify` has converted to microseconds.
 };
 
-/// "100ms..2s" in one unit. Without a step, also "0.5ms..2ms": the values between must be whole microseconds.
+/// Converts a range of durations to microseconds if its units differ, as in "100ms..2s". A range without a
+/// step, such as "0.5ms..2ms", is always converted, since the generated values must be whole microseconds.
 void unify(Range& range, std::string_view from, std::string_view to, std::string_view step) {
   if (range.step && range.from.unit == range.to.unit && range.step->unit == range.to.unit) return;
   const std::string_view texts[] = {from, to, step};
@@ -92,7 +93,7 @@ void unify(Range& range, std::string_view from, std::string_view to, std::string
   range.has_units = true;
 }
 
-/// Reads FROM..TO, perhaps with :STEP. Nothing if the text is not a range.
+/// Parses FROM..TO with an optional :STEP. Returns nothing if the text is not a range.
 std::optional<Range> read_range(std::string_view text) {
   const std::size_t dots = text.find("..");
   const std::size_t colon = std::min(text.rfind(':'), text.size());
@@ -117,13 +118,14 @@ bool whole(const Range& range) {
   return range.from.places == 0 && range.to.places == 0 && range.from.unit.empty() && range.to.unit.empty();
 }
 
-/// The step of a range of whole numbers: 1, or more if there would be more than a thousand steps.
+/// Returns the step for a range of integers: 1, or more if there would be more than 1,000 steps.
 Written whole_step(const Range& range) {
   constexpr std::int64_t kMaxSteps = 1'000;
   return {(range.to.digits - range.from.digits + kMaxSteps - 1) / kMaxSteps, 0, {}};
 }
 
-/// The unit of the parts that have one. Nothing if their units differ.
+/// Returns the unit shared by those of FROM, TO and STEP that have one. Returns nothing if their units
+/// differ.
 std::optional<std::string_view> common_unit(const Range& range, const Written& step) {
   std::string_view unit;
   for (const Written* part : {&range.from, &range.to, &step}) {
@@ -148,11 +150,12 @@ std::vector<std::string> values_of(const Range& range, const Written& by, const 
     values.push_back(range.has_units
                          ? format_duration(std::llround(static_cast<double>(value) / std::pow(10, places)))
                          : in_decimal(value, places) + std::string(*unit));
-  values.erase(std::unique(values.begin(), values.end()), values.end());  // durations are rounded
+  // Rounding to microseconds can produce duplicates.
+  values.erase(std::unique(values.begin(), values.end()), values.end());
   return values;
 }
 
-/// The values of a range without a step.
+/// Returns the axis for a range without a step: 1,000 steps, or integer steps if the key rejects fractions.
 Axis search_axis_of(const std::string& key, const Range& range, const Location& where,
                     const TakesValue& taken) {
   Axis axis{key, values_of(range, thousandth(range), where)};
@@ -161,8 +164,8 @@ Axis search_axis_of(const std::string& key, const Range& range, const Location& 
   return axis;
 }
 
-/// Returns the length of the text that belongs to the first character: a string in quotes, or an escaped
-/// quote. A quote that never closes is an ordinary character.
+/// Returns the length of the first token of `text`: a quoted string, an escaped quote, or else one character.
+/// A quote that is never closed is an ordinary character.
 std::size_t length_of_first(std::string_view text) {
   if (text.starts_with("\\\"")) return 2;
   const char quote = text.front();
@@ -213,7 +216,7 @@ Axis parse_axis(const std::string& text) {
 
 namespace {
 
-/// Whether the values are numbers that neither rise nor fall.
+/// Whether all values are numbers, but are in neither ascending nor descending order.
 bool are_mixed_up(const std::vector<std::string>& values) {
   std::vector<double> numbers;
   for (const std::string& value : values) {

@@ -23,7 +23,8 @@ namespace hearsay::cli {
 
 namespace {
 
-constexpr std::string_view kPrefix = "inherited ";  // A digest without it covers other variables.
+// A file without this prefix has an older format, and is ignored.
+constexpr std::string_view kPrefix = "inherited ";
 constexpr std::string_view kHeadingOfNames = "named";
 
 std::string hash_of_usual_variables() {
@@ -33,7 +34,8 @@ std::string hash_of_usual_variables() {
   return fmt::format("{}{:016x}", kPrefix, digest);
 }
 
-/// A hash would let a reader try passwords.
+/// Returns the hash of each variable that the scenario passes on beyond the usual ones, by name. A secret
+/// gets no hash, since that would allow guessing the password offline.
 std::map<std::string, std::string> named_variables(const std::string& toml) {
   const scenario::Table tree = scenario::parse_toml(toml, "");
   const scenario::Node& passed = tree["nodes"]["pass_env"];

@@ -46,7 +46,7 @@ std::filesystem::path signature_file_of(std::filesystem::path scenario) {
   return scenario.replace_extension(".signature");
 }
 
-/// Returns the files of a folder that need no run.
+/// Returns the files of a failure's directory that can be written without a run, by name.
 std::map<std::string, std::string> files_of_scenario(const std::string& toml, const std::string& signature) {
   std::map<std::string, std::string> files = {{kScenarioFile, toml},
                                               {kEnvironmentFile, digest_of_environment(toml)}};
@@ -68,7 +68,8 @@ struct KeptRun {
   metrics::SearchEffort effort;
 };
 
-/// Makes the run, unless `recorded` has it. Returns nothing if the run did not end.
+/// Saves a run of the reproducer's scenario in its directory. It makes that run, unless `recorded` already
+/// has it. Returns nothing if the run was interrupted.
 std::optional<KeptRun> run_and_keep(const record::Reproducer& reproducer, triage::RecordedRun recorded,
                                     const triage::ShrinkReport& shrinking) {
   const std::string& directory = reproducer.directory;
@@ -88,7 +89,8 @@ std::optional<KeptRun> run_and_keep(const record::Reproducer& reproducer, triage
                  triage::is_not_reproduced(scenario, outcome, reproducer, shrinking), effort};
 }
 
-/// The record of a search says by itself whether that has come to its end.
+/// After a signal, adds an "interrupted" line to the summary, and turns a pass into inconclusive. The verdict
+/// of a result with a search record stays, since the record already says whether the search finished.
 void note_interruption(report::SearchResult& result) {
   if (!runner::was_signalled()) return;
   record::Summary& summary = result.summary;
@@ -156,7 +158,7 @@ metrics::SearchEffort keep_run(const std::string& directory, const std::string& 
   const metrics::RunLog& run_log = *recorded.outcome.value().programs.value().run_log;
   std::map<std::string, std::string> files = files_of_scenario(toml, reproducer.signature);
   metrics::SearchEffort effort;
-  // The report comes first, since its runs need much memory, and so do the other files.
+  // Build the report first. Its runs need a lot of memory, and so do the contents of the other files.
   runner::LocalRunner local;
   runner::CountingRunner counting(local, effort);
   const triage::ReportContext context = {.release = own_release(), .describe_programs = [&](NodeId node) {

@@ -1,6 +1,6 @@
 #pragma once
 
-// One run of programs, kept in a folder: its scenario, logs, messages, result and page.
+// Saves a run of a user's program in a directory: its scenario, logs, messages, result and HTML page.
 
 #include <CLI/CLI.hpp>
 
@@ -17,69 +17,76 @@
 namespace hearsay::cli {
 
 inline constexpr const char* kScenarioFile = "scenario.toml";
-/// The scenario that found a failure has this further ending, which keeps it out of suites.
+/// The extra suffix of the original, unshrunk scenario of a failure. It keeps that file out of suites, which
+/// take only *.toml.
 inline constexpr const char* kEndingOfOriginal = ".orig";
 inline constexpr const char* kDefaultFailureDirectory = "hearsay-failure";
 
-/// Returns the logs of a run that throws CannotRun, by the names of their files.
+/// Reruns a scenario that threw `CannotRun`, and returns the nodes' logs by file name. Returns no logs if the
+/// rerun does not throw.
 std::map<std::string, std::string> logs_of_error(scenario::Scenario scenario);
 
-/// Returns the signature that a saved scenario is about. It is empty for any other scenario.
+/// Returns the signature of the failure or warning that a scenario was saved for, from the .signature file
+/// beside it. Empty if there is none.
 std::string saved_signature_of(const std::filesystem::path& scenario);
 
-/// Returns the first words of a signature, joined by hyphens.
+/// Returns a file name for a signature: its first words, joined by hyphens.
 std::string file_stem_of(const std::string& signature);
 
-/// "hearsay run FILE"
+/// Returns the command "hearsay run FILE".
 std::string command_to_run(const std::string& file);
 
-/// Returns the lines that lead to the folder of a run, and to the command that reproduces it.
+/// Returns the lines that point the user to the report in a saved run's directory, and to the command that
+/// reproduces the run.
 std::string steps_for_directory(const record::Reproducer& kept, const report::TextStyle& style);
 
-/// Adds `--keep DIR`. It refuses a folder that cannot be Hearsay's.
+/// Adds `--keep DIR`. The option rejects a path that cannot be an output directory (see
+/// output_directory.hpp).
 void add_keep(CLI::App& command, std::string& directory, const std::string& meaning);
 
-/// Fills the folder. The recorded run must have a run log. If it fails, its report is about the failure or
-/// the warning of the `reproducer`, or else about the gravest failure. Returns the effort of the runs that
-/// the report has needed. Throws CannotRun.
+/// Saves a recorded run, which must have a run log, in `directory`. If the run failed, its report.md covers
+/// the failure or warning of `reproducer`, or else the most severe failure. Returns the effort of the extra
+/// runs that the report needed. Throws `CannotRun`.
 metrics::SearchEffort keep_run(const std::string& directory, const std::string& toml,
                                const report::Result& result, const triage::RecordedRun& recorded,
                                const record::Reproducer& reproducer = {},
                                const triage::ShrinkReport& shrinking = {});
 
-/// What `try` and `test` write besides their text.
+/// The outputs of `try` and `test`: the result files, and the directories of failures and warnings.
 class TrialOutputs : public Outputs {
  public:
-  /// Adds the formats and --keep. Only a search `has_page`.
+  /// Adds the options for the formats, and --keep. `has_page` also adds --html and --details, which only
+  /// `try` has.
   void add_all_to(CLI::App& command, bool has_page = false);
 
   void keep_in(std::string directory) { directory_ = std::move(directory); }
 
-  /// Gives a failure its folder, and writes its scenario there. That takes no run. Unless one of the
-  /// `others` has it, the failure gets the folder of --keep, in place of all that an earlier search left.
-  /// Each further one gets a subfolder. If the folder cannot be written, only says so.
+  /// Assigns a directory to `failure`, and writes its scenario there, without running anything. The first
+  /// failure gets the directory of --keep, and replaces whatever an earlier search left there. If one of
+  /// `others` already has that directory, the failure gets a subdirectory. A write error is only printed.
   void keep_scenario(record::Reproducer& failure,
                      const std::map<record::CoverageItem, record::Reproducer>& others = {}) const;
 
-  /// Replaces the files in the folder of a failure by those of a run of its scenario. It makes that run,
-  /// unless `recorded` has it. Shows what the program said, and then `explanation`. A failure without a
-  /// folder gets only the story. Returns the effort of its runs.
+  /// Replaces the files in the directory of `failure` with those of a run of its scenario. It makes that run,
+  /// unless `recorded` already has it. Then prints the end of the program's log, and `explanation`. For a
+  /// failure without a directory, it only prints `explanation`. Returns the effort of its runs.
   metrics::SearchEffort keep_run_of(record::Reproducer& failure, triage::RecordedRun recorded = {},
                                     const triage::ShrinkReport& shrinking = {},
                                     const std::string& explanation = "") const;
 
-  /// With --keep, saves why `try` cannot go on, and the logs if this scenario cannot be judged either.
+  /// If --keep was given, saves `why`, the error that stopped `try`. Also saves the nodes' logs if a run of
+  /// `scenario` throws `CannotRun` too.
   void keep_error(const scenario::Scenario& scenario, const std::string& why) const;
 
-  /// Saves the scenario of each warning, in the place of those of an earlier search, and gives each the
-  /// command that shows it. If the folder cannot be written, the warnings keep their commands.
+  /// Saves the scenario of each warning, replacing those of an earlier search, and sets the warning's replay
+  /// command to that file. If the directory cannot be written, the warnings keep their previous commands.
   void keep_warnings(std::map<record::CoverageItem, record::Reproducer>& examples) const;
 
-  /// Writes the formats that were asked for, and returns the exit code. After an interruption, that is
-  /// never 0.
+  /// Writes the requested formats, and returns the exit code. After a signal, the code is `kInterrupted`.
   int conclude(report::SearchResult search_result) const;
 
-  /// Writes only those that go to regular files, in case there is no time left to conclude.
+  /// Writes a preliminary result, in case the process is killed before `conclude`. It writes only to regular
+  /// files, which can be overwritten later.
   void save(report::SearchResult search_result) const;
 
  private:

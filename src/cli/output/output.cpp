@@ -33,8 +33,8 @@ constexpr const char* kStdout = "-";
 
 std::string why() { return std::generic_category().message(errno); }
 
-/// If a name such as /dev/stderr or /dev/fd/3 stands for an open file or pipe, returns its descriptor. Else
-/// -1. The caller of Hearsay writes to that file, too, so it must be neither replaced nor emptied.
+/// If `name` refers to an open descriptor, as /dev/stderr or /dev/fd/3 does, returns that descriptor, and
+/// otherwise -1. Hearsay's caller also writes to such a file, so it must be neither replaced nor truncated.
 int descriptor_named(fs::path name) {
   std::error_code error;
   for (; fs::exists(name, error) && fs::is_symlink(name, error);
@@ -47,8 +47,8 @@ std::string with_dash_for_stdout(const std::string& name) {
   return descriptor_named(name) == STDOUT_FILENO ? kStdout : name;
 }
 
-/// Opens a file. For a named pipe, waits for a reader, until ^C. Returns null and sets errno if it cannot be
-/// opened.
+/// Opens a file for writing. For a named pipe, waits until there is a reader or an interruption. Returns null
+/// and sets `errno` on failure.
 File open_to_write(const std::string& name) {
   if (name == kStdout) return {stdout, &std::fflush};
   if (const int inherited = descriptor_named(name); inherited >= 0)
@@ -69,7 +69,7 @@ bool is_or_gets_regular(const std::string& name) {
   return (type == fs::file_type::regular && descriptor_named(name) < 0) || type == fs::file_type::not_found;
 }
 
-/// Returns why the file could not be written; empty: it was.
+/// Writes `text` to the file, and replaces a regular file atomically. The error is the reason for a failure.
 std::expected<void, std::string> write_file(const std::string& name, const std::string& text) {
   if (is_or_gets_regular(name)) return replace_file(name, text);
   const File file = open_to_write(name);
@@ -80,14 +80,15 @@ std::expected<void, std::string> write_file(const std::string& name, const std::
   return {};
 }
 
-/// Checks that a file can be written, without changing it. Throws InputError if it cannot. If the file does
-/// not exist, creates it, and the destructor removes it.
+/// Checks that a file can be written, without changing it, and throws `InputError` if it cannot. A file that
+/// does not exist is created, and the destructor removes it again.
 class Trial {
  public:
   explicit Trial(const std::string& name) {
     std::error_code error;
     const fs::file_status status = fs::status(name, error);
-    const bool is_pipe = status.type() == fs::file_type::fifo;  // its reader would see an end of file
+    // A pipe is not opened, since its reader would then see an end of file.
+    const bool is_pipe = status.type() == fs::file_type::fifo;
     const File file(is_pipe ? nullptr : std::fopen(name.c_str(), "a"), &std::fclose);
     if (is_pipe ? access(name.c_str(), W_OK) != 0 : file == nullptr)
       throw InputError(fmt::format("{}: cannot be written: {}", name, why()));
@@ -108,7 +109,7 @@ std::string named(const std::string& file) { return file.empty() ? "needs the na
 
 using Name = std::vector<std::string>::const_iterator;
 
-/// Whether one of the names is the same file as `file`, even by another path.
+/// Whether one of the names refers to the same file as `file`, even by another path.
 bool any_is_same(Name begin, Name end, const std::string& file) {
   std::error_code error;
   return file != kStdout && std::any_of(begin, end, [&](const std::string& other) {
@@ -132,7 +133,7 @@ void Outputs::add_to(CLI::App& command, std::string_view format, std::string_vie
                                                      fmt::format("Write {}; - for standard output", summary))
       ->expected(1)
       ->allow_extra_args(false)
-      // A page links to the files beside it, so it can have no copy.
+      // --html cannot be repeated, since a page has relative links to the files beside it.
       ->multi_option_policy(format == "html" ? CLI::MultiOptionPolicy::Throw
                                              : CLI::MultiOptionPolicy::TakeAll)
       ->type_name("FILE")
@@ -210,7 +211,7 @@ int Outputs::write(const std::function<std::string(std::size_t)>& text) const {
   for (std::size_t i = 0; i < files_.size(); ++i) {
     if (files_[i].empty()) continue;
     const std::string written = report::masked_file(formats_[i], text(i));
-    if (written.empty()) continue;  // nothing was measured, so an earlier file is worth more
+    if (written.empty()) continue;  // Nothing was measured, so do not overwrite an earlier file.
     has_written_ = true;
     std::vector names = {files_[i]};
     for (const auto& [format, name] : copies_)

@@ -43,7 +43,7 @@ void remove_output_files(const std::filesystem::path& directory) {
       std::filesystem::remove(directory / name, error);
 }
 
-/// The subfolders that Hearsay has named and written.
+/// Returns the subdirectories that Hearsay has created for further failures, or for the runs of a suite.
 std::vector<std::filesystem::path> output_subdirectories(const std::filesystem::path& directory) {
   std::vector<std::filesystem::path> all;
   std::error_code error;
@@ -55,7 +55,8 @@ std::vector<std::filesystem::path> output_subdirectories(const std::filesystem::
   return all;
 }
 
-/// Another Hearsay may put a stand-in at the path while this one waits.
+/// Opens and locks the directory at `path`. Retries if the path leads to a different directory afterwards,
+/// since another process may have swapped in a `StandIn` during the wait.
 host::Descriptor locked(const std::string& path) {
   for (;;) {
     host::Descriptor lock(open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
@@ -67,9 +68,10 @@ host::Descriptor locked(const std::string& path) {
   }
 }
 
-/// While this exists, a copy of a folder has its name, and the folder itself can change unseen. A shell may
-/// be in the folder, so it comes back in the end. If no copy can be made, as of a mount point, the folder
-/// stays.
+/// Makes an update of a directory atomic. The constructor swaps the directory with a hard-linked copy, so
+/// that the original can be changed out of sight, at `place`. The destructor swaps them back. The original
+/// must return, because it may be a shell's working directory. If the swap is impossible, as for a mount
+/// point, the directory is changed in place.
 class StandIn {
  public:
   explicit StandIn(const std::filesystem::path& directory)
@@ -93,7 +95,7 @@ class StandIn {
   StandIn(const StandIn&) = delete;
   StandIn& operator=(const StandIn&) = delete;
 
-  /// Where the folder itself is now.
+  /// Returns the current path of the original directory.
   const std::filesystem::path& place() const { return stands_ ? aside_ : directory_; }
 
  private:
@@ -103,12 +105,14 @@ class StandIn {
 
   std::filesystem::path directory_;
   std::filesystem::path aside_;
+  // The file that registers `aside_` for cleanup if Hearsay is killed.
   std::string trust_;
   host::Descriptor lock_;
   bool stands_ = false;
 };
 
-/// New files that wait in a hidden subfolder until all are written. Moving them then needs no more room.
+/// Holds new files in a hidden subdirectory until all are written. Moving them into place then needs no more
+/// disk space.
 class StagedFiles {
  public:
   explicit StagedFiles(const std::filesystem::path& directory)
@@ -145,7 +149,8 @@ class StagedFiles {
   std::string why_not_;
 };
 
-/// Users know the folder as `path`.
+/// Renames the user's file `name` to the first free NAME.N, and prints a notice. `path` is the name of
+/// `directory` in messages.
 void move_aside(const std::filesystem::path& directory, const std::string& name, const std::string& path) {
   std::string aside = name;
   for (int number = 1; is_taken(directory / aside); ++number) aside = fmt::format("{}.{}", name, number);
@@ -247,7 +252,8 @@ void append_to_output_file(const std::string& path, const std::string& name, con
 void remove_output_directory(const std::string& path) {
   std::error_code error;
   remove_output_files(path);
-  // A file that the user has changed stays. So the folder stays Hearsay's, and hidden from Git.
+  // Other files remain, such as one that the user changed. Keep a manifest and a .gitignore, so that this
+  // stays an output directory that Git ignores.
   if (is_taken(path + '/' + kListOfFiles) &&
       std::distance(std::filesystem::directory_iterator(path, error), {}) > 1)
     return fill_output_directory(path, {}, Subdirectories::keep);

@@ -1,7 +1,8 @@
 #pragma once
 
-// A folder whose files Hearsay replaces each time. A list in it has the hash of each file that Hearsay wrote.
-// So Hearsay never deletes what the user put there, or changed.
+// An *output directory* is a directory whose files Hearsay replaces each time, such as that of --keep. It has
+// a manifest with the hash of each file that Hearsay wrote. So Hearsay never deletes a file that the user
+// added or changed.
 
 #include <map>
 #include <optional>
@@ -10,38 +11,41 @@
 
 namespace hearsay::cli {
 
-/// Whether Hearsay has written the folder of this file. Such a scenario is a saved run.
+/// Whether `file` is in an output directory. A scenario there is a saved run.
 bool is_in_output_directory(const std::string& file);
 
-/// Why there can be no such folder at `path`, or nothing if there can. Changes nothing.
+/// Returns why `path` cannot be used as an output directory, or nothing if it can. Changes no files.
 std::optional<std::string> output_directory_error(const std::string& path);
 
-/// What becomes of the subfolders that hold the further failures of a search, or the runs of a suite.
+/// Whether `fill_output_directory` also removes the subdirectories that hold the further failures of a
+/// search, or the runs of a suite.
 enum class Subdirectories { keep, replace };
 
-/// The subfolder of `path` for a further failure: the first number from 2 on that is not among `taken`, and
-/// that is not the name of a file or a link.
+/// Returns the subdirectory of `path` for a further failure. Its name is the first number from 2 on that is
+/// not in `taken`, and is not an existing file or link.
 std::string free_subdirectory(const std::string& path, const std::set<std::string>& taken);
 
-/// The subfolder of `path` for a scenario of a suite.
+/// Returns the subdirectory of `path` for the scenario `name` of a suite.
 std::string subdirectory_of_run(const std::string& path, const std::string& name);
 
-/// Where to keep a run of the scenario in `file`, if the user names the folder `path`. The scenario of a
-/// further failure keeps its own subfolder, since its run would replace the first failure.
+/// Returns where to save a run of the scenario `file` under --keep `path`. That is `path`, unless the
+/// scenario is in one of its subdirectories. Then it is that subdirectory, so that the run does not overwrite
+/// the first failure.
 std::string directory_for_run_of(const std::string& file, const std::string& path);
 
-/// Makes the folder, waits until no other Hearsay writes there, and replaces what Hearsay wrote before by
-/// these files, without their secrets. If Hearsay is killed meanwhile, or the disk is full, the folder stays
-/// as it was. A file of the user that has one of these names is renamed: NAME.1, NAME.2 and so on. Throws
-/// CannotRun.
+/// Creates the directory, waits until no other Hearsay process is writing to it, and replaces Hearsay's
+/// previous files with `files` (contents by name), with secrets masked. If Hearsay is killed meanwhile, or
+/// the disk is full, the directory stays as it was. A user's file with a conflicting name is renamed to
+/// NAME.1, NAME.2 and so on. Throws `CannotRun`.
 void fill_output_directory(const std::string& path, std::map<std::string, std::string> files,
                            Subdirectories subdirectories = Subdirectories::keep);
 
-/// Adds a text to the end of a file of such a folder, unless that has it already, is missing, or the user has
-/// changed it. Throws CannotRun.
+/// Appends `text` to the file `name` in an output directory. Does nothing if the file is missing, already
+/// contains the text, or was changed by the user. Throws `CannotRun`.
 void append_to_output_file(const std::string& path, const std::string& name, const std::string& text);
 
-/// Deletes what Hearsay has written into a folder, and then the folder, if the user has nothing in it.
+/// Deletes the files that Hearsay wrote to an output directory, and then the directory itself, unless it has
+/// files of the user.
 void remove_output_directory(const std::string& path);
 
 }  // namespace hearsay::cli

@@ -13,7 +13,7 @@
 namespace hearsay::cli {
 namespace {
 
-constexpr std::uintmax_t kBytesInspected = 4096;  // bytes at each end of a file
+constexpr std::uintmax_t kBytesInspected = 4096;  // How much is read at each end of a file.
 
 std::string bytes_at(const std::string& path, std::uintmax_t offset, std::uintmax_t max = kBytesInspected) {
   std::ifstream file(path, std::ios::binary);
@@ -24,19 +24,22 @@ std::string bytes_at(const std::string& path, std::uintmax_t offset, std::uintma
   return bytes;
 }
 
-/// Beside a store, SQLite keeps its newest rows in files with these endings.
+/// Whether the file is an SQLite store, or one of the -wal and -shm files beside it, where SQLite keeps the
+/// newest rows.
 bool is_of_a_store(std::string path) {
   if (path.ends_with("-wal") || path.ends_with("-shm")) path.resize(path.rfind('-'));
   return is_file(path) && bytes_at(path, 0).starts_with("SQLite format 3");
 }
 
-/// A baseline names its schema first or last. This also finds one that a merge left invalid.
+/// Whether `json`, the start and the end of a file, has the `schema` field of a baseline. It is not parsed,
+/// so that a baseline with merge conflicts is also recognized.
 bool names_schema_of_baseline(std::string json) {
   std::erase(json, ' ');
   return json.contains(R"("schema":"hearsay/baseline/)");
 }
 
-/// A tool may have changed the blanks of a file of nights, and the order of its keys.
+/// Whether the file has the schema name of a history file (--nights). The whole file is searched, since a
+/// tool may have reformatted it and reordered its keys.
 bool names_schema_of_nights(const std::string& path, std::uintmax_t size) {
   if (size > kMaxBytesOfSearch || !looks_like_search(path)) return false;
   const std::string json = bytes_at(path, 0, size);
@@ -53,14 +56,15 @@ bool names_schema_of_nights(const std::string& path, std::uintmax_t size) {
 bool looks_like_search(const std::string& path) {
   if (!is_file(path)) return false;
   const std::string begin = bytes_at(path, 0);
-  const std::size_t first =
-      begin.find_first_not_of(" \t\r\n\xEF\xBB\xBF");  // These are blanks, and a byte order mark.
+  // Skip whitespace and a byte order mark.
+  const std::size_t first = begin.find_first_not_of(" \t\r\n\xEF\xBB\xBF");
   return first != std::string::npos && begin[first] == '{';
 }
 
 std::optional<std::string_view> precious(const std::string& path) {
   std::error_code error;
-  const std::uintmax_t size = std::filesystem::file_size(path, error);  // an error unless it is regular
+  // Fails for anything but a regular file.
+  const std::uintmax_t size = std::filesystem::file_size(path, error);
   if (error || size == 0) return std::nullopt;
   static const scenario::Pattern source(R"(\.(py|[cm]?js|ts|rb|lua|sh|go|rs|java|jar|dll|[ch](pp)?)$)");
   if (const std::string begin = bytes_at(path, 0);

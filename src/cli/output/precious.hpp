@@ -1,6 +1,7 @@
 #pragma once
 
-// Files that no output may replace. A slip such as `run --json *.toml` names one of them as the output.
+// Recognizes files that no output may overwrite. A mistake such as `run --json *.toml` would name one of them
+// as the output.
 
 #include <cstdint>
 #include <optional>
@@ -11,14 +12,14 @@ namespace hearsay::cli {
 
 inline constexpr std::string_view kFileOfNights = "a file of nights";
 
-/// The file of a search, and a file of nights, have at most this size.
+/// The maximum size of the JSON file of a search, and of a history file (--nights).
 inline constexpr std::uintmax_t kMaxBytesOfSearch = std::uintmax_t{256} << 20;
 
-/// Whether a file begins as that of a search does.
+/// Whether a file starts with a JSON object, as the file of a search does.
 bool looks_like_search(const std::string& path);
 
-/// What the file is, by its name or its content: "a program", "a scenario", "a baseline", "a store" or "a
-/// file of nights". Returns nothing if it is anything else, is empty, or does not exist.
+/// Returns the kind of a protected file, by its name or its content: "a program", "a scenario", "a baseline",
+/// "a store" or `kFileOfNights`. Returns nothing if the file is anything else, is empty, or does not exist.
 std::optional<std::string_view> precious(const std::string& path);
 
 }  // namespace hearsay::cli

@@ -25,7 +25,8 @@
 namespace hearsay::cli {
 namespace {
 
-/// A script is not asked, since it might take that word for something else.
+/// Runs a binary with --version, and returns the first line with a version number. Scripts are not run, since
+/// they might misinterpret that argument.
 std::string query_version(const std::filesystem::path& file) {
   constexpr std::size_t kMaxBytes = 120;
   static const scenario::Pattern number(R"(\d\.\d)");
@@ -43,14 +44,15 @@ std::string version_in(const std::filesystem::path& file) {
   return known[file];
 }
 
-/// The hash tells two files apart that have the same version, or none.
+/// Describes a file by its size and hash. The hash distinguishes files that report the same version, or none.
 std::string size_and_hash(const std::filesystem::path& file) {
   const std::string hash = content_hash(file);
   return hash.empty() ? "it cannot be read"
                       : fmt::format("{} bytes, XXH3 {}", status_of_file(file).st_size, hash);
 }
 
-/// A link keeps its name, since one file may hold several programs that differ by it.
+/// Describes a program or a script. A symbolic link keeps its name beside its target's, since one binary may
+/// act as several programs, depending on that name.
 std::string file_in_words(const NamedFile& file, const std::string& version = "") {
   if (file.path.empty()) return file.name;
   std::error_code error;
@@ -61,7 +63,8 @@ std::string file_in_words(const NamedFile& file, const std::string& version = ""
       size_and_hash(file.path));
 }
 
-/// Fills in the placeholders of a node. Its folder and its address name no file that outlasts the run.
+/// Returns what `command` starts on `node`, after filling in its placeholders. The node's directory and
+/// address get dummy values, since they name no file that outlasts the run.
 StartedProgram started_on(const scenario::Scenario& scenario, NodeId node, const std::string& command) {
   const scenario::ProgramConfig& programs = scenario.programs;
   const scenario::Group* const group = scenario::group_of(programs, node);
@@ -80,7 +83,7 @@ StartedProgram started_on(const scenario::Scenario& scenario, NodeId node, const
                             variables);
 }
 
-/// It is empty if the node runs in no image.
+/// Returns the name and id of the node's image, or an empty string if it runs in none.
 std::string image_in_words(const scenario::Scenario& scenario, NodeId node) {
   if (!scenario.programs.server || !scenario::server_of(scenario.programs, node).container) return "";
   const images::Image& image =
@@ -88,8 +91,8 @@ std::string image_in_words(const scenario::Scenario& scenario, NodeId node) {
   return printable(fmt::format("the image {} ({})", image.name, image.id));
 }
 
-/// Returns the commands that a node may run: its first one, those of groups with random nodes, and those of
-/// upgrades.
+/// Returns the commands that a node may run: its initial one, those of groups whose nodes are chosen at
+/// random, and those of upgrades.
 std::vector<std::string> commands_of_node(const scenario::Scenario& scenario, NodeId node) {
   const std::vector<scenario::Group>& groups = scenario.programs.groups;
   const auto own = std::ranges::find_if(

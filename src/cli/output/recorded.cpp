@@ -14,7 +14,7 @@
 
 namespace hearsay::cli {
 
-/// The token is secret, so nobody can change a run that will be judged.
+/// The control token is never printed, so nobody can interfere with a run that will be evaluated.
 metrics::Outcome run_on_a_page(const scenario::Scenario& scenario, engine::Observer& observer) {
   page::Recorder recorder(observer, scenario);
   http_nodes::Cluster cluster(scenario, recorder);

@@ -1,6 +1,6 @@
 #pragma once
 
-// The page of a run.
+// The HTML page of a run, either served live (--page) or written to a file (--html).
 
 #include <string>
 
@@ -10,7 +10,7 @@
 
 namespace hearsay::cli {
 
-/// What `--html` writes: one line for `hearsay list formats` and the help.
+/// The description of `--html`, for the help and `hearsay list formats`.
 inline constexpr std::string_view kPageSummary =
     "a page that shows how each version spread, and why some were lost";
 
@@ -18,7 +18,7 @@ inline constexpr std::string_view kPageSummary =
 /// page.
 metrics::Outcome run_on_a_page(const scenario::Scenario& scenario, engine::Observer& observer);
 
-/// The page with the recorded run, as one file. `result` has the verdict.
+/// Returns a self-contained HTML page that shows the recorded run. `result` supplies the verdict.
 std::string page_of(const report::Result& result, const triage::RecordedRun& recorded);
 
 }  // namespace hearsay::cli

@@ -19,7 +19,8 @@ std::filesystem::path seen_from(const std::filesystem::path& test, const std::fi
   const fs::path relative_path = to.lexically_normal().lexically_relative(from.lexically_normal());
   if (std::error_code error; fs::equivalent(from / relative_path, to, error))
     return relative_path / file.filename();
-  // After a linked folder, ".." leads elsewhere.
+  // The lexical path is wrong, because ".." after a symbolic link leads elsewhere. Go through the working
+  // directory instead.
   return fs::proximate(fs::current_path(), from) /
          (file.is_absolute() ? file.lexically_relative(fs::current_path()) : file);
 }

@@ -1,6 +1,6 @@
 #pragma once
 
-// How versions spread in one run, for the small curve that `hearsay run` shows on a terminal.
+// Measures how versions spread in one run, for the small curve that `hearsay run` shows on a terminal.
 
 #include <array>
 #include <cstdint>
@@ -12,11 +12,10 @@
 
 namespace hearsay::cli {
 
-/// When one eighth of the nodes held a version, when two eighths did, … and when all did. kNever: never in
-/// the run.
+/// The times at which 1/8, 2/8, … 8/8 of the nodes held a version. `kNever` if that fraction was not reached.
 using SpreadTimes = std::array<Tick, 8>;
 
-/// By version. Has only the first thousand versions.
+/// The `SpreadTimes` of each of the first 1,000 versions.
 using SpreadByVersion = std::map<Version, SpreadTimes>;
 
 /// Records in `spreading` how the versions of one run spread, and forwards all calls to another observer.
@@ -32,8 +31,8 @@ class SpreadObserver final : public runner::ForwardingObserver<> {
   SpreadByVersion& spreading_;
 };
 
-/// For the version of median latency: how long it took until one eighth, two eighths, … of the nodes held it.
-/// Empty if no version committed, or if fewer than half of the nodes held it.
+/// For the committed version with the median latency, returns how long it took until 1/8, 2/8, … of the nodes
+/// held it. Empty if no version committed, or if fewer than half of the nodes held that one.
 std::vector<Duration> median_spread(const metrics::Outcome& run, const SpreadByVersion& spreading);
 
 }  // namespace hearsay::cli

@@ -13,22 +13,25 @@
 namespace hearsay::cli {
 namespace {
 
-// The budgets. The first is for the whole command, and the others are for each scenario.
-constexpr std::uint64_t kMessagesOfSimulations = 100'000'000;  // 10 to 40 s of one processor
-constexpr std::uint64_t kCallsOfPrograms = 1'200'000;          // about a processor minute
-constexpr Duration kTimeOfLiveRuns = 30 * kSecond;             // scenario time
+// The budgets for added runs. The first is shared by the whole command, and the others apply to each
+// scenario.
+constexpr std::uint64_t kMessagesOfSimulations = 100'000'000;  // About 10 to 40 s on one processor.
+constexpr std::uint64_t kCallsOfPrograms = 1'200'000;          // System calls; about one processor minute.
+constexpr Duration kTimeOfLiveRuns = 30 * kSecond;             // The summed duration of the runs.
 
 constexpr std::uint32_t kMaxSimulatedRuns = 1'000'000;
-constexpr std::uint32_t kMaxOtherRuns = 10'000;  // This is also the only limit of --repeat auto.
+constexpr std::uint32_t kMaxOtherRuns = 10'000;  // Also the only limit of --repeat auto.
 constexpr std::uint32_t kStepOfPrograms = 4;
 
 bool is_program(const scenario::Scenario& scenario) { return !scenario.programs.command.empty(); }
 
+/// Returns how many runs of live nodes or of a program the budget allows in total, from the cost of the runs
+/// so far.
 std::uint64_t affordable_runs(const metrics::Outcome& merged) {
   if (!merged.programs)
     return static_cast<std::uint64_t>(
         1 + kTimeOfLiveRuns / std::max<Duration>(merged.duration / merged.runs, 100 * kMillisecond));
-  if (merged.lag) return 1;  // Real time has no measure of work.
+  if (merged.lag) return 1;  // The program ran in real time, where work is not counted.
   const std::uint64_t own = merged.programs->effort.unshared().calls;
   const std::uint64_t shared = merged.programs->effort.total().calls - own;
   return (kCallsOfPrograms - std::min(kCallsOfPrograms, shared)) * merged.runs /
@@ -59,7 +62,8 @@ void AddedRuns::allow(std::size_t index, runner::Job& job, runner::WorkPlan& pla
   const bool is_simulated = !options_.until_sure && !is_costly(scenario);
   const std::uint32_t max = is_simulated ? kMaxSimulatedRuns : kMaxOtherRuns;
   job.max_runs = max;
-  // All runs write to the same logs, so a run that fails must be the last one.
+  // If all runs write to the same log files, add them one at a time, so that a failing run is the last one
+  // and its logs remain.
   if (is_program(scenario) && is_costly(scenario))
     job.step = scenario.programs.logs.empty() ? kStepOfPrograms : 1;
 
@@ -79,7 +83,8 @@ void AddedRuns::allow(std::size_t index, runner::Job& job, runner::WorkPlan& pla
     const std::uint64_t limit = is_costly(scenario) ? affordable_runs(merged) : max;
     const std::uint64_t needed =
         verdict::runs_for_verdict(scenario, merged, rates_, std::min<std::uint64_t>(limit, max));
-    // The estimate is a multiple of the runs so far. An earlier one is finer, as long as it agrees.
+    // `needed` is a multiple of the runs so far, so it gets coarser over time. Keep the earlier, finer
+    // estimate while it is consistent with `needed`.
     if (expected > needed || expected + merged.runs <= needed || expected <= merged.runs) expected = needed;
     plan.expect(index, expected);
     plan.set_estimate(runner::EstimateKind::about);

@@ -1,7 +1,7 @@
 #pragma once
 
-// `run` adds runs until the bounds on rates are decided, within a budget. The budget
-// counts work, and not time, so that every machine gives the same result.
+// Decides how many runs `hearsay run` adds, so that expectations on rates get a statistical verdict. The
+// budget counts work instead of wall time, so that every machine gives the same result.
 
 #include <cstddef>
 #include <string>
@@ -15,24 +15,26 @@ namespace hearsay::cli {
 
 class AddedRuns {
  public:
-  /// Both must outlive this object.
+  /// Both arguments must outlive this object.
   AddedRuns(const std::vector<scenario::Scenario>& scenarios, const RunOptions& options);
 
-  /// How many rates the command judges in all.
+  /// Returns the number of expectations on rates in all scenarios of the command.
   std::size_t rates() const { return rates_; }
 
-  /// Whether a scenario may get more runs than were asked for.
+  /// Whether runs may be added to this scenario automatically.
   bool may_add(const scenario::Scenario& scenario) const;
 
-  /// Lets the job of the scenario with this index add runs, and keeps that part of the plan up to date.
+  /// Configures `job`, for the scenario with this index, to add runs until its rates are decided or the
+  /// budget is spent. The job then keeps its part of `plan` up to date.
   void allow(std::size_t index, runner::Job& job, runner::WorkPlan& plan) const;
 
-  /// Call this with the merged runs of each scenario. It notes whether they were added one by one.
+  /// Call this with the merged runs of each scenario. For an expensive scenario, it sets `merged.sequential`
+  /// only if runs were really added, since that flag changes the statistics.
   void settle(const scenario::Scenario& scenario, metrics::Outcome& merged) const;
 
  private:
-  /// Whether the first run is judged as if it were the only one. Further runs then come only if the budget
-  /// can give a verdict.
+  /// Whether the scenario's runs are expensive (live nodes or programs) and have a budget. Its first run is
+  /// then evaluated as if it were the only one, and runs are added only if the budget suffices for a verdict.
   bool is_costly(const scenario::Scenario& scenario) const;
 
   const std::vector<scenario::Scenario>& scenarios_;
@@ -40,8 +42,9 @@ class AddedRuns {
   std::size_t rates_ = 0;
 };
 
-/// Says how long a program needs for the runs that would decide its rates. Its runs so far have `spent` this
-/// processor time. The text is empty if no number of runs is missing.
+/// For an inconclusive result of a program, returns a sentence on how many runs, and how much processor time,
+/// would decide its rates. `spent` is the processor time of the runs so far. Empty if no such estimate
+/// applies.
 std::string cost_of_decision(const report::Result& result, Duration spent);
 
 }  // namespace hearsay::cli

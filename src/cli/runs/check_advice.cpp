@@ -19,7 +19,8 @@ namespace {
 
 using compare::CheckJob;
 
-/// Gives each option that has changed a key its value from the baseline. An update takes no --against.
+/// Returns options that measure the baseline again: each --set and --loss gets the value that its key has in
+/// the baseline. --against is removed, since the command will update the baseline file.
 CheckOptions as_in_baseline(CheckOptions options, const CheckJob& work) {
   const regression::Keys& before = work.before.value().keys;
   std::vector<std::string> settings;
@@ -56,7 +57,8 @@ std::string remark_on_accepting(const report::CheckResults& all) {
   return "";
 }
 
-/// Alone, a scenario would lose the folder that tells it from its namesakes.
+/// Returns the command that adds one scenario to the baseline. A name that --recursive has prefixed with a
+/// directory is set explicitly, since the scenario would lose that prefix when checked alone.
 std::string command_to_add(const CheckJob& work, CheckOptions options) {
   if (std::exchange(options.is_recursive, false) && work.scenario.name.contains('/'))
     options.overrides.set.push_back("name=" + scenario::toml_string(work.scenario.name));
@@ -65,8 +67,8 @@ std::string command_to_add(const CheckJob& work, CheckOptions options) {
   return command_of(options) + " --update";
 }
 
-/// Keeps the scenarios that are undecided, and those whose gain may pay for their traffic. Alone, a scenario
-/// would lose the folder that tells it from its namesakes.
+/// Narrows the paths to the scenarios that did not pass. Leaves `options` unchanged if --recursive has
+/// prefixed one of their names with a directory, since the narrower command would lose that prefix.
 CheckOptions only_undecided(CheckOptions options, const report::CheckResults& checks) {
   std::vector<std::string> files;
   for (const report::CheckResult& check : checks.all) {

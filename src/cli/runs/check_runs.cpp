@@ -24,7 +24,7 @@ namespace {
 
 using compare::CheckJob;
 
-/// Complains of an exception that a scenario ended with.
+/// Prints the exception that ended a scenario, and returns it as a `Failure`.
 Failure report_exception(const CheckJob& work, const std::exception_ptr& thrown) {
   try {
     std::rethrow_exception(thrown);
@@ -35,15 +35,17 @@ Failure report_exception(const CheckJob& work, const std::exception_ptr& thrown)
   }
 }
 
-/// Returns the exit code of an error that the scenario ended with.
+/// Adds the result of one scenario to `checks`, or lists the scenario as missing. Returns the exit code of
+/// its exception, or `kPass` if there was none.
 int add_to_report(const CheckJob& work, compare::CheckJobResult checked, const CheckOptions& options,
                   report::CheckResults& checks) {
   const std::string command = command_of(options) + (options.update ? " --update" : "");
   if (checked.check) {
     checked.check->result.command = command;
     checked.check->show = command_to_run(work.scenario, options.overrides, work.set) + " --repeat 1";
+    // The suggested run needs a traffic limit too, or the storm would keep it from ending.
     if (const metrics::Outcome& outcome = checked.check->result.outcome; checks::storm_in(outcome) != nullptr)
-      checked.check->show +=  // It must end, too.
+      checked.check->show +=
           fmt::format(" --set clients.traffic_limit={}", checks::size_of_storm(outcome.programs.value()) - 1);
     checks.all.push_back(*std::move(checked.check));
     return kPass;

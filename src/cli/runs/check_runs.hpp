@@ -1,6 +1,7 @@
 #pragma once
 
-// Makes the runs of `hearsay check`, and reports them. Both functions return the exit code.
+// Makes the runs of `hearsay check`, and reports their results. `run_check` and `run_update` return the exit
+// code.
 
 #include <string>
 #include <vector>
@@ -11,10 +12,10 @@ namespace hearsay::cli {
 
 int run_check(const std::vector<compare::CheckJob>& all, const CheckOptions& options);
 
-/// Writes the baseline only if each scenario has a sound result.
+/// Implements --update. Writes the baseline only if every scenario has a result that is fit to be a baseline.
 int run_update(const std::vector<compare::CheckJob>& all, const CheckOptions& options);
 
-/// Says that the baseline lacks a scenario.
+/// Returns the error message for a scenario that is missing from the baseline.
 std::string why_not_in_baseline(const compare::CheckJob& work, const CheckOptions& options);
 
 }  // namespace hearsay::cli

@@ -35,7 +35,8 @@ constexpr std::uintmax_t kMaxBytesOfRunCache = std::uintmax_t{256} << 20;
 
 fs::path file_of_runs(const std::string& key) { return host::cache_directory("runs") / (key + ".db"); }
 
-/// The hash of Hearsay's program stands for the method, and for all else that gives a seed its run.
+/// Returns the cache key of a scenario. It includes the hash of Hearsay's executable, since any change in
+/// Hearsay may change the run of a seed, or how it is measured.
 std::string key_of_runs(scenario::Scenario scenario) {
   static const std::string own_program = content_hash("/proc/self/exe");
   const std::string toml = scenario::to_toml(*scenario.written);
@@ -45,7 +46,8 @@ std::string key_of_runs(scenario::Scenario scenario) {
   return hash_of_text(text);
 }
 
-/// Hearsay does not see the files of a checker, and those that nodes share may differ from run to run.
+/// Whether a run may be cached. It may not if it used real time, an external checker (whose files Hearsay
+/// cannot track) or shared files (which may change between runs), or if its result contains a secret.
 bool may_keep_run(const scenario::Scenario& scenario, const metrics::Outcome& outcome) {
   if (outcome.lag || scenario.programs.checks.has("check") || !scenario.programs.shared.empty()) return false;
   if (secret_mask().is_empty()) return true;
@@ -55,8 +57,8 @@ bool may_keep_run(const scenario::Scenario& scenario, const metrics::Outcome& ou
   return !masked_report(texts).contains(SecretMask::kStars);
 }
 
-/// Hearsay does not see what a node only asks `access` for. So each folder of the checkout that leads to a
-/// file of the build must keep its names.
+/// Adds the listing of each directory of the checkout that leads to a file in `found`. Hearsay does not see
+/// files that a node only tests with `access`, so a new or removed name there must invalidate the cache.
 void add_directories(const fs::path& checkout, BuildFiles& found) {
   if (checkout.empty()) return;
   for (const std::string& name : found | std::views::keys | std::ranges::to<std::vector>())

@@ -1,11 +1,11 @@
 #pragma once
 
-// Makes the runs of an older build, and keeps them in Hearsay's cache.
+// A `Runner` for the older build of `check --against`, which caches that build's runs on disk.
 //
-// Each scenario has one store there, with a row for each seed. The name of that file is a hash of the
-// scenario, its commands, the variables of its nodes, and Hearsay's own program. The store lists all that the
-// nodes have found of the machine, and counts only while that is unchanged. So the newer build never adds to
-// the runs of another one. No error of the cache ends a command.
+// Each scenario has one store in the cache, with a row for each seed. The cache key, which is the file's
+// name, is a hash of the scenario, its commands, its nodes' environment, and Hearsay's executable. The store
+// also lists the hashes of all files that the nodes accessed, and is valid only while those are unchanged. So
+// cached runs of one build are never mixed with runs of another. Cache errors never fail a command.
 
 #include <cstdint>
 #include <map>
@@ -21,7 +21,7 @@ class OlderRunner final : public runner::Runner {
  public:
   explicit OlderRunner(runner::Runner& next) : next_(next) {}
 
-  /// Only this function uses the cache. Its first `take` may come only when all runs have ended.
+  /// The only way of running that uses the cache. It calls `take` only after all runs have ended.
   void run_each(const std::vector<scenario::Scenario>& scenarios, const runner::RunsCallback& take,
                 runner::RunWatcher& watch) override;
 
@@ -34,7 +34,7 @@ class OlderRunner final : public runner::Runner {
   }
   bool interrupted() override { return next_.interrupted(); }
 
-  /// Writes the new runs to the cache, and removes the oldest files beyond its size.
+  /// Writes the new runs to the cache, and evicts the oldest files if the cache exceeds its size limit.
   void save() const;
 
  private:
@@ -48,9 +48,9 @@ class OlderRunner final : public runner::Runner {
   CachedRuns read(const std::string& key);
 
   runner::Runner& next_;
-  std::map<std::string, CachedRuns> all_;  // by the name of their file
-  BuildFiles of_own_build_;                // These files have passed `need_own_build`.
-  BuildFiles hashes_;                      // of this machine, as far as a store has asked for them
+  std::map<std::string, CachedRuns> all_;  // The runs of each scenario, by cache key.
+  BuildFiles of_own_build_;                // The files that have already passed `need_own_build`.
+  BuildFiles hashes_;  // The current hashes of files, computed on demand to validate stores.
 };
 
 }  // namespace hearsay::cli

@@ -22,7 +22,7 @@
 namespace hearsay::cli {
 namespace {
 
-/// One start of the other program. It has a temporary folder, which ends with this object.
+/// One invocation of the other Hearsay, with a temporary directory that lives as long as this object.
 class OtherHearsay {
  public:
   std::string baseline_file() const { return directory_.path() + "/baseline.json"; }
@@ -40,13 +40,13 @@ class OtherHearsay {
     int status = 0;
     pid_t ended = 0;
     while ((ended = waitpid(child, &status, WNOHANG)) == 0) {
-      if (runner::interrupted()) kill(child, SIGKILL);  // its results are of no use any more
+      if (runner::interrupted()) kill(child, SIGKILL);  // Its results are no longer needed.
       std::this_thread::sleep_for(std::chrono::milliseconds(10));
     }
     return ended == child && WIFEXITED(status) ? WEXITSTATUS(status) : -1;
   }
 
-  /// The beginning of what it printed.
+  /// Returns the beginning of the program's output.
   std::string said() const {
     constexpr std::size_t kMaxSaid = 1'000;
     const std::string text = output_.text(kMaxSaid);
@@ -61,7 +61,7 @@ class OtherHearsay {
 }  // namespace
 
 void need_hearsay(const std::string& path) {
-  be_guarded();  // so the other hearsay ends even if this one is killed
+  be_guarded();  // Ensures that the other Hearsay ends even if this process is killed.
   const OtherHearsay other;
   if (other.run({path, "--version"}) != kPass || !other.said().starts_with("hearsay "))
     throw InputError(fmt::format(
@@ -69,7 +69,7 @@ void need_hearsay(const std::string& path) {
         path));
 }
 
-// Every release must understand these words.
+// Use only options here that every release of Hearsay understands.
 std::optional<baseline::BaselineEntry> measure_with(const std::string& path,
                                                     const scenario::Scenario& scenario,
                                                     const Overrides& overrides, std::uint32_t runs,

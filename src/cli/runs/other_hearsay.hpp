@@ -1,6 +1,7 @@
 #pragma once
 
-// `check --against` for models: another build of Hearsay measures the scenario, and writes a baseline.
+// Supports `check --against` for built-in nodes: another Hearsay executable measures the scenario, and writes
+// a temporary baseline.
 
 #include <cstdint>
 #include <optional>
@@ -12,11 +13,13 @@
 
 namespace hearsay::cli {
 
-/// Throws InputError unless `path` is a program that calls itself hearsay. Call it before there are threads.
+/// Throws `InputError` unless `path` is a program whose --version starts with "hearsay". It may fork, so call
+/// it before any worker thread starts.
 void need_hearsay(const std::string& path);
 
-/// Lets the program at `path` measure the file of `scenario`, with the same seeds and `overrides`. Returns
-/// nothing after ^C. Throws InputError if that program refuses the scenario, and CannotRun if it fails.
+/// Has the Hearsay at `path` measure the file of `scenario`, with the same seeds and `overrides`. Returns
+/// nothing if interrupted. Throws `InputError` if that program rejects the scenario, and `CannotRun` if it
+/// fails.
 std::optional<baseline::BaselineEntry> measure_with(const std::string& path,
                                                     const scenario::Scenario& scenario,
                                                     const Overrides& overrides, std::uint32_t runs,

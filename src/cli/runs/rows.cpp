@@ -21,7 +21,7 @@
 namespace hearsay::cli {
 namespace {
 
-/// The names that `--reference` takes for a row.
+/// Returns the names by which `--reference` can select a row.
 std::vector<std::string> names_of(const Variant& variant) {
   return with_row({variant.scenario.file, variant.scenario.name}, variant.settings);
 }
@@ -100,8 +100,9 @@ report::VariantResult row_of(const Variant& variant, metrics::Outcome outcome, s
                              const std::string& command) {
   scenario::Scenario scenario = variant.scenario;
   if (const std::size_t facts = outcome.run_values.size() / std::max(outcome.runs, 1U);
+      // The row was stored by an earlier release, which did not have the later checks.
       facts > 0 && facts < scenario.expectations.size())
-    scenario.expectations.resize(facts);  // the release that stored the row lacked the later checks
+    scenario.expectations.resize(facts);
   verdict::ScenarioResult evaluation = verdict::evaluate(scenario, outcome);
   return {.settings = variant.settings,
           .result = {std::move(scenario), std::move(outcome), std::move(evaluation), command},
@@ -113,8 +114,8 @@ int show_comparison(report::ComparisonResult comparison, std::optional<std::size
                     const ComparisonOptions& options, std::optional<Duration> spent) {
   if (reference) compare::set_against(comparison, *reference);
   if (reference) compare::compare_at_equal_loss(comparison, *reference);
-  if (comparison.missing.empty() && options.outputs.any())
-    compare::mark_winner(comparison);  // only files show it
+  // Only output files show the winner.
+  if (comparison.missing.empty() && options.outputs.any()) compare::mark_winner(comparison);
   const compare::OpenComparisons open = compare::find_undecided(comparison);
   comparison.advice =
       open.runs == 0

@@ -1,6 +1,7 @@
 #pragma once
 
-// What compare, sweep and report share: the options, and how they show rows of results.
+// The options and the output that `compare`, `sweep`, `report` and `merge` share. Each *row* of their results
+// is a scenario with one combination of settings.
 
 #include <CLI/CLI.hpp>
 
@@ -18,7 +19,7 @@
 
 namespace hearsay::cli {
 
-/// The options of compare and sweep that say what to measure, and how.
+/// The options of `compare` and `sweep` that say what to measure, and how.
 struct GridOptionsOfRuns {
   Overrides overrides;
   GridOptions grid;
@@ -30,10 +31,12 @@ struct GridOptionsOfRuns {
   /// Adds these options to `command`.
   void add_measuring_to(CLI::App& command);
 
-  /// The options that affect the metrics, as text: " --vary gossip.fanout=2,3,4 --repeat 20".
+  /// Returns the options that affect the metrics as command-line text, such as " --vary gossip.fanout=2,3,4
+  /// --repeat 20".
   std::string measuring() const;
 };
 
+/// The options that say how rows are compared, and where the results go.
 struct ComparisonOptions {
   std::vector<std::string> reference;
   bool gate = false;
@@ -42,25 +45,28 @@ struct ComparisonOptions {
   /// Adds --reference, --gate, and one option per format.
   void add_to(CLI::App& command);
 
-  /// --reference and --gate as text: " --reference gossip.fanout=3 --gate".
+  /// Returns --reference and --gate as command-line text, such as " --reference gossip.fanout=3 --gate".
   std::string evaluation_options() const;
 };
 
-/// The index of the row that matches all of `asked`: names of files, scenarios or settings. The first row if
-/// `asked` is empty. Throws InputError unless exactly one row matches.
+/// Returns the index of the reference row, which matches all values of --reference in `asked`: file names,
+/// scenario names or settings. Returns 0 if `asked` is empty. Throws `InputError` unless exactly one row
+/// matches.
 std::size_t reference_of(const std::vector<Variant>& variants, const std::vector<std::string>& asked);
 
-/// Returns the command that runs a row, without --repeat and --seed. It is empty if none does. `added` are
-/// further settings.
+/// Returns the `hearsay run` command for one row, with the further settings `added`, but without --repeat and
+/// --seed. Empty if no command line can express the row.
 std::string command_of_row(const Variant& variant, Overrides alone,
                            const std::vector<std::string>& added = {});
 
-/// A row that has not been compared with the reference yet. `command` repeats it.
+/// Evaluates an outcome, and returns it as a row that is not yet compared with the reference. `command`
+/// reproduces the row.
 report::VariantResult row_of(const Variant& variant, metrics::Outcome outcome, std::optional<double> theory,
                              const std::string& command);
 
-/// Compares the rows with the reference, and prints and writes the results. `reference` is its index, or
-/// nothing if it has not been measured. Returns the worst exit code of bugs found, of writing, and of --gate.
+/// Compares the rows with the reference row, and prints and writes the results. `reference` is that row's
+/// index, or empty if it has not been measured. Returns the worst exit code among bugs in Hearsay, write
+/// errors, and the verdict of --gate.
 int show_comparison(report::ComparisonResult comparison, std::optional<std::size_t> reference,
                     const ComparisonOptions& options, std::optional<Duration> spent = {});
 

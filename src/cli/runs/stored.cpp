@@ -55,8 +55,8 @@ std::string command_from_here(const store::SweepPlan& plan) {
   return scenario::concealed_options(plan.command.substr(plan.command.starts_with(here) ? here.size() : 0));
 }
 
-/// Returns the command that runs a row from here, with the --world and --set of the sweep. It is empty if
-/// this release does not take them.
+/// Returns the command that runs one stored row from the working directory, with the sweep's --world and
+/// --set. Empty if this release cannot parse the stored command.
 std::string command_of_stored(const store::SweepPlan& plan, const Variant& variant) try {
   const std::string sweep = command_from_here(plan);
   const std::vector<SimpleCommand> commands = simple_commands_in(sweep);
@@ -72,8 +72,8 @@ std::string command_of_stored(const store::SweepPlan& plan, const Variant& varia
   return "";
 }
 
-/// Makes a row of a stored result. Removes line numbers, since they belong to the text in the store, not to
-/// the user's file.
+/// Converts a stored result to a row of the report. It drops the line numbers of expectations, since they
+/// refer to the text in the store, not to the user's file.
 report::VariantResult row_of_stored(store::StoredRow measured, const store::SweepPlan& plan,
                                     const Variant& variant) {
   report::VariantResult row =
@@ -86,7 +86,8 @@ report::VariantResult row_of_stored(store::StoredRow measured, const store::Swee
   return row;
 }
 
-/// Loads a few rows at a time: only one thread at once can read from a store.
+/// Loads and evaluates the finished rows in parallel. Each thread loads a few rows at a time, since only one
+/// thread can read from the store at any moment.
 std::vector<report::VariantResult> rows_of_stored(store::Store& store, std::span<const std::size_t> finished,
                                                   const std::vector<Variant>& variants) {
   constexpr std::size_t kAtATime = 16;

@@ -1,6 +1,6 @@
 #pragma once
 
-// Shows the results in a store.
+// Shows the results in the store of a sweep.
 
 #include <string>
 #include <vector>
@@ -11,20 +11,21 @@
 
 namespace hearsay::cli {
 
-/// "cd /home/me && ". The commands in a store begin with this, since they name files relative to that folder.
-/// `show` leaves it out if the user is in that folder.
+/// Returns a prefix such as "cd /home/me && " for the working directory. The commands in a store begin with
+/// it, since their paths are relative. `show` omits it if the user is in that directory.
 std::string to_this_directory();
 
-/// All files of an open store. No output may be one of them.
+/// Returns the paths of a store and of SQLite's auxiliary files beside it. No output may overwrite them.
 std::vector<std::string> files_of_store(const std::string& path);
 
-/// "my.toml: 13 rows, seed 1, world sim, 10 versions, 20 runs each", without an end of line.
+/// Returns a heading such as "my.toml: 13 rows, seed 1, world sim, 10 versions, 20 runs each", without a
+/// newline.
 std::string headline(const store::SweepPlan& plan, const std::vector<Variant>& variants);
 
-/// Prints and writes the finished rows of a store, as `compare` does. `reference` is the index of
-/// the row that the others are compared with. If rows are missing, says how to go on. The same store always
-/// gives the same text. Returns the exit code. Throws InputError if results are damaged. `error` has ended
-/// the sweep.
+/// Prints and writes the finished rows of a store, as `compare` does. `reference` is the index of the row
+/// that the others are compared with. If rows are missing, prints the command that resumes the sweep. `error`
+/// is the message of the error that ended the sweep, if any. The same store always gives the same text.
+/// Returns the exit code. Throws `InputError` if results are damaged.
 int show(store::Store& store, const std::vector<Variant>& variants, std::size_t reference,
          const ComparisonOptions& options, const std::string& error = "");
 

@@ -50,13 +50,16 @@ std::string command_to_repeat(const scenario::Scenario& scenario, const RunOptio
   return command;
 }
 
-/// Whether an expectation on single runs, such as `converged`, passed in the only simulated run.
+/// Whether a simulation passed in a single run, and has an expectation on individual runs, such as
+/// `converged`, that another seed might fail.
 bool may_be_luck(const report::Result& result) {
   return result.evaluation.verdict == verdict::Verdict::pass && result.outcome.runs == 1 &&
          runner::world_named(result.scenario.world).deterministic &&
          verdict::count_rates(result.scenario) < result.scenario.expectations.size();
 }
 
+/// Implements `run_suite`. For each scenario, `measure_all` builds a `runner::Job`, the runner calls
+/// `run_seed` for each seed, and `evaluate_and_print` computes the verdict from the merged outcome.
 class Suite {
  public:
   Suite(const std::vector<scenario::Scenario>& scenarios, const RunOptions& options)
@@ -98,7 +101,8 @@ class Suite {
     return static_cast<std::size_t>(&scenario - scenarios_.data());
   }
 
-  /// The only run of built-in nodes may end long before its deadline.
+  /// Returns how to qualify the first estimate of the remaining time. For a single run of built-in nodes, it
+  /// is an upper bound, since the run may end long before its deadline.
   runner::EstimateKind first_estimate(const scenario::Scenario& scenario) const {
     if (added_.may_add(scenario)) return runner::EstimateKind::at_least;
     const bool is_only_run = !all_.several && options_.repeat_of(scenario).value_or(1) == 1;
@@ -156,8 +160,8 @@ class Suite {
     if (merged.thrown) std::rethrow_exception(merged.thrown);
   }
 
-  /// Runs one seed of the `base` scenario, with the observers that the options ask for. Runs that were added
-  /// to decide a rate get no page, and no trace unless --repeat was given.
+  /// Runs `scenario`, which is `base` with one seed, under the observers that the options request. Runs that
+  /// were added to decide a rate get no live page, and no trace unless --repeat was given.
   metrics::Outcome run_seed(const scenario::Scenario& base, scenario::Scenario scenario,
                             engine::Observer& watcher) {
     const auto number = static_cast<std::uint32_t>(scenario.seed - base.seed);
@@ -203,7 +207,7 @@ class Suite {
     return outcome;
   }
 
-  /// The runs of one scenario, merged.
+  /// Makes all runs of one scenario, and returns them merged.
   runner::Runs measure_all(const scenario::Scenario& scenario, runner::RunWatcher& watch) {
     const bool is_exact = is_in_output_directory(scenario.file) || scenario::is_regression_test(scenario);
     runner::Job job = {.scenario = scenario,
@@ -246,13 +250,13 @@ class Suite {
   const RunOptions& options_;
   runner::LocalRunner runner_{options_.outputs.has_trace() ? 1 : options_.jobs,
                               progress_line(options_.quiet)};
-  File trace_{nullptr, &std::fclose};  // of the current scenario
+  File trace_{nullptr, &std::fclose};  // The trace file of the current scenario.
   AddedRuns added_{scenarios_, options_};
   runner::WorkPlan plan_{progress_line(options_.quiet), scenarios_.size()};
   report::Results all_;
   std::vector<std::string> to_repeat_;
   SuiteEvidence evidence_{scenarios_, options_};
-  SpreadByVersion spreading_;  // of the current scenario
+  SpreadByVersion spreading_;  // How versions spread in the first run of the current scenario.
   runner::Stopwatch stopwatch_;
   int exit_code_ = kPass;
 };

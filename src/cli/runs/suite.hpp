@@ -17,8 +17,8 @@ namespace hearsay::cli {
 /// The options of `hearsay run`.
 struct RunOptions : SuiteOptions {
   Overrides overrides;
-  std::optional<std::uint32_t> repeat;  ///< nothing: runs are added as added_runs.hpp says
-  bool until_sure = false;              ///< --repeat auto: runs are added without a budget
+  std::optional<std::uint32_t> repeat;  ///< --repeat N. If empty, `AddedRuns` may add runs.
+  bool until_sure = false;              ///< --repeat auto: runs are added without a budget.
   std::uint32_t jobs = runner::processors();
   bool check_determinism = false;
   bool dry_run = false;
@@ -27,26 +27,26 @@ struct RunOptions : SuiteOptions {
   bool page = false;
   std::optional<Duration> timeout;
   Outputs outputs;
-  std::string keep;  ///< a folder; empty: none
+  std::string keep;  ///< The directory of --keep; empty if not given.
   std::optional<scenario::DebugStop> stop;
 
-  /// Returns the number of runs that the options or the scenario ask for, if they do.
+  /// Returns the number of runs that the options or the scenario request, or nothing if neither fixes it.
   std::optional<std::uint32_t> repeat_of(const scenario::Scenario& scenario) const {
     return repeat || until_sure || stop ? repeat : scenario.run.repeat;
   }
 
-  /// In `outputs`, the page comes after all of report::formats().
+  /// Whether --html was given. In `outputs`, that format comes after all of `report::formats`.
   bool wants_page() const { return outputs.wants(report::formats().size()); }
 };
 
-/// One line that names a scenario, its seed, and every option that affects the result.
+/// Returns a heading that names a scenario, its seed, and every option that affects the result.
 std::string options_in_force(const scenario::Scenario& scenario, const RunOptions& options);
 
 /// For dry runs: throws CannotRun if a simulation does not fit in memory.
 void check_that_it_fits(const scenario::Scenario& scenario, const RunOptions& options);
 
-/// Runs scenarios one after the other, prints and writes the results, and returns the exit code. If one
-/// throws, the others still run.
+/// Runs the scenarios one after another, prints and writes the results, and returns the exit code. If one
+/// scenario throws, the others still run.
 int run_suite(const std::vector<scenario::Scenario>& scenarios, const RunOptions& options);
 
 }  // namespace hearsay::cli

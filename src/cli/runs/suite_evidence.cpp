@@ -23,7 +23,8 @@ bool is_simulated(const scenario::Scenario& scenario) {
   return !runs_programs(scenario) && runner::world_named(scenario.world).deterministic;
 }
 
-/// Returns the result of one of the runs, whose scenario makes only that run.
+/// Returns the result of the single `run` among the merged runs of `all`. Its scenario has that run's seed
+/// and no `run.repeat`, so that it reproduces only that run.
 report::Result result_of_one(const report::Result& all, const metrics::Outcome& run) {
   if (all.outcome.runs == 1 && !all.scenario.run.repeat) return all;
   report::Result one = {all.scenario, run, {}, all.command, {}, all.program};
@@ -35,7 +36,8 @@ report::Result result_of_one(const report::Result& all, const metrics::Outcome& 
   return one;
 }
 
-/// Replaces the recording of the first run, unless that is the worst one, or the user interrupts.
+/// Reruns the worst seed, and replaces `recorded`, the recording of the first run, with it. Keeps `recorded`
+/// if the first run is the worst, or if the user interrupts.
 void record_worst_run(const report::Result& result, triage::RecordedRun& recorded) {
   const std::uint64_t seed = triage::worst_seed(result);
   if (seed == recorded.outcome->seed) return;
@@ -73,7 +75,8 @@ void SuiteEvidence::begin() {
   logs_of_error_.clear();
 }
 
-/// A simulation is far quicker without a recorder, so `add` repeats its worst run later.
+/// A simulation is much faster without a recorder. So only its first run is recorded, and `add` later repeats
+/// the worst one.
 bool SuiteEvidence::wants_recording(const scenario::Scenario& run, bool is_first) {
   if (!options_.wants_page() && (!runs_programs(run) || options_.keep.empty())) return false;
   return is_simulated(run) ? is_first : recording_.wants(run.seed);
@@ -96,7 +99,8 @@ std::string SuiteEvidence::unique_name(const scenario::Scenario& scenario) {
   return name;
 }
 
-/// It is empty if the index goes to no regular file.
+/// Returns the directory for the pages of a suite's scenarios, beside the index. Empty if --html does not
+/// name a regular file.
 std::string SuiteEvidence::directory_of_pages() const {
   const std::size_t html = report::formats().size();
   return options_.outputs.is_regular(html)

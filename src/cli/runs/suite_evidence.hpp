@@ -1,5 +1,5 @@
-// What `run` leaves with --keep and --html: the run of each scenario that says most, and an index for a
-// suite.
+// Writes the files of `hearsay run` for --keep and --html: the most informative run of each scenario, and an
+// index page for a suite.
 #pragma once
 
 #include <atomic>
@@ -15,30 +15,33 @@ namespace hearsay::cli {
 
 class SuiteEvidence {
  public:
-  /// Both must outlive this object. For a suite, it removes what an earlier command has kept.
+  /// Both arguments must outlive this object. For a suite, the constructor removes what an earlier command
+  /// saved under --keep.
   SuiteEvidence(const std::vector<scenario::Scenario>& scenarios, const RunOptions& options);
 
-  /// Call this before the runs of a scenario.
+  /// Resets the per-scenario state. Call this before the runs of each scenario.
   void begin();
 
-  // The runs of the scenario call the next three from their threads.
+  // The next three functions are called from the threads of the runs.
 
-  /// Whether to record a run. `is_first` says that it has the scenario's first seed.
+  /// Whether a run should be recorded. `is_first` says that it has the scenario's first seed.
   bool wants_recording(const scenario::Scenario& run, bool is_first);
   void add_recording(const scenario::Scenario& run, triage::RecordedRun recorded);
 
-  /// A run that throws CannotRun has no result. So the first such run is repeated, to get its logs.
+  /// Call this when a run throws `CannotRun`. Such a run has no result, so the first one is repeated to
+  /// collect its logs.
   void collect_logs_of_error(const scenario::Scenario& run);
 
-  /// Takes the recorded run of the result with this index. Throws CannotRun.
+  /// Call this after the runs of a scenario. It renders the page of the recorded run, and saves the run under
+  /// --keep. `index` is the position of `result` among all results. Throws `CannotRun`.
   void add(std::size_t index, const report::Result& result);
-  /// Keeps the error and the logs of a scenario that could not run, in the place of older logs.
+  /// Saves the error and the logs of a scenario that could not run, replacing older logs.
   void add_error(const scenario::Scenario& scenario, const std::string& why);
 
   /// Writes the pages of a suite, and returns the text for --html.
   std::string finish(const report::Results& results, const report::Conclusion& conclusion);
 
-  /// Returns the lines that lead to the folders that were filled.
+  /// Returns the lines that point the user to the saved directories.
   const std::string& next_steps() const { return next_steps_; }
 
  private:
@@ -50,15 +53,15 @@ class SuiteEvidence {
   bool has_programs_;
   triage::WorstRecording recording_;
   std::atomic<bool> has_error_ = false;
-  std::map<std::string, std::string> logs_of_error_;  // by the names of their files
+  std::map<std::string, std::string> logs_of_error_;  // The logs of the run that threw, by file name.
   std::set<std::string> names_;
-  std::map<std::string, std::string> pages_;  // by the names of their files
+  std::map<std::string, std::string> pages_;  // The HTML pages, by file name.
   std::multimap<std::size_t, std::string> linked_pages_;
   std::multimap<std::size_t, std::string> kept_files_;
   std::string next_steps_;
 };
 
-/// Whether a file lies in a folder, or below it.
+/// Whether `file` is in `directory`, or in one of its subdirectories.
 bool lies_in(const std::string& file, const std::string& directory);
 
 }  // namespace hearsay::cli

@@ -21,7 +21,8 @@ namespace {
 
 using compare::CheckJob;
 
-/// Returns whether the checkout has a description of its own.
+/// Sets the older side of `work` to the checkout of --against. Returns whether that checkout has its own
+/// version of the description.
 bool add_older_checkout(const CheckOptions& options, CheckJob& work) {
   OlderScenario older = in_older_checkout(work.scenario, options.against, options.overrides.settings());
   if (!older.has_description)

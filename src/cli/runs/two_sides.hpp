@@ -1,6 +1,7 @@
 #pragma once
 
-// Sets up both sides of `check`. With --against, the older one is a checkout, a command or another hearsay.
+// Sets up the two builds that `check` compares. With --against, the older one is a checkout, a command, or
+// another Hearsay executable.
 
 #include <string>
 #include <vector>
@@ -9,13 +10,14 @@
 
 namespace hearsay::cli {
 
-/// Adds to a scenario what `check` needs of its runs. Returns that as settings.
+/// Adjusts a scenario for `check`, so that its runs measure traffic and vary the cluster's age. Returns the
+/// equivalent --set values.
 std::vector<std::string> prepare_for_check(scenario::Scenario& scenario);
 
-/// Returns the same scenarios, to be compared with --against. Throws InputError.
+/// Returns a copy of the jobs, set up to be compared with the build of --against. Throws `InputError`.
 std::vector<compare::CheckJob> work_against(std::vector<compare::CheckJob> all, const CheckOptions& options);
 
-/// Prints each different pair of an older and a newer command.
+/// Prints each distinct pair of an older and a newer command.
 void print_commands(const std::vector<compare::CheckJob>& all, const CheckOptions& options);
 
 }  // namespace hearsay::cli

@@ -53,13 +53,14 @@ class SearchTasks final : public runner::SlurmWork {
   record::SearchRecord& search_;
 };
 
-/// Whether there is no file, or an empty one.
+/// Whether the file is missing or empty.
 bool holds_nothing(const std::string& path) {
   std::error_code error;
   return !std::filesystem::exists(path, error) || std::filesystem::file_size(path, error) == 0;
 }
 
-/// Throws InputError unless the file may be JSON. `what` it should be.
+/// Reads a file. Throws `InputError` if it is too large, or does not start like a JSON object. `what` names
+/// the expected kind of file in the message.
 std::string text_of_json(const std::string& path, std::string_view what) {
   std::error_code error;
   const std::uintmax_t size = std::filesystem::file_size(path, error);
@@ -80,7 +81,7 @@ void write_json(const std::string& path, const std::string& json) {
     throw CannotRun(fmt::format("{}: cannot be written: {}", path, written.error()));
 }
 
-/// The files of earlier releases spell out the secrets from --set.
+/// Replaces the secrets from --set with references. Files from earlier releases contain them in plain text.
 record::SearchRecord with_references(record::SearchRecord search) {
   for (auto& [bug, example] : search.examples) {
     example.scenario = scenario::concealed_scenario(example.scenario, search.identity.options);
@@ -98,7 +99,8 @@ record::Nights nights_as_saved(const std::string& path) {
   return record::parse_nights(text_of_json(path, "a file of nights"), path);
 }
 
-/// Returns the examples in the file of a search, or in a file of nights, by their names for `scenario_in`.
+/// Returns the saved scenarios in the file of a search or in a history file, by the key that `scenario_in`
+/// takes.
 std::map<std::string, record::Reproducer> examples_in(const std::string& path) {
   std::map<std::string, record::Reproducer> all;
   if (precious(path) == kFileOfNights) {

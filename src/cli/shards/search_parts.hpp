@@ -1,6 +1,7 @@
 #pragma once
 
-// The files of a search on many machines, and its tasks on Slurm.
+// Reads and writes the JSON files of a search, and runs a search on Slurm. A *part* holds the results of one
+// shard. A history file (--nights) holds many searches, each as one *night*.
 
 #include <cstdint>
 #include <optional>
@@ -16,42 +17,46 @@ namespace hearsay::cli {
 
 inline constexpr std::uint32_t kUsualTasksOfSearch = 10;
 
-/// Throws InputError unless the file holds a search.
+/// Reads the file of a search. Throws `InputError` if it holds anything else.
 record::SearchRecord read_search(const std::string& path);
 record::Nights read_nights(const std::string& path);
 
-/// Adds searches to the file of nights, which need not exist, and returns all that it then has. Each search
-/// gets the other parts of its night. If this throws, the file has not changed.
+/// Adds searches to the history file, which need not exist, and returns its new content. Each element of
+/// `searches` is updated with the parts that the file already had for that search. If this throws, the file
+/// is unchanged.
 record::Nights add_nights(const std::string& path, std::vector<record::Night>& searches);
 
-/// Joins the parts of a file with `search`. Throws InputError if the file holds something else; its text
-/// then ends with `advice`.
+/// Merges the parts in a file into `search`. Throws `InputError` if the file holds anything else. If that is
+/// another search, the message ends with `advice`.
 void take_parts(record::SearchRecord& search, const std::string& path, std::string_view advice = "");
 
-/// Call this before anything starts. Adds the parts of the file that `save_search` will write, if there is
-/// one. Throws InputError if it holds something else, or cannot be written.
+/// Merges the parts already saved at `path`, if any, into `search`, and checks that `save_search` can write
+/// there. Call this before the work starts. Throws `InputError` if the file holds something else, or cannot
+/// be written.
 void open_search(record::SearchRecord& search, const std::string& path);
 
-/// Joins the search with what the file has by now, replaces the file as a whole, and returns what it then
-/// has. Other processes may do the same at the same time. Throws CannotRun.
+/// Merges `search` with the file's current content, replaces the file atomically, and returns the merged
+/// search. Several processes may call this concurrently. Throws `CannotRun`.
 record::SearchRecord save_search(record::SearchRecord search, const std::string& path);
 
-/// The name of the scenario of a failure within the file of a search: "FILE#ID". `run` takes it for a file.
+/// Returns the name "FILE#ID" of a failure's scenario within the file of a search. `hearsay run` accepts it
+/// in place of a file.
 std::string scenario_in(const std::string& path, std::string_view signature);
 
-/// The text of the scenario with such a name. Nothing if the name is of no search. Throws InputError if the
-/// search has no such failure.
+/// Returns the text of the scenario that a name from `scenario_in` refers to. Returns nothing if `name` does
+/// not refer to the file of a search. Throws `InputError` if the search has no such failure.
 std::optional<std::string> read_scenario_in_search(const std::string& name);
 
-/// Returns the search with commands that repeat its failures from the file at `path`.
+/// Returns `search` with replay commands that run its failures from the file at `path`.
 record::SearchRecord with_names_in(const std::string& path, record::SearchRecord search);
 
-/// Returns the lines of a search, and each new failure with its timeline and the command that repeats it.
+/// Returns the report of a search: its test results, and each new failure with its timeline and its replay
+/// command.
 std::string text_of_search(const record::SearchRecord& search, const report::TextStyle& style);
 
-/// Lets Slurm do the shards that `search` lacks. `try_options` spell out their secrets. `words` are the
-/// program and its arguments. `inputs` are the files that must not change meanwhile. Throws as
-/// runner::run_on_slurm does.
+/// Runs the unfinished shards of `search` on Slurm. `try_options` are the options of `try`, with their
+/// secrets in plain text. `words` are the program and its arguments. `inputs` are the files that must not
+/// change meanwhile. Throws as `runner::run_on_slurm` does.
 void search_on_slurm(record::SearchRecord& search, const std::string& try_options,
                      const std::vector<std::string>& words, const std::vector<std::string>& inputs,
                      const ShardOptions& options);

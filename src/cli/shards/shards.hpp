@@ -1,6 +1,6 @@
 #pragma once
 
-// What `sweep` and `try` share when they run on many machines.
+// The options and helpers with which `sweep` and `try` split their work into shards for many machines.
 
 #include <CLI/CLI.hpp>
 
@@ -23,25 +23,27 @@ struct ShardOptions {
   /// Adds --shard, --on, --tasks and --sbatch. `usual_tasks` describes the default of --tasks.
   void add_to(CLI::App& command, const std::string& usual_tasks);
 
-  /// These as text: " --shard 2/8".
+  /// Returns the options as command-line text, such as " --shard 2/8".
   std::string options() const;
 
-  /// The default of --store for a shard: "my.2-of-8.db".
+  /// Returns the default of --store for a shard, such as "my.2-of-8.db".
   std::string part_file(const std::string& stem, const std::string& extension) const;
 
-  /// The name of the jobs for some work in this folder. `work` has all that the results depend on.
+  /// Returns the Slurm job name, a hash of the working directory, --tasks and `work`. `work` must have
+  /// everything that the results depend on.
   std::string job_name(const std::vector<std::string>& work) const;
 };
 
-/// Returns a checksum of twelve digits.
+/// Returns a checksum of twelve hexadecimal digits.
 std::string short_checksum(const std::string& text);
 
-/// Who makes results: this release of Hearsay, and a checksum of the description. Parts belong together only
-/// if they have the same maker. In a task of Slurm, throws CannotRun if the submitting command had another
-/// one.
+/// Returns the *maker* of results: this Hearsay release, and a checksum of the description. Parts can be
+/// merged only if they have the same maker. In a Slurm task, throws `CannotRun` if the maker differs from
+/// that of the submitting command.
 std::string maker_of(const std::string& description = "");
 
-/// Throws InputError if a task of Slurm has used other files than this machine has.
+/// Throws `InputError` if `build`, the files that a Slurm task has used, differs from the files on this
+/// machine.
 void refuse_build_of_task(const BuildFiles& build);
 
 }  // namespace hearsay::cli

@@ -23,7 +23,7 @@
 namespace hearsay::cli {
 namespace {
 
-/// A part, open for reading.
+/// The part file of one shard, open for reading.
 struct OpenPart {
   explicit OpenPart(std::string file)
       : path(std::move(file)), results(path, store::Store::WithoutLocks{}), plan(results.plan()) {
@@ -32,7 +32,8 @@ struct OpenPart {
     mark = *found;
   }
 
-  /// Throws InputError unless this is a part of that sweep, which errors call `whose`.
+  /// Throws `InputError` unless this part belongs to the sweep `whole` and has the same `maker`. `whose`
+  /// names that sweep in the message.
   void must_belong_to(const store::SweepPlan& whole, const std::string& maker,
                       const std::string& whose) const {
     std::optional<std::string> why = store::difference(plan, whole);
@@ -43,11 +44,11 @@ struct OpenPart {
 
   std::string path;
   store::Store results;
-  store::SweepPlan plan;  ///< of the whole sweep
+  store::SweepPlan plan;  ///< The plan of the whole sweep.
   store::PartMark mark;
 };
 
-/// The command of a part, changed so that it continues the store at `path`.
+/// Converts the command of a shard to the command that resumes the whole sweep in the store at `path`.
 std::string command_of_whole(const std::string& of_part, const std::string& path) {
   const bool is_here = of_part.starts_with(to_this_directory());
   return of_part.substr(0, of_part.rfind(" --shard ")) + " --store " +
@@ -61,10 +62,11 @@ class SweepTasks final : public runner::SlurmWork {
       : sweep_(sweep), variants_(variants), store_(store), tasks_(tasks) {}
 
  private:
-  static constexpr double kSecondsOfTask = 30;  // Slurm starts only some tasks in a second
+  // The target duration of a task. Slurm starts only a few tasks per second, so short tasks are inefficient.
+  static constexpr double kSecondsOfTask = 30;
 
   std::uint32_t count_shards() override {
-    constexpr double kMaxUsualTasks = 1'000;  // Slurm's default limit for an array
+    constexpr double kMaxUsualTasks = 1'000;  // Slurm's default limit on the size of a job array.
     const auto rows = static_cast<double>(variants_.size());
     if (tasks_) return std::min(*tasks_, static_cast<std::uint32_t>(variants_.size()));
     const double seconds =
@@ -73,7 +75,8 @@ class SweepTasks final : public runner::SlurmWork {
         std::clamp(std::floor(seconds / kSecondsOfTask), 1.0, std::min(rows, kMaxUsualTasks)));
   }
 
-  /// Times one run of a few rows on this machine. If that takes too long, a run is worth a task.
+  /// Estimates the seconds per run, by timing one run of a few rows on this machine. If none finishes within
+  /// five seconds, returns `kSecondsOfTask`.
   double seconds_of_run() const {
     const std::size_t samples = std::min<std::size_t>(5, variants_.size());
     runner::LocalRunner local(1);
@@ -90,7 +93,7 @@ class SweepTasks final : public runner::SlurmWork {
     return done == 0 ? kSecondsOfTask : took.count() / static_cast<double>(done);
   }
 
-  /// How many rows of a shard the store has, or lacks.
+  /// Counts the rows of a shard that are in the store (`finished`), or that are missing from it.
   std::size_t count_rows(Shard shard, bool finished) const {
     std::size_t count = 0;
     for (std::size_t i = 0; shard.piece(i) < variants_.size(); ++i)
@@ -144,7 +147,8 @@ bool merge_sweep(const std::vector<std::string>& parts, const std::string& path,
   for (const std::string& file : parts) {
     OpenPart part(file);
     part.must_belong_to(plan, first.mark.maker,
-                        "the sweep of " + first.path);  // a shard may have replaced it
+                        // Check again, since a running shard may have replaced the file meanwhile.
+                        "the sweep of " + first.path);
     copied += store::copy_rows(part.results, whole);
   }
   outputs.say_line(fmt::format("{} has {} of {} rows; {} of them are new", path, whole.finished(),

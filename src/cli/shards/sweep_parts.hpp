@@ -1,6 +1,7 @@
 #pragma once
 
-// Joins the parts of a sweep: those that the user names, or those of Slurm's tasks.
+// Merges the part files of a sweep's shards into one store. The parts are named by the user, or come from
+// Slurm's tasks.
 
 #include <string>
 #include <vector>
@@ -12,19 +13,21 @@
 
 namespace hearsay::cli {
 
-/// Copies the rows of `parts` to the store at `path`, and names the parts that it still lacks. Returns
-/// whether the store is whole. Throws InputError if the parts or the store are of different sweeps; then
-/// nothing is written.
+/// Copies the rows of `parts` to the store at `path`, and prints which parts are still missing. Returns
+/// whether the store is complete. Throws `InputError`, and writes nothing, if the parts or the store belong
+/// to different sweeps.
 bool merge_sweep(const std::vector<std::string>& parts, const std::string& path, const Outputs& outputs);
 
-/// A sweep, as its tasks see it.
+/// What Slurm's tasks need to know about a sweep.
 struct SweepToShare {
-  std::string command;  ///< for the shell, without the program and --store: "sweep my.toml --repeat 20"
-  std::string path;     ///< of the store
+  /// Hearsay's arguments in shell syntax, without --store, such as "sweep my.toml --repeat 20".
+  std::string command;
+  std::string path;  ///< The path of the store.
+  /// The result of `maker_of`.
   std::string maker;
 };
 
-/// Lets Slurm measure the rows that `store` lacks. Throws as runner::run_on_slurm does.
+/// Measures the rows that are missing from `store` on Slurm. Throws as `runner::run_on_slurm` does.
 void sweep_on_slurm(const SweepToShare& sweep, const std::vector<Variant>& variants, store::Store& store,
                     const ShardOptions& options, bool quiet);
 

@@ -23,7 +23,9 @@ bool names_a_description(const std::string& word) {
   return lower_case(word).ends_with(".toml") || scenario::is_yaml(word);
 }
 
-/// A command that gives a node its address or its peers is complete, so it starts the program that it names.
+/// Returns `known_description` of the command, with one exception. If an installed program has a name such as
+/// "redis", and the command passes it an address or peers, the command is complete, and refers to the user's
+/// own program.
 std::optional<std::string> text_of_known_server(const std::string& command) {
   static const scenario::Pattern placing(R"(\{(?:address|port|peer|first|nodes))");
   const std::string program = program_in(command).program;

@@ -22,7 +22,7 @@ using scenario::KeyRole;
 
 KeyRole role_in_nodes(std::string_view key) { return scenario::role_of(fmt::format("nodes.{}", key)); }
 
-/// A search takes these parts of a description, besides [nodes].
+/// The sections of a description that a search uses besides [nodes].
 constexpr std::array<std::string_view, 3> kVerdictSections = {"expect", "known", "search"};
 
 const scenario::Table& written_description(const search::ProgramUnderTest& program) {
@@ -34,7 +34,8 @@ const scenario::Table& written_nodes(const search::ProgramUnderTest& program) {
   return written_description(program)["nodes"].table();
 }
 
-/// Returns all that a key says, with the values of its description filled in.
+/// Returns a key and its value as TOML, with the description's `values` filled in, for comparing two
+/// descriptions.
 std::string meaning_of_key(const scenario::Table& table, std::string_view key,
                            const search::ProgramUnderTest& program) {
   const scenario::Member* const member = table.find(key);
@@ -54,14 +55,15 @@ std::set<std::string_view> differing_keys_of_nodes(const search::ProgramUnderTes
   return keys;
 }
 
-/// Returns the old command behind words that turn the variables of the new description into the old ones.
-/// `own` are the values that differ.
+/// Returns the old command, prefixed with shell words that change the new description's environment into the
+/// old one's. `own` has the old description's `values` that differ from the new one's.
 std::string with_old_variables(const search::ProgramUnderTest& old, const search::ProgramUnderTest& program,
                                const scenario::Values& own) {
   const std::vector<std::string>& before = old.file.programs.environment;
   const std::vector<std::string>& now = program.file.programs.environment;
   const auto name_of = [](const std::string& variable) { return variable.substr(0, variable.find('=')); };
-  // `env` would reach only the first part of a compound command, and nothing that the shell does itself.
+  // `env` affects only the first part of a compound command, and not the shell's own expansions. Such
+  // commands get `export` and `unset` instead.
   const bool is_simple =
       !has_shell_operator(old.command) && !old.command.contains('$') && !old.command.starts_with("exec ");
   std::string words;
@@ -108,7 +110,8 @@ std::string command_of_old_program(const std::string& old, const search::Program
   };
   const StartedProgram own = started_by(program.command);
   const ProgramInCommand now = program_in(program.command);
-  // In the place of the first word, the path can stay relative. So it is the same on all machines.
+  // If the first word is the program, replace it directly. The path can then stay relative, so the command is
+  // the same on all machines.
   if (std::string command = now.before + old + now.after;
       !now.program.empty() &&
       started_by(program.command.substr(0, program.command.size() - now.after.size())) == own &&

@@ -1,7 +1,7 @@
 #pragma once
 
-// What `--from` takes from the description of the old release. All nodes get the new description, and an old
-// node differs only in its command. So that command must carry all that is different about its start.
+// Builds the command of the old release for `try --from`. All nodes use the new description, and an old node
+// differs only in its command. So that command must include every difference in how the old release starts.
 
 #include <string>
 #include <string_view>
@@ -11,20 +11,22 @@
 
 namespace hearsay::cli {
 
-/// The command of the old description, with those of its values and variables that differ. Throws InputError
-/// if another key that decides how a node starts differs.
+/// Returns the command of the old description, with the values and environment variables that differ from the
+/// new one built in. Throws `InputError` if any other key that affects a node's start differs.
 std::string command_of_old_description(const search::ProgramUnderTest& old,
                                        const search::ProgramUnderTest& program);
 
-/// The command of a known server, with those of its values that the new description lacks.
+/// Returns the command of the known server `old`, with the values filled in that the new description does not
+/// define.
 std::string command_of_old_server(const search::ProgramUnderTest& old,
                                   const search::ProgramUnderTest& program);
 
-/// The command of the description with `old` in the place of its program or script. Throws InputError if that
-/// place is not known.
+/// Returns the description's command with `old` in place of its program or script. Throws `InputError` if it
+/// cannot tell which word to replace.
 std::string command_of_old_program(const std::string& old, const search::ProgramUnderTest& program);
 
-/// The keys that differ, but only say how nodes are asked and judged. The names point into the two subjects.
+/// Returns the keys that differ between the two descriptions, but are ignored because they only control how
+/// nodes are queried and checked. The views point into `old` and `program`.
 std::vector<std::string_view> keys_that_do_not_count(const search::ProgramUnderTest& old,
                                                      const search::ProgramUnderTest& program);
 

@@ -86,7 +86,8 @@ drafting::InitialProbe refuse_server(const std::string& command, const ProgramOp
 
 namespace {
 
-/// The probe quotes only standard error, and a server may complain on its standard output.
+/// Returns the error message for a program that exits immediately. It adds the program's last line of output,
+/// since `of_probe` quotes only stderr, and a server may print its error to stdout.
 std::string why_it_exits_immediately(const std::string& command, const drafting::InitialProbe& alone,
                                      const std::string& of_probe) {
   const std::string last = alone.log.empty() ? "" : std::string(trimmed(alone.log.back()));
@@ -114,7 +115,8 @@ std::optional<ProbeResult> probe_unknown(const std::string& command, const Progr
                      {found.workloads.begin() + 1, found.workloads.end()}};
 }
 
-/// Throws unless the key of a setting belongs to a description. All other keys would have no effect.
+/// Throws `InputError` unless the --set value changes a key of the description. `try` chooses all other keys
+/// itself, so setting them would have no effect.
 void check_setting(const std::string& setting) {
   constexpr std::array kOfDescription = {"nodes",         "search",         "known",        "expect",
                                          "cluster.nodes", "cluster.groups", "publish.keys", "clients.quiet"};
@@ -125,7 +127,8 @@ void check_setting(const std::string& setting) {
         shortened(setting), listed({kOfDescription.begin(), kOfDescription.end()}, "and")));
 }
 
-/// Describes a Maelstrom program that has no file.
+/// Applies `settings` to a Maelstrom program that has no description file, by generating a minimal
+/// description.
 search::ProgramUnderTest with_settings(const search::ProgramUnderTest& probed,
                                        const std::vector<std::string>& settings) {
   const std::string text =
@@ -137,8 +140,8 @@ search::ProgramUnderTest with_settings(const search::ProgramUnderTest& probed,
   return program;
 }
 
-/// The old release has the description of the new one. Only its command differs. Returns false if
-/// interrupted.
+/// Implements --from: sets `program.from` to the command of the old release. The old release uses the new
+/// one's description, so only its command differs. Returns false if interrupted.
 bool add_old_release(ProbeResult& probed, bool is_described, const ProgramOptions& options) {
   search::ProgramUnderTest& program = probed.program;
   if (program.keys.find("group") != nullptr)
@@ -159,7 +162,8 @@ bool add_old_release(ProbeResult& probed, bool is_described, const ProgramOption
     probed.files.append_range(old->file.files);
   } else if (old) {
     program.from = command_of_old_server(*old, program);
-  } else if (is_described && trimmed(program_in(command).after).empty()) {  // only the program differs
+    // --from has no arguments, so only the program differs.
+  } else if (is_described && trimmed(program_in(command).after).empty()) {
     program.from = command_of_old_program(command, program);
   } else {
     program.from = command;

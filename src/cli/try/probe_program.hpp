@@ -1,6 +1,6 @@
 #pragma once
 
-// The options with which `try` and `init` describe a user's program.
+// Identifies the user's program for `try` and `init`: by its description, or else by starting it.
 
 #include <CLI/CLI.hpp>
 
@@ -16,40 +16,42 @@
 namespace hearsay::cli {
 
 struct ProgramOptions {
-  std::string workload;  ///< empty: the probe finds it
+  std::string workload;  ///< The Maelstrom workload; if empty, a probe detects it.
   std::optional<NodeId> nodes;
   bool crash = false;
-  std::string from;  ///< the old release, as the user named it
+  std::string from;  ///< The old release (--from), as the user wrote it.
   std::vector<std::string> set;
 
   /// Adds --workload, --nodes, --from and --set, and returns them.
   std::vector<CLI::Option*> add_to(CLI::App& command);
 
-  /// These as text: " --workload g-set --nodes 3".
+  /// Returns the options as command-line text, such as " --workload g-set --nodes 3".
   std::string options() const;
 
-  /// What --set gives `shared`. A program may need that to start, before it has a description.
+  /// Returns the paths that --set assigns to `nodes.shared`. A program may need them in order to start, even
+  /// before it has a description.
   std::vector<std::string> shared_paths() const;
 };
 
 struct ProbeResult {
   search::ProgramUnderTest program;
-  std::vector<std::string> other_workloads;  ///< that it solves, too
-  std::vector<std::string> files = {};       ///< The descriptions of both releases were read from these.
+  std::vector<std::string> other_workloads;  ///< Further workloads that the program also implements.
+  std::vector<std::string> files = {};  ///< The files from which the descriptions of both releases were read.
 };
 
-/// The error for a server that has no description.
+/// Thrown for a server that has no description.
 struct UnknownServer : CannotRun {
   UnknownServer(const std::string& command, drafting::InitialProbe its_ports);
   drafting::InitialProbe ports;
 };
 
-/// Starts the program on a virtual machine, and returns what that showed. Throws UnknownServer if it opens
-/// ports.
+/// Starts the program on a virtual machine, and returns the observations. Throws `UnknownServer` if the
+/// program opens a port.
 drafting::InitialProbe refuse_server(const std::string& command, const ProgramOptions& options);
 
-/// Finds the description of the program, or else starts it, and finds its workload. Call it before there are
-/// threads. Returns nothing if interrupted. Throws CannotRun if the program cannot be tested.
+/// Loads the description of the program, or else starts the program and detects its Maelstrom workload. It
+/// may fork, so call it before any worker thread starts. Returns nothing if interrupted. Throws `CannotRun`
+/// if the program cannot be tested.
 std::optional<ProbeResult> probe_program(const std::string& command, const ProgramOptions& options);
 
 }  // namespace hearsay::cli

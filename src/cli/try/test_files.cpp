@@ -106,7 +106,8 @@ std::string next_steps(std::uint64_t scenarios, const std::filesystem::path& dir
       "\n");
 }
 
-/// Removes the files and folders that it has made, unless they are kept.
+/// Creates files and directories as a transaction. The destructor removes them again, unless `keep` was
+/// called.
 class NewFiles {
  public:
   NewFiles() = default;
@@ -157,8 +158,9 @@ std::string TestFiles::text_of(const search::Test& test, const std::filesystem::
   std::string whole = search::toml_of(test, program_);
   if (!description_) return whole;
   const bool is_absolute = name_.starts_with('/');
-  // No relative path is right wherever a pipe may lead. A copy of containers would pin today's images, so
-  // their test gets an absolute path.
+  // If the output goes to a pipe, its final location is unknown, so `extends` cannot be a relative path. The
+  // test then gets a copy of the description. For containers it gets an absolute path instead, since a copy
+  // would pin the current images.
   const bool is_lost_in_pipe = path.empty() && !is_absolute && name_.find_first_of("./") != std::string::npos;
   if (is_lost_in_pipe && !scenario::has_containers(description_->programs))
     return whole + '\n' +

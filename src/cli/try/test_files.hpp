@@ -12,24 +12,25 @@ namespace hearsay::cli {
 
 class TestFiles {
  public:
-  /// The user has named the subject with this command. The subject must outlive this object.
+  /// `command` is what the user typed to name `program`. `program` must outlive this object.
   TestFiles(const std::string& command, const search::ProgramUnderTest& program);
 
-  /// `path` is where the file will be. It is empty if that is not known.
+  /// Returns the scenario text of a test. `path` is the file that it will be written to, or empty if that is
+  /// unknown.
   std::string text_of(const search::Test& test, const std::filesystem::path& path) const;
 
-  /// Measures the program, writes the standard suite, and tells what to do next. It replaces no file, and
+  /// Measures the program, writes the standard suite, and prints the next steps. It overwrites no file, and
   /// writes all files or none.
   void write_standard_suite(const std::filesystem::path& directory, std::uint64_t seed) const;
 
  private:
   const search::ProgramUnderTest& program_;
-  std::string name_;  // of the description
+  std::string name_;  // The description's file or known server; empty if there is none.
   std::optional<scenario::Scenario> description_;
 };
 
 /// Writes the standard suite for `scenario`, which has built-in nodes and is in the file `description`. It
-/// replaces no file, and writes all files or none.
+/// overwrites no file, and writes all files or none.
 void write_builtin_suite(const std::string& description, const scenario::Scenario& scenario,
                          const std::filesystem::path& directory, std::optional<std::uint64_t> seed);
 

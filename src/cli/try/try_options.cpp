@@ -17,8 +17,8 @@
 namespace hearsay::cli {
 namespace {
 
-/// Words after the program are its own. `NEW --from OLD` is the one exception, if OLD names a program or a
-/// file.
+/// Handles `try NEW --from OLD`, if OLD names a program or a description. This is the only exception to the
+/// rule that all words after the program are passed to the program.
 void take_old_release(TryOptions& options) {
   std::vector<std::string> words = options.command;
   if (words.size() == 2 && words[1].starts_with("--from="))
@@ -30,7 +30,7 @@ void take_old_release(TryOptions& options) {
   options.command.resize(1);
 }
 
-/// Warns of options of `try` that stand after the program, which therefore gets them.
+/// Warns about options of `try` that come after the program, and are therefore passed to the program.
 void warn_of_late_options(const TryOptions& options, const CLI::App& command) {
   const std::vector<std::string>& words = options.command;
   std::string late;
@@ -77,7 +77,8 @@ void complete_options(TryOptions& options, const CLI::App& command) {
   if (const std::optional<std::string> unknown = unknown_word(*command.get_parent()))
     throw InputError(*unknown);
   take_old_release(options);
-  std::ranges::sort(options.only);  // Their order changes nothing, and must not keep shards apart.
+  // The order has no effect, so sort it. Otherwise shards with different orders could not be merged.
+  std::ranges::sort(options.only);
   const std::vector<std::filesystem::path> files = files_in(tried_command(options.command), "");
   if (!options.searches() && options.runs > 0U)
     throw InputError(fmt::format("--runs is for the generated runs, which --only leaves out; add --only {}",

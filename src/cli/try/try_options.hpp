@@ -1,6 +1,6 @@
 #pragma once
 
-// The options of `hearsay try`, and where they end and those of the program begin.
+// The options of `hearsay try`, and how they are separated from the arguments of the user's program.
 
 #include <CLI/CLI.hpp>
 
@@ -21,11 +21,11 @@ namespace hearsay::cli {
 struct TryOptions {
   ProgramOptions program;
   std::uint64_t seed = 1;
-  std::optional<Duration> time;       // to look for failures
-  std::optional<std::uint64_t> runs;  // of the search
+  std::optional<Duration> time;       // --for: the time limit of the whole command.
+  std::optional<std::uint64_t> runs;  // --runs: the number of generated runs.
   bool keeps_going = false;
-  std::vector<std::string> only;  // These tests run, and no others.
-  std::string warning;            // to look into
+  std::vector<std::string> only;  // --only: the tests to run; empty means the default set.
+  std::string warning;            // --warning: the signature of the warning to search for.
   std::vector<std::string> command;
   TrialOutputs outputs;
   std::uint32_t jobs = runner::processors();
@@ -33,17 +33,18 @@ struct TryOptions {
   std::string store;
   bool keeps_failure = true;
 
-  /// Whether the tests that run have the generated ones among them.
+  /// Whether the random search is among the tests that run.
   bool searches() const { return only.empty() || std::ranges::contains(only, search::kSearch); }
 };
 
-/// The command for the shell. Throws InputError.
+/// Returns the shell command for the program and its arguments in `words`. Throws `InputError`.
 std::string tried_command(const std::vector<std::string>& words);
 
-/// The options that the user gave, as text.
+/// Returns the options that affect the runs, as command-line text.
 std::string options_of(const TryOptions& options);
 
-/// Takes the program from the words that are left, and checks what CLI11 cannot. Throws InputError.
+/// Takes the program from the words that CLI11 left unparsed, and validates the combination of options.
+/// Throws `InputError`.
 void complete_options(TryOptions& options, const CLI::App& command);
 
 }  // namespace hearsay::cli

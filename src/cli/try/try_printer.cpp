@@ -57,7 +57,8 @@ report::SearchResult TryPrinter::result() const {
   return {record::summarize(record_, record::SummaryScope::own_part), record_};
 }
 
-/// A disk that is full now may have room in the end, so the search goes on.
+/// Saves the shard's part file. A write error does not stop the search, since a full disk may have space
+/// again by the end.
 void TryPrinter::save_part() try {
   constexpr Duration kBetweenSaves = 10 * kSecond;
   if (!unnamed_.empty()) return;
@@ -74,8 +75,9 @@ void TryPrinter::found(const record::CoverageItem& bug, const search::Test& test
   if (bug.of == record::CoverageItem::Category::failure && reproducer.names_a_symptom)
     unnamed_.insert(bug.name);
   if (reproducer.scenario.empty()) return;
+  // `try --warning` does not shrink, so it could not find this run again.
   if (bug.of == record::CoverageItem::Category::warning && test.name == search::kShrinking)
-    reproducer.repeat = command_to_repeat(test);  // A search for a warning shrinks nothing.
+    reproducer.repeat = command_to_repeat(test);
   else if (bug.of == record::CoverageItem::Category::warning)
     reproducer.repeat = command_of_search(options_.time ? rounds_until(test) : options_.runs, bug.name);
   else
@@ -96,7 +98,7 @@ void TryPrinter::print_new(const std::vector<record::TestSummary>& lines) {
   std::vector<record::TestSummary> fresh;
   decltype(printed_) all;
   for (const record::TestSummary& line : lines) {
-    // The counts tell of the tests that a failure has cut off.
+    // Skip the tests that did not run because of a failure. The summary counts them.
     if (line.end == record::TestSummary::End::not_run && part_.has_stopped && !outputs_.style().has_details)
       continue;
     if (const std::tuple key(line.test, std::string(checks::without_kinds(line.signature)), line.end);
@@ -105,7 +107,7 @@ void TryPrinter::print_new(const std::vector<record::TestSummary>& lines) {
       fresh.push_back(line);
     }
   }
-  // The summary of a search that goes on may be hours away, so its failures get their signatures at once.
+  // With --keep-going, the summary may be hours away, so these lines already show the signatures of failures.
   if (!fresh.empty())
     heartbeat_.between([&] {
       outputs_.say((std::exchange(has_printed_explanation_, false) ? "\n" : "") +
@@ -141,14 +143,15 @@ void print_heading(const std::string& command, const ProbeResult& probed, const 
   options.outputs.say("\n");
 }
 
-/// Returns how many runs this shard has drawn when it has judged the row.
+/// Returns how many runs this shard must generate to reach `test`, as a value for --runs.
 std::uint64_t TryPrinter::rounds_until(const search::Test& test) const {
   return test.name == search::kSearch ? testgen::number_of_run(test.test.seed) / record_.identity.shards + 1
                                       : part_.rounds;
 }
 
-/// A command that writes the scenario of a fixed row, and runs it. The search draws from what it has seen of
-/// the program, so only `try` itself repeats one of its runs.
+/// Returns a command that reproduces `test`. For a fixed test, it writes the scenario with `init`, and runs
+/// that. A generated run depends on what the search observed before it, so only `try` itself can reproduce
+/// it.
 std::string TryPrinter::command_to_repeat(const search::Test& test) const {
   if (!test.is_fixed()) return command_of_search(rounds_until(test));
   const search::Test written = search::test_named(test.name, program_, test.test.seed);
@@ -156,7 +159,8 @@ std::string TryPrinter::command_to_repeat(const search::Test& test) const {
   if (program_.crash && test.name != "crash") with += " --crash";
   if (test.test.seed != 1) with += fmt::format(" --seed {}", test.test.seed);
   std::string settings;
-  for (const std::string& setting : options_.program.set)  // The written scenario lacks their secrets.
+  // The written scenario does not contain the secrets of these settings, so pass them again.
+  for (const std::string& setting : options_.program.set)
     if (const std::string concealed = scenario::concealed_setting(setting); concealed != setting)
       settings += " --set " + shell_word(concealed);
   const auto set = [&](const std::string& key, std::optional<Duration> time, std::optional<Duration> usual) {
@@ -175,13 +179,15 @@ std::string TryPrinter::command_to_repeat(const search::Test& test) const {
     set(fmt::format("fault.{}.at", step.name), step.at(), written.test.steps.at(i).at());
   }
   const std::string command = tried_command(options_.command);
-  std::string file = "hearsay-repeat.toml";  // the shell empties it, so it must not be an input
+  // The shell's redirection truncates this file, so it must not be one of the inputs.
+  std::string file = "hearsay-repeat.toml";
   while ((command + with).contains(file)) file.insert(file.rfind('.'), "-again");
   return fmt::format("{0} init --node {1} --with {2} - > {4} && {0} run {4}{3}", program_name(),
                      shell_word(command), with, settings, file);
 }
 
-/// The command that makes the same runs on any machine. For a warning, it makes them until that comes.
+/// Returns the `try` command that makes the same `rounds` generated runs on any machine. With `warning`, the
+/// command stops when that warning occurs.
 std::string TryPrinter::command_of_search(std::optional<std::uint64_t> rounds,
                                           const std::string& warning) const {
   TryOptions options = options_;
@@ -192,14 +198,16 @@ std::string TryPrinter::command_of_search(std::optional<std::uint64_t> rounds,
                   warning.empty() ? "" : " --warning " + shell_word(warning));
   if (const std::optional<Shard>& shard = options.shards.shard)
     text += fmt::format(" --shard {}/{}", shard->number, shard->count);
-  if (options.shards.shard && warning.empty())  // the usual file has the part of other options
+  // The default part file belongs to a search with different options, so name another one.
+  if (options.shards.shard && warning.empty())
     text += " --store " + options.shards.part_file(
                               fmt::format("hearsay-repeat.{}.{}", options.seed, rounds.value()), ".json");
   for (const std::string& word : options.command) text += ' ' + shell_word(word);
   return text;
 }
 
-/// Returns the command that makes a regression test of a failure. It is empty if that has no folder.
+/// Returns the command that turns a failure into a regression test, or an empty string if the failure has no
+/// directory.
 std::string TryPrinter::command_to_keep(const record::Reproducer& failure) const {
   if (failure.directory.empty()) return "";
   const std::string command = tried_command(options_.command);
@@ -217,7 +225,7 @@ std::shared_ptr<void> TryPrinter::undisturbed() {
   return std::make_shared<runner::InterruptShield>();
 }
 
-/// Records the run for the folder.
+/// Also records the run, so that `examined` can save it in the failure's directory.
 metrics::Outcome TryPrinter::run_smallest(const scenario::Scenario& scenario, engine::Observer& observer) {
   return options_.keeps_failure ? triage::run_and_record(scenario, observer, played_)
                                 : runner::run_in_its_world(scenario, observer);
@@ -283,8 +291,8 @@ int TryPrinter::conclude(const search::LocalSearchState& trial) {
        .keep = [this](const record::Reproducer& failure) { return command_to_keep(failure); },
        .spent = stopwatch_.passed(),
        .has_images = scenario::has_containers(program_.file.programs)}));
-  if (search_result.summary.first_new() != nullptr)
-    images::pin_used_images();  // JSON and parts hold its scenario, too.
+  // The JSON output and the part file also contain the failure's scenario, which needs these images.
+  if (search_result.summary.first_new() != nullptr) images::pin_used_images();
   const int exit_code = outputs_.conclude(search_result);
   if (saves_a_part()) save_search(record_, options_.store);
   return exit_code;

@@ -1,6 +1,6 @@
 #pragma once
 
-// What `hearsay try` prints.
+// The output of `hearsay try`.
 
 #include <cstdint>
 #include <map>
@@ -17,20 +17,21 @@
 
 namespace hearsay::cli {
 
-/// Prints each result when the record has it, and saves the part of a shard. A new failure is on disk before
-/// it is printed: in its folder, and in that part.
+/// Listens to a search: prints each result as soon as it is recorded, and periodically saves a shard's part
+/// file. A new failure is written to disk, in its directory and in the part file, before it is printed.
 class TryPrinter final : public search::TryListener {
  public:
-  /// All arguments must outlive it. The record has only the part of this process.
+  /// All arguments must outlive this object. `record` must hold only the part of this process's shard.
   TryPrinter(const TryOptions& options, const search::ProgramUnderTest& program,
              record::SearchRecord& record);
 
   report::SearchResult result() const;
 
-  /// Prints the summary, writes the formats and the part, and returns the exit code.
+  /// Prints the summary, writes the output formats and the part file, and returns the exit code.
   int conclude(const search::LocalSearchState& trial);
 
-  /// After a trial with --warning: keeps the run of that warning in a folder. Returns the exit code.
+  /// Ends a search with --warning: saves the run that showed the warning in a directory. Returns the exit
+  /// code.
   int keep_warning();
 
   std::shared_ptr<void> undisturbed() override;
@@ -69,13 +70,15 @@ class TryPrinter final : public search::TryListener {
   double share_done_ = 0;
   Heartbeat& heartbeat_ = heartbeat();
   metrics::SearchEffort effort_of_reports_;
-  std::set<std::string>
-      unnamed_;  // These symptoms await their kinds of fault. A saved part would keep them as they are.
-  bool has_printed_explanation_ = false;  // No line of a test has come since.
+  // The provisional signatures of failures, which still await their fault kinds. The part file is not saved
+  // while there are any, since it would keep them in that form.
+  std::set<std::string> unnamed_;
+  bool has_printed_explanation_ = false;  // Whether a failure's explanation was the last thing printed.
+  /// The recording of the smallest failing run, from `run_smallest`.
   triage::RecordedRun played_;
 };
 
-/// Says what the program is, and which of its expectations are left out.
+/// Prints which program is tested, and which of its expectations are left out.
 void print_heading(const std::string& command, const ProbeResult& probed, const TryOptions& options);
 
 }  // namespace hearsay::cli
