@@ -1,7 +1,9 @@
 #pragma once
 
-// Follows the file to which a node writes its assertions. Most nodes never make it. If a process would empty
-// it, the host first renames it: PATH.1, PATH.2 and so on.
+// Tails the file to which a node's program writes its assertions. Most programs never create that file.
+//
+// If a process is about to truncate the file, the host first renames it to PATH.1, PATH.2 and so on, so that
+// no line is lost. Each of these files is a "part".
 
 #include <functional>
 #include <optional>
@@ -17,7 +19,7 @@ namespace hearsay::harness {
 class AssertionFile {
  public:
   static constexpr std::size_t kMaxLine = std::size_t{1} << 20;
-  static constexpr std::size_t kMaxBytes = std::size_t{64} << 20;  ///< in one run
+  static constexpr std::size_t kMaxBytes = std::size_t{64} << 20;  ///< Limit for all parts in one run.
 
   static constexpr std::size_t kMaxParts = 1'001;
 
@@ -25,12 +27,14 @@ class AssertionFile {
 
   explicit AssertionFile(std::string path) : path_(std::move(path)) {}
 
-  /// Calls `each` with the new lines; if `is_over`, also with a last one that has no end. Returns why some
-  /// cannot be read, or nothing if all can.
+  /// Calls `each` for every line that was added since the last call. If `is_over`, the program has ended, so
+  /// a final line without a newline is passed too. Returns the reason if a limit kept some lines from being
+  /// read.
   std::optional<std::string> follow(bool is_over, const Each& each);
 
-  /// Call this for each line of standard output. The library for Python names the file there, and adds an
-  /// empty line. It does so only because Hearsay gave it the file, so these lines are not the program's.
+  /// Returns whether `line` belongs to the notice that the assertion library for Python prints: the file's
+  /// name, followed by an empty line. The library prints it only because Hearsay gave it the file, so the
+  /// caller drops these lines. Call this for each line of standard output, in order.
   bool has_signature(std::string_view line) {
     const bool follows = std::exchange(was_named_, line.starts_with("Assertion output will be sent to: "));
     return was_named_ || (follows && line.empty());
@@ -38,24 +42,25 @@ class AssertionFile {
 
   bool was_seen() const { return was_seen_; }
 
-  /// Whether the present life of the node has made the file, and has written nothing to it.
+  /// Whether the node's current incarnation has created the file, but has written nothing to it.
   bool is_empty() const;
 
-  /// The next life of the node begins without a file.
+  /// Deletes all parts, so that the node's next incarnation starts without a file.
   void remove();
 
  private:
   struct Part {
     std::size_t offset = 0;
     std::string partial;
-    bool skips = false;  // the rest of a line that is too long
+    bool skips = false;  // Set while discarding the rest of a line longer than `kMaxLine`.
   };
 
   std::string numbered(std::size_t number) const { return path_ + '.' + std::to_string(number); }
   std::optional<std::string> follow(const std::string& path, Part& part, bool is_over, const Each& each);
 
   std::string path_;
-  std::vector<Part> parts_ = std::vector<Part>(1);  // the last one has no number
+  // Read state of each part, oldest first. The last entry is for the file at `path_` itself.
+  std::vector<Part> parts_ = std::vector<Part>(1);
   std::size_t bytes_ = 0;
   bool was_seen_ = false;
   bool was_named_ = false;

@@ -1,7 +1,7 @@
 #pragma once
 
-// One run that may or may not be reported. It holds back what the observer would get, except for progress
-// and a certain failure.
+// An execution whose output is buffered, because a follow-up run may still replace it as the reported run.
+// Only progress and the announcement of a certain failure reach the observer immediately.
 
 #include <utility>
 #include <vector>
@@ -13,7 +13,8 @@ namespace hearsay::harness {
 
 class BufferedExecution final : public ExecutionResult, private engine::Observer, private metrics::EventSink {
  public:
-  /// Makes the run. `sink` is that of the observer. Both must outlive this object.
+  /// Runs the scenario to its end. `sink` is the observer's event sink, or null. `observer` and `sink` must
+  /// outlive this object.
   BufferedExecution(scenario::Scenario to_run, engine::Observer& observer, metrics::EventSink* sink,
                     bool is_virtual)
       : scenario(std::move(to_run)), observer_(&observer), sink_(sink) {
@@ -23,7 +24,7 @@ class BufferedExecution final : public ExecutionResult, private engine::Observer
   /// Returns the status of each finding of the finished run.
   checks::EvaluatedFindings evaluate() const { return checks::evaluate(scenario, outcome); }
 
-  /// Tells the observer what happened.
+  /// Replays the buffered writes, deliveries and events to the observer. Call this only for the reported run.
   void release() const {
     observer_->ready({});
     for (const Version version : published_) observer_->published(version);

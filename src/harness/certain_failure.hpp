@@ -1,6 +1,6 @@
 #pragma once
 
-// A run tells of its failure as soon as no further run can take that back.
+// Helpers to announce a failure to the user early, as soon as no follow-up run can retract it.
 
 #include <fmt/format.h>
 
@@ -12,12 +12,14 @@
 
 namespace hearsay::harness {
 
-/// Whether `durable = false` may excuse such a failure. What nodes believe of each other needs no disk.
+/// Whether a failure of this metric may be caused by nodes that keep their data only in memory, so that
+/// `durable = false` would tolerate it. Membership views never depend on the disk.
 inline bool may_need_a_disk(const checks::MetricSpec& metric) {
   return metric.may_recover && metric.timeline != checks::MetricSpec::TimelineKind::members;
 }
 
-/// Tells the observer that the run has failed. No fault gets the blame yet.
+/// Reports to the observer that the run has failed. The text names no fault, since control runs have not yet
+/// confirmed the attribution.
 inline void announce(const metrics::Finding& failure, const scenario::Scenario& scenario,
                      engine::Observer& observer) {
   const std::string text = checks::without_attribution(failure);

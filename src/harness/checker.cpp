@@ -34,21 +34,23 @@ namespace hearsay::harness {
 namespace {
 
 constexpr std::chrono::seconds kTimeOfChecker{60};
-constexpr off_t kMaxOfChecker = 16 << 20;  // bytes of output
+constexpr off_t kMaxOfChecker = 16 << 20;  // Limit for each output stream, in bytes.
 
 [[noreturn]] void refuse_checker(const std::string& why) {
   throw CannotRun(fmt::format(
       "\"check\" in [nodes] {}. It must exit with 0 for a right history, and with 1 for a wrong one", why));
 }
 
-/// Python, Node, Java and Ruby also exit with 1 after an error of their own.
+/// Whether the checker's standard error contains a stack trace. Exit status 1 means "history rejected", but
+/// Python, Node, Java and Ruby also use it for an uncaught exception.
 bool has_stack_trace(const std::string& errors) {
   static const scenario::Pattern trace(
       R"((?m)^Traceback \(|^  File ".*", line \d|^Exception in thread|^\s+at \S.*[:(]|^\S+:\d+:in )");
   return trace.is_in(errors);
 }
 
-/// The checker belongs to no node. So if each node has its own "dir", it runs in the current folder.
+/// Returns the checker's working directory: `dir` of [nodes]. If `dir` has a per-node placeholder, the result
+/// is empty, which means the current directory, since the checker belongs to no node.
 std::string directory_of_checker(const scenario::ProgramConfig& programs) {
   scenario::Values values = programs.values;
   values.try_emplace("here", std::filesystem::current_path().string());
@@ -56,7 +58,8 @@ std::string directory_of_checker(const scenario::ProgramConfig& programs) {
   return scenario::words_in_braces(directory, false).empty() ? directory : "";
 }
 
-/// Returns its status. Nothing that it started is left.
+/// Waits for the checker to exit, kills what remains of its process group, and returns its wait status.
+/// Throws if it times out, writes too much to the files `outputs`, or is abandoned.
 int wait_for_checker(pid_t process, const std::array<std::string, 2>& outputs,
                      const std::function<bool()>& is_abandoned) {
   const auto end = std::chrono::steady_clock::now() + kTimeOfChecker;

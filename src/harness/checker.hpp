@@ -1,6 +1,6 @@
 #pragma once
 
-// A checker of the user's own.
+// Runs the user's external checker program on the history of a run.
 
 #include <functional>
 #include <optional>
@@ -9,8 +9,9 @@
 
 namespace hearsay::harness {
 
-/// Runs the command `check` of [nodes] on a history, in real time. Returns its objection, if it has one.
-/// Throws CannotRun if it hangs or breaks, and host::Abandoned once `is_abandoned` returns true.
+/// Runs the command `check` of [nodes] in real time, with `history` on its standard input. Returns a finding
+/// if the command rejects the history. Throws `CannotRun` if the command hangs or crashes, and
+/// `host::Abandoned` once `is_abandoned` returns true.
 std::optional<metrics::Finding> run_checker(const scenario::ProgramConfig& programs,
                                             const history::JsonLines& history,
                                             const std::function<bool()>& is_abandoned);

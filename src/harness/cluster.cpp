@@ -39,8 +39,9 @@ const std::vector<std::string>& variables_of(const scenario::ProgramConfig& prog
   return group != nullptr ? group->environment : programs.environment;
 }
 
-/// Nodes find the folder of the run also below a private path. There its name begins with a dot, so that
-/// `rm -rf /tmp/*` leaves it.
+/// Whether the system's temporary directory lies below a private path of some node, or inside a container.
+/// Nodes can reach the run's directory there too, so it then gets a name that begins with a dot: a node's `rm
+/// -rf /tmp/*` must not delete it.
 bool is_temporary_directory_private(const scenario::ProgramConfig& programs, NodeId nodes) {
   if (scenario::has_containers(programs)) return true;
   const std::filesystem::path directory = host::temporary_directory();
@@ -51,7 +52,8 @@ bool is_temporary_directory_private(const scenario::ProgramConfig& programs, Nod
   return false;
 }
 
-/// A node may have left a link there. A device or a pipe stays, since it is no file that we could damage.
+/// Removes the log file of an earlier run, since a node may have replaced it with a link to another file. A
+/// device or a pipe stays, since writing to one damages no file.
 void remove_old_log(const std::string& log) {
   std::error_code error;
   if (!std::filesystem::is_character_file(log, error) && !std::filesystem::is_fifo(log, error))
@@ -75,7 +77,7 @@ Cluster::Cluster(scenario::ProgramConfig programs, NodeId nodes, Options options
   std::error_code error;
   if (keeps_logs) std::filesystem::create_directories(programs_.logs, error);
   std::string logs = keeps_logs ? std::filesystem::canonical(programs_.logs, error).string() : "";
-  if (error) logs = programs_.logs;  // opening a log then says what is wrong
+  if (error) logs = programs_.logs;  // Opening a log file will report the error.
   for (std::size_t machine = 0; machine < address_book_.size(); ++machine) {
     const auto node = static_cast<NodeId>(machine);
     const std::string name = scenario::name_of_node(node);
@@ -173,7 +175,8 @@ void Cluster::set_late(NodeId node, bool is_listed) {
   of(node).is_listed = is_listed;
 }
 
-/// Among containers, the first one may be a job or a helper, which no node could join.
+/// Among containers, skip those that are not members: node 0 may be a job or a helper service, which no node
+/// could join.
 NodeId Cluster::first() const {
   for (NodeId node = 0; scenario::has_containers(programs_) && node < nodes_; ++node)
     if (!of(node).is_late && server(node).is_member) return node;
@@ -182,7 +185,9 @@ NodeId Cluster::first() const {
 
 // ---- Programs start and end.
 
-/// A container gets only what `pass_env` names. Any other node has a temporary folder of its own.
+/// Returns the environment variables that a node inherits from Hearsay. `scripts` is the node's command,
+/// which may refer to variables. A container inherits only what `pass_env` names. Other nodes do not inherit
+/// TMPDIR by default, since each has a private temporary directory.
 std::vector<std::string> Cluster::inherited_by(NodeId node, std::string scripts) const {
   const std::vector<std::string>& passed = programs_.passed_variables;
   if (programs_.server)
@@ -195,10 +200,13 @@ std::vector<std::string> Cluster::inherited_by(NodeId node, std::string scripts)
   return all;
 }
 
-/// The random numbers of a program are part of what a seed means: baselines pair their runs by it.
+/// Returns the setup for the node's program, or for a client command if `is_client`. The derivation of the
+/// random keys must stay stable: it is part of what a seed means, and baselines pair their runs by seed.
 host::NodeSetup Cluster::setup_of(NodeId node, std::string_view line, const Details& details,
                                   bool is_client) {
-  constexpr std::uint32_t kOneIn = 4;  // of so many nodes, one has its writes trapped. The seed chooses which
+  // One Maelstrom node in `kOneIn` has its writes trapped, since trapping them is expensive. The seed chooses
+  // which.
+  constexpr std::uint32_t kOneIn = 4;
   const Machine& machine = of(node);
   const scenario::PlaceholderValues with = filling(node, details);
   const scenario::Group* const group = scenario::group_of(programs_, node);
@@ -229,7 +237,8 @@ host::NodeSetup Cluster::setup_of(NodeId node, std::string_view line, const Deta
     setup.command.environment.append_range(setup.command.container->environment);
     if (!is_client) setup.command.words = machine.container->words_for(setup.command.line);
   } else {
-    setup.command.environment.emplace_back("PYTHONDONTWRITEBYTECODE=1");  // No later node would find it.
+    // Python's bytecode cache would be wasted, since no later node sees this node's files.
+    setup.command.environment.emplace_back("PYTHONDONTWRITEBYTECODE=1");
   }
   if (is_client)
     setup.find_server = [&machine] { return machine.program ? machine.program->machine() : nullptr; };
@@ -248,7 +257,8 @@ host::NodeSetup Cluster::setup_of(NodeId node, std::string_view line, const Deta
   return setup;
 }
 
-/// No two servers start at the same moment, as on real machines. Many draw their identity from the clock.
+/// Returns the first time from `wanted` on at which no other server starts. Real servers never start at
+/// exactly the same instant, and many derive their identity from the clock.
 Tick Cluster::moment_of_start(Tick wanted) const {
   constexpr Duration kApart = 100;
   while (options_.has_network && std::ranges::contains(all_, wanted, &Machine::starts)) wanted += kApart;
@@ -263,7 +273,8 @@ void Cluster::start(NodeId node, Duration after) {
   if (!std::exchange(machine.has_power, true))
     machine.boot = boot_of(node, host::kToBoot - clock_of(node) * 1000);
   if (machine.stack) machine.stack->set_power(true);
-  if (machine.container) machine.stack->release_ports();  // Docker gives it a new network namespace.
+  // Docker gives a restarted container a new network namespace.
+  if (machine.container) machine.stack->release_ports();
   machine.assertions.remove();
   machine.program = std::make_unique<host::Node>(setup_of(node, machine.command, {}, false));
   machine.runs = true;
@@ -281,7 +292,7 @@ metrics::RunLog::Start Cluster::start_of(NodeId node) const {
   scenario::PlaceholderValues with = filling(node, {});
   with.dir = scenario::name_of_node;
   metrics::RunLog::Start start = {node};
-  std::string options;  // The same variables, for Docker.
+  std::string options;  // The same variables as options of `docker run`.
   for (const std::string& variable : variables_of(programs_, node)) {
     const std::string word = shell_word(scenario::filled_variable(variable, with));
     start.command += word + ' ';
@@ -327,7 +338,8 @@ void Cluster::move(NodeId node) {
   address_book_.move(node);
 }
 
-/// Clocks stay between 1970 and the years that their nanoseconds can count.
+/// The total offset is clamped, so that the clock stays after 1970 and within the range of 64-bit
+/// nanoseconds.
 void Cluster::step_clock(NodeId node, Duration step) {
   constexpr Duration kYears = kHour * 24 * 365 * 50;
   Machine& machine = of(node);

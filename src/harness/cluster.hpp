@@ -1,7 +1,8 @@
 #pragma once
 
-// The machines of a run, on one clock. Each has a disk, a log, the program of its node, and perhaps a
-// network stack.
+// The simulated machines of a run, which share one clock. Each machine has a disk, a log, the program of its
+// node and, for servers, a network stack. `Cluster` starts, runs and stops the programs; a `Transport`
+// carries their messages.
 
 #include <chrono>
 #include <cstdint>
@@ -39,61 +40,72 @@ namespace hearsay::harness {
 class Cluster {
  public:
   struct Options {
-    /// With this, programs run in virtual time. Each function that lets one run may then throw
-    /// host::NotVirtual, or host::Abandoned once `is_abandoned` returns true.
+    /// If set, programs run in virtual time and draw their random numbers from this key. Any function that
+    /// runs a program may then throw `host::NotVirtual`, or `host::Abandoned` once `is_abandoned` returns
+    /// true.
     std::optional<RandomKey> randomness = {};
     std::function<bool()> is_abandoned = {};
 
-    /// Each machine has a network stack, and all that a program writes is its log. Without this, programs
-    /// talk on standard input and output, and log to standard error.
+    /// True for servers: each machine has a network stack, and all output of a program is its log. False for
+    /// Maelstrom programs: they exchange messages on standard input and output, and log to standard error.
     bool has_network = false;
-    bool shares_machine = false;  ///< one program on one machine holds all nodes
-    std::string identity =
-        {};  ///< names the folder of the run, so that a repeat has the same one; empty: any name will do
-    bool traps_all_writes = false;  ///< so that any node can be stopped at a write
-    bool traps_files = false;       ///< so that it can also be stopped at a change of a file
+    /// Whether a single program on a single machine hosts all nodes (`one_process`).
+    bool shares_machine = false;
+    /// Text from which the run's temporary directory gets its name, so that a replay sees the same paths. If
+    /// empty, the name is arbitrary.
+    std::string identity = {};
+    /// Whether to trap the write calls of all nodes, so that a kill can stop any node at a write.
+    bool traps_all_writes = false;
+    /// Whether to trap calls that change files, too, so that a kill can stop a node there.
+    bool traps_files = false;
     bool may_lose_power = false;
-    bool may_hang = false;  ///< a program that never pauses has a bug; else it needs real time
+    /// Whether a program that computes without ever blocking is reported as hung. If false, such a program is
+    /// usually taken to need real time instead.
+    bool may_hang = false;
     std::vector<std::string> environment = {};
     scenario::RunPlan plan = {};
   };
 
-  /// What placeholders stand for in one request.
+  /// The values of the placeholders that depend on the request, such as {version} and {target}.
   struct Details {
     Version version = 0;
     std::optional<NodeId> target = {};
-    std::optional<NodeId> first = {};  ///< nothing: the first node that was there from the start
+    std::optional<NodeId> first = {};  ///< The node for {first}. If unset, it is `Cluster::first()`.
     std::uint32_t key = 0;
   };
 
-  /// Hears what programs do. For a shared machine, `node` is the first.
+  /// Receives the output and the exits of programs. If all nodes share one machine, `node` is node 0.
   class Listener {
    public:
     virtual ~Listener() = default;
 
+    /// A Maelstrom program has written a line to its standard output.
     virtual void wrote(NodeId /*node*/, std::string&& /*line*/) {}
+    /// A program has logged a line. `is_about_reads`: its only input since it last ran was client reads.
     virtual void logged(NodeId /*node*/, std::string_view /*line*/, bool /*is_about_reads*/) {}
 
-    /// One of its threads has written a line that may belong to a trace. Only servers tell this.
+    /// A thread of a server has written a line that may belong to a stack trace or a sanitizer report.
     virtual void printed(NodeId /*node*/, const host::TraceLine& /*line*/) {}
 
-    /// A line of its file of assertions; or why some are not read.
+    /// A program has written a line to its assertion file.
     virtual void asserted(NodeId /*node*/, std::string_view /*line*/) {}
+    /// Some assertions of the node could not be read. `limit` gives the reason.
     virtual void assertion_unobserved(NodeId /*node*/, const std::string& /*limit*/) {}
 
-    /// It has worked without having got a line. In real time that is known only if it wrote something.
+    /// The node's program has run without having received an input line, for example on a timer. In real
+    /// time, this is reported only if the program wrote something.
     virtual void woke(NodeId /*node*/) {}
 
-    /// One of its threads never waits.
+    /// A thread of the node's program is in a busy loop.
     virtual void looped(NodeId /*node*/, const host::BusyLoop& /*loop*/) {}
 
-    /// Its program has ended by itself, or was killed since it never paused.
+    /// The node's program has exited by itself, or was killed because it hung.
     virtual void ended(NodeId /*node*/, const ProcessExit& /*ending*/) {}
 
-    /// One of its processes has crashed, but its program goes on.
+    /// One process of the node has crashed, but the node's main process is still running.
     virtual void crashed_inside(NodeId /*node*/, const ProcessExit& /*ending*/) {}
 
-    /// Whether a panic has caused this end of its program, or of another of its processes.
+    /// Whether a panic caused the exit `ending`. If `is_inside`, the process that exited is not the main one.
     virtual bool is_panic(NodeId /*node*/, const ProcessExit& /*ending*/, bool /*is_inside*/) const {
       return false;
     }
@@ -103,16 +115,16 @@ class Cluster {
 
   // ---- Time.
 
-  /// The time since construction. Virtual time advances only in `wait`.
+  /// The time since construction, called cluster time. Virtual time advances only in `wait`.
   Tick now() const;
   bool is_virtual() const { return options_.randomness.has_value(); }
-  const RandomKey& randomness() const { return options_.randomness.value(); }  ///< only in virtual time
+  const RandomKey& randomness() const { return options_.randomness.value(); }  ///< Requires virtual time.
 
   /// Lets time pass until a program has something to do, but not beyond `until`. In real time it may return
   /// earlier.
   void wait(Tick until);
 
-  /// This instant is the run's time 0. Until then, the run's time counts from the start.
+  /// Makes the current instant time 0 of the run. Before this call, `run_time` equals `now`.
   void begin();
   Tick began() const { return began_; }
   Tick run_time() const { return now() - began_; }
@@ -120,7 +132,7 @@ class Cluster {
   // ---- Machines.
 
   NodeId nodes() const { return nodes_; }
-  /// The nodes must be servers.
+  /// Returns the description of a node. The nodes must be servers.
   const scenario::Server& server(NodeId node) const { return scenario::server_of(programs_, node); }
   const host::net::Directory& address_book() const { return address_book_; }
   std::vector<host::net::Stack*> stacks() const;
@@ -128,41 +140,43 @@ class Cluster {
   host::net::Stack& stack(NodeId node) const { return *of(node).stack; }
   Log& log(NodeId node) const { return *of(node).log; }
 
-  /// The nodes that run on the machine of a node are those from it until this one.
+  /// Returns the end of the half-open range of nodes that share a machine with node `first`.
   NodeId end_of_machine(NodeId first) const { return options_.shares_machine ? nodes_ : first + 1; }
 
-  /// Null until the node first starts.
+  /// Returns the node's disk, or null before the node first starts.
   const host::Disk* disk(NodeId node) const { return of(node).disk.get(); }
 
-  /// Whether its disk has a file with data that Hearsay did not put there.
+  /// Whether the node's disk has a non-empty file that Hearsay did not put there.
   bool has_own_files(NodeId node) const;
 
-  /// The names of such files that have changed between time 0 and the first end of their node, or now.
+  /// Returns the names of the data files that changed after time 0, on any node. For a node that has gone
+  /// down, only changes up to the first time it went down count.
   std::set<std::string> changed_files() const;
 
-  /// Whether a node has synced such a file.
+  /// Whether any node has synced a file with the same base name as `file`.
   bool is_synced(const std::string& file) const;
 
-  /// Names a shared file that a node has read after a wipe or a loss of power, and that may hold its writes.
-  /// Returns nothing if there is none.
+  /// Returns a message if a wipe or a power failure left data in place that it should have destroyed, so that
+  /// a pass proves nothing. Either the node read a shared file again that may hold its writes, or it lost
+  /// power in real time, where Hearsay cannot see what was synced.
   std::optional<std::string> why_faults_took_too_little() const;
 
-  /// On one host: the node that has a port.
+  /// With `one_host`, returns the node that owns `port`.
   std::optional<NodeId> node_at(std::uint16_t port) const;
 
-  /// What the placeholders of a node stand for.
+  /// Returns the values of all placeholders for the commands and requests of a node.
   scenario::PlaceholderValues filling(NodeId node, const Details& details) const;
 
-  /// The names that nodes have made up for themselves.
+  /// The identities that nodes have generated for themselves.
   Identities& identities() { return identities_; }
   const Identities& identities() const { return identities_; }
 
-  /// Returns a node whose identity this one needs to start, and which is not known. That may be the node
-  /// itself.
+  /// Returns a node whose identity is still unknown, but is needed to fill in the command, variables or files
+  /// of `node`. The result may be `node` itself.
   std::optional<NodeId> awaited_identity(NodeId node) const;
 
-  /// A late node is no part of the cluster until it first starts. If it `is_listed`, {peer} and {count} cover
-  /// it all the same.
+  /// Marks a node as joining late: it is not part of the cluster until it first starts. If `is_listed`, the
+  /// placeholders {peer} and {count} include it from the beginning anyway.
   void set_late(NodeId node, bool is_listed);
   bool has_joined(NodeId node) const { return !of(node).is_late || of(node).started > 0; }
   /// Returns "node 3", with the name of its service if it has one.
@@ -170,97 +184,104 @@ class Cluster {
     return scenario::nodes_in_words(programs_, nodes);
   }
 
+  /// Returns the bootstrap node: the first node that does not join late. Returns `nodes()` if all do.
   NodeId first() const;
 
-  /// What faults did to the nodes. A pause stops only the node's program. A skew changes the clock of its
-  /// commands, too, and works only in virtual time.
+  /// The pauses, slowdowns and clock skews that faults have applied to the nodes. A pause stops only the
+  /// node's program. A skew also affects the commands that run on its machine, and needs virtual time.
   engine::NodeStates& faults() { return faults_; }
   const engine::NodeStates& faults() const { return faults_; }
   void pause(NodeId node);
   void resume(NodeId node);
 
-  /// Moves the wall clock of a machine, for its program and for all later ones. Works only in virtual time.
+  /// Moves the wall clock of a machine by `step`, for the running program and all later ones. Requires
+  /// virtual time.
   void step_clock(NodeId node, Duration step);
 
-  /// Adds a stall to the threads of the node's program and of all later ones, or removes it.
+  /// Adds a stall to the threads of the node's current and later programs, or removes it unless `begins`.
   void stall(NodeId node, const Stall& stall, bool begins);
 
-  /// The date that the clocks showed at the start, in microseconds since 1970.
+  /// The date that the machines' clocks showed at construction, in microseconds since 1970.
   Tick date() const;
 
-  /// The machine gets another address. Its program must be down.
+  /// Gives the node's machine a new IP address. Its program must be down.
   void move(NodeId node);
 
   // ---- Programs.
 
-  /// The command with which the node starts the next time. It may have placeholders.
+  /// Sets the command for the node's next start. The command may contain placeholders.
   void set_command(NodeId node, std::string command) { of(node).command = std::move(command); }
 
-  /// Writes the node's files unless it has them, and starts its program; in virtual time only `after` some
-  /// time.
+  /// Prepares the node's disk and starts its program. In virtual time, the start is delayed by `after`. Does
+  /// nothing if the program is already running.
   void start(NodeId node, Duration after = 0);
 
-  /// How the node starts now, for a reader: the folder of each node is named as the node.
+  /// Returns the command and files with which the node would start now, for display. Node names such as "n0"
+  /// replace the temporary paths of the data directories.
   metrics::RunLog::Start start_of(NodeId node) const;
 
-  /// Ends the program. `wipe`: its disk is empty when it starts again.
+  /// Kills the node's program. If `wipe`, also empties its disk.
   void kill(NodeId node, bool wipe);
 
-  /// Ends the program without a word. The machine is silent until it boots again, and its disk loses what
-  /// was not synced. Returns what that was.
+  /// Cuts the machine's power: the program dies, no packet leaves the machine until it boots again, and the
+  /// disk loses unsynced data unless `syncs_first`. Returns a description of the lost data.
   std::string power_off(NodeId node, bool syncs_first);
 
-  /// Whether the program runs, or is about to start.
+  /// Whether the node's program is running, or is scheduled to start.
   bool runs(NodeId node) const { return of(node).runs; }
 
-  /// The node's latest program. It must have had one.
+  /// The node's most recent program. The node must have been started at least once.
   host::Node& program(NodeId node) const { return *of(node).program; }
 
-  /// The program of each machine; null: it is down.
+  /// Returns the program of each machine, or null for a machine whose program is down.
   std::vector<host::Node*> programs() const;
 
-  /// Returns the trapped calls of all programs and commands so far. See host::NodeSetup::calls.
+  /// The number of trapped system calls of all programs and commands so far. See `host::NodeSetup::calls`.
   std::uint64_t calls() const { return calls_; }
 
-  /// Returns the stacks of the program's threads, and adds them to its log. They are empty if they cannot be
-  /// taken. The program can then only be killed.
+  /// Returns the stacks of the threads of the node's program, and appends them to its log. The result is
+  /// empty if they cannot be captured. Afterwards the program cannot continue, and must be killed.
   Stacks dump_stacks(NodeId node);
 
-  /// Gives the node a line, which has no line end. `is_read`: it is the read of a client.
+  /// Writes `line` and a newline to the node's standard input. `is_read`: the line is a client's read
+  /// request.
   void send(NodeId node, std::string_view line, bool is_read = false);
 
-  /// Lets the programs work that have something to do. Returns the steps of work.
+  /// Runs every program that is due, and reports its output to `listener`. Returns the amount of work done,
+  /// in the steps that `clients.budget` counts.
   std::uint64_t run(Listener& listener);
 
-  /// Whether a buffer has cut the output of a server in the middle of a line.
+  /// Whether a server's output ends in the middle of a line, because the rest is still in its buffer.
   bool ends_within_a_line(NodeId node) const;
 
-  /// Tells the lines that programs have logged or asserted, and that `run` has not told yet.
+  /// Passes `listener` the log lines and assertions that `run` has not reported yet.
   void flush_logs(Listener& listener);
 
-  /// Asks all programs to end, by SIGTERM or by the end of their input, and gives them this long. No packet
-  /// passes between machines any more.
+  /// Asks all programs to exit, and runs them for at most `within`. Servers get SIGTERM; Maelstrom programs
+  /// get end-of-file on standard input. Packets between machines are discarded meanwhile.
   void stop(Duration within, Listener& listener);
   void stop(Duration within);
 
-  /// Throws CannotRun if the folders of nodes or their logs have no room left. A program is not to blame for
-  /// that.
+  /// Throws `CannotRun` if the file system with the nodes' directories is full. Call this before reporting a
+  /// failure, since a full disk is not the program's bug.
   void check_space() const;
 
-  /// Throws CannotRun if a log that the scenario keeps could not be written.
+  /// Throws `CannotRun` if a log file that `logs` in [nodes] asks for could not be written.
   void check_logs() const;
 
-  /// If the scenario asks for coverage, stops all programs, and moves their counters to its folder.
+  /// If `coverage` is set in [nodes], stops all programs and copies their coverage counters to that
+  /// directory.
   void collect_coverage();
 
-  /// The processor time that all programs have used.
+  /// The total CPU time of the most recent program of each machine.
   Duration work() const;
 
-  /// Starts a short command on the machine of a node. It runs until it first rests.
+  /// Starts a short-lived client command on the node's machine, and runs it until it first blocks.
   std::unique_ptr<host::Node> command(NodeId node, std::string_view line, const Details& details);
 
-  /// When such a command next has something to do; `let_work` lets it do that.
+  /// Returns the cluster time at which `program` is next due, allowing for the clock skew of `node`.
   Tick next(NodeId node, const host::Node& program) const;
+  /// Runs `program`, which is on the machine of `node`, until it blocks again.
   void let_work(NodeId node, host::Node& program) const;
 
  private:
@@ -270,27 +291,31 @@ class Cluster {
     std::string directory;
     std::string command;
     AssertionFile assertions{host::assertions_of(directory)};
-    std::optional<DataFiles> first_files = {};                       // from time 0 to its first end
-    std::map<std::filesystem::path, Fingerprint> first_shared = {};  // those that it had changed at time 0
-    std::set<std::filesystem::path> spared = {};  // shared files that a fault would else have taken
-    bool keeps_unsynced = false;                  // It has lost power in real time.
+    // Snapshot of the data files at time 0. It is dropped when the node first goes down.
+    std::optional<DataFiles> first_files = {};
+    // Fingerprints, at time 0, of the shared files that the node may already have changed.
+    std::map<std::filesystem::path, Fingerprint> first_shared = {};
+    // Files that a wipe or a power failure left in place, only because they are shared.
+    std::set<std::filesystem::path> spared = {};
+    bool keeps_unsynced = false;  // Whether it lost power in real time, where unsynced data survives.
     std::unique_ptr<host::Disk> disk = {};
-    std::uint32_t mounts = 0;  // how often its disk was mounted
+    std::uint32_t mounts = 0;  // How many times the disk has been mounted.
     std::optional<Container> container = {};
     host::Boot boot = {};
     bool has_power = true;
-    std::map<std::string, std::string> files = {};  // as they were last written
+    // The text that Hearsay last wrote to each of the description's `files`, by name.
+    std::map<std::string, std::string> files = {};
     std::unique_ptr<host::Node> program = {};
     bool is_late = false;
     bool is_listed = true;
     Duration clock_step = 0;
     std::vector<Stall> stalls = {};
-    std::uint32_t incarnations = 0;  // how often its program was started
+    std::uint32_t incarnations = 0;  // How many times the program has been started.
     bool runs = false;
-    Tick starts = kNever;       // in virtual time, until it has started
-    std::uint64_t started = 0;  // how many programs and commands it has had
-    std::size_t lines = 0;      // that it got since it last worked
-    std::size_t reads = 0;      // among these
+    Tick starts = kNever;       // Time of a pending start in virtual time; otherwise kNever.
+    std::uint64_t started = 0;  // How many programs and client commands have been started here.
+    std::size_t lines = 0;      // Input lines sent to the program since it last ran.
+    std::size_t reads = 0;      // How many of `lines` are client reads.
   };
 
   static constexpr Tick kUsualDate = (host::kDateOfBoot + host::kUpAtZero) / 1'000;
@@ -327,7 +352,7 @@ class Cluster {
   Tick virtual_now_ = 0;
   Tick began_ = 0;
   std::uint64_t calls_ = 0;
-  int runs_this_instant_ = 0;  // how often programs have run since time last advanced
+  int runs_this_instant_ = 0;  // Calls of `wait` since virtual time last advanced.
   std::chrono::steady_clock::time_point created_at_ = std::chrono::steady_clock::now();
   host::FileTimes file_times_{date() * 1000};
   host::TempDirectory directory_;
@@ -336,7 +361,8 @@ class Cluster {
   host::net::NameServer name_server_{address_book_};
   host::net::OneHost host_;
   Identities identities_;
-  std::set<std::string> changed_files_;  // on machines that have gone down since
+  // Data files that changed between time 0 and the first time their node went down.
+  std::set<std::string> changed_files_;
   std::vector<Machine> all_;
 };
 

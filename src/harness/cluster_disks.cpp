@@ -1,4 +1,5 @@
-// The disks of a cluster's machines: what is on them at a start, and what faults take.
+// The part of `Cluster` that manages disks: the files that a node has when it starts, and the data that a
+// wipe or a power failure destroys.
 
 #include <fmt/format.h>
 
@@ -33,7 +34,8 @@ std::vector<std::filesystem::path> canonical_shared_paths(const scenario::Progra
 
 }  // namespace
 
-/// A node that shares all files needs no namespace.
+/// Returns how nodes are isolated from the real file system. If `shared` in [nodes] includes "/", they need
+/// no mount namespace.
 host::Privacy Cluster::privacy() const {
   return std::ranges::contains(programs_.shared, "/") ? host::Privacy::none : host::privacy_of_machine();
 }
@@ -45,17 +47,21 @@ host::NodeDirectory Cluster::directory_of(NodeId node) const {
   const scenario::Group* const group = scenario::group_of(programs_, node);
   const std::string start = programs_.in_checkout(
       scenario::filled(group != nullptr ? group->directory : programs_.directory, filling(node, {})));
-  std::error_code is_missing;  // The start of the program says so.
+  std::error_code is_missing;  // Ignored: starting the program will report a missing directory.
   host::Areas areas = host::areas_for(
       privacy(), {scenario::value_of_here(programs_), std::filesystem::canonical(start, is_missing)},
       canonical_shared_paths(programs_));
-  if (!options_.has_network) host::show_real_sockets(areas);  // A server reaches only its own.
+  // Only Maelstrom programs see the real machine's sockets. A server reaches only those of its simulated
+  // machine.
+  if (!options_.has_network) host::show_real_sockets(areas);
   return host::NodeDirectory(machine.directory,
                              programs_.server ? server(node).private_paths : std::vector<std::string>(), "/",
                              std::move(areas));
 }
 
-/// In real time there is no fence, so something else must keep a program from the real files.
+/// Returns the mounts that isolate the node's files, or null if it needs none. Where no private mounts are
+/// available, virtual time relies on the fence (host/fence.hpp) to refuse changes to real files. Real time
+/// has no fence, so it needs an `Isolation` even then.
 std::unique_ptr<const host::Isolation> Cluster::isolation_of(NodeId node,
                                                              const host::NodeDirectory& directory) {
   Machine& machine = of(node);
@@ -66,8 +72,9 @@ std::unique_ptr<const host::Isolation> Cluster::isolation_of(NodeId node,
   return std::make_unique<host::Isolation>(directory, std::filesystem::path(machine.log->source()));
 }
 
-/// A program may have changed one of its files, so each is written only if it is missing or has a new text.
-/// A container gets new mounts at each start, as in Docker.
+/// Creates and mounts the node's disk before a start, and writes the `files` of the description. The program
+/// may have modified such a file, so it is rewritten only if it is missing or its configured text has
+/// changed. A container gets fresh mounts at each start, as in Docker.
 void Cluster::prepare_disk(NodeId node) {
   static const scenario::Server kNone;
   Machine& machine = of(node);
@@ -130,8 +137,9 @@ bool Cluster::is_synced(const std::string& file) const {
   });
 }
 
-/// Only a file that has changed since time 0 can hold a write. Nothing shows which container has changed a
-/// file.
+/// Records the shared files that survive a wipe or a power failure although they may hold the node's writes.
+/// Only a file that has changed since time 0 can hold a write. Hearsay cannot see which container changed a
+/// shared file, so each container is assumed to have changed all that it can write to.
 void Cluster::note_spared_files(Machine& machine) {
   if (machine.container)
     machine.disk->uses.changed_shared.insert_range(machine.container->shared_files(machine.directory));

@@ -1,4 +1,4 @@
-// How the time of a cluster passes, and how its programs work.
+// The part of `Cluster` that advances the clock, runs the programs, and collects their output and exits.
 
 #include <fmt/format.h>
 #include <poll.h>
@@ -24,7 +24,7 @@
 namespace hearsay::harness {
 namespace {
 
-/// Removes the colours of a line, and the carriage return at its end.
+/// Removes terminal escape codes and a trailing carriage return from a line.
 void make_plain(std::string& line) {
   if (line.ends_with('\r')) line.pop_back();
   if (line.contains('\x1b')) line = without_colours(line);
@@ -67,7 +67,9 @@ Tick Cluster::next(NodeId node) const {
   return machine.starts != kNever ? machine.starts : next(node, *machine.program);
 }
 
-/// Without latency, programs that keep answering each other, or asking a service, would stop the clock.
+/// Without network latency, programs that keep answering each other, or keep calling a service, would hold
+/// virtual time at one instant forever. So after `kMaxRunsPerInstant` calls without progress, the clock is
+/// forced ahead by `kResponseTime`.
 void Cluster::wait(Tick until) {
   if (!is_virtual()) return wait_for_files(std::clamp<Duration>(until - now(), 0, 100 * kMillisecond));
   constexpr int kMaxRunsPerInstant = 1'000;
@@ -78,7 +80,7 @@ void Cluster::wait(Tick until) {
       std::max(until, virtual_now_ + (runs_this_instant_ > kMaxRunsPerInstant ? kResponseTime : 0));
 }
 
-/// Waits for programs that wrote something, or whose input has room again.
+/// In real time, sleeps for at most `max`, until a program has output or can accept more input.
 void Cluster::wait_for_files(Duration max) const {
   std::vector<pollfd> files;
   for (const Machine& machine : all_) {
@@ -90,16 +92,21 @@ void Cluster::wait_for_files(Duration max) const {
   ppoll(files.data(), files.size(), &time, nullptr);
 }
 
-// ---- Programs work.
+// ---- Programs run.
 
-/// A program sees only its own clock. If that is skewed, rounding must not wake it just before it is due.
+/// A program sees only its machine's clock. If that clock is skewed, rounding could wake the program just
+/// before it is due, so the time is raised to `program.next()`.
 void Cluster::let_work(NodeId node, host::Node& program) const {
   if (host::PageCache* const cache = of(node).disk->cache()) cache->pass_time(now());
   program.run(is_virtual() ? std::max(clock_of(node), program.next()) : clock_of(node));
 }
 
-/// Returns what a program did that hangs; else nothing. The tracer begins early, since the handler of a fault
-/// may sleep before the program ends, and a loop may let time crawl.
+/// Starts or continues the node's program. Returns a description of the hang if the program never blocks, and
+/// otherwise an empty string.
+///
+/// If this run must capture the stack of a crash or hang, the tracer attaches `kEarly` before the expected
+/// time: a signal handler may sleep before the program exits, and virtual time may still creep forward during
+/// a loop.
 std::string Cluster::let_work(NodeId node) try {
   constexpr Duration kEarly = 2 * kSecond;
   for (const scenario::TracedExit& traced : options_.plan.traced)
@@ -117,7 +124,8 @@ std::string Cluster::let_work(NodeId node) try {
 } catch (const host::OutOfMemory& why) {
   throw CannotRun(fmt::format("node {} {}", node, why.what()));
 } catch (const host::NotVirtual& why) {
-  // Real time may help a program that starts slowly, or a thread that waits for another one in a loop.
+  // Decide whether a program that never blocks is hung, or only needs real time. Real time may help if the
+  // program is still starting, or if one of its threads spins while it waits for another.
   if (const auto* hang = dynamic_cast<const host::NeverPauses*>(&why);
       hang != nullptr && (options_.may_hang || (began_ > 0 && program(node).usage().threads == 1)))
     return hang->deed();
@@ -153,7 +161,7 @@ std::uint64_t Cluster::run(NodeId node, Listener& listener) {
   Machine& machine = all_[node];
   host::Node& program = *machine.program;
   const std::string hang = let_work(node);
-  if (!hang.empty()) program.standard().drop_middle();  // a loop may have logged millions of lines
+  if (!hang.empty()) program.standard().drop_middle();  // A hung program may have logged millions of lines.
   std::optional<std::string> line = program.standard().take_line();
   std::uint64_t steps = is_virtual() || line ? 1 : 0;
   const auto on_line = [&, is_about_reads = machine.lines > 0 && machine.reads == machine.lines](
@@ -170,7 +178,7 @@ std::uint64_t Cluster::run(NodeId node, Listener& listener) {
     if (machine.assertions.has_signature(*line)) continue;
     options_.has_network ? on_line(*line) : listener.wrote(node, *std::move(line));
   }
-  if (!machine.runs) return steps;  // the listener has killed it
+  if (!machine.runs) return steps;  // The listener has killed the program.
   if (const host::BusyLoop loop = program.take_busy_loop(); loop.calls > 0) {
     steps += loop.calls / kCallsOfStep;
     listener.looped(node, loop);
@@ -183,8 +191,8 @@ std::uint64_t Cluster::run(NodeId node, Listener& listener) {
   return steps;
 }
 
-/// Tells the listener if the program has ended, or if one of its processes has crashed. `on_line` takes the
-/// last lines of its log.
+/// Notifies `listener` if the node's program has exited or hung, or if one of its other processes has
+/// crashed. `hang` is empty unless the program hangs. `on_line` receives the last lines of the log.
 void Cluster::report_exit(NodeId node, const std::string& hang,
                           const std::function<void(std::string_view)>& on_line, Listener& listener) {
   Machine& machine = all_[node];
@@ -215,7 +223,7 @@ void Cluster::report_exit(NodeId node, const std::string& hang,
   machine.log->follow(true, on_line);
   report_assertions(node, true, listener);
   if (const auto crash = find_crash(false); crash != ends.end() && !exit->is_crash()) {
-    exit = *crash;  // a script only passes on a status
+    exit = *crash;  // Report the child's crash, since a wrapper script only passes on an exit status.
   } else {
     for (const ProcessExit& end : ends) {
       if (end.words == exit->words) exit->output = end.output;
@@ -241,7 +249,7 @@ Stacks Cluster::dump_stacks(NodeId node) try {
   log(node).remark(now(), "(the server has fallen silent, so Hearsay takes its stacks)");
   for (const std::string& line : stacks.lines) log(node).remark(now(), line);
   return stacks;
-} catch (const std::runtime_error&) {  // host::NotVirtual or host::Abandoned
+} catch (const std::runtime_error&) {  // `host::NotVirtual` or `host::Abandoned`.
   return {};
 }
 
@@ -284,7 +292,7 @@ void Cluster::stop(Duration within) {
   stop(within, nobody);
 }
 
-/// What the programs do now changes no result. So one that never pauses is killed.
+/// What programs do while they shut down changes no result. So if one of them hangs, all are simply killed.
 void Cluster::stop(Duration within, Listener& listener) try {
   for (NodeId node = 0; within > 0 && node < all_.size(); ++node) {
     if (all_[node].starts != kNever) kill(node, false);
@@ -298,7 +306,7 @@ void Cluster::stop(Duration within, Listener& listener) try {
     }
     run(listener);
   }
-} catch (const std::runtime_error&) {  // host::NotVirtual or host::Abandoned
+} catch (const std::runtime_error&) {  // `host::NotVirtual` or `host::Abandoned`.
   for (NodeId node = 0; node < all_.size(); ++node) kill(node, false);
 }
 

@@ -1,7 +1,7 @@
 #pragma once
 
-// Many programs colour their log, even in a file. Users do not see the codes, and write patterns without
-// them.
+// Strips terminal escape codes from logs. Many programs colour their log even when it is not a terminal, but
+// users do not see the codes, and write their patterns without them.
 
 #include <string>
 #include <string_view>
@@ -12,15 +12,15 @@
 
 namespace hearsay::harness {
 
-/// The line without the codes for a terminal: colours, styles, links, and those that erase or move.
+/// Returns `line` without terminal escape codes: colours, styles, hyperlinks, erasing and cursor movement.
 std::string without_colours(std::string_view line);
 
-/// Whether some pattern of the scenario asks for such codes.
+/// Decides whether a log line must keep its escape codes, because a pattern of the scenario depends on them.
 class ColourNeeds {
  public:
   explicit ColourNeeds(const scenario::ProgramConfig& programs);
 
-  /// Whether a pattern fits the line only as long as it has its colours.
+  /// Whether some pattern matches the line `coloured`, but not its stripped form `plain`.
   bool needs(std::string_view coloured, std::string_view plain) const;
 
  private:

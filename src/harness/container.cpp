@@ -21,7 +21,8 @@ namespace {
 
 namespace fs = std::filesystem;
 
-/// Returns the fields of the line of /etc/passwd or /etc/group that has this name or this number.
+/// Looks up a user or group by name or id in `file` of the image (/etc/passwd or /etc/group), and returns the
+/// fields of its line. Root and numeric ids get default fields if the file does not list them.
 std::vector<std::string> account_in(const images::Image& image, const char* file, const std::string& name) {
   std::error_code error;
   std::ifstream lines(fs::is_regular_file(image.place_of(file), error) ? image.place_of(file) : "");
@@ -62,7 +63,8 @@ host::Container settings_of(const scenario::Container& written, const images::Im
   return settings;
 }
 
-/// Copies files, folders and links, and counts their bytes.
+/// Recursively copies files, directories and symbolic links, and adds their size to `bytes`. Throws
+/// `CannotRun` if `bytes` exceeds the limit.
 void copy_for_volume(const fs::path& from, const fs::path& to, std::uintmax_t& bytes) {
   constexpr std::uintmax_t kMaxMebibytes = 200;
   constexpr std::uintmax_t kOfEntry = 4096;
@@ -105,8 +107,8 @@ Container::Container(const scenario::Server& server, const std::string& hostname
     }
 }
 
-/// As in Docker, a command becomes the arguments of the entry point. An empty entry point keeps the
-/// command of the image.
+/// As in Docker, the command supplies the arguments of the entry point. Overriding the entry point discards
+/// the image's default command, unless the new entry point is an empty list.
 std::vector<std::string> Container::words_for(const std::string& command) const {
   std::vector<std::string> words = written_.entrypoint.value_or(image_.entrypoint);
   if (words == std::vector<std::string>{""}) words.clear();

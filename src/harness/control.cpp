@@ -17,19 +17,20 @@
 namespace hearsay::harness {
 namespace {
 
-/// The command with which a node begins the run: that of its first [[nodes.group]], or else that of [nodes].
+/// Returns the command with which a node first starts: that of the first [[nodes.group]] that selects it, or
+/// else that of [nodes].
 std::string first_command(const scenario::Scenario& scenario, NodeId node) {
   const scenario::Fault nothing = {};
   faults::Context context = faults::context_of(nothing, scenario.seed, scenario.cluster.nodes);
   for (const scenario::Group& group : scenario.programs.groups) {
-    context.key = context.key.with("group");  // each draws its own nodes
+    context.key = context.key.with("group");  // Each group draws its nodes independently.
     if (faults::NodeSelection(group.nodes, context, "nodes").matches(node, 0)) return group.command;
   }
   return scenario.programs.command;
 }
 
-/// Whether others name the first node as they start, and it names none of them. Peers that all list each
-/// other have no order.
+/// Whether the first node is a bootstrap node: the configuration of some other node names it, and its own
+/// configuration names no peer. If all peers list each other, no start order is implied.
 bool is_first_only_joined(const Cluster& cluster) {
   const NodeId first = cluster.first();
   if (first >= cluster.address_book().size() || !seeds_of(cluster, first).empty()) return false;
@@ -69,8 +70,8 @@ void Control::record_change(NodeId node, NodeChange::Type what, std::string word
 
 // ---- Nodes start.
 
-/// Nodes that start together would tick together, and every seed would show the same phase of their timers.
-/// Whoever tells all nodes to join the first one starts that one first.
+/// The starts are staggered, since otherwise the timers of all nodes would fire together, in the same phase
+/// under every seed. A bootstrap node gets a head start, as an operator would give it.
 void Control::start_all(Duration within) {
   const RandomKey offsets(scenario_.seed, "starts");
   const auto has = [this](std::string_view word) {
@@ -90,8 +91,9 @@ void Control::start_all(Duration within) {
   }
 }
 
-/// A job that forms the cluster would fail without a node that joins late. `setup` then forms the cluster
-/// alone.
+/// Whether `node` is a job that must be skipped. A job that forms the cluster would fail while a late node is
+/// still absent, so `setup` of [nodes] forms the cluster instead. A job on which a container depends always
+/// runs.
 bool Control::is_replaced_by_setup(NodeId node) const {
   const scenario::ProgramConfig& programs = scenario_.programs;
   const scenario::Group* const group = scenario::group_of(programs, node);
@@ -103,6 +105,7 @@ bool Control::is_replaced_by_setup(NodeId node) const {
          });
 }
 
+/// Records the job as started and successfully finished, without letting it run.
 void Control::leave_out(NodeId job) {
   cluster_.start(job);
   record_change(job, NodeChange::Type::starts, "");
@@ -140,7 +143,8 @@ bool Control::restart(NodeId node) {
   return true;
 }
 
-/// A node that is told only of the first one cannot join while that is down.
+/// Starts a late node if it has a running peer to contact, and returns whether it has one. A node that is
+/// given only {first} cannot join while the bootstrap node is down.
 bool Control::join(NodeId node) {
   bool has_contact = is_up(cluster_.first());
   for (NodeId other = 0;
@@ -224,7 +228,7 @@ void Control::take_down_due() {
     if (down_.contains(node) || history_.lifecycles().of(node).has_given_in) restart(node);
 }
 
-/// A node may leave with any status, but not by a fault of its own code.
+/// A node that was asked to stop may exit with any status, but a crash during shutdown is still a crash.
 bool Control::has_left(NodeId node, const ProcessExit& exit) {
   if (!is_stopping(node)) return false;
   const Departure departure = departures_.extract(node).mapped();
@@ -247,7 +251,8 @@ bool Control::has_exited(NodeId node, const ProcessExit& exit) {
   return true;
 }
 
-/// `has_exited`: the program has ended by itself. A fault also holds down a node that waits for its restart.
+/// Takes the node down now, and records that in the history. `has_exited`: its program has already exited by
+/// itself. If the node is waiting for an automatic restart, the restart is cancelled.
 void Control::go_down(NodeId node, const Departure& departure, bool has_exited) {
   const bool is_awaiting_restart = orchestrator_.cancel_restart(node);
   if (!cluster_.runs(node) && !has_exited && !is_awaiting_restart) return;
@@ -281,7 +286,7 @@ void Control::go_down(NodeId node, const Departure& departure, bool has_exited) 
   cluster_.kill(node, takedown.wipe);
 }
 
-// ---- Nodes go on.
+// ---- Faults and actions that leave the node running.
 
 bool Control::request(NodeId node, const std::string& action, std::optional<NodeId> target) {
   const bool removes = action == scenario::kRemove;

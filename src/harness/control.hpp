@@ -1,6 +1,7 @@
 #pragma once
 
-// Carries out what faults do to the nodes of programs, and tells the history.
+// Applies node faults (kill, stop, pause, join and so on) to the user's programs, starts nodes, and records
+// each change in the history. All times are run times.
 
 #include <cstdint>
 #include <map>
@@ -20,34 +21,39 @@ namespace hearsay::harness {
 
 class Control final : public faults::NodeControl {
  public:
-  /// All must outlive it. `transport` may be made later.
+  /// All arguments must outlive this object. `transport` may still be null during construction.
   Control(const scenario::Scenario& scenario, Cluster& cluster, history::History& history,
           const faults::FaultLayer& faults, const std::unique_ptr<Transport>& transport);
 
-  /// Starts all nodes but the late ones, each at a moment within `within` that the seed draws.
+  /// Starts all nodes except those that join late, each after a random delay of less than `within`.
   void start_all(Duration within);
 
-  /// When a node that is about to go down does so at the latest; kNever: none is.
+  /// The earliest deadline of a pending takedown (see `Departure`), or kNever if none is pending.
   Tick next() const;
 
-  /// Call this after nodes have worked. Takes down those whose moment has come.
+  /// Takes down the nodes whose deadline has passed, or whose program has stopped at a write. Between rounds,
+  /// also restarts the nodes that are to come back. Call this after the programs have run.
   void take_down_due();
 
-  /// The program of a node has ended by itself. Returns true if it was asked to, so that this is no crash.
+  /// Handles a program that has exited by itself. Returns true if a fault had asked it to stop, so that the
+  /// exit is not a crash.
   bool has_left(NodeId node, const ProcessExit& exit);
 
-  /// The same if a restart policy covers that end.
+  /// Like `has_left`, but returns true if the exit is expected because a restart policy covers it or a job
+  /// has finished. Records the exit, and schedules the restart.
   bool has_exited(NodeId node, const ProcessExit& exit);
 
-  /// Call this when it is known which nodes are ready. Starts those that have waited for them, and those that
-  /// their policy starts again.
+  /// Starts the nodes whose dependencies are now ready, and those whose restart policy is due. Call this
+  /// after the client has updated which nodes are ready.
   void start_due();
   const Orchestrator& orchestrator() const { return orchestrator_; }
 
-  /// The faults are over. Nodes that are down stay down, except those that gave up a join under faults.
+  /// Ends the fault phase. Nodes that are down stay down, except those that exited because faults kept them
+  /// from joining: they are started again.
   void end();
 
-  /// Whether a step has ended the round. Until `begin_round`, each node that is to come back does so at once.
+  /// Whether a `settle` step has ended the current round. Until `begin_round`, every node that is to come
+  /// back is restarted immediately.
   bool is_settling() const { return is_settling_; }
   void begin_round() { is_settling_ = false; }
 
@@ -71,14 +77,18 @@ class Control final : public faults::NodeControl {
   void stall(NodeId node, const Stall& stall, bool begins) override { cluster_.stall(node, stall, begins); }
 
  private:
-  /// A node that is about to go down. Computing takes no virtual time, so a kill at a given instant always
-  /// finds a node at rest. A real one may fall between an answer and the write to disk that should have come
-  /// first. So a busy kill waits for the node to write.
+  /// A pending takedown: the node is shutting down gracefully, or a "busy" kill is waiting for it to write.
+  ///
+  /// Computing takes no virtual time, so a kill at a fixed instant always finds the node blocked. A real kill
+  /// can strike between a reply and the disk write that should have preceded it. To cover that case, a busy
+  /// kill waits until the node is at a write.
   struct Departure {
     faults::Takedown takedown;
     FaultId by;
     Tick until = 0;
-    bool is_hindered = false;  // it was starting or paused, so it may not have seen that it should leave
+    // Whether the node was starting or paused, or got no grace period, so that it cannot be expected to exit
+    // in time.
+    bool is_hindered = false;
   };
 
   Tick now() const { return cluster_.run_time(); }
@@ -99,7 +109,7 @@ class Control final : public faults::NodeControl {
   RandomKey busy_key_;
   std::uint32_t busy_draws_ = 0;
   std::map<NodeId, Departure> departures_;
-  std::map<NodeId, faults::Takedown> down_;  // how faults took them down
+  std::map<NodeId, faults::Takedown> down_;  // The nodes that faults have taken down, and how.
   bool has_ended_ = false;
   bool is_settling_ = false;
 };

@@ -14,7 +14,8 @@ namespace {
 
 using host::counters_in;
 
-/// Returns an empty name for a file that no tool reads. Go wants "covcounters.HASH.NUMBER.NUMBER".
+/// Returns the name under which a counter file is kept, or an empty name if no coverage tool reads the file.
+/// Go requires the form "covcounters.HASH.NUMBER.NUMBER".
 std::string kept_name_of(const std::filesystem::path& file, std::uint64_t unique) {
   std::string name = file.filename();
   if (name.starts_with("covmeta.")) return name;
@@ -27,7 +28,7 @@ std::string kept_name_of(const std::filesystem::path& file, std::uint64_t unique
 std::vector<std::string> variables_for_coverage(const std::string& directory_of_run, NodeId node,
                                                 std::uint64_t number) {
   const std::string directory = counters_in(directory_of_run) / fmt::format("{}-{}", node, number);
-  std::error_code unused;  // The program says so if it cannot write there.
+  std::error_code unused;  // The program itself complains if it cannot write there.
   std::filesystem::create_directories(directory, unused);
   return {"GOCOVERDIR=" + directory, "LLVM_PROFILE_FILE=" + directory + "/%p.profraw"};
 }

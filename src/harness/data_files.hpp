@@ -1,6 +1,6 @@
 #pragma once
 
-// The files on a node's disk that may hold its writes, and which of them change.
+// Snapshots of the files on a node's disk, to find out which files change and so may store its writes.
 
 #include <map>
 #include <set>
@@ -11,10 +11,10 @@
 
 namespace hearsay::harness {
 
-/// The content of each file, by the name that users call it.
+/// A fingerprint of each file's content, by the file name that is shown to users.
 using DataFiles = std::map<std::string, Fingerprint>;
 
-/// Leaves out the files that Hearsay has `given` to the node.
+/// Returns a snapshot of `disk`, without the files in `given`, which Hearsay wrote for the node.
 inline DataFiles data_files_on(const host::Disk& disk, const std::map<std::string, std::string>& given) {
   DataFiles files;
   disk.for_each_file([&](const std::filesystem::path& place) {
@@ -24,7 +24,7 @@ inline DataFiles data_files_on(const host::Disk& disk, const std::map<std::strin
   return files;
 }
 
-/// The files that are new or have changed.
+/// Returns the names of the files in `now` that are new or different since `before`.
 inline std::set<std::string> changes_between(const DataFiles& before, const DataFiles& now) {
   std::set<std::string> names;
   for (const auto& [name, content] : now)

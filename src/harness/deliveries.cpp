@@ -13,6 +13,7 @@
 namespace hearsay::harness {
 namespace {
 
+/// Feeds the events of a `VersionHistory` to the commit counter in time order, as if they were happening now.
 class Replay {
  public:
   Replay(const scenario::Scenario& scenario, const VersionHistory& spread, const RunAccounts& books)
@@ -41,11 +42,13 @@ class Replay {
  private:
   using Type = TimelineEvent::Type;
 
-  /// Ends the present instant, and all others before `next`.
+  /// Advances the replay to `next`: finishes the current instant, and handles the deadlines and the end of
+  /// the faults that fall before `next`.
   void pass(Tick next) {
     if (std::exchange(has_changed_, false))
       for (const VersionIndex index : commit_counter_.commit_due(now_)) note_commit(index);
-    // Without timed reads, only the last one tells how far a late version had come.
+    // Close the versions whose deadline has passed. An untimed run skips this, since only its final read
+    // shows how far a version has spread.
     for (; is_timed_ && due_ < commit_counter_.count_opened() && commit_counter_.deadline(due_) < next - 1;
          ++due_)
       if (!commit_counter_.is_settled(due_)) commit_counter_.settle(due_, commit_counter_.deadline(due_));
@@ -53,7 +56,8 @@ class Replay {
     now_ = next;
   }
 
-  /// Recovery does not wait for a version that is not judged.
+  /// Records the end of the faults. The metric `recovery` does not wait for unacknowledged or unobserved
+  /// versions.
   void heal() {
     for (VersionIndex index = 0; index < before_heal_; ++index)
       if (!spread_.acknowledged[index] || spread_.is_unobserved[index])
@@ -95,7 +99,8 @@ class Replay {
     books_.observer.learned(commit_counter_.version(each.index), each.at, commit_counter_.holders(each.index),
                             commits);
     if (commits) note_commit(each.index);
-    has_changed_ |= !spread_.writes.empty();  // it may have overwritten others
+    // In a map, a delivery may commit older versions by overwriting them.
+    has_changed_ |= !spread_.writes.empty();
   }
 
   void add_delivery(const TimelineEvent& each) const {
@@ -116,26 +121,29 @@ class Replay {
   const VersionHistory& spread_;
   const RunAccounts& books_;
   metrics::CommitCounter& commit_counter_;
-  Tick healed_;  // when the faults heal; kNever: that is not needed, or it is told
+  Tick healed_;  // When the faults end; kNever if that is not needed or already recorded.
   bool is_timed_;
-  std::vector<Type> states_;  // the last change of each node
+  std::vector<Type> states_;  // The last lifecycle event of each node.
   std::set<NodeId> paused_;
 
-  // What a map showed in the very instant in which its node went down. It counts when the node is back.
+  // Deliveries to nodes that are not ready. A read of a map can produce one in the same instant in which its
+  // node goes down. They are replayed when the node is ready again.
   std::map<NodeId, std::vector<TimelineEvent>> put_off_;
   VersionIndex before_heal_ = 0;
-  VersionIndex due_ = 0;  // the first version whose deadline has not passed
+  VersionIndex due_ = 0;  // The first version whose deadline has not passed.
   Tick now_ = 0;
   bool has_changed_ = false;
 };
 
-/// A read shows only that a node learned a version some time since its last read. So this gives each version
-/// the earliest time at which it may have committed within `deadline`. Returns the most by which a latency
-/// may be too long.
+/// Sets `earliest` in each version record: the earliest time at which the version may really have committed,
+/// if that is within `deadline`. A read shows only that a node learned a version at some time since the
+/// previous read, so measured latencies are upper bounds. Returns the largest possible overestimate.
 Duration add_latency_uncertainty(const VersionHistory& spread, const metrics::CommitCounter& commit_counter,
                                  Duration deadline, std::vector<metrics::VersionRecord>& versions) {
   std::vector<Tick> earliest(spread.entries.size());
-  std::map<Tick, Tick> by_instant;  // in a map, the learning of another version may commit one
+  // For maps, the largest `earliest` among the deliveries of each instant. A version can commit because a
+  // newer one overwrites it.
+  std::map<Tick, Tick> by_instant;
   for (const TimelineEvent& each : spread.events) {
     if (each.what == TimelineEvent::Type::learns && !spread.writes.empty())
       by_instant[each.at] = std::max(by_instant[each.at], each.earliest);
@@ -175,10 +183,12 @@ metrics::Outcome outcome_of(const scenario::Scenario& scenario, const VersionHis
   run_result.precision =
       add_latency_uncertainty(spread, books.commit_counter, scenario.publish.deadline, outcome.versions);
   if (outcome.recovery) outcome.recovery->late = run_result.precision;
-  if (outcome.served) outcome.served->beaten = 0;  // nobody sees the clocks that a program uses
+  // Unknown, since Hearsay cannot see the timestamps that a program uses.
+  if (outcome.served) outcome.served->beaten = 0;
   if (spread.share_fate) outcome.unit = metrics::SamplingUnit::run;
   for (metrics::VersionRecord& version : outcome.versions) {
-    if (version.never_entered()) version.deliveries = 1;  // the node that acknowledged it has lost it
+    // The accepting node acknowledged the write, and then lost it.
+    if (version.never_entered()) version.deliveries = 1;
     version.unsure |= run_result.busy;
   }
   outcome.programs = std::move(run_result);

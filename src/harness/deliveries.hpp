@@ -1,7 +1,7 @@
 #pragma once
 
-// Tells the commit counter what nodes learned, after the last read. So programs commit by the same rules as
-// models.
+// After the final read, replays a run's deliveries (a node has learned a version) into the commit counter. So
+// the user's programs are measured by the same commit rules as the built-in nodes.
 
 #include "base/time.hpp"
 #include "gossip/engine/network.hpp"
@@ -13,7 +13,7 @@
 
 namespace hearsay::harness {
 
-/// What keeps the account of a run.
+/// The objects that collect the counts and events of a run.
 struct RunAccounts {
   const engine::Network& network;
   metrics::CommitCounter& commit_counter;
@@ -21,14 +21,15 @@ struct RunAccounts {
   EventLog& events;
 };
 
-/// Ends a run at `end`. Tells the learnings to the commit counter, the observer and the events, and returns
-/// what was measured.
+/// Replays the events of `spread` up to `end` into the commit counter, the observer and the event log, and
+/// returns the resulting metrics.
 metrics::Outcome outcome_of(const scenario::Scenario& scenario, const VersionHistory& spread,
                             const RunAccounts& books, Tick end, bool interrupted,
                             metrics::ProgramResult run_result);
 
-/// Makes the records of `outcome_of` final. A write that nodes lack in the end is lost, also if it had
-/// reached all of them before. Any other that `is_unobserved` counts only if it has committed.
+/// Corrects the version records of `outcome_of` once the findings are final. A write that a finding reports
+/// as missing is lost, even if it had committed earlier. Any other write that `is_unobserved` marks (by
+/// version index) is removed, unless it has committed.
 void apply_findings(std::span<const metrics::Finding> findings, const std::vector<bool>& is_unobserved,
                     std::vector<metrics::VersionRecord>& versions);
 

@@ -1,15 +1,13 @@
-// How the findings of a run become its result. This happens in three steps:
+// The part of `ProgramWorld` that turns the findings of a run into its result, in three steps:
 //
-//  1. While the run lasts, the checks add safety violations as they happen. `evaluate_so_far` says whether
-//  one
-//     of them fails the run.
-//  2. After the final read, `conclude` lets the checks add liveness violations, and takes the metrics.
-//  3. After the new writes, `finish` makes the findings final: it applies the tolerances, names deadlocks,
-//  and
-//     counts the findings of each metric.
+//  1. During the run, the checks add safety violations as they happen. `evaluate_so_far` says whether one of
+//     them fails the run.
+//  2. After the final read, `conclude` lets the checks add liveness violations, and computes the metrics.
+//  3. After the new writes (new_writes_phase.hpp), `finish` makes the findings final: it applies the
+//     tolerances, identifies deadlocks, and counts the findings of each metric.
 //
-// Follow-up runs may then add stacks and causes (seed_runner.cpp). `verdict::evaluate` compares the counts
-// with the expectations, and that is the verdict.
+// Follow-up runs may then add stacks and causes (seed_runner.cpp). Finally, `verdict::evaluate` compares the
+// counts with the expectations, which gives the verdict.
 
 #include <fmt/format.h>
 
@@ -71,6 +69,7 @@ metrics::Outcome ProgramWorld::conclude(bool interrupted, bool is_complete, Tick
   return outcome;
 }
 
+/// Adds the running members that have become unresponsive to `suspects_`, since they may be deadlocked.
 void ProgramWorld::note_silent_nodes() {
   for (NodeId node = 0; node < cluster_.nodes(); ++node)
     if (const std::optional<Unresponsiveness> unresponsiveness = transport_->unresponsiveness_of(node);
@@ -80,7 +79,8 @@ void ProgramWorld::note_silent_nodes() {
                                                      unresponsiveness->ignores_input});
 }
 
-/// Does nothing unless the node is a suspect, and is still silent. Taking its stacks ends its program.
+/// Captures the thread stacks of a node in `suspects_`, if it is still unresponsive. The program cannot
+/// continue after that, so it is killed.
 void ProgramWorld::take_stacks(NodeId node) {
   constexpr std::size_t kMaxInReport = 3;
   auto suspect = suspects_.extract(node);
@@ -95,9 +95,12 @@ void ProgramWorld::take_stacks(NodeId node) {
   cluster_.kill(node, false);
 }
 
+/// Corrects the version records of `outcome` by the final findings, and reports how many acknowledged writes
+/// the metrics leave out.
 void ProgramWorld::count_writes(metrics::Outcome& outcome) {
   apply_findings(run_result_.findings, is_unobserved_, outcome.versions);
-  // A write has not reached all nodes if a node may have lost it since.
+  // If the check for missing writes is inconclusive, do not count a write as committed while some node may
+  // have lost it since.
   if (run_result_.unevaluated.contains(checks::kMissing))
     std::erase_if(outcome.versions,
                   [&, readable_nodes = history_.readable_nodes()](const metrics::VersionRecord& each) {
@@ -111,6 +114,7 @@ void ProgramWorld::count_writes(metrics::Outcome& outcome) {
   uncounted.report(run_result_);
 }
 
+/// Makes the check `forbid` inconclusive if part of the node's log is still in a buffer.
 void ProgramWorld::note_cut_log(NodeId node) {
   if (scenario_.programs.checks.has("forbid") && cluster_.ends_within_a_line(node))
     checks::note_unobserved(

@@ -1,7 +1,7 @@
 #pragma once
 
-// Keeps the events of a run, and tells them at its end, in order of time. Only then is it known which node
-// held which version.
+// Buffers the trace events of a run, and emits them in time order at its end. They cannot be streamed,
+// because the deliveries are known only after the final read.
 
 #include <algorithm>
 #include <utility>
@@ -14,14 +14,14 @@ namespace hearsay::harness {
 
 class EventLog {
  public:
-  /// `sink` is null if nobody asked for events.
+  /// `sink` is null if no events are wanted. Nothing is then stored.
   explicit EventLog(metrics::EventSink* sink) : sink_(sink) {}
 
   void add(metrics::Event event) {
     if (sink_ != nullptr) events_.push_back(std::move(event));
   }
 
-  /// Adds an event of a message that tells these versions.
+  /// Adds an event about a message that carries the versions `carried`.
   void add_message(metrics::Event event, const std::vector<VersionIndex>& carried) {
     if (sink_ == nullptr) return;
     for (const VersionIndex index : carried) event.more.push_back(Version{index} + 1);
@@ -32,7 +32,7 @@ class EventLog {
     add(std::move(event));
   }
 
-  /// Adds an event for each fault that opens or closes from `begin` until `end`.
+  /// Adds an event for each opening and closing of a fault window between `begin` and `end`, up to a limit.
   void add_windows(const faults::FaultLayer& faults, Tick begin, Tick end) {
     const std::size_t max = events_.size() + 10'000;
     for (Tick at = faults.next_window(begin - 1); at <= end && events_.size() < max && sink_ != nullptr;
@@ -40,7 +40,8 @@ class EventLog {
       faults.for_each_window_change(at, [&](const metrics::Event& event) { add(event); });
   }
 
-  /// The same for one fault that has just got its window, and its nodes. `words` tell what it does.
+  /// Adds the opening and closing events of one fault whose trigger has just fired, up to `end`. `words`
+  /// describes what the fault does.
   void add_windows(const scenario::Window& window, FaultId fault, Tick end, const std::string& words) {
     constexpr int kMax = 1'000;
     Tick at = window.at;
@@ -55,7 +56,8 @@ class EventLog {
   }
 
   void flush() {
-    const auto when = [](const metrics::Event& event) {  // a version is published before anybody learns it
+    // Within one instant, publications come first, so that they precede the deliveries of their versions.
+    const auto when = [](const metrics::Event& event) {
       return std::tuple(event.at, event.kind != metrics::Event::Kind::publish, event.kind);
     };
     std::ranges::stable_sort(events_, {}, when);

@@ -36,18 +36,17 @@ ExecutionResult Execution::run() {
     stepper_.interrupt();
   }
 
-  // The checks conclude, and the metrics are taken.
+  // Run the final checks, and compute the metrics.
   const bool is_complete = stepper_.is_running();
   std::optional<std::string> why_nothing_observed =
       is_complete ? world_.client().why_nothing_observed() : std::nullopt;
-  if (why_nothing_observed)
-    why_nothing_observed =
-        world_.transport().explained(*why_nothing_observed);  // This inspects running nodes.
+  // `explained` inspects the running nodes, so it must be called before they stop.
+  if (why_nothing_observed) why_nothing_observed = world_.transport().explained(*why_nothing_observed);
   metrics::Outcome outcome =
       world_.conclude(stepper_.is_interrupted(), is_complete, std::min(load_.fault_free_since(), now()));
   if (is_complete && !why_nothing_observed) stepper_.announce_failure(world_.evaluate_so_far(), true);
 
-  // A cluster that still works must come to rest, and must accept new writes.
+  // If the cluster still works, check that its traffic returns to normal and that it accepts new writes.
   if (!world_.has_lost_a_node() && !world_.run_result().busy && !why_nothing_observed) try {
       if (stepper_.is_running()) recovery_.keep_watching();
       if (stepper_.is_running()) rest();
@@ -89,8 +88,13 @@ void Execution::start(Duration idle) try {
   stepper_.stop_at_failure();
 }
 
-/// The ids of rows repeat the numbers of writes. A slow counter makes writes seem to arrive late. A program
-/// that counts fast passes the last write during the run, and so needs no second one.
+/// Detects whether the reads pick up numbers that the program generates itself, which could be mistaken for
+/// writes. A fault-free reference run decides that, but it is made only if there is a symptom:
+///  - A read shows a number twice, as when row ids coincide with the numbers of writes.
+///  - A write seems to arrive late, at a time that a slow internal counter would explain.
+///
+/// A fast counter needs no reference run: it passes the number of the last write during this run, which
+/// exposes it.
 void Execution::detect_own_numbers() {
   const history::ObservedVersions& observed = world_.history().observed_versions();
   if (!scenario_.programs.server || scenario::makes_messages(scenario_) || scenario::is_map(scenario_) ||
@@ -112,8 +116,9 @@ void Execution::detect_own_numbers() {
     world_.history().add(*ambiguity);
 }
 
-/// Most doubts end when a cluster without writes is as busy, or after a short watch. Only the others are
-/// worth a run with the same writes, and of the same age.
+/// Keeps observing the cluster while a check is undecided, for example about high traffic or growing resource
+/// usage. Most cases are resolved by a cheap reference run without writes and a short observation. Only the
+/// others get a reference run with the same writes and the same age, and up to `kMax` of observation.
 void Execution::rest() {
   constexpr Duration kMax = 5 * kMinute;
   if (scenario_.plan.limits.ending != scenario::RunEnding::full || recovery_.has_ended_early() ||
@@ -131,14 +136,16 @@ void Execution::rest() {
   }
 }
 
+/// Gives the checks a fault-free traffic measurement, if they need one for their final findings.
 void Execution::add_last_reference() {
   if (stepper_.is_interrupted() || follow_ups::is_follow_up(scenario_) || !world_.checks().need_reference())
     return;
   if (const auto fault_free = traffic_without_faults(false)) world_.history().add(*fault_free);
 }
 
-/// Returns nothing if a fault-free cluster does not run, or after an interruption. The survivors of a failure
-/// may take over the traffic of the dead nodes, so that cluster has all nodes that ever joined.
+/// Measures the traffic of a fault-free cluster. Returns nothing if that cluster does not run, or after an
+/// interruption. The reference cluster includes every node that ever joined, since surviving nodes may take
+/// over the traffic of dead ones.
 std::optional<history::FaultFreeReference> Execution::traffic_without_faults(bool has_writes) {
   NodeId joined = 0;
   for (NodeId node = 0; node < scenario_.cluster.nodes; ++node)
@@ -148,8 +155,8 @@ std::optional<history::FaultFreeReference> Execution::traffic_without_faults(boo
       .measured.traffic;
 }
 
-/// If clients saw nothing, the description is usually wrong. But a crash, another safety violation, or
-/// containers that do not serve explain that, too.
+/// Whether a finding explains why clients observed no write. Usually the cause is a wrong description, but it
+/// can also be a crash, another safety violation, or containers that violate an invariant and refuse writes.
 bool Execution::explains_empty_reads() {
   const metrics::ProgramResult& run_result = world_.run_result();
   const auto is_safety_violation = [](const checks::EvaluatedFinding& each) {
@@ -161,6 +168,7 @@ bool Execution::explains_empty_reads() {
           run_result.count_of(checks::kBroken) > 0);
 }
 
+/// Returns why the run stopped before its last phase, or nothing if it was completed.
 std::optional<std::string> Execution::why_broken_off() {
   if (stepper_.is_running()) return std::nullopt;
   return world_.run_result().cut_short ? checks::why_cut_short(world_.run_result()) : "the run ended early";

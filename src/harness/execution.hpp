@@ -1,6 +1,7 @@
 #pragma once
 
-// The life of one cluster, from its start to its result. `Execution::run` lists the phases.
+// One execution of a scenario on one cluster, from starting the nodes to the result. `Execution::run` lists
+// the phases.
 
 #include <optional>
 
@@ -14,16 +15,17 @@ namespace hearsay::harness {
 
 class Execution {
  public:
-  /// See ProgramWorld for the arguments.
+  /// See `ProgramWorld` for the arguments.
   Execution(const scenario::Scenario& scenario, engine::Observer& observer, Transcript* transcript);
 
   /// Runs all phases. Throws CannotRun if the cluster does not form.
   ExecutionResult run();
 
-  // ---- A reference run has other phases, which it builds from these. See reference_run.hpp.
+  // ---- Building blocks for reference runs, which have different phases. See reference_run.hpp.
 
-  /// Starts all nodes, waits until the cluster has formed, and lets it idle for `idle`. If it does not form,
-  /// the description is probably wrong, so this throws CannotRun, unless a node has crashed or failed.
+  /// Starts all nodes, waits until the cluster has formed, and lets it idle for `idle`. If the cluster does
+  /// not form, the description is probably wrong, so this throws `CannotRun`. But if a node has crashed or a
+  /// check has failed by then, the run stops with that finding instead.
   void start(Duration idle);
 
   ProgramWorld& world() { return world_; }

@@ -19,7 +19,8 @@
 namespace hearsay::harness {
 namespace {
 
-/// The program's own error is a likelier cause than the description, so it comes first.
+/// Prefixes the message `why` with the error lines that the program logged, if there are any. They are a
+/// likelier cause than the description, so they come first.
 std::string with_error_line(const std::string& why, const checks::Logged& logged) {
   metrics::Finding failure;
   checks::add_quote(logged, failure);
@@ -29,7 +30,8 @@ std::string with_error_line(const std::string& why, const checks::Logged& logged
   return text + "\nIn that run, " + why;
 }
 
-/// Runs one cluster, and completes its result, or the message of its error.
+/// Executes a full run or a reference run. Adds the effort and the logged errors to the result, or the likely
+/// causes to a `CannotRun`.
 ExecutionResult execute(const scenario::Scenario& scenario, engine::Observer& observer,
                         Transcript* transcript) {
   Execution execution(scenario, observer, transcript);
@@ -64,7 +66,7 @@ ExecutionResult execute(const scenario::Scenario& scenario, engine::Observer& ob
   }
 }
 
-/// Passes on nothing but an interruption and the progress.
+/// Forwards only progress and the check for an interruption to another observer.
 class ProgressOnlyObserver final : public engine::Observer {
  public:
   explicit ProgressOnlyObserver(engine::Observer& of_run) : outer_(&of_run) {}
@@ -89,7 +91,7 @@ ExecutionResult run_once(const scenario::Scenario& scenario, engine::Observer& o
   host::check_open_files();
   return made;
 } catch (...) {
-  host::check_open_files();  // It may be the cause.
+  host::check_open_files();  // If Hearsay has run out of file descriptors, report that as the cause.
   throw;
 }
 

@@ -1,6 +1,7 @@
 #pragma once
 
-// One start of a cluster: a whole run, or the measurement of a yardstick.
+// The result of one execution of a cluster, and the function that produces it. An execution is either a full
+// run, or a reference run that takes one measurement.
 
 #include <algorithm>
 #include <functional>
@@ -18,17 +19,20 @@
 
 namespace hearsay::harness {
 
+/// What a reference run has observed about the persistence of writes.
 struct UseOfDisk {
-  std::set<std::string> synced_files;  ///< These have changed, and a node has synced them.
-  bool serves_again;                   ///< After a restart of all nodes, one still shows a write.
+  std::set<std::string> synced_files;  ///< Files that changed and that a node synced.
+  bool serves_again;  ///< Whether some node still serves a write after all nodes have restarted.
 };
 
-/// A yardstick has the one that its limits ask for, unless it was broken off.
+/// The result of a reference run. Only the member that `RunLimits::reference_kind` selects is set, and none
+/// if the run ended early.
 struct Measurements {
   std::optional<history::FaultFreeReference> traffic = {};
   std::optional<NodeId> writers = {};
   std::optional<history::FaultFreeWrites> writes = {};
-  std::optional<history::Ambiguity> own_numbers = {};  ///< Its text is empty if the program has made none.
+  /// Evidence that the program generates numbers that look like writes. Its text is empty if there is none.
+  std::optional<history::Ambiguity> own_numbers = {};
   std::optional<UseOfDisk> disks = {};
 
   bool has_any() const { return traffic || writers || writes || own_numbers || disks; }
@@ -37,16 +41,20 @@ struct Measurements {
 struct ExecutionResult {
   metrics::Outcome outcome = {};
 
-  /// If no write was acknowledged, or no read showed anything: the error, should faults not be the reason.
+  /// The error to report if no write was acknowledged, or no read showed any, and faults turn out not to be
+  /// the cause. Otherwise empty.
   std::string why_nothing_observed = {};
   bool do_writes_fail = false;
   checks::Forgetting forgetting = checks::Forgetting::none;
-  std::optional<std::int64_t> later_date =
-      {};  ///< The run does not pass, and a certificate is valid only then.
+  /// Set if the run does not pass and a certificate is not yet valid: a date at which it is, in seconds since
+  /// 1970.
+  std::optional<std::int64_t> later_date = {};
 
-  std::string refusal = {};  ///< An answer has this in place of a result if its cluster did not form.
+  /// For a follow-up run that threw `CannotRun`, for example because its cluster did not form: the error. The
+  /// other members are then empty.
+  std::string refusal = {};
   Measurements measured = {};
-  Transcript transcript = {};  ///< It is empty in real time.
+  Transcript transcript = {};  ///< Empty in real time.
   checks::Logged logged = {};
 
   metrics::ProgramResult& run_result() {
@@ -58,15 +66,15 @@ inline bool has_lost_versions(const metrics::Outcome& outcome) {
   return std::ranges::contains(outcome.versions, kNever, &metrics::VersionRecord::committed);
 }
 
-/// Runs the programs of a scenario. In virtual time, it throws host::NotVirtual if a program cannot have
-/// that. Throws CannotRun if the cluster does not form.
+/// Executes a scenario once. If `is_virtual`, throws `host::NotVirtual` when a program cannot run in virtual
+/// time. Throws `CannotRun` if the cluster does not form.
 ExecutionResult run_once(const scenario::Scenario& scenario, engine::Observer& observer, bool is_virtual);
 
-/// Makes the run of a question. Tests pass a script.
+/// Executes one follow-up run. Tests substitute a function with scripted results.
 using RunOnce = std::function<ExecutionResult(const scenario::Scenario& scenario)>;
 
-/// These runs tell `observer` only their progress, and ask it only for an interruption. It must outlive the
-/// result.
+/// Returns a `RunOnce` whose runs use `observer` only to report progress and to check for an interruption.
+/// `observer` must outlive the returned function.
 RunOnce unobserved_runs(engine::Observer& observer, bool is_virtual);
 
 }  // namespace hearsay::harness

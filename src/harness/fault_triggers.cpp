@@ -10,7 +10,7 @@
 namespace hearsay::harness {
 namespace {
 
-/// So many of the nodes, in ascending order. 0 stands for all.
+/// Returns `count` randomly chosen elements of `nodes`, in ascending order. A `count` of 0 selects all.
 std::vector<NodeId> some_of(std::vector<NodeId> nodes, std::uint32_t count, const RandomKey& key) {
   if (count == 0 || count >= nodes.size()) return nodes;
   std::ranges::sort(nodes, {}, [&](NodeId node) { return key.block(node, 0, 0, 0); });
@@ -19,6 +19,7 @@ std::vector<NodeId> some_of(std::vector<NodeId> nodes, std::uint32_t count, cons
   return nodes;
 }
 
+/// Returns the last time at which a log line can trigger the fault, or kNever if there is no limit.
 Tick last_chance_of(const scenario::Fault& rule) {
   return !rule.when || rule.when->within == kNever ? kNever : rule.window.at + rule.when->within;
 }
@@ -70,7 +71,7 @@ bool FaultTriggers::may_open(Tick now, Tick end) const {
   });
 }
 
-/// A fault with roles asks for them again at each opening.
+/// A repeating fault queries the roles again before each opening, since they may have moved to other nodes.
 std::vector<FaultTriggers::Opening> FaultTriggers::take(Tick now, workload::Client& client) {
   std::vector<Opening> openings;
   std::erase_if(triggers_, [&](Trigger& trigger) {
@@ -92,7 +93,7 @@ std::vector<FaultTriggers::Opening> FaultTriggers::take(Tick now, workload::Clie
   return openings;
 }
 
-/// Nothing if some role has no node.
+/// Resolves the roles in a fault's selectors to nodes. Returns nothing if a selector matches no node.
 std::optional<metrics::RunLog::Step> FaultTriggers::step_of(const Trigger& trigger, Tick now,
                                                             const workload::Client& client) const {
   using Kind = scenario::Selector::Kind;

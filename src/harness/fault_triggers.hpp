@@ -1,6 +1,7 @@
 #pragma once
 
-// Opens the faults that wait for a line of a log, or for the roles of nodes.
+// Opens the faults that have a trigger: those that wait for a log line (`when`), and those that select their
+// nodes by role, so that the nodes must be queried first.
 
 #include <cstdint>
 #include <list>
@@ -22,33 +23,36 @@ class FaultTriggers {
   /// The scenario must outlive this object.
   explicit FaultTriggers(const scenario::Scenario& scenario) : scenario_(scenario) {}
 
-  /// From now on, it waits for those of these faults that need a cue. They have their times in the run.
+  /// Replaces the pending triggers with those of `faults`, whose windows must be in run time. Faults without
+  /// a trigger are ignored.
   void replace(const std::vector<scenario::Fault>& faults);
 
   void on_output(const history::LogLine& line);
 
-  /// When `take` next has something to do, besides after each answer of a node.
+  /// When `take` must next be called, or kNever. It must also be called after each response of a node.
   Tick next() const;
 
-  /// Whether some fault may still open until `end`. None waits for its line beyond the run's deadline.
+  /// Whether some fault may still open by `end`. A fault that waits for a log line counts until its `within`
+  /// has run out.
   bool may_open(Tick now, Tick end) const;
 
-  /// When the faults that have had their line, and those that have opened, are over for the first time.
+  /// The time by which the first opening of every fault that has been triggered so far is over; 0 if there is
+  /// none.
   Tick busy_until() const { return busy_until_; }
 
   struct Opening {
     metrics::RunLog::Step step;
-    std::uint64_t number;  ///< 0 is the first of its fault
+    std::uint64_t number;  ///< How often the same fault was triggered before.
   };
 
-  /// Asks for the roles that are due, and returns the faults that open now.
+  /// Queries the nodes for the roles that due faults need, and returns the faults that open now.
   std::vector<Opening> take(Tick now, workload::Client& client);
 
  private:
   struct Trigger {
     scenario::Fault rule;
     FaultId fault;
-    Tick due;  // kNever: it waits for its line
+    Tick due;  // When the fault opens; kNever while it waits for its log line.
     std::optional<scenario::Pattern> pattern = {};
     std::optional<faults::NodeSelection> on = {};
     std::map<NodeId, scenario::LineWindow> windows = {};

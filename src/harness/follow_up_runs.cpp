@@ -22,7 +22,7 @@ namespace {
 using scenario::ReferenceKind;
 using scenario::Scenario;
 
-/// All that a yardstick with a fixed seed depends on.
+/// Returns the cache key of a reference run with a fixed seed: everything that its measurement depends on.
 std::string identity_of(Scenario fault_free) {
   std::string text =
       fmt::format("{} {} {} {} {} {} {} {} {}\n", fault_free.plan.limits.name, fault_free.programs.workload,
@@ -32,7 +32,7 @@ std::string identity_of(Scenario fault_free) {
   text += fmt::format("{} {}\n", fault_free.plan.unused_numbers, workload::idle_time(fault_free));
   for (const std::string* command : scenario::commands_in(fault_free)) text += *command + '\n';
   if (!fault_free.written) return text;
-  // Neither "durable" nor "time" changes a run without faults.
+  // The keys `durable` and `time` are left out, since they do not change a fault-free run.
   for (const auto& [key, value] : scenario::keys_of(*fault_free.written))
     if ((scenario::is_of_program(key) || scenario::role_of(key) == scenario::KeyRole::network) &&
         key != "nodes.durable" && key != "nodes.time")
@@ -69,8 +69,8 @@ ExecutionResult FollowUpRuns::to(const Scenario& follow_up) {
   return execution;
 }
 
-/// A thread that needs the yardstick meanwhile waits for the answer. If the run has no measurement, the next
-/// call tries again.
+/// Returns a reference run from the process-wide cache, and executes it on a miss. Other threads that need
+/// the same run wait for it. If a run gives no measurement, the next call tries again.
 ExecutionResult FollowUpRuns::shared(const Scenario& reference_kind) {
   static std::mutex of_all;
   static std::map<std::string, std::pair<std::mutex, ExecutionResult>> all;
@@ -97,7 +97,7 @@ const checks::ControlResult& FollowUpRuns::control(const Scenario& parent, const
             .findings = std::move(run_result.findings)};
   answer->second.logged = std::move(execution.logged);
 
-  std::vector<FaultId> our_ids;  // by the id that a fault has in the other run
+  std::vector<FaultId> our_ids;  // Maps a fault's id in the control run to its id in `parent`.
   for (std::size_t id = kNoFault; id <= parent.faults.size(); ++id)
     if (!changes.first.contains(static_cast<FaultId>(id))) our_ids.push_back(static_cast<FaultId>(id));
   for (metrics::Finding& finding : result.findings)

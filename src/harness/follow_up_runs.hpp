@@ -1,6 +1,6 @@
 #pragma once
 
-// Makes the runs that answer questions, remembers them, and counts their work.
+// Executes the follow-up runs of follow_ups.hpp, caches their results, and counts their work.
 
 #include <map>
 #include <set>
@@ -19,25 +19,32 @@ class FollowUpRuns {
  public:
   explicit FollowUpRuns(RunOnce run) : run_(std::move(run)) {}
 
-  /// Takes a scenario from follow_ups.hpp. A yardstick with a fixed seed is measured once for all runs of the
-  /// process.
+  /// Executes `follow_up`, a scenario from follow_ups.hpp, and returns its result. Reference runs with a
+  /// fixed seed are executed only once per process, and their measurements are shared.
   ExecutionResult to(const scenario::Scenario& follow_up);
 
-  /// These two answer each question about `parent` once, so all calls must pass the same scenario. Their
-  /// findings name the faults by their places in it. A dead bootstrap node stays alive in the first.
+  /// Returns the control run of `parent` without the causes of `tolerances`. Each fault behind them is
+  /// removed, or changed so that a node that goes down keeps its address and files. A fault that killed the
+  /// bootstrap node is always removed.
+  ///
+  /// This function and `without_faults` cache their results by the changed faults alone, so all calls must
+  /// pass the same `parent`. The findings use the fault ids of `parent`.
   const checks::ControlResult& without_tolerances(const scenario::Scenario& parent,
                                                   std::span<const history::Tolerance> tolerances);
+  /// Returns the control run of `parent` without the faults `gone`.
   const checks::ControlResult& without_faults(const scenario::Scenario& parent,
                                               const std::set<FaultId>& gone);
 
-  /// The control runs that these two have made.
+  /// The control runs that `without_tolerances` and `without_faults` have made so far.
   std::vector<const checks::LoggedControl*> controls() const;
 
-  /// Adds the work and the waits that the answers have needed.
+  /// Adds the work of the follow-up runs to `run_result`, and the longest recovery period that a control run
+  /// needed.
   void report(metrics::ProgramResult& run_result) const;
 
  private:
-  /// The faults that a run lacks, and those that it has without their excuse.
+  /// The cache key of a control run: the faults that are removed, and those that are changed so that they
+  /// cause no tolerance.
   using Changes = std::pair<std::set<FaultId>, std::set<FaultId>>;
 
   ExecutionResult attempt(const scenario::Scenario& follow_up) const;

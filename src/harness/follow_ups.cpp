@@ -20,7 +20,8 @@ Scenario named(Scenario scenario, std::string_view name) {
   return scenario;
 }
 
-/// Nobody sees such a run, and it asks nothing that it can do without.
+/// Returns `scenario` as an internal follow-up run with `limits`: it keeps no logs, never stops for a
+/// debugger, has no traffic limit, and starts only indispensable follow-up runs.
 Scenario without_output(Scenario scenario, RunLimits limits) {
   limits.follow_up_level = FollowUpLevel::least;
   limits.writes_after_loss = false;
@@ -44,7 +45,8 @@ Scenario fault_free_scenario(const Scenario& parent, std::string_view name, Refe
   return made;
 }
 
-/// How long a server's run lasts with all its faults.
+/// Returns how long the load phase of `scenario` lasts. For servers, that includes the time until all faults
+/// have ended.
 Duration length_with_faults(const Scenario& scenario) {
   Duration length = scenario.run.length;
   if (!scenario.programs.server) return length;
@@ -53,10 +55,11 @@ Duration length_with_faults(const Scenario& scenario) {
   return outage ? std::max(length, outage->heals) : length;
 }
 
-/// Whole minutes let more runs share a yardstick.
+/// Rounds `time` up to the next whole minute, so that more runs can share one cached reference run.
 Duration next_minute(Duration time) { return (time / kMinute + 1) * kMinute; }
 
-/// The minimizer belongs to a search, so its runs judge as the search does.
+/// Returns `scenario` as a run of the minimizer. The minimizer works for a search, so its runs must be
+/// evaluated by the same rules as the search's runs.
 Scenario in_minimizer(Scenario scenario, RunLimits limits, std::string_view name,
                       FollowUpLevel follow_up_level) {
   limits.follow_up_level = follow_up_level;
@@ -126,7 +129,8 @@ Scenario fault_free_files(const Scenario& parent, bool has_writes) {
   made.seed = 1;
   made.publish.versions = kWrites;
   made.run.length = next_minute(length_with_faults(parent));
-  made.publish.interval = has_writes ? kSecond : kHour + made.run.length * 2;  // The run ends before a write.
+  // Without `has_writes`, the interval is so long that the run ends before the first write.
+  made.publish.interval = has_writes ? kSecond : kHour + made.run.length * 2;
   return made;
 }
 
@@ -166,7 +170,8 @@ Scenario longer_recovery_period(Scenario parent) {
   return named(std::move(parent), "longer_quiet");
 }
 
-/// The timed run has judged what faults without an end do in the long run.
+/// Faults without an end are closed soon after the last write, since the timed run has already checked their
+/// long-term effect.
 Scenario untimed(Scenario parent) {
   parent.clients.timed = false;
   parent.plan.limits.open_until = scenario::last_deadline(parent) - parent.publish.deadline + kSecond;

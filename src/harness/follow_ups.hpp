@@ -1,10 +1,11 @@
 #pragma once
 
-// All further runs that Hearsay makes of a scenario, and why.
+// The list of all follow-up runs, and the reason for each.
 //
-// A question is a scenario that differs from another one only in what it asks. Each function below takes the
-// scenario of the run that has left the question open, and returns the one that answers it. The work of that
-// run counts under the name of the function.
+// A follow-up run is a variation of a scenario that resolves something which an earlier run left open. Each
+// function below takes the scenario of that earlier run, and returns the scenario of the follow-up run. Its
+// comment gives the situation, and what the run finds out. The function also sets `RunLimits::name`, under
+// which the run's work is counted.
 
 #include <cstdint>
 #include <optional>
@@ -17,89 +18,102 @@ namespace hearsay::harness::follow_ups {
 
 using scenario::Scenario;
 
-/// Whether a run is itself a follow-up run. It then starts only those that it cannot do without.
+/// Whether a run is itself a follow-up run. Such a run starts only the follow-up runs that it cannot do
+/// without.
 inline bool is_follow_up(const Scenario& scenario) {
   return scenario.plan.limits.follow_up_level == scenario::FollowUpLevel::least;
 }
 
-// ---- Yardsticks have no faults. A run asks for most of them while its cluster is still up, since the answer
-// ---- decides how long it watches (execution.cpp).
+// ---- Reference runs have no faults, and show what is normal for the program. Most are started while the
+// main run's cluster is still up, since their result decides how long that run continues (execution.cpp).
 
-/// Is the traffic a storm, or does a node grow? The cluster has this size and the same links. It has either
-/// no writes, or the same ones and at least the age that ours has at this time of its run.
+/// The traffic or resource usage seems high: what is it without faults? The reference cluster has `nodes`
+/// nodes and the same network. If `has_writes`, it gets the same writes, and runs until it is at least as old
+/// as the parent's cluster is at run time `age`.
 Scenario fault_free_traffic(const Scenario& parent, NodeId nodes, bool has_writes, Duration age,
                             std::optional<std::uint64_t> budget = {});
 
-/// A node refuses writes. How many nodes take one at all?
+/// A node refuses writes after the faults: how many nodes accept writes without faults?
 Scenario fault_free_writers(const Scenario& parent);
 
-/// New writes are lost or slow. Where do they arrive within this wait, and how soon?
+/// Writes after the faults are lost or slow: without faults, where do they arrive within `wait`, and how
+/// fast?
 Scenario fault_free_writes(const Scenario& parent, Duration wait);
 
-/// A write shows late, or twice. Has the program made such a number itself by this time?
+/// A read shows a write late, or twice: does the program generate such numbers itself by the time `until`?
+/// Clients write only larger numbers in this run.
 Scenario fault_free_numbers(const Scenario& parent, Tick until);
 
-/// A restart has lost writes. Do the nodes serve any again after a restart, and which files do they sync?
+/// Writes were lost in a restart: do the nodes serve any write after all have restarted, and which files do
+/// they sync?
 Scenario fault_free_files(const Scenario& parent, bool has_writes);
 
-/// Clients have seen nothing. Is the description wrong, or are the faults to blame?
+/// Clients observed no write: is the description wrong, or are the faults the cause?
 Scenario fault_free_reads(const Scenario& parent);
 
-// ---- Controls test a cause under the same seed, and last as long as the run with all faults.
+// ---- Control runs test a suspected cause. They have the same seed, and last as long as the run with all
+// faults.
 
-/// Does a finding need its excuse (`without_tolerance`), or the faults that it blames
-/// (`without_attributed_faults`)? The `harmless` faults stay, but a node that goes down keeps its address and
-/// its files. The run without any fault also shows which lines of a log come only with a failure.
+/// A finding is tolerated: does it disappear without the faults that it is tolerated for? The faults `gone`
+/// are removed. The faults `harmless` stay, but a node that they take down keeps its address and its files.
 Scenario without_tolerance(const Scenario& parent, const std::set<FaultId>& gone,
                            const std::set<FaultId>& harmless);
+/// A finding is attributed to the faults `gone`: does it disappear without them? With all faults removed,
+/// this run also shows which log lines occur only in the failing run.
 Scenario without_attributed_faults(const Scenario& parent, const std::set<FaultId>& gone);
 
-// ---- A finished run leaves these open (seed_runner.cpp). The answer to the first three may stand in for it.
+// ---- Runs after the main run has finished (seed_runner.cpp). Each of the first three may replace the main
+// run as the reported one.
 
-/// A Maelstrom program lacks writes. Is it only slow? It gets as long as in a timed run.
+/// A Maelstrom program is missing writes: is it only slow? This run waits as long as a timed run would.
 Scenario longer_recovery_period(Scenario parent);
 
-/// Reads that measure latency may make a Maelstrom program converge. Does it pass without them?
+/// The frequent reads that measure latency may help a Maelstrom program to converge: does it pass without
+/// them?
 Scenario untimed(Scenario parent);
 
-/// Nothing shows that the nodes store their writes. Does the run pass with durable = false?
+/// There is no evidence that the nodes persist their writes: does the run pass with `durable = false`?
 Scenario in_memory(Scenario parent);
 
-/// A certificate is not yet valid. Does the run pass at this date?
+/// A certificate is not yet valid: does the run pass if the clocks start at `date`, in seconds since 1970?
 Scenario later_date(Scenario parent, std::int64_t date);
 
-/// Does the failure repeat exactly? The same run also gives logs, or stops for a debugger.
+/// Does the failure reproduce exactly under the same seed? A replay is also used to write logs, or to stop
+/// for a debugger.
 Scenario replay(Scenario parent);
 
-/// Where was the program when it crashed or hung? The run ends after the last of these.
+/// Where was the program when it crashed or hung? This run captures a stack for each of `ends`, and stops
+/// after the last one.
 Scenario stacks(Scenario parent, std::vector<scenario::TracedExit> ends, bool has_hang);
 
 // ---- A search confirms each new failure (search/confirm.cpp).
 
-/// Does it come without an early end, too?
+/// The failing run ended early: does the failure also occur in a run of full length?
 Scenario full_ending(Scenario parent);
 
-/// Does this node outlast the full bound of a hang, or does it only compute long?
+/// `node` exceeded a shortened hang timeout: does it also exceed the full `hangs_after`, or is it only slow?
 Scenario confirm_hang(Scenario parent, NodeId node);
 
-/// Does time mend it? The scenario has the longer quiet time already.
+/// Does the cluster recover if it gets more time? The caller has already lengthened the recovery period.
 Scenario longer_wait(Scenario parent);
 
-/// Is it an earlier bug? The scenario has milder faults already (search/mildest_faults.cpp).
+/// Is the failure a bug that was found before? The caller has already made the faults milder
+/// (search/mildest_faults.cpp).
 Scenario milder_faults(Scenario parent);
 
 // ---- The minimizer and the report vary a failing scenario (triage/shrink.cpp, passing_run.cpp).
 
-/// Which failure is to be shrunk?
+/// The unchanged scenario: which failure does it show, for the minimizer to preserve?
 Scenario original(Scenario failing);
 
-/// Does a smaller scenario still show the failure that these limits want?
+/// Does a smaller scenario still show the failure `limits.wanted`?
 Scenario candidate(Scenario smaller, scenario::RunLimits limits);
 
-/// What is the story of the smallest one? A hang of a server has `limits` that end the run there.
+/// Runs the minimized scenario to get the explanation for the report. If the failure is a hang of a server,
+/// `limits` ends the run at that hang.
 Scenario smallest(Scenario found, scenario::RunLimits limits = {});
 
-/// Does a similar scenario pass, so that the report can show where the two runs part?
+/// Does a similar scenario pass, so that the report can show where the two runs diverge?
 Scenario nearest_pass(Scenario similar, bool has_short_hangs);
 
 }  // namespace hearsay::harness::follow_ups

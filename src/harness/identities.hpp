@@ -1,7 +1,7 @@
 #pragma once
 
-// The names that nodes make up for themselves, such as public keys. A node may have another one in each
-// incarnation.
+// The identities that nodes generate for themselves, such as public keys or random ids. A node may have a
+// different identity in each incarnation.
 
 #include <map>
 #include <optional>
@@ -15,10 +15,10 @@ namespace hearsay::harness {
 
 class Identities {
  public:
-  /// The node has started, and has not told its identity yet.
+  /// Records that the node has started, and has not reported its identity yet.
   void await(NodeId node) { awaited_.insert(node); }
 
-  /// The node has gone down, so it has its last identity.
+  /// Stops waiting for the identity of a node that has gone down. Its last known identity remains valid.
   void give_up(NodeId node) { awaited_.erase(node); }
 
   void add(NodeId node, const std::string& identity) {
@@ -29,7 +29,7 @@ class Identities {
 
   bool is_awaited(NodeId node) const { return awaited_.contains(node); }
 
-  /// It is empty if the node has never told one.
+  /// Returns the node's most recent identity, or an empty string if it has never reported one.
   std::string last_of(NodeId node) const { return last_.contains(node) ? last_.at(node) : ""; }
 
   std::optional<NodeId> owner_of(std::string_view identity) const {
@@ -37,7 +37,7 @@ class Identities {
     return found == owners_.end() ? std::nullopt : std::optional(found->second);
   }
 
-  /// Whether a node had this identity, and has another one now.
+  /// Whether `identity` belonged to a node that has a different one now.
   bool is_earlier(std::string_view identity) const {
     const std::optional<NodeId> owner = owner_of(identity);
     return owner && last_.at(*owner) != identity;

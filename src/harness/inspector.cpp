@@ -17,7 +17,7 @@
 namespace hearsay::harness {
 namespace {
 
-/// Waits briefly for a letter of standard input. Returns whether its line, or the input, has ended.
+/// Waits briefly for one character on standard input. Returns true on a newline or at the end of the input.
 bool user_continues() {
   constexpr int kMilliseconds = 10;
   pollfd input = {STDIN_FILENO, POLLIN, 0};
@@ -25,7 +25,7 @@ bool user_continues() {
   return poll(&input, 1, kMilliseconds) > 0 && (read(STDIN_FILENO, &letter, 1) <= 0 || letter == '\n');
 }
 
-/// Masks the fields of the history that come from nodes.
+/// Masks secrets in a history of JSON lines, but only in the fields whose text comes from nodes.
 std::string masked_history(std::string_view history, const SecretMask& mask) {
   std::string masked;
   for (const auto each : std::views::split(history, '\n')) {
@@ -39,7 +39,8 @@ std::string masked_history(std::string_view history, const SecretMask& mask) {
   return masked;
 }
 
-/// Reports, pages and saved files take the data of nodes from the run log. No check reads it.
+/// Masks secrets in all node data of the run log, from which reports, HTML pages and saved files quote. This
+/// cannot affect a verdict, since no check reads the run log.
 void mask_run_log(metrics::RunLog& log) {
   const SecretMask mask = secret_mask();
   if (mask.is_empty()) return;
@@ -95,8 +96,8 @@ bool Inspector::has_space(std::size_t& used, std::size_t more) {
 }
 
 std::uint64_t Inspector::add(Message message) {
-  const std::size_t written =
-      (run_log_ && run_log_->has_packets ? 2 : 1) * message.body.size();  // as hex digits
+  // Packets are saved as hex digits.
+  const std::size_t written = (run_log_ && run_log_->has_packets ? 2 : 1) * message.body.size();
   if (!has_space(bytes_of_messages_, sizeof message + written + sizeof(Version) * message.versions.size()))
     return 0;
   run_log_->messages.push_back(std::move(message));

@@ -1,7 +1,7 @@
 #pragma once
 
-// Lets the user look into a run, if the scenario asks for that: keeps its run log, and stops it for a
-// debugger.
+// Debugging support for a run, if the scenario asks for it. `Inspector` records the run log
+// (`metrics::RunLog`: messages, log lines, requests and so on), and stops the run for a debugger.
 
 #include <cstddef>
 #include <cstdint>
@@ -25,16 +25,18 @@ class Inspector {
  public:
   using Message = metrics::RunLog::Message;
 
-  /// `programs` returns the program of each node; null: the node is down.
+  /// `programs` returns the program of each node, or null for a node that is down.
   Inspector(const scenario::Scenario& scenario, std::function<std::vector<host::Node*>()> programs);
 
-  /// If not, nothing is kept, and callers need not prepare arguments.
+  /// Whether a run log is kept. If not, the `add` functions do nothing, and callers can skip building their
+  /// arguments.
   bool is_on() const { return run_log_ != nullptr; }
 
-  /// Time 0 is now. So far, times counted from the start.
+  /// Makes cluster time `now` the run's time 0, and shifts the times that were recorded so far.
   void begin(Tick now);
 
-  /// Returns the number of the message; 0 if it is not kept. Call `ended` later, unless it has its end.
+  /// Records a message, and returns its number, or 0 if it is not kept. Unless `message` already says how it
+  /// ended, pass that number to `ended` later.
   std::uint64_t add(Message message);
   void ended(std::uint64_t number, Tick now, Message::End end, FaultId fault = kNoFault);
 
@@ -45,24 +47,25 @@ class Inspector {
   void add(metrics::RunLog::Start start);
   void add(const metrics::ResourceUsage& usage);
 
-  /// Notes the record if it begins or ends a life of a node, or belongs to the schedule.
+  /// Records a history event if it starts or ends an incarnation, makes a node ready, or belongs to the run's
+  /// schedule of rounds and writes.
   void follow(const history::HistoryEvent& record);
 
-  /// The inspector must be on.
+  /// `add_stacks` and `add_files` require `is_on()`.
   void add_stacks(NodeId node, std::vector<std::string> lines) { run_log_->stacks[node] = std::move(lines); }
   void add_files(NodeId node, std::string list) { run_log_->files[node] = std::move(list); }
 
-  /// The run log is then one of packets.
+  /// Appends to the packet capture, and marks the messages of the run log as packets.
   void add_to_pcap(const std::string& bytes);
 
-  /// Call this before nodes work. If the stop has come, says how to attach a debugger, and waits for the
-  /// user. Throws host::Abandoned if the user interrupts.
+  /// If the debugger stop is due, prints how to attach a debugger, and waits for the user to press Enter.
+  /// Call this before the programs run. Throws `host::Abandoned` if the user interrupts.
   void stop_if_due(Tick now);
 
-  /// The time of the stop; kNever: it has none, or is over.
+  /// The run time of the debugger stop; kNever if there is none, it has passed, or it waits for a message.
   Tick next() const { return has_begun_ && stop_ && stop_->message == 0 ? stop_->at : kNever; }
 
-  /// Null unless the scenario asks for it. `history` may be null.
+  /// Returns the run log with secrets masked, or null if none is kept. `history` may be null.
   std::shared_ptr<const metrics::RunLog> finish(const history::JsonLines* history);
 
  private:

@@ -44,12 +44,12 @@ void LoadPhase::play_round() {
   stepper_.step_until(kNever, [this] {
     follow_own_messages();
     if (world_.generator().awaits_messages() && !world_.is_settling()) return kNever;
-    const Tick end = earliest_end();  // This may raise `last_`.
+    const Tick end = earliest_end();  // A separate statement, since `earliest_end` may raise `last_`.
     return std::min(end, last_);
   });
 }
 
-/// Returns when the current round may end, unless something changes.
+/// Returns the time at which the current round may end as things stand now, or kNever if it must continue.
 Tick LoadPhase::earliest_end() {
   if (world_.is_settling()) return 0;
   if (const Tick triggered = world_.triggered_until(); triggered > 0) {
@@ -58,13 +58,15 @@ Tick LoadPhase::earliest_end() {
   }
   if (!world_.is_fault_free_until(last_)) return kNever;
   if (pace_.is_watched && world_.settles() != kNever) return lasts_until_;
-  if (pace_.is_watched)  // `last_` allows for nodes that are slow to restart.
+  // The cluster is not correct yet: wait one deadline beyond the last write or fault. `last_` alone would be
+  // too late, since it allows for nodes that are slow to restart.
+  if (pace_.is_watched)
     return std::min(last_, std::max({lasts_until_, writes_end_, world_.last_acted()})) +
            scenario_.publish.deadline;
   return world_.generator().is_done() && !world_.history().is_any_starting() ? lasts_until_ : kNever;
 }
 
-/// Moves the planned times that are later than `after`.
+/// Postpones by `pause` all planned times that are later than `after`.
 void LoadPhase::postpone(Tick after, Duration pause) {
   Tick expected_end = stepper_.expected_end();
   for (Tick* time : {&last_, &writes_end_, &lasts_until_, &fault_free_since_, &expected_end})
@@ -72,7 +74,8 @@ void LoadPhase::postpone(Tick after, Duration pause) {
   stepper_.set_expected_end(expected_end);
 }
 
-/// The last message of a program may come later than the scenario has planned its last write.
+/// Extends the phase for a program that generates its own writes, since its last one may come later than the
+/// scenario planned.
 void LoadPhase::follow_own_messages() {
   if (!scenario::makes_messages(scenario_)) return;
   writes_end_ = world_.generator().last_message();
@@ -82,7 +85,8 @@ void LoadPhase::follow_own_messages() {
   stepper_.set_expected_end(std::max(stepper_.expected_end(), writes_end_ + pace_.min_correct_time));
 }
 
-/// Waits until the next round begins in the schedule that this run follows.
+/// If this run follows the schedule of an earlier run (`RunPlan::follows`), waits until the next round began
+/// in that run.
 void LoadPhase::keep_to_schedule(std::size_t round) {
   const std::optional<Schedule>& schedule = scenario_.plan.follows;
   if (schedule && round < schedule->rounds.size() && now() < schedule->rounds[round])

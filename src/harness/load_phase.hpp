@@ -1,7 +1,7 @@
 #pragma once
 
 // The phase in which clients write and faults act. It consists of one or more rounds. Between two rounds the
-// cluster must recover, and all later times of the scenario move by the length of that wait.
+// cluster must recover, and all later times of the scenario are postponed by the length of that wait.
 
 #include <cstddef>
 
@@ -16,7 +16,8 @@ class LoadPhase {
 
   void run();
 
-  /// When the windows of the faults close. It may be later than the end of the run.
+  /// When the last fault window closes. For faults that repeat or never end, this may be after the end of the
+  /// run.
   Tick fault_free_since() const { return fault_free_since_; }
 
  private:
@@ -33,8 +34,8 @@ class LoadPhase {
   Recovery& recovery_;
   PhaseTiming pace_ = transport_of(scenario_).pace(scenario_);
   Tick writes_end_ = static_cast<Tick>(scenario_.publish.versions) * scenario_.publish.interval;
-  Tick lasts_until_ = 0;                            // The phase does not end before this time,
-  Tick last_ = scenario::last_deadline(scenario_);  // and not after this one.
+  Tick lasts_until_ = 0;                            // Earliest end of the phase.
+  Tick last_ = scenario::last_deadline(scenario_);  // Latest end of the phase.
   Tick fault_free_since_ = 0;
 };
 

@@ -35,14 +35,14 @@ void Log::begin(Tick now) {
 }
 
 void Log::add(Tick now, std::string_view line) {
-  constexpr std::size_t kKept = 4'000;  // enough for the stack traces of many threads
+  constexpr std::size_t kKept = 4'000;  // Lines; enough for the stack traces of many threads.
   if (last_.size() == kKept) last_.pop_front();
   last_.emplace_back(line.substr(0, host::kMaxWords));
   remark(now, line);
 }
 
-/// Returns whether the file has room for the line. A notice takes the place of the first one that is too
-/// much.
+/// Returns whether `line` should be written to the kept file, and counts its size. The first line beyond
+/// `kMaxFile` is replaced by a notice.
 bool Log::takes(std::string_view& line) {
   constexpr std::size_t kOfTime = 16;
   if (!file_.is_open() || bytes_ > kMaxFile) return false;
@@ -60,7 +60,7 @@ void Log::remark(Tick now, std::string_view text) {
 }
 
 void Log::follow(bool is_over, const std::function<void(std::string_view line)>& each) {
-  constexpr std::size_t kMaxLine = std::size_t{1} << 20;  // a longer one is split
+  constexpr std::size_t kMaxLine = std::size_t{1} << 20;  // Longer lines are split.
   if (source_.empty()) return;
   if (!reader_) reader_ = host::Descriptor(open(source_.c_str(), O_RDONLY | O_NONBLOCK | O_CLOEXEC));
   const auto end_line = [&] {

@@ -1,6 +1,7 @@
 #pragma once
 
-// What the program of a node logs, as timed lines.
+// The log of one node. It keeps the most recent lines for error messages, and optionally copies all lines to
+// a file for the user.
 
 #include <deque>
 #include <fstream>
@@ -18,15 +19,19 @@ namespace hearsay::harness {
 
 class Log {
  public:
-  static constexpr std::size_t kMaxFile = std::size_t{64} << 20;  ///< later lines are not written
+  /// Size limit of the file `Files::kept`. Later lines are dropped.
+  static constexpr std::size_t kMaxFile = std::size_t{64} << 20;
 
   struct Files {
-    std::string source = {};  ///< to which the program itself writes its log; empty: its lines come by `add`
-    /// It gets the lines of the source as they are, or else all lines with their times. Empty: no file does.
+    /// The file to which the program writes its log directly. If empty, the lines arrive through `add`.
+    std::string source = {};
+    /// The user's copy of the log, or empty for none. It gets the lines of `source` verbatim. Without a
+    /// `source`, it gets each line with a timestamp.
     std::string kept = {};
   };
 
-  /// Throws CannotRun if `kept` cannot be written. Only that file is masked.
+  /// Throws `CannotRun` if `files.kept` cannot be written. Secrets are masked in that file, but not in the
+  /// lines that are kept in memory.
   explicit Log(Files files);
   ~Log();
   Log(const Log&) = delete;
@@ -34,27 +39,31 @@ class Log {
 
   const std::string& source() const { return source_; }
 
-  /// The timed file counts times from this instant. Until it is known, lines wait. If it never is, they count
-  /// from the start.
+  /// Makes cluster time `now` the zero of the timestamps. Lines are buffered until this is called. If it
+  /// never is, the destructor writes them with cluster times.
   void begin(Tick now);
 
-  /// A line of the program, and a remark of Hearsay, which only the timed file gets.
+  /// Adds a line that the program has logged.
   void add(Tick now, std::string_view line);
+  /// Adds a note from Hearsay. It appears only in a kept file with timestamps.
   void remark(Tick now, std::string_view text);
 
-  /// Calls `each` with the new lines of the source; if `is_over`, also with a last one that has no end.
+  /// Calls `each` for every new line of `Files::source`. If `is_over`, a final line without a newline is
+  /// passed too.
   void follow(bool is_over, const std::function<void(std::string_view line)>& each);
 
-  /// The line that may say why the program ended, as the end of a sentence. Empty if there is none.
+  /// Returns "; its log ends: …" with the line that most likely says why the program exited, to append to a
+  /// message. Empty if there is no such line.
   std::string last_words() const;
 
-  /// The last lines, with the stack trace of a crash.
+  /// Returns the last lines of the log, including the stack trace of a crash.
   std::vector<std::string> end() const;
 
-  /// The last lines for an error, and the one with the reason whole: each on a new line, and indented.
+  /// Returns the last few lines to append to an error message, each formatted by `quoted_line`. The line that
+  /// `last_words` would choose is always included, and is not shortened.
   std::string tail() const;
 
-  /// Returns whether the kept file has all its lines.
+  /// Flushes the kept file. Returns false if a write to it has failed.
   bool flush();
 
  private:
@@ -64,7 +73,7 @@ class Log {
 
   std::string source_;
   host::Descriptor reader_;
-  std::string partial_;  // the last line of the source, without its end
+  std::string partial_;  // The incomplete last line of the source.
   std::ofstream file_;
   SecretMask mask_ = secret_mask();
   std::size_t bytes_ = 0;
@@ -73,7 +82,8 @@ class Log {
   std::deque<std::string> last_;
 };
 
-/// A line of a program as an error shows it: on a new line, indented, printable and short.
+/// Formats a line of program output for an error message: on a new line, indented, with secrets masked,
+/// printable, and cut to `max` bytes.
 std::string quoted_line(std::string_view line, std::size_t max = 200);
 
 }  // namespace hearsay::harness

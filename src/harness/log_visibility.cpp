@@ -14,8 +14,8 @@
 namespace hearsay::harness {
 namespace {
 
-/// Returns a handle for each of the server's standard output and error that is not the pipe that Hearsay
-/// reads.
+/// Returns handles for the server's standard output and standard error, except where they are the pipe that
+/// Hearsay reads.
 std::vector<host::Descriptor> redirected_outputs(host::Node& program) {
   struct stat ours = {};
   fstat(program.standard().output(), &ours);
@@ -50,7 +50,7 @@ void LogVisibility::observe(const history::HistoryEvent& record) {
   GroupLog& log = log_of(change->node);
   if (change->goes_down()) {
     ready_.erase(change->node);
-    // An open handle would keep the node's disk mounted.
+    // Close the handles now, since they would keep the node's disk mounted.
     log.has_written_a_file |=
         std::ranges::any_of(std::exchange(log.redirected[change->node], {}), is_file_with_data);
   }

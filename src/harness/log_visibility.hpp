@@ -1,7 +1,7 @@
 #pragma once
 
-// Decides whether Hearsay has seen the logs of the nodes. `forbid` proves nothing about a log that goes to a
-// file, or that waits in the buffer of a filter.
+// Decides whether Hearsay has seen the logs of the nodes. The check `forbid` proves nothing about a log that
+// goes to a file, or that is stuck in the buffer of a pipeline.
 
 #include <map>
 #include <optional>
@@ -16,10 +16,12 @@
 
 namespace hearsay::harness {
 
-/// The nodes of a group have one command, so the log of one node shows that all their logs are visible. A
-/// line counts if the server writes to Hearsay directly. If its output is redirected, only a line after the
-/// node is ready counts, because an earlier one may come from its start script. Output that goes to a file is
-/// never seen.
+/// Tracks visibility per group: its nodes share one command, so a line from any of them shows that all their
+/// logs are visible.
+///  - If the server writes directly to Hearsay's pipe, any line is proof.
+///  - If its output is redirected, only a line after the node became ready is, since earlier lines may come
+///    from a start script.
+///  - If its output goes to a file, the log is not visible.
 class LogVisibility final : public history::Observer {
  public:
   /// Both arguments must outlive this object.
@@ -33,17 +35,18 @@ class LogVisibility final : public history::Observer {
 
  private:
   struct GroupLog {
-    std::set<NodeId> nodes;  // that have been ready
+    std::set<NodeId> nodes;  // The group's nodes that have ever been ready.
     bool has_line = false;
     bool has_line_while_ready = false;
     bool is_redirected = false;
-    bool has_written_a_file = false;                             // in an incarnation that has ended
-    std::map<NodeId, std::vector<host::Descriptor>> redirected;  // the outputs of the nodes that are ready
+    bool has_written_a_file = false;  // Whether a past incarnation wrote its output to a file.
+    // Handles of the redirected outputs of each ready node.
+    std::map<NodeId, std::vector<host::Descriptor>> redirected;
   };
 
   const scenario::ProgramConfig& programs_;
   const Cluster& cluster_;
-  std::map<const scenario::Group*, GroupLog> logs_;  // Null stands for the nodes without a group.
+  std::map<const scenario::Group*, GroupLog> logs_;  // The null key is for nodes without a group.
   std::set<NodeId> ready_;
 };
 

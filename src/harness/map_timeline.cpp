@@ -1,6 +1,9 @@
-// Turns the reads of a map into learnings, so that the commit counter measures commits and staleness as it
-// does for models. Nobody sees the stamps of a program. So they follow the times of the writes, unless reads
-// show that an earlier one has won. No check rests on them.
+// Turns the reads of a key-value map into delivery events, so that the commit counter measures commits and
+// staleness as it does for the built-in nodes.
+//
+// The commit counter orders the writes to a key by their stamps, but Hearsay cannot see the timestamps that a
+// program uses. So it infers stamps: writes are ordered by their invocation time, unless reads show that an
+// earlier write has won. Only metrics use the inferred stamps; no check does.
 
 #include <fmt/format.h>
 
@@ -17,6 +20,8 @@ namespace {
 
 using history::Entries;
 
+/// Infers the stamps of the writes to one key, and derives each node's events for that key. A "span" is a
+/// series of consecutive reads of a node that showed the same values.
 class KeyTimeline {
  public:
   KeyTimeline(const history::History& history, const Entries::Key& key, std::vector<Stamp>& stamps)
@@ -29,7 +34,8 @@ class KeyTimeline {
       stamps_[index] = {observed_.write(index).asked, 0, Version{index} + 1};
       if (observed_.write(index).deletes) deletes_.push_back(index);
     }
-    if (history.lifecycles().are_owners()) return;  // One node has taken these writes in order.
+    // Only the key's owner accepts writes, so they are already in order.
+    if (history.lifecycles().are_owners()) return;
     for (int pass = 0; pass < 2; ++pass)
       for (NodeId node = 0; node < observed_.nodes(); ++node) order_by_reads(node);
     order_by_end();
@@ -38,7 +44,7 @@ class KeyTimeline {
   void add_events(NodeId node, std::vector<TimelineEvent>& all) const {
     const std::vector<Entries::Span>& spans = key_.spans[node];
     const std::vector<Entries::Read>& reads = entries_.reads(node);
-    std::vector<VersionIndex> held;  // the newest last
+    std::vector<VersionIndex> held;  // The versions that the node has had, oldest first.
     for (std::size_t i = 0; i < spans.size(); ++i) {
       const std::size_t first = spans[i].first;
       const Shown shown = spans[i].values.empty() ? deletes_in(node, i, held) : values_in(spans[i]);
@@ -52,7 +58,8 @@ class KeyTimeline {
       for (const auto& [read, slot] : shown) {
         if (!held.empty() && stamps_[slot] <= stamps_[held.back()]) continue;
         held.push_back(slot);
-        // A delete of an absent key changes nothing, so no finer read could show it sooner.
+        // Deleting an absent key has no visible effect, so more frequent reads could not have shown it
+        // sooner. It adds no latency uncertainty.
         const bool is_invisible = observed_.write(slot).deletes && (read > first || i == 0);
         const Tick earliest = is_invisible
                                   ? reads[read].at
@@ -64,13 +71,15 @@ class KeyTimeline {
   }
 
  private:
-  using Shown = std::vector<std::pair<std::size_t, VersionIndex>>;  // each with the read that showed it first
+  // Pairs of a read's index and a version that this read was the first to show.
+  using Shown = std::vector<std::pair<std::size_t, VersionIndex>>;
 
   static VersionIndex newest(const Shown& shown, std::size_t read) {
     return std::prev(std::ranges::upper_bound(shown, read, {}, &Shown::value_type::first))->second;
   }
 
-  /// A value that comes back does not win: the write after it is lost.
+  /// Raises the stamp of `winner` above that of `loser`. The exception is a value that was already visible
+  /// before `loser` was written: if that value reappears, it has not won, but `loser` has been lost.
   void let_win(VersionIndex winner, VersionIndex loser) {
     if (stamps_[loser] < stamps_[winner] || winner == loser) return;
     if (!observed_.write(winner).deletes && entries_.shown_before(winner, loser) != kNever) return;
@@ -83,8 +92,8 @@ class KeyTimeline {
     return end == deletes_.begin() ? std::nullopt : std::optional(*std::prev(end));
   }
 
-  /// What a read shows has won over what the node showed before, and over the writes that it has
-  /// acknowledged.
+  /// Orders writes by one node's reads. What a read shows has won over what the node showed before, and over
+  /// the writes that the node had acknowledged, within the same incarnation.
   void order_by_reads(NodeId node) {
     const std::vector<Entries::Span>& spans = key_.spans[node];
     const std::vector<Entries::Read>& reads = entries_.reads(node);
@@ -108,7 +117,7 @@ class KeyTimeline {
     }
   }
 
-  /// What all nodes serve in the end has won over all.
+  /// If all readable nodes serve the same value at the end, that value has won over all other writes.
   void order_by_end() {
     const std::vector<NodeId> nodes = history_.readable_nodes();
     if (nodes.empty()) return;
@@ -127,8 +136,9 @@ class KeyTimeline {
     return shown;
   }
 
-  /// No read tells which delete a node has. While the key is absent, it counts as having each one that has
-  /// begun, and is older than the next value that it shows.
+  /// Returns the deletes that a node is assumed to have during a span in which the key is absent. A read
+  /// cannot show which delete removed the key. So the node is credited with each delete that has been
+  /// invoked, and that is older than the next value that the node shows.
   Shown deletes_in(NodeId node, std::size_t span, const std::vector<VersionIndex>& held) const {
     const std::vector<Entries::Span>& spans = key_.spans[node];
     const std::vector<Entries::Read>& reads = entries_.reads(node);
@@ -156,7 +166,7 @@ class KeyTimeline {
   const history::ObservedVersions& observed_;
   const Entries& entries_;
   const Entries::Key& key_;
-  std::vector<Stamp>& stamps_;  // by slot
+  std::vector<Stamp>& stamps_;  // By version index.
   std::vector<VersionIndex> deletes_;
 };
 

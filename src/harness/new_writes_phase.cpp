@@ -16,7 +16,9 @@ void NewWritesPhase::run() {
   if (!needs_last_writes()) return;
   write_once();
   if (stepper_.is_running()) await_writers();
-  // `check` ignores a failure that its baseline has, so a lost version must not hide a mute cluster.
+  // Delivery is normally not tested after a failure, but lost or diverged writes are an exception. The
+  // command `check` ignores failures that its baseline has too, and such a failure must not hide a cluster
+  // that delivers nothing any more.
   const bool has_only_losses =
       scenario_.plan.limits.writes_after_loss &&
       std::ranges::all_of(checks::violations_in(world_.run_result()), [](const metrics::Finding& each) {
@@ -27,8 +29,9 @@ void NewWritesPhase::run() {
     repeat_workload();
 }
 
-/// A short ending has the last writes, too, unless the run wants another failure. Without faults, only an
-/// expectation asks for them.
+/// Whether this phase runs. Without faults, it runs only if an expectation needs it. After an early end, it
+/// runs only if the cluster had settled, and the run is not looking for an unrelated failure
+/// (`RunLimits::wanted`).
 bool NewWritesPhase::needs_last_writes() {
   if (!scenario::has_last_writes(scenario_)) return false;
   if (scenario_.faults.empty())
@@ -44,8 +47,8 @@ void NewWritesPhase::write_once() {
   stepper_.step_until(kNever, [this] { return world_.last_writes().tries() > 0 ? 0 : kNever; });
 }
 
-/// Some programs take writes only at a leader. So if a node refuses, a run without faults shows how many
-/// must take them.
+/// Waits until enough nodes accept a write. Some programs accept writes only at a leader, so if a node
+/// refuses, a reference run shows how many nodes are enough.
 void NewWritesPhase::await_writers() {
   const workload::LastWrites& writes = world_.last_writes();
   if (writes.accepting_nodes() >= writes.nodes() || scenario_.faults.empty()) return;
@@ -58,8 +61,10 @@ void NewWritesPhase::await_writers() {
   });
 }
 
-/// A short ending reports no warnings, so it measures no shares. Before a node is blamed, it gets a second,
-/// longer wait with Arrivals::kSample more writes. A search skips that once it has confirmed such a failure.
+/// Sends more writes, and checks that they are delivered. A run that ends early reports no warnings, so it
+/// does not measure which share of the writes arrives. Before a node is reported, it gets a second, longer
+/// wait with `Arrivals::kSample` more writes. A search skips the second wait once it has confirmed such a
+/// failure.
 void NewWritesPhase::repeat_workload() {
   constexpr std::uint64_t kMinWrites = 2;
   constexpr std::uint64_t kMaxWrites = 10;
@@ -68,7 +73,7 @@ void NewWritesPhase::repeat_workload() {
   const std::uint64_t of_workload =
       scenario_.publish.versions / std::max<NodeId>(world_.last_writes().accepting_nodes(), 1);
   const bool is_sampled = needs_all && has_sampled_delivery();
-  // The wait would repeat each write that is still on its way.
+  // Let the first writes arrive, since `await_arrivals` would retry each one that is still in flight.
   if (is_sampled) stepper_.step_until(now() + kSecond, [] { return kNever; });
   const auto writes = static_cast<std::uint32_t>(
       needs_all && !is_sampled ? std::clamp(of_workload, kMinWrites, kMaxWrites) : 1);
@@ -80,8 +85,8 @@ void NewWritesPhase::repeat_workload() {
   if (const checks::Shortfall first = shortfall();
       stepper_.is_running() && (!first.wrong.empty() || (first.lower && !recovery_.has_ended_early())))
     measure_fault_free_writes(wait);
-  // A server that is slow without faults, too, must not pass for a lossy one. No yardstick then tells the two
-  // apart, so the wait ends with five silent minutes.
+  // If the reference run misses writes too, it cannot distinguish a slow server from a lossy one. So the
+  // second wait then ends only after five minutes without an arrival.
   const bool seems_lossy = fault_free_writes_ && fault_free_writes_->loses_any &&
                            checks::promises_delivery(scenario_) &&
                            !world_.history().arrivals().misses().empty();
@@ -95,8 +100,8 @@ void NewWritesPhase::await_arrivals(Duration wait, std::uint32_t min_writes, boo
   if (!stepper_.is_running()) return;
   history::History& history = world_.history();
   stepper_.extend_budget((history.arrivals().wait() ? 8 : 2) * scenario_.clients.budget.value_or(0));
-  // In a map, a retry would overwrite the value that has broken the promise. But nodes that share a key
-  // overwrite each other, until they take turns.
+  // If a map must deliver every write, a retry would overwrite the evidence of a lost one. Retries are still
+  // needed if nodes share keys, since their writes overwrite each other until the nodes take turns.
   const bool share_keys = !scenario_.programs.owned && scenario_.publish.keys < scenario_.cluster.nodes;
   const bool retries = !scenario::is_map(scenario_) || share_keys || scenario_.faults.empty() ||
                        !checks::promises_delivery(scenario_);
@@ -111,23 +116,24 @@ void NewWritesPhase::await_arrivals(Duration wait, std::uint32_t min_writes, boo
   });
 }
 
-/// Returns how long the last writes may show this kind of finding. A search waits less for one that it has
-/// seen.
+/// Returns how long to wait before reporting a finding of this kind. The wait is shorter for a failure that
+/// earlier runs have already shown.
 Duration NewWritesPhase::timeout_for(const metrics::FindingKind& kind) {
   const Duration full =
       std::max(transport_of(scenario_).pace(scenario_).recovery_period, 2 * scenario_.publish.deadline);
   return std::min(full, time_to_count(kind).value_or(full));
 }
 
+/// Returns the shortened wait for a kind of finding that earlier runs have shown, or nothing for a new kind.
 std::optional<Duration> NewWritesPhase::time_to_count(const metrics::FindingKind& kind) {
   if (const auto& brief = scenario_.plan.short_wait; brief && brief->stems.contains(kind.name))
     return brief->length;
   return scenario_.plan.limits.time_to_count(kind.name);
 }
 
-/// Steady faults are part of the network. If no check has found anything under them, the workload has sampled
-/// the delivery already, and one more write of each node is enough. A scenario that asks for the check gets
-/// the whole sample.
+/// Whether the load phase has already tested delivery, so that one more write per node is enough. That holds
+/// if all faults are steady (`faults::is_steady`), and no check has found anything. A scenario with an
+/// explicit expectation on delivery always gets the full number of writes.
 bool NewWritesPhase::has_sampled_delivery() {
   const auto is_steady = [this](const scenario::Fault& each) { return faults::is_steady(each, scenario_); };
   const scenario::Expectation* const asked = expectation_on(checks::kUndelivered, scenario_);
@@ -137,8 +143,9 @@ bool NewWritesPhase::has_sampled_delivery() {
          std::ranges::all_of(scenario_.faults, is_steady);
 }
 
-/// Measures how long writes take without faults, if the last writes were slow. The first measurement is
-/// cheap, since all runs share it.
+/// If the new writes were slow, measures their delay without faults. The traffic reference run comes first,
+/// since it is cached across runs. The reference run with this seed follows only if the delay still looks
+/// long.
 void NewWritesPhase::compare_delay(Duration wait) {
   const history::Arrivals::Delay& delay = world_.history().arrivals().longest_delay();
   if (!delay.is_long_beside(0)) return;

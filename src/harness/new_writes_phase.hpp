@@ -1,7 +1,8 @@
 #pragma once
 
-// The last phase of a run: after the faults, clients write to each node again, and the writes must arrive. If
-// a node refuses a write, or if writes are lost or slow, a fault-free run shows what is normal for the
+// The last phase of a run: after the faults, clients write to each node again, and these writes must be
+// accepted and delivered. The code also calls them the "last writes" (`workload::LastWrites`). If a node
+// refuses a write, or if writes are lost or slow, a fault-free reference run shows what is normal for the
 // program.
 
 #include <cstdint>
@@ -24,13 +25,14 @@ class NewWritesPhase {
 
   void run();
 
-  // A fault-free run uses only these two parts of `run`.
+  // ---- The two parts of `run` that a reference run uses, too.
 
   /// Sends one write to each node.
   void write_once();
 
-  /// Sends at least `min_writes` to each node, and waits for them to arrive. A node may batch its writes or
-  /// work off a queue, so the wait continues until half of `wait` has passed without a write or an arrival.
+  /// Sends at least `min_writes` writes to each node, and waits up to `wait` for them to arrive. A node may
+  /// batch writes or work through a queue, so the wait is extended until half of `wait` has passed without a
+  /// write or an arrival. Unless `needs_all`, each node need only show one write of each other node.
   void await_arrivals(Duration wait, std::uint32_t min_writes, bool needs_all);
 
  private:

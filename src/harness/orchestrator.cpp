@@ -25,7 +25,7 @@ bool Orchestrator::puts_off(NodeId node) {
   return true;
 }
 
-/// Nobody waits for a node that joins late.
+/// Whether all dependencies of a node are met. Dependencies on nodes that have yet to join late are ignored.
 bool Orchestrator::may_start(NodeId node) const {
   for (const std::string& group : cluster_.server(node).after)
     for (NodeId other = 0; other < cluster_.nodes(); ++other)
@@ -63,7 +63,8 @@ bool Orchestrator::supervises(NodeId node, const ProcessExit& exit) const {
   return exit.by != ProcessExit::Cause::breach && !exit.is_crash() && !exit.could_not_start();
 }
 
-/// As in Docker, the pause doubles with each exit, unless the program has run for ten seconds.
+/// As in Docker, the restart delay doubles with each exit, and is reset once the program has run for ten
+/// seconds.
 bool Orchestrator::plan_restart(NodeId node, const ProcessExit& exit) {
   constexpr Duration kMin = 100 * kMillisecond;
   constexpr Duration kMax = 10 * kSecond;
@@ -71,7 +72,8 @@ bool Orchestrator::plan_restart(NodeId node, const ProcessExit& exit) {
   Backoff& backoff = backoffs_[node];
   backoff.pause = cluster_.now() >= backoff.started + kMax ? kMin : std::clamp(2 * backoff.pause, kMin, kMax);
   ++backoff.count;
-  // The node may have exited because Hearsay starts its peer later. That must not use up a limited policy.
+  // The node may have exited only because Hearsay starts its peer later. That must not use up a limited
+  // number of restarts, so the restart waits for the last staggered start.
   const bool is_limited = cluster_.server(node).max_restarts > 0;
   backoff.started = std::max(cluster_.now(), is_limited ? staggered_until_ : 0) + backoff.pause;
   restarts_[node] = {backoff.started, true};

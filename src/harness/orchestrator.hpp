@@ -1,7 +1,8 @@
 #pragma once
 
-// Says when servers start without a fault: in the order that "after" gives, and again by their restart
-// policy. A node also waits for each identity that it needs to start. All times are those of the machines.
+// Decides when servers start, other than by a fault, as a container orchestrator would. A node waits for the
+// groups in its `after`, for its container's dependencies, and for the identities that its configuration
+// refers to. After an exit, its restart policy applies. All times are cluster times (`Cluster::now`).
 
 #include <algorithm>
 #include <map>
@@ -15,36 +16,40 @@ namespace hearsay::harness {
 
 class Orchestrator {
  public:
-  /// All must outlive it.
+  /// All arguments must outlive this object.
   Orchestrator(const scenario::ProgramConfig& programs, const Cluster& cluster,
                const history::History& history)
       : programs_(programs), cluster_(cluster), history_(history) {}
 
-  /// Returns false if the node waits for no group and no identity. Else it starts `delay` after they are
-  /// there. Throws CannotRun if it needs its own identity.
+  /// Holds back the node's first start if it depends on other nodes, and returns whether it did. `take`
+  /// releases the start, with `delay`, once the dependencies are met. Throws `CannotRun` if the node needs
+  /// its own identity to start.
   bool delays_start(NodeId node, Duration delay);
 
-  /// Returns false if the node can start now. Else it starts once the identities that it needs are known.
+  /// Holds back a start while an identity that the node needs is unknown, and returns whether it did. `take`
+  /// releases the start once all are known.
   bool puts_off(NodeId node);
 
-  /// Whether a policy covers this end of a program, so that it is no crash.
+  /// Whether this exit is expected, and so is not a crash: the restart policy covers it, or a job has
+  /// finished.
   bool supervises(NodeId node, const ProcessExit& exit) const;
 
-  /// The program has had such an end. Returns whether it starts again.
+  /// After an exit that `supervises` accepts, schedules a restart if the policy calls for one. Returns
+  /// whether it did.
   bool plan_restart(NodeId node, const ProcessExit& exit);
 
-  /// Hearsay has put off the first start of some node until this time.
+  /// Records that Hearsay has delayed the start of some node until `at`.
   void note_staggered_start(Tick at) { staggered_until_ = std::max(staggered_until_, at); }
 
-  /// A fault has taken the node down. As after `docker start`, the limit of its policy counts anew.
+  /// Resets the node's restart count, as `docker start` does. Call this when a fault takes the node down.
   void forget_exits(NodeId node) { backoffs_[node].count = 0; }
 
   bool has_restarts() const { return !restarts_.empty(); }
   bool will_restart(NodeId node) const { return restarts_.contains(node); }
-  /// Returns whether it would have.
+  /// Cancels the node's pending restart, and returns whether there was one.
   bool cancel_restart(NodeId node) { return restarts_.erase(node) > 0; }
 
-  /// When a restart is next due; kNever: none is.
+  /// When the next restart is due, or kNever.
   Tick next() const;
 
   struct Start {
@@ -53,7 +58,7 @@ class Orchestrator {
     bool is_restart;
   };
 
-  /// A start that is due now.
+  /// Removes and returns a start that is due now, if there is one.
   std::optional<Start> take();
 
  private:

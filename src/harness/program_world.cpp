@@ -24,8 +24,8 @@ Cluster::Options options_of(const scenario::Scenario& scenario, engine::Observer
   for (const scenario::Fault& fault : scenario.faults) {
     const faults::Takedown takedown = faults::takedown_in(fault).value_or(faults::Takedown{});
     options.traps_all_writes |= takedown.is_busy;
-    options.traps_files |=
-        takedown.moves || fault.effect == scenario::Effect::misleads;  // /etc/hosts changes
+    // These faults change /etc/hosts.
+    options.traps_files |= takedown.moves || fault.effect == scenario::Effect::misleads;
     options.may_lose_power |=
         takedown.how == faults::Takedown::Mode::power_off && !takedown.wipe && fault.has(faults::kRestart);
   }
@@ -93,7 +93,8 @@ void ProgramWorld::begin() {
 
 // ---- Time passes.
 
-/// The order is that of the engine: faults act, messages arrive, nodes work, and clients write.
+/// The order within an instant matches the engine's: faults act, messages arrive, nodes run, and clients
+/// write.
 void ProgramWorld::step(Tick until) {
   faults::FaultLayer& faults = network_.faults();
   const bool has_begun = history_.has_begun();
@@ -126,7 +127,8 @@ void ProgramWorld::step(Tick until) {
   take_sample();
 }
 
-/// The limit of a fault holds for all its openings together.
+/// Opens the faults whose trigger has fired. A fault's `limit` applies to all its openings together, so
+/// earlier hits are subtracted.
 void ProgramWorld::open_triggered() {
   for (const auto& [step, number] : triggers_.take(now(), client())) {
     scenario::Fault rule = faults::rule_of(step, scenario_);
@@ -152,7 +154,8 @@ void ProgramWorld::begin_stability_window() {
   take_sample();
 }
 
-/// Looking costs time, so it happens only while a stretch can end the run or an excuse.
+/// Samples the checks. That is expensive, so it happens only while a stability window could end the run or a
+/// tolerance.
 void ProgramWorld::take_sample() {
   const bool may_end_tolerance = history_.tolerances().may_end();
   if (history_.phase().phase >= Phase::end || (!is_in_stability_window_ && !may_end_tolerance)) return;
@@ -166,6 +169,7 @@ void ProgramWorld::note_done() {
   if (history_.phase().phase == Phase::load) history_.add(PhaseChange{now(), Phase::done});
 }
 
+/// Records in the history which links the partitions have cut or restored since the last call.
 void ProgramWorld::note_cuts() {
   for (NodeId one = 0; one < cluster_.nodes(); ++one)
     for (NodeId other = 0; other < one; ++other) {
@@ -176,7 +180,7 @@ void ProgramWorld::note_cuts() {
   next_cuts_ = network_.faults().next_window(now());
 }
 
-/// Only the checks of servers need to know when faults act.
+/// Records in the history when the set of open faults changes. Only the checks of servers need that.
 void ProgramWorld::note_windows() {
   if (!scenario_.programs.server) return;
   next_window_ = network_.faults().next_window(now());
@@ -187,6 +191,7 @@ void ProgramWorld::note_windows() {
   history_.add(open);
 }
 
+/// Adds the traffic of the round that is ending to the measurements of traffic that was exposed to faults.
 void ProgramWorld::count_exposed_traffic() {
   const std::optional<Sent> before = std::exchange(sent_before_round_, {});
   if (!before) return;
@@ -221,7 +226,7 @@ void ProgramWorld::replace_faults(const std::vector<scenario::Fault>& faults) {
   history_.add(history::InstantEnd{now()});
 }
 
-/// Until the end of the round.
+/// Adds the fault windows up to the end of the current round to the event log and the run log.
 void ProgramWorld::add_windows() {
   Tick end = deadline_;
   for (const scenario::Fault& fault : ahead_)
@@ -263,12 +268,14 @@ Duration ProgramWorld::begin_round() {
   return pause;
 }
 
+/// Whether some node is starting, leaving, waiting for a restart, or unresponsive.
 bool ProgramWorld::misses_a_node() const {
   return history_.is_any_starting() || has_departures() || control_.orchestrator().has_restarts() ||
          transport_->client().misses_a_node();
 }
 
-/// A version that was just written need not have spread.
+/// Whether all nodes are available and no check has an open failure. Failures about a write of the last
+/// `kToSpread` are ignored, since that write may still be spreading.
 bool ProgramWorld::is_correct() const {
   constexpr Duration kToSpread = 10 * kSecond;
   return !misses_a_node() &&

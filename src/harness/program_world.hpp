@@ -1,7 +1,8 @@
 #pragma once
 
-// The world of one run of programs. It joins the cluster, the transport, the workload, the faults and the
-// history, and moves them through time. execution.cpp decides how long.
+// Everything that takes part in one run of the user's programs. `ProgramWorld` connects the cluster, the
+// transport, the workload, the faults, the history and the checks, and advances them one step at a time. The
+// phases in execution.cpp decide how far.
 
 #include <map>
 #include <memory>
@@ -32,74 +33,80 @@ namespace hearsay::harness {
 
 class ProgramWorld final : private Cluster::Listener, private history::Observer {
  public:
-  /// If `transcript` is not null, time is virtual, and `transcript` gets what nodes write. Then every
-  /// function that lets nodes run may throw host::NotVirtual. All arguments must outlive the world.
+  /// A non-null `transcript` selects virtual time, and receives what the nodes write. In virtual time, any
+  /// function that runs nodes may throw `host::NotVirtual`. All arguments must outlive this object.
   ProgramWorld(const scenario::Scenario& scenario, engine::Observer& observer, Transcript* transcript);
 
-  /// Starts the programs. In virtual time, each starts at a moment within kStartsWithin that the seed draws.
-  /// When the cluster has formed, call `begin`: that instant is time 0. Until then, times count from the
-  /// start.
+  /// In virtual time, `start_all` starts each program after a random delay of less than this.
   static constexpr Duration kStartsWithin = kSecond;
   void start_all() { control_.start_all(kStartsWithin); }
+  /// Makes the current instant time 0. Call this when the cluster has formed. Until then, times count from
+  /// construction.
   void begin();
   Tick now() const { return cluster_.run_time(); }
 
-  /// Goes to the next instant at which something is due, but not beyond `until`, and lets it happen.
+  /// Advances to the next instant at which something is due, but not beyond `until`, and processes that
+  /// instant.
   void step(Tick until);
 
-  /// Clients send nothing more, and all faults end. Nodes that are down stay down.
+  /// Stops the workload and ends all faults. Nodes that are down stay down.
   void heal();
 
   // ---- Rounds.
 
-  /// Kills all nodes at once, and starts them again on their disks.
+  /// Kills all nodes at the same instant, and restarts them with their disks intact.
   void restart_all() {
     for (NodeId node = 0; node < cluster_.nodes(); ++node) control_.kill(node, false);
     for (NodeId node = 0; node < cluster_.nodes(); ++node) control_.restart(node);
   }
 
-  /// Whether a step has ended the round. Then call `end_round`, which heals the faults and holds the clients.
+  /// Whether a `settle` step has ended the round. If so, call `end_round`, which ends the open faults and
+  /// pauses the clients.
   bool is_settling() const { return control_.is_settling(); }
   void end_round();
 
-  /// Tells the checks the time while a round ends. They judge as if the run ended now.
+  /// Updates the checks' time during the wait between two rounds. They evaluate as if the run ended now.
   void note_wait_of_round() { history_.add(history::Round{now(), true, round_ended_}); }
 
-  /// The quiet time is over, so the failures that are left count.
+  /// Records the failures that remain when the recovery period of a round has run out. They count even if a
+  /// later round recovers from them.
   void give_up_round();
 
-  /// Whether so many nodes have crashed that the rest of the run would judge nothing.
+  /// Whether so many nodes have crashed that the rest of the run could check nothing.
   bool too_many_nodes_crashed() const { return fell_at_.has_value(); }
   bool has_lost_a_node() const { return has_lost_a_node_; }
 
-  /// Lets the later faults and the clients go on. Returns by how much they are later than before.
+  /// Resumes the clients and the remaining faults. Returns by how much the wait has postponed them.
   Duration begin_round();
 
-  /// Whether no fault will act on a node any more, until `end`.
+  /// Whether no fault will act on a node between now and `end`.
   bool is_fault_free_until(Tick end) const {
     return network_.faults().next_action() > end && !has_departures() && !triggers_.may_open(now(), end);
   }
 
-  /// When the faults that waited for a cue are over, as far as they have had it.
+  /// When the faults that have been triggered so far are over; 0 if there are none.
   Tick triggered_until() const { return triggers_.busy_until(); }
 
   Tick last_acted() const { return last_acted_; }
 
-  /// Whether some node is about to go down.
+  /// Whether some node has a pending takedown (see `Control::next`).
   bool has_departures() const { return control_.next() != kNever; }
 
-  /// Whether clients still work, or some node is starting, leaving or silent.
+  /// Whether clients are still working, an action or a check is being timed, or some node is starting,
+  /// leaving or unresponsive.
   bool is_busy() const {
     return !generator_.is_idle() || misses_a_node() || transport_->client().is_timing() ||
            checks_.are_timing();
   }
 
-  /// From when on all is well, unless something changes; kNever: it is not.
+  /// The time from which the checks let the run end, unless something changes. kNever if the cluster is busy
+  /// or not correct.
   Tick settles() const { return is_busy() ? kNever : checks_.settles(); }
 
-  /// From now on, each step notes which checks are content.
+  /// Starts sampling the checks at every step, to measure how long the cluster stays correct.
   void begin_stability_window();
-  /// Since when all has been well; kNever: it is not.
+  /// Since when all checks have been satisfied and all nodes available; kNever if a check is not satisfied
+  /// now.
   Tick correct_since() const { return std::max(checks_.correct_since(), last_absence_); }
   const checks::Checks& checks() const { return checks_; }
   checks::Logged take_logged() { return error_lines_.take(now()); }
@@ -121,15 +128,16 @@ class ProgramWorld final : private Cluster::Listener, private history::Observer 
   /// Returns the status of each finding, with the tolerances that may apply to it.
   checks::EvaluatedFindings evaluate_so_far() const;
 
-  /// Takes the metrics and the findings of the run. Unless it `is_complete`, nobody judges what nodes lack.
-  /// The windows of faults have been closed since `fault_free_since`.
+  /// Computes the metrics of the run. Only if `is_complete` do the final checks run, such as the one for
+  /// missing writes. `fault_free_since` is when the last fault window closed.
   metrics::Outcome conclude(bool interrupted, bool is_complete, Tick fault_free_since);
 
-  /// Steps after `conclude` make the last writes, once the phase says so.
+  /// The generator of the new writes after `conclude`. `step` sends them once the phase is `Phase::after`.
   const workload::LastWrites& last_writes() const { return last_writes_; }
 
-  /// Ends the run, and completes what it found, and the writes of the outcome of `conclude`. `why_broken_off`
-  /// is unset if it has done all that it should.
+  /// Ends the run: makes the findings final, corrects the writes in `outcome` (the result of `conclude`), and
+  /// stops the programs. `why_broken_off` is set if the run did not complete its phases. `run_without`
+  /// supplies the control runs that verify tolerances.
   void finish(metrics::Outcome& outcome, const std::optional<std::string>& why_broken_off,
               const checks::RunWithout& run_without);
 
@@ -153,10 +161,10 @@ class ProgramWorld final : private Cluster::Listener, private history::Observer 
 
   void take_sample();
 
-  // Keeps the commit counter, the events and the run log.
+  // Forwards history events to the commit counter, the event log, the triggers and the run log.
   void observe(const history::HistoryEvent& record) override;
 
-  // What programs do.
+  // The callbacks of `Cluster::Listener`.
   void wrote(NodeId node, std::string&& line) override { transport_->wrote(node, std::move(line)); }
   void logged(NodeId node, std::string_view line, bool is_about_reads) override;
   void printed(NodeId node, const host::TraceLine& line) override {
@@ -188,40 +196,43 @@ class ProgramWorld final : private Cluster::Listener, private history::Observer 
   Timeline timeline_;
   UsageMeter usage_;
   LogVisibility log_visibility_{scenario_.programs, cluster_};
-  std::optional<history::JsonLines> lines_;  // if a checker or the run log needs them
+  std::optional<history::JsonLines> lines_;  // The history as JSON, if the checker or the run log needs it.
   Control control_;
   std::unique_ptr<Transport> transport_;
   faults::Cuts cuts_;
   FaultTriggers triggers_{scenario_};
   std::set<std::pair<NodeId, NodeId>> cut_;
-  Tick next_cuts_ = kNever;  // when partitions may next change
-  std::set<FaultId> open_;   // These lasting faults were open when a window last changed.
+  Tick next_cuts_ = kNever;  // When the partitions may next change.
+  std::set<FaultId> open_;   // The lasting faults that were open at the last window change.
   Tick next_window_ = kNever;
-  Tick last_acted_ = 0;  // a fault on nodes
-  std::vector<scenario::Fault> ahead_ =
-      scenario_.faults;  // of this round and of later ones, with their times in the run
+  Tick last_acted_ = 0;  // When a fault last acted on a node.
+  // The faults of the current and later rounds, with their windows in run time.
+  std::vector<scenario::Fault> ahead_ = scenario_.faults;
   Tick round_ended_ = 0;
   struct Sent {
     std::uint64_t messages;
     std::uint64_t requests;
     metrics::Loss fragments;
   };
-  std::optional<Sent> sent_before_round_ = Sent{0, 0, {}};  // It is empty during a recovery period.
+  // The traffic counters at the start of the current round. Unset during a recovery period.
+  std::optional<Sent> sent_before_round_ = Sent{0, 0, {}};
   Tick deadline_ = scenario::last_deadline(scenario_);
-  Tick last_absence_ = 0;  // when a node was last starting, leaving or silent
+  Tick last_absence_ = 0;  // When a node was last starting, leaving or unresponsive.
   bool is_in_stability_window_ = false;
   bool has_busy_loop_ = false;
   bool is_complete_ = false;
-  std::vector<bool> is_unobserved_;         // See VersionHistory.
-  std::map<NodeId, int> crashes_inside_;    // how many each node has had
-  std::set<std::string> inner_signatures_;  // of those crashes
-  std::set<std::string> programs_;          // the paths of those that got ready
-  bool has_lost_a_node_ = false;            // by a crash
+  std::vector<bool> is_unobserved_;         // See `VersionHistory::is_unobserved`.
+  std::map<NodeId, int> crashes_inside_;    // Per node, the crashes of processes other than the main one.
+  std::set<std::string> inner_signatures_;  // The signatures of the crashes in `crashes_inside_`.
+  std::set<std::string> programs_;          // Paths of the executables that `note_build` has inspected.
+  bool has_lost_a_node_ = false;            // Whether a node has crashed or hung.
+  /// When too many nodes had crashed for the run to continue. Unset if that has not happened.
   std::optional<Tick> fell_at_;
   std::size_t stacks_in_report_ = 0;
-  bool has_waited_ = false;                        // The quiet time was over when the run ended.
-  std::map<NodeId, checks::SilentNode> suspects_;  // Their stacks are taken when they go down, or in the end.
-  std::vector<checks::SilentNode> silent_;         // These have their stacks.
+  bool has_waited_ = false;  // Whether the run got to the end of its recovery period.
+  // Unresponsive nodes. Their stacks are captured when they go down, or at the end of the run.
+  std::map<NodeId, checks::SilentNode> suspects_;
+  std::vector<checks::SilentNode> silent_;  // Former suspects whose stacks have been captured.
 };
 
 }  // namespace hearsay::harness

@@ -1,4 +1,5 @@
-// How the world turns what programs do into records, and records into events and the run log.
+// The part of `ProgramWorld` that turns the output and exits of programs into history events, and history
+// events into trace events and run log entries.
 
 #include <fmt/format.h>
 
@@ -20,7 +21,7 @@ namespace hearsay::harness {
 
 using history::NodeChange;
 
-/// Reads the file of each program once.
+/// Records with which sanitizer, if any, the node's executable was built. Each executable is inspected once.
 void ProgramWorld::note_build(NodeId node) {
   const pid_t process = cluster_.program(node).main_process();
   if (const std::string path = host::program_of(process); programs_.insert(path).second)
@@ -75,9 +76,9 @@ void ProgramWorld::ended(NodeId node, const ProcessExit& exit) {
   fell_at_ = evaluate_so_far().fell_at;
 }
 
-/// A wrapper may start the program again and again. So all these crashes of a node count as one, and after
-/// the first few, only those with a new signature are kept. An entry of [[known]] may accept all that are
-/// kept.
+/// A wrapper script may restart a crashing process again and again. So all such crashes of a node count as
+/// one failure, and after the first `kMaxKept` only those with a new signature are kept. Keeping several
+/// matters because [[known]] must match each of them to accept the failure.
 void ProgramWorld::crashed_inside(NodeId node, const ProcessExit& exit) {
   constexpr int kMaxKept = 10;
   Log& log = cluster_.log(node);
@@ -97,7 +98,8 @@ void ProgramWorld::crashed_inside(NodeId node, const ProcessExit& exit) {
   log.remark(cluster_.now(), fmt::format("(a process of the server {})", exit.words));
 }
 
-/// While a node starts, its script may run tools that fail until a peer is up.
+/// A panic is an exit with a non-zero status and a panic report in the output. It counts only once the node
+/// has been ready, since a start script may run tools that fail until a peer is up.
 bool ProgramWorld::is_panic(NodeId node, const ProcessExit& exit, bool is_inside) const {
   if (exit.by != ProcessExit::Cause::status || exit.code == 0 ||
       !(is_inside ? history_.is_up(node) : history_.lifecycles().of(node).has_been_ready))

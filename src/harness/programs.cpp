@@ -1,4 +1,4 @@
-// Chooses the time of a run: virtual if possible, else real.
+// Chooses the time mode of a run: virtual time if possible, and real time otherwise.
 
 #include "harness/programs.hpp"
 
@@ -18,8 +18,9 @@
 
 namespace hearsay::harness {
 
-/// Runs in virtual time go in parallel, since each depends only on its seed. A run in real time has the
-/// machine for itself. So has the first run of a program, which shows whether virtual time is possible.
+/// Runs in virtual time may execute in parallel, since each depends only on its seed, so they share the lock
+/// `machine`. A run in real time holds it exclusively. So does the first run of a program that may need real
+/// time, since it finds out whether virtual time works.
 metrics::Outcome run(const scenario::Scenario& scenario, engine::Observer& observer) {
   if (!scenario.missing_secrets.empty()) throw InputError(scenario.missing_secrets);
   const std::string_view needs_virtual_time = transport_of(scenario).needs_virtual_time;

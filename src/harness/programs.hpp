@@ -1,7 +1,8 @@
 #pragma once
 
-// The world of the user's own programs. Each node is a process, and every message goes through Hearsay, so no
-// real port opens. Time is virtual where that is possible (host/supervisor.hpp says how), else real.
+// The entry point for running the user's programs. Each node is a process, and every message passes through
+// Hearsay, so no real port is opened. Time is virtual where possible (see host/supervisor.hpp), and real
+// otherwise. README.md has an overview of this module.
 
 #include "gossip/engine/observer.hpp"
 #include "metrics/outcome.hpp"
@@ -9,8 +10,8 @@
 
 namespace hearsay::harness {
 
-/// Runs a scenario that has [nodes]. Throws CannotRun if the cluster does not form, or if the description
-/// does not fit the program.
+/// Runs one seed of a scenario that has [nodes]. Throws `CannotRun` if the cluster does not form, or if the
+/// description does not match the program.
 metrics::Outcome run(const scenario::Scenario& scenario, engine::Observer& observer);
 
 }  // namespace hearsay::harness

@@ -22,6 +22,8 @@ void Recovery::note_round_start() {
   work_before_round_ = world_.run_result().work;
 }
 
+/// Polls the cluster between two rounds until it is correct or the recovery period is over. Returns whether
+/// the next round may start.
 bool Recovery::settle() {
   const Tick began = now();
   const Duration stability_window =
@@ -56,7 +58,8 @@ void Recovery::take_sample(checks::RecoveryWait& wait, Tick began) {
   stepper_.extend_budget(wait.extra_budget() - granted);
 }
 
-/// With "recheck", asks the nodes again after 1, 2 and 4 looks, unless all is well.
+/// If `clients.recheck` is set and the cluster is not yet correct, queries all nodes again after the 1st, 2nd
+/// and 4th poll.
 void Recovery::recheck(std::uint64_t polls) {
   constexpr std::uint64_t kMaxPolls = 4;
   if (scenario_.clients.recheck && polls <= kMaxPolls && std::has_single_bit(polls) &&
@@ -64,7 +67,7 @@ void Recovery::recheck(std::uint64_t polls) {
     world_.client().ask_again();
 }
 
-/// Leaves out the last stretch, and all phases after the last read.
+/// Skips the stability window, and most phases after the final read.
 void Recovery::end_early() {
   has_ended_early_ = true;
   pace_.min_correct_time = 0;
@@ -95,7 +98,8 @@ void Recovery::wait(Tick fault_free_since) {
           {metrics::Symptom::silence, metrics::Symptom::failed_start, metrics::Symptom::not_ready});
 }
 
-/// `recovery_period` counts from the end of the faults.
+/// Polls until the cluster has been correct for the stability window, or the wait is over. `recovery_period`
+/// counts from `wait_began_`, the end of the faults.
 void Recovery::watch_until_correct(Duration recovery_period) {
   constexpr std::uint64_t kPollsToShorten = 5;
   const Tick began = wait_began_;
@@ -130,7 +134,8 @@ void Recovery::watch_until_correct(Duration recovery_period) {
   has_time_left_ = now() < began + wait.recovery_period() && !wait.repeats();
 }
 
-/// Whether the run may stop waiting, since earlier runs have waited in vain for all that is still wrong.
+/// Whether the run may stop waiting, because every remaining violation is one from which earlier runs never
+/// recovered (`RunPlan::short_wait`). If so, records how long this run has waited.
 bool Recovery::shortens_wait(Duration waited) {
   const std::optional<scenario::ShortWait>& brief = scenario_.plan.short_wait;
   if (!brief || waited < brief->length || !stepper_.is_running()) return false;
@@ -149,7 +154,8 @@ bool Recovery::shortens_wait(Duration waited) {
 
 void Recovery::read() {
   constexpr int kLastReads = 3;
-  constexpr Duration kBusy = kSecond;  // a node that needs longer to answer has too many messages to read
+  // In real time, a slower response means that the node is overloaded with messages.
+  constexpr Duration kBusy = kSecond;
   workload::Client& client = world_.client();
   world_.history().add(history::PhaseChange{now(), history::Phase::read});
   for (int tries = 0;

@@ -21,7 +21,7 @@ class Recovery {
   // ---- Between two rounds.
 
   /// Waits until the cluster is correct, at most for the recovery period. A violation that remains counts as
-  /// a failure. Returns false if the run has no further round; its recovery period is then used up.
+  /// a failure. Returns false if no further round may start; the final wait is then skipped, too.
   bool wait_for_next_round();
 
   /// Call this when the next round has begun.
@@ -30,26 +30,27 @@ class Recovery {
   // ---- After the last round, in this order.
 
   /// Waits until the cluster has been correct for the stability window, at most for the recovery period. A
-  /// node that is still starting then gets `start_within` more, and fails if it is not ready. The faults
-  /// ended at `fault_free_since`.
+  /// node that is still starting then gets another `start_within`, and fails if it is not ready by then.
+  /// `fault_free_since` is when the faults ended.
   void wait(Tick fault_free_since);
 
-  /// Reads the state of each node. A node that gives no answer, or an error, is asked again.
+  /// Makes the final read of each node's state. It is retried for a node that returns an error or no
+  /// response.
   void read();
 
-  /// A failure that appears only at the final read has had no time to recover. So it gets one more recovery
-  /// period, and one more read.
+  /// If a failure appeared only around the final read, it has had no time to recover. The cluster then gets
+  /// one more recovery period, and one more final read.
   void wait_for_late_failure();
 
-  /// Gives the writes from before the last restart of a node the rest of the recovery period. This comes
-  /// last, so that these writes do not count as late in the rates.
+  /// Gives the writes from before a node's last restart the rest of the recovery period to arrive. This wait
+  /// comes last, so that these writes do not count as late in the rates.
   void await_earlier_writes();
 
-  /// A check may have been satisfied only just before the recovery period ended. The run continues until it
-  /// has been so for the whole stability window, or until it is violated again.
+  /// A check may have become satisfied only just before the recovery period ended. Continues the run until
+  /// the check has been satisfied for the whole stability window, or is violated again.
   void complete_stability_window();
 
-  /// After the checks have concluded: continues for as long as `clients.watch` or a check asks.
+  /// After the checks have concluded, continues the run for as long as `clients.watch` or a check requires.
   void keep_watching();
 
   /// Whether the run has skipped the stability window. It then skips most phases after the final read, too.
@@ -74,7 +75,8 @@ class Recovery {
   Tick fault_free_since_ = 0;
   Tick wait_began_ = 0;
   Tick watched_until_ = 0;
-  bool has_time_left_ = false;  // The last wait ended before its limit, because the cluster was correct.
+  // Whether the last wait ended before its limit because the cluster was correct.
+  bool has_time_left_ = false;
   bool has_ended_early_ = false;
 };
 

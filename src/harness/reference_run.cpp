@@ -26,7 +26,7 @@ Measurements ReferenceRun::measure() try {
   return {};
 }
 
-/// How many nodes take a write. It returns nothing if the run is interrupted.
+/// Returns how many nodes accept a write, or nothing if the run is interrupted.
 std::optional<NodeId> ReferenceRun::count_writers() {
   constexpr std::uint32_t kTries = 3;
   start();
@@ -37,7 +37,7 @@ std::optional<NodeId> ReferenceRun::count_writers() {
   return stepper_.is_interrupted() ? std::nullopt : std::optional(world_.last_writes().accepting_nodes());
 }
 
-/// How well the last writes arrive.
+/// Runs the workload, and then measures which share of the new writes arrives, and how fast.
 std::optional<history::FaultFreeWrites> ReferenceRun::measure_writes() {
   run_workload(workload::idle_time(scenario_));
   if (stepper_.is_running()) execution_.new_writes().write_once();
@@ -49,6 +49,7 @@ std::optional<history::FaultFreeWrites> ReferenceRun::measure_writes() {
                                   arrivals.longest_delay().length()};
 }
 
+/// Returns the evidence, if any, that reads show numbers which the program generated itself.
 std::optional<history::Ambiguity> ReferenceRun::read_own_numbers() {
   start();
   stepper_.step_until(scenario_.run.length);
@@ -57,6 +58,7 @@ std::optional<history::Ambiguity> ReferenceRun::read_own_numbers() {
                                    : std::optional(history::Ambiguity{world_.history().ambiguity()});
 }
 
+/// Finds out which changed files the nodes sync, and whether any write survives a restart of all nodes.
 std::optional<UseOfDisk> ReferenceRun::watch_disks() {
   start();
   stepper_.step_until(scenario_.run.length);
@@ -74,11 +76,12 @@ std::optional<UseOfDisk> ReferenceRun::watch_disks() {
   return stepper_.is_running() ? std::optional(use) : std::nullopt;
 }
 
-/// What the cluster does at rest.
+/// Runs the workload, and then measures the traffic and connectivity of the idle cluster for a minute. Also
+/// records the resource usage, and how long writes took to spread.
 std::optional<history::FaultFreeReference> ReferenceRun::measure_traffic() {
   world_.history().add_observer(*this);
-  run_workload(
-      history::FaultFreeReference::kWindow);  // A write during the first handshakes acts like a fault.
+  // The cluster idles first, since a write during the initial handshakes would act like a fault.
+  run_workload(history::FaultFreeReference::kWindow);
   if (stepper_.is_running()) execution_.recovery().wait(execution_.load().fault_free_since());
 
   history::FaultFreeReference fault_free = {

@@ -1,7 +1,7 @@
 #pragma once
 
 // A reference run has no faults and no verdict. It takes one measurement of what is normal for a program,
-// such as its traffic. The checks of the main run compare with that.
+// such as its traffic. The checks of the main run compare against that measurement.
 
 #include <optional>
 #include <vector>
@@ -12,11 +12,13 @@ namespace hearsay::harness {
 
 class ReferenceRun final : private history::Observer {
  public:
-  /// Both arguments must outlive this object, and `execution` must not step after its end.
+  /// Both arguments must outlive this object. `execution` must not be stepped after this object is destroyed,
+  /// since its history may still have this object as an observer.
   ReferenceRun(const scenario::Scenario& scenario, Execution& execution)
       : scenario_(scenario), execution_(execution) {}
 
-  /// Takes the measurement that `RunLimits::yardstick` selects. The result is empty after an interruption.
+  /// Takes the measurement that `RunLimits::reference_kind` selects. The result is empty after an
+  /// interruption.
   Measurements measure();
 
  private:

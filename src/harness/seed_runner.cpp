@@ -42,7 +42,7 @@ using scenario::Scenario;
 
 bool is_complete(BufferedExecution& run) { return !run.outcome.interrupted && !run.run_result().cut_short; }
 
-/// The gravest standing of its mistakes; nothing if it has none.
+/// Returns the most severe status among the run's violations, or nothing if it has none.
 std::optional<FindingStatus> worst_status_of(BufferedExecution& run) {
   if (checks::violations_in(run.run_result()).empty()) return {};
   return run.evaluate().most_severe();
@@ -59,7 +59,7 @@ std::string describe_transcript(const Transcript& run, Transcript::const_iterato
                      format_duration(written->at));
 }
 
-/// Says how a second run of the same seed differed. Empty if it was the same.
+/// Describes how a second run of the same seed differed from the first. Empty if it did not.
 std::string difference_of_repeat(BufferedExecution& first, BufferedExecution& second) {
   if (second.outcome.trace_digest != first.outcome.trace_digest)
     return "a second run sent other packets, or at other times";
@@ -70,7 +70,7 @@ std::string difference_of_repeat(BufferedExecution& first, BufferedExecution& se
   return worst_status_of(second) ? "" : "a second run did not fail";
 }
 
-/// Says whether a second run of the same seed was the same. The text is a part of a sentence.
+/// Returns a phrase for the report that says whether a second run of the same seed was identical.
 std::string how_it_repeats(BufferedExecution& first, BufferedExecution& second) {
   const std::string difference = difference_of_repeat(first, second);
   if (difference.empty()) return "repeats exactly under this seed";
@@ -81,7 +81,8 @@ std::string how_it_repeats(BufferedExecution& first, BufferedExecution& second) 
                            "--security-opt seccomp=unconfined)");
 }
 
-/// Whether the seed repeats a failure is not worth a long wait, or more work than a budget allows.
+/// Whether a failed run is worth replaying only to see if it reproduces. It is not if the run did much work,
+/// has a work budget, or would wait for a hung server again.
 bool is_cheap_to_repeat(BufferedExecution& failed) {
   constexpr std::uint64_t kMaxWork = 50'000;
   const auto is_hang = [](const Finding& each) { return each.kind.name == checks::kHang.name; };
@@ -89,7 +90,7 @@ bool is_cheap_to_repeat(BufferedExecution& failed) {
          (!failed.scenario.programs.server || std::ranges::none_of(failed.run_result().findings, is_hang));
 }
 
-/// Returns a failure that may come only from the lack of durable = false, if the run has one.
+/// Returns a failure that may be explained by the description omitting `durable = false`, or null.
 Finding* loss_by_restart(BufferedExecution& run) {
   if (!run.scenario.programs.is_durable_by_default || !is_complete(run) ||
       run.forgetting == checks::Forgetting::none)
@@ -101,9 +102,11 @@ Finding* loss_by_restart(BufferedExecution& run) {
   return nullptr;
 }
 
+/// Executes the main run, and then applies the table of follow-up steps in `run` to its result.
 class SeedRunner {
  public:
-  /// A further run may stand in for a Maelstrom program's first one. So only a replay stops for a debugger.
+  /// For a Maelstrom program, the debugger stop is moved from the scenario to `stop_`, and only a final
+  /// replay uses it. The reason is that a follow-up run may replace the main run.
   SeedRunner(const Scenario& scenario, engine::Observer& observer, bool is_virtual)
       : scenario_(scenario),
         stop_(scenario.programs.server ? std::nullopt : std::exchange(scenario_.plan.stop, {})),
@@ -113,7 +116,7 @@ class SeedRunner {
   metrics::Outcome run() {
     // clang-format off
     static constexpr auto kRows = std::to_array<Row>({
-        // asked from     explains  asks the question, and lets its answer decide
+        // Lowest level            explains  Follow-up step
         {FollowUpLevel::least,      false,   &SeedRunner::wait_longer},
         {FollowUpLevel::least,      false,   &SeedRunner::run_untimed},
         {FollowUpLevel::signatures, false,   &SeedRunner::check_date},
@@ -144,14 +147,18 @@ class SeedRunner {
   struct Row;
   using Rows = std::span<const Row>;
 
-  /// `decide` does nothing unless the run has left its question open. An answer that may stand in for the run
-  /// goes through the `earlier` rows first.
+  /// One follow-up step, which applies from `level` upwards. `decide` does nothing unless the result of `run`
+  /// calls for the step. If it starts a run that may replace `run`, it first applies the `earlier` steps to
+  /// that run.
   struct Row {
     FollowUpLevel level;
-    bool explains;  // The question needs a run that can be repeated, and that is worth it.
+    // Whether the step only explains a failure. Such steps need a reproducible run, so they are skipped in
+    // real time, after an interruption, and after a traffic storm.
+    bool explains;
     void (SeedRunner::*decide)(BufferedExecution& run, Rows earlier);
   };
 
+  // Executes `scenario`, and applies the follow-up steps `rows` to it in order.
   BufferedExecution decided(Scenario scenario, Rows rows = {}) {
     BufferedExecution run(std::move(scenario), observer_, sink_, is_virtual_);
     effort_ += run.run_result().effort;
@@ -163,7 +170,8 @@ class SeedRunner {
     return run;
   }
 
-  /// Slow is not wrong, unless the scenario sets the quiet time.
+  /// If a Maelstrom program is missing writes, replaces the run with one that has a longer recovery period.
+  /// Slow convergence is only a warning, unless the scenario sets `quiet` itself.
   void wait_longer(BufferedExecution& run, Rows earlier) {
     if (transport_of(run.scenario).pace(run.scenario).is_watched || run.run_result().missing == 0 ||
         run.run_result().count_of(checks::kCrashes) > 0 || run.scenario.clients.recovery_period)
@@ -183,8 +191,9 @@ class SeedRunner {
            .kind = checks::kSlow});
   }
 
-  /// The timed run gives the metrics, unless the other one is worse. In real time a quiet time is dear, so
-  /// the scenario must ask for it.
+  /// Checks that a Maelstrom program also passes without the reads that measure latency. The timed run is
+  /// reported, unless the untimed one is worse. In real time a recovery period is expensive, so this step
+  /// then runs only if the scenario sets `quiet`.
   void run_untimed(BufferedExecution& timed, Rows earlier) {
     if (!transport_of(timed.scenario).pace(timed.scenario).reads_may_help || !is_complete(timed) ||
         worst_status_of(timed) == FindingStatus::fails ||
@@ -207,7 +216,7 @@ class SeedRunner {
     timed.run_result().maelstrom = second.run_result().maelstrom;
   }
 
-  /// Throws CannotRun if the seed passes once its certificates are valid.
+  /// Throws `CannotRun` if the seed passes at a later date, when its certificates are valid.
   void check_date(BufferedExecution& run, Rows /*earlier*/) {
     if (!run.later_date || !is_virtual_ || passes(run)) return;
     if (BufferedExecution later = decided(follow_ups::later_date(run.scenario, *run.later_date));
@@ -218,10 +227,12 @@ class SeedRunner {
                       fmt::gmtime(*run.later_date)));
   }
 
-  /// Whether the nodes still show a write after all of them have restarted. A program that never loads its
-  /// files stores writes, too, if it syncs a file that changes only with writes. It returns nothing if they
-  /// sync files that also change without writes. Real time shows no syncs, and a program that makes its own
-  /// messages has no run without writes.
+  /// Uses reference runs to decide whether the nodes persist their writes. They do if a write survives a
+  /// restart of all nodes. They also do if they sync a file that changes only when there are writes, even if
+  /// they never load it. Returns nothing (unknown) if all synced files change without writes, too.
+  ///
+  /// Any changed file counts as persistence where these runs are impossible: in real time, where syncs are
+  /// not visible, and for a program that generates its own writes.
   std::optional<bool> stores_writes(BufferedExecution& failed) {
     if (!failed.run_result().has_changed_files) return false;
     if (!is_virtual_ || scenario::makes_messages(scenario_)) return true;
@@ -235,9 +246,10 @@ class SeedRunner {
     return true;
   }
 
-  /// Nodes that store nothing have forgotten what they had, even if peers have given it back. What still
-  /// fails with durable = false needs no disk. If nothing does, only the user knows what the program
-  /// promises.
+  /// Handles writes lost in a restart when the description does not set `durable`. Nodes that persist nothing
+  /// forget their data in a restart, even if peers restore it later. For them, the run is replaced by one
+  /// with `durable = false`, and what still fails there is a real failure. If nothing fails, the result is an
+  /// error in the description, since only the user knows whether the program promises durability.
   void check_durability(BufferedExecution& run, Rows earlier) {
     Finding* const loss = loss_by_restart(run);
     if (loss == nullptr) return;
@@ -257,7 +269,7 @@ class SeedRunner {
           text);
   }
 
-  /// Throws CannotRun if clients see nothing even without faults.
+  /// Throws `CannotRun` if clients observe no write even without faults, since the description is then wrong.
   void check_description(BufferedExecution& run, Rows /*earlier*/) {
     if (run.why_nothing_observed.empty()) return;
     if (scenario_.faults.empty() && run.do_writes_fail) throw WritesFail(run.why_nothing_observed);
@@ -267,14 +279,15 @@ class SeedRunner {
       throw CannotRun(why);
   }
 
-  /// The rows after this one change no verdict.
+  /// Announces a failure to the observer. The later steps cannot change the verdict.
   void announce_failure(BufferedExecution& run, Rows /*earlier*/) {
     if (const std::vector<Finding> failures = run.evaluate().failures();
         is_complete(run) && worst_status_of(run) == FindingStatus::fails && !failures.empty())
       announce(failures.front(), run.scenario, observer_);
   }
 
-  /// The first failure of a scenario is repeated. So is a run without the logs that the user wants.
+  /// Replays the run in two cases: for the first failure of a scenario, to report whether it reproduces; and
+  /// to write the logs that the user wants, if the reported run kept none.
   void repeat(BufferedExecution& run, Rows /*earlier*/) {
     const bool is_first = scenario_.plan.limits.follow_up_level == FollowUpLevel::all &&
                           worst_status_of(run) && is_cheap_to_repeat(run) &&
@@ -295,8 +308,9 @@ class SeedRunner {
     decided(std::move(follow_up));
   }
 
-  /// Gives each crash and each hang its stack. If its log names no frame, it gets the one of the stack.
-  /// Crashes inside a wrapper may then turn out to be the same. Only the first of those stays.
+  /// Reruns the seed under a tracer to add a stack to each crash and hang. If the log named no stack frame,
+  /// the signature takes one from that stack. Crashes below a wrapper script may then turn out to be
+  /// duplicates, of which only the first is kept.
   void add_stacks(BufferedExecution& run, Rows /*earlier*/) {
     const auto needs_stack = [&run](const Finding& each) {
       return each.is_missing_frame() || (each.exit && run.scenario.plan.keeps_run_log);
@@ -310,7 +324,8 @@ class SeedRunner {
     if (ends.empty()) return;
 
     ExecutionResult traced = follow_up_runs_.to(follow_ups::stacks(run.scenario, std::move(ends), has_hang));
-    run.outcome.interrupted |= traced.outcome.interrupted;  // Its signatures are then unfinished.
+    // An interrupted trace leaves the signatures incomplete.
+    run.outcome.interrupted |= traced.outcome.interrupted;
     std::vector<Finding>& others = traced.run_result().findings;
     std::set<std::string> seen;
     for (Finding& finding : std::exchange(run.run_result().findings, {})) {
@@ -333,7 +348,8 @@ class SeedRunner {
         run.run_result());
   }
 
-  /// A quote needs the logs of the run without faults. For most symptoms, that run is made by now.
+  /// Makes the control run without any fault, if all failures name only a symptom. `checks::add_quotes` needs
+  /// its logs to quote the lines that occur only in the failing run. Usually the run is already cached.
   void contrast_logs(BufferedExecution& run, Rows /*earlier*/) {
     const std::vector<Finding> failures = run.evaluate().failures();
     const auto needs_quote = [](const Finding& each) {
@@ -353,7 +369,7 @@ class SeedRunner {
   metrics::EventSink* sink_ = observer_.events();
   bool is_virtual_;
   FollowUpRuns follow_up_runs_{unobserved_runs(observer_, is_virtual_)};
-  metrics::SearchEffort effort_;  // of the runs that `follow_up_runs_` has not made
+  metrics::SearchEffort effort_;  // The work of the runs that did not go through `follow_up_runs_`.
 };
 
 }  // namespace

@@ -19,8 +19,9 @@ std::string time_in_run(const Cluster& cluster, Tick at) {
   return format_time(std::max<Tick>(at - cluster.began(), 0));
 }
 
-/// An idle connection is normal, and so is a subscription from before the load. Returns all peers that the
-/// node has a connection with.
+/// Adds the node's connections that have been half-open or awaiting a response for 30 s. An idle connection
+/// is normal, and so is a request from before time 0, which is probably a subscription. Returns all peers to
+/// which the node has a connection.
 std::set<NodeId> add_stale_connections(const Cluster& cluster, NodeId node, std::vector<StaleLink>& links) {
   using enum StaleLink::Kind;
   const Tick long_ago = cluster.now() - 30 * kSecond;
@@ -48,14 +49,15 @@ std::set<NodeId> add_stale_connections(const Cluster& cluster, NodeId node, std:
   return peers;
 }
 
-/// Two nodes may need only one connection, whichever has opened it.
+/// Adds the refused connections that the node has not retried, although the peer listens now. Peers in
+/// `connected` are skipped: one connection may be enough for two nodes, whichever of them opened it.
 void add_refusals(const Cluster& cluster, NodeId node, const std::set<NodeId>& connected,
                   std::vector<StaleLink>& links) {
   for (const auto& [address, refusal] : cluster.stack(node).refusals()) {
     const auto peer = static_cast<NodeId>(cluster.address_book().machine_at(address).value_or(node));
     if (peer == node || connected.contains(peer) || !cluster.stack(peer).accepts_at(address)) continue;
-    if (refusal.has_sent_since && refusal.at < cluster.began())
-      continue;  // The cluster has formed without it.
+    // The cluster has formed without this connection.
+    if (refusal.has_sent_since && refusal.at < cluster.began()) continue;
     links.push_back(
         {refusal.has_sent_since ? StaleLink::Kind::refused : StaleLink::Kind::given_up, node, peer,
          fmt::format("node {} was refused by port {} of node {} {}, and has not dialled again, although "
@@ -78,7 +80,8 @@ std::vector<StaleLink> stale_links_in(const Cluster& cluster) {
   return links;
 }
 
-/// Any node may keep a connection to a dead machine, so that explains only a finding about that machine.
+/// Any node may keep a connection to a dead machine, so such a link explains only a finding about both of its
+/// ends.
 void name_stale_links(const std::vector<StaleLink>& links, std::vector<metrics::Finding>& findings) {
   constexpr std::size_t kMaxNamed = 2;
   for (metrics::Finding& finding : findings) {

@@ -1,5 +1,6 @@
-// What the sockets show of links that a node has not mended: a connection that its peer has lost, a request
-// that gets no answer, or a refusal after which it has not dialled again.
+// Diagnoses liveness failures from the state of the sockets. A stale link is a link to a peer that a node has
+// not repaired: a half-open connection, a request without a response, or a refused connection that was never
+// retried.
 #pragma once
 
 #include <cstdint>
@@ -12,11 +13,11 @@
 namespace hearsay::harness {
 
 struct StaleLink {
-  /// The earlier ones say more.
+  /// In order of decreasing diagnostic value.
   enum class Kind : std::uint8_t {
     unanswered,
     lost_by_listener,
-    given_up,  ///< Since its refusal, the node has sent nothing to any other machine.
+    given_up,  ///< Refused, and the node has sent nothing to any other machine since.
     refused,
     lost_by_caller,
     to_dead_machine,
@@ -25,13 +26,14 @@ struct StaleLink {
   Kind kind;
   NodeId node;
   NodeId peer;
-  std::string text;  ///< a sentence without its capital and its full stop
+  std::string text;  ///< A sentence for the report, without its capital letter and full stop.
 };
 
-/// Returns those of the running servers, by kind and then by node.
+/// Returns the stale links of all running servers, sorted by kind and then by node.
 std::vector<StaleLink> stale_links_in(const Cluster& cluster);
 
-/// Adds to each finding that time has not mended the stale links of its nodes.
+/// Appends the relevant `links` to the text of each finding about a liveness failure, a deadlock or an
+/// unresponsive node.
 void name_stale_links(const std::vector<StaleLink>& links, std::vector<metrics::Finding>& findings);
 
 }  // namespace hearsay::harness

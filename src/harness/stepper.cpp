@@ -38,7 +38,7 @@ Stepper::Stepper(const scenario::Scenario& scenario, engine::Observer& observer,
       follow_up_runs_(follow_up_runs),
       flood_meter_(world.history(), world.commit_counter().messages()),
       traffic_limit_(traffic_limit_of(scenario)) {
-  // A flood is traffic far above that of a fault-free run, so such a run cannot have one itself.
+  // A flood is traffic far above that of a fault-free run, so a run without faults needs no flood meter.
   if (scenario.programs.server && !scenario.faults.empty() && !follow_ups::is_follow_up(scenario))
     world.history().add_observer(flood_meter_);
 }
@@ -66,8 +66,8 @@ bool Stepper::has_spent_budget() const {
   return scenario_.clients.budget && world_.run_result().work > *scenario_.clients.budget + extra_budget_;
 }
 
-/// Fails the run if its traffic is far above that of a fault-free run. That run gets the same budget, and if
-/// it spends it too, the traffic is no flood.
+/// Fails the run if its traffic is far above that of a fault-free reference run. The reference run gets the
+/// same work budget. If it exhausts the budget too, the traffic is not a flood.
 void Stepper::check_flood() {
   if (!(has_spent_budget() ? flood_meter_.is_high(now()) : flood_meter_.has_become_plain(now()))) return;
   const std::optional<history::FaultFreeReference> fault_free =
@@ -93,7 +93,8 @@ void Stepper::report_progress() {
   observer_.progress(progress);
 }
 
-/// A further run may still show that the description is wrong, or that a Maelstrom program is only slow.
+/// Nothing is announced while a follow-up run could still show that the description is wrong (`durable`,
+/// `date`), or that a Maelstrom program is only slow.
 void Stepper::announce_failure(const checks::EvaluatedFindings& findings, bool has_waited) {
   const auto failure = std::ranges::find_if(findings.all, [&](const checks::EvaluatedFinding& each) {
     if (each.status != checks::FindingStatus::fails) return false;
@@ -120,7 +121,8 @@ void Stepper::idle_until(Tick end) {
         .add(static_cast<std::int64_t>(sent_since_start() - sent_before_idle_));
 }
 
-/// The start and the phases after the end have a load of their own, so the limit does not fit them.
+/// Ends the run with a warning if the nodes have sent more than `limit` allows. The limit does not apply
+/// while the cluster forms, or after the checks have concluded, since those phases have a different load.
 void Stepper::check_traffic_limit(const scenario::TrafficLimit& limit) {
   const history::PhaseChange& phase = world_.history().phase();
   const bool is_idle = phase.phase == history::Phase::idle;

@@ -1,8 +1,8 @@
 #pragma once
 
-// Advances the world of a run through time. After each step it checks whether the run must stop: because it
-// was interrupted, has spent its budget, floods the network, or has shown the failure that it was started
-// for.
+// Advances a `ProgramWorld` through time. After each step it checks whether the run must stop: because it was
+// interrupted, has spent its work budget, floods the network, or has shown the failure that it was started to
+// find.
 
 #include <algorithm>
 #include <chrono>
@@ -24,7 +24,7 @@ class Stepper {
 
   Tick now() const { return world_.now(); }
 
-  /// False once the run must stop. All functions that step then return immediately.
+  /// False once the run must stop. All stepping functions then return immediately.
   bool is_running() const { return !is_interrupted_ && !has_failed_ && !world_.run_result().cut_short; }
   bool is_interrupted() const { return is_interrupted_; }
 
@@ -52,8 +52,8 @@ class Stepper {
     step_until(end, [] { return kNever; });
   }
 
-  /// Like `step_until`, for a response of the programs. In real time, the timeout `max` is extended while
-  /// they compute.
+  /// Like `step_until`, but for awaiting a response from the programs, with the timeout `max`. In real time,
+  /// the timeout is extended while they use the CPU (see `Timeout`).
   void await(Duration max, auto may_end) {
     Timeout timeout(max, now());
     const auto work = [this] { return world_.cluster().is_virtual() ? 0 : world_.cluster().work(); };
@@ -61,14 +61,15 @@ class Stepper {
                [&] { return timeout.is_over(now(), work) ? 0 : std::min(timeout.next(), may_end()); });
   }
 
-  /// Steps while the formed cluster idles before time 0.
+  /// Steps until `end` while the formed cluster idles before time 0, and counts its traffic meanwhile.
   void idle_until(Tick end);
 
   /// Reports a failure to the observer if no follow-up run can retract it. A liveness failure counts only if
   /// the run `has_waited` for recovery.
   void announce_failure(const checks::EvaluatedFindings& findings, bool has_waited);
 
-  /// Whether a run that may end early has shown what it was started for.
+  /// Whether the run may end early, because it has shown the failure or captured the stacks that it was
+  /// started for.
   bool has_what_it_wants(const checks::EvaluatedFindings& findings) const;
 
  private:

@@ -13,8 +13,8 @@ namespace {
 
 std::string id_of(const scenario::Scenario& scenario) { return scenario.file + '\n' + scenario.name; }
 
-/// The first fault that skews clocks, or null. Such a fault needs virtual time: in real time all programs
-/// share the machine's clock.
+/// Returns the first fault that skews or steps a clock, or null. Such a fault needs virtual time, since in
+/// real time all programs share the machine's clock.
 const scenario::Fault* skew_in(const scenario::Scenario& scenario) {
   const auto skew = std::ranges::find_if(scenario.faults, [](const scenario::Fault& fault) {
     return fault.effect == scenario::Effect::skews || fault.effect == scenario::Effect::steps;

@@ -35,7 +35,8 @@ void Timeline::observe(const history::HistoryEvent& record) {
 
 void Timeline::learn(NodeId node, VersionIndex index, Tick at, Tick earliest) {
   Node& own = nodes_[node];
-  if (index < own.was_wiped.size() && own.was_wiped[index]) {  // it has got the version anew
+  // The node shows the version again, so it had lost it in the wipe.
+  if (index < own.was_wiped.size() && own.was_wiped[index]) {
     own.was_wiped[index] = false;
     forget(node, index, own.wiped);
   }
@@ -92,14 +93,15 @@ void Timeline::take(const history::NodeChange& change) {
   for (VersionIndex index = 0; index < own.holds.size(); ++index) forget(change.node, index, change.at);
 }
 
-/// The commit rate leaves out a version that no node lacks without a reason.
+/// Whether the commit rate counts a version. It does not if the version is missing only at nodes that need
+/// not have it or cannot show it, or if a tolerance covers the loss.
 bool Timeline::is_evaluated(VersionIndex index, const std::vector<NodeId>& readable_nodes) const {
   const history::NodesMissingWrite missing_nodes = history_.required_writes().of(index, readable_nodes);
   if (!missing_nodes.is_counted || uncounted_.contains(index)) return false;
   if (missing_nodes.sure.empty()) return !missing_nodes.unsure && missing_nodes.behind.empty();
   metrics::Finding finding = {.at = history_.phase().at,
                               .scope = history_.required_writes().scope_of(index, missing_nodes.sure)};
-  // The finding tells these two.
+  // Ignore these two properties here. `spread` takes them into account through the real finding.
   finding.scope.is_repairable = false;
   finding.scope.predates = metrics::FindingScope::Predates::nothing;
   return checks::tolerances_for(finding, history_.tolerances().all()).empty();
@@ -130,7 +132,8 @@ VersionHistory Timeline::spread(std::span<const metrics::Finding> findings) cons
     if (const std::size_t position = std::size_t{each.index} * history_.nodes() + each.node;
         each.what == Type::learns && nodes_[each.node].holds[each.index] && !is_reported[position])
       is_reported[position] = each.is_reported = true;
-  // A sum of small deltas may be right by chance, and is wrong whenever an add is on its way.
+  // If a counter's deltas are not distinct, a sum may be correct by chance, and is wrong whenever an add is
+  // in flight. So keep only the first delivery of each version that a node has at the end.
   if (kind.is_sum() && !workload::has_distinct_deltas(kind, scenario_))
     std::erase_if(spread.events, [](const TimelineEvent& each) {
       return each.what == Type::forgets || (each.what == Type::learns && !each.is_reported);

@@ -1,6 +1,7 @@
 #pragma once
 
-// When each node learned and forgot each version, and when it was up.
+// Records when each node learned and forgot each version, and when it was up. The commit metrics are computed
+// from these events (deliveries.hpp).
 
 #include <cstdint>
 #include <memory>
@@ -13,53 +14,66 @@
 
 namespace hearsay::harness {
 
-/// A node came to serve a version, no longer serves it, or changed.
+/// A node has started or stopped serving a version, or its lifecycle state has changed.
 struct TimelineEvent {
   enum class Type : std::uint8_t { learns, forgets, goes_down, starts, is_ready, is_paused, resumes };
 
-  Tick at;  ///< if it learns: when a read showed that
+  Tick at;  ///< For `learns`, the time of the read that showed the version.
   Type what;
   NodeId node;
   VersionIndex index = 0;
-  NodeId from = kInitiator;  ///< kInitiator: a client told it. `node`: nobody saw who did. It is a hint
-  Tick earliest = 0;         ///< the node did not serve the version before this
-  bool is_reported = false;  ///< the node's first learning of a version that it has in the end
-  FaultId by = kNoFault;     ///< the fault that takes it down
+  /// The likely sender, as a hint only: kInitiator for a client's write, and `node` itself if the sender is
+  /// unknown.
+  NodeId from = kInitiator;
+  Tick earliest = 0;  ///< For `learns`, a lower bound on when the node really got the version.
+  /// Whether the trace shows this delivery: it is the node's first of a version that the node still has at
+  /// the end.
+  bool is_reported = false;
+  FaultId by = kNoFault;  ///< For `goes_down`, the fault that took the node down.
 };
 
-/// What a run saw of versions.
+/// What a run has observed about its versions. All vectors but `events` are indexed by `VersionIndex`.
 struct VersionHistory {
-  std::vector<TimelineEvent> events = {};  ///< in order of time
-  std::vector<bool> acknowledged = {};     ///< by slot; nobody judges the other versions
-  std::vector<bool> is_unobserved = {};    ///< by slot: only nodes lack it that need not show it
-  std::vector<NodeId> entries = {};        ///< by slot: the node that a client asked
-  std::vector<std::shared_ptr<const Write>> writes =
-      {};                     ///< by slot, of a map; null: it may not have happened
-  bool share_fate = false;    ///< versions travel together, so they are not independent
-  bool is_ambiguous = false;  ///< a number that nobody wrote may stand in for a write, so no rate is known
+  std::vector<TimelineEvent> events = {};  ///< In time order.
+  std::vector<bool> acknowledged = {};     ///< Only acknowledged versions are evaluated.
+  /// Whether the version counts in the rates only if it has committed, because the nodes that are missing it
+  /// are not required, or not able, to show it.
+  std::vector<bool> is_unobserved = {};
+  std::vector<NodeId> entries = {};  ///< The node to which the client sent the write.
+  /// For a map, the key, value and stamp of each write; null if the write may not have taken effect. Empty
+  /// for other workloads.
+  std::vector<std::shared_ptr<const Write>> writes = {};
+  /// Whether versions travel in the same messages, so that they are not independent samples.
+  bool share_fate = false;
+  /// Whether reads may have mistaken other data for writes, so that no rate can be computed.
+  bool is_ambiguous = false;
 };
 
-/// Adds what each version writes, and when nodes learned and forgot it. See map_timeline.cpp.
+/// For a map workload, fills `spread.writes`, and adds the `learns` and `forgets` events. See
+/// map_timeline.cpp.
 void add_map(const history::History& history, VersionHistory& spread);
 
-/// A read shows some changes only later: whether a node kept a version through a restart, for example. So the
-/// commit counter hears of them after the run.
+/// Builds a `VersionHistory` from history events. Some changes become known only through a later read, such
+/// as whether a node kept a version across a restart. So the events are collected first, and reach the commit
+/// counter after the run.
 class Timeline final : public history::Observer {
  public:
-  /// Both must outlive it.
+  /// Both arguments must outlive this object.
   Timeline(const scenario::Scenario& scenario, const history::History& history);
 
   void observe(const history::HistoryEvent& record) override;
 
-  /// `findings` are those of the end of the run.
+  /// Returns the version history so far. `findings` are the findings after the final checks.
   VersionHistory spread(std::span<const metrics::Finding> findings) const;
 
  private:
   struct Node {
-    std::vector<bool> holds = {};          // by slot
-    std::vector<VersionIndex> early = {};  // that it showed while it was starting
-    std::vector<bool> was_wiped = {};      // by slot: a read that shows only news had shown it before a wipe
-    Tick went_down = kNever;               // if no read has shown all since
+    std::vector<bool> holds = {};          // Whether the node has each version.
+    std::vector<VersionIndex> early = {};  // Versions that the node showed before it was ready.
+    // The versions that the node had before its last wipe. Used only if reads show changes instead of the
+    // full state.
+    std::vector<bool> was_wiped = {};
+    Tick went_down = kNever;  // When the node went down; kNever once a complete read has followed.
     Tick wiped = kNever;
   };
 
@@ -72,7 +86,9 @@ class Timeline final : public history::Observer {
   const scenario::Scenario& scenario_;
   const history::History& history_;
   std::vector<Node> nodes_;
-  std::set<VersionIndex> uncounted_;  // Some node lacked these when the run began to wait for them.
+  // Versions that the rates leave out: a node was still missing them when the extra wait for writes from
+  // before a restart began.
+  std::set<VersionIndex> uncounted_;
   std::vector<TimelineEvent> all_;
 };
 

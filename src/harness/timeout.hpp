@@ -7,13 +7,13 @@
 
 namespace hearsay::harness {
 
-/// How long to wait for the answer of a program. A program that uses the processor is only slow, for example
-/// on a busy machine. It gets ten times as long.
+/// A timeout for the response of a program. While the program keeps using the CPU it is only slow, for
+/// example on a busy machine, so the timeout is extended up to ten times `max`.
 class Timeout {
  public:
   Timeout(Duration max, Tick now) : ends_(now + max), gives_up_(now + 10 * max) {}
 
-  /// `work` returns how much CPU time the program has used.
+  /// Whether the timeout has expired. `work` returns the total CPU time that the program has used.
   bool is_over(Tick now, const std::function<Duration()>& work) {
     if (now >= next_poll_) {
       const Duration used = work();
@@ -24,7 +24,7 @@ class Timeout {
     return now >= gives_up_ || (now >= ends_ && !works_);
   }
 
-  /// When `is_over` should be asked again.
+  /// When `is_over` should next be called.
   Tick next() const { return works_ ? std::min(next_poll_, gives_up_) : ends_; }
 
  private:

@@ -1,6 +1,7 @@
 #pragma once
 
-// What nodes wrote in a run, and when. It serves to compare two runs.
+// The lines that Maelstrom nodes wrote during a run, with their times. Comparing the transcripts of two runs
+// shows whether a seed reproduces.
 
 #include <string>
 #include <vector>

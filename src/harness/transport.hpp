@@ -1,7 +1,8 @@
 #pragma once
 
-// A transport carries what nodes send each other, through the faults, and brings its own client. Only
-// transports know what kind of program runs: maelstrom/ has one, and servers/ the other.
+// A transport carries messages between nodes, through the faults, and provides the matching client. It hides
+// the kind of program from the rest of the run. There are two: maelstrom/ for JSON lines, and servers/ for
+// network packets.
 
 #include <cstdint>
 #include <functional>
@@ -25,7 +26,7 @@
 
 namespace hearsay::harness {
 
-/// What the world lends a transport. All of it outlives the transport.
+/// The parts of `ProgramWorld` that a transport uses. All of them outlive the transport.
 struct TransportContext {
   const scenario::Scenario& scenario;
   Cluster& cluster;
@@ -36,45 +37,45 @@ struct TransportContext {
   EventLog& events;
   Inspector& inspector;
   faults::NodeControl& control;
-  Transcript* transcript;            ///< gets what nodes write; null in real time
-  std::function<bool()> is_correct;  ///< whether no check has a complaint now
+  Transcript* transcript;            ///< Receives what nodes write. Null in real time.
+  std::function<bool()> is_correct;  ///< Returns whether all checks are satisfied now.
 };
 
-/// What is known of a node that has fallen silent.
+/// What is known about a node that has become unresponsive.
 struct Unresponsiveness {
-  Tick since;          ///< When it last sent something to a peer.
-  bool ignores_input;  ///< Connections or datagrams wait for it, or a request got no answer.
-  bool has_timed_out;  ///< A request got no answer.
+  Tick since;          ///< When the node last sent data to a peer.
+  bool ignores_input;  ///< Whether it leaves connections or datagrams unread, or a request timed out.
+  bool has_timed_out;  ///< Whether a client's request to it timed out.
 };
 
-/// It hears all records, so it knows when the run begins and when nodes change. All times are those of the
-/// run.
+/// The interface of both transports. A transport observes the history, which is how it learns that the run
+/// has begun or a node has changed. All times are run times.
 class Transport : public history::Observer {
  public:
   virtual workload::Client& client() = 0;
 
-  /// When something next arrives, at the earliest; kNever: nothing is under way.
+  /// The earliest time at which something may arrive; kNever if nothing is in flight.
   virtual Tick next() const = 0;
 
-  /// In each step, the world calls `advance`, lets faults act, calls `deliver`, lets nodes and clients work,
+  /// In each step, `ProgramWorld` calls `advance`, lets faults act, calls `deliver`, runs nodes and clients,
   /// and calls `collect`.
   virtual void advance() {}
   virtual void deliver() = 0;
   virtual void collect() {}
 
-  /// See Cluster::Listener.
+  /// See `Cluster::Listener`.
   virtual void wrote(NodeId /*node*/, std::string&& /*line*/) {}
   virtual void woke(NodeId /*node*/) {}
 
-  /// Lets the program stop at one of its next writes, and returns how long a kill may wait for that. `one_in`
-  /// is true once in so many calls.
+  /// Prepares a busy kill: makes the node's program stop at one of its next writes. Returns how long the kill
+  /// may wait for that. `one_in(n)` returns true with probability 1/n.
   virtual Duration stop_at_a_write(NodeId node, std::function<bool(std::uint32_t)> one_in) = 0;
 
-  /// A fault has added a slowness to the node, or removed it.
+  /// Notifies the transport that a fault has added the slowdown `by` to the node, or has removed it.
   virtual void set_slow(NodeId node, faults::Slowness& by, bool is_slow) = 0;
 
-  /// When all has arrived that is under way now; kNever: faults still hold some of it. A run asks this only
-  /// if its nodes are not watched.
+  /// When everything that is now in flight will have arrived; kNever while faults still hold messages back.
+  /// Used only if `PhaseTiming::is_watched` is false.
   virtual Tick last_arrival() const { return 0; }
 
   /// How many packets or messages each node has sent since it first started.
@@ -87,58 +88,67 @@ class Transport : public history::Observer {
   /// their place.
   virtual std::uint64_t spared_packets() const { return 0; }
 
-  /// The fragments that faults have seen, without one for each datagram.
+  /// How many IP fragments faults have seen and dropped. One fragment per datagram is left out, since the
+  /// datagram itself is counted as a message.
   virtual metrics::Loss fragments() const { return {}; }
 
-  /// Who floods whom, if more is on its way than any machine could carry for long.
+  /// Returns a finding if more traffic is in flight than a real machine could sustain.
   virtual std::optional<metrics::Finding> flood() const = 0;
 
-  /// Returns nothing unless a node no longer answers clients, or has long sent its peers nothing.
+  /// Returns details if the node no longer responds to clients, or has sent nothing to its peers for a long
+  /// time. Otherwise returns nothing.
   virtual std::optional<Unresponsiveness> unresponsiveness_of(NodeId /*node*/) const { return {}; }
 
-  /// After the checks: adds what only the transport and its client know.
+  /// Adds the warnings and observations of the transport and its client to the result. Called after the
+  /// checks have finished.
   virtual void conclude(metrics::ProgramResult& /*found*/) const {}
 
-  /// The error of a run that cannot be judged, with what may have caused it.
+  /// Returns `error`, the reason why a run cannot be evaluated, together with its likely causes.
   virtual std::string explained(const std::string& error) const { return error; }
 
-  /// See FailureCauses::later_date.
+  /// See `FailureCauses::later_date`.
   virtual std::optional<std::int64_t> later_date() const { return {}; }
 
-  /// Ends the programs of a whole run. Throws CannotRun if that shows their description to be wrong.
+  /// Stops the programs at the end of a completed run. Throws `CannotRun` if the run shows that their
+  /// description is wrong.
   virtual void stop_programs(const metrics::ProgramResult& run_result) = 0;
 
-  /// Adds what it has measured.
+  /// Adds the transport's measurements to `outcome`.
   virtual void complete(metrics::Outcome& outcome) const = 0;
 };
 
-/// How the phases of a run go for a kind of program.
+/// The timing of a run's phases, which depends on the kind of program.
 struct PhaseTiming {
-  /// Clients see all the time what nodes hold, so the run ends once all is well. Otherwise only the last read
-  /// tells, after the whole quiet time.
+  /// Whether clients observe the nodes' state continuously, so that the run can end once the cluster is
+  /// correct. If false, only the final read shows the state, after the whole recovery period.
   bool is_watched;
-  bool reads_may_help = false;  ///< watching may make a program converge, so a run without it must pass, too
-  Duration recovery_period;     ///< between the end of the faults and the last read
-  Duration min_correct_time = 0;  ///< a watched run ends only when all has been well for so long
+  /// Whether reads may help the program to converge, so that a run without them must pass too.
+  bool reads_may_help = false;
+  Duration recovery_period;  ///< The longest wait between the end of the faults and the final read.
+  /// The stability window: how long the cluster must stay correct before a watched run ends.
+  Duration min_correct_time = 0;
 };
 
+/// The properties and the factory of one kind of transport.
 struct TransportKind {
-  std::string_view world;  ///< what results call it
+  std::string_view world;  ///< The name of this kind in results.
 
-  /// Why its programs cannot run in real time; empty: they can.
+  /// Why programs of this kind cannot run in real time; empty if they can.
   std::string_view needs_virtual_time = {};
 
-  /// Adds what its programs need.
+  /// Sets the cluster options that programs of this kind need.
   void (*equip)(const scenario::Scenario& scenario, Cluster::Options& options);
   PhaseTiming (*pace)(const scenario::Scenario& scenario);
   std::unique_ptr<Transport> (*make)(const TransportContext& parts);
 };
 
-/// The finding for a flood of `what`: "200000 messages". `sent` counts the messages of each node.
+/// Returns the finding for a flood. `what` is the amount in flight, such as "200000 messages". `sent` has the
+/// number of messages of each node; the finding names a node that sent more than three quarters of them.
 metrics::Finding flood_among_nodes(const std::string& what, const std::vector<std::uint64_t>& sent);
 
-/// In maelstrom/ and servers/.
+/// The transport of Maelstrom programs, defined in maelstrom/transport.cpp.
 TransportKind lines();
+/// The transport of servers, defined in servers/transport.cpp.
 TransportKind packets();
 
 const TransportKind& transport_of(const scenario::Scenario& scenario);

@@ -1,6 +1,7 @@
 #pragma once
 
-// Adds to the history what nodes use. It looks only when the run makes a step anyway, so it changes no run.
+// Periodically adds each node's resource usage (sockets, files, threads, memory and packets) to the history.
+// It samples only at steps that the run makes anyway, so it does not change the run.
 
 #include <vector>
 
@@ -11,7 +12,8 @@ namespace hearsay::harness {
 
 class UsageMeter final : public history::Observer {
  public:
-  /// All must outlive it. It measures only servers, and only if a check or the page needs that.
+  /// All arguments must outlive this object. The meter is active only for servers, and only if a check or the
+  /// run log needs its samples.
   UsageMeter(const scenario::Scenario& scenario, const Cluster& cluster, history::History& history);
 
   void observe(const history::HistoryEvent& record) override;
@@ -23,7 +25,7 @@ class UsageMeter final : public history::Observer {
   history::History& history_;
   Duration period_;
   Tick due_;
-  std::vector<metrics::ResourceUsage> sent_;  // by node, since the last sample
+  std::vector<metrics::ResourceUsage> sent_;  // Packets of each node since the last sample.
 };
 
 }  // namespace hearsay::harness

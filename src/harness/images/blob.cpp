@@ -22,7 +22,8 @@ constexpr std::int64_t kBlockOfBlob = 256 << 10;
 
 }  // namespace
 
-/// No exception may pass through libarchive, so the reader keeps it until the call has returned.
+/// Adapts a `Stream` to libarchive. Exceptions must not unwind through that C library, so the read callback
+/// stores them in `thrown`, and `check` rethrows them.
 struct Tar::Reader {
   Stream bytes;
   std::exception_ptr thrown = {};
@@ -44,7 +45,7 @@ struct Tar::Reader {
     check(archive_read_open(handle.get(), this, nullptr, read, nullptr));
   }
 
-  /// Returns false at the end.
+  /// Checks a status of libarchive. Returns false at the end of the archive, and throws on an error.
   bool check(int status) const {
     if (thrown) std::rethrow_exception(thrown);
     if (status >= ARCHIVE_WARN) return status != ARCHIVE_EOF;

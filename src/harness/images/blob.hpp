@@ -1,6 +1,7 @@
 #pragma once
 
-// The parts of a packed image, and the means to read them. Only this folder uses libarchive.
+// Low-level readers for packed container images: byte streams, decompression, tar archives and SHA-256. No
+// code outside this directory uses libarchive.
 
 #include <cstdint>
 #include <filesystem>
@@ -14,41 +15,41 @@ struct archive_entry;
 
 namespace hearsay::images {
 
-/// An image may unpack to so many bytes, and have so many entries.
+/// Limits on the unpacked size of an image, and on its number of tar entries.
 inline constexpr std::int64_t kMaxBytes = std::int64_t{10} << 30;
 inline constexpr std::int64_t kMaxEntries = 1'000'000;
 
-/// A part of a file.
+/// A byte range of a file.
 struct Blob {
   std::filesystem::path file;
   std::int64_t offset = 0;
   std::int64_t size = 0;
 };
 
-/// Returns the next bytes, which last until the next call. It returns none at the end. It may throw
-/// CannotRun.
+/// A source of bytes. Each call returns the next chunk, which stays valid until the next call, or an empty
+/// chunk at the end. It may throw `CannotRun`.
 using Stream = std::function<std::string_view()>;
 
 Stream bytes_of(const Blob& blob);
 
-/// Removes the compression of gzip or zstd, if the stream has one.
+/// Returns `packed` decompressed if it is in gzip or zstd format, and otherwise unchanged.
 Stream decompressed(Stream packed);
 
-/// Reads an archive of tar. Each function throws CannotRun if it is damaged.
+/// Reads a tar archive entry by entry. Every function throws `CannotRun` if the archive is damaged.
 class Tar {
  public:
   explicit Tar(Stream bytes);
 
-  /// It skips what is not read, so the file must not be compressed.
+  /// Reads from a file, and seeks past the contents that are not read. The file must not be compressed.
   explicit Tar(const std::filesystem::path& file);
 
-  /// Returns null at the end.
+  /// Advances to the next entry and returns it, or null at the end of the archive.
   archive_entry* next();
 
-  /// Returns the place of the entry's bytes in the archive.
+  /// Returns the offset of the current entry's contents in the archive.
   std::int64_t position() const;
 
-  /// Writes the bytes of the entry to a file.
+  /// Writes the contents of the current entry to a file descriptor.
   void copy_to(int descriptor);
 
  private:
@@ -63,7 +64,7 @@ class Sha256 {
   Sha256();
   void add(std::string_view bytes);
 
-  /// Returns "sha256:" and the digits. Call it once.
+  /// Returns "sha256:" followed by the hash in hex. Call this only once.
   std::string digest();
 
  private:

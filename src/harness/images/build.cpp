@@ -40,8 +40,8 @@ fs::path dockerfile_of(const scenario::ImageBuild& build) {
   return context / "Dockerfile";
 }
 
-/// A builder of Buildx may keep an image to itself, unless it gets --load. The classic builder refuses that
-/// option.
+/// Whether `docker build` uses Buildx. A Buildx builder may not export the image to the engine unless it gets
+/// --load, but the classic builder rejects that option.
 bool uses_buildx() {
   const char* const wanted = secure_getenv("DOCKER_BUILDKIT");
   return (wanted == nullptr || (std::string_view(wanted) != "0" && lower_case(wanted) != "false")) &&
@@ -56,7 +56,8 @@ constexpr std::string_view kWithoutBuild =
       printable(fmt::format("the image {} cannot be built, since {}. {}", name, why, kWithoutBuild)));
 }
 
-/// Podman keeps a healthcheck only in Docker's format.
+/// Runs the build with `engine`, which is "docker" or "podman". Podman gets --format=docker, since it drops
+/// the healthcheck from an image in OCI format.
 void build_with(const std::string& engine, const std::vector<std::string>& names,
                 const scenario::ImageBuild& build) {
   const std::string& name = names.front();

@@ -1,4 +1,4 @@
-// Lets Docker or Podman build an image.
+// Builds container images with Docker or Podman.
 #pragma once
 
 #include <string>
@@ -8,11 +8,12 @@
 
 namespace hearsay::images {
 
-/// Builds the bases of an image, and then the image with all these names, once in a process, and says so on
-/// standard error. Throws CannotRun if there is no engine or no Dockerfile, or if the build fails.
+/// Builds the base images of `build`, then the image itself, tagged with all of `names`. Each image is built
+/// only once per process, with a notice on standard error. Throws `CannotRun` if no engine is available, the
+/// Dockerfile is missing, or the build fails.
 void build_image(const std::vector<std::string>& names, const scenario::ImageBuild& build);
 
-/// Whether both give the same image, however they spell their paths.
+/// Whether two builds have the same inputs, after their paths are normalized.
 bool is_same_build(const scenario::ImageBuild& one, const scenario::ImageBuild& other);
 
 }  // namespace hearsay::images

@@ -42,7 +42,8 @@ CachedName name_in(const fs::path& note) {
   return name;
 }
 
-/// Returns no descriptor if the lock is refused. Whoever uses a folder holds a shared lock on it.
+/// Opens and locks `directory` with the flock operation `how`. Returns an invalid descriptor on failure. A
+/// process holds a shared lock on each cache directory that it uses.
 host::Descriptor locked(const fs::path& directory, int how) {
   host::Descriptor opened(open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
   return opened && flock(opened.number(), how) == 0 ? std::move(opened) : host::Descriptor();
@@ -67,7 +68,8 @@ ImageExtent extent_of(const fs::path& root) {
   return extent;
 }
 
-/// Release 0.7 wrote no extent, and did not note which images its failures need.
+/// An image without an extent file counts as pinned. It was cached by release 0.7, which did not record which
+/// images its saved failures need.
 bool is_pinned(const fs::path& directory) {
   return fs::exists(directory / kPinned) || !fs::exists(directory / kExtent);
 }
@@ -94,7 +96,7 @@ void check_platform(const nlohmann::json& config) {
 
 fs::path directory_of_image(const std::string& id) { return cache_of_images() / id.substr(id.find(':') + 1); }
 
-/// The locks last until the process ends.
+/// `in_use` is never destroyed, so that its locks are held until the process exits.
 bool is_cached(const std::string& id) {
   static auto& in_use = *new std::map<std::string, host::Descriptor>();
   if (!is_digest(id) || in_use.contains(id)) return is_digest(id);
@@ -146,7 +148,8 @@ std::string cached_with_stamp(const std::string& stamp) {
 void pin(const std::string& id) { std::ofstream(directory_of_image(id) / kPinned).flush(); }
 
 void tidy_cache(std::uint64_t max_bytes) {
-  constexpr std::chrono::hours kToUnpack(1);  // Release 0.7 locks no folder.
+  // An unlocked directory younger than this may still be in use, since release 0.7 takes no locks.
+  constexpr std::chrono::hours kToUnpack(1);
   std::set<fs::path> named;
   std::multimap<fs::file_time_type, std::pair<fs::path, std::uint64_t>> by_age;
   std::uint64_t bytes = 0;

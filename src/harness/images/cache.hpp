@@ -1,8 +1,12 @@
-// The user's cache of unpacked images. Processes may share it, but only one thread may use it at a time.
+// The user's on-disk cache of unpacked images. Several processes may share it, but within a process only one
+// thread may use it at a time.
 //
-// Each image has a folder that is named by its id, with config.json and the unpacked "root". Its file
-// "extent" has the word hearsay/image/2, and the numbers of entries and bytes in "root". The empty file
-// "pinned" keeps the image in the cache. Each file "name-…" has the stamp and the last id of one name.
+// Each image has a directory, named by its id, which contains:
+//  - "config.json" and the unpacked file system "root".
+//  - "extent": the word hearsay/image/2, and the numbers of entries and bytes in "root", to detect damage.
+//  - Optionally the empty file "pinned", which prevents eviction.
+//
+// Next to these directories, one file "name-HASH" per image name holds that name's `CachedName`.
 #pragma once
 
 #include <cstdint>
@@ -13,17 +17,19 @@
 
 namespace hearsay::images {
 
-/// It has config.json and the folder "root".
+/// Returns the cache directory of the image with this id. It contains "config.json" and "root".
 std::filesystem::path directory_of_image(const std::string& id);
 
-/// Whether the image is there and undamaged. If so, no other process drops it while this one runs.
+/// Whether the cache has an undamaged copy of the image. If so, the copy is locked against eviction until
+/// this process exits.
 bool is_cached(const std::string& id);
 
-/// Returns the id. The image appears in the cache at once, and only if all its layers have their digests. It
-/// replaces a damaged copy.
+/// Fetches and unpacks an image, and returns its id. The image appears in the cache atomically, and only if
+/// all its layers match their digests. It replaces a damaged copy.
 std::string add_to_cache(const ImageSource& source);
 
-/// What a name gave last. That holds while its source has the same stamp.
+/// The id to which an image name last resolved. The entry is valid while the source's `ImageSource::stamp`
+/// equals `stamp`.
 struct CachedName {
   std::string stamp = {};
   std::string id = {};
@@ -31,14 +37,14 @@ struct CachedName {
 CachedName cached_name(const std::string& name);
 void note_name(const std::string& name, const CachedName& now);
 
-/// Returns the id of a cached image whose source had this stamp under any name, or an empty text.
+/// Returns the id of a cached image that was recorded with this stamp under any name, or an empty string.
 std::string cached_with_stamp(const std::string& stamp);
 
-/// A pinned image is never dropped.
+/// Protects an image from eviction, permanently.
 void pin(const std::string& id);
 
-/// Drops half-unpacked folders. Beyond this size, it also drops the oldest images that no name gives any
-/// more.
+/// Removes abandoned, half-unpacked directories. While the cache is larger than `max_bytes`, also evicts the
+/// oldest images that are not pinned, not in use, and not referenced by any name.
 void tidy_cache(std::uint64_t max_bytes = std::uint64_t{5} << 30);
 
 }  // namespace hearsay::images

@@ -116,8 +116,8 @@ void forget_image(const std::string& name) {
   used_images().by_name.erase(name);
 }
 
-/// A new stamp may still give the same image. If the source cannot be read, the pinned image runs all the
-/// same.
+/// The ids are compared, since a changed stamp may still give the same image. An unreadable source counts as
+/// replaced instead of being an error, since the pinned image can still run.
 bool is_replaced(const Image& image) try {
   const std::string id =
       local_stamp_of(image.name).empty() ? cached_name(image.name).id : image_named(image.name).id;

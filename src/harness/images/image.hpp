@@ -9,11 +9,11 @@
 namespace hearsay::images {
 
 struct Image {
-  std::string name;  ///< The user calls it so.
-  std::string id;    ///< It is "sha256:" and the digest of its configuration, which covers all layers.
+  std::string name;  ///< The name as the user wrote it, without a pin.
+  std::string id;    ///< "sha256:" and the digest of the image's configuration, which covers all layers.
   std::filesystem::path root;
 
-  // These come from its configuration.
+  // Fields from the image's configuration.
   std::vector<std::string> entrypoint = {};
   std::vector<std::string> command = {};
   std::vector<std::string> environment = {};
@@ -24,35 +24,38 @@ struct Image {
   std::string directory = {};
   std::string stop_signal = {};
 
-  std::string why_cached = {};  ///< No source had the image for this reason, so the cached copy may be old.
+  /// If no source could supply the image, the reason. The cached copy is then used, and may be out of date.
+  std::string why_cached = {};
 
-  /// This name always gives this very image.
+  /// Returns the name with the id appended as a pin, so that it always resolves to exactly this image.
   std::string pinned() const { return name + '#' + id; }
 
-  /// Returns the canonical form of a path in the image. Its end may be missing.
+  /// Returns the canonical form of a path inside the image. The last components need not exist.
   std::filesystem::path resolved(const std::filesystem::path& path) const;
 
-  /// Returns where Hearsay finds that path.
+  /// Returns the host path, in the cache, of a path inside the image.
   std::filesystem::path place_of(const std::filesystem::path& path) const {
     return root / resolved(path).relative_path();
   }
 };
 
-/// Returns the image with this name, and unpacks it unless the cache has it. The name is a file, or that of
-/// an image in an engine or a registry. "#sha256:…" after it demands this id. Threads may call this at once.
-/// Throws CannotRun.
+/// Returns the image called `name`, and unpacks it unless it is cached. `name` is an archive file, or an
+/// image in an engine or a registry. A suffix "#sha256:…" pins the id. Thread-safe. Throws `CannotRun` if the
+/// image cannot be used.
 const Image& image_named(const std::string& name);
 
 inline bool has_pin(const std::string& name) { return name.contains("#sha256:"); }
 
-/// The next call of `image_named` asks the sources again. Nothing may still use the result of the last call.
+/// Makes the next `image_named(name)` query the sources again. This invalidates the reference that earlier
+/// calls returned.
 void forget_image(const std::string& name);
 
-/// Whether its name now gives another image, as far as this machine knows.
+/// Whether the image's name now resolves to a different image. Only local sources and the cache are
+/// consulted.
 bool is_replaced(const Image& image);
 
-/// A saved failure needs its images, so the cache keeps all that this process has used by a pinned
-/// name.
+/// Pins in the cache every image that this process has used through a pinned name, since a saved failure
+/// needs its images for a replay.
 void pin_used_images();
 
 }  // namespace hearsay::images

@@ -23,7 +23,8 @@ namespace {
 
 namespace fs = std::filesystem;
 
-/// Some tools end a layer with the last byte of its last file. Docker accepts that, but libarchive does not.
+/// Pads a stream with zeros to a multiple of the tar block size. Some tools end a layer right after the last
+/// byte of its last file. Docker accepts that, but libarchive does not.
 Stream in_whole_blocks(Stream bytes) {
   static constexpr std::array<char, 512> kZeros = {};
   return [source = std::move(bytes), used = std::size_t{0}]() mutable {
@@ -34,7 +35,8 @@ Stream in_whole_blocks(Stream bytes) {
   };
 }
 
-/// Nothing else changes the root meanwhile, so a path that was resolved in it stays in it.
+/// Applies layers to a root directory. Nothing else modifies that directory meanwhile, so a path that was
+/// resolved to lie inside it cannot be redirected outside before it is used.
 class Unpacker {
  public:
   explicit Unpacker(fs::path root) : root_(std::move(root)) {}
@@ -92,7 +94,8 @@ class Unpacker {
     utimensat(AT_FDCWD, place.c_str(), times.data(), AT_SYMLINK_NOFOLLOW);
   }
 
-  /// A whiteout hides only what earlier layers have.
+  /// Applies a whiteout: removes what earlier layers put at `place`, and keeps what the current layer put
+  /// there.
   void remove_lower(const fs::path& place) const {
     of_layer_.contains(place) ? remove_lower_in(place) : host::remove_tree(place);
   }
@@ -133,8 +136,8 @@ class Unpacker {
   }
 
   fs::path root_;
-  std::set<fs::path> of_layer_;  // This layer has made these places, or something below them.
-  std::set<fs::path> devices_;   // These are left out, and so are hard links to them.
+  std::set<fs::path> of_layer_;  // The paths that the current layer has created, and their parents.
+  std::set<fs::path> devices_;   // Skipped device files. Hard links to them are skipped too.
   std::int64_t bytes_ = 0;
   std::int64_t entries_ = 0;
 };

@@ -1,6 +1,6 @@
 #pragma once
 
-// Lays the layers of an image over each other in one folder.
+// Unpacks the layers of an image on top of each other, into one directory.
 
 #include <filesystem>
 #include <string>
@@ -10,12 +10,13 @@
 
 namespace hearsay::images {
 
-/// Returns the canonical form of a path for a program whose root is this folder. No link leads out of the
-/// root. Throws CannotRun if links form a loop.
+/// Returns the canonical form of `path` as a program chrooted to `root` would see it. Symbolic links cannot
+/// escape from `root`. Throws `CannotRun` if they form a loop.
 std::filesystem::path resolved_below(const std::filesystem::path& root, const std::filesystem::path& path);
 
-/// `digests` are those of the layers without their compression. All files belong to this user, who can read
-/// and remove them. Devices and the bits that change a user are left out. Throws CannotRun.
+/// Unpacks `layers` into `root`, in order, and verifies each against its entry in `digests`, which is the
+/// digest of the uncompressed layer. All files belong to the current user, who can read and remove them.
+/// Device files and the setuid and setgid bits are dropped. Throws `CannotRun` on failure.
 void unpack(const std::vector<Blob>& layers, const std::vector<std::string>& digests,
             const std::filesystem::path& root);
 

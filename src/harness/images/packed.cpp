@@ -29,14 +29,16 @@ class PackedFiles {
     return found->second;
   }
 
-  /// skopeo names a blob by its digits alone.
+  /// Returns the blob that an OCI descriptor refers to. skopeo names its file by the hex digits alone, while
+  /// an archive has it in "blobs/sha256/".
   const Blob& with_digest(const nlohmann::json& descriptor) const {
     const std::string digest = descriptor.at("digest");
     const std::string digits = digest.substr(digest.find(':') + 1);
     return at(blobs.contains(digits) ? digits : "blobs/sha256/" + digits);
   }
 
-  /// Returns a text of JSON, which must have the digest unless that is empty.
+  /// Returns the text of a JSON blob, after checking its size and depth. If `digest` is a valid digest, the
+  /// text must match it.
   static std::string text_of(const Blob& blob, const std::string& digest = "") {
     constexpr std::int64_t kMaxOfJson = 8 << 20;
     constexpr std::size_t kMaxDepth = 50;
@@ -61,7 +63,7 @@ class PackedFiles {
     return packed;
   }
 
-  /// `docker save` names the configuration by its digest.
+  /// Reads the format of `docker save`, in which the configuration's file name is its digest.
   PackedImage of_docker() const {
     const auto images = nlohmann::json::parse(text_of(at("manifest.json")));
     if (images.size() != 1) refuse_count(images.size());
@@ -77,7 +79,7 @@ class PackedFiles {
     throw CannotRun(fmt::format("the file has {} images; save each to a file of its own", count));
   }
 
-  /// An index may also list other documents.
+  /// Whether an index entry is an image manifest or a nested index. An index may also list other documents.
   static bool leads_to_image(const nlohmann::json& entry) {
     const std::string type = entry.value("mediaType", "");
     return type.empty() || type.starts_with("application/vnd.docker.distribution.manifest.") ||
@@ -85,7 +87,8 @@ class PackedFiles {
            type == "application/vnd.oci.image.index.v1+json";
   }
 
-  /// Of several variants for this processor, the oldest one runs everywhere.
+  /// Returns the index entry for this machine's platform. Among several variants of the architecture it picks
+  /// the oldest, which runs on every such processor.
   static nlohmann::json own_entry_of(const nlohmann::json& index) {
     std::map<std::string, std::vector<nlohmann::json>> variants;
     std::vector<std::string> others;
@@ -127,7 +130,7 @@ fs::path without_compression(const fs::path& file, const fs::path& scratch) {
 
 std::string own_architecture() { return host::processor().name == "x86_64" ? "amd64" : "arm64"; }
 
-/// Older releases of Docker save a layer that repeats as a link.
+/// Symbolic links in the archive are followed, since older Docker releases save a repeated layer as a link.
 PackedImage packed_in_archive(const fs::path& file, const fs::path& scratch) {
   const fs::path plain = without_compression(file, scratch);
   PackedFiles files;

@@ -1,6 +1,6 @@
 #pragma once
 
-// Finds the configuration and the layers of an image among the files in which it is packed.
+// Locates the configuration and the layers of an image in an archive or a directory.
 
 #include <filesystem>
 #include <string>
@@ -15,14 +15,14 @@ struct PackedImage {
   std::vector<Blob> layers;
 };
 
-/// Returns the name that images have for this processor, such as "amd64".
+/// Returns this machine's architecture as images name it, such as "amd64".
 std::string own_architecture();
 
-/// Reads a file from `docker save`, or an OCI archive. A compressed one is first unpacked into `scratch`.
-/// Throws CannotRun, or an exception of the JSON library.
+/// Reads a file from `docker save`, or an OCI archive. A compressed file is first decompressed into the
+/// directory `scratch`. Throws `CannotRun`, or an exception of the JSON library.
 PackedImage packed_in_archive(const std::filesystem::path& file, const std::filesystem::path& scratch);
 
-/// Reads the folder that skopeo writes for "dir:".
+/// Reads a directory that skopeo has written for a "dir:" destination.
 PackedImage packed_in_directory(const std::filesystem::path& directory);
 
 }  // namespace hearsay::images

@@ -39,7 +39,8 @@ ImageSource file_source(const fs::path& file) {
       [file](const fs::path& scratch) { return packed_in_archive(file, scratch); }};
 }
 
-/// It saves by the id, since a name may stand for several images, or change meanwhile.
+/// Returns a source that exports the image whose id `found` reports. It exports by id, since a name may match
+/// several images, or be retagged meanwhile.
 ImageSource source_by_id(const std::string& engine, const ToolResult& found) {
   return {digest_of(found.output),
           [engine, id = std::string(trimmed(found.output))](const fs::path& scratch) {
@@ -53,7 +54,8 @@ std::map<std::string, ImageSource>& built_sources() {
   return by_name;
 }
 
-/// `why_not` stays empty if the engine does not answer.
+/// Returns the image from Docker or Podman, and pulls it if necessary. If the engine is not available, both
+/// `fetch` and `why_not` are empty.
 ImageSource engine_source(const std::string& engine, const std::string& name) {
   ToolResult found = id_in(engine, name);
   if (!found.has_succeeded) {
@@ -72,7 +74,8 @@ bool is_on_loopback(const std::string& name) {
           (host.starts_with("127.") && host.find_first_not_of("0123456789.") == std::string::npos));
 }
 
-/// skopeo takes a tag or a digest, but not both.
+/// Returns the image from a registry through skopeo. If `name` has both a tag and a digest, the tag is
+/// dropped, since skopeo rejects that combination.
 ImageSource skopeo_source(const std::string& name) {
   const std::size_t digest = name.find('@');
   const std::size_t tag = name.find(':', name.rfind('/') + 1);

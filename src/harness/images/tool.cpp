@@ -18,8 +18,8 @@
 namespace hearsay::images {
 namespace {
 
-/// Returns nothing if a question got no answer in time. The words of a build may have secrets, so they are
-/// not shown.
+/// Waits for a tool and returns its wait status, or nothing if a query timed out. The command line of a build
+/// is never printed, since it may contain secrets.
 std::optional<int> status_of(pid_t process, const std::vector<std::string>& words, ToolUse use) {
   using namespace std::chrono_literals;
   const auto began = std::chrono::steady_clock::now();

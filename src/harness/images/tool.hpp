@@ -1,5 +1,5 @@
-// Runs Docker, Podman or skopeo. If a question or a download takes ten seconds, a line on standard error
-// names it.
+// Runs Docker, Podman or skopeo as a child process. If a query or a download takes more than ten seconds, a
+// line on standard error says which command Hearsay is waiting for.
 #pragma once
 
 #include <cstdint>
@@ -9,16 +9,16 @@
 namespace hearsay::images {
 
 enum class ToolUse : std::uint8_t {
-  query,     ///< It may take two minutes.
-  download,  ///< Its standard output goes to our standard error.
-  build,     ///< Its standard error is part of its output.
+  query,     ///< Times out after two minutes.
+  download,  ///< The tool's standard output goes to Hearsay's standard error.
+  build,     ///< The tool's standard error is merged into `ToolResult::output`.
 };
 
 struct ToolResult {
   bool is_installed = false;
   bool has_succeeded = false;
   std::string output = {};
-  std::string error_line = {};  ///< It is the last line of standard error.
+  std::string error_line = {};  ///< The tool's name and the last line of its standard error.
 };
 
 ToolResult run_tool(const std::vector<std::string>& words, ToolUse use = ToolUse::query);

@@ -74,7 +74,7 @@ std::string MaelstromClient::why_not_back(NodeId node) const {
                      rpc_.owed(node), nodes_.last_words(node));
 }
 
-// ---- Clients ask.
+// ---- Clients send requests.
 
 void MaelstromClient::saw_activity(NodeId node) {
   if (history_.has_begun()) sampler_.saw_activity(node, nodes_.now());
@@ -140,7 +140,7 @@ void MaelstromClient::end_last_read() {
   for (NodeId node = 0; node < history_.nodes(); ++node) {
     if (!owes_state(node)) continue;
     history_.add(history::Silence{node, history::Silence::About::versions});
-    if (readers_[node].has_refused) continue;  // the check "answers" tells that
+    if (readers_[node].has_refused) continue;  // The check `answers` reports refused reads.
     const std::string_view what = readers_[node].has_spoken ? "still sends messages, but did not answer"
                                                             : "writes nothing any more, and did not answer";
     history_.add(metrics::Finding{
@@ -153,7 +153,7 @@ void MaelstromClient::end_last_read() {
   }
 }
 
-// ---- Nodes answer.
+// ---- Nodes reply.
 
 void MaelstromClient::on_reply(NodeId node, const std::string& client, const Json& body) {
   using Type = Rpc::ParsedReply::Type;
@@ -180,8 +180,9 @@ void MaelstromClient::complete(Operation operation, Operation::Result result, st
 }
 
 void MaelstromClient::on_write_reply(const Operation& write, const Json& body) {
+  // The acknowledgement comes too late to count, since the final reads may have preceded the write.
   if (is_last_read() && write.purpose == history::Purpose::load)
-    return complete(write, Operation::Result::unknown);  // the last reads may have come before it
+    return complete(write, Operation::Result::unknown);
   const std::string type = type_of(body);
   const std::string written = std::string(kind_.words.write) + "_ok";
   if (type == written) return complete(write, Operation::Result::ok);
@@ -192,8 +193,9 @@ void MaelstromClient::on_write_reply(const Operation& write, const Json& body) {
                                   : fmt::format("{}, not with {}", quoted_output(body.dump()), written)));
 }
 
-/// Empty if nothing is wrong. Go writes an empty list as null, and leaves out a 0 if it is told to omit what
-/// is empty.
+/// Returns what is wrong with the reply to a read, or nothing if it is valid. `result` is the reply's result
+/// field. A null or absent result is usually accepted: Go encodes an empty list as null, and omits a 0 under
+/// `omitempty`.
 std::optional<std::string> MaelstromClient::wrong_in(const Operation& read, const Json& body,
                                                      const Json& result) const {
   const bool says_nothing = read.purpose == history::Purpose::last &&

@@ -1,6 +1,7 @@
 #pragma once
 
-// The client of programs that speak Maelstrom's protocol. It turns their answers into records.
+// The client of programs that speak Maelstrom's protocol. It sends the writes and reads, and turns the
+// replies into history events.
 
 #include <cstdint>
 #include <functional>
@@ -18,28 +19,30 @@ namespace hearsay::harness {
 
 class MaelstromClient final : public workload::Client {
  public:
-  /// What it needs of the nodes. So a test can play them.
+  /// The client's access to the nodes, as callbacks, so that tests can simulate the nodes.
   struct Nodes {
     std::function<Tick()> now;
     Rpc::Send send;
     std::function<std::string(NodeId node)> last_words;
 
-    /// Notes a mistake. `what` follows the words "node 3".
+    /// Reports a protocol violation of a node. `what` continues a sentence that begins with "node 3".
     std::function<void(NodeId node, const std::string& what, const metrics::FindingKind& kind)>
         report_violation;
   };
 
-  /// All arguments must outlive it.
+  /// All arguments must outlive this object.
   MaelstromClient(const scenario::Scenario& scenario, history::History& history,
                   const workload::Generator& generator, Nodes nodes);
 
-  /// A node sent a client this body. Throws CannotRun if it refuses its first "init".
+  /// Handles a message `body` that a node has sent to a client. Throws `CannotRun` if a node refuses "init"
+  /// before the run has begun.
   void on_reply(NodeId node, const std::string& client, const Json& body);
 
-  /// A node wrote something, to anybody.
+  /// Records that a node has written a line, whatever its destination.
   void spoke(NodeId node) { readers_[node].has_spoken = true; }
 
-  /// Something other than a client reached the node, or it woke by itself. So its state may have changed.
+  /// Records that the node's state may have changed: it has received a message from a peer or a service, or
+  /// has woken up by itself.
   void saw_activity(NodeId node);
 
   void observe(const history::HistoryEvent& record) override;
@@ -55,13 +58,13 @@ class MaelstromClient final : public workload::Client {
   void end_last_read() override;
 
  private:
-  /// The reads of one node, since it came up.
+  /// The state of the reads of one node, since it last became ready.
   struct Reader {
-    std::uint64_t newest = 0;       // the number of the newest read that it answered
-    std::uint64_t answered_at = 0;  // how many operations the run had at that answer
-    bool is_final = false;          // it answered a last read
-    bool has_refused = false;       // the latest of these
-    bool has_spoken = false;        // since that was sent
+    std::uint64_t newest = 0;       // Operation number of the newest read that the node has answered.
+    std::uint64_t answered_at = 0;  // The run's operation count when that reply came.
+    bool is_final = false;          // Whether the node has answered a final read.
+    bool has_refused = false;       // Whether the latest final read got an error or an invalid reply.
+    bool has_spoken = false;        // Whether the node has written anything since the latest final read.
   };
 
   void take(const history::NodeChange& change);
@@ -88,7 +91,8 @@ class MaelstromClient final : public workload::Client {
   std::vector<Reader> readers_;
 };
 
-/// The version that a value of a set stands for, if a client wrote it. Some languages write 1.0.
+/// Returns the index of the version that an element of a set stands for, or nothing if no client wrote that
+/// value. Whole floating-point numbers are accepted, since some languages write 1 as 1.0.
 std::optional<VersionIndex> slot_of(const Json& value, const history::ObservedVersions& observed);
 
 }  // namespace hearsay::harness

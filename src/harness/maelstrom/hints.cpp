@@ -10,8 +10,8 @@
 namespace hearsay::harness {
 namespace {
 
-/// Adds every number in `json` that is a value which the node may know. Returns whether all numbers are,
-/// except the ids of messages.
+/// Adds to `indices` every number in `json` that is a written value which `node` may know. Returns whether
+/// all numbers were such values. Message ids are ignored.
 bool add_values(const Json& json, NodeId node, const history::ObservedVersions& observed,
                 std::vector<VersionIndex>& indices) {
   if (const std::optional<VersionIndex> index = slot_of(json, observed);

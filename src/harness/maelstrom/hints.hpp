@@ -1,6 +1,7 @@
 #pragma once
 
-// Which versions a message between nodes seems to tell. That may explain a failure, but never decides one.
+// Guesses which versions a message between nodes carries. The guess may help to explain a failure, but never
+// decides one.
 
 #include <vector>
 
@@ -11,12 +12,13 @@
 namespace hearsay::harness {
 
 struct MentionedVersions {
-  std::vector<VersionIndex> versions = {};  ///< ascending
-  bool is_ambiguous = false;                ///< the message has other numbers, too
+  std::vector<VersionIndex> versions = {};  ///< In ascending order.
+  bool is_ambiguous = false;                ///< Whether the message also has numbers that are not versions.
 };
 
-/// Most programs send values under the keys that clients use. If not, any number may be a value that the
-/// sender knows. The messages of a counter tell nothing.
+/// Returns the versions that the message `body` seems to carry. Most programs send values under the same JSON
+/// keys as clients do, so those keys are tried first. Otherwise any number counts that equals a value which
+/// `sender` may know. For a counter workload, the result is always empty.
 MentionedVersions versions_mentioned_by(const Json& body, NodeId sender, const workload::Kind& kind,
                                         const history::ObservedVersions& observed);
 

@@ -41,8 +41,9 @@ void Links::send(Message message, Tick now) {
   messages_.drop(place);
 }
 
-/// Gives a message its identity, which decides whether a fault drops it: its link, and its number on that
-/// link. So two programs that send the same messages lose the same ones, however they encode them.
+/// Prepares `batch_` for the message with content id `place`. Faults decide on a message by its identity,
+/// which is its link and its sequence number on that link. So two programs that send the same messages lose
+/// the same ones, however they encode them.
 void Links::address(ContentId place, Tick now) {
   const Message& message = messages_[place];
   const Round round = ++sent_[std::size_t{message.from} * cluster_.nodes() + message.to];
@@ -88,7 +89,7 @@ void Links::add_to_run_log(const MessageBatch& batch, FaultId dropped_by, Tick n
     inspector_.ended(number, now, Inspector::Message::End::dropped, dropped_by);
 }
 
-/// Queues the one message of a batch, unless it is dropped or held.
+/// Queues the single message of `batch` for delivery, unless a fault has dropped it or holds it back.
 void Links::leave(const MessageBatch& batch, Tick now) {
   if (batch.dropped_by()[0] != kNoFault) return;
   messages_.use(batch.content());

@@ -1,7 +1,8 @@
 #pragma once
 
-// Carries the messages between programs. They take the same way as those of the engine: through the network's
-// faults, the queue, and the inbox of a paused or slow node. The commit counter counts them.
+// Carries messages between Maelstrom nodes. They take the same path as the messages of the built-in nodes:
+// through the network faults, the event queue, and the inbox of a paused or slow node. The commit counter
+// counts them.
 
 #include <algorithm>
 #include <cstdint>
@@ -27,41 +28,40 @@ namespace hearsay::harness {
 
 class Links {
  public:
-  /// What a node sent to another node.
+  /// A message from one node to another.
   struct Message {
     NodeId from = 0;
     NodeId to = 0;
     std::string line = {};
-    std::vector<VersionIndex> carried = {};  ///< the versions that it seems to tell
+    std::vector<VersionIndex> carried = {};  ///< The versions that it seems to carry (hints.hpp).
     std::string type = {};
   };
 
-  /// Gives a node the line that another one wrote.
+  /// Delivers a line to the standard input of `node`.
   using Give = std::function<void(NodeId node, const std::string& line)>;
 
   Links(const TransportContext& parts, Give give);
 
   void send(Message message, Tick now);
 
-  /// No message is due before this instant; kNever: none is under way.
+  /// The earliest time at which a message may be due; kNever if none is in flight.
   Tick next() const { return std::min({queue_.next(), inbox_.next(), network_.faults().holds().next()}); }
 
-  /// When all messages have arrived that are under way now; kNever: faults still hold some.
+  /// When all messages that are now in flight will have arrived; kNever while faults still hold some back.
   Tick last_arrival() const { return network_.faults().holds().next() == kNever ? last_arrival_ : kNever; }
 
-  /// Gives the nodes all messages that are due. Messages of one instant arrive in the order in which they
-  /// left.
+  /// Delivers all messages that are due. Messages of one instant arrive in the order in which they left.
   void deliver(Tick now);
 
-  /// A fault began or ceased to pause or slow the node.
+  /// Call this when a fault starts or stops pausing or slowing the node.
   void attention_changed(NodeId node, Tick now) { inbox_.attention_changed(node, now); }
 
-  /// The node went down. The messages that waited there fail.
+  /// Fails the messages in the inbox of a node that has gone down.
   void lose(NodeId node, Tick now) {
     inbox_.clear(node, [&](const engine::Event& event) { take_in(event, now, false); });
   }
 
-  /// How late messages were delivered.
+  /// How long after their due time the messages were delivered. This matters only in real time.
   metrics::DurationQuantiles lag() const { return lag_.lag(); }
 
  private:
@@ -81,17 +81,17 @@ class Links {
   EventLog& events_;
   Inspector& inspector_;
   Give give_;
-  std::vector<Round> sent_;  // how many, by link
+  std::vector<Round> sent_;  // The number of messages sent on each link.
   Tick last_arrival_ = 0;
   SharedPool<Message> messages_;
   engine::EventQueue queue_;
   engine::Inbox<engine::Event> inbox_;
   std::uint32_t departures_ = 0;
-  // The numbers of messages in the run log: until they leave, by their place and copy; then by their
-  // departure.
+  // The run log numbers of the messages. Until a message is queued, `buffered_numbers_` has its number, by
+  // content id and copy. Afterwards `numbers_` has it, by departure number (see `departures_`).
   std::multimap<std::pair<ContentId, std::uint32_t>, std::uint64_t> buffered_numbers_;
   std::map<std::uint32_t, std::uint64_t> numbers_;
-  std::map<std::uint32_t, FaultId> garbled_by_;  // by departure
+  std::map<std::uint32_t, FaultId> garbled_by_;  // The fault that corrupted a message, by departure number.
   MessageBatch batch_;
   metrics::LagMeter lag_;
 };

@@ -17,18 +17,19 @@
 namespace hearsay::harness {
 namespace {
 
-/// Most programs answer at once, and many never answer a request of another workload. So only a program that
-/// seems to solve nothing gets as much time as Maelstrom's clients give it.
+/// Request timeouts. Most programs reply immediately, and many never reply to a request of another workload,
+/// so the first pass uses the short timeout. Only if no workload is solved does a second pass use the long
+/// one, which is that of Maelstrom's clients.
 constexpr Duration kShortTimeout = kSecond;
 constexpr Duration kLongTimeout = 5 * kSecond;
 
-/// How far a program came with the requests of one workload.
+/// How far a program got through the requests of one workload.
 enum class Fit : std::uint8_t {
   none,
-  prepared,    ///< it took the topology
-  written,     ///< it acknowledged a write
-  read_null,   ///< a read then had the key of the result, but no result
-  read_valid,  ///< a read then had a result of the right type: the program solves the workload
+  prepared,    ///< It accepted "topology".
+  written,     ///< It acknowledged a write.
+  read_null,   ///< A later read had the result field, but with the value null.
+  read_valid,  ///< A later read had a result of the right type: the program solves the workload.
 };
 
 struct Guess {
@@ -36,7 +37,8 @@ struct Guess {
   Fit fit = Fit::none;
 };
 
-/// The workloads that answers can tell apart. Of those with the same requests, only the first is here.
+/// Returns a guess for each workload that replies can distinguish. Of several workloads with the same
+/// requests, only the first is included.
 std::vector<Guess> all_guesses() {
   std::vector<Guess> all;
   for (const workload::Kind& kind : workload::kinds()) {
@@ -48,8 +50,8 @@ std::vector<Guess> all_guesses() {
   return all;
 }
 
-/// Sends only requests of this workload. Some programs answer every request with "ok". So only a read proves
-/// what a program is.
+/// Sends one workload's requests to the cluster, and returns how far the program got. Some programs
+/// acknowledge every request, so only a valid read proves that the workload is implemented.
 Fit fit_of(const workload::Kind& kind, ProbedCluster& cluster) {
   const workload::MaelstromNames& words = kind.words;
   const NodeId nodes = cluster.nodes();
@@ -63,13 +65,14 @@ Fit fit_of(const workload::Kind& kind, ProbedCluster& cluster) {
   return (kind.is_sum() ? result->is_number() : result->is_array()) ? Fit::read_valid : Fit::written;
 }
 
-/// The names of all workloads that the program solves. If there is none, the one with which it came furthest:
-/// a run then shows its bug. Empty if none fits at all.
+/// Returns the names of all workloads that the program solves. If there is none, returns the one in which it
+/// got furthest, so that a run can show its bug. Empty if no workload fits at all.
 std::vector<std::string> best_of(const std::vector<Guess>& guesses) {
   std::vector<std::string> names;
   for (const Guess& guess : guesses)
     if (guess.fit == Fit::read_valid) names.emplace_back(guess.kind->name);
-  // "add" without a read fits sets and counters alike. Gossip Glomers has only the counter.
+  // Without a valid read, "add" fits both sets and counters. The tie goes to the counter, since the Gossip
+  // Glomers exercises have only that.
   const Guess& furthest = *std::ranges::max_element(guesses, {}, [](const Guess& guess) {
     return std::tuple(guess.fit, guess.kind->words.topology, guess.kind->is_sum());
   });
@@ -77,7 +80,7 @@ std::vector<std::string> best_of(const std::vector<Guess>& guesses) {
   return names;
 }
 
-/// A node did not answer "init".
+/// Thrown when a node does not reply to "init".
 struct NoStart {
   Silence why;
 };
@@ -86,7 +89,8 @@ class Probe {
  public:
   Probe(const UnknownProgram& program, bool is_virtual) : program_(program), is_virtual_(is_virtual) {}
 
-  /// Throws NoStart, host::NotVirtual or host::Abandoned.
+  /// Tries the workloads, and returns those that fit. Throws `NoStart`, `host::NotVirtual` or
+  /// `host::Abandoned`.
   WorkloadProbe find() {
     if (!program_.workload.empty()) {
       ProbedCluster cluster(program_, is_virtual_, kShortTimeout);
@@ -139,8 +143,8 @@ class Probe {
   std::vector<Failure> failures_;
 };
 
-/// Virtual time must not be what a program is refused for. So a program that does not start in it gets a
-/// second chance in real time, unless what it wrote shows its mistake.
+/// Probes in virtual time, and falls back to real time, so that no program is rejected only because of
+/// virtual time. There is no fallback if the program's output shows an error that real time would not fix.
 WorkloadProbe probe_in_any_time(const UnknownProgram& program) {
   bool started = false;
   try {
@@ -148,7 +152,7 @@ WorkloadProbe probe_in_any_time(const UnknownProgram& program) {
   } catch (const NoStart& no_start) {
     if (no_start.why.is_certain) throw;
   } catch (const host::NotVirtual&) {
-    started = true;  // the first run says why it needs real time
+    started = true;  // The first real run will report why the program needs real time.
   }
   WorkloadProbe found = Probe(program, false).find();
   if (!started) time_modes().needs_real(program.command, "the program did not start in virtual time");

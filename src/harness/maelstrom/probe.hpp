@@ -1,6 +1,6 @@
 #pragma once
 
-// Finds out whether an unknown program starts as a node, and which workloads it solves.
+// Finds out whether an unknown program starts as a Maelstrom node, and which workloads it implements.
 
 #include <functional>
 #include <string>
@@ -13,18 +13,20 @@ namespace hearsay::harness {
 struct UnknownProgram {
   std::string command;
   NodeId nodes = 5;
-  std::string workload = {};  ///< if the user named it; then the probe only checks that all nodes start
+  /// The workload, if the user has named one. The probe then checks only that all nodes start.
+  std::string workload = {};
   std::function<bool()> is_interrupted = {};
-  std::vector<std::string> shared = {};  ///< as in [nodes]
+  std::vector<std::string> shared = {};  ///< The value of `shared` in [nodes].
 };
 
 struct WorkloadProbe {
-  std::vector<std::string> workloads = {};  ///< in the order of workload::kinds()
-  std::string why_not = {};                 ///< if there is no workload: says why, in one or more lines
+  std::vector<std::string> workloads = {};  ///< In the order of `workload::kinds()`.
+  std::string why_not = {};  ///< If `workloads` is empty, the reason. It may have several lines.
   bool interrupted = false;
 };
 
-/// Starts a new cluster for each workload that it tries. Time is virtual if the program can have that.
+/// Probes the program, with a new cluster for each workload. It uses virtual time if the program can run in
+/// it.
 WorkloadProbe probe(const UnknownProgram& program);
 
 }  // namespace hearsay::harness

@@ -23,7 +23,8 @@ ProbedCluster::ProbedCluster(const UnknownProgram& program, bool is_virtual, Dur
   for (NodeId node = 0; node < program.nodes; ++node) names_[name_of(node)] = node;
 }
 
-/// Node 0 starts alone. If the program is a server, a second one would only say that the port is taken.
+/// Node 0 starts first, alone. If the program is really a network server, a second instance would only fail
+/// because the port is taken.
 bool ProbedCluster::start() {
   has_started_ = introduce(0, 1) && introduce(1, nodes());
   for (Underway& message : std::exchange(early_, {})) carry(message.to, std::move(message.line));
@@ -57,9 +58,12 @@ std::optional<NodeId> ProbedCluster::first_that(const std::function<bool(const N
   return static_cast<NodeId>(found - nodes_.begin());
 }
 
-/// Returns whether all open requests got their answers. Notes the first failure.
+/// Waits up to `max` for the replies to all open requests, and returns whether they came. Records the
+/// symptoms of the first failure in `failed_`.
 bool ProbedCluster::await(const std::string& type, Duration max) {
-  constexpr Duration kToListen = 3 * kSecond;  // a silent program with an open port speaks another protocol
+  // After this long without a reply to "init", check for a listening port, which means that the program
+  // speaks another protocol.
+  constexpr Duration kToListen = 3 * kSecond;
   const auto is_asked = [](const Node& node) { return node.awaits != 0; };
   const auto has_ended = [](const Node& node) { return !node.symptoms.ended.empty(); };
   const auto never_responds = [&](const Node& node) {
@@ -87,7 +91,7 @@ bool ProbedCluster::await(const std::string& type, Duration max) {
   return false;
 }
 
-/// Lets messages and nodes move for one step, of at most `max`.
+/// Advances time by at most `max`, delivers the messages that are due, and runs the nodes.
 void ProbedCluster::flow(Duration max) {
   if (is_interrupted_ && is_interrupted_()) throw host::Abandoned();
   if (!underway_.empty()) max = std::min(max, underway_.front().arrives - cluster_.now());
@@ -97,7 +101,8 @@ void ProbedCluster::flow(Duration max) {
   cluster_.run(*this);
 }
 
-/// Drops the messages of nodes that flood each other.
+/// Queues a message with a latency of 1 ms. Beyond a limit per request, messages are dropped, so that nodes
+/// cannot flood each other.
 void ProbedCluster::carry(NodeId to, std::string line) {
   const std::uint64_t count = nodes();
   if (++carried_ > 2'000 + 20 * count * count) return;
@@ -143,7 +148,7 @@ void ProbedCluster::on_response(NodeId node, const Json& body) {
 
 void ProbedCluster::on_malformed_line(NodeId node, const std::string& line) {
   constexpr int kMaxLines = 1'000;
-  constexpr std::size_t kMaxKept = 10'000;  // bytes
+  constexpr std::size_t kMaxKept = 10'000;  // Bytes.
   Symptoms& symptoms = nodes_[node].symptoms;
   if (symptoms.nonsense.size() < kMaxKept) symptoms.nonsense += line.substr(0, kMaxKept) + '\n';
   if (++nodes_[node].nonsense < kMaxLines) return;
@@ -151,7 +156,8 @@ void ProbedCluster::on_malformed_line(NodeId node, const std::string& line) {
   symptoms.ended = "wrote many lines that are not messages, such as " + quoted_output(line) + ",";
 }
 
-/// A program that does not flush its output writes it when it exits. Most exit when their input ends.
+/// To detect a program that does not flush its output, this closes the node's standard input. Most programs
+/// then exit, which flushes the missing reply.
 Silence ProbedCluster::why_silent(std::string_view program) {
   HEARSAY_CHECK(failed_.has_value(), "no request has failed");
   const NodeId node = failed_->node;

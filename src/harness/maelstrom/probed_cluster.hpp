@@ -17,32 +17,33 @@
 
 namespace hearsay::harness {
 
-/// The nodes of an unknown program, on a network without faults. It lets pass every mistake that still leaves
-/// an answer: a run blames those. Its functions throw host::Abandoned when the user interrupts, and in
-/// virtual time host::NotVirtual.
+/// A cluster of an unknown program on a fault-free network, for `probe`. It ignores protocol violations as
+/// long as a reply still arrives, since a real run reports those. Its functions throw `host::Abandoned` when
+/// the user interrupts, and may throw `host::NotVirtual` in virtual time.
 class ProbedCluster final : private Cluster::Listener {
  public:
-  /// A node has the time `request_timeout` for each request but "init".
+  /// `request_timeout` applies to every request except "init".
   ProbedCluster(const UnknownProgram& program, bool is_virtual, Duration request_timeout);
 
-  /// Returns whether all nodes answered "init".
+  /// Starts all nodes, and returns whether all of them replied to "init".
   bool start();
 
   NodeId nodes() const { return cluster_.nodes(); }
 
-  /// Sends a request to the first `count` nodes. Returns the body of the answer of node 0, or null unless all
-  /// of them answered in time, and without an error.
+  /// Sends a request to the first `count` nodes. Returns the body of node 0's reply, or null unless all of
+  /// them replied in time and without an error.
   Json ask(Json body, NodeId count);
 
-  /// Why the first request failed that did. `program` is the subject of the sentence. Ask nothing afterwards.
+  /// Explains why the first failed request failed. `program` is used as the subject of the sentence. This may
+  /// stop a node, so send no further requests.
   Silence why_silent(std::string_view program);
 
  private:
   struct Node {
-    std::int64_t awaits = 0;  // the "msg_id" of its open request; 0: none
+    std::int64_t awaits = 0;  // The "msg_id" of the node's open request; 0 if there is none.
     Json answer = {};
     Symptoms symptoms = {};
-    int nonsense = 0;  // lines that are no messages
+    int nonsense = 0;  // The number of output lines that were not messages.
   };
   struct Underway {
     Tick arrives;
@@ -72,9 +73,9 @@ class ProbedCluster final : private Cluster::Listener {
   std::vector<Node> nodes_;
   std::map<std::string, NodeId, std::less<>> names_;
   std::deque<Underway> underway_;
-  std::vector<Underway> early_;  // messages between nodes wait until all nodes have started
+  std::vector<Underway> early_;  // Messages between nodes, held until all nodes have started.
   bool has_started_ = false;
-  std::uint64_t carried_ = 0;  // messages, since the last request
+  std::uint64_t carried_ = 0;  // Messages carried since the last request.
   std::int64_t last_id_ = 0;
   std::optional<Failed> failed_;
 };

@@ -23,7 +23,8 @@ bool are_neighbours(std::string_view shape, NodeId a, NodeId b, NodeId nodes) {
     const auto side = static_cast<NodeId>(std::ceil(std::sqrt(nodes)));
     return a + side == b || (a + 1 == b && a / side == b / side);
   }
-  const auto children = static_cast<NodeId>(shape.back() - '0');  // of a tree
+  // The shape is "treeN", with N children per node.
+  const auto children = static_cast<NodeId>(shape.back() - '0');
   return (b - 1) / children == a;
 }
 
@@ -44,7 +45,7 @@ bool is_client(std::string_view name) {
          name.find_first_not_of("0123456789", 1) == std::string_view::npos;
 }
 
-/// The text under a key of an object; null if there is none.
+/// Returns the string under `key` in a JSON object, or null if there is no such string.
 const std::string* text_at(const Json& object, std::string_view key) {
   const auto found = object.find(key);
   return found == object.end() ? nullptr : found->get_ptr<const std::string*>();
@@ -73,7 +74,7 @@ std::string type_of(const Json& body) {
 }
 
 Json parse(std::string_view line) {
-  constexpr int kMaxLevels = 100;  // copying JSON recurses once for each level
+  constexpr int kMaxLevels = 100;  // Limits the stack depth, since copying JSON recurses once per level.
   Json json = Json::parse(line, nullptr, false);
   if (json.is_discarded() || is_deeper(json, kMaxLevels)) return {};
   return json;

@@ -18,35 +18,38 @@ using Json = nlohmann::json;
 
 std::string name_of(NodeId node);
 
-/// The line of a message.
+/// Returns a message as one line of JSON, without a newline.
 std::string line_of(std::string_view from, std::string_view to, const Json& body, std::uint64_t id = 0);
 
-/// A line that a node wrote, as its receiver gets it: with an "id". The line must be a message.
+/// Returns a node's output line with the field "id" set, which is how its receiver gets it. `line` must be a
+/// valid message.
 std::string with_id(std::string_view line, std::uint64_t id);
 
-/// The "type" of a body. Empty if it has none; any JSON is allowed.
+/// Returns the "type" of a message body, or an empty string if it has none. `body` may be any JSON.
 std::string type_of(const Json& body);
 
-/// Parses a line that a program wrote. Returns null if it is not JSON, or nested too deep.
+/// Parses a line that a program wrote. Returns null if it is not JSON, or is nested too deeply.
 Json parse(std::string_view line);
 
-/// A line that a node wrote, and where it goes.
+/// A parsed output line of a node, with its destination.
 struct Envelope {
   enum class To { nobody, client, node, service } to = To::nobody;
-  NodeId node = 0;        ///< the receiver, if that is a node
-  std::string name = {};  ///< of the receiver
-  std::string type = {};  ///< shortened, if it is long; empty: the body has none
+  NodeId node = 0;        ///< The receiver, if `to` is `To::node`.
+  std::string name = {};  ///< The receiver's name, from "dest".
+  std::string type = {};  ///< The body's "type", truncated if long; empty if it has none.
   Json body = {};
-  std::optional<metrics::Finding> protocol_error = {};  ///< its text follows the words "node 3"
+  /// Set if the line violates the protocol. The text continues a sentence that begins with "node 3".
+  std::optional<metrics::Finding> protocol_error = {};
 };
 
-/// Reads a line that `sender` wrote, in a cluster of so many nodes. Any text is allowed.
+/// Parses a line that `sender` wrote, in a cluster of `nodes` nodes. `line` may be any text.
 Envelope open_envelope(std::string_view line, NodeId sender, NodeId nodes);
 
-/// The body of "init", which makes a program a node.
+/// Returns the body of the "init" request, which gives a program its node id and the list of all nodes.
 Json init(NodeId node, NodeId nodes);
 
-/// The neighbours of each node. `shape` is "line", "grid", "tree2" to "tree4", or "total".
+/// Returns the body of the "topology" request, which lists each node's neighbours. `shape` is "line", "grid",
+/// "tree2" to "tree4", or "total".
 Json topology(std::string_view shape, NodeId nodes);
 
 }  // namespace hearsay::harness

@@ -10,8 +10,8 @@
 namespace hearsay::harness {
 namespace {
 
-/// Why Maelstrom would refuse the answer to a request of this type; empty if it would not. `result` is the
-/// key that the answer must have, if any.
+/// Returns why Maelstrom's schema would reject `body` as the reply to a request of type `request`, or an
+/// empty string if it would not. `result` is the key that the reply must have, if any.
 std::string against_schema(const Json& body, std::string_view request, std::string_view result) {
   if (type_of(body) != fmt::format("{}_ok", request))
     return fmt::format("its type is not \"{}_ok\"", request);

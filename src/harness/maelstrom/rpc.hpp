@@ -1,6 +1,6 @@
 #pragma once
 
-// How requests reach a node that speaks Maelstrom's protocol, and how its answers come back.
+// Sends client requests to Maelstrom nodes, and matches their replies to the open requests.
 
 #include <cstdint>
 #include <functional>
@@ -17,39 +17,42 @@
 
 namespace hearsay::harness {
 
-/// Each request is sent once, to one node, and no fault affects it. Each client counts "msg_id" from 1.
+/// Each request is sent once, to one node, and bypasses the network faults. Each client numbers its "msg_id"
+/// from 1.
 class Rpc {
  public:
-  /// Gives a node the body of a message from a client.
+  /// Delivers a message body from a client to a node.
   using Send = std::function<void(const std::string& client, NodeId node, const Json& body)>;
 
-  /// `scenario` must outlive it.
+  /// `scenario` must outlive this object.
   Rpc(const scenario::Scenario& scenario, Send send);
 
-  /// Turns a started program into a node, as Maelstrom does: sends "init", then "topology".
+  /// Begins the handshake with a program that has started, as Maelstrom does: "init", and then "topology" if
+  /// the workload has one.
   void introduce(NodeId node);
 
-  /// The request that a node which is starting has yet to answer: "init" or "topology".
+  /// Returns the handshake request that a starting node has yet to answer: "init" or "topology".
   std::string_view owed(NodeId node) const;
 
   void ask(const history::Operation& operation);
 
-  /// The node went down. Returns its open operations, which get no answer.
+  /// Drops the open requests to a node that has gone down, and returns their operations, which will get no
+  /// reply.
   std::vector<history::Operation> forget(NodeId node);
 
   struct ParsedReply {
     enum class Type { nothing_new, ready, refused_init, answer } what;
-    history::Operation operation = {};  ///< that it answers
+    history::Operation operation = {};  ///< For `Type::answer`, the operation that the reply belongs to.
   };
 
-  /// Handles the body that a node sent to a client; any JSON is allowed.
+  /// Handles a message that a node has sent to a client. `body` may be any JSON.
   ParsedReply on_reply(NodeId node, const std::string& client, const Json& body);
 
-  /// Describes the node's first answer that matched no request, as the end of a sentence. Empty if there was
-  /// none.
+  /// Describes the node's first reply that matched no open request, as a clause to append to a message. Empty
+  /// if there was none.
   std::string stray(NodeId node) const;
 
-  /// The first answer that Maelstrom's schema would refuse.
+  /// A finding about the first reply that Maelstrom's schema would reject, if there was one.
   const std::optional<metrics::Finding>& malformed() const { return malformed_; }
 
  private:
@@ -64,8 +67,8 @@ class Rpc {
   workload::MaelstromNames words_;
   const scenario::Scenario& scenario_;
   Send send_;
-  std::map<std::uint32_t, std::int64_t> last_ids_;             // by client
-  std::map<std::pair<std::string, std::int64_t>, Open> open_;  // by client and "msg_id"
+  std::map<std::uint32_t, std::int64_t> last_ids_;             // The last "msg_id" of each client.
+  std::map<std::pair<std::string, std::int64_t>, Open> open_;  // Open requests, by client and "msg_id".
   std::map<NodeId, std::string> strays_;
   std::optional<metrics::Finding> malformed_;
 };

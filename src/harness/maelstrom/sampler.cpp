@@ -7,7 +7,8 @@
 namespace hearsay::harness {
 namespace {
 
-/// Each read of a set repeats all its values. This gap lets all reads among the writes show some millions.
+/// Returns the minimum interval between two reads of a node. Each read of a set returns all its values, so
+/// the interval is chosen to keep the total at about `kValues` values while clients write.
 Duration gap_for_size(const scenario::Scenario& scenario) {
   constexpr std::uint64_t kValues = 4'000'000;
   constexpr std::uint64_t kFewest = 8;
@@ -45,7 +46,8 @@ void Sampler::asked(NodeId node, std::uint64_t number, Tick now) {
   own.saw_activity = kNever;
 }
 
-/// A node that needs time to answer may have asked others. Then its own rest says nothing.
+/// If the node replied instantly, its state cannot have changed before its first activity since the previous
+/// read. If it took time, it may have queried other nodes, so the bound is the time of the previous read.
 Tick Sampler::unchanged_until(NodeId node, Tick asked, Tick now) const {
   const Node& own = nodes_[node];
   const bool rested = is_virtual_ && asked == now && own.first_activity_since_known != kNever;

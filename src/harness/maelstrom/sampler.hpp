@@ -1,10 +1,11 @@
 #pragma once
 
-// Decides when a timed run reads a node that still lacks versions, and knows how exact such a read is.
+// Schedules the reads that measure latency in a timed run, for nodes that are still missing versions. It also
+// bounds how precise each measurement is.
 //
-// What a node serves mostly changes when something stirs it: a message arrives, or it wakes. So the node is
-// read right after that, and the time is exact. Reads that show nothing new become rarer. A node that nothing
-// stirs is also read now and then, since it may ask others for what it serves.
+// A node's state mostly changes on activity: a message arrives, or the node wakes up. So the node is read
+// right after activity, which gives an exact delivery time. Reads that show nothing new back off. A node
+// without activity is still read occasionally, since it may fetch its state from others on demand.
 
 #include <cstdint>
 #include <optional>
@@ -20,22 +21,24 @@ class Sampler {
  public:
   Sampler(const scenario::Scenario& scenario, bool is_virtual);
 
-  /// A client wrote a version.
+  /// Records that a client has written a version.
   void wrote(Tick now) { last_write_ = now; }
 
   void saw_activity(NodeId node, Tick now);
 
-  /// The node went down, or came up. Its open reads get no answer.
+  /// Forgets the open read of a node that has restarted, since it will get no reply.
   void reset(NodeId node, Tick now);
 
-  /// Anybody sent a read to the node.
+  /// Records that the read with operation number `number` was sent to the node, for any purpose.
   void asked(NodeId node, std::uint64_t number, Tick now);
 
-  /// What the answer to a read from `asked` shows for the first time, the node did not serve before this.
+  /// For a read that was sent at `asked` and answered at `now`, returns the earliest time at which the node
+  /// can have got the versions that the reply shows for the first time.
   Tick unchanged_until(NodeId node, Tick asked, Tick now) const;
 
-  /// A read got an answer that says what the node serves, and whether any of that is new; or it got an error.
+  /// Records a valid reply to a read. `is_news`: the reply shows something that earlier ones did not.
   void answered(NodeId node, std::uint64_t number, Tick asked, bool is_news);
+  /// Records that a read got an error or an invalid reply.
   void refused(NodeId node, std::uint64_t number);
 
   /// When the node should be read next.
@@ -43,10 +46,10 @@ class Sampler {
 
  private:
   struct Node {
-    std::optional<std::uint64_t> open = {};  // the latest read, until it is answered
-    Tick asked = 0;                          // when that was sent
-    Tick saw_activity = kNever;              // first since then
-    Tick known = 0;                          // when the last read that got an answer was sent
+    std::optional<std::uint64_t> open = {};  // Number of the latest read, until it is answered.
+    Tick asked = 0;                          // When the latest read was sent.
+    Tick saw_activity = kNever;              // First activity since `asked`; kNever if none.
+    Tick known = 0;                          // When the last answered read was sent.
     Tick first_activity_since_known = kNever;
     bool was_news = true;
   };

@@ -1,7 +1,8 @@
 #pragma once
 
-// Carries requests to the services, and their answers back. Both ways have the latency of the network, and
-// keep the order of messages, as a connection does. No fault drops, copies or delays them.
+// Carries requests from nodes to Maelstrom's services, and the replies back. Both directions have the
+// network's latency, and preserve message order, as a connection does. Faults never drop, duplicate or delay
+// these messages.
 
 #include <algorithm>
 #include <cstdint>
@@ -20,11 +21,11 @@ namespace hearsay::harness {
 
 class ServiceLinks {
  public:
-  /// Hears each message when it leaves, and how long it will take.
+  /// Called for each message as it is sent. `takes` is its latency.
   using Left =
       std::function<void(const std::string& from, const std::string& to, const Json& body, Duration takes)>;
 
-  /// `services` must outlive it. `left` may be empty.
+  /// `services` must outlive this object. `left` may be empty.
   ServiceLinks(const scenario::Scenario& scenario, Services& services, Left left)
       : services_(services),
         left_(std::move(left)),
@@ -35,11 +36,11 @@ class ServiceLinks {
     leave({node, std::move(service), std::move(body)}, now);
   }
 
-  /// When the next message arrives; kNever: none is under way.
+  /// When the next message arrives; kNever if none is in flight.
   Tick next() const { return in_flight_.empty() ? kNever : in_flight_.begin()->first; }
 
-  /// Lets services answer what has arrived. Calls `give(service, node, body)` for each answer that has
-  /// arrived.
+  /// Lets the services handle the requests that have arrived, and calls `give(service, node, body)` for each
+  /// reply that has arrived.
   void deliver(Tick now, const auto& give) {
     while (next() <= now) {
       Call call = std::move(in_flight_.extract(in_flight_.begin()).mapped());
@@ -53,7 +54,8 @@ class ServiceLinks {
     }
   }
 
-  /// The node went down. Its requests still arrive, but its next incarnation does not get their answers.
+  /// Call this when a node goes down. Its requests in flight still reach the service, but the replies are
+  /// discarded, so that its next incarnation does not get them.
   void forget(NodeId node) {
     for (auto& [at, call] : in_flight_) call.is_wanted &= call.node != node;
   }
@@ -61,7 +63,8 @@ class ServiceLinks {
   std::uint64_t sent() const { return sent_; }
   std::uint64_t in_flight() const { return in_flight_.size(); }
 
-  /// The node and the service between which most is under way. Something must be.
+  /// Returns the node and the service with the most messages in flight between them. Requires `in_flight() >
+  /// 0`.
   std::pair<NodeId, std::string> busiest() const {
     std::map<std::pair<NodeId, std::string>, std::uint64_t> counts;
     for (const auto& [at, call] : in_flight_) ++counts[{call.node, call.service}];
@@ -91,8 +94,9 @@ class ServiceLinks {
   Left left_;
   RandomDuration latency_;
   RandomKey key_;
-  std::multimap<Tick, Call> in_flight_;                    // by arrival, then in the order in which they left
-  std::map<std::pair<NodeId, bool>, Tick> last_arrivals_;  // by node, and whether it is the way back
+  std::multimap<Tick, Call> in_flight_;  // By arrival time; ties are in sending order.
+  // Latest arrival time, by node and `Call::is_response`.
+  std::map<std::pair<NodeId, bool>, Tick> last_arrivals_;
   std::uint64_t sent_ = 0;
 };
 

@@ -13,7 +13,7 @@ namespace {
 constexpr int kNotSupported = 10;
 constexpr int kNoSuchKey = 20;
 constexpr int kNotAsExpected = 22;
-constexpr std::uint64_t kMaxBehind = 31;  // seq-kv keeps 32 states
+constexpr std::uint64_t kMaxBehind = 31;  // seq-kv keeps the last 32 states.
 
 Json service_error(int code, const std::string& text) {
   return {{"type", "error"}, {"code", code}, {"text", text}};
@@ -24,7 +24,8 @@ struct Effect {
   std::optional<Json> stores = {};
 };
 
-/// What a read, write or cas does to a key that has this value; null: the key does not exist.
+/// Returns the reply to a "read", "write" or "cas", and the value that it stores. `value` is the key's
+/// current value, or null if the key does not exist.
 Effect effect_of(const Json& body, const Json* value) {
   const std::string type = type_of(body);
   if (type == "write") return {{{"type", "write_ok"}}, std::make_optional<Json>(body.value("value", Json()))};
@@ -68,8 +69,9 @@ Json Services::answer(std::string_view service, NodeId node, const Json& body) {
   return answer;
 }
 
-/// Tries the request on a random state that the node may still see. If it would change that state, it runs on
-/// the newest one instead, which the node has then seen.
+/// Handles a request to lin-kv or seq-kv. It is first tried on a random state that the node may still see, at
+/// most `most_behind` changes old. If it would change that state, it runs on the newest state instead, which
+/// the node has then seen.
 Json Services::sequential(const Call& call, Sequential& store, std::uint64_t most_behind) {
   std::uint64_t& seen = store.seen[call.node];
   const std::uint64_t oldest = store.changes - std::min(store.changes, most_behind);
@@ -118,7 +120,8 @@ Json Services::last_write_wins(const Call& call) {
   return std::move(effect.answer);
 }
 
-/// The request saw `seen`, while `newest` was the newest value of its key. Null: no value.
+/// Records a request for `suspicion`. The request saw the value `seen`, while `newest` was the newest value
+/// of its key. Null stands for no value.
 void Services::note(const Call& call, const Stored* seen, const Stored* newest, const Json& answer) {
   constexpr std::size_t kMaxShown = 100;
   Use& use = uses_[call.node][{std::string(call.service), call.key.substr(0, kMaxShown)}];

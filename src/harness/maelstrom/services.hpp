@@ -1,11 +1,12 @@
 #pragma once
 
-// The four services of Maelstrom, as its doc/services.md describes them. Each has its own state.
+// The four services of Maelstrom, as its doc/services.md describes them. Each has separate state.
 //
-//   lin-kv   reads show the newest value
-//   seq-kv   a request that changes nothing may see an old state, but none older than its node has seen
-//   lww-kv   two replicas that exchange their values at random; the later write wins
-//   lin-tso  gives rising numbers
+//  - lin-kv: a linearizable store. Reads return the newest value.
+//  - seq-kv: a sequentially consistent store. A request that changes nothing may see an old state, but none
+//    older than its node has already seen.
+//  - lww-kv: two replicas that exchange their values at random. The later write wins.
+//  - lin-tso: a source of increasing timestamps.
 
 #include <array>
 #include <cstdint>
@@ -31,10 +32,12 @@ class Services {
 
   static bool is_service(std::string_view name);
 
-  /// Returns the body of the answer. `service` must be one; `body` may be any JSON.
+  /// Handles a request, and returns the body of the reply. `service` must satisfy `is_service`; `body` may be
+  /// any JSON.
   nlohmann::json answer(std::string_view service, NodeId node, const nlohmann::json& body);
 
-  /// What the services saw that may explain why `node` lacks something. Its text is a clause.
+  /// Returns a misuse of the services that may explain why `node` is missing writes: a lost update, a stale
+  /// read, or a failed "cas" that was not retried. The finding's text is a clause for a longer message.
   std::optional<metrics::Finding> suspicion(NodeId node) const;
 
  private:
@@ -42,11 +45,11 @@ class Services {
 
   struct Stored {
     Json value = {};
-    std::uint64_t change = 0;  // counts the changes of its service
+    std::uint64_t change = 0;  // Sequence number of the change that stored this value.
     NodeId by = 0;
   };
 
-  /// A request to a store.
+  /// A request to one of the key-value stores.
   struct Call {
     std::string_view service;
     NodeId node;
@@ -56,19 +59,19 @@ class Services {
   };
 
   struct Sequential {
-    std::map<std::string, std::deque<Stored>> values = {};  // the recent ones of each key, oldest first
+    std::map<std::string, std::deque<Stored>> values = {};  // The recent values of each key, oldest first.
     std::uint64_t changes = 0;
-    std::vector<std::uint64_t> seen = {};  // by node: the newest change that it has seen
+    std::vector<std::uint64_t> seen = {};  // The newest change that each node has seen.
   };
 
   struct Replica {
     std::map<std::string, Stored> values = {};
-    std::set<std::string> unshared = {};  // keys that the other replica may lack
+    std::set<std::string> unshared = {};  // Keys that the other replica may be missing.
   };
 
   /// What a node last did with a key.
   struct Use {
-    std::optional<std::uint64_t> read = {};  // the change that it read
+    std::optional<std::uint64_t> read = {};  // The `Stored::change` of the value that the node last read.
     bool was_old = false;
     bool was_refused = false;
   };
@@ -84,8 +87,10 @@ class Services {
   std::array<Replica, 2> replicas_;
   std::uint64_t replica_changes_ = 0;
   std::uint64_t timestamps_ = 0;
-  std::vector<std::map<std::pair<std::string, std::string>, Use>> uses_;  // by node, service and key
-  std::string overwrite_;  // the first write over an unread value
+  // Indexed by node, then by service and key.
+  std::vector<std::map<std::pair<std::string, std::string>, Use>> uses_;
+  // Describes the first write that overwrote a value which its node had not read; empty if there was none.
+  std::string overwrite_;
 };
 
 }  // namespace hearsay::harness

@@ -14,7 +14,8 @@
 namespace hearsay::harness {
 namespace {
 
-/// Whether some of these lines together are one message. None of them is a message by itself.
+/// Whether `lines` contains a message that is spread over several lines, or has no final newline. No complete
+/// line in `lines` is a message by itself.
 bool has_spread_message(std::string_view lines) try {
   const std::size_t begin = lines.starts_with('{') ? 0 : lines.find("\n{");
   if (begin == std::string_view::npos) return false;
@@ -26,7 +27,7 @@ bool has_spread_message(std::string_view lines) try {
   return false;
 }
 
-/// The mistake that the output shows. Empty if there is none.
+/// Describes the protocol error that the node's output shows, or returns an empty string.
 std::string protocol_error_in_output(const Symptoms& seen) {
   if (has_spread_message(seen.nonsense + seen.unfinished))
     return seen.nonsense.contains('{')

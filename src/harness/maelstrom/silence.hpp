@@ -1,6 +1,6 @@
 #pragma once
 
-// Says why a node of an unknown program did not answer a request.
+// Explains to the user why a node of an unknown program did not reply to a request.
 
 #include <string>
 #include <string_view>
@@ -9,26 +9,26 @@
 
 namespace hearsay::harness {
 
-/// What was seen of the node. An empty text means that there was no such thing.
+/// What was observed about the node. An empty string means that the symptom did not occur.
 struct Symptoms {
-  std::string request = {};  ///< its type
+  std::string request = {};  ///< The type of the unanswered request.
   Duration waited = 0;
-  std::string ended = {};         ///< how, as in "exited with status 1"
-  std::string refusal = {};       ///< the text of the error that it answered
-  std::string misdirected = {};   ///< a sentence about an answer to another request, or to a node
-  std::string nonsense = {};      ///< the first lines that were no messages, each with its line end
-  std::string unfinished = {};    ///< what it wrote after its last line end
-  std::string log = {};           ///< the line of its log that may say what went wrong
-  int port = 0;                   ///< on which it listens
-  bool responds_at_exit = false;  ///< the answer came when its input was closed
+  std::string ended = {};         ///< How the program ended, such as "exited with status 1".
+  std::string refusal = {};       ///< The text of its error reply.
+  std::string misdirected = {};   ///< Describes a reply with a wrong "in_reply_to" or "dest".
+  std::string nonsense = {};      ///< Its first output lines that were not messages, with their newlines.
+  std::string unfinished = {};    ///< Its output after the last newline.
+  std::string log = {};           ///< The log line that most likely says what went wrong.
+  int port = 0;                   ///< A port on which it listens; 0 if none.
+  bool responds_at_exit = false;  ///< Whether the reply came only after its standard input was closed.
 };
 
 struct Silence {
-  std::string text;  ///< a sentence without a full stop
-  bool is_certain;   ///< the node would fail in the same way in real time
+  std::string text;  ///< A sentence without a full stop.
+  bool is_certain;   ///< Whether the node would fail in the same way in real time.
 };
 
-/// `program` is the subject of the sentence.
+/// Returns the most likely explanation for the symptoms. `program` is used as the subject of the sentence.
 Silence explain_silence(std::string_view program, const Symptoms& seen);
 
 }  // namespace hearsay::harness

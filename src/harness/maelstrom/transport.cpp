@@ -93,7 +93,8 @@ class Lines final : public Transport {
 
   void woke(NodeId node) override { client_.saw_activity(node); }
 
-  /// After every second answer to a client, and after every eighth other message.
+  /// The program stops after a reply to a client with probability 1/2, and after any other message with
+  /// probability 1/8.
   Duration stop_at_a_write(NodeId node, std::function<bool(std::uint32_t)> one_in) override {
     cluster_.program(node).stop_after([this, node, one_in = std::move(one_in)](std::string_view bytes) {
       return bytes.ends_with('\n') &&
@@ -107,8 +108,8 @@ class Lines final : public Transport {
 
   const std::vector<std::uint64_t>& sent_by() const override { return sent_; }
 
-  /// Nodes that answer each message with several others soon send that much. Messages to a paused node also
-  /// wait, but grow slowly.
+  /// Detects exponential growth: nodes that answer each message with several others soon exceed the limit.
+  /// Messages to a paused node pile up too, but slowly, so the limit rises with time.
   std::optional<metrics::Finding> flood() const override {
     constexpr std::uint64_t kMaxSlowly = 2'000'000;
     const std::uint64_t nodes = cluster_.nodes();
@@ -153,8 +154,8 @@ class Lines final : public Transport {
     cluster_.send(node, line_of(client, name_of(node), body, next_id_++), type_of(body) == "read");
   }
 
-  /// While the cluster forms, a message waits, since its receiver may need longer to start. Until time 0, no
-  /// fault or count sees it.
+  /// Sends a message to another node. Before time 0 it goes to `early_`, where faults and counters do not see
+  /// it. It stays there while the cluster forms, since its receiver may not have started yet.
   void send(NodeId from, Envelope envelope, std::string line) {
     ++sent_[from];
     MentionedVersions mentioned =
@@ -187,7 +188,8 @@ class Lines final : public Transport {
                           .body = body.dump()});
   }
 
-  /// Notes only the first mistake of a node. Kills a node that makes thousands of them.
+  /// Records only the first protocol violation of each node. At `kMax` violations the node is killed, or the
+  /// run is refused if the cluster has not formed yet.
   void report_violation(NodeId node, const std::string& what, const metrics::FindingKind& kind) {
     constexpr std::uint32_t kMax = 10'000;
     if (++protocol_errors_[node] == kMax && !history_.has_formed())
@@ -208,16 +210,17 @@ class Lines final : public Transport {
   Services services_;
   MaelstromClient client_;
   Links links_;
-  ServiceLinks service_links_;  // on the clock of the cluster: nodes may ask before time 0
-  std::uint64_t next_id_ = 0;   // of a message that a node gets
-  std::deque<std::pair<Tick, Links::Message>> early_;  // before time 0, with when they are due
+  ServiceLinks service_links_;  // Uses cluster time, since nodes may call services before time 0.
+  std::uint64_t next_id_ = 0;   // The "id" of the next message to a node.
+  std::deque<std::pair<Tick, Links::Message>> early_;  // Messages sent before time 0, with their due times.
   RandomDuration latency_{parts_.scenario.network.latency.value_or(DurationModel{})};
   RandomKey key_{parts_.scenario.seed, "early messages"};
   std::vector<std::uint64_t> sent_ = std::vector<std::uint64_t>(cluster_.nodes());
-  std::vector<std::uint32_t> protocol_errors_;  // how many each node made
+  std::vector<std::uint32_t> protocol_errors_;  // The number of violations of each node.
 };
 
-/// A timed run has no quiet time of its own: it reads on, and ends when all nodes agree.
+/// An untimed run waits out a fixed recovery period. A timed run instead keeps reading, and ends as soon as
+/// all nodes agree.
 PhaseTiming pace_of_lines(const scenario::Scenario& scenario) {
   const std::optional<Duration>& recovery_period = scenario.clients.recovery_period;
   if (!workload::is_timed(workload::kind_of(scenario), scenario))

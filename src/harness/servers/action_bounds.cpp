@@ -19,8 +19,9 @@ ActionBounds::ActionBounds(const Cluster& cluster, Requests& requests, history::
       faults_(faults),
       is_correct_(std::move(is_correct)) {}
 
-/// One step may tell an action to several nodes at once. That is no overlap. Its repetitions count as other
-/// steps only if the action has "calm".
+/// A new action overlaps the timed actions of other steps. One step may send its action to several nodes at
+/// the same instant, which is not an overlap. Later repetitions of that step overlap only if the action sets
+/// `calm`.
 void ActionBounds::observe(const history::HistoryEvent& record) {
   if (!history_.has_begun()) return;
   const auto* const change = std::get_if<history::NodeChange>(&record);
@@ -43,7 +44,8 @@ void ActionBounds::give_up(const std::string& why) {
   while (!timed_.empty()) end(timed_.begin()->first, Verdict::not_evaluated, why);
 }
 
-/// Looking costs time, so this looks twice a second, and only between steps.
+/// Polls whether the cluster is correct, for actions that set `calm`. That is expensive, so it happens at
+/// most twice a second, and only between the steps of a round.
 void ActionBounds::observe_fault_free_time() {
   if (!history_.watches_fault_free() || history_.is_waiting() || last_polled_at_ > now() - kSecond / 2)
     return;
@@ -51,8 +53,8 @@ void ActionBounds::observe_fault_free_time() {
   if (!is_correct_()) wrong_at_ = now();
 }
 
-/// Returns an empty text if an action that is told now can be judged. The beginning of a round counts as a
-/// step.
+/// Returns why the bound of an action that is sent now cannot be evaluated, or nothing if it can. The start
+/// of a round counts as a disturbance, like a fault.
 std::optional<std::string> ActionBounds::why_not_evaluated(const scenario::RequestSpec& request) const {
   const history::Disturbances& steps = history_.disturbances();
   const Duration fault_free_time = request.fault_free_time.value_or(scenario::kFaultFreeTimeBeforeAction);
@@ -85,7 +87,8 @@ Requests::Done ActionBounds::begin(NodeId node, std::string_view name, const sce
   return [this, number](const std::string& failure) { take_response(number, failure); };
 }
 
-/// Takes the answer to an action, or then to a request for its effect.
+/// Handles the response to the timed action `number` or, once that has succeeded, to a poll for its effect.
+/// `failure` is empty on success.
 void ActionBounds::take_response(std::uint64_t number, const std::string& failure) {
   const auto found = timed_.find(number);
   if (found == timed_.end()) return;
@@ -100,7 +103,7 @@ void ActionBounds::take_response(std::uint64_t number, const std::string& failur
         std::min(now() + (failure.empty() ? 0 : timed.request->effect->every), timed.deadline());
 }
 
-/// An answer at the deadline is in time, so the wait ends one tick later.
+/// A response exactly at the deadline is in time, so the timeout fires one tick later.
 Tick ActionBounds::next() const {
   Tick next = kNever;
   for (const auto& [number, timed] : timed_)
@@ -115,7 +118,8 @@ void ActionBounds::work() {
     if (now() > timed.deadline()) {
       end(number, timed.has_succeeded ? Verdict::without_effect : Verdict::late, timed.why);
     } else if (timed.next_poll <= now()) {
-      // A request may wait for the effect, or be stuck. So it stays open, and another one follows it.
+      // A poll may be blocking until the effect occurs, or may be stuck. So it stays open until the deadline,
+      // and another one starts after `Requests::kTimeout`.
       const Duration left = timed.deadline() - now();
       timed.next_poll = left >= Requests::kTimeout ? now() + Requests::kTimeout : kNever;
       requests_.send_command(

@@ -1,7 +1,8 @@
 #pragma once
 
-// Times the actions that have `within`, and asks for their effects. A bound is judged only if the cluster had
-// settled, and no fault acts meanwhile. Actions that overlap on such a cluster are timed, too.
+// Checks the time bounds of operator actions that have `within`: it times each action, and polls for its
+// `effect`. A bound is evaluated only if the cluster had settled before the action, and no fault acts until
+// it completes. Actions that overlap each other on a settled cluster are evaluated, too.
 
 #include <functional>
 #include <map>
@@ -16,17 +17,18 @@ namespace hearsay::harness {
 
 class ActionBounds {
  public:
-  /// `is_correct` says whether no check has a complaint now. All arguments must outlive this object.
+  /// `is_correct` returns whether all checks are satisfied now. All arguments must outlive this object.
   ActionBounds(const Cluster& cluster, Requests& requests, history::History& history,
                const faults::FaultLayer& faults, std::function<bool()> is_correct);
 
   void observe(const history::HistoryEvent& record);
 
-  /// The node is told the action now. Call the result when that request has ended.
+  /// Starts timing an action that is being sent to `node`. Returns the callback to invoke when the action's
+  /// request completes.
   Requests::Done begin(NodeId node, std::string_view name, const scenario::RequestSpec& request,
                        const Cluster::Details& details);
 
-  /// When `work` is next needed, in the time of the cluster.
+  /// The cluster time at which `work` must next be called, or kNever.
   Tick next() const;
   void work();
 
@@ -41,7 +43,7 @@ class ActionBounds {
     FaultId by;
     Tick asked;
     bool has_succeeded = false;
-    Tick next_poll = kNever;  // for its effect
+    Tick next_poll = kNever;  // When to next send the `effect` request.
     std::string why = "no answer came";
     bool overlaps = false;
 
@@ -63,10 +65,10 @@ class ActionBounds {
   std::map<std::uint64_t, Timed> timed_;
   std::uint64_t count_ = 0;
   Tick round_began_ = kEver;
-  Tick last_action_at_ = kEver;      // A node was last told an action at this time.
-  Tick previous_action_at_ = kEver;  // This is the last such time before `last_action_at_`.
-  Tick last_polled_at_ = kEver;      // It last asked whether the cluster is right at this time.
-  Tick wrong_at_ = kEver;            // The last look that found it wrong came at this time.
+  Tick last_action_at_ = kEver;      // When an action was last sent to any node.
+  Tick previous_action_at_ = kEver;  // The previous value of `last_action_at_`.
+  Tick last_polled_at_ = kEver;      // When `is_correct_` was last polled.
+  Tick wrong_at_ = kEver;            // When a poll last found the cluster incorrect.
 };
 
 }  // namespace hearsay::harness

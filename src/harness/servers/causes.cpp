@@ -39,8 +39,9 @@ std::string FailureCauses::unsupported() const {
                      : fmt::format("the program uses what Hearsay's machines lack: {}", fmt::join(all, "; "));
 }
 
-/// A node that has such a file itself, or that only lists its folder, may mean its own. That explains only a
-/// cluster whose nodes have not met.
+/// Detects a node that looks for a file which another node wrote to its private disk. If the node has that
+/// file itself, or only lists its directory, it may mean its own copy. These weaker signs count only if the
+/// nodes have not communicated.
 std::string FailureCauses::unshared_file(bool have_talked) const {
   namespace fs = std::filesystem;
   std::map<fs::path, std::set<NodeId>> writers;
@@ -77,7 +78,7 @@ std::string FailureCauses::only_localhost() const {
              : "";
 }
 
-/// All else that programs tried to reach has a port or a path.
+/// `Stack::outside` also lists addresses and sockets. Those contain a port or a path, and host names do not.
 std::set<std::string> FailureCauses::unknown_names() const {
   std::set<std::string> all;
   for (const host::net::Stack* stack : cluster_.stacks())
@@ -113,8 +114,9 @@ std::string FailureCauses::busy_mount(const std::string& error) const {
   return "";
 }
 
-/// A port on which a node listens, or one next to that of the description, is probably that of a peer. If all
-/// nodes have the same port, a node that seeks its peers on localhost calls itself.
+/// Detects a node that tries to reach a peer on localhost. A port is probably a peer's if another node
+/// listens on it, or if it is close to the description's `port`. If all nodes use the same port, such a node
+/// reaches itself, so successful calls count too, unless some node has sent a packet to another.
 std::string FailureCauses::other_localhost(bool has_any_packet) const {
   if (server_.one_host || server_.one_process || server_.container || cluster_.nodes() == 1) return "";
   const std::vector<host::net::Stack*> stacks = cluster_.stacks();
@@ -136,7 +138,8 @@ std::string FailureCauses::other_localhost(bool has_any_packet) const {
   return "";
 }
 
-/// Under Docker, containers can reach each other through the ports that the host publishes.
+/// Detects a container that tries to reach a peer through the host. That works under Docker, through
+/// published ports, but not under Hearsay.
 std::string FailureCauses::address_of_host() const {
   static const scenario::Pattern of_host(
       R"(^(?:10|172\.(?:1[6-9]|2\d|3[01])|192\.168)\.[\d.]+:|\.(?:docker|containers)\.internal\b)");
@@ -178,8 +181,9 @@ std::string FailureCauses::refused_connection() const {
   return "";
 }
 
-/// A certificate that a node has made itself begins within the run. One in a keystore or an image shows only
-/// in the log.
+/// A certificate that a node generated itself becomes valid within the run, so it does not count. A
+/// certificate in a keystore or an image cannot be read here and shows only as an error in the log; the real
+/// current date is then suggested.
 std::optional<std::int64_t> FailureCauses::later_date() const {
   constexpr std::int64_t kMargin = 60;
   std::set<std::string> paths;

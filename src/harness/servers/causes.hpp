@@ -1,7 +1,8 @@
 #pragma once
 
-// What the machines saw that may explain why servers do not work. It comes before any blame on a pattern or a
-// log.
+// Diagnoses why servers do not work, from what their simulated machines observed: unsupported features, wrong
+// addresses, unknown host names, invalid certificates and so on. Error messages list these causes first,
+// before they suspect a pattern or a log.
 
 #include <cstdint>
 #include <optional>
@@ -15,27 +16,30 @@ namespace hearsay::harness {
 
 class FailureCauses {
  public:
-  /// Both must outlive this object.
+  /// Both arguments must outlive this object.
   FailureCauses(const scenario::Server& server, const Cluster& cluster)
       : server_(server), cluster_(cluster) {}
 
-  /// A line of any log.
+  /// Scans a log line of any node for certificate errors.
   void on_output(std::string_view line);
 
-  /// The error of a run that could not be judged, with the causes that may explain it. If nodes
-  /// `have_talked`, they probably work without what the machines lack, so that comes last.
+  /// Returns `error`, the reason why a run cannot be evaluated, preceded by its likely causes. `have_talked`:
+  /// every node has been sent a packet. The nodes then probably work without the features that the host does
+  /// not support, so those are mentioned last.
   std::string explained(const std::string& error, bool have_talked, bool has_any_packet) const;
 
-  /// If a certificate of a node begins after the run: a date at which it is valid, in seconds since 1970.
+  /// If a node's certificate becomes valid only after the run ends, returns a date at which it is valid, in
+  /// seconds since 1970.
   std::optional<std::int64_t> later_date() const;
 
-  /// Each of these is a sentence without its full stop, or empty.
+  /// Each of the next four functions tests for one cause. It returns a sentence without a full stop, or an
+  /// empty string if the cause does not apply.
   std::string unsupported() const;
   std::string unshared_file(bool have_talked) const;
   std::string only_localhost() const;
   std::string other_localhost(bool has_any_packet) const;
 
-  /// The names that nodes looked up, and that nobody has.
+  /// Returns the host names that nodes looked up, but that did not resolve.
   std::set<std::string> unknown_names() const;
 
  private:

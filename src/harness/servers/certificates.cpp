@@ -36,7 +36,7 @@ std::int64_t read_start(const std::string& path) {
 
 }  // namespace
 
-/// A search asks after each failing run, and a bundle of authorities is slow to read.
+/// Results are cached, since a search calls this after each failing run, and a CA bundle is slow to parse.
 std::int64_t start_of_certificates(const std::string& path) {
   constexpr off_t kMaxBytes = 1 << 20;
   static std::mutex mutex;

@@ -5,8 +5,8 @@
 
 namespace hearsay::harness {
 
-/// Returns when the latest certificate in this file becomes valid, in seconds since 1970. The file may be
-/// DER, or any text with PEM in it. Returns 0 if it has none.
+/// Returns the latest "not before" time of the certificates in a file, in seconds since 1970, or 0 if it has
+/// none. The file may be DER, or any text that contains PEM.
 std::int64_t start_of_certificates(const std::string& path);
 
 }  // namespace hearsay::harness

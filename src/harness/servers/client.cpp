@@ -52,9 +52,10 @@ void ServerClient::observe(const history::HistoryEvent& record) {
     if (members_) members_->identified(identified->node);
   }
   if (const auto* message = std::get_if<history::Message>(&record);
+      // A packet has arrived in the same instant as a read, so `woke` will ignore the wakeup that it causes.
       message != nullptr && message->what == history::Message::Type::delivered && versions_ &&
       versions_->watcher().last_asked(message->to) == cluster_.now())
-    versions_->mark_dirty(message->to);  // `woke` would miss it
+    versions_->mark_dirty(message->to);
   if (const auto* change = std::get_if<history::PhaseChange>(&record)) {
     if (change->phase == history::Phase::idle)
       for (Watcher* watcher : watchers_) watcher->slow_down();
@@ -77,6 +78,8 @@ void ServerClient::observe(const history::HistoryEvent& record) {
     watcher->on_output(scenario::RequestSpec::Form::log, line->node, line->text);
 }
 
+/// Resets the polling backoff of all watchers on an operation, or on a change of a node, a fault or the
+/// phase.
 void ServerClient::note_event(const history::HistoryEvent& record) {
   const auto is_event = []<typename Record>(const Record&) {
     return std::same_as<Record, history::Operation> || std::same_as<Record, history::NodeChange> ||
@@ -86,7 +89,7 @@ void ServerClient::note_event(const history::HistoryEvent& record) {
     for (Watcher* watcher : watchers_) watcher->note_event();
 }
 
-/// A read itself wakes the program, so a wake in the instant of a read does not count.
+/// A read itself wakes the program, so a wakeup in the same instant as a read is ignored.
 void ServerClient::woke(NodeId first) {
   for (NodeId node = first; versions_ && node < cluster_.end_of_machine(first); ++node)
     if (versions_->watcher().last_asked(node) < cluster_.now()) versions_->mark_dirty(node);
@@ -131,7 +134,8 @@ void ServerClient::act(NodeId node, const std::string& action, std::optional<Nod
 
 std::uint64_t ServerClient::work() {
   operator_.repeat_joins();
-  if (members_ && !history_.is_any_starting())  // The name may be that of a node that is starting.
+  // Wait until no node is starting, since an unknown name may be the new identity of such a node.
+  if (members_ && !history_.is_any_starting())
     for (const std::string& name : members_->take_unknown_names()) startup_.identifier().look_up(name);
   if (versions_ && own_messages() != nullptr) own_messages()->show_at_makers(versions_->watcher());
   bounds_.work();
@@ -140,7 +144,7 @@ std::uint64_t ServerClient::work() {
   return requests_.work();
 }
 
-// ---- The end.
+// ---- The end of the run.
 
 void ServerClient::add_hints() {
   std::vector<std::vector<NodeId>> seeds;
@@ -157,8 +161,9 @@ void ServerClient::add_hints() {
           checks::kTruncates});
 }
 
-/// How many writes were lost, if these are the first ones, all later ones arrived, and no fault took
-/// anything. Else 0.
+/// Returns the number of lost writes if they are exactly the first writes, all later ones arrived, and no
+/// fault dropped a packet or took a node down. Otherwise returns 0. This pattern suggests that the cluster
+/// had not formed at time 0.
 VersionIndex ServerClient::lost_at_first() const {
   const history::ObservedVersions& observed = history_.observed_versions();
   const std::vector<NodeId> readable_nodes = history_.readable_nodes();
@@ -234,7 +239,8 @@ bool ServerClient::do_writes_fail() const {
          history_.observed_versions().acknowledged() == 0 && !requests_.was_denied("write");
 }
 
-/// While a node starts, its answers may still lack what a filter needs. That gives no warning.
+/// Records that a request's jq filter has raised an error or, if `error` is empty, works again. An error on a
+/// starting node gives no warning, since its responses may not yet have the fields that the filter needs.
 void ServerClient::note_filtered(std::string_view key, NodeId node, const std::string& error) {
   if (error.empty() && !history_.filter_errors().has(key, node)) return;
   const history::FilterError record = {history_.has_begun() ? cluster_.run_time() : 0, node, std::string(key),
@@ -263,7 +269,8 @@ void ServerClient::note_unresponsive(const std::vector<NodeId>& nodes, const Wat
 
 void ServerClient::conclude(metrics::ProgramResult& run_result) const {
   operator_.conclude(run_result);
-  // A damaged datagram may have made that number.
+  // A number that nobody wrote, found by a `read` that accepts any number, makes the verdict inconclusive. It
+  // remains only a warning if a corrupted datagram may have produced it.
   if (const auto stray = std::ranges::find(run_result.findings, checks::kStrayNumber.name,
                                            [](const metrics::Finding& each) { return each.kind.name; });
       stray != run_result.findings.end() &&
@@ -296,15 +303,18 @@ void ServerClient::conclude(metrics::ProgramResult& run_result) const {
         {.text = "no node shows the writes that it took itself. If the program reports only those that "
                  "it gets from others, add own = false to \"read\" in [nodes]",
          .kind = checks::kOwnUnseen});
-  // A damaged datagram may have given a node that address.
+  // Do not warn about addresses outside the cluster if a corrupted datagram may have given a node such an
+  // address.
   const bool has_damage =
       std::ranges::contains(scenario_.faults, scenario::Effect::damages, &scenario::Fault::effect);
   if (const std::string text = outside(); !text.empty() && !has_damage)
     run_result.add(checks::kWarning, {.text = text.substr(2), .kind = checks::kOutside});
 }
 
-/// No packet passes while the servers stop. So a version that shows up in a log then has waited in a buffer.
-/// A buffer that is written when it is full cuts a line in two.
+/// If `read` follows the log and versions are missing, looks for two signs of a buffered log:
+///  - The log ends in the middle of a line, as happens when a full buffer is flushed.
+///  - Versions appear in the log while the servers shut down. No packets are delivered then, so these lines
+///    were waiting in a buffer.
 void ServerClient::stop_servers(const metrics::ProgramResult& run_result) {
   if (run_result.missing == 0 || server_.read.value().form != scenario::RequestSpec::Form::log)
     return cluster_.stop(programs_.stop_within);

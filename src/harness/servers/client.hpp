@@ -1,6 +1,7 @@
 #pragma once
 
-// The client of servers. It does what the description in [nodes] says, and turns the answers into records.
+// The client of servers. It sends the requests that the description in [nodes] defines, and turns the
+// responses into history events. It mostly dispatches to one component per kind of request: see README.md.
 
 #include <cstdint>
 #include <list>
@@ -23,25 +24,25 @@ namespace hearsay::harness {
 
 class ServerClient final : public workload::Client {
  public:
-  /// The scenario must describe a server. All arguments must outlive the client. See ActionBounds for the
-  /// last two.
+  /// The scenario must describe a server. All arguments must outlive the client. `faults` and `is_correct`
+  /// are for `ActionBounds`.
   ServerClient(const scenario::Scenario& scenario, Cluster& cluster, history::History& history,
                Inspector& inspector, const faults::FaultLayer& faults,
                const std::function<bool()>& is_correct);
 
-  /// Bytes that the network delivered to a node.
+  /// Handles a payload that the network has delivered to a node, for a `read` that watches the wire.
   void on_wire_bytes(NodeId node, std::string_view bytes);
 
-  /// The program on the machine of a node has worked.
+  /// Call this when the program on the machine of node `first` has run, since its state may have changed.
   void woke(NodeId first);
 
-  /// Whether the last request to the node got no answer in time.
+  /// Whether the last request to the node timed out.
   bool is_unresponsive(NodeId node) const { return requests_.has_timed_out(node); }
 
-  /// Adds the warnings that may explain the findings.
+  /// Adds warnings that may explain the findings, and reasons for an inconclusive verdict.
   void conclude(metrics::ProgramResult& run_result) const;
 
-  /// Stops the servers. Throws CannotRun if versions seem to be lacking only because a log is buffered.
+  /// Stops the servers. Throws `CannotRun` if versions seem to be missing only because a log is buffered.
   void stop_servers(const metrics::ProgramResult& run_result);
 
   void observe(const history::HistoryEvent& record) override;
@@ -87,7 +88,7 @@ class ServerClient final : public workload::Client {
   const scenario::Server& server_;
   Cluster& cluster_;
   history::History& history_;
-  std::set<std::string> reported_filters_;  // Their errors have a warning.
+  std::set<std::string> reported_filters_;  // Request keys whose jq error already has a warning.
   Requests requests_;
   ActionBounds bounds_;
   Operator operator_;
@@ -97,7 +98,8 @@ class ServerClient final : public workload::Client {
   std::optional<Members> members_;
   std::optional<Statements> statements_;
   std::list<Invariant> invariants_;
-  std::vector<Watcher*> watchers_;  // of those four
+  // The watchers of `versions_`, `members_`, `statements_` and `invariants_`.
+  std::vector<Watcher*> watchers_;
 };
 
 }  // namespace hearsay::harness

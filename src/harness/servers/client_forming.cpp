@@ -1,4 +1,4 @@
-// Whether a cluster of servers has formed, and why it has not.
+// The part of `ServerClient` that decides whether the cluster has formed, and explains why it has not.
 
 #include <fmt/format.h>
 
@@ -13,11 +13,14 @@
 
 namespace hearsay::harness {
 
-/// What programs tried to reach outside of the cluster, as the end of a sentence. Empty: nothing.
+/// Lists what programs tried to reach outside the cluster, as a clause that begins with "; ". Empty if there
+/// was nothing.
 std::string ServerClient::outside() const {
   std::set<std::string> all;
   for (const host::net::Stack* stack : cluster_.stacks()) all.insert_range(stack->outside());
-  if (history_.has_formed())  // Until then, even these may explain why no cluster forms.
+  // Omit what `outside` in [nodes] allows. Before the cluster has formed, even that may be the cause of the
+  // error.
+  if (history_.has_formed())
     for (const std::string& known : programs_.outside) all.erase(known);
   std::vector<std::string_view> shown(all.begin(), all.end());
   shown.resize(std::min(shown.size(), host::net::Stack::kMaxOutside));
@@ -27,7 +30,8 @@ std::string ServerClient::outside() const {
                            listed(shown, "and"));
 }
 
-/// Returns a line with the command of a node, with its placeholders filled in. An image has its own command.
+/// Returns a line for an error message that shows the node's command, with its placeholders filled in. Empty
+/// for a container, whose command comes from the image.
 std::string ServerClient::command_of(NodeId node) const {
   constexpr std::size_t kMaxShown = 1'000;
   if (cluster_.server(node).container) return "";
@@ -49,8 +53,8 @@ void ServerClient::refuse_start(const history::NodeChange& crash) const {
 
 namespace {
 
-/// Nothing shows when a replica or a voter can take over, or when a recognised server without "members" has
-/// met its peers.
+/// Returns an extra wait before time 0, for servers whose readiness cannot be observed. No request shows when
+/// a replica or a voter is able to take over, or when a known server without `members` has found its peers.
 Duration time_to_settle(const scenario::Server& server) {
   for (const auto& [name, invariant] : server.invariants)
     if (invariant.needs_any || invariant.needs_quorum) return 30 * kSecond;
@@ -59,8 +63,9 @@ Duration time_to_settle(const scenario::Server& server) {
 
 }  // namespace
 
-/// A server may close an idle subscription while Hearsay waits in vain for the members. That is no fault of
-/// `read`.
+/// It is an error if a followed response ends. But that is reported only once the members see each other: a
+/// server may close an idle subscription during a long wait for them, which does not mean that `read` is
+/// wrong.
 Tick ServerClient::forms() const {
   for (const Watcher* watcher : watchers_)
     if (watcher->saw_an_end() && (watcher->key() == "members" || !members_ || members_->has_formed()))
@@ -69,8 +74,9 @@ Tick ServerClient::forms() const {
                       "again, add every = \"500ms\"",
                       quote(watcher->key())));
   if (!startup_.is_set_up() || (members_ && !members_->has_formed())) return kNever;
+  // The node has exited, and its restart policy will start it again.
   for (NodeId node = 0; node < cluster_.nodes(); ++node)
-    if (startup_.is_awaited(node)) return kNever;  // its policy starts it again
+    if (startup_.is_awaited(node)) return kNever;
   Tick forms = versions_ ? versions_->may_begin() : 0;
   for (const scenario::Server* each : scenario::servers_in(programs_))
     if (const Duration time = time_to_settle(*each); time > 0)
@@ -81,8 +87,9 @@ Tick ServerClient::forms() const {
 std::string ServerClient::why_not_formed() const {
   const std::string within = format_duration(programs_.start_within) + outside();
   constexpr std::string_view kAdvice = "\nIf nodes need longer, raise \"start_within\" in [nodes]";
+  // Prefer a node that has been started, since the others may only be waiting for it.
   for (NodeId node = 0; node < cluster_.nodes(); ++node)
-    if (startup_.is_awaited(node) && history_.lifecycles().of(node).has_joined)  // others may wait for it
+    if (startup_.is_awaited(node) && history_.lifecycles().of(node).has_joined)
       return fmt::format("node {} was not ready within {}: {}{}{}{}", node, within,
                          startup_.why_not_ready(node), startup_.lines_of(node), command_of(node), kAdvice);
   for (NodeId node = 0; node < cluster_.nodes(); ++node)

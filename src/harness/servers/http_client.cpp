@@ -39,7 +39,7 @@ struct HttpResponse::Parser {
   bool is_complete = false;
   unsigned status = 0;
   std::string body;
-  std::string field;  // of the head, with its value after a colon
+  std::string field;  // The header that is being parsed, as "name:value".
   std::string encoding;
   std::string location;
 
@@ -56,7 +56,7 @@ struct HttpResponse::Parser {
 };
 
 HttpResponse::HttpResponse(bool is_to_head) : parser_(std::make_unique<Parser>()) {
-  constexpr unsigned kFirstFinal = 200;  // a lower status only announces the answer
+  constexpr unsigned kFirstFinal = 200;  // A 1xx status is informational, and precedes the final response.
   http_parser_init(&parser_->state, HTTP_RESPONSE);
   parser_->state.data = parser_.get();
   parser_->is_to_head = is_to_head;
@@ -73,7 +73,7 @@ HttpResponse::HttpResponse(bool is_to_head) : parser_(std::make_unique<Parser>()
   parser_->settings.on_headers_complete = [](http_parser* state) {
     Parser::of(state).end_field();
     if (state->status_code >= kFirstFinal) Parser::of(state).status = state->status_code;
-    // These answers have no body, whatever their headers say.
+    // Responses to HEAD, and those with status 204 or 304, have no body, whatever their headers say.
     const bool ends = Parser::of(state).is_to_head || state->status_code == HTTP_STATUS_NO_CONTENT ||
                       state->status_code == HTTP_STATUS_NOT_MODIFIED;
     return ends ? 1 : 0;
@@ -84,7 +84,7 @@ HttpResponse::HttpResponse(bool is_to_head) : parser_(std::make_unique<Parser>()
   };
   parser_->settings.on_message_complete = [](http_parser* state) {
     Parser::of(state).is_complete = Parser::of(state).status != 0;
-    return Parser::of(state).is_complete ? 1 : 0;  // what follows is not read
+    return Parser::of(state).is_complete ? 1 : 0;  // Returning 1 stops the parser after the final response.
   };
 }
 

@@ -1,6 +1,6 @@
 #pragma once
 
-// HTTP/1 for the clients of servers: the text of a request, and a reader of the answer.
+// A minimal HTTP/1 client without I/O: it formats requests, and parses responses incrementally.
 
 #include <map>
 #include <memory>
@@ -10,34 +10,36 @@
 
 namespace hearsay::harness {
 
-/// `line` is a method and a path. The request asks the server to close the connection after its answer.
-/// `headers` win over those that it has anyway.
+/// Returns the text of a request. `line` is the method and the path, such as "GET /members". By default the
+/// request asks the server to close the connection after its response. `headers` override the default
+/// headers.
 std::string http_request(std::string_view line, std::string_view host, std::string_view body,
                          const std::map<std::string, std::string>& headers = {});
 
 class HttpResponse {
  public:
-  /// The answer to a request HEAD has no body.
+  /// `is_to_head`: the request was HEAD, so the response has no body.
   explicit HttpResponse(bool is_to_head);
   ~HttpResponse();
   HttpResponse(const HttpResponse&) = delete;
   HttpResponse& operator=(const HttpResponse&) = delete;
 
-  /// Takes the next bytes of the connection; none: it has ended. Returns the bytes of the body among them.
+  /// Parses the next bytes of the connection, and returns the part of them that belongs to the body. Empty
+  /// `bytes` signal the end of the connection.
   std::string take(std::string_view bytes);
 
   bool is_complete() const;
 
-  /// 0: the head has not come yet.
+  /// The status code, or 0 until the headers are complete.
   unsigned status() const;
 
-  /// How the body is compressed; empty: it is not.
+  /// The Content-Encoding of the body; empty if it is not compressed.
   const std::string& encoding() const;
 
-  /// The words for a status that is no success.
+  /// Describes an unsuccessful status for an error message, including the target of a redirect.
   std::string refusal() const;
 
-  /// Why the bytes are no answer of HTTP/1, or nothing if they are valid so far.
+  /// Returns why the bytes are not an HTTP/1 response, or nothing if they are valid so far.
   std::optional<std::string> protocol_error() const;
 
  private:

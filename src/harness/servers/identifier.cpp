@@ -74,8 +74,9 @@ std::string IdentityReader::find_in(NodeId node, std::string_view line) {
   return std::string(pattern.first_in(nodes_[node].window.add(pattern, line)));
 }
 
-/// The pattern may also match later lines that are about something else. So a later name counts only once
-/// some node lists it as a member, and only for the node that has logged it first.
+/// Handles a log line. The first match after a start is the node's identity. Later matches may be about
+/// something else, such as a peer. So a later name becomes an identity only once some node lists it as a
+/// member, and only for the node that logged it first.
 void IdentityReader::take_logged(NodeId node, std::string_view line) {
   const std::string name = find_in(node, line);
   if (name.empty()) return;

@@ -1,6 +1,7 @@
 #pragma once
 
-// Learns the identity of each node after each start, and when a running node takes a new one.
+// Reads each node's identity through the request `identity`: after each start, and again when a running node
+// may have changed it.
 
 #include <map>
 #include <set>
@@ -18,34 +19,36 @@ class IdentityReader {
   IdentityReader(Cluster& cluster, Requests& requests, history::History& history)
       : cluster_(cluster), requests_(requests), history_(history) {}
 
-  /// Forgets what an earlier life of the node has answered.
+  /// Forgets the responses of the node's previous incarnation.
   void started(NodeId node) { nodes_[node] = {}; }
 
-  /// Takes a line of the node's log.
+  /// Scans a line of the node's log for its identity.
   void on_output(NodeId node, std::string_view line);
 
-  /// Asks a node that has not told its identity, unless it was asked only just now.
+  /// Queries a node whose identity is unknown, unless a request is open or has only just completed.
   void ask(NodeId node);
 
-  /// Some node lists a member by this name, which no node is known to have. A running node may have taken it.
+  /// Tries to find the owner of `name`, which some node lists as a member, but which is not a known identity.
+  /// A running node may have adopted it.
   void look_up(const std::string& name);
 
-  /// Asks each node that is up for its identity again, unless its log tells that.
+  /// Queries every node that is up for its identity again, except nodes whose identity comes from the log.
   void ask_again();
   bool is_asking_again() const;
 
-  /// Returns when `ask` would next ask a node again.
+  /// The cluster time at which `ask` would next retry a request, or kNever.
   Tick next() const;
 
-  /// Returns the end of a sentence which says why the identity of a node is not known.
+  /// Returns a clause for an error message that says why the node's identity is unknown.
   std::string why_unknown(NodeId node) const;
 
  private:
   struct Asked {
-    Tick again = 0;  // It is kNever while a request is open.
+    Tick again = 0;  // Earliest time of the next request; kNever while a request is open.
     std::string failure = {};
     scenario::LineWindow window = {};
-    std::set<std::string> logged = {};  // The pattern has also found these in the log, after the identity.
+    // Further names that the pattern has matched in the log, after the identity was known.
+    std::set<std::string> logged = {};
   };
 
   void request(NodeId node);

@@ -11,7 +11,8 @@ namespace hearsay::harness {
 
 namespace {
 
-/// A node that ends by itself counts as killed.
+/// Returns the ids of the steps that the invariant's `except` lists. If it lists "kill", the result includes
+/// kNoFault, so that a node that exits by itself counts as killed.
 std::set<FaultId> steps_excepted_by(const scenario::RequestSpec& request,
                                     const scenario::Scenario& scenario) {
   const auto has = [&request](std::string_view word) { return std::ranges::contains(request.except, word); };
@@ -52,7 +53,8 @@ Invariant::Invariant(const std::string& name, const scenario::Scenario& scenario
     if (watcher_.watches(node)) excepted_[node] = steps_excepted_by(watcher_.ask(node), scenario);
 }
 
-/// Returns a time of the cluster, or kNever if no bound runs.
+/// Returns the cluster time at which the node's `within` bound expires. kNever if there is no bound, or
+/// faults are still acting.
 Tick Invariant::deadline(NodeId node) const {
   const Tick since = history_.disturbances().fault_free_since();
   if (since == kNever || !watcher_.watches(node) || watcher_.ask(node).within == 0) return kNever;
@@ -78,7 +80,8 @@ Tick Invariant::last_excepted_step(NodeId node) const {
 
 bool Invariant::is_excepted(NodeId node) const { return last_excepted_step(node) > correct_again_; }
 
-/// Without "members", nothing shows that a node has noticed a death.
+/// Whether the cluster seems to have recovered from the steps that suspend the invariant. If a node is down,
+/// that requires `members`, since nothing else shows that its peers have noticed.
 bool Invariant::looks_correct(NodeId node) const {
   return (!history_.is_any_down() || cluster_.server(node).members) &&
          !history_.disturbances().is_acting([&](FaultId step) { return excepted_[node].contains(step); }) &&
@@ -89,15 +92,17 @@ Duration Invariant::correct_for(NodeId node) const {
   return cluster_.run_time() - std::max(wrong_at_, last_excepted_step(node));
 }
 
-/// An exception ends as an excuse does: the cluster has been right for a stretch of time.
+/// Updates a suspension with a new response. A suspension ends as a tolerance does: once the cluster has been
+/// correct for `Tolerances::kToEnd`.
 void Invariant::follow_exception(NodeId node, bool holds) {
   if (!holds) broken_at_ = cluster_.run_time();
   if (!holds || !looks_correct(node)) wrong_at_ = cluster_.run_time();
   if (correct_for(node) >= history::Tolerances::kToEnd) correct_again_ = cluster_.run_time() - 1;
 }
 
-/// An action with "calm" says by itself how long the cluster must have been right. But a step may break the
-/// invariant late, so the invariant must have broken since the step.
+/// An action with `calm` ends a suspension sooner: once the cluster has been correct for that duration. But a
+/// step may break the invariant with a delay, so the invariant must already have been broken, and restored,
+/// since the step.
 void Invariant::note_action(std::optional<Duration> fault_free_time) {
   acted_ = cluster_.run_time();
   std::vector<NodeId> suspended;
@@ -112,7 +117,8 @@ void Invariant::note_action(std::optional<Duration> fault_free_time) {
   for (const NodeId node : suspended) watcher_.mark_dirty(node, 0);
 }
 
-/// A command may exit with 1 only because its node does not answer.
+/// Whether the node's response is meaningful. On a paused or leaving node, a command may exit with 1 only
+/// because the node does not respond.
 bool Invariant::can_respond(NodeId node) const {
   return !cluster_.faults().is_paused(node) && !history_.lifecycles().of(node).is_leaving;
 }
@@ -133,7 +139,8 @@ void Invariant::take(NodeId node, Tick asked, const Requests::Response& response
   may_relapse_ |=
       history_.phase().phase == history::Phase::wait && is == Status::no && !watcher_.ask(node).only_warns;
   const std::string_view text = trimmed(response.text);
-  // While a node is down, any step that "except" does not name counts. Otherwise only an action does.
+  // The time of the last step that `except` does not cover. While a node is down, that is any unlisted step.
+  // Otherwise it is the last action.
   const Tick other_step =
       !history_.is_any_down() ? acted_ : history_.disturbances().last_change([&](FaultId step) {
         return !excepted_[node].contains(step);

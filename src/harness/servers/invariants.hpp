@@ -1,7 +1,10 @@
 #pragma once
 
-// Asks servers whether an invariant holds. One without `always` is asked only when the faults are over, or an
-// excuse may end. One with `within` is also asked from the moment at which that bound runs out.
+// Polls the servers for one invariant of the description, and records their responses in the history.
+//
+// An invariant without `always` is polled only after the faults, or while a tolerance may end. One with
+// `within` is also polled at the moment when that bound expires. After a step that `except` lists, the
+// invariant is suspended until the cluster has been correct for a while.
 
 #include <functional>
 #include <map>
@@ -17,21 +20,22 @@ namespace hearsay::harness {
 
 class Invariant {
  public:
-  /// `is_correct` says whether no check has a complaint now. All arguments must outlive this object.
+  /// `is_correct` returns whether all checks are satisfied now. All arguments must outlive this object.
   Invariant(const std::string& name, const scenario::Scenario& scenario, const Cluster& cluster,
             Requests& requests, history::History& history, std::function<bool()> is_correct);
 
-  /// Returns when a bound next runs out, in the time of the cluster. Call `work` then, before the watcher
-  /// acts.
+  /// Returns the cluster time at which a `within` bound next expires, or kNever. Call `work` then, before
+  /// `Watcher::act`.
   Tick next() const;
   void work();
 
   Watcher& watcher() { return watcher_; }
 
-  /// The node is paused now, or goes on.
+  /// Records that the node has just been paused or resumed.
   void note_pause(NodeId node) { paused_[node] = cluster_.now(); }
 
-  /// A node is told an action now. That may end an exception.
+  /// Records that an action is being sent to some node. `fault_free_time` is the action's key `calm`, which
+  /// may end a suspension of the invariant.
   void note_action(std::optional<Duration> fault_free_time);
 
  private:
@@ -50,16 +54,20 @@ class Invariant {
   std::string key_;
   const Cluster& cluster_;
   history::History& history_;
-  std::vector<Tick> paused_;  // when a pause of each node last began or ended
+  std::vector<Tick> paused_;  // When each node was last paused or resumed.
   std::function<bool()> is_correct_;
-  std::vector<Tick> deadlines_;              // Each node was last asked for this deadline.
-  std::vector<std::set<FaultId>> excepted_;  // "except" names these steps for each node.
-  bool may_relapse_ = false;                 // It was violated in the recovery period, or "watch" is long.
-  Tick wrong_at_ = 0;                        // An answer last came while the cluster was not right.
-  Tick broken_at_ = kEver;                   // An answer last broke the suspended invariant at this time.
-  Tick correct_again_ = kEver;               // The steps up to this time no longer suspend the invariant.
-  Tick acted_ = kEver;                       // A node was last told an action at this time.
-  std::map<NodeId, Tick> wrong_since_;       // It has the nodes that violate it after the faults.
+  std::vector<Tick> deadlines_;              // Per node, the last deadline that has triggered a poll.
+  std::vector<std::set<FaultId>> excepted_;  // Per node, the steps that `except` lists.
+  // Whether polling continues after the checks have concluded: the invariant was violated during the recovery
+  // period, or `clients.watch` is long.
+  bool may_relapse_ = false;
+  // While suspended: when a response last came with the invariant or the cluster not correct.
+  Tick wrong_at_ = 0;
+  Tick broken_at_ = kEver;      // While suspended: when a response last failed to confirm the invariant.
+  Tick correct_again_ = kEver;  // Steps up to this time no longer suspend the invariant.
+  Tick acted_ = kEver;          // When an action was last sent to any node.
+  // The nodes that violate the invariant after the faults, and since when.
+  std::map<NodeId, Tick> wrong_since_;
   Watcher watcher_;
 };
 

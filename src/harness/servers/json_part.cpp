@@ -11,8 +11,8 @@
 namespace hearsay::harness {
 namespace {
 
-/// Keeps the keys of an object in their order. The parser adds each with `[]`, which does not look for it
-/// first.
+/// An object type that keeps its keys in document order. The parser inserts each key with `operator[]`, which
+/// here appends without a linear search for a duplicate.
 template <class Key, class Value, class Less = std::less<Key>,
           class Allocator = std::allocator<std::pair<const Key, Value>>>
 struct Appended : nlohmann::ordered_map<Key, Value, Less, Allocator> {

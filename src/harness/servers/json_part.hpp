@@ -7,9 +7,10 @@
 
 namespace hearsay::harness {
 
-/// The part of a JSON text that a pointer names, as lines: one for each element of an array, and else just
-/// one. A string has no quotes. There are no lines if the part is absent or null, as an empty list often is.
-/// Nothing: the text is no JSON, or is nested more than 100 deep.
+/// Returns the part of the JSON `text` that the JSON pointer `pointer` selects, as lines: one per element for
+/// an array, and otherwise a single line. Strings are not quoted. An absent or null part gives no lines,
+/// since programs often encode an empty list that way. Returns nothing if `text` is not JSON, or is nested
+/// more than 100 levels deep.
 std::optional<std::vector<std::string>> lines_at(std::string_view text, const std::string& pointer);
 
 }  // namespace hearsay::harness

@@ -49,7 +49,9 @@ void Members::see(const Matches& matches) {
     see_itself(matches, is_named[matches.node]);
 }
 
-/// A life that another one has followed tells nothing, even if a late packet brings it back for a while.
+/// Records the incarnation of `about` that `matches` names, and returns whether the observer has already
+/// reported a newer one. Such a report is ignored, even if a late packet revives the old incarnation for a
+/// while.
 bool Members::is_about_an_earlier_incarnation(const Matches& matches, NodeId about) {
   if (matches.incarnation.empty()) return false;
   std::vector<std::string>& process_runs = incarnations_[{matches.node, about}];
@@ -61,7 +63,8 @@ bool Members::is_about_an_earlier_incarnation(const Matches& matches, NodeId abo
          std::ranges::contains(process_runs, matches.incarnation);
 }
 
-/// A life that first shows after a restart is newer than each incarnation that showed before that restart.
+/// Handles the first report of an incarnation by any node. It is newer than all incarnations that were first
+/// reported before the last restart of `about`, so views that still have one of those become outdated.
 void Members::note_incarnation(NodeId about, const std::string& incarnation) {
   if (!starts_before_.emplace(std::pair(about, incarnation), starts_[about]).second) return;
   for (const auto& [pair, process_runs] : incarnations_)
@@ -122,7 +125,9 @@ void Members::identified(NodeId node) {
   }
 }
 
-/// Many programs list only their peers, and some list themselves only while they are alone.
+/// Records when a node stops or resumes listing itself. That counts only for a node that has listed itself
+/// together with a peer: many programs list only their peers, and some list themselves only while they are
+/// alone.
 void Members::see_itself(const Matches& matches, bool is_named) {
   const NodeId node = matches.node;
   Self& self = selves_[node];
@@ -158,7 +163,7 @@ std::vector<NodeId> Members::unresponsive_nodes() const {
 }
 
 std::string Members::why_apart() const {
-  // The pattern of a recognised server is right, and the user has not written it.
+  // Suspect the pattern only if the user wrote it. The built-in pattern of a known server is correct.
   if (!has_found_ && !scenario::is_recognized(cluster_.server(cluster_.first())))
     return watcher_.why_nothing(
         has_identities_ ? "the identity, the name or the address of a node"

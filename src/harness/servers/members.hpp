@@ -1,6 +1,7 @@
 #pragma once
 
-// Watches whom servers believe alive.
+// Tracks the membership view of each server through the request `members`, and records each view change in
+// the history.
 
 #include <map>
 #include <set>
@@ -15,38 +16,42 @@ namespace hearsay::harness {
 
 class Members {
  public:
-  /// `server` has the requests of all nodes. All arguments must outlive this object.
+  /// `server` is the description in [nodes], without the overrides of groups. All arguments must outlive this
+  /// object.
   Members(const scenario::Server& server, const Cluster& cluster, Requests& requests,
           history::History& history);
 
   Watcher& watcher() { return watcher_; }
   const Watcher& watcher() const { return watcher_; }
 
-  /// A node that was known by an address which the started node no longer has is not known any more.
+  /// Call this when a node starts. If it has a new address, peers that listed it by the old one no longer see
+  /// it alive.
   void started(NodeId node);
   void went_down(NodeId node);
 
-  /// The node has told its identity. What others have said about that, and about its earlier ones, counts
-  /// now.
+  /// Call this when a node has reported its identity. Applies what peers have already reported about that
+  /// identity, and about the node's earlier ones.
   void identified(NodeId node);
 
-  /// The nodes whose last answer failed.
+  /// Returns the nodes whose last `members` request failed.
   std::vector<NodeId> unresponsive_nodes() const;
 
-  /// Before time 0: whether all nodes see each other, or partial views connect them.
+  /// Whether the cluster has formed: all nodes see each other alive or, with partial views, the views connect
+  /// them.
   bool has_formed() const;
 
-  /// The end of an error which says why the nodes do not all see each other.
+  /// Returns a clause for an error message that says why `has_formed` is false.
   std::string why_apart() const;
 
-  /// Returns the names that nodes have listed for the first time, and that no node was known to have.
+  /// Returns the member names that are not the known identity of any node, and that are new since the last
+  /// call.
   std::vector<std::string> take_unknown_names() { return std::exchange(new_unknown_names_, {}); }
 
  private:
-  /// Whether a node is among its own members.
+  /// Whether a node lists itself as a member.
   struct Self {
-    std::optional<bool> is_listed;  // nothing: it has not told since it started
-    bool is_usual = false;          // it has listed itself beside another node
+    std::optional<bool> is_listed;  // Unset until the node has reported it since its last start.
+    bool is_usual = false;          // Whether the node has ever listed itself together with a peer.
   };
 
   bool is_in(NodeId node) const {
@@ -69,19 +74,21 @@ class Members {
   std::set<std::string> unknown_names_;
   std::vector<std::string> new_unknown_names_;
   Watcher watcher_;
-  std::set<std::pair<NodeId, NodeId>> last_action_at_;      // who has told of whom, since it started
-  std::map<std::pair<NodeId, NodeId>, std::string> names_;  // by which one node last named another
+  // (observer, peer) pairs reported since the observer started.
+  std::set<std::pair<NodeId, NodeId>> last_action_at_;
+  // By (observer, peer), the name under which the peer was last listed.
+  std::map<std::pair<NodeId, NodeId>, std::string> names_;
   std::map<NodeId, Self> selves_;
-  std::map<std::pair<NodeId, NodeId>, std::vector<std::string>>
-      incarnations_;  // One node has seen these lives of another.
+  // By (observer, peer), the peer's incarnations that the observer has reported, oldest first.
+  std::map<std::pair<NodeId, NodeId>, std::vector<std::string>> incarnations_;
   std::map<NodeId, std::size_t> starts_;
-  std::map<std::pair<NodeId, std::string>, std::size_t>
-      starts_before_;  // A node had started so often when this incarnation first showed.
+  // By (node, incarnation), the node's start count when this incarnation was first reported.
+  std::map<std::pair<NodeId, std::string>, std::size_t> starts_before_;
 
-  // These are kept only if nodes have identities.
-  std::map<NodeId, std::set<std::string>> listed_;  // Each node believes these texts alive.
-  std::map<NodeId, std::set<std::string>> ghosts_;  // These among them are earlier identities.
-  bool has_found_ = false;                          // any node
+  // `listed_` and `ghosts_` are maintained only if nodes have identities.
+  std::map<NodeId, std::set<std::string>> listed_;  // The names that each node lists as alive.
+  std::map<NodeId, std::set<std::string>> ghosts_;  // The names in `listed_` that are outdated identities.
+  bool has_found_ = false;                          // Whether any response has named a node.
 };
 
 }  // namespace hearsay::harness

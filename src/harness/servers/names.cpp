@@ -12,7 +12,8 @@ std::optional<NodeId> node_named(std::string_view text, const std::string& names
   for (NodeId node = 0; !names.empty() && node < cluster.nodes(); ++node)
     if (text == scenario::filled(names, cluster.filling(node, {}))) return node;
   if (!names.empty()) return {};
-  // An identity that is not known yet may be a small number, too.
+  // A bare number is a node id, unless that node has identities: the number could then be an identity that is
+  // not known yet.
   if (const auto id = parse_number<std::uint16_t>(text);
       id && *id < cluster.address_book().size() && !cluster.server(*id).identity)
     return *id;
@@ -35,7 +36,8 @@ std::vector<std::string_view> words_for_nodes(std::string_view text) {
   return words;
 }
 
-/// A small number alone is more likely a setting than an id. A name of several machines names them all.
+/// A bare number of fewer than four digits is ignored, since it is more likely a setting than a node id. A
+/// host name that resolves to several machines names all of them.
 std::vector<NodeId> seeds_of(const Cluster& cluster, NodeId node) {
   std::set<NodeId> seeds;
   const metrics::RunLog::Start start = cluster.start_of(node);

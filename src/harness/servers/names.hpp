@@ -9,19 +9,20 @@
 
 namespace hearsay::harness {
 
-/// The node that a text of a server names: "n3", "127.0.1.4:7946" or "3"; on one host also "localhost:7003"
-/// or "7003". Unless `names` is empty, only that says what a node is called. Each identity that a node has
-/// had names it, too.
+/// Returns the node that `text` from a server's output refers to. Any current or past identity of a node
+/// matches. Beyond that, a non-empty `names` is the template for the program's node names, and only those
+/// match. Otherwise the forms are "n3", "127.0.1.4:7946" and "3"; with `one_host` also "localhost:7003" and
+/// "7003".
 std::optional<NodeId> node_named(std::string_view text, const std::string& names, const Cluster& cluster);
 
-/// Each word of a text that may name a node, as a view into the text. Words may overlap: "peer:n1.local" also
-/// has "n1.local".
+/// Returns the words of `text` that could name a node, as views into `text`. Words may overlap:
+/// "peer:n1.local" also yields "n1.local".
 std::vector<std::string_view> words_for_nodes(std::string_view text);
 
-/// The nodes that the commands, variables or files of other nodes name.
+/// Returns the seed nodes of the cluster: those that some other node's command, variables or files name.
 std::vector<NodeId> seeds_of(const Cluster& cluster);
 
-/// Returns those that one node names.
+/// Returns the other nodes that the command, variables or files of `node` name.
 std::vector<NodeId> seeds_of(const Cluster& cluster, NodeId node);
 
 }  // namespace hearsay::harness

@@ -11,7 +11,8 @@
 namespace hearsay::harness {
 namespace {
 
-/// Each three letters in a row that a pattern demands. It knows only escapes, which is enough for a hint.
+/// Returns the lower-case trigrams of the literal text in a regular expression. The parsing is rough (only
+/// escapes and operators are recognized), which is enough for a hint.
 std::set<std::string> triples_in(std::string_view pattern) {
   std::set<std::string> triples;
   std::string run;
@@ -29,7 +30,7 @@ std::set<std::string> triples_in(std::string_view pattern) {
   return triples;
 }
 
-/// Lines that differ only in their numbers say the same.
+/// Removes the digits from a line, so that lines that differ only in their numbers count as duplicates.
 std::string without_digits(std::string line) {
   std::erase_if(line, [](unsigned char letter) { return std::isdigit(letter) != 0; });
   return line;
@@ -50,7 +51,7 @@ void NearLines::add(std::string_view line) {
 
 NearLines::Scored NearLines::ranked(std::string_view pattern) const {
   const std::set<std::string> triples = triples_in(pattern);
-  Scored scored;  // the latest first
+  Scored scored;  // Newest first, so that the stable sort prefers recent lines.
   const auto score = [&](const std::string& line) {
     const std::string small = lower_case(line);
     const auto is_in_line = [&](const std::string& triple) { return small.contains(triple); };

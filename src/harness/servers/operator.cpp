@@ -19,8 +19,9 @@ Operator::Operator(const scenario::Scenario& scenario, Cluster& cluster, Request
                    history::History& history, ActionBounds& bounds)
     : scenario_(scenario), cluster_(cluster), requests_(requests), history_(history), bounds_(bounds) {}
 
-/// A failure during a fault says nothing against the command, so it gives no warning. The scenario may test
-/// just that, unless the fault is a steady one.
+/// Sends an operator's command, and tracks whether it ever succeeds. A failure while a fault is open does not
+/// show that the command is wrong, so it gives no warning. Nor does it make the verdict inconclusive, since
+/// the scenario may be testing exactly that, unless the fault is a steady one (`faults::is_steady`).
 void Operator::send_command(std::string_view key, const scenario::RequestSpec& request, NodeId node,
                             const Cluster::Details& details, Duration timeout, Requests::Done done) {
   const auto is_hindered = [this, node] {
@@ -51,7 +52,8 @@ void Operator::send_command(std::string_view key, const scenario::RequestSpec& r
       });
 }
 
-/// A request has failed. It must succeed at some other time, unless the latest fault of the node is optional.
+/// Records that the failed request `key` must succeed at some other time in the run, unless the fault that
+/// caused it is optional.
 void Operator::need(std::string_view key, NodeId node, std::string_view failure) {
   if (const FaultId step = last_steps_[node]; step != kNoFault && !scenario_.faults.at(step - 1U).is_optional)
     needed_.try_emplace(
@@ -68,7 +70,8 @@ const scenario::RequestSpec* Operator::join_of(NodeId node) const {
   return server.is_member && server.setup && !server.setup->on_first ? &*server.setup : nullptr;
 }
 
-/// Without `join`, a node that a plain kill has wiped gets its `setup` as after any restart.
+/// If the description has no `join`, a node that a plain kill has wiped is not handled here. `Startup` sends
+/// it `setup`, as after any restart.
 bool Operator::welcome(NodeId node) {
   const history::NodeLifecycles::Lifecycle& incarnation = history_.lifecycles().of(node);
   last_action_at_.erase(node);
@@ -81,7 +84,7 @@ bool Operator::welcome(NodeId node) {
   return true;
 }
 
-/// {first} is the first other node that is in the cluster.
+/// Sends the join request. In it, {first} stands for the lowest-numbered other node that is in the cluster.
 void Operator::join(NodeId node, std::string words) {
   Cluster::Details details;
   for (NodeId other = cluster_.nodes(); other-- > 0;)
@@ -98,7 +101,8 @@ void Operator::join(NodeId node, std::string words) {
                });
 }
 
-/// A node is outside if it knows nobody, or if it was removed and somebody does not know it.
+/// Whether a node is outside the cluster: it sees no peer alive after a join or an action, or it was removed
+/// and some peer does not see it alive.
 bool Operator::is_outside(NodeId node) const {
   NodeId others = 0;
   NodeId known = 0;

@@ -1,6 +1,7 @@
 #pragma once
 
-// What an operator tells servers: to join, to leave, and the actions of the description.
+// Plays the role of a human operator: sends servers the requests `join` and `leave`, and the actions of the
+// description.
 
 #include <map>
 #include <optional>
@@ -22,35 +23,38 @@ class Operator {
   Operator(const scenario::Scenario& scenario, Cluster& cluster, Requests& requests,
            history::History& history, ActionBounds& bounds);
 
-  /// Call this when a node has got ready. Returns whether it is told to join.
+  /// Call this when a node has become ready. Sends it `join` if it needs that, and returns whether it did.
   bool welcome(NodeId node);
 
-  /// The faults are over. A join that has left no trace is given again.
+  /// Call this when the faults have ended. Resends `join` to nodes that show no sign of contact with the
+  /// cluster, and schedules `repeat_joins`.
   void join_again();
 
-  /// When it next looks for nodes that are still outside, in the time of the cluster; kNever: it does not.
+  /// The cluster time at which `repeat_joins` next polls for nodes outside the cluster, or kNever.
   Tick next() const { return history_.is_waiting() ? next_poll_ : kNever; }
 
-  /// Call this after each step. Tells those nodes to join, if the description says that `join` repeats.
+  /// If the description's `join` has `repeat = true`, periodically resends it to the nodes that are still
+  /// outside the cluster. Call this at each step.
   void repeat_joins();
 
-  /// Returns false if the description has no `leave`. If that fails, the node gets SIGTERM.
+  /// Sends `leave` to the node, and SIGTERM if that request fails. Returns false if the description has no
+  /// `leave`.
   bool ask_to_leave(NodeId node);
 
   void act(NodeId node, const std::string& action, std::optional<NodeId> target);
 
-  /// The later commands to this node belong to this fault.
+  /// Attributes the later commands to `node` to `fault`.
   void note_step(NodeId node, FaultId fault) { last_steps_[node] = fault; }
 
-  /// The node has not left in its grace period.
+  /// Records that the node did not exit within its grace period.
   void note_overdue(NodeId node);
 
-  /// A command that has never succeeded has tested nothing. If only optional faults needed it, that only
-  /// warns.
+  /// Reports the commands that never succeeded, since they have tested nothing. Such a command makes the
+  /// verdict inconclusive, or gives only a warning if just optional faults needed it.
   void conclude(metrics::ProgramResult& run_result) const;
 
  private:
-  /// Null: the node joins by itself.
+  /// Returns the request that makes the node join: `join`, or else `setup`. Null if the node joins by itself.
   const scenario::RequestSpec* join_of(NodeId node) const;
   void join(NodeId node, std::string words);
   bool is_outside(NodeId node) const;
@@ -63,15 +67,16 @@ class Operator {
   Requests& requests_;
   history::History& history_;
   ActionBounds& bounds_;
-  std::set<NodeId> last_action_at_;  // to join, since they last started
-  std::set<NodeId> touched_;         // by a join or an action, which may have left them alone
+  std::set<NodeId> last_action_at_;  // Nodes that were sent a join request when they last became ready.
+  std::set<NodeId> touched_;  // Nodes that were sent a join or an action, which may have isolated them.
   std::set<NodeId> removed_;
-  std::set<NodeId> leaving_;  // Their request `leave` has not ended.
+  std::set<NodeId> leaving_;  // Nodes whose `leave` request is still open.
   Tick next_poll_ = kNever;
   std::map<NodeId, FaultId> last_steps_;
-  std::map<std::string_view, std::string> needed_;  // why a key is untested, unless it succeeds
-  std::map<std::string_view, std::optional<metrics::Finding>>
-      failures_;  // the first of each key; nothing: it has succeeded
+  // By request key, the reason for an inconclusive verdict if that request never succeeds.
+  std::map<std::string_view, std::string> needed_;
+  // By request key, the first failure while no fault was open. Unset once the request has succeeded.
+  std::map<std::string_view, std::optional<metrics::Finding>> failures_;
 };
 
 }  // namespace hearsay::harness

@@ -34,7 +34,8 @@ bool OwnMessages::wants_more() const {
          history_.observed_versions().versions() < scenario_.publish.versions;
 }
 
-/// A node may log one message several times, such as once for each peer.
+/// Handles a message name in a node's log. The same incarnation may log a name several times, such as once
+/// per peer, which is still one message.
 void OwnMessages::take(NodeId node, const std::string& name) {
   const Tick incarnation = history_.lifecycles().of(node).started;
   if (const auto known = created_at_.find(name); known != created_at_.end()) {
@@ -68,8 +69,9 @@ void OwnMessages::adopt(NodeId node, const std::string& name, Message& message) 
   if (!wants_more()) note_missed_fault(now);
 }
 
-/// A second message of one name cannot be followed, and may hide the loss of the first. Many programs count
-/// anew after a restart, so that only warns once the first has spread.
+/// Handles a name that is reused by another node or incarnation. The second message cannot be tracked, and
+/// may hide the loss of the first, which makes the run ambiguous. But many programs restart their numbering
+/// after a restart, so reuse by the same node only warns once the first message has spread.
 void OwnMessages::note_namesake(NodeId node, const std::string& name, const Message& first) {
   if (history_.phase().phase >= history::Phase::end) return;
   const bool may_hide_loss =
@@ -88,7 +90,9 @@ void OwnMessages::note_namesake(NodeId node, const std::string& name, const Mess
         .node = node});
 }
 
-/// A program may make its messages faster than the scenario plans its writes, or stop making them.
+/// Marks the run as ambiguous if the last write, at time `last`, came before a fault that was meant to
+/// overlap the writes. The program may generate messages faster than the scenario planned, or may have
+/// stopped.
 void OwnMessages::note_missed_fault(Tick last) {
   const Duration planned = static_cast<Duration>(scenario_.publish.versions) * scenario_.publish.interval;
   const auto missed = std::ranges::find_if(scenario_.faults, [&](const scenario::Fault& fault) {
@@ -115,7 +119,8 @@ void OwnMessages::note_early(NodeId node, const std::string& name) {
     readers.push_back(node);
 }
 
-/// The initiator of a program with one process is none of its nodes.
+/// With `one_process`, nothing is credited, since the messages come from the program's initiator, which is
+/// not a node.
 void OwnMessages::show_at_makers(const Watcher& read) {
   const history::ObservedVersions& observed = history_.observed_versions();
   for (; shown_ < observed.versions() && !scenario::has_one_process(scenario_); ++shown_)

@@ -1,7 +1,8 @@
 #pragma once
 
-// The writes of a program that makes its own messages. Its log names each of them. The first ones after time
-// 0 become the versions of the run, and reads find them by their names.
+// Tracks the writes of a program that generates its own messages instead of accepting them from clients. The
+// request `write` is then a pattern that finds each message's name in the log of its origin node. The first
+// messages after time 0 become the versions of the run, and `read` identifies them by name.
 
 #include <functional>
 #include <map>
@@ -17,7 +18,7 @@ namespace hearsay::harness {
 
 class OwnMessages {
  public:
-  /// All arguments must outlive this object. It calls `on_write` after it has added a write to the history.
+  /// All arguments must outlive this object. `on_write` is called after each write is added to the history.
   OwnMessages(const scenario::Scenario& scenario, const Cluster& cluster, Requests& requests,
               history::History& history, std::function<void()> on_write);
 
@@ -27,16 +28,19 @@ class OwnMessages {
 
   std::optional<VersionIndex> find(const std::string& name) const;
 
-  /// A read that only follows news has shown a name that is no write yet. Its maker may log it later.
+  /// Records that a followed `read` of `node` has shown a name that is not a write yet. Its origin may log it
+  /// later, and the delivery is then credited.
   void note_early(NodeId node, const std::string& name);
 
-  /// The nodes have worked. A node has its own message, even if a read that follows news does not say so.
+  /// Credits each new message to its origin node, since a followed `read` may show only the messages of other
+  /// nodes. Call this after the nodes have run.
   void show_at_makers(const Watcher& read);
 
-  /// The run no longer waits for messages. This warns if the program has fallen silent.
+  /// Call this when the run stops waiting for messages. Adds a warning if the program stopped generating them
+  /// too early.
   void note_done();
 
-  /// Returns the error for a run without a message.
+  /// Returns the error for a run in which the program generated no message after time 0.
   std::string why_none() const;
 
  private:
@@ -57,10 +61,11 @@ class OwnMessages {
   history::History& history_;
   std::function<void()> on_write_;
   Watcher watcher_;
-  std::map<std::string, Message> created_at_;  // all that were made before the last write
+  // By name, all messages up to the last one that became a write.
+  std::map<std::string, Message> created_at_;
   std::map<std::string, std::vector<NodeId>> early_;
   bool has_warned_ = false;
-  VersionIndex shown_ = 0;  // The makers of so many versions have shown them.
+  VersionIndex shown_ = 0;  // How many versions `show_at_makers` has processed.
 };
 
 }  // namespace hearsay::harness

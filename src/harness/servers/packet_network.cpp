@@ -56,7 +56,7 @@ PacketNetwork::PacketNetwork(const scenario::Scenario& scenario, std::vector<hos
       sent_by_(scenario.cluster.nodes),
       senders_(scenario.cluster.nodes) {}
 
-/// Holds and the inbox count from time 0, like all that faults see.
+/// Held packets and the inbox use run time, like everything that faults see, so their times are converted.
 Tick PacketNetwork::next() const {
   Tick next = std::min(network_.faults().holds().next(), inbox_.next());
   if (next != kNever) next += began_;
@@ -74,7 +74,8 @@ void PacketNetwork::set_slow(NodeId node, faults::Slowness& by, bool is_slow, Ti
   inbox_.attention_changed(node, now - began_);
 }
 
-/// If faults drop only whole HTTP requests, the measured loss leaves out the packets of those connections.
+/// If every dropping fault drops whole HTTP requests, the packets of HTTP connections were never at risk. The
+/// measured loss rate leaves them out.
 std::uint64_t PacketNetwork::spared_packets() const {
   std::uint64_t spared = 0;
   for (const scenario::Fault& fault : scenario_.faults) {
@@ -92,8 +93,9 @@ void PacketNetwork::collect(Tick now) {
     for (Packet& packet : machine->take_packets()) send(std::move(packet), now);
 }
 
-/// In one process, a packet belongs to the node whose port it has, in both directions. If it has no such
-/// port, it is not between nodes.
+/// Returns the nodes between which a packet travels. With `one_process`, a packet in either direction belongs
+/// to the node that owns one of its ports. If no node does, the packet is not between nodes, and the result
+/// is empty.
 std::optional<PacketNetwork::Link> PacketNetwork::link_of(const Packet& packet) const {
   const scenario::Server& server = *scenario_.programs.server;
   if (!server.one_process) {
@@ -156,8 +158,8 @@ void PacketNetwork::send(Packet packet, Tick now) {
   carried_.drop(what);
 }
 
-/// Gives a packet its identity, which decides its latency and whether a fault hits it: its link, and its
-/// number in its series on that link.
+/// Prepares `batch_` for one packet. The packet's latency and the decisions of faults depend on its identity,
+/// which is its link, its series, and its sequence number in that series.
 void PacketNetwork::address(ContentId what, const Link& link, Series series, Tick now) {
   const std::size_t nodes = scenario_.cluster.nodes;
   const std::size_t from = link.from == kInitiator ? nodes : link.from;
@@ -168,8 +170,9 @@ void PacketNetwork::address(ContentId what, const Link& link, Series series, Tic
   batch_.to()[0] = link.to;
 }
 
-/// Linux splits a large datagram, and loses it with any fragment. Returns the fault that has dropped one.
-/// If all but one have passed, the datagram itself stands for that last fragment.
+/// Applies random loss to the IP fragments of a large datagram. As in Linux, losing any fragment loses the
+/// datagram. Returns the fault that dropped a fragment, or kNoFault. If the other fragments all pass, the
+/// last one is not drawn here: the caller applies the faults to the datagram itself in its place.
 FaultId PacketNetwork::apply_faults_to_fragments(std::size_t bytes, Traffic traffic, const Link& link,
                                                  Tick now) {
   constexpr std::size_t kHeaderOfUdp = 8;
@@ -194,7 +197,8 @@ FaultId PacketNetwork::apply_faults_to_fragments(std::size_t bytes, Traffic traf
   return lost_by;
 }
 
-/// A request that goes on is not counted, since its packets are.
+/// Decides the fate of one HTTP request. A request that is forwarded is not counted as a message, since its
+/// packets are.
 Streams::Verdict PacketNetwork::apply_faults_to_request(const Packet& packet, const Link& link, Tick now) {
   ++requests_;
   address(0, link, Series::requests, now);
@@ -226,7 +230,7 @@ void PacketNetwork::send_without_faults(Packet packet, const Link& link, Tick no
           now + batch_.delay()[0]);
 }
 
-/// In place of the packet, both ends get RST.
+/// Resets the packet's connection: the packet is discarded, and both ends get a RST.
 void PacketNetwork::cut(const Packet& packet, const Link& link, Tick now) {
   Packet onward = host::net::reset_in_place_of(packet);
   metrics::Connection connection = streams_.read(onward, {}, now).connection;
@@ -279,7 +283,8 @@ void PacketNetwork::leave_late(const MessageBatch& held, Tick now) {
   carried_.drop(held.content());
 }
 
-/// A packet of TCP does not overtake another of its connection and direction.
+/// Schedules an arrival for the time `at`, or later if needed, since a TCP packet never overtakes another in
+/// the same direction of its connection.
 void PacketNetwork::enqueue(const Arrival& arrival, Tick at) {
   const Packet& packet = carried_[arrival.what].packet;
   if (packet.protocol == host::net::Protocol::tcp) {
@@ -345,7 +350,8 @@ void PacketNetwork::take_in(const Arrival& arrival, Tick now) {
   carried_.drop(arrival.what);
 }
 
-/// Flips one bit. The program gets the datagram, as if its checksum had missed that.
+/// Returns the packet with one random bit flipped. The program receives it as if the checksum had missed the
+/// error.
 host::net::Packet PacketNetwork::garbled(Packet packet, Tick now) const {
   const RandomKey key = RandomKey(scenario_.seed, "garbled").with(static_cast<std::uint64_t>(now));
   const std::size_t bit = scaled(packet.bytes.size() * 8, key.block(packet.to.port, 0, 0, 0)[0]);

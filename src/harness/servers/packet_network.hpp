@@ -1,10 +1,10 @@
 #pragma once
 
-// Carries packets between the machines of servers, through the network's faults. The commit counter counts
-// each datagram and each packet of TCP as a message, and also each HTTP request that a fault takes.
+// Carries packets between the machines of servers, through the network faults. The commit counter counts one
+// message for each datagram, each TCP packet, and each HTTP request that a fault drops.
 //
-// All times are those of the machines' clock, which starts before the run's time 0. At each instant, call
-// `advance`, let faults act, call `deliver`, let nodes and clients work, and call `collect`.
+// All times are cluster times (`Cluster::now`), which start before the run's time 0. At each instant, call
+// `advance`, let faults act, call `deliver`, run nodes and clients, and call `collect`.
 
 #include <algorithm>
 #include <cstdint>
@@ -34,57 +34,62 @@ namespace hearsay::harness {
 
 class PacketNetwork {
  public:
-  /// Each may be empty. With `one_process`, the port tells the node `to`, and `from` is kInitiator.
+  /// Callbacks, each of which may be empty. With `one_process`, the node `to` is derived from the port, and
+  /// `from` is kInitiator.
   struct Hooks {
-    /// A packet for a node that is down counts as failed. Its machine takes it all the same.
+    /// Whether a node is up. A packet for a node that is down counts as failed, but its machine still
+    /// receives it.
     std::function<bool(NodeId node)> is_up = {};
 
-    /// From time 0 on: a packet left, and a packet arrived at a node that is up.
+    /// From time 0 on, `sent` is called when a packet leaves, and `arrived` when it reaches a node that is
+    /// up. `opens`: the packet opens a TCP connection.
     std::function<void(NodeId from, NodeId to, std::size_t bytes, bool opens, const Traffic& traffic)> sent =
         {};
     std::function<void(NodeId from, NodeId to, FaultId damaged_by)> arrived = {};
 
-    /// A fault took a packet, a request or a response. `fault` is an index into the evidence.
+    /// Called when a fault drops a packet, an HTTP request or a response. `fault` is the fault's zero-based
+    /// index, its `FaultId` minus 1.
     std::function<void(NodeId from, NodeId to, std::size_t fault)> lost = {};
 
-    /// A datagram, or the body of a whole HTTP request, has reached the machine of a node that is up.
+    /// Called with each datagram, and the body of each complete HTTP request, that reaches a node that is up.
     std::function<void(NodeId to, std::string_view bytes)> payload = {};
 
-    /// Gets all packets, if it keeps a run log.
+    /// Receives all packets, if it keeps a run log.
     Inspector* inspector = nullptr;
-    Tick date = 0;  ///< that the clocks show at the start, for those packets
+    Tick date = 0;  ///< The date at cluster time 0, for the timestamps of captured packets.
   };
 
-  /// `machines` has one stack for each node. With `one_process` it has one in all, which loops out. They and
-  /// all other arguments must outlive this object.
+  /// `machines` has one network stack per node. With `one_process` it has a single stack, which sends even
+  /// its localhost packets through this network. The stacks and all other arguments must outlive this object.
   PacketNetwork(const scenario::Scenario& scenario, std::vector<host::net::Stack*> machines,
                 engine::Network& network, metrics::CommitCounter& commit_counter, EventLog& events,
                 Hooks hooks);
 
-  /// This instant is the run's time 0. Until then, packets have latency, but no fault or count sees them.
+  /// Makes `now` the run's time 0. Earlier packets have latency, but faults and counters do not see them.
   void begin(Tick now) { began_ = now; }
 
-  /// When a packet or a timer of a machine is next due, at the earliest; kNever: nothing is.
+  /// The earliest time at which a packet or a timer of a network stack may be due, or kNever.
   Tick next() const;
 
-  /// Moves the clocks of all machines.
+  /// Advances all network stacks to `now`, which fires their timers.
   void advance(Tick now);
 
-  /// Gives the machines all packets that are due, and sends their answers. A paused node's machine takes
-  /// packets, too.
+  /// Delivers all packets that are due, and sends what the stacks reply. The machine of a paused node
+  /// receives packets, too.
   void deliver(Tick now);
 
-  /// Sends the packets that have left the machines.
+  /// Takes the outgoing packets from all stacks, and sends them through the faults.
   void collect(Tick now);
 
-  /// The machine of a slow node takes one packet at a time.
+  /// Adds or removes the slowdown `by`. The machine of a slow node receives one packet at a time.
   void set_slow(NodeId node, faults::Slowness& by, bool is_slow, Tick now);
 
-  /// Of all packets so far, also those before time 0: their addresses, bytes and times.
+  /// A digest of the addresses, bytes and times of all packets so far, including those before time 0.
   const Digest& digest() const { return digest_; }
 
-  /// How many packets each node has sent, and whether any was ever sent to a node.
+  /// How many packets each node has sent.
   const std::vector<std::uint64_t>& sent_by() const { return sent_by_; }
+  /// Whether any packet was ever sent to the node.
   bool is_addressed(NodeId node) const { return !senders_[node].empty(); }
   const std::set<NodeId>& senders_to(NodeId node) const { return senders_[node]; }
 
@@ -96,14 +101,14 @@ class PacketNetwork {
   /// The number of HTTP requests since time 0, including the dropped ones.
   std::uint64_t requests() const { return requests_; }
 
-  /// See Transport.
+  /// See `Transport::spared_packets` and `Transport::fragments`.
   std::uint64_t spared_packets() const;
 
   const metrics::Loss& fragments() const { return fragments_; }
 
  private:
   using Packet = host::net::Packet;
-  using Direction = std::pair<host::net::Address, host::net::Address>;  // from, to
+  using Direction = std::pair<host::net::Address, host::net::Address>;  // Source and destination.
 
   struct Link {
     NodeId from;
@@ -119,10 +124,11 @@ class PacketNetwork {
     ContentId what;
     bool is_counted;
     FaultId garbled_by;
-    std::uint64_t number = 0;  // in the run log
+    std::uint64_t number = 0;  // The packet's number in the run log; 0 if it has none.
   };
 
-  /// Each has its own numbers on a link, so that the draws of one do not depend on the others.
+  /// Classes of traffic. Each class has separate sequence numbers on a link, so that its random draws do not
+  /// depend on the traffic of the others.
   enum class Series : std::uint8_t { exempt, datagrams, packets, requests, fragments };
 
   std::optional<Link> link_of(const Packet& packet) const;
@@ -151,14 +157,14 @@ class PacketNetwork {
   Tick began_ = kNever;
   Streams streams_;
   PacketRunLog run_log_;
-  std::multimap<std::pair<ContentId, std::uint32_t>, std::uint64_t>
-      numbers_;  // there, by place and copy, until they leave
+  // The run log number of each packet that is not yet queued, by content id and copy.
+  std::multimap<std::pair<ContentId, std::uint32_t>, std::uint64_t> numbers_;
   SharedPool<Carried> carried_;
-  std::multimap<Tick, Arrival> in_flight_;  // those of one instant in the order in which they left
-  std::map<Direction, Tick> last_arrival_;  // of the packets of TCP that are under way
+  std::multimap<Tick, Arrival> in_flight_;  // By arrival time; ties are in sending order.
+  std::map<Direction, Tick> last_arrival_;  // The latest arrival time of the TCP packets in flight.
   engine::NodeStates slow_;
   engine::Inbox<Arrival> inbox_;
-  std::vector<Round> sent_;  // how many, by link and series
+  std::vector<Round> sent_;  // The last sequence number, by link and `Series`.
   std::vector<std::uint64_t> sent_by_;
   std::vector<std::set<NodeId>> senders_;
   std::uint64_t bytes_in_flight_ = 0;

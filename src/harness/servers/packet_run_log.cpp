@@ -11,7 +11,7 @@
 namespace hearsay::harness {
 namespace {
 
-/// "PUT /gossip", "HTTP 200", "UDP 7946" or "TCP 7946". It is only a label.
+/// Returns a label for display, such as "PUT /gossip", "HTTP 200", "UDP 7946" or "TCP 7946".
 std::string label_of(const host::net::Packet& packet, std::uint16_t port) {
   constexpr std::size_t kMax = 40;
   if (packet.protocol == host::net::Protocol::udp) return fmt::format("UDP {}", port);
@@ -48,7 +48,8 @@ std::uint64_t PacketRunLog::add(const Packet& packet, const Sending& sending, bo
     return 0;
   std::string from = sending.from == kInitiator ? "program" : scenario::name_of_node(sending.from);
   std::string to = scenario::name_of_node(sending.to);
-  if (sending.from == kInitiator && packet.from == server) std::swap(from, to);  // the node answers
+  // With `one_process`, this packet is the node's response to the program.
+  if (sending.from == kInitiator && packet.from == server) std::swap(from, to);
   const std::uint64_t number = inspector_->add({.from = std::move(from),
                                                 .to = std::move(to),
                                                 .sent = sending.at,

@@ -1,6 +1,6 @@
 #pragma once
 
-// Writes the packets of servers into the run log of a run.
+// Records the packets of servers in the run log, both as messages and as a pcap capture.
 
 #include <cstdint>
 #include <map>
@@ -20,36 +20,40 @@ class PacketRunLog {
   /// `inspector` may be null, and must outlive this object.
   explicit PacketRunLog(Inspector* inspector);
 
-  /// If not, no other function may be called.
+  /// Whether a run log is kept. If not, no other member function may be called.
   bool is_on() const { return inspector_ != nullptr; }
 
-  /// A packet leaves its machine, at this time of the machines' clock. No fault has seen it.
+  /// Adds a packet to the pcap capture as it leaves its machine, before any fault. `date` is in microseconds
+  /// since 1970.
   void capture(const Packet& packet, Tick date);
 
-  /// Who sends a packet to whom, and when in the run. `from` is kInitiator if nobody knows the sender.
+  /// The sender, receiver and run time of a packet. `from` is kInitiator if the sender is unknown.
   struct Sending {
     NodeId from;
     NodeId to;
     Tick at;
   };
 
-  /// Returns the number of its message; 0: it only acknowledges, and gets none. `fault` dropped it.
+  /// Records a packet as a message, and returns its number. Returns 0 if it is not recorded, as for a bare
+  /// acknowledgement. `fault` is the fault that dropped the packet, or kNoFault.
   std::uint64_t add(const Packet& packet, const Sending& sending, bool is_copy, FaultId fault,
                     const metrics::Connection& connection = {});
 
-  /// A fault takes the HTTP request that begins in this packet, or its response.
+  /// Notes that `fault` drops the HTTP request that begins in this packet, or its response.
   void takes(const Packet& packet, FaultId fault);
 
-  /// So these bytes of the connection vanish, or it is cut.
+  /// Records `bytes` as a dropped message: the part of the packet that was removed because of the fault that
+  /// `takes` noted for its connection.
   void add_taken(Packet packet, std::string bytes, const Sending& sending);
 
   void arrived(std::uint64_t number, Tick at, bool fails, FaultId garbled_by);
 
  private:
   Inspector* inspector_;
-  using Ends = std::pair<host::net::Address, host::net::Address>;  // ascending
+  // Both ends of a connection, in ascending order.
+  using Ends = std::pair<host::net::Address, host::net::Address>;
   std::map<Ends, FaultId> dropping_faults_;
-  std::map<Ends, host::net::Address> servers_;  // The first packet between them went there.
+  std::map<Ends, host::net::Address> servers_;  // The server's end: the destination of the first packet.
 };
 
 }  // namespace hearsay::harness

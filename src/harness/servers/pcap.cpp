@@ -10,7 +10,7 @@
 namespace hearsay::harness {
 namespace {
 
-/// Numbers, each with its size in bytes. The most significant byte comes first.
+/// Serializes (value, size in bytes) pairs in big-endian order.
 std::string in_network_order(std::initializer_list<std::pair<std::uint64_t, int>> numbers) {
   std::string bytes;
   for (const auto& [number, size] : numbers)
@@ -19,7 +19,7 @@ std::string in_network_order(std::initializer_list<std::pair<std::uint64_t, int>
 }
 
 std::string transport_header(const host::net::Packet& packet) {
-  constexpr int kScale = 7;  // of the window
+  constexpr int kScale = 7;  // The TCP window scale.
   const std::string ports = in_network_order({{packet.from.port, 2}, {packet.to.port, 2}});
   if (packet.protocol == host::net::Protocol::udp)
     return ports + in_network_order({{8 + packet.bytes.size(), 2}, {0, 2}});

@@ -1,6 +1,6 @@
 #pragma once
 
-// Packets as a pcap file, which Wireshark and tshark read.
+// Encodes packets in the pcap format, which Wireshark and tshark read.
 
 #include <string>
 
@@ -9,11 +9,11 @@
 
 namespace hearsay::harness {
 
-/// The beginning of the file.
+/// Returns the header of a pcap file.
 std::string pcap_header();
 
-/// A datagram or a packet of TCP. `at` is in microseconds since 1970. UDP and
-/// TCP have no checksums, and selective acknowledgements are left out.
+/// Returns the pcap record of a UDP or TCP packet. `at` is in microseconds since 1970. The UDP and TCP
+/// checksums are zero, and selective acknowledgements are omitted.
 std::string pcap_record(const host::net::Packet& packet, Tick at);
 
 }  // namespace hearsay::harness

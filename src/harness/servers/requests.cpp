@@ -68,7 +68,8 @@ std::uint64_t Requests::work() {
     if (request->is_over) timed_out_.erase(request->node);
     if (!request->is_over && request->gives_up() <= cluster_.now()) {
       give_up(*request);
-      // A log has no end of an answer, so a server that has read its input may have said no.
+      // A response in the log has no end marker. So if the server has read its input, a timeout may be a
+      // negative response, and does not mark the node as unresponsive.
       const bool was_read = request->is_input() && cluster_.program(request->node).standard().has_read_all();
       if (!request->failure.empty() && !request->says_no && !was_read) timed_out_.insert(request->node);
     }
@@ -85,7 +86,8 @@ std::uint64_t Requests::work() {
 void Requests::read_sent_responses(NodeId node) {
   for (auto request = requests_.begin(); request != requests_.end();) {
     const bool is_write = request->key == "write" || request->key == "delete";
-    // A `send` without `match` is acknowledged by the end of its connection, which an exit causes, too.
+    // A `send` without `match` is acknowledged by the server closing the connection. An exit closes it too,
+    // so that proves nothing once the program has ended.
     const bool is_conclusive =
         cluster_.runs(node) || request->must_fit != nullptr || request->http || request->command;
     if (request->node == node && request->began != kNever && !request->is_over && is_write && is_conclusive)
@@ -99,7 +101,7 @@ void Requests::read_sent_responses(NodeId node) {
   }
 }
 
-/// Sends and receives what is possible now. That may set `is_over`.
+/// Makes as much progress on a request as is possible now. This may set `is_over`.
 void Requests::advance(Request& request) {
   try {
     if (request.began == kNever)
@@ -119,7 +121,7 @@ void Requests::advance(Request& request) {
     end(request, "");
 }
 
-/// Reports the result of a request that is over to its caller.
+/// Passes the result of a finished request to its callback.
 void Requests::complete(Request& request) {
   if (request.is_journaled) add_to_run_log(request);
   request.command.reset();
@@ -137,7 +139,8 @@ void Requests::complete(Request& request) {
 }
 
 void Requests::begin(Request& request) {
-  constexpr std::uint64_t kStepsOfCommand = 100;  // it costs as much as so many wakings of a server
+  // Starting a command costs about as much as this many wakeups of a server.
+  constexpr std::uint64_t kStepsOfCommand = 100;
   request.began = cluster_.now();
   request.is_journaled = inspector_.is_on() &&
                          (request.is_operation || request.inquirer || (request.line && !request.follows()));
@@ -154,7 +157,8 @@ void Requests::begin(Request& request) {
   work_on_command(request, true);
 }
 
-/// The folder of each node is named as the node.
+/// Records a request in the run log. Node names such as "n0" replace the temporary paths of the data
+/// directories.
 void Requests::add_to_run_log(const Request& request) {
   scenario::PlaceholderValues with = cluster_.filling(request.node, request.details);
   with.dir = scenario::name_of_node;
@@ -178,7 +182,8 @@ void Requests::work_on_command(Request& request, bool has_run) {
   request.partial = command.standard().untaken();
   const std::optional<ProcessExit> exit = command.ending();
   if (!exit) return;
-  // As in Docker, a healthcheck has no way to say that it does not know.
+  // As in Docker, any non-zero exit of a healthcheck means "unhealthy". For other commands, only status 1
+  // means "no".
   const bool is_healthcheck = cluster_.server(request.node).container &&
                               request.key == fmt::format("invariants.{}", scenario::kHealthcheck);
   request.says_no = is_healthcheck ? !exit->has_status(0) : exit->has_status(1);
@@ -270,8 +275,8 @@ void Requests::work_on_socket(Request& request) {
 void Requests::take_http(Request& request, std::string_view bytes) {
   HttpResponse& http = *request.http;
   const std::string body = http.take(bytes);
-  if (request.request->reads_each_key &&
-      (http.status() == 404 || http.status() == 410)) {  // The key has no value.
+  // The key is absent, which is a successful, empty response.
+  if (request.request->reads_each_key && (http.status() == 404 || http.status() == 410)) {
     request.is_over = http.is_complete() || bytes.empty();
     return;
   }
@@ -281,7 +286,7 @@ void Requests::take_http(Request& request, std::string_view bytes) {
                                     quoted_output(http.encoding())));
   request.says_no = is_refused;
   if (http.status() == 401 || http.status() == 403) denied_.emplace(request.key);
-  if (is_refused) request.line = {};  // the text of an error is no state
+  if (is_refused) request.line = {};  // An error body must not be parsed as the node's state.
   take(request, body);
   if (request.is_over) return;
   if (http.is_complete())
@@ -292,7 +297,7 @@ void Requests::take_http(Request& request, std::string_view bytes) {
     end(request, fmt::format("the answer is not HTTP/1 ({}): {}", *error, quoted_output(bytes)));
 }
 
-// ---- Answers.
+// ---- Responses.
 
 void Requests::take(Request& request, std::string_view bytes) {
   for (std::size_t end = bytes.find('\n'); end != std::string_view::npos; end = bytes.find('\n')) {
@@ -355,7 +360,8 @@ void Requests::filter_response(Request& request) {
                                     : fmt::format("the answer is not JSON ({})", results.error);
 }
 
-/// An endless answer has one document in each line. Its other lines are passed over.
+/// Applies the request's `json` pointer to a document. A followed response has one document per line, and its
+/// lines that are not JSON are skipped.
 void Requests::on_json(Request& request, std::string_view text) {
   const auto lines = lines_at(text, request.request->json.value());
   if (!lines && !request.follows())
@@ -373,7 +379,8 @@ void Requests::on_text(Request& request, std::string_view line) {
 }
 
 void Requests::end(Request& request, const std::string& failure) {
-  if (!failure.empty()) request.line = {};  // its last line may be cut
+  // The last line of a failed response may be truncated, so it is not passed on.
+  if (!failure.empty()) request.line = {};
   if (!request.partial.empty()) on_output(request, std::exchange(request.partial, {}));
   request.is_over = true;
   const bool is_locked_out = request.login != nullptr && (failure.empty() || !request.said.empty());
@@ -395,6 +402,7 @@ void Requests::end(Request& request, const std::string& failure) {
     request.failure += "; its last line is " + quoted_output(request.said);
 }
 
+/// Ends a request whose timeout has expired, with the most helpful reason.
 void Requests::give_up(Request& request) {
   const std::string within = format_duration(request.timeout);
   if (request.command) return end(request, "it did not end within " + within);

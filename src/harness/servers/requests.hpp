@@ -1,8 +1,8 @@
 #pragma once
 
-// The requests of clients to servers. Each runs a command, makes a request of HTTP, or sends bytes over TCP
-// or to standard input. It acts inside the machine of its node, so faults on messages hit only what a command
-// sends to other machines.
+// Executes the requests of clients to servers, asynchronously. A request runs a command, makes an HTTP
+// request, or sends bytes over TCP or to the server's standard input. It executes on the machine of its node,
+// so network faults affect only what a command sends to other machines.
 
 #include <cstddef>
 #include <cstdint>
@@ -25,86 +25,98 @@ namespace hearsay::harness {
 
 class Requests {
  public:
-  /// How long a client waits for an answer.
+  /// The default timeout of a request.
   static constexpr Duration kTimeout = 5 * kSecond;
-  static constexpr Duration kResponseInLog =
-      100 * kMillisecond;  ///< how long one lasts after the server has read its input
-  static constexpr std::size_t kMaxLine = std::size_t{16} << 20;  ///< a longer line fails the request
+  /// For a request to standard input: how long log lines count as its response after the server has read the
+  /// input.
+  static constexpr Duration kResponseInLog = 100 * kMillisecond;
+  /// A longer response line fails the request.
+  static constexpr std::size_t kMaxLine = std::size_t{16} << 20;
 
   static inline const Cluster::Details kNoDetails = {};
 
-  /// It is called at the end of each request with a jq filter, before `Done`. `error` is empty unless the
-  /// filter has raised one.
+  /// Called when a request with a jq filter completes, before `Done`. `error` is empty unless the filter
+  /// raised an error.
   using Filtered = std::function<void(std::string_view key, NodeId node, const std::string& error)>;
 
-  /// The first two must outlive this object.
+  /// `cluster` and `inspector` must outlive this object.
   Requests(Cluster& cluster, Inspector& inspector, Filtered filtered = {})
       : cluster_(cluster), inspector_(inspector), on_filtered_(std::move(filtered)) {}
 
-  /// `failure` is empty if the request succeeded. Else it says why not, for the words "… failed: ". `Done` is
-  /// called once, in `work`, unless the request is cancelled. It may make new requests.
+  /// The completion callback of a request. `failure` is empty on success, and otherwise is a reason that can
+  /// follow "… failed: ". It is called exactly once, from `work` or `read_sent_responses`, unless the request
+  /// is cancelled. It may start new requests.
   using Done = std::function<void(const std::string& failure)>;
   using Line = std::function<void(std::string_view line)>;
 
-  /// A request that must be acknowledged. A command must exit with 0, and HTTP must answer 2xx. If there is a
-  /// `match`, a line of the answer must fit it. For `send`, that line is enough; without `match`, the server
-  /// must close the connection. For `stdin` without `match`, the server must read the bytes. `request` must
-  /// last until it ends. `key` names it in errors.
+  /// Starts a request that the server must acknowledge:
+  ///  - A command must exit with 0, and an HTTP response must have a 2xx status.
+  ///  - If the request has `match`, some line of the response must match it. For `send`, that line is enough.
+  ///  - For `send` without `match`, the server must close the connection.
+  ///  - For `stdin` without `match`, the server must read the bytes.
+  ///
+  /// `request` must stay valid until the request completes. `key` names it in errors.
   void send_command(std::string_view key, const scenario::RequestSpec& request, NodeId node,
                     const Cluster::Details& details, Duration timeout, Done done);
 
-  /// The same for what Hearsay does as an operator. The run log gets the request itself.
+  /// Like `send_command`, for a command of the operator. The run log also records the text of the request.
   void operate(std::string_view key, const scenario::RequestSpec& request, NodeId node,
                const Cluster::Details& details, Duration timeout, Done done);
 
-  /// A request whose answer is wanted, line by line. `timeout` may be kNever.
+  /// Starts a request, and passes each line of its response to `line`. A `timeout` of kNever follows an
+  /// endless response.
   void listen(std::string_view key, const scenario::RequestSpec& request, NodeId node, Duration timeout,
               Line line, Done done, const Cluster::Details& details = kNoDetails);
 
-  /// What a node answered to a question.
+  /// The result of a yes-or-no query (see `inquire`).
   struct Response {
     enum class Status : std::uint8_t {
-      yes,      ///< the request succeeded, as for `send_command`
-      no,       ///< a command exited with 1, a healthcheck failed, HTTP refused, or the answer does not fit
-      missing,  ///< anything else
+      yes,  ///< The request succeeded, by the rules of `send_command`.
+      /// A command exited with 1, a healthcheck failed, the HTTP status was not 2xx, or the response did not
+      /// match.
+      no,
+      missing,  ///< No valid response came, for example because of a timeout.
     };
 
     Status is;
-    std::string text;     ///< its first kMaxResponse bytes
-    std::string failure;  ///< as for `Done`
-    unsigned status = 0;  ///< It is 0 unless an answer of HTTP has come.
+    std::string text;     ///< The first `kMaxResponse` bytes of the response.
+    std::string failure;  ///< See `Done`.
+    unsigned status = 0;  ///< The HTTP status; 0 if no HTTP response came.
   };
   static constexpr std::size_t kMaxResponse = 65'536;
 
-  /// A request that succeeds only if something is true of the node.
+  /// Starts a yes-or-no query: a request that succeeds only if some condition holds on the node.
   void inquire(std::string_view key, const scenario::RequestSpec& request, NodeId node, Duration timeout,
                std::function<void(const Response&)> answered, const Cluster::Details& details = kNoDetails);
 
-  /// A line of a node's log. It may answer a request to standard input.
+  /// Handles a line of a node's log, which may be the response to a request to standard input.
   void on_log_line(NodeId node, std::string_view line);
 
-  /// Whether a request with this key has got the status 401 or 403.
+  /// Whether a request with this key has ever received HTTP status 401 or 403.
   bool was_denied(std::string_view key) const { return denied_.contains(key); }
 
-  /// Completes the writes that a node has acknowledged, but whose answers no client has read yet. A write
-  /// that has not succeeded stays open, since the end of the node may be the cause. Call `cancel` next.
+  /// Completes the writes that a node has acknowledged, but whose responses have not been read yet. Call this
+  /// when the node goes down, and then `cancel`. A write that has failed is not completed, since the node's
+  /// exit may be the cause.
   void read_sent_responses(NodeId node);
 
-  /// Ends the requests to a node. Do not call this from `Done` or `Line`.
+  /// Drops all requests to a node, without calling their callbacks. Do not call this from `Done` or `Line`.
   void cancel(NodeId node);
 
-  /// Whether the last request to the node that has ended got no answer in time.
+  /// Whether the last completed request to the node timed out.
   bool has_timed_out(NodeId node) const { return timed_out_.contains(node); }
 
-  /// Returns the first error that the filter of a request has raised for a line of a stream. It may be empty.
+  /// Returns the first error that the request's jq filter has raised for a line of a streamed response, or an
+  /// empty string.
   std::string error_of_a_line(const scenario::RequestSpec& request) const {
     return errors_of_lines_.contains(&request) ? errors_of_lines_.at(&request) : "";
   }
 
-  /// When `work` is next needed, besides after each work of a server.
+  /// The cluster time at which `work` must next be called. It must also be called whenever a server has run.
   Tick next() const;
 
-  /// Lets the requests go on. Returns the steps of work. Throws CannotRun if a command does not exist.
+  /// Advances all requests, and calls the callbacks of those that complete. Returns the work done, in steps.
+  /// Throws `CannotRun` if a command does not exist.
   std::uint64_t work();
 
  private:
@@ -120,23 +132,25 @@ class Requests {
     const scenario::Pattern* last_line = nullptr;
     std::function<void(const Response&)> inquirer = {};
 
-    const scenario::Pattern* login = nullptr;  // The answer begins after a line that matches this.
+    // While set, lines are skipped until one matches this pattern, which confirms the login.
+    const scenario::Pattern* login = nullptr;
     Tick began = kNever;
     std::unique_ptr<host::Node> command = {};
     std::shared_ptr<host::net::Socket> socket = {};
     std::unique_ptr<HttpResponse> http = {};
     std::string unsent = {};
-    std::string partial = {};   // the last line of the answer, without its end
-    std::string said = {};      // the last line that had any text, for errors
-    std::string document = {};  // the lines so far, if the answer is JSON
+    std::string partial = {};   // The incomplete last line of the response.
+    std::string said = {};      // The last non-blank line, for error messages.
+    std::string document = {};  // The response so far, if it is parsed as one JSON document.
     scenario::LineWindow window = {};
-    Tick answered = kNever;  // by the log
-    std::string text = {};   // of the answer, for the inquirer and the run log
+    Tick answered = kNever;  // For standard input: when the response in the log counts as complete.
+    std::string text = {};   // The start of the response, for `inquirer` and the run log.
     bool is_journaled = false;
     bool is_operation = false;
     bool says_no = false;
     bool fits = false;
-    bool has_untruth = false;  // The filter has given false or null, though it may not.
+    // Whether the filter gave false or null, although `needs_only_truths` forbids that.
+    bool has_untruth = false;
     std::string filter_error = {};
     bool has_last_line = false;
     bool is_over = false;
@@ -179,7 +193,8 @@ class Requests {
   std::set<const scenario::RequestSpec*> have_worked_;
   std::map<const scenario::RequestSpec*, std::string> errors_of_lines_;
 
-  // Most answers repeat, so each node's last one is kept with what its filter made of it.
+  // Caches the last response of each request and node with the output of its jq filter, since most responses
+  // repeat.
   std::map<std::pair<const scenario::RequestSpec*, NodeId>, std::pair<std::string, scenario::FilterOutput>>
       filtered_;
   std::uint64_t steps_ = 0;

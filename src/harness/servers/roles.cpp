@@ -45,6 +45,8 @@ void Roles::went_down(NodeId node) {
   }
 }
 
+/// Returns the node that a capture group of the role's pattern names, such as the primary of a replica.
+/// Returns nothing if there is no such group or node.
 std::optional<NodeId> Roles::owner_in(const scenario::RequestSpec& request, std::string_view response) {
   const scenario::Pattern& pattern = patterns_.try_emplace(request.match, request.match).first->second;
   if (pattern.groups() == 0) return {};

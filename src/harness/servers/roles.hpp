@@ -1,6 +1,6 @@
 #pragma once
 
-// Asks servers for their roles when a fault needs them.
+// Queries servers for their roles, such as leader, when a fault selects its nodes by role.
 
 #include <map>
 #include <optional>
@@ -16,14 +16,14 @@ namespace hearsay::harness {
 
 class Roles {
  public:
-  /// A node that needs longer to answer has no role.
+  /// A node that takes longer to respond is assumed not to have the role.
   static constexpr Duration kTimeout = kSecond;
 
   /// All arguments must outlive this object.
   Roles(const scenario::Server& server, const Cluster& cluster, Requests& requests,
         const history::History& history);
 
-  /// See workload::Client.
+  /// See `workload::Client::ask_for` and `workload::Client::holders`.
   void ask(const std::string& name);
   const workload::Client::Holders* holders(const std::string& name) const;
 
@@ -38,7 +38,7 @@ class Roles {
 
   std::optional<NodeId> owner_in(const scenario::RequestSpec& request, std::string_view response);
 
-  std::string names_;  // as in `members`
+  std::string names_;  // The template for node names: `names` of the request `members`.
   const Cluster& cluster_;
   Requests& requests_;
   const history::History& history_;

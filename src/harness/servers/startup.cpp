@@ -48,8 +48,9 @@ void Startup::on_output(NodeId node, std::string_view line) {
   std::ranges::for_each(results.lines, take);
 }
 
-/// A node may get ready only with peers that wait for its identity. So a request to its port need not wait. A
-/// command does, since it might read a file of an earlier incarnation.
+/// Queries a node's identity as early as is safe. The node may need its peers to become ready, while they
+/// need its identity to start. So a request to its port is sent as soon as it listens. A command waits until
+/// the node is ready, since it might otherwise read a file of an earlier incarnation.
 void Startup::identify(NodeId node) {
   if (!cluster_.identities().is_awaited(node)) return;
   const scenario::RequestSpec::Form form = cluster_.server(node).identity.value().form;
@@ -58,7 +59,7 @@ void Startup::identify(NodeId node) {
   if (is_serving(node) || (asks_port && listens(node))) identifier_.ask(node);
 }
 
-/// By TCP or UDP. A program without a port need only run.
+/// Whether the node listens on its port, by TCP or UDP. A program without a port only has to be running.
 bool Startup::listens(NodeId node) const {
   if (cluster_.server(node).port == 0) return cluster_.address_book().runs(node);
   const std::uint16_t port = scenario::port_of_node(cluster_.server(node), node);
@@ -115,8 +116,8 @@ void Startup::act() {
 }
 
 void Startup::ask(const scenario::RequestSpec& ready, NodeId node) {
-  const Duration pause =
-      (ready.form == scenario::RequestSpec::Form::run ? 500 : 100) * kMillisecond;  // commands are dear
+  // Commands are expensive, so they are retried less often.
+  const Duration pause = (ready.form == scenario::RequestSpec::Form::run ? 500 : 100) * kMillisecond;
   nodes_[node].due = kNever;
   requests_.send_command(cluster_.server(node).ready ? "ready" : "invariants.healthcheck", ready, node, {},
                          Requests::kTimeout, [this, node, pause](const std::string& failure) {

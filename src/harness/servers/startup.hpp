@@ -1,6 +1,7 @@
 #pragma once
 
-// How servers get ready, and are set up. A server with an identity is ready only once it has told that.
+// Detects when servers become ready, and runs their `setup` request. A server that has the request `identity`
+// is ready only once it has reported its identity.
 
 #include <functional>
 #include <map>
@@ -19,12 +20,12 @@ namespace hearsay::harness {
 
 class Startup {
  public:
-  /// `ready` is called when a node has got ready. It returns true if the node needs no `setup`. All arguments
-  /// must outlive this object.
+  /// `ready` is called when a node has become ready, and returns true if the node needs no `setup`. All
+  /// arguments must outlive this object.
   Startup(const scenario::ProgramConfig& programs, Cluster& cluster, Requests& requests,
           history::History& history, std::function<bool(NodeId)> ready);
 
-  /// The server of a node is about to start, or went down.
+  /// Call this when the node's server is about to start.
   void started(NodeId node) {
     nodes_[node] = {.is_starting = true, .due = cluster_.now()};
     identifier_.started(node);
@@ -34,21 +35,21 @@ class Startup {
     if (end.is_supervised_exit()) exits_[end.node] = end.exit.value().words;
   }
 
-  /// The node has told its identity.
+  /// Call this when the node has reported its identity.
   void identified(NodeId node) { nodes_[node].has_news = true; }
 
   IdentityReader& identifier() { return identifier_; }
   const IdentityReader& identifier() const { return identifier_; }
 
-  /// A line of the node's log.
+  /// Scans a line of the node's log for its identity, and for the pattern of `ready`.
   void on_output(NodeId node, std::string_view line);
 
-  /// When `act` next has something to do, besides after each work of a server.
+  /// The cluster time at which `act` must next be called. It must also be called whenever a server has run.
   Tick next() const;
 
-  /// Looks who is ready. When all first are, it runs `setup`; if that fails, a later `Requests::work` throws
-  /// CannotRun. A node that restarts gets its `setup` again, unless only the first node has one. That may
-  /// fail.
+  /// Polls the starting nodes for readiness. The first time that all are ready, it runs `setup`; if that
+  /// fails, a later `Requests::work` throws `CannotRun`. A restarted node gets `setup` again, unless `setup`
+  /// is only for the first node. A repeated `setup` is allowed to fail.
   void act();
 
   bool is_ready(NodeId node) const { return nodes_[node].is_ready; }
@@ -56,28 +57,29 @@ class Startup {
   Tick all_ready_at() const { return all_ready_at_; }
   bool is_set_up() const { return has_set_up_ && owing_.empty(); }
 
-  /// Whether the cluster cannot form before the node is ready. A job that has finished need not be.
+  /// Whether the cluster is still waiting for this node to become ready. It does not wait for a finished job.
   bool is_awaited(NodeId node) const;
 
-  /// The end of a sentence which says why a node that is starting is not ready.
+  /// Returns a clause for an error message that says why a starting node is not ready.
   std::string why_not_ready(NodeId node) const;
 
-  /// The end of an error with the lines that came close to the pattern of `ready`, or else with the node's
-  /// log.
+  /// Returns log lines to append to that error message: the near misses of the `ready` pattern, or else the
+  /// tail of the node's log.
   std::string lines_of(NodeId node) const;
 
  private:
   struct Node {
     bool is_starting = false;
     bool is_ready = false;
-    bool has_reported_ready = false;  // that it is ready
-    bool has_news = false;            // `act` has not seen that yet, or its identity.
-    Tick due = kNever;                // when it is asked next
+    bool has_reported_ready = false;  // Whether `ready` has succeeded or matched.
+    bool has_news = false;            // Whether a readiness or identity report is waiting for `act`.
+    Tick due = kNever;                // When to next send `ready`.
     std::string failure = {};
     scenario::LineWindow window = {};
   };
 
-  /// Before the run begins, a container without "ready" must pass its healthcheck.
+  /// Returns the node's readiness request, if any. Before time 0, a container without `ready` uses its
+  /// healthcheck.
   const std::optional<scenario::RequestSpec>& ready_of(NodeId node) const {
     return cluster_.server(node).ready || history_.has_begun() ? cluster_.server(node).ready
                                                                : healthchecks_[node];
@@ -98,14 +100,15 @@ class Startup {
   const history::History& history_;
   std::function<bool(NodeId)> ready_;
   IdentityReader identifier_;
-  std::vector<std::optional<scenario::Pattern>> log_patterns_;  // by node
+  // Per node, the pattern of `ready` if that watches the log.
+  std::vector<std::optional<scenario::Pattern>> log_patterns_;
   std::vector<std::optional<scenario::RequestSpec>> healthchecks_;
   NearLines lines_;
   std::vector<Node> nodes_;
-  std::map<NodeId, std::string> exits_;  // how each last ended under a restart policy
+  std::map<NodeId, std::string> exits_;  // How each node last exited under a restart policy.
   bool has_set_up_ = false;
   Tick all_ready_at_ = 0;
-  std::set<NodeId> owing_;  // whose setup must still succeed
+  std::set<NodeId> owing_;  // Nodes whose initial `setup` has yet to succeed.
 };
 
 }  // namespace hearsay::harness

@@ -17,6 +17,7 @@ Statements::Statements(const Cluster& cluster, Requests& requests, history::Hist
                     },
                 .wants = [this](NodeId) { return history_.queries_state(); }}) {}
 
+/// Polls more often while the nodes disagree, so that the time until they agree is measured precisely.
 void Statements::hurry_while_apart(Tick now) {
   const bool agree = std::ranges::all_of(
       responses_, [this](const auto& each) { return each.second == responses_.begin()->second; });

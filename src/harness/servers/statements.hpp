@@ -1,6 +1,7 @@
 #pragma once
 
-// Asks servers for `agree`. Only the end counts, so it begins when the faults are over, or an excuse may end.
+// Polls servers with the request `agree`, whose response must eventually be the same on all nodes. Only the
+// final state matters, so polling starts when the faults are over, or when a tolerance may end.
 
 #include <map>
 #include <optional>
@@ -22,10 +23,10 @@ class Statements {
 
   void went_down(NodeId node);
 
-  /// The nodes that are up, and have not answered, or whose last answer failed.
+  /// Returns the nodes that are up, but have not responded yet, or whose last request failed.
   std::vector<NodeId> unresponsive_nodes() const;
 
-  /// The error if nodes have answered, but nothing fit the pattern. Otherwise nothing.
+  /// Returns an error if nodes were polled, but the pattern never matched. Otherwise returns nothing.
   std::optional<std::string> why_nothing() const;
 
  private:
@@ -33,7 +34,7 @@ class Statements {
 
   const history::History& history_;
   Watcher watcher_;
-  std::map<NodeId, std::set<std::string>> responses_;  // the last one of each node that is up
+  std::map<NodeId, std::set<std::string>> responses_;  // The last response of each node that is up.
   Tick apart_since_ = kNever;
   bool has_found_ = false;
 };

@@ -13,10 +13,10 @@ constexpr std::uint64_t kNoSequence = std::numeric_limits<std::uint64_t>::max();
 
 /// One direction of a connection.
 struct Stream {
-  std::uint64_t next = 0;  // the sequence number after the last one that was sent
+  std::uint64_t next = 0;  // The sequence number after the last one sent.
   std::uint64_t vanishes_from = kNoSequence;
-  std::uint64_t end = kNoSequence;  // after FIN
-  bool has_ended = false;           // FIN is acknowledged
+  std::uint64_t end = kNoSequence;  // The sequence number after the FIN, once that is sent.
+  bool has_ended = false;           // Whether the FIN has been acknowledged.
 
   void note(const host::net::Packet& packet) {
     const std::uint64_t after = packet.sequence + packet.bytes.size() + (packet.syn || packet.fin ? 1 : 0);
@@ -32,14 +32,14 @@ struct Stream {
   }
 };
 
-/// One request, as far as it was sent.
+/// Parses one HTTP request incrementally.
 class RequestParser {
  public:
   explicit RequestParser(bool keeps_body) : keeps_body_(keeps_body) {
     http_parser_init(&parser_, HTTP_REQUEST);
   }
 
-  /// Reads at most until the request ends, and returns how many bytes it took.
+  /// Parses `bytes` up to the end of the request at most, and returns how many it consumed.
   std::size_t read(std::string_view bytes) {
     static const http_parser_settings settings = callbacks();
     parser_.data = this;
@@ -83,15 +83,16 @@ class RequestParser {
 struct Streams::Connection {
   enum class Speaks : std::uint8_t { unknown, http, other };
 
-  std::uint64_t first;  // the sequence number of its SYN
+  std::uint64_t first;  // The sequence number of the SYN.
   std::uint16_t port;
   RequestParser request;
   Tick opened;
   std::uint32_t number;
   Speaks speaks = Speaks::unknown;
-  Stream up = {};  // from the client
+  Stream up = {};  // From the client to the server.
   Stream down = {};
-  std::deque<std::pair<std::uint64_t, std::string>> bodies = {};  // under way, with where their requests end
+  // Request bodies in flight, each with the sequence number at which its request ends.
+  std::deque<std::pair<std::uint64_t, std::string>> bodies = {};
 };
 
 Streams::Streams(const Options& options) : options_(options) {
@@ -135,10 +136,10 @@ Streams::Reading Streams::read(host::net::Packet& packet, const std::function<Ve
       .is_of_opener = is_up,
       .connection = {what, is_up, connection.port, connection.number, now - connection.opened}};
   if (!packet.is_resent && !packet.bytes.empty()) {
-    if (is_up)
-      reading.is_cut = !read_requests(connection, packet, decide_fate);
+    if (is_up) reading.is_cut = !read_requests(connection, packet, decide_fate);
+    // An HTTP server never sends data first.
     else if (connection.speaks == Connection::Speaks::unknown)
-      give_up(connection);  // a server of HTTP does not speak first
+      give_up(connection);
   }
   reading.is_http = connection.speaks == Connection::Speaks::unknown
                         ? spoke_http(connection.port)
@@ -148,7 +149,8 @@ Streams::Reading Streams::read(host::net::Packet& packet, const std::function<Ve
     own.hide(packet);
     other.has_ended |= packet.acknowledged >= other.end;
   }
-  // Bodies that are still on their way may arrive before the reset.
+  // Forget a connection that has closed. After a reset, keep it while request bodies are in flight, since
+  // they may arrive before the reset.
   if ((packet.rst && connection.bodies.empty()) || (own.has_ended && other.has_ended))
     connections_.erase(found);
   return reading;
@@ -163,13 +165,15 @@ std::vector<std::string> Streams::arrived(const host::net::Packet& packet, std::
   return all;
 }
 
-/// A connection that leaves HTTP/1, for WebSocket or HTTP/2, says nothing about the next one of its port.
+/// Marks a connection as not HTTP/1. If it never spoke HTTP/1, the same is assumed for the next connection to
+/// its port. An upgrade to WebSocket or HTTP/2 does not change that assumption.
 void Streams::give_up(Connection& connection) {
   if (connection.speaks == Connection::Speaks::unknown) http_ports_.erase(folded(connection.port));
   connection.speaks = Connection::Speaks::other;
 }
 
-/// Returns false if a request is cut.
+/// Parses the client's bytes in a packet, and applies `decide_fate` to each request. Returns false if the
+/// connection must be reset.
 bool Streams::read_requests(Connection& connection, const host::net::Packet& packet,
                             const std::function<Verdict()>& decide_fate) {
   std::string_view left = packet.bytes;

@@ -1,6 +1,7 @@
 #pragma once
 
-// Reads the connections of TCP as their packets leave, and finds the requests of those that speak HTTP/1.
+// Tracks TCP connections from their outgoing packets, and finds the requests on those that speak HTTP/1, so
+// that faults can drop whole requests or responses.
 
 #include <cstddef>
 #include <cstdint>
@@ -18,27 +19,31 @@
 
 namespace hearsay::harness {
 
-/// A connection speaks HTTP/1 once its client has sent the valid head of a request, and until it sends
-/// something else. Before that, it counts as what the last connection to its port spoke.
+/// A connection counts as HTTP/1 from the time its client has sent valid request headers, until it sends
+/// something else. Before its first data, it is assumed to speak the same protocol as the previous connection
+/// to its port.
 class Streams {
  public:
-  /// What becomes of a request. HTTP/1 answers in order. So all that follows a vanished request or response
-  /// in its direction vanishes, too. Only the end of the stream still passes.
+  /// The fate of a request: it is forwarded, it is dropped, its response is dropped, or its connection is
+  /// reset. HTTP/1 responses come in order, so all data after a dropped request or response is dropped too,
+  /// in that direction. Only the end of the stream still passes.
   enum class Verdict : std::uint8_t { forward, vanishes, is_unanswered, is_cut };
 
   struct Options {
     bool keeps_bodies = false;
-    std::uint16_t port = 0;     ///< the port of the servers
-    std::uint16_t ports = 1;    ///< so many ports, from `port` on, speak alike
-    bool expects_http = false;  ///< there, until a connection shows otherwise
+    std::uint16_t port = 0;   ///< The servers' port.
+    std::uint16_t ports = 1;  ///< How many ports, from `port` on, are assumed to speak the same protocol.
+    /// Whether to assume HTTP/1 on these ports until a connection shows otherwise.
+    bool expects_http = false;
   };
 
+  /// What `read` has found out about a packet.
   struct Reading {
     bool is_http = false;
-    std::optional<bool> is_of_opener =
-        {};  ///< whether its sender opened the connection; nothing: that is not known
+    /// Whether the packet's sender opened the connection; unset if the connection is unknown.
+    std::optional<bool> is_of_opener = {};
     metrics::Connection connection = {};
-    bool is_cut = false;  ///< the packet must not go on
+    bool is_cut = false;  ///< Whether the packet must be replaced by a connection reset.
   };
 
   explicit Streams(const Options& options);
@@ -46,17 +51,17 @@ class Streams {
   Streams(const Streams&) = delete;
   Streams& operator=(const Streams&) = delete;
 
-  /// Call this for each packet of TCP, in order. Calls `decide_fate` for each request whose head ends in the
-  /// packet. Lets bytes of the packet vanish, also when it is sent again.
+  /// Processes an outgoing TCP packet; call this for each one, in order. Calls `decide_fate` for each request
+  /// whose headers end in the packet. Removes the dropped bytes from `packet`, also from a retransmission.
   Reading read(host::net::Packet& packet, const std::function<Verdict()>& decide_fate, Tick now = 0);
 
-  /// Call this when a packet has arrived, and its receiver has all bytes before `received`. Returns the
-  /// bodies of the requests that are whole now.
+  /// Call this when a packet has arrived, and its receiver has all bytes before the sequence number
+  /// `received`. Returns the bodies of the requests that are now complete.
   std::vector<std::string> arrived(const host::net::Packet& packet, std::uint64_t received);
 
  private:
   struct Connection;
-  using Ends = std::pair<host::net::Address, host::net::Address>;  // client, server
+  using Ends = std::pair<host::net::Address, host::net::Address>;  // Client and server.
 
   std::uint16_t folded(std::uint16_t port) const;
   bool spoke_http(std::uint16_t port) const { return http_ports_.contains(folded(port)); }

@@ -72,7 +72,8 @@ class Packets final : public Transport {
   void collect() override { packet_network_.collect(cluster_.now()); }
   void woke(NodeId node) override { client_.woke(node); }
 
-  /// Servers send all the time, and seldom write to a file. So every second kill waits for a file.
+  /// Servers send packets all the time, but seldom change a file. So half of the kills ignore packets, and
+  /// wait for a file change.
   Duration stop_at_a_write(NodeId node, std::function<bool(std::uint32_t)> one_in) override {
     const bool only_files = one_in(2);
     cluster_.program(node).stop_before([only_files, one_in = std::move(one_in)](bool changes_file) {
@@ -127,12 +128,15 @@ class Packets final : public Transport {
     return causes_.explained(error, have_talked(), has_any_packet());
   }
   void stop_programs(const metrics::ProgramResult& run_result) override {
-    if (run_result.description_error.empty()) refuse_shared_data();  // Two messages of one name look alike.
+    // Skip this check if the run is already ambiguous: two messages with the same name would look like shared
+    // data.
+    if (run_result.description_error.empty()) refuse_shared_data();
     refuse_nodes_that_cannot_meet(run_result);
     client_.stop_servers(run_result);
   }
 
-  /// Nobody can read the packets, so versions may have travelled together. A fault on names counts lookups.
+  /// The sampling unit is the run: Hearsay cannot parse the packets, so versions may have travelled together.
+  /// For a fault on name resolution, the hits are lookups.
   void complete(metrics::Outcome& outcome) const override {
     outcome.unit = metrics::SamplingUnit::run;
     outcome.trace_digest = packet_network_.digest();
@@ -156,7 +160,9 @@ class Packets final : public Transport {
     return false;
   }
 
-  /// A crash is a bug whatever the description lacks. Beside a baseline, the program has changed.
+  /// Throws `CannotRun` if the nodes never exchanged a packet, and the description is the likely cause. This
+  /// applies only if all violations are liveness failures, since a crash is a bug whatever the description
+  /// says. Nor does it apply with a baseline: the description has worked before, so the program has changed.
   void refuse_nodes_that_cannot_meet(const metrics::ProgramResult& run_result) const {
     const std::vector<metrics::Finding> violations = checks::violations_in(run_result);
     const auto is_of_connection = [](const metrics::Finding& each) {
@@ -167,7 +173,8 @@ class Packets final : public Transport {
       throw CannotRun("no node has sent anything to another one, so there is no cluster to test");
   }
 
-  /// The first node of each group stands for all.
+  /// Records the ports on which nodes listen, and the node whose name was looked up most often. The first
+  /// node of each group represents the whole group.
   void add_traffic(metrics::ProgramResult::Traffic& traffic) const {
     std::set<const scenario::Server*> seen;
     for (NodeId node = 0; node < cluster_.nodes(); ++node)
@@ -202,9 +209,10 @@ class Packets final : public Transport {
       phrases_.emplace(phrase);
   }
 
-  /// A node cannot know a version of another one unless a packet came after it. But a client may follow a
-  /// redirect, and a program may log its own message late. So it also takes a file that nodes share, or a
-  /// node to which nobody has ever sent.
+  /// Throws `CannotRun` if a write reached a node without passing through the network, where faults could hit
+  /// it. The sign is that a node shows another node's write before any packet has reached it since that
+  /// write. But a client may have followed a redirect, or a program may log its own message late. So the sign
+  /// counts only if the nodes share files, or if the node was never sent a packet.
   void refuse_shared_data() const {
     const bool share_a_file = has_clients_ && shares_files_;
     for (NodeId node = 0; cluster_.stacks().size() > 1 && node < observed_.nodes(); ++node) {
@@ -270,12 +278,14 @@ class Packets final : public Transport {
   ServerClient client_;
   PacketNetwork packet_network_;
   std::set<std::string, std::less<>> phrases_;
-  std::vector<Tick> spoke_ = std::vector<Tick>(cluster_.nodes());  // when each node last sent bytes
-  /// For each node and version: when the first packet came after that write.
+  // When each node last sent a packet with data.
+  std::vector<Tick> spoke_ = std::vector<Tick>(cluster_.nodes());
+  /// For each node and version, when the first packet reached the node after that write.
   std::vector<std::vector<Tick>> reached_ = std::vector<std::vector<Tick>>(cluster_.nodes());
 };
 
-/// Runs that may go on side by side differ in one of these.
+/// Returns the text from which the run's directory is named. Runs that may execute concurrently must differ
+/// in it, while a replay must not.
 std::string identity_of_run(const scenario::Scenario& scenario) {
   const scenario::ProgramConfig& programs = scenario.programs;
   std::string text =
@@ -287,12 +297,14 @@ std::string identity_of_run(const scenario::Scenario& scenario) {
   if (const scenario::Member* faults = scenario.written ? scenario.written->find("fault") : nullptr;
       faults != nullptr && !scenario.faults.empty())
     text += scenario::toml_lines({{*faults}});
+  // The main run may still be using its directory.
   if (scenario.plan.limits.follow_up_level == scenario::FollowUpLevel::least && scenario.plan.traced.empty())
-    text += " again";  // the first run may still have its folder
+    text += " again";
   return text;
 }
 
-/// A proxy of the real machine cannot be reached from here. Python buffers output that goes to a pipe.
+/// Sets the cluster options for servers. The environment disables HTTP proxies, which nodes cannot reach, and
+/// Python's buffering of output to a pipe.
 void equip_servers(const scenario::Scenario& scenario, Cluster::Options& options) {
   const scenario::Server& server = scenario.programs.server.value();
   options.has_network = true;
@@ -303,7 +315,8 @@ void equip_servers(const scenario::Scenario& scenario, Cluster::Options& options
   options.identity = identity_of_run(scenario);
 }
 
-/// Real servers repair slowly: some try a lost peer only every 30 s, and only by chance.
+/// The default recovery period is long, since real servers recover slowly: some retry a lost peer only every
+/// 30 s, and only with some probability.
 PhaseTiming pace_of_servers(const scenario::Scenario& scenario) {
   const Duration recovery_period = scenario.clients.recovery_period.value_or(
       scenario::recovery_period_for_bounds(scenario, 180 * kSecond));

@@ -56,7 +56,8 @@ bool Versions::is_missing_any(NodeId node) const {
   return observed.holder(node).held < observed.versions() || history_.arrivals().misses_at(node);
 }
 
-/// Until the deadline, a rarer read could make a write seem late.
+/// Whether some node is still missing a version after the deadline of the last write. Only then may polling
+/// back off, since a delayed read before the deadline could make a write seem late.
 bool Versions::is_any_overdue() const {
   const history::ObservedVersions& observed = history_.observed_versions();
   return observed.versions() > 0 &&
@@ -73,6 +74,7 @@ bool Versions::needs_first_read(NodeId node) const {
          watcher_.failure(node).empty();
 }
 
+/// Returns the run time from which the node's subscription is assumed to be active, or kNever if it has none.
 Tick Versions::followed_from(NodeId node) const {
   constexpr Duration kToSubscribe = 100 * kMillisecond;
   const Tick since = watcher_.follows_since(node);
@@ -80,8 +82,9 @@ Tick Versions::followed_from(NodeId node) const {
                          : since + (watcher_.ask(node).text.empty() ? 0 : kToSubscribe) - cluster_.began();
 }
 
-/// A server may close an idle subscription. Without faults, that does not excuse a version that is overdue
-/// already.
+/// Records that a subscription has started or ended. A gap in a subscription makes missing versions
+/// unobserved instead of lost. But a server may close an idle subscription, so in a fault-free run a gap is
+/// ignored if all versions are already overdue.
 void Versions::note_subscription(NodeId node) {
   const history::ObservedVersions& observed = history_.observed_versions();
   const bool are_all_overdue =
@@ -104,7 +107,9 @@ Tick Versions::may_begin() const {
 // ---- Writes.
 
 void Versions::write(const Operation& operation) {
-  constexpr Duration kToSpread = 900 * kMillisecond;  // A read then often saves the next of the last writes.
+  // Delay of the read after one of the new writes at the end of the run. If that read shows the write,
+  // another write is often unnecessary.
+  constexpr Duration kToSpread = 900 * kMillisecond;
   history_.add(open_[operation.number] = operation);
   for (NodeId node = 0; node < cluster_.nodes(); ++node)
     if (operation.purpose == history::Purpose::after && !watcher_.follows(node))
@@ -168,15 +173,17 @@ void Versions::mark_dirty(NodeId node) {
   watcher_.mark_dirty(node, gap_of_reads(cluster_.run_time() - observed.write(youngest).asked));
 }
 
-/// The program has made a write. Its maker has just worked, and other nodes may have.
+/// Called when the program has generated a write. Schedules reads of its origin node, and of all nodes that
+/// have run since their last read.
 void Versions::mark_all_dirty() {
   const history::ObservedVersions& observed = history_.observed_versions();
   for (NodeId node = 0; node < cluster_.nodes(); ++node)
     if (watcher_.is_dirty(node) || node == observed.write(observed.versions() - 1).node) mark_dirty(node);
 }
 
-/// The least time between two reads of a node that lacks a version of this age. A latency is then at most 3 %
-/// too long. A large run has fewer reads, since each answer lists all versions.
+/// Returns the minimum interval between reads of a node that is missing a version of this `age`. It keeps the
+/// overestimate of a latency within about 3%. A large run reads less often, since each response lists all
+/// versions.
 Duration Versions::gap_of_reads(Duration age) const {
   constexpr Duration kOfNodeAndVersion = 5;
   const auto size = static_cast<Duration>(scenario_.publish.versions * cluster_.nodes());
@@ -194,7 +201,8 @@ std::vector<VersionIndex> Versions::names_in(const Matches& matches, OwnMessages
   return versions;
 }
 
-/// Also adds the last writes and the stray numbers to the history.
+/// Returns the versions among the numbers that a read has found. Also records the arrivals of new writes (see
+/// new_writes_phase.hpp), and the numbers that nobody wrote.
 std::vector<VersionIndex> Versions::numbers_in(const Matches& matches) {
   std::vector<VersionIndex> versions;
   std::set<Version> last_writes;
@@ -208,7 +216,7 @@ std::vector<VersionIndex> Versions::numbers_in(const Matches& matches) {
       versions.push_back(static_cast<VersionIndex>(version - unused_ - 1));
     else if (history_.arrivals().has(version))
       last_writes.insert(version);
-    else if (version != 0 || error != std::errc{})  // 0 stands for "none yet"
+    else if (version != 0 || error != std::errc{})  // Programs report 0 for "no value yet".
       note_stray(matches.node, version,
                  key.empty() ? shortened(text)
                              : fmt::format("{} under the key {}", shortened(text), quoted_output(key)));
@@ -231,7 +239,8 @@ void Versions::see(const Matches& matches) {
   history_.add(std::move(sample));
 }
 
-/// A group may have found more than the number of a key, such as "k3".
+/// Whether a client has written `version`, under `key` if that is not empty. `key` only has to contain the
+/// key's number, since the pattern may have captured more, such as "k3".
 bool Versions::was_written(Version version, std::string_view key) const {
   if (version <= 0 || version > history_.observed_versions().versions()) return false;
   const history::ObservedVersions::Write& write =
@@ -239,7 +248,9 @@ bool Versions::was_written(Version version, std::string_view key) const {
   return !write.deletes && (key.empty() || key.contains(fmt::to_string(write.key)));
 }
 
-/// A number that nobody wrote. Each counts once, wherever it spreads.
+/// Handles a number that a read has shown, but that nobody wrote. Depending on the circumstances, that makes
+/// the run ambiguous, is an error in the description, or is a finding. Each number is reported once, however
+/// many nodes show it.
 void Versions::note_stray(NodeId node, Version value, const std::string& number) {
   const scenario::RequestSpec& read = watcher_.ask(node);
   const std::size_t max = read.takes_any_number ? 1 : 20;
@@ -307,7 +318,8 @@ std::optional<std::string> Versions::why_nothing() const {
     return "no write was acknowledged: \"write\" in [nodes] failed " + refusal_;
   const bool needs_no_message = cluster_.nodes() == 1 && !watcher_.ask(0).shows_own;
   if (has_none || has_read_ || needs_no_message) return std::nullopt;
-  // FailureCauses names that link. No pattern can find a write that has never arrived.
+  // If a node gave up after a refused connection, the writes never arrived, so do not suspect the pattern.
+  // `FailureCauses` names that connection.
   if (std::ranges::contains(stale_links_in(cluster_), StaleLink::Kind::given_up, &StaleLink::kind))
     return "no read showed any write";
   return "nothing was delivered, or no read showed any write: " +

@@ -1,6 +1,6 @@
 #pragma once
 
-// Writes the versions of a server, and watches where they show up.
+// Sends the writes to servers, and tracks through the request `read` which versions each node has.
 
 #include <cstdint>
 #include <map>
@@ -17,46 +17,50 @@ namespace hearsay::harness {
 
 class Versions {
  public:
-  /// Its server must have `write` and `read`. All arguments must outlive this object.
+  /// The scenario's server must have `write` and `read`. All arguments must outlive this object.
   Versions(const scenario::Scenario& scenario, const Cluster& cluster, Requests& requests,
            history::History& history);
 
-  /// Whether clients write or subscribe. A subscription stays open in a run without writes, since a node may
-  /// take part only while it has one.
+  /// Whether the scenario needs this object: clients write, or `read` is a subscription. A subscription is
+  /// opened even in a run without writes, since a node may take part in the gossip only while it has a
+  /// subscriber.
   static bool are_needed(const scenario::Scenario& scenario);
 
-  /// Whether clients write before the last read. If not, no read is judged before the last writes.
+  /// Whether clients write in the load phase. If not, reads are evaluated only for the new writes at the end
+  /// of the run.
   bool has_load() const { return scenario_.publish.versions > 0; }
 
   Watcher& watcher() { return watcher_; }
   const Watcher& watcher() const { return watcher_; }
 
-  /// From when on time 0 may come: a subscription needs a moment, and a read must show what nodes begin with.
-  /// kNever: some node is not followed yet.
+  /// Returns the earliest time at which the run may begin, or kNever if that is not known yet. Each
+  /// subscription needs a moment to become active, and each polled node needs a first read that shows its
+  /// initial state.
   Tick may_begin() const;
 
-  /// It is null unless the program makes its own messages.
+  /// Null unless the program generates its own messages.
   OwnMessages* own_messages() { return own_ ? &*own_ : nullptr; }
 
   void write(const history::Operation& operation);
   bool has_open_writes() const { return !open_.empty(); }
 
-  /// The node has worked, or has got a packet, so it may show more. If it lacks a version, a timed run reads
-  /// it soon, whatever "every" says. That gives true latencies.
+  /// Notes that the node has run or has received a packet, so it may have new versions. If it is missing one,
+  /// a timed run reads it soon, regardless of the interval `every`. That makes the latencies accurate.
   void mark_dirty(NodeId node);
 
-  /// The node's requests are cancelled by others.
+  /// Completes the node's open writes with an unknown result. The caller cancels the node's requests.
   void went_down(NodeId node);
 
-  /// Reads that show all ask each node once more. `unresponsive_nodes` are the nodes that are up, and have
-  /// not answered since, or that are not followed.
+  /// Begins the final read: each polled node must respond to one more read.
   void ask_last();
+  /// Returns the nodes that are up, but have not responded since `ask_last`, or whose subscription is not
+  /// active.
   std::vector<NodeId> unresponsive_nodes() const;
 
   /// Whether any read has shown any version.
   bool has_read() const { return has_read_; }
 
-  /// The error if no write was acknowledged, or no read showed anything. Otherwise nothing.
+  /// Returns an error if no write was acknowledged, or no read showed any write. Otherwise returns nothing.
   std::optional<std::string> why_nothing() const;
 
  private:
@@ -83,12 +87,12 @@ class Versions {
   history::History& history_;
   Watcher watcher_;
   std::optional<OwnMessages> own_;
-  std::map<std::uint64_t, history::Operation> open_;  // by number
-  std::vector<Tick> answered_;                        // by node: when the last read was sent that it answered
+  std::map<std::uint64_t, history::Operation> open_;  // Open writes, by operation number.
+  std::vector<Tick> answered_;  // Per node, when its last answered read was sent; -1 if there is none.
   std::set<std::string> strays_;
   bool has_read_ = false;
   Tick last_from_ = -1;
-  std::string refusal_;  // why the first write failed
+  std::string refusal_;  // Why the first failed write failed.
 };
 
 }  // namespace hearsay::harness

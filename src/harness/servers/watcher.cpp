@@ -18,7 +18,8 @@ bool needs_requests(const scenario::RequestSpec& request) {
          request.form != scenario::RequestSpec::Form::wire;
 }
 
-/// Returns what the pattern finds besides one group. What that group finds goes to `of_group`.
+/// For each match of `pattern` in `text`, returns the first non-empty capture other than `group`. Stores the
+/// last match's capture of `group` in `of_group`.
 std::vector<std::string_view> found_beside(std::size_t group, const scenario::Pattern& pattern,
                                            std::string_view text, std::string& of_group) {
   std::vector<std::string_view> found;
@@ -30,7 +31,9 @@ std::vector<std::string_view> found_beside(std::size_t group, const scenario::Pa
   return found;
 }
 
-/// Unless the `other` pattern of the request has the group "life", too, it is an ordinary one.
+/// Returns the node names that `pattern` finds in `text`. If both `pattern` and the request's `other` pattern
+/// have a capture group named "life", its capture goes to `incarnation`. Otherwise that group is an ordinary
+/// one.
 std::vector<std::string_view> names_in(const scenario::Pattern& pattern, const scenario::Pattern& other,
                                        std::string_view text, std::string& incarnation) {
   const std::optional<std::size_t> index = pattern.group_named(scenario::kIncarnation);
@@ -183,7 +186,7 @@ void Watcher::request(NodeId node) {
       [this, node](const std::string& failure) { ended(node, failure); });
 }
 
-/// The answers for all keys together are one whole answer.
+/// Reads one key of a map, and then the next. The responses for all keys together form one complete response.
 void Watcher::request_key(NodeId node, std::uint32_t key) {
   nodes_[node].windows = {};
   const auto done = [this, node, key](const std::string& failure) {
@@ -227,7 +230,8 @@ void Watcher::take_line(NodeId node, std::string_view line) {
   if (follows(node)) hooks_.saw(change);
 }
 
-/// All nodes of one process share its log.
+/// With `one_process`, all nodes share one log, so the pattern's capture group "port" says which node a line
+/// is about.
 void Watcher::take_shared_line(const scenario::Pattern& pattern, std::string_view text) {
   std::string port;
   const std::vector<std::string_view> found =
@@ -239,7 +243,8 @@ void Watcher::take_shared_line(const scenario::Pattern& pattern, std::string_vie
   hooks_.saw(change);
 }
 
-/// A version that a later list lacks is not taken back, as in any other log.
+/// Handles a log line that lists several items (the key `list`). For `members`, the list is the complete
+/// view. For `read`, it only adds versions, as any other log line does.
 void Watcher::take_list(NodeId node, std::string_view list) {
   Matches all = {.node = node, .is_complete = key_ == "members", .asked = cluster_.now()};
   for (const std::string_view each : request_of_node_[node]->match.all_in(list))

@@ -1,8 +1,10 @@
 #pragma once
 
-// Watches all nodes for one request, such as `read` or `members`. With `every`, it asks again and again, and
-// each answer is a node's whole state. Else it follows the log, the wire, or one endless answer, and each
-// line is a change.
+// Observes all nodes through one request of the description, such as `read` or `members`, in one of two
+// modes:
+//  - Polling, if the request has `every`: it is repeated, and each response is the node's full state.
+//  - Following, otherwise: the watcher reads the log, the delivered packets or one endless response, and each
+//    line is a change.
 
 #include <array>
 #include <functional>
@@ -18,38 +20,44 @@
 
 namespace hearsay::harness {
 
-/// What the patterns found in one answer or line.
+/// What the request's patterns found in one polled response, or in one followed line.
 struct Matches {
   NodeId node = 0;
   std::vector<std::string> found = {};
   bool is_complete = false;
-  bool is_gone = false;                ///< `gone` found it, not `match`
-  Tick asked = 0;                      ///< on the clock of the machines
-  std::vector<std::string> keys = {};  ///< of a map: one for each of `found`, if the pattern finds them
-  std::string incarnation = {};        ///< The group "life" of the pattern has found this.
-  Tick dirty_since =
-      kNever;  ///< when `mark_dirty` was first called since the answer before; kNever: it was not
+  bool is_gone = false;  ///< Whether the pattern `gone` matched, instead of `match`.
+  Tick asked = 0;        ///< When the request was sent, in cluster time.
+  /// For a map, the key of each element of `found`, if the keys are known.
+  std::vector<std::string> keys = {};
+  std::string incarnation = {};  ///< What the pattern's capture group named "life" matched, if any.
+  /// When `mark_dirty` was first called since the previous response; kNever if it was not.
+  Tick dirty_since = kNever;
 };
 
 class Watcher {
  public:
-  /// A wait gets a poll after each such part of its length, so its time is at most 3% too long.
+  /// When polling backs off, the interval is the time waited so far divided by this number. So a measured
+  /// duration is at most about 3% too long.
   static constexpr Duration kPartsOfPrecision = 32;
 
   struct Hooks {
     std::function<void(const Matches&)> saw = {};
-    std::function<bool(NodeId)> wants = {};    ///< whether a node is worth asking again; empty: it always is
-    std::function<void(NodeId)> follows = {};  ///< `follows_since` has changed; may be empty
+    /// Whether a node needs to be polled now. If empty, it always does.
+    std::function<bool(NodeId)> wants = {};
+    std::function<void(NodeId)> follows = {};  ///< Called when `follows_since` changes. May be empty.
 
-    /// In place of `saw`: the request is a question, and this gets each answer, with the time of the
-    /// question.
+    /// If set, the request is a yes-or-no query. This hook then replaces `saw`, and receives each response
+    /// with the time of its request.
     std::function<void(NodeId, Tick, const Requests::Response&)> answered = {};
-    std::function<Duration(NodeId)> min_period = {};  ///< It may lengthen "every" for a while.
-    std::function<bool()> is_stuck = {};  ///< Whether the cluster waits for a repair. Polls then get rarer.
-    std::uint32_t keys = 0;               ///< A request that asks for each key of a map asks for so many.
+    /// A temporary lower bound on the interval `every`. May be empty.
+    std::function<Duration(NodeId)> min_period = {};
+    /// Whether the cluster is waiting for a repair, so that polling may back off.
+    std::function<bool()> is_stuck = {};
+    std::uint32_t keys = 0;  ///< The number of keys, for a request that reads each key of a map separately.
   };
 
-  /// The request of a node; null: it has none, and is not watched. Some node must have one.
+  /// Selects the watched request from a node's description. It returns null for a node that has none, which
+  /// is not watched. At least one node must have the request.
   using RequestOf = std::function<const scenario::RequestSpec*(const scenario::Server&)>;
   static RequestOf single(std::optional<scenario::RequestSpec> scenario::Server::* request) {
     return
@@ -62,63 +70,68 @@ class Watcher {
 
   std::string_view key() const { return key_; }
   bool watches(NodeId node) const { return request_of_node_[node] != nullptr; }
-  /// Of a node that it watches.
+  /// Returns the node's request. Requires `watches(node)`.
   const scenario::RequestSpec& ask(NodeId node) const { return request_of_node_[node]->request; }
   bool follows(NodeId node) const { return watches(node) && ask(node).every == 0; }
 
-  /// The node is ready, or went down. Its requests are cancelled by others.
+  /// Call `start` when a node has become ready, and `stop` when it has gone down. The caller cancels its open
+  /// requests.
   void start(NodeId node);
   void stop(NodeId node);
 
-  /// A line of the node's log, or bytes that the network delivered to it.
+  /// Handles a line of the node's log, or a payload that the network has delivered to it, as `form` says.
   void on_output(scenario::RequestSpec::Form form, NodeId node, std::string_view text);
 
-  /// A write, a fault or a phase has begun or ended. A metric may count from now, so polls get frequent
-  /// again.
+  /// Resets the polling backoff. Call this when a write, a fault or a phase begins or ends, since a metric
+  /// may measure from that moment.
   void note_event();
 
-  /// What the node shows may have changed. So it is asked again, at least `gap` after the last time.
+  /// Notes that the node's state may have changed, and schedules a poll for at least `gap` after the previous
+  /// one.
   void mark_dirty(NodeId node, Duration gap);
-  /// Something has been wrong since this time, and a metric says for how long. So the node is asked again
-  /// after about a quarter of that time. The seed varies the share, so that the errors of many runs average
-  /// out.
+  /// Schedules an early poll while a metric is timing a violation that began at `since`. The interval is
+  /// about a quarter of the violation's duration so far. The seed varies that fraction, so that the
+  /// measurement errors of many runs average out.
   void hurry(NodeId node, Tick since);
 
   bool is_dirty(NodeId node) const { return nodes_[node].dirty_since != kNever; }
   Tick last_asked(NodeId node) const { return nodes_[node].response.asked; }
 
-  /// When `act` next has something to ask.
+  /// The cluster time at which `act` must next send a request, or kNever.
   Tick next() const;
   void act();
 
-  /// The cluster has formed. Until then, a long period counts as a short one.
+  /// Call this when the cluster has formed. Until then, the polling interval is capped at a few seconds.
   void slow_down() { has_formed_ = true; }
 
-  /// Asks each node at once, whatever the period. It `is_current` when all these requests have ended.
+  /// Polls every node immediately, regardless of the interval. `is_current` is true once all these requests
+  /// have completed.
   void ask_again();
   bool is_current() const;
 
-  /// Since when it has followed the node without a gap; kNever: it does not now.
+  /// Since when the node has been followed without a gap; kNever if it is not being followed.
   Tick follows_since(NodeId node) const { return nodes_[node].since; }
 
-  /// Why the last request to the node failed; empty: it did not.
+  /// Why the last request to the node failed; empty if it succeeded.
   const std::string& failure(NodeId node) const { return nodes_[node].failure; }
 
-  /// Whether an answer that it follows has come to a proper end.
+  /// Whether a followed response, which should be endless, has ended without an error.
   bool saw_an_end() const { return saw_an_end_; }
 
-  /// The sentence of an error which says why it has found nothing useful, with lines that came close.
+  /// Returns a sentence for an error message that explains why the request has found nothing useful, with the
+  /// near misses. `wanted` describes what it should have found.
   std::string why_nothing(std::string_view wanted) const;
 
-  /// A sentence which says that `gone` has never found anything. Nothing if it has, or if there is no such
-  /// pattern.
+  /// Returns a warning text if the request has the pattern `gone`, and that has never matched. Otherwise
+  /// returns nothing.
   std::optional<std::string> gone_inconclusive_reason() const;
 
-  /// Returns a sentence which says that the filter has raised an error for a line. Nothing if it has not.
+  /// Returns a reason for an inconclusive verdict if the jq filter has raised an error for a line. Otherwise
+  /// returns nothing.
   std::optional<std::string> filter_inconclusive_reason() const;
 
  private:
-  /// A request, which many nodes may share, with its patterns.
+  /// A request with its compiled patterns. Many nodes may share one.
   struct WatchedRequest {
     const scenario::RequestSpec& request;
     scenario::Pattern match;
@@ -127,16 +140,17 @@ class Watcher {
   };
 
   struct Watched {
-    Tick due = kNever;  // of the next request; kNever: one is open, or none is needed
+    Tick due = kNever;  // When the next request is due; kNever if one is open, or none is needed.
     Tick since = kNever;
     Tick dirty_since = kNever;
-    Tick sooner = kNever;   // when that makes the next request due
-    Tick rests_until = 0;   // A stuck cluster needs no poll before this time.
-    bool is_open = false;   // a request
-    bool is_stale = false;  // no request has begun and ended since `ask_again`
+    Tick sooner = kNever;   // The earlier due time that `mark_dirty` has set, or kNever.
+    Tick rests_until = 0;   // No regular poll before this time (see `Hooks::is_stuck`).
+    bool is_open = false;   // Whether a request is in progress.
+    bool is_stale = false;  // Whether the request that `ask_again` demands has yet to complete.
     std::string failure = {};
     Matches response = {};
-    std::array<scenario::LineWindow, 2> windows = {};  // for `gone`, and for the other pattern
+    // Recent lines for multi-line patterns: [0] for `gone`, and [1] for `match` or `list`.
+    std::array<scenario::LineWindow, 2> windows = {};
   };
 
   Tick due(NodeId node) const;
@@ -153,8 +167,8 @@ class Watcher {
   const Cluster& cluster_;
   Requests& requests_;
   Hooks hooks_;
-  std::list<WatchedRequest> all_requests_;              // errors are about the first
-  std::vector<const WatchedRequest*> request_of_node_;  // by node
+  std::list<WatchedRequest> all_requests_;  // The distinct requests. Error messages describe the first.
+  std::vector<const WatchedRequest*> request_of_node_;  // Null for a node that is not watched.
   std::vector<Watched> nodes_;
   NearLines lines_;
   std::string last_found_;
