@@ -1,7 +1,7 @@
 #pragma once
 
-// Helpers for loops that are written by hand for AVX2, because compilers do not vectorise them well. Only for
-// processors where has_avx2().
+// Helpers for loops that are vectorized by hand, because compilers do not vectorize them well. Call them only
+// if `has_avx2()` is true.
 
 #if defined(__x86_64__)
 
@@ -9,7 +9,7 @@
 
 #include <cstdint>
 
-/// Put this before a function that uses AVX2.
+/// Compiles the function that follows with AVX2 enabled.
 #define HEARSAY_AVX2 __attribute__((target("avx2")))
 
 namespace hearsay {
@@ -23,12 +23,12 @@ inline bool has_avx2() {
 /// Returns `word` in the low half of each 64-bit lane.
 HEARSAY_AVX2 inline __m256i everywhere(std::uint32_t word) { return _mm256_set1_epi64x(word); }
 
-/// Loads four words, each into the low half of a 64-bit lane.
+/// Loads four 32-bit words, each into the low half of a 64-bit lane.
 HEARSAY_AVX2 inline __m256i load_four(const std::uint32_t* words) {
   return _mm256_cvtepu32_epi64(_mm_loadu_si128(reinterpret_cast<const __m128i*>(words)));
 }
 
-/// Loads eight bytes, each as a word.
+/// Loads eight bytes, and zero-extends each to a 32-bit lane.
 HEARSAY_AVX2 inline __m256i load_eight_bytes(const std::uint8_t* bytes) {
   return _mm256_cvtepu8_epi32(_mm_loadu_si64(bytes));
 }
@@ -37,7 +37,7 @@ HEARSAY_AVX2 inline __m256i load_lanes(const void* lanes) {
   return _mm256_loadu_si256(static_cast<const __m256i*>(lanes));
 }
 
-/// Stores the low halves of the four lanes.
+/// Stores the low halves of the four 64-bit lanes as four consecutive words.
 HEARSAY_AVX2 inline void store_four(__m256i lanes, std::uint32_t* into) {
   const __m256i low_halves = _mm256_setr_epi32(0, 2, 4, 6, 0, 2, 4, 6);
   const __m256i packed = _mm256_permutevar8x32_epi32(lanes, low_halves);

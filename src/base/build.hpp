@@ -4,11 +4,12 @@
 
 namespace hearsay {
 
-/// What the file of a program says about detectors of races and of memory errors.
+/// Whether an executable was built with a race detector or a memory sanitizer.
 enum class SanitizerBuild : std::uint8_t {
-  other,  ///< it is an interpreter, or its file does not tell
+  other,  ///< An interpreter, or an executable that cannot be classified.
+  /// Go without the race detector.
   plain_go,
-  plain_c,  ///< or C++
+  plain_c,  ///< C or C++ without a sanitizer.
   with_detector,
 };
 

@@ -39,7 +39,7 @@ std::filesystem::path program_on_path(const std::string& name) {
   return {};
 }
 
-/// The reverse of name_in_build.
+/// Returns the local path for a name from `name_in_build`.
 std::filesystem::path file_in_build(const std::string& name) {
   if (name.starts_with("~/")) return variable_or_empty("HOME") + name.substr(1);
   return name.contains('/') ? std::filesystem::path(name) : program_on_path(name);
@@ -98,8 +98,8 @@ std::string hash_of_variable(const std::string& name) {
   return value != nullptr ? hash_of_text(value) : kHashOfAbsent;
 }
 
-/// A file is near if it shares a folder with the working folder that is neither the home folder nor one such
-/// as /tmp. So it probably moves with a checkout.
+/// A file gets a relative name if it shares an ancestor with the working directory, other than the home
+/// directory or a top-level one such as /tmp. The file then probably moves with the checkout.
 std::string name_in_build(const std::filesystem::path& file) {
   namespace fs = std::filesystem;
   std::error_code error;

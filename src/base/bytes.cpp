@@ -7,7 +7,7 @@ namespace {
 
 constexpr std::size_t kEight = sizeof(std::uint64_t);
 
-/// The sum of the bytes of a word.
+/// Returns the sum of the eight bytes of a word.
 std::uint64_t across(std::uint64_t eight) {
   constexpr std::uint64_t kEven = 0x00FF00FF00FF00FF;
   constexpr std::uint64_t kOnes = 0x0001000100010001;
@@ -16,7 +16,7 @@ std::uint64_t across(std::uint64_t eight) {
 
 }  // namespace
 
-// Eight sums at once, as long as none of them can grow beyond a byte.
+// Keeps eight one-byte sums in a single word. A chunk has at most 255 words, so no sum overflows.
 std::uint64_t sum_of_bytes(std::span<const std::uint8_t> bytes) {
   constexpr std::size_t kChunkSize = 255 * kEight;
   std::uint64_t sum = 0;

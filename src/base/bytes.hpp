@@ -1,5 +1,7 @@
 #pragma once
 
+// Fast scans over arrays of one-byte flags, such as the masks that select messages in a batch.
+
 #include <array>
 #include <bit>
 #include <cstddef>
@@ -13,17 +15,17 @@
 
 namespace hearsay {
 
-/// A word with the bit i set if byte i of `eight` is not zero.
+/// Returns a mask in which bit i is set if byte i of `eight` is not zero.
 inline std::uint64_t nonzero_bytes(std::uint64_t eight) {
   constexpr std::uint64_t kLow7 = 0x7F7F7F7F7F7F7F7F;
   const std::uint64_t tops = (((eight & kLow7) + kLow7) | eight) & ~kLow7;
   return (tops >> 7) * 0x0102040810204080 >> 56;
 }
 
-/// The sum of `bytes`, each of which must be 0 or 1.
+/// Returns the sum of `bytes`, each of which must be 0 or 1.
 std::uint64_t sum_of_bytes(std::span<const std::uint8_t> bytes);
 
-/// Like nonzero_bytes, for 64 bytes.
+/// Returns a mask in which bit i is set if `bytes[i]` is not zero, for 64 bytes.
 inline std::uint64_t nonzero_of_64(const std::uint8_t* bytes) {
   std::uint64_t places = 0;
 #if defined(__SSE2__)

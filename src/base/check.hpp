@@ -1,6 +1,7 @@
 #pragma once
 
-// Checks detect bugs in Hearsay, and stay on in every build. For mistakes of a user, see base/errors.hpp.
+// Assertions that detect bugs in Hearsay itself. They are enabled in every build. For errors that a user can
+// cause, see base/errors.hpp.
 
 #include <stdexcept>
 #include <string>
@@ -8,20 +9,20 @@
 
 namespace hearsay {
 
-/// A bug in Hearsay. It ends the program with exit code 70.
+/// The exception for a bug in Hearsay. It ends the program with exit code 70.
 class Bug : public std::logic_error {
  public:
   using std::logic_error::logic_error;
 };
 
-/// The text that tells a user about a bug.
+/// Returns the message that asks the user to report the bug `what`.
 std::string bug_report(std::string_view what);
 
 [[noreturn]] void check_failed(const char* file, int line, const char* condition, const std::string& why);
 
 }  // namespace hearsay
 
-/// Throws Bug unless `condition` holds; `why` is evaluated only then.
+/// Throws `Bug` unless `condition` holds. `why` is evaluated only on failure.
 #define HEARSAY_CHECK(condition, why)                                 \
   do {                                                                \
     if (!(condition)) [[unlikely]]                                    \

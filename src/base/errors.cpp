@@ -8,6 +8,7 @@
 namespace hearsay {
 namespace {
 
+/// Sorts the problems by location, and replaces those beyond `kMaxProblems` with a note.
 std::vector<InputProblem> first(std::vector<InputProblem> problems) {
   std::stable_sort(problems.begin(), problems.end(),
                    [](const InputProblem& a, const InputProblem& b) { return a.where < b.where; });

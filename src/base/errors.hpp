@@ -1,7 +1,7 @@
 #pragma once
 
-// Errors that a user can cause. Each kind of error has its exit code. The text says what is wrong, where, and
-// what is allowed.
+// Exceptions for errors that a user can cause. Each type has its own exit code. A message says what is wrong,
+// where, and what is allowed.
 
 #include <cstddef>
 #include <stdexcept>
@@ -10,7 +10,7 @@
 
 namespace hearsay {
 
-/// A place in a file of the user. Line and column count from 1; line 0: the file as a whole.
+/// A position in an input file. `line` and `column` count from 1. Line 0 means the file as a whole.
 struct Location {
   std::string file;
   unsigned line = 0;
@@ -19,21 +19,23 @@ struct Location {
   friend auto operator<=>(const Location&, const Location&) = default;
 };
 
-/// "lossy.toml:12:1", or "lossy.toml" for a file as a whole.
+/// Returns "lossy.toml:12:1", or "lossy.toml" for a file as a whole.
 std::string to_string(const Location& where);
 
-/// One thing that is wrong with what the user wrote.
+/// One error in the user's input.
 struct InputProblem {
   Location where;
-  std::string what;          ///< what is wrong and what is allowed, for people
-  std::string allowed = {};  ///< only what is allowed, for programs; empty: unknown
+  std::string what;          ///< The message for the user: what is wrong, and what is allowed.
+  std::string allowed = {};  ///< Only the allowed values, for API clients. Empty if unknown.
 };
 
-/// One error reports at most so many problems. A search for problems may stop when it has found one more.
+/// The maximum number of problems that an `InputError` reports. Validation may stop once it has found more.
 inline constexpr std::size_t kMaxProblems = 20;
 
-/// Bad usage or a bad scenario: exit code 64. Nothing has started. what() is one line per problem, sorted by
-/// place: `lossy.toml:12:1: unknown key "probabilty" in fault "wifi"; did you mean "probability"?`
+/// An invalid command line or scenario, detected before anything has started. The exit code is 64.
+///
+/// `what()` has one line per problem, sorted by location, such as:
+/// `lossy.toml:12:1: unknown key "probabilty" in fault "wifi"; did you mean "probability"?`
 class InputError : public std::runtime_error {
  public:
   explicit InputError(std::vector<InputProblem> problems);
@@ -45,13 +47,14 @@ class InputError : public std::runtime_error {
   std::vector<InputProblem> problems_;
 };
 
-/// This machine cannot run the scenario (a port taken, too few descriptors): exit code 69.
+/// The scenario cannot run on this machine, for example because a port is in use. The exit code is 69.
 class CannotRun : public std::runtime_error {
  public:
   using std::runtime_error::runtime_error;
 };
 
-/// Without any fault, the servers have acknowledged no write over HTTP, and have not denied access either.
+/// Thrown if the servers acknowledge no HTTP write even though no fault is active, and the cause is not
+/// denied access.
 class WritesFail : public CannotRun {
  public:
   using CannotRun::CannotRun;

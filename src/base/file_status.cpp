@@ -7,7 +7,8 @@
 
 namespace hearsay {
 
-/// A block of zeros counts as a hole, since even a read through mmap may fill one.
+/// Skips holes, and also blocks of zeros, because even a read through `mmap` may turn a hole into such a
+/// block.
 Fingerprint fingerprint_of(const std::filesystem::path& path) {
   constexpr off_t kBlock = 16 << 10;
   using Block = std::array<char, kBlock>;

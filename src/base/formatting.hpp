@@ -1,6 +1,6 @@
 #pragma once
 
-// How findings show what a program wrote, and when.
+// Formats program output, counts, nodes and times for the text of findings.
 
 #include <algorithm>
 #include <cstdint>
@@ -16,7 +16,7 @@
 
 namespace hearsay {
 
-/// What a program wrote, in quotes, with its secrets masked, and shortened to fit into a sentence.
+/// Returns the output of a program in quotes, with secrets masked, and truncated to `max` bytes.
 std::string quoted_output(std::string_view text, std::size_t max = 200);
 
 inline std::string capitalized(std::string text) {
@@ -24,15 +24,15 @@ inline std::string capitalized(std::string text) {
   return text;
 }
 
-/// "1 read", "3 reads".
+/// Returns a count with its noun: "1 read", "3 reads".
 inline std::string format_count(std::uint64_t count, std::string_view noun) {
   return std::to_string(count) + ' ' + std::string(noun) + (count == 1 ? "" : "s");
 }
 
-/// "node 3", "nodes 1, 2 and 4". There must be at least one.
+/// Returns "node 3" or "nodes 1, 2 and 4". `nodes` must not be empty.
 std::string nodes_in_words(const std::vector<NodeId>& nodes);
 
-/// A time in whole milliseconds.
+/// Formats `time`, rounded down to whole milliseconds. A negative time gives "0s".
 inline std::string format_time(Duration time) {
   return format_duration(std::max<Duration>(time / kMillisecond * kMillisecond, 0));
 }

@@ -19,7 +19,7 @@ namespace {
 
 constexpr double kNoLimit = std::numeric_limits<double>::infinity();
 
-/// The number after `label` in a file of the kernel.
+/// Returns the number that follows `label` in a file below /proc or /sys.
 std::optional<double> number_in(const char* path, const char* label = "") {
   const int file = open(path, O_RDONLY | O_CLOEXEC);
   if (file < 0) return {};
@@ -34,7 +34,7 @@ std::optional<double> number_in(const char* path, const char* label = "") {
   return end == begin ? std::nullopt : std::optional(number);
 }
 
-/// The lowest limit of this process's control group, and of the groups above it.
+/// Returns the lowest memory limit among the cgroup of this process and its ancestors.
 double cgroup_limit() {
   double lowest = kNoLimit;
   std::ifstream groups("/proc/self/cgroup");

@@ -1,7 +1,7 @@
 #pragma once
 
-// What the kernel says about memory, in bytes. Except for the first call of `memory_of_container`, these
-// functions do not allocate, so another thread may fork meanwhile.
+// Memory limits and usage as the kernel reports them, in bytes. Except for the first call of
+// `memory_of_container`, these functions do not allocate, so they are safe while another thread forks.
 
 #include <sys/types.h>
 
@@ -9,16 +9,16 @@
 
 namespace hearsay {
 
-/// What the control groups of this process allow; infinite if they have no limit. The first call allocates.
+/// Returns the cgroup memory limit of this process, or infinity if there is none. The first call allocates.
 double memory_of_container();
 
-/// What `ulimit -m` says. Nothing: it is not set.
+/// Returns the limit of `ulimit -m`, or nothing if it is not set.
 std::optional<double> memory_by_ulimit();
 
-/// What the machine can give without swapping.
+/// Returns the memory that the machine can provide without swapping.
 double memory_unused();
 
-/// What a process has in memory. `memory_of_its_own` leaves out the pages of files.
+/// These return the resident set size of a process. `memory_of_its_own` excludes file-backed pages.
 double memory_in_use(pid_t process);
 double memory_of_its_own(pid_t process);
 

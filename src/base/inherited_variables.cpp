@@ -22,7 +22,7 @@ std::vector<std::string> inherited_variables(std::string_view script, const std:
     script.remove_prefix(sign + (script.substr(sign).starts_with("${") ? 2 : 1));
     named.insert(script.substr(0, script.find_first_not_of(kOfVariables)));
   }
-  for (const char* own : {"NODE_DIR", "PWD"}) named.erase(own);  // Each node has its own.
+  for (const char* own : {"NODE_DIR", "PWD"}) named.erase(own);  // Hearsay sets these two for each node.
   std::vector<std::string> all;
   for (char** each = environ; *each != nullptr; ++each) {
     const std::string_view variable = *each;

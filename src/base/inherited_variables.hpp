@@ -1,7 +1,7 @@
 #pragma once
 
-// The variables that nodes, requests and checkers get from Hearsay's own environment. Others may hold the
-// secrets of a CI job, and would make a run depend on the shell.
+// The environment variables that nodes, requests and checkers inherit from Hearsay. All others are withheld,
+// because they may hold the secrets of a CI job, and would make a run depend on the user's shell.
 
 #include <array>
 #include <string>
@@ -10,27 +10,27 @@
 
 namespace hearsay {
 
-/// A name that ends with * stands for all that begin so.
+/// The variables that are always inherited. A trailing * matches any suffix.
 inline constexpr auto kInheritedVariables = std::to_array<std::string_view>(
     {"PATH", "HOME", "TMPDIR", "LANG", "LANGUAGE", "LC_*", "LOCPATH",
-     // the search paths of runtimes
+     // Search paths of language runtimes.
      "LD_LIBRARY_PATH", "PYTHONPATH", "PYTHONHOME", "PYTHONUSERBASE", "VIRTUAL_ENV", "CONDA_PREFIX",
      "PYENV_ROOT", "PYENV_VERSION", "NODE_PATH", "CLASSPATH", "JAVA_HOME", "DOTNET_ROOT", "ERL_LIBS",
      "GEM_HOME", "GEM_PATH", "RUBYLIB", "PERL5LIB", "LUA_PATH", "LUA_CPATH", "GOROOT", "GOPATH", "GOCACHE",
      "GOMODCACHE", "CARGO_HOME", "RUSTUP_HOME",
-     // the options of sanitizers
+     // Options of sanitizers.
      "ASAN_OPTIONS", "LSAN_OPTIONS", "MSAN_OPTIONS", "TSAN_OPTIONS", "UBSAN_OPTIONS", "ASAN_SYMBOLIZER_PATH",
      "GORACE", "RUST_BACKTRACE", "RUST_LIB_BACKTRACE"});
 
 bool is_name_of_variable(std::string_view text);
 
-/// The sentence for the error of a program that cannot start.
+/// The advice on passing variables that is added to the error when a program cannot start.
 inline constexpr std::string_view kHowToPassVariables =
     "If it needs a variable of your shell, name that in [nodes]: pass_env = [\"NAME\"]. Without a "
     "description, start the program by `env NAME=\"$NAME\"`";
 
-/// Returns those variables as NAME=value, in order of their names. It adds the ones in `names`, and those
-/// that `script` has as $NAME or ${NAME}.
+/// Returns the inherited variables as sorted NAME=value strings: those in `kInheritedVariables`, those in
+/// `names`, and those that `script` mentions as $NAME or ${NAME}.
 std::vector<std::string> inherited_variables(std::string_view script, const std::vector<std::string>& names);
 
 }  // namespace hearsay

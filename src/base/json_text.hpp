@@ -1,6 +1,6 @@
 #pragma once
 
-// Looks at JSON without parsing it, so the text need not be valid.
+// Measures a JSON value without parsing it, so the text need not be valid.
 
 #include <algorithm>
 #include <cstddef>
@@ -10,10 +10,10 @@ namespace hearsay {
 
 struct JsonExtent {
   std::size_t size = 0;
-  std::size_t depth = 0;  ///< of its brackets and braces
+  std::size_t depth = 0;  ///< The maximum nesting depth of brackets and braces.
 };
 
-/// Of the value with which a text begins.
+/// Returns the length in bytes and the nesting depth of the JSON value at the start of `text`.
 inline JsonExtent extent_of_json(std::string_view text) {
   JsonExtent extent;
   bool is_in_string = false;

@@ -7,7 +7,8 @@
 
 namespace hearsay {
 
-/// Returns the middle key, or the greater of the two middle keys. `all` must not be empty.
+/// Returns the median of `key` over `all`. For an even count, this is the greater of the two middle values.
+/// `all` must not be empty.
 template <typename Each, typename Key = std::identity>
 auto upper_median(std::vector<Each> all, Key key = {}) {
   const auto middle = all.begin() + std::ssize(all) / 2;

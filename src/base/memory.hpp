@@ -4,8 +4,8 @@
 
 namespace hearsay {
 
-/// Makes malloc keep freed memory for the next run. Getting it from the kernel again would take as long as
-/// the run of a small cluster.
+/// Makes `malloc` retain freed memory for the next run. Requesting it from the kernel again would take as
+/// long as the whole run of a small cluster.
 inline void keep_memory() {
   constexpr int kMebibyte = 1 << 20;
   mallopt(M_TRIM_THRESHOLD, 256 * kMebibyte);

@@ -9,11 +9,11 @@
 namespace hearsay {
 namespace {
 
-constexpr std::uint32_t kWords = 4;  // so many messages of a sender share one block
+constexpr std::uint32_t kWords = 4;  // Words per random block. Each message of a sender takes one.
 
 }  // namespace
 
-/// Sets what all batches need. Does not clear the columns.
+/// Resets the scalar fields, and grows the columns to `size` rows. Does not clear the columns.
 void MessageBatch::start(ContentId what, Version version, Round round, std::size_t senders,
                          std::size_t size) {
   set_content(what, version);
@@ -34,7 +34,7 @@ void MessageBatch::start(ContentId what, Version version, Round round, std::size
   to_.resize(size);
   delay_.resize(size);
   dropped_by_.resize(size);
-  drawn_.resize(size + kWords);  // room for whole blocks
+  drawn_.resize(size + kWords);  // `draw_for_one_sender` writes whole blocks.
 }
 
 void MessageBatch::start(ContentId what, Version version, Round round, std::uint32_t fanout, NodeId from,

@@ -1,7 +1,8 @@
 #pragma once
 
-// Messages that leave their senders, stored in columns. Nodes send them, faults act on them, and a world
-// carries them. One call handles a whole batch, so each message costs little.
+// A batch of outgoing messages, stored as a struct of arrays. Nodes fill a batch, faults modify it, and the
+// simulated or real network delivers it. Each call handles a whole batch, which keeps the cost per message
+// low.
 
 #include <cstdint>
 #include <span>
@@ -13,52 +14,54 @@
 
 namespace hearsay {
 
-/// Names a fault: 1 + its index in the scenario.
+/// Identifies a fault: its index in the scenario, plus 1.
 using FaultId = std::uint8_t;
 inline constexpr FaultId kNoFault = 0;
 
-/// What else faults did to a message, besides a drop or a delay. One bit for each mark.
+/// Bit flags for what faults did to a message, other than dropping or delaying it.
 using MessageMarks = std::uint8_t;
-inline constexpr MessageMarks kCorrupted = 1;   ///< its receiver rejects it
-inline constexpr MessageMarks kUnanswered = 2;  ///< its response is dropped
-inline constexpr MessageMarks kCut = 4;         ///< its connection is cut on the way
-inline constexpr MessageMarks kHeldBack = 8;    ///< it waits until others have passed
+inline constexpr MessageMarks kCorrupted = 1;   ///< The receiver rejects the message.
+inline constexpr MessageMarks kUnanswered = 2;  ///< The response to the message is dropped.
+inline constexpr MessageMarks kCut = 4;         ///< The connection is cut while the message is in flight.
+inline constexpr MessageMarks kHeldBack = 8;    ///< A fault buffers the message, so that others overtake it.
 
-/// What a message of a server is. Faults can aim at it.
+/// The kind, ports and connection of a message. Faults use them to select the traffic of servers.
 struct Traffic {
   enum class Unit : std::uint8_t {
-    message,      ///< of built-in nodes, or of a program that speaks Maelstrom
-    datagram,     ///< of UDP
-    packet,       ///< of TCP, unless its connection speaks HTTP/1
-    http_packet,  ///< of a connection that speaks HTTP/1
-    request,      ///< a whole request of HTTP/1; faults see its packets, too
-    fragment,     ///< one IP packet of a large datagram
+    message,      ///< A message of built-in nodes or of a Maelstrom program.
+    datagram,     ///< A UDP datagram.
+    packet,       ///< A TCP packet of a connection that does not speak HTTP/1.
+    http_packet,  ///< A TCP packet of an HTTP/1 connection.
+    request,      ///< A complete HTTP/1 request. Faults also see its packets.
+    fragment,     ///< One IP fragment of a large datagram.
   };
 
   Unit unit = Unit::message;
   std::uint16_t from_port = 0;
   std::uint16_t to_port = 0;
-  NodeId opener = kInitiator;  ///< of its connection; kInitiator: it has none, or that is not known
+  /// The node that opened the connection. `kInitiator` if there is no connection, or the node is unknown.
+  NodeId opener = kInitiator;
 };
 
 /// Messages with the same content that one or more nodes send in the same round, one row for each message.
 /// The rows are in order of time, unless several nodes send several messages each.
 class MessageBatch {
  public:
-  /// Makes a batch of `fanout` messages from one node. They are not yet addressed, and go on without delay.
+  /// Resets the batch to `fanout` messages from one node. They have no receiver yet, and are neither delayed
+  /// nor dropped.
   void start(ContentId what, Version version, Round round, std::uint32_t fanout, NodeId from,
              Incarnation incarnation, Tick at);
 
-  /// Makes a batch of `fanout` messages from each of several nodes. The first message of every node comes
+  /// Resets the batch to `fanout` messages from each of several nodes. The first message of every node comes
   /// first, then the second of every node, and so on.
   void start(ContentId what, Version version, Round round, std::uint32_t fanout, std::span<const NodeId> from,
              std::span<const Incarnation> incarnation, std::span<const Tick> at);
 
-  /// Sets the length of each message's body. By default, a message contains only its version number.
+  /// Sets the body size of each message. By default, a body contains only the version number.
   void set_bytes(std::uint64_t bytes) { bytes_ = bytes; }
   std::uint64_t bytes() const { return bytes_; }
 
-  /// Says what the messages of a server are.
+  /// Sets the kind, ports and connection of the messages.
   void set_traffic(Traffic traffic) { traffic_ = traffic; }
   const Traffic& traffic() const { return traffic_; }
 
@@ -66,14 +69,16 @@ class MessageBatch {
   void count_delayed(std::uint64_t messages) { delayed_ += messages; }
   std::uint64_t delayed() const { return delayed_; }
 
-  /// Sets the name of the message that caused these messages; 0: none. Their random draws depend on it.
+  /// Sets a hash that identifies the message which caused this batch, or 0 for none. The hash is mixed into
+  /// the key of the batch's random draws.
   void set_cause(std::uint32_t name) { cause_ = name; }
 
-  /// Fills this batch with copies of the messages of `of` that have a 1 in `mask`. `number` identifies the
-  /// copy, and must not be 0. The copies keep the delay and the marks of the originals, but are not held.
+  /// Fills this batch with duplicates of those messages in `of` that have a 1 in `mask`. `number` identifies
+  /// the duplicate, and must not be 0. Duplicates keep the delay and the marks of their originals, except
+  /// `kHeldBack`.
   void copy(const MessageBatch& of, std::span<const std::uint8_t> mask, std::uint32_t number);
 
-  /// Gives these messages the number of a copy; 0: they are originals.
+  /// Sets the number that identifies these messages as duplicates, or 0 for originals.
   void set_copy(std::uint32_t number) { copy_ = number; }
 
   /// Makes these messages carry another version.
@@ -84,22 +89,22 @@ class MessageBatch {
   }
 
   std::size_t size() const { return size_; }
-  ContentId content() const { return content_; }  ///< the content: see engine::PayloadTable
+  ContentId content() const { return content_; }  ///< See `engine::PayloadTable`.
   Version version() const { return version_; }
   Round round() const { return round_; }
-  std::uint32_t copy() const { return copy_; }  ///< 0: originals
+  std::uint32_t copy() const { return copy_; }  ///< 0 for originals.
 
   std::span<const NodeId> from() const { return {from_.data(), size_}; }
   std::span<const Incarnation> incarnation() const { return {incarnation_.data(), size_}; }
   std::span<const Tick> at() const { return {at_.data(), size_}; }
   std::span<NodeId> to() { return {to_.data(), size_}; }
   std::span<const NodeId> to() const { return {to_.data(), size_}; }
-  std::span<std::uint32_t> delay() { return {delay_.data(), size_}; }  ///< microseconds
+  std::span<std::uint32_t> delay() { return {delay_.data(), size_}; }  ///< In microseconds.
   std::span<const std::uint32_t> delay() const { return {delay_.data(), size_}; }
   std::span<FaultId> dropped_by() { return {dropped_by_.data(), size_}; }
   std::span<const FaultId> dropped_by() const { return {dropped_by_.data(), size_}; }
 
-  /// The number of message `i` among the messages of its sender in this round, from 0.
+  /// Returns the position of message `i` among the messages of its sender in this round, from 0.
   std::uint32_t index(std::size_t i) const {
     return index_.empty() ? static_cast<std::uint32_t>(i / senders_) : index_[i];
   }
@@ -109,20 +114,20 @@ class MessageBatch {
   MessageMarks marks(std::size_t i) const { return marked_ ? marks_[i] : MessageMarks{0}; }
   void mark(std::size_t i, MessageMarks marks);
 
-  /// Marks a message as corrupted. It keeps the first fault that did so.
+  /// Marks message `i` as corrupted by the fault `by`. Only the first corrupting fault is recorded.
   void corrupt(std::size_t i, FaultId by);
   FaultId corrupted_by(std::size_t i) const {
     return (marks(i) & kCorrupted) != 0 ? corrupted_by_[i] : kNoFault;
   }
 
-  /// Draws one random word for every message. The word follows from `key` (of a purpose or a fault) and from
-  /// the identity of the message.
+  /// Draws one random word for every message. The word depends only on `key` and on the identity of the
+  /// message: its version, sender, incarnation, round, index, duplicate number and cause.
   void draw(const RandomKey& key);
 
-  /// What `draw` drew.
+  /// The random words from the last call of `draw`.
   std::span<const std::uint32_t> drawn() const { return {drawn_.data(), size_}; }
 
-  /// The key under which `draw` draws for this batch.
+  /// Returns the key that `draw` uses: `key` combined with the version, the duplicate number and the cause.
   RandomKey key_for_batch(const RandomKey& key) const;
 
  private:
@@ -148,9 +153,9 @@ class MessageBatch {
   std::vector<std::uint32_t> delay_;
   std::vector<FaultId> dropped_by_;
   std::vector<std::uint32_t> drawn_;
-  std::vector<MessageMarks> marks_;    // valid only if marked_
-  std::vector<FaultId> corrupted_by_;  // valid only where a message has that mark
-  std::vector<std::uint32_t> index_;   // empty unless the messages are copies
+  std::vector<MessageMarks> marks_;    // Valid only if `marked_` is set.
+  std::vector<FaultId> corrupted_by_;  // Valid only for messages with `kCorrupted`.
+  std::vector<std::uint32_t> index_;   // Empty unless the messages are duplicates.
 };
 
 }  // namespace hearsay

@@ -8,20 +8,21 @@
 
 namespace hearsay {
 
-/// What a fault does to the lookups of a machine.
+/// The effect of a DNS fault on the name lookups of one machine.
 struct NameFault {
   enum class Mode : std::uint8_t {
-    slow,  ///< the answer is right
+    slow,  ///< The response is correct, but late.
     missing,
     timeout,
-    stale,  ///< the answer is that from before the fault
+    stale,  ///< The response has the addresses from before the fault.
   };
 
   std::string id;
   Mode how;
-  std::vector<std::string> names;  ///< in small letters; empty: all
+  std::vector<std::string> names;  ///< The affected names, in lower case. Empty means all.
   Duration delay;
-  bool lingers;  ///< after its end, it still hits a name while all machines of that name are down
+  /// Whether the fault, after its end, still affects a name while all machines with that name are down.
+  bool lingers;
 };
 
 }  // namespace hearsay

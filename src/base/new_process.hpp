@@ -4,8 +4,9 @@
 
 namespace hearsay {
 
-/// A new process has all open files of this one for a moment. Lock this to start a process, or to close a
-/// file so that its other side sees that at once.
+/// Returns the mutex that serializes starting a process and closing a descriptor. A new child briefly holds
+/// copies of all descriptors of its parent. Without the lock, the peer of a closed pipe or socket might not
+/// see the close immediately.
 inline std::mutex& new_process() {
   static std::mutex mutex;
   return mutex;

@@ -1,6 +1,6 @@
 #pragma once
 
-// How Hearsay knows a folder that it has written, such as that of a failure.
+// Recognizes a directory that Hearsay has written, such as the directory of a saved failure.
 
 #include <filesystem>
 
@@ -8,10 +8,11 @@
 
 namespace hearsay {
 
-/// It has the hash of each file that Hearsay wrote into the folder.
+/// The name of the manifest, which lists the hash of each file that Hearsay wrote into the directory.
 inline constexpr const char* kListOfFiles = ".written-by-hearsay";
 
-/// An artifact of a CI job may lack hidden files, so two other files count as the mark, too.
+/// Whether Hearsay has written `directory`. CI artifacts may omit hidden files such as the manifest, so two
+/// of the usual result files are accepted instead.
 inline bool is_output_directory(const std::filesystem::path& directory) {
   return is_taken(directory / kListOfFiles) ||
          (is_taken(directory / "messages.jsonl") && is_taken(directory / "result.json"));

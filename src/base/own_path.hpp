@@ -5,8 +5,8 @@
 
 namespace hearsay {
 
-/// The file that starts this program; empty if it is not known. In the archive, the running file is only its
-/// loader.
+/// Returns the path with which to start Hearsay again, or an empty path if it is unknown. In the release
+/// archive, /proc/self/exe is the bundled loader, so the result is bin/hearsay instead.
 inline std::filesystem::path own_path() {
   std::error_code error;
   const std::filesystem::path running = std::filesystem::read_symlink("/proc/self/exe", error);

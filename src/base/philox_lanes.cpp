@@ -19,7 +19,7 @@ constexpr std::uint32_t kMultiplier1 = 0xCD9E8D57;
 constexpr std::uint32_t kWeyl0 = 0x9E3779B9;
 constexpr std::uint32_t kWeyl1 = 0xBB67AE85;
 
-/// Four counters, each word in the low half of a lane of 64 bits; the high halves hold anything.
+/// Four counters. Each word is in the low half of a 64-bit lane, and the high halves are unspecified.
 struct Four {
   __m256i word[4];
 };
@@ -55,7 +55,7 @@ HEARSAY_AVX2 void step(Four& four, __m256i key0, __m256i key1) {
 
 }  // namespace
 
-/// One instruction makes both products of a round.
+/// Uses SSE2, where one instruction computes both products of a round.
 std::array<std::uint32_t, 4> philox(std::uint64_t key, std::array<std::uint32_t, 4> counter) {
   auto words = std::bit_cast<__m128i>(counter);
   __m128i round_key =

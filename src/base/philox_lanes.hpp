@@ -1,7 +1,7 @@
 #pragma once
 
-// Philox4x32-10, bit for bit as in Random123, but faster on processors of x86: compilers do not vectorise it
-// by themselves.
+// The random number generator Philox4x32-10. The output is identical to that of Random123, but this version
+// is vectorized by hand for x86, because compilers do not vectorize it.
 
 #include <array>
 #include <cstddef>
@@ -9,11 +9,12 @@
 
 namespace hearsay {
 
-/// The block of one counter.
+/// Returns the four random words for one counter.
 std::array<std::uint32_t, 4> philox(std::uint64_t key, std::array<std::uint32_t, 4> counter);
 
-/// Draws the blocks of the counters (a[i], b[i], c, d) under `key`, in full groups of RandomKey::kLanes.
-/// Returns how many of the `count` blocks it drew: the caller draws the rest. Call this only if has_avx2().
+/// Computes the blocks for the counters (a[i], b[i], c, d) under `key`, in complete groups of
+/// `RandomKey::kLanes`. Returns how many of the `count` blocks it computed; the caller computes the rest.
+/// Requires `has_avx2()`.
 std::size_t philox_lanes(std::uint64_t key, std::size_t count, const std::uint32_t* a, const std::uint32_t* b,
                          std::uint32_t c, std::uint32_t d, const std::array<std::uint32_t*, 4>& into);
 

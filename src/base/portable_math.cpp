@@ -9,12 +9,12 @@
 namespace hearsay {
 namespace {
 
-// ln 2 in two parts: a multiple of the first by a small integer is exact.
+// ln 2, split into two parts so that the product of the high part and a small integer is exact.
 constexpr double kLn2High = 0x1.62e42feep-1;
 constexpr double kLn2Low = 0x1.a39ef35793c76p-33;
 constexpr double kSqrt2 = 0x1.6a09e667f3bcdp0;
 
-/// The polynomial of these coefficients, that of x^0 first.
+/// Evaluates a polynomial at `x`. The coefficient of x^0 comes first.
 template <std::size_t Terms>
 constexpr double polynomial(const std::array<double, Terms>& coefficients, double x) {
   double sum = coefficients[Terms - 1];
@@ -22,7 +22,7 @@ constexpr double polynomial(const std::array<double, Terms>& coefficients, doubl
   return sum;
 }
 
-/// 1, 1/3, 1/5, ...: artanh(s) = s + s^3/3 + s^5/5 + ...
+/// The series coefficients 1, 1/3, 1/5, ... of artanh(s) = s + s^3/3 + s^5/5 + ...
 constexpr std::array<double, 12> kArtanh = [] {
   std::array<double, 12> coefficients{};
   for (std::size_t term = 0; term < coefficients.size(); ++term)
@@ -30,7 +30,7 @@ constexpr std::array<double, 12> kArtanh = [] {
   return coefficients;
 }();
 
-/// 1, 1, 1/2!, 1/3!, ...
+/// The series coefficients 1, 1, 1/2!, 1/3!, ... of e^x.
 constexpr std::array<double, 15> kExp = [] {
   std::array<double, 15> coefficients{1};
   for (std::size_t term = 1; term < coefficients.size(); ++term)
@@ -42,7 +42,8 @@ double power_of_two(int exponent) {
   return std::bit_cast<double>(static_cast<std::uint64_t>(exponent + 1023) << 52);
 }
 
-// Coefficients of Wichura's routine: for the middle, and for the part of the tail that is needed here.
+// The coefficients of Wichura's routine: `kA` and `kB` for the center, `kC` and `kD` for the tail down to
+// e^-25.
 constexpr std::array<double, 8> kA = {
     3.3871328727963666080e0, 1.3314166789178437745e2, 1.9715909503065514427e3, 1.3731693765509461125e4,
     4.5921953931549871457e4, 6.7265770927008700853e4, 3.3430575583588128105e4, 2.5090809287301226727e3};
@@ -69,7 +70,7 @@ constexpr std::array<double, 8> kD = {1,
 
 }  // namespace
 
-// x = m 2^k with m near 1, and ln m = 2 artanh((m - 1) / (m + 1)).
+// Writes x as m * 2^k with m near 1, and uses ln m = 2 artanh((m - 1) / (m + 1)).
 double portable_ln(double x) {
   int exponent = 0;
   while (x > kSqrt2) {
@@ -84,7 +85,7 @@ double portable_ln(double x) {
   return exponent * kLn2High + (exponent * kLn2Low + 2 * s * polynomial(kArtanh, s * s));
 }
 
-// x = k ln 2 + rest.
+// Writes x as k ln 2 + rest, so that e^x = 2^k * e^rest.
 double portable_exp(double x) {
   const int exponent = static_cast<int>(x / kLn2High + (x < 0 ? -0.5 : 0.5));
   const double rest = (x - exponent * kLn2High) - exponent * kLn2Low;

@@ -1,9 +1,10 @@
 #pragma once
 
-// The few math functions that random durations need. They give the same result to the last bit on every
-// machine. The C library's functions differ between its versions and between processors. A difference in the
-// last bit can move a message by a microsecond, and so change a whole run. These functions use only + - * /
-// and sqrt on doubles, which IEEE 754 rounds in one way.
+// The math functions that random durations need, with bit-identical results on every machine.
+//
+// The results of the C library differ between its versions and between processors. A difference in the last
+// bit can move a message by a microsecond, and so change a whole run. These functions use only + - * / and
+// sqrt on doubles, whose rounding IEEE 754 specifies exactly.
 
 namespace hearsay {
 

@@ -1,6 +1,6 @@
 #pragma once
 
-// How a process has ended, and where it was then.
+// Describes how a process ended: the cause, its stack, and its last output.
 
 #include <algorithm>
 #include <array>
@@ -15,48 +15,50 @@
 
 namespace hearsay {
 
-/// The signals that only a bug raises.
+/// The signals that indicate a bug in the process that receives them.
 inline constexpr std::array kFatalSignals = {SIGSEGV, SIGBUS, SIGILL, SIGFPE, SIGABRT, SIGTRAP};
 
 /// One frame of a stack.
 struct Frame {
-  std::string function = {};  ///< empty: the file has no symbol for it
-  std::string source = {};    ///< "cluster.c:4711"; empty: it is not known
-  std::string file = {};      ///< the path of the program or library; empty: the code lies in none
-  std::uint64_t offset = 0;   ///< in that file
-  bool is_left = false;       ///< of a hang: the thread returns from this frame, so the loop is further out
+  std::string function = {};  ///< The function name. Empty if there is no symbol.
+  std::string source = {};    ///< The source line, such as "cluster.c:4711". Empty if unknown.
+  std::string file = {};      ///< The path of the executable or library. Empty if the code is in no file.
+  std::uint64_t offset = 0;   ///< The offset of the code in `file`.
+  /// For a hang: whether the thread was seen to return from this frame. If so, the endless loop is in an
+  /// outer frame.
+  bool is_left = false;
 
-  /// "clusterCron at cluster.c:4711 (redis-server)"
+  /// Returns a description such as "clusterCron at cluster.c:4711 (redis-server)".
   std::string text() const;
 };
 
-/// The stack of one thread of a program that rests.
+/// The stack of one thread of a program whose threads are all blocked.
 struct ThreadStack {
-  std::vector<Frame> frames = {};  ///< The innermost comes first.
-  bool has_no_timeout = false;     ///< Its wait does not end by itself.
+  std::vector<Frame> frames = {};  ///< The innermost frame comes first.
+  bool has_no_timeout = false;     ///< Whether the thread waits without a timeout.
 
-  /// If it waits for a mutex: the thread that holds it, by its place among the stacks.
+  /// If the thread waits for a mutex, the index of the mutex's owner in `Stacks::threads`.
   std::optional<std::size_t> waits_for = {};
 };
 
 /// The stacks of all threads of a program.
 struct Stacks {
-  std::vector<std::string> lines = {};    ///< An empty line ends each stack.
-  std::vector<ThreadStack> threads = {};  ///< Empty if the program's runtime has printed the lines.
+  std::vector<std::string> lines = {};    ///< The stacks as text. An empty line ends each stack.
+  std::vector<ThreadStack> threads = {};  ///< Empty if the program's own runtime printed `lines`.
 };
 
-/// What one process wrote in its last second, before any wrapper could change it.
+/// The output of one process in its last second, captured before a wrapper script could alter it.
 struct LastOutput {
   /// The lines of each thread. The thread that wrote last comes last.
   std::vector<std::vector<std::string>> threads = {};
 
-  /// The place of the thread that ended the process, if it wrote something right before.
+  /// The index in `threads` of the thread that ended the process, if that thread wrote just before the end.
   std::optional<std::size_t> ending_thread = {};
 
-  /// The lines of all threads, one thread after the other.
+  /// Returns the lines of all threads, one thread after the other.
   std::vector<std::string_view> lines() const;
 
-  /// The last line of the ending thread that is not empty. Empty if there is none.
+  /// Returns the last non-empty line of `ending_thread`, or an empty string if there is none.
   std::string_view last_line() const;
 };
 
@@ -65,30 +67,30 @@ struct ProcessExit {
     status,
     signal,
     hang,
-    breach,  ///< it broke the rules for its output, so it was killed
+    breach,  ///< Hearsay killed the process because its output violated the protocol.
   };
 
   Cause by;
-  std::string words;  ///< "exited with status 1"
-  int code = 0;       ///< the status or the signal
+  std::string words;  ///< A description such as "exited with status 1".
+  int code = 0;       ///< The exit status or the signal number.
 
-  bool is_panic = false;          ///< a panic or an uncaught exception has caused its status
-  std::vector<Frame> stack = {};  ///< the innermost frame first; only if the process was traced
+  bool is_panic = false;          ///< Whether a panic or an uncaught exception caused the exit status.
+  std::vector<Frame> stack = {};  ///< The stack, innermost frame first. Empty unless the process was traced.
 
-  std::shared_ptr<LastOutput> output = {};  ///< Null if it is not known which process wrote which line.
-  std::string program = {};                 ///< The path of the program, if it has exited.
-  bool is_deliberate = false;               ///< The program has asked its runtime for this exit.
+  std::shared_ptr<LastOutput> output = {};  ///< Null if log lines cannot be attributed to processes.
+  std::string program = {};                 ///< The path of the executable, if it exited by itself.
+  bool is_deliberate = false;               ///< Whether the program explicitly asked its runtime to exit.
 
-  /// From the status that `wait` gives.
+  /// Decodes a status from `wait`.
   static ProcessExit of_wait(int status);
 
   bool has_status(int status) const { return by == Cause::status && code == status; }
   bool has_signal(int signal) const { return by == Cause::signal && code == signal; }
 
-  /// A shell exits with 126 or 127 if it cannot start the command.
+  /// Whether the exit status is 126 or 127, with which a shell reports that it cannot start a command.
   bool could_not_start() const { return has_status(126) || has_status(127); }
 
-  /// Whether only a bug ends a process like this.
+  /// Whether the exit indicates a bug: a panic, a hang or a fatal signal.
   bool is_crash() const {
     return is_panic || by == Cause::hang ||
            (by == Cause::signal && std::ranges::contains(kFatalSignals, code));

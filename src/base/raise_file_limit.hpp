@@ -1,6 +1,6 @@
 #pragma once
 
-// The sockets of a cluster need more open files than a process gets by default.
+// Raises the limit on open files, because the sockets of a cluster exceed the usual default.
 
 #include <sys/resource.h>
 
@@ -9,7 +9,7 @@
 namespace hearsay {
 
 struct FileLimits {
-  rlimit original = {};  ///< Hearsay was started with this limit.
+  rlimit original = {};  ///< The limit with which Hearsay was started.
   rlim_t raised = 0;
 };
 

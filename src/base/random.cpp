@@ -12,7 +12,7 @@
 namespace hearsay {
 namespace {
 
-/// XXH64 of a single word. The library gives the same, but is made for long texts.
+/// Returns XXH64 of a single word. The library gives the same result, but is optimized for long inputs.
 std::uint64_t xxh64(std::uint64_t word, std::uint64_t seed) {
   constexpr std::uint64_t kPrimes[] = {0x9E3779B185EBCA87, 0xC2B2AE3D27D4EB4F, 0x165667B19E3779F9,
                                        0x85EBCA77C2B2AE63, 0x27D4EB2F165667C5};

@@ -15,18 +15,21 @@ namespace {
 using Table = RandomDuration::Table;
 using Ends = std::array<double, std::tuple_size_v<Table>>;
 
-// The first of the 52 bits of a double's mantissa name the cell, and the next kPlaceBits the place in it.
+// Of the 52 mantissa bits of a double, the top `kCellBits` select the cell, and the next `kPlaceBits` give
+// the position within the cell.
 constexpr unsigned kPlaceBits = 21;
 constexpr unsigned kCellShift = 52 - RandomDuration::kCellBits;
 constexpr unsigned kPlaceShift = kCellShift - kPlaceBits;
 constexpr std::uint64_t kFirstCell = std::bit_cast<std::uint64_t>(1.0) >> kCellShift;
 
-// Entries are in 1/256 microsecond, and their differences times 2^kPlaceBits must fit 63 bits.
+// Table entries are in units of 1/256 microsecond. They are clamped to `kBeyond`, so that the difference of
+// two entries times 2^`kPlaceBits` fits in 63 bits.
 constexpr unsigned kFractionBits = 8;
 constexpr Duration kBeyond = 2 * kHour;
 
-/// Computes `quantile(below, above)` at the ends of all cells: `below` and `above` are the probabilities on
-/// both sides of the end. Both are exact, because one of them is a small integer times a power of two.
+/// Evaluates `quantile(below, above)` at every cell boundary. `below` and `above` are the probability masses
+/// on either side of the boundary. Both are exact, because one of them is a small integer times a power of
+/// two.
 template <typename Quantile>
 Ends at_ends(Quantile quantile) {
   constexpr std::uint64_t kCells = std::uint64_t{1} << RandomDuration::kCellBits;
@@ -89,9 +92,9 @@ std::shared_ptr<const Table> make_table(const DurationModel& model) {
   return nullptr;
 }
 
-/// The quantile of a word, before bounds. 2 * tail + 1 is 2^33 times the probability of the word's tail. A
-/// double holds this number exactly: its exponent names the octave, and its mantissa begins with the cell and
-/// the place in the cell.
+/// Returns the quantile for a random word, before clamping. `2 * tail + 1` is 2^33 times the word's tail
+/// probability. A double holds this number exactly: its exponent selects the octave, and its mantissa gives
+/// the cell and the position within the cell.
 std::int64_t interpolated(const std::int64_t* table, std::uint32_t drawn) {
   const std::uint32_t upper = drawn >> 31;
   const std::uint32_t tail = drawn ^ (0 - upper);
@@ -102,7 +105,7 @@ std::int64_t interpolated(const std::int64_t* table, std::uint32_t drawn) {
   return (table[cell] + step + (1 << (kFractionBits - 1))) >> kFractionBits;
 }
 
-// A uniform random duration.
+// A uniform duration: one of `values` consecutive microsecond counts, starting at `min`.
 struct Uniform {
   std::uint32_t min;
   std::uint32_t values;
@@ -135,7 +138,7 @@ RandomDuration::RandomDuration(const DurationModel& model)
   max_ = bounded(~0U);
 }
 
-// The loops have no branches and use local variables, so that compilers can vectorise them.
+// The loops have no branches and use local variables, so that compilers can vectorize them.
 template <typename Wanted>
 void RandomDuration::add_where(Wanted wanted, std::span<const std::uint32_t> drawn,
                                std::span<std::uint32_t> onto) const {

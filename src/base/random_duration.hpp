@@ -1,6 +1,6 @@
 #pragma once
 
-// Random spans of time: how long a message travels, how long a fault holds it back.
+// Random durations, such as the latency of a message or the delay that a fault adds.
 
 #include <array>
 #include <cstdint>
@@ -24,18 +24,20 @@ struct DurationModel {
   enum class Shape { uniform, normal, lognormal, exponential, pareto };
 
   Shape shape = Shape::uniform;
-  Duration low = 0;     ///< the least duration; lower values are raised to it
-  Duration high = 0;    ///< the greatest duration; higher values are lowered to it; kNever: no bound
-  Duration mean = 0;    ///< before `low` and `high` apply; 0 < mean <= 1h; unused by uniform
-  Duration jitter = 0;  ///< the standard deviation; 0 < jitter <= 1h; unused by uniform and exponential
+  Duration low = 0;     ///< The minimum. Lower values are raised to it.
+  Duration high = 0;    ///< The maximum, or `kNever` for none. Higher values are lowered to it.
+  Duration mean = 0;    ///< The mean before clamping, in (0, 1h]. Unused by `uniform`.
+  Duration jitter = 0;  ///< The standard deviation, in (0, 1h]. Unused by `uniform` and `exponential`.
 
   friend bool operator==(const DurationModel&, const DurationModel&) = default;
 };
 
-/// Turns random words into the durations of a DurationModel, the same on every machine. A word u stands for
-/// the probability (u + 1/2) / 2^32. Its duration is the quantile of this probability, rounded to whole
-/// microseconds. Uniform durations are computed. All others are interpolated in a table. The table has
-/// equally many cells for every halving of the tail probability, so both tails are as exact as the middle.
+/// Maps random words to the durations of a `DurationModel`, identically on every machine.
+///
+/// This is inverse transform sampling. A word u stands for the probability (u + 1/2) / 2^32, and its duration
+/// is the quantile of that probability, rounded to whole microseconds. Uniform durations are computed
+/// directly. All others are interpolated in a table. The table has the same number of cells for every halving
+/// of the tail probability, so the tails are as accurate as the center.
 ///
 /// A value type; copies share the table. Threads may share it.
 class RandomDuration {
@@ -43,28 +45,30 @@ class RandomDuration {
   /// Allocates the table. No other function allocates memory.
   explicit RandomDuration(const DurationModel& model);
 
-  /// The least and the greatest duration that any word gives. Unless they are uniform, more than two hours is
-  /// given as two hours.
+  /// The minimum and maximum duration that any word gives. A distribution other than `uniform` is capped at
+  /// two hours.
   Duration min() const { return min_; }
   Duration max() const { return max_; }
 
   /// Whether all words give the same duration, so that none needs to be drawn.
   bool constant() const { return min_ == max_; }
 
-  /// Adds to onto[i] the duration of drawn[i], in microseconds. Both columns have the same length. If
-  /// constant(), `drawn` is not read. Sums must fit 32 bits, so max() must be at most one hour.
+  /// Adds the duration for `drawn[i]` to `onto[i]`, in microseconds. Both spans have the same length. If
+  /// `constant()` is true, `drawn` is not read. The sums must fit in 32 bits, so `max()` must be at most one
+  /// hour.
   void add(std::span<const std::uint32_t> drawn, std::span<std::uint32_t> onto) const;
 
-  /// The same, but only where marked[i] is 1. All other marks must be 0.
+  /// Like the other `add`, but only where `marked[i]` is 1. All other entries of `marked` must be 0.
   void add(std::span<const std::uint32_t> drawn, std::span<const std::uint8_t> marked,
            std::span<std::uint32_t> onto) const;
 
-  /// The duration of one word.
+  /// Returns the duration for one random word.
   Duration of(std::uint32_t drawn) const;
 
-  /// The ends of the cells of the table. The tail probability has 32 octaves, the rarest first, with
-  /// 2^kCellBits cells each. The lower half of the distribution comes first, then the upper half. 15 of 16
-  /// draws read only an eighth of the table, 4 KiB.
+  /// The layout of the table, which holds the quantiles at the boundaries of its cells. The lower half of the
+  /// distribution comes first, then the upper half. In each half, the tail probability is divided into 32
+  /// octaves, the rarest first, with 2^`kCellBits` cells each. 15 of 16 draws read only an eighth of the
+  /// table (4 KiB), which keeps it in the cache.
   static constexpr unsigned kCellBits = 6;
   static constexpr std::size_t kEndsOfHalf = (std::size_t{32} << kCellBits) + 1;
   using Table = std::array<std::int64_t, 2 * kEndsOfHalf>;
@@ -78,7 +82,7 @@ class RandomDuration {
 
   Duration min_;
   Duration max_;
-  std::shared_ptr<const Table> table_;  // null for uniform durations
+  std::shared_ptr<const Table> table_;  // Null for uniform durations.
 };
 
 }  // namespace hearsay

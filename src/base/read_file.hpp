@@ -7,14 +7,15 @@
 
 namespace hearsay {
 
-/// Returns the bytes of a file, or the first `max` of them. Throws CannotRun with the path and the cause.
+/// Returns the contents of a file, up to `max` bytes. On failure, throws `CannotRun` with the path and the
+/// cause.
 std::string read_file(const std::string& path, std::size_t max = std::string::npos);
 
-/// The same, but a failure sets `error` and returns "".
+/// Like the overload above, but a failure sets `error` and returns "".
 std::string read_file(const std::string& path, std::error_code& error, std::size_t max = std::string::npos);
 
-/// Says why a file must not be opened, since a pipe or a device may never end. Returns nothing for a regular
-/// file.
+/// Returns why `path` should not be read, or nothing if it is a regular file. Pipes and devices are rejected,
+/// because reading them may never end.
 std::optional<std::string> why_not_readable(const std::string& path);
 
 }  // namespace hearsay

@@ -22,9 +22,9 @@ namespace fs = std::filesystem;
 
 std::error_code last_error() { return {errno, std::generic_category()}; }
 
-/// Follows symbolic links to their end, even if there is no file.
+/// Returns the final target of a chain of symbolic links, even if that target does not exist.
 fs::path end_of_links(fs::path path) {
-  constexpr int kMaxLinks = 40;  // as the kernel has it
+  constexpr int kMaxLinks = 40;  // The same limit as in the kernel.
   std::error_code error;
   for (int links = 0; links < kMaxLinks && fs::is_symlink(path, error); ++links)
     path = path.parent_path() / fs::read_symlink(path, error);
@@ -40,11 +40,12 @@ bool write_all(int descriptor, std::string_view text) {
   return true;
 }
 
-/// A new file that replaces another one when it is complete, and is removed otherwise. If the file system
-/// allows it, the new file has no name until then. So nothing is left of it even if this program is killed.
+/// A temporary file that is renamed over the target once it is complete, and removed otherwise. Where
+/// `O_TMPFILE` is supported, the file has no name until then, so nothing is left behind even if Hearsay is
+/// killed.
 class Replacement {
  public:
-  /// A symbolic link stays a link: the file that it leads to is replaced.
+  /// If `path` is a symbolic link, its target is replaced, and the link stays.
   explicit Replacement(const std::string& path) : target_(end_of_links(path)) {
     if (target_.has_parent_path()) directory_ = target_.parent_path();
     if (access(kDescriptors, X_OK) == 0) descriptor_ = open(directory_.c_str(), O_TMPFILE | kHow, kMode);
@@ -62,10 +63,10 @@ class Replacement {
   Replacement(const Replacement&) = delete;
   Replacement& operator=(const Replacement&) = delete;
 
-  /// Why the new file could not be made; empty: it was made.
+  /// The error from creating the temporary file, if any.
   std::error_code error() const { return error_; }
 
-  /// Writes `text` and replaces the old file. Returns false and sets errno if the old file stays.
+  /// Writes `text`, and replaces the old file. On failure, returns false and sets `errno`.
   bool take(std::string_view text) {
     struct stat old = {};
     const bool is_new = stat(target_.c_str(), &old) != 0;
@@ -78,12 +79,14 @@ class Replacement {
   }
 
  private:
-  /// Only root may set the owner, but each member may set the group.
+  /// Restores the owner and group of the old file. Only root may set the owner, so this falls back to the
+  /// group alone.
   void keep_owner(const struct stat& old) const {
     if (fchown(descriptor_, old.st_uid, old.st_gid) != 0)
       std::ignore = fchown(descriptor_, static_cast<uid_t>(-1), old.st_gid);
   }
 
+  // Links the temporary file into the directory if it has no name yet. Returns whether it has one now.
   bool has_name() {
     if (!name_.empty()) return true;
     const std::string unnamed = fmt::format("{}/{}", kDescriptors, descriptor_);
@@ -92,7 +95,8 @@ class Replacement {
     });
   }
 
-  /// Gives the new file the first free name. Returns false and sets errno if `make` fails.
+  /// Calls `make` with candidate names until one is unused. Returns false and sets `errno` on any other
+  /// failure.
   template <typename Make>
   bool give_name(const Make& make) {
     constexpr int kMaxTries = 1000;
@@ -113,18 +117,19 @@ class Replacement {
 
   fs::path target_;
   fs::path directory_ = ".";
-  std::string name_;  // empty: it has none
+  std::string name_;  // The temporary path. Empty while the file has no name.
   std::error_code error_;
   int descriptor_ = -1;
 };
 
-/// A file that is mounted into a container, or is in another user's folder, can be written but not replaced.
+/// Whether to overwrite the file in place after replacing it failed with `of_replacing`. A file that is
+/// mounted into a container, or is in another user's directory, may be writable but not replaceable.
 bool allows_overwriting(const std::string& path, std::error_code of_replacing) {
   return std::ranges::contains(std::array{EBUSY, EACCES, EPERM, EROFS}, of_replacing.value()) &&
          access(path.c_str(), W_OK) == 0;
 }
 
-/// Reserves the space first, so that a full disk leaves the old text.
+/// Overwrites a file in place. Reserves the space first, so that a full disk leaves the old contents intact.
 std::error_code overwrite(const std::string& path, std::string_view text) {
   const int descriptor = open(path.c_str(), O_WRONLY | O_CLOEXEC);
   if (descriptor < 0) return last_error();

@@ -7,16 +7,16 @@
 
 namespace hearsay {
 
-/// Replaces the file at `path`. Whatever happens, the file has either all of the old text or all of the new
-/// text. Only a file that can be written but not replaced, such as a mount point, is overwritten in place. A
-/// symbolic link stays a link, and the file keeps its mode. The error says why the file cannot be written.
+/// Atomically replaces the contents of the file at `path`, or returns why it cannot be written. A symbolic
+/// link stays a link, and the file keeps its mode. A file that is writable but cannot be replaced, such as a
+/// mount point, is overwritten in place, which is not atomic.
 std::expected<void, std::string> replace_file(const std::string& path, std::string_view text);
 
-/// Why `replace_file` could not write a file there, or nothing if it could. Nothing is changed.
+/// Returns why `replace_file` would fail for `path`, or nothing if it would succeed. Changes no file.
 std::optional<std::string> why_not_replaceable(const std::string& path);
 
-/// Locks the folder of a file while that file is read and replaced. It follows symbolic links. The lock ends
-/// with the process.
+/// Holds an exclusive `flock` on the directory of a file, so that only one process at a time reads and
+/// replaces that file. Symbolic links are followed. The lock is also released if the process dies.
 class DirectoryLock {
  public:
   explicit DirectoryLock(const std::string& path);

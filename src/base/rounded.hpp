@@ -1,6 +1,6 @@
 #pragma once
 
-// Measured metrics as people read them. JSON, CSV and scenarios keep all digits.
+// Rounds measured values for human readers. JSON, CSV and scenario files keep all digits.
 
 #include <string>
 
@@ -8,16 +8,17 @@
 
 namespace hearsay {
 
-/// Three significant digits, but all digits before the point: "0.125", "14.1", "303", "15154".
+/// Rounds to three significant digits, but keeps all digits before the point: "0.125", "14.1", "303",
+/// "15154".
 std::string rounded_number(double number);
 
-/// The span that `rounded_duration` shows.
+/// Returns the rounded value that `rounded_duration` prints.
 Duration rounded_span(Duration span);
 
-/// The same for a span, which is not negative: "120us", "353ms", "2s", "3.11s", "1235s".
+/// Rounds a non-negative duration as `rounded_number` does: "120us", "353ms", "2s", "3.11s", "1235s".
 std::string rounded_duration(Duration span);
 
-/// The same, but with all digits if the rounded span would reach, leave or cross `bound`.
+/// Like `rounded_duration`, but keeps all digits if rounding would change how `span` compares to `bound`.
 std::string rounded_beside(Duration bound, Duration span);
 
 }  // namespace hearsay

@@ -1,6 +1,7 @@
 #pragma once
 
-// When the clients of one run wrote. Another run can follow it, so that the two differ only in their faults.
+// The times of the client writes and rounds of one run. Another run can follow this schedule, so that the two
+// runs differ only in their faults.
 
 #include <vector>
 
@@ -15,9 +16,10 @@ struct Schedule {
     NodeId node;
   };
 
-  std::vector<Write> writes = {};  ///< These are in the order of their versions.
-  std::vector<Tick> rounds = {};   ///< Each round after the first began at one of these times.
-  bool is_aimed = false;           ///< A fault may have aimed at a write, so the writes had no jitter.
+  std::vector<Write> writes = {};  ///< The writes, in the order of their versions.
+  std::vector<Tick> rounds = {};   ///< The start time of each round after the first.
+  /// Whether the writes had no jitter, because a fault may have been timed to hit a particular write.
+  bool is_aimed = false;
 };
 
 }  // namespace hearsay

@@ -25,10 +25,11 @@
 namespace hearsay {
 namespace {
 
-constexpr std::size_t kShortSecret = 6;  // Up to this length, a secret may be part of another word by chance.
-constexpr std::size_t kLongPiece = 12;   // A piece of this length reveals too much of a secret.
+constexpr std::size_t kShortSecret = 6;  // Up to this length, a secret may occur in another word by chance.
+constexpr std::size_t kLongPiece = 12;   // A fragment of this length reveals too much of a secret.
 
-/// The length from which a piece at the edge of a line or packet is masked. One of two pieces reaches it.
+/// Returns the minimum length at which a fragment of `secret` is masked at the edge of a line or packet. If a
+/// long secret is split in two, at least one fragment has this length.
 std::size_t min_piece_of(std::string_view secret) {
   return secret.size() <= kShortSecret ? secret.size() : std::min(secret.size() + 1, kLongPiece) / 2;
 }
@@ -37,7 +38,8 @@ unsigned char byte_at(std::string_view text, std::size_t at) {
   return at < text.size() ? static_cast<unsigned char>(text[at]) : 0;
 }
 
-/// Returns the Base64 digits that depend only on `secret`, if `offset` other bytes precede it.
+/// Returns the Base64 digits that depend only on `secret`, if `offset` other bytes precede it in the encoded
+/// data. `last_digits` are the last two digits of the alphabet.
 std::string base64_at_offset(std::string_view secret, std::size_t offset, std::string_view last_digits) {
   const std::string digits =
       std::string("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789").append(last_digits);
@@ -75,7 +77,7 @@ std::string pattern_of_unit(std::string_view unit) {
 std::unique_ptr<const RE2> compiled_for_bytes(const std::string& pattern) {
   RE2::Options options(RE2::Latin1);
   options.set_longest_match(true);
-  options.set_max_mem(std::int64_t{512} << 20);  // This is only a limit. A secret file may have 1 MiB.
+  options.set_max_mem(std::int64_t{512} << 20);  // Only an upper limit. A secret file may have 1 MiB.
   auto compiled = std::make_unique<const RE2>(pattern, options);
   HEARSAY_CHECK(compiled->ok(), "the pattern of the secrets compiles");
   return compiled;
@@ -105,7 +107,7 @@ bool is_own_word(std::string_view word) {
             if (header.p_type == PT_LOAD && (header.p_flags & (PF_R | PF_W)) == PF_R)
               static_cast<std::vector<std::string_view>*>(found)->emplace_back(
                   std::bit_cast<const char*>(program->dlpi_addr + header.p_vaddr), header.p_filesz);
-          return 1;  // The executable comes first; shared libraries do not count.
+          return 1;  // Stops after the executable, which precedes the shared libraries.
         },
         &all);
     return all;
@@ -123,13 +125,14 @@ bool is_own_word(std::string_view word) {
   return false;
 }
 
-/// Whether a match in a report may be Hearsay's own text: words and figures, or the path of a file or a part
-/// of it.
+/// Whether the match at `begin`..`end` in a report may be text that Hearsay generated itself: its own words,
+/// a number, or part of an existing file's path.
 bool is_own_text(std::string_view text, std::size_t begin, std::size_t end) {
   static const RE2 figure(R"(\d{1,5}(?:\.\d+)?[a-z%]{0,2})");
   static const RE2 plain(R"([\w.:/=-]+)");
   static const RE2 number(R"([\d.]+)");
-  static const RE2 assignment(  // Only a user writes "--password word", "TOKEN=word" or "://me:word".
+  // Matches what precedes a user's secret in "--password word", "TOKEN=word" or "://me:word".
+  static const RE2 assignment(
       R"((?i)(?:(?:(?:^|\s)-[\w-]*(?:pass\w*|token|secret|auth|key) |(?:pass\w*|token|secret|auth|key)=)["']?|://\w*:)$)",
       RE2::Latin1);
   const std::string_view match = text.substr(begin, end - begin);
@@ -160,7 +163,7 @@ struct SecretSpan {
   friend auto operator<=>(const SecretSpan&, const SecretSpan&) = default;
 };
 
-/// Appends `text` with stars in place of the spans, which must be sorted. Overlapping spans become one.
+/// Appends `text` with stars in place of the spans, which must be sorted. Overlapping spans are merged.
 void append_masked(std::string& masked, std::string_view text, const std::vector<SecretSpan>& spans) {
   std::size_t done = 0;
   for (const auto& [begin, end] : spans) {
@@ -173,7 +176,7 @@ void append_masked(std::string& masked, std::string_view text, const std::vector
 struct SecretRegistry {
   std::mutex mutex;
   std::set<std::string> secrets;
-  std::optional<SecretMask> mask;  // built on first use
+  std::optional<SecretMask> mask;  // Built on first use.
 };
 
 SecretRegistry& secret_registry() {
@@ -183,21 +186,28 @@ SecretRegistry& secret_registry() {
 
 }  // namespace
 
-/// One regular expression finds the first bytes of all encodings in a single pass. Only at those places is
-/// the text compared with the encodings, which also measures how much of a truncated secret is there.
+/// The search index for all encodings of the secrets: verbatim, line by line, and in Base64.
+///
+/// One regular expression, `heads`, finds the first bytes of all encodings in a single pass. Only at those
+/// positions is the text compared with the encodings, which also measures how much of a truncated secret is
+/// present. `tails` finds the remainder of a secret at the start of a line or packet.
 struct SecretMask::Index {
   struct Tail {
     std::string_view encoding;
     std::size_t offset;
   };
 
-  std::map<std::string, bool, std::less<>> encodings;  // The value says whether a short one must be a word.
+  // The value says whether a short encoding matches only as a whole word.
+  std::map<std::string, bool, std::less<>> encodings;
   std::unique_ptr<const RE2> heads;
-  std::map<std::string_view, std::unique_ptr<const RE2>> escapes;  // by character
-  std::unordered_multimap<std::string_view, Tail> tails;           // by their first `kMinSecret` bytes
+  // For each character, the pattern of its escapes.
+  std::map<std::string_view, std::unique_ptr<const RE2>> escapes;
+  // Suffixes of encodings, by their first `kMinSecret` bytes.
+  std::unordered_multimap<std::string_view, Tail> tails;
 
   explicit Index(const std::set<std::string>& secrets) {
-    constexpr std::size_t kMaxTails = 4'096;  // A longer secret is a file, whose lines have their own tails.
+    // A longer secret is a file, whose lines are indexed separately.
+    constexpr std::size_t kMaxTails = 4'096;
     for (const std::string& secret : secrets) {
       for (const std::string_view last_digits : {"+/", "-_"})
         for (const std::size_t offset : {0U, 1U, 2U})
@@ -230,7 +240,8 @@ struct SecretMask::Index {
     heads = compiled_for_bytes(fmt::to_string(fmt::join(patterns, "|")));
   }
 
-  /// Returns how many bytes at the start of `text` spell how many bytes of `encoding`.
+  /// Matches the start of `text` against the start of `encoding`, and returns the number of matched bytes in
+  /// each. The two numbers differ if `text` has escapes.
   std::pair<std::size_t, std::size_t> common_prefix(std::string_view text, std::string_view encoding,
                                                     bool reads_escapes) const {
     std::size_t at = 0;
@@ -249,7 +260,7 @@ struct SecretMask::Index {
     return {at, matched};
   }
 
-  /// Adds the secrets and their prefixes that start at `begin`.
+  /// Adds the span of each secret, or truncated secret, that starts at `begin`.
   void add_heads(std::string_view text, std::size_t begin, Scope scope,
                  std::vector<SecretSpan>& spans) const {
     // An escape starts with punctuation, so leading letters and digits narrow the range of candidates.
@@ -271,7 +282,8 @@ struct SecretMask::Index {
       }
   }
 
-  /// Adds the piece of a secret that starts at `begin`, if the previous line or packet had its beginning.
+  /// Adds the span of a secret's remainder at `begin`, in case the secret began in the previous line or
+  /// packet.
   void add_tails(std::string_view text, std::size_t begin, std::vector<SecretSpan>& spans) const {
     for (auto [each, last] = tails.equal_range(text.substr(begin, kMinSecret)); each != last; ++each) {
       const std::string_view tail = each->second.encoding.substr(each->second.offset);
@@ -338,7 +350,7 @@ std::string SecretMask::json(std::string_view json, Scope scope,
     if (content.size() < kMinSecret || !selects(is_key ? "" : key)) continue;
     std::vector<SecretSpan> spans = index_->spans_in(content, scope);
     std::size_t at = first;
-    for (auto& [begin, end] : spans) {  // A span must not split an escape.
+    for (auto& [begin, end] : spans) {  // Widens each span to whole escape sequences.
       while (after_character(at) <= first + begin) at = after_character(at);
       std::size_t last = at;
       while (last < first + end) last = after_character(last);

@@ -24,17 +24,19 @@ namespace hearsay {
 /// The minimum length of a secret, in bytes.
 inline constexpr std::size_t kMinSecret = 4;
 
-/// Finds each secret, each of its lines and its Base64. Any character may be escaped as in JSON, TOML, XML,
-/// CSV, Markdown, a URL or a shell. A short secret must be a whole word or number. A long one is also found
-/// if the end of a line or packet cuts it. Cheap to copy; threads may share it.
+/// Finds and masks secrets in text. It matches each secret, each line of a secret, and its Base64 encoding.
+/// Any character may be escaped as in JSON, TOML, XML, CSV, Markdown, a URL or a shell. A short secret
+/// matches only as a whole word or number. A long one also matches if it is split at the end of a line or
+/// packet. Cheap to copy; threads may share it.
 class SecretMask {
  public:
   static constexpr std::string_view kStars = "***";
 
   enum class Scope : std::uint8_t {
-    data,    ///< Text from a node.
-    name,    ///< Text that is compared, such as a signature. Short pieces of a secret stay.
-    report,  ///< Text that contains Hearsay's own words. Those stay, as do numbers and paths of files.
+    data,  ///< Output of a node. Fragments of secrets are masked, too.
+    name,  ///< Text that is compared, such as a signature. Short fragments of a secret are kept.
+    /// A finished report. Hearsay's own words, numbers and file paths are kept, even if they match a secret.
+    report,
   };
 
   SecretMask() = default;
@@ -47,8 +49,9 @@ class SecretMask {
   /// Replaces each byte of a secret with a star, so the length does not change.
   std::string bytes(std::string_view bytes) const;
 
-  /// Masks the strings in JSON or JSON Lines, and keeps it valid. `selects` gets the most recent key for a
-  /// value, and "" for a key.
+  /// Masks the strings in JSON or JSON Lines, and keeps the text valid. A string is masked only if `selects`
+  /// returns true. Its argument is the most recent key if the string is a value, and "" if the string is a
+  /// key.
   std::string json(std::string_view json, Scope scope,
                    const std::function<bool(std::string_view key)>& selects) const;
 
@@ -57,7 +60,7 @@ class SecretMask {
   std::shared_ptr<const Index> index_;
 };
 
-/// Adds to the secrets of this process. Thread-safe, like the functions below.
+/// Adds `secrets` to the process-wide registry. Thread-safe, like the functions below.
 void register_secrets(const std::vector<std::string>& secrets);
 
 std::set<std::string> registered_secrets();

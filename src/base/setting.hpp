@@ -5,7 +5,7 @@
 
 namespace hearsay {
 
-/// A key of the scenario, and the value that it has: "gossip.fanout", "4".
+/// A scenario key and its value, such as "gossip.fanout" and "4".
 struct Setting {
   std::string key;
   std::string value;

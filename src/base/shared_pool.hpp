@@ -7,11 +7,12 @@
 
 namespace hearsay {
 
-/// Keeps things that several users share. Each thing has a number, and is kept as long as it has users.
+/// A pool of reference-counted objects with integer handles. The slot of an object is reused after its last
+/// reference is dropped.
 template <typename Thing>
 class SharedPool {
  public:
-  /// Keeps a thing for one user, and returns its number.
+  /// Stores `thing` with one reference, and returns its handle.
   ContentId keep(Thing&& thing) {
     if (free_.empty()) {
       free_.push_back(static_cast<ContentId>(places_.size()));
@@ -24,9 +25,11 @@ class SharedPool {
     return number;
   }
 
+  /// Adds a reference.
   void use(ContentId number) { ++places_[number].users; }
 
-  /// Returns whether this was the last user. The thing stays valid until the next call of `keep`.
+  /// Releases a reference, and returns whether it was the last. The object stays valid until the next call of
+  /// `keep`.
   bool drop(ContentId number) {
     if (--places_[number].users != 0) return false;
     free_.push_back(number);

@@ -216,7 +216,8 @@ bool ShellQuoting::opens_expansion(char letter, char before) {
 }
 
 void ShellQuoting::pass_in_command(char letter, char before) {
-  if (word_ == "$" && is_one_of(before, "(`")) word_.clear();  // the first word of an inner command
+  // A command substitution has just begun, so this character starts its first word.
+  if (word_ == "$" && is_one_of(before, "(`")) word_.clear();
   if (letter == '#' && word_.empty()) return open_.push_back(Within::comment);
   if (!is_one_of(letter, kBetweenWords)) return word_.push_back(letter);
   end_word();
@@ -224,7 +225,7 @@ void ShellQuoting::pass_in_command(char letter, char before) {
   if (letter == '(') open_.push_back(Within::parentheses);
   if (letter == ')' && within() == Within::parentheses) {
     open_.pop_back();
-    word_ = "$";  // a word may go on
+    word_ = "$";  // The enclosing word may continue after the ")".
   }
 }
 
@@ -262,7 +263,7 @@ std::string ShellQuoting::as_text(const std::string& value) {
   if (std::exchange(last_, 0) == '\\' && text != value)
     text.insert(0, within() == Within::double_quotes ? "\\" : "\n");
   word_ += '$';
-  // Between backquotes, the shell takes away one level of backslashes.
+  // Between backquotes, the shell removes one level of backslashes.
   for (const Within each : open_)
     if (each == Within::backquotes) text = with_backslashes(text, "`\\");
   return text;

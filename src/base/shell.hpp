@@ -20,27 +20,28 @@ namespace hearsay {
 inline constexpr std::string_view kShellOperators = ";&|<>()\n";
 
 struct ShellWord {
-  std::string text;   ///< The text has no quotes.
-  std::size_t begin;  ///< The word begins here in the command, with its quotes.
+  std::string text;   ///< The word with its quotes removed.
+  std::size_t begin;  ///< The offset of the word in the command, including its quotes.
   std::size_t end;
-  bool sets_variable = false;  ///< The word has the form NAME=VALUE.
-  bool is_plain = true;        ///< A shell would pass the text on as it is.
-  std::vector<std::pair<std::size_t, std::size_t>> quoted =
-      {};  ///< Each part in quotes begins and ends here.
+  bool sets_variable = false;  ///< Whether the word has the form NAME=VALUE.
+  bool is_plain = true;        ///< Whether a shell would pass `text` on without any expansion.
+  /// The begin and end offsets in the command of each quoted part, excluding the quotes.
+  std::vector<std::pair<std::size_t, std::size_t>> quoted = {};
 };
 
+/// The words between two operators of a shell command.
 struct SimpleCommand {
-  std::string before;  ///< These operators stand before it, such as "&& " or "> ".
+  std::string before;  ///< The operators that precede the words, such as "&& " or "> ".
   std::vector<ShellWord> words;
 };
 
-/// Cuts a command at the operators of the shell. Each part has at least one word.
+/// Splits a command at the shell's operators. Each part has at least one word.
 std::vector<SimpleCommand> simple_commands_in(std::string_view command);
 
-/// Returns the program with which a command begins, and its arguments. It skips the words that set variables.
+/// Returns the first program of a command and its arguments, without leading variable assignments.
 std::vector<ShellWord> leading_words(std::string_view command);
 
-/// Returns the words of a command, or nothing if it has more than words and quotes.
+/// Returns the words of a command, or nothing if it uses any shell syntax other than quotes.
 std::optional<std::vector<std::string>> plain_words(std::string_view command);
 
 /// Returns all words of a command. A quoted word may itself be a command, as after `sh -c`, so it is followed
@@ -64,19 +65,20 @@ std::string_view last_command_in(std::string_view prefix);
 /// Whether `word` is a reserved word that is followed by a command, such as `then`.
 bool precedes_command(std::string_view word);
 
-/// Whether a text begins with NAME=.
+/// Whether `text` begins with NAME=.
 bool sets_variable(std::string_view text);
 
-/// Returns each path at which a shell with this PATH looks for a program, in its order.
+/// Returns the paths at which a shell looks for the program `name`, in order. `path` is the value of `PATH`.
 std::vector<std::string> paths_of_program(const std::string& name, std::string_view path);
 
-/// Follows a command of one line as a POSIX shell reads it, so that a value can be added at any place and
-/// stays text.
+/// Tracks the POSIX quoting context of a one-line command while it is assembled, so that a value can be
+/// inserted at any position without being interpreted by the shell.
 class ShellQuoting {
  public:
+  /// Updates the context for the next character of the command.
   void pass(char letter);
 
-  /// What to add to the command for a value.
+  /// Returns `value`, quoted for the current context so that the shell reads it literally.
   std::string as_text(const std::string& value);
 
  private:
@@ -84,10 +86,10 @@ class ShellQuoting {
     command,
     parentheses,
     backquotes,
-    cases,  ///< where ")" ends a pattern
+    cases,  ///< Between `case` and `esac`, where ")" ends a pattern.
     single_quotes,
     double_quotes,
-    braces,  ///< ${…}
+    braces,  ///< Inside ${…}.
     quoted_braces,
     arithmetic,
     comment
@@ -99,8 +101,8 @@ class ShellQuoting {
   void end_word();
   std::string quoted(const std::string& value) const;
 
-  std::vector<Within> open_;  // the innermost last
-  char last_ = 0;             // 0: it was escaped, or ended a value
+  std::vector<Within> open_;  // The stack of open contexts, innermost last.
+  char last_ = 0;  // The previous character. 0 if it cannot affect the next one, such as after an escape.
   std::string word_;
   bool begins_command_ = true;
 };

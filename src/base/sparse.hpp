@@ -10,15 +10,15 @@
 
 namespace hearsay {
 
-/// A map from nodes to values, for when few nodes or none have a value. One bit for each node makes it cheap
-/// to ask whether the node has a value. The values are in a hash table with open addressing.
+/// A map from nodes to values, for the case that few nodes or none have a value. A bit set makes `has` cheap.
+/// The values are in a hash table with open addressing.
 template <typename T>
 class SparseNodeMap {
  public:
   explicit SparseNodeMap(NodeId nodes) : nodes_(nodes) {}
 
   T operator[](NodeId node) const { return has(node) ? table_[place_of(node)].value : T(); }
-  bool empty() const { return size_ == 0; }  ///< no node has a value
+  bool empty() const { return size_ == 0; }
   bool has(NodeId node) const { return !empty() && set_.test(node); }
 
   void put(NodeId node, T value) {
@@ -38,7 +38,7 @@ class SparseNodeMap {
   static constexpr NodeId kNobody = std::numeric_limits<NodeId>::max();
   static constexpr std::size_t kMin = 16;
 
-  /// The place of a node's entry, or the place to put it.
+  /// Returns the slot that holds the entry of `node`, or the empty slot where it belongs.
   std::size_t place_of(NodeId node) const {
     const std::size_t mask = table_.size() - 1;
     std::size_t index = node * std::uint64_t{0x9E3779B97F4A7C15} >> 32 & mask;
@@ -54,9 +54,9 @@ class SparseNodeMap {
   }
 
   NodeId nodes_;
-  BitSet set_;  // empty as long as no node has a value
+  BitSet set_;  // Not allocated until the first `put`.
   std::size_t size_ = 0;
-  std::vector<Entry> table_;  // its size is a power of two, or 0
+  std::vector<Entry> table_;  // Its size is a power of two, or 0.
 };
 
 }  // namespace hearsay

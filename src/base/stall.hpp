@@ -4,10 +4,10 @@
 
 namespace hearsay {
 
-/// What a fault does to the threads of a program: some of their system calls begin late.
+/// The parameters of a fault that stalls the threads of a program by delaying some of their system calls.
 struct Stall {
-  double probability;  ///< for each call that moves bytes or connects
-  Duration longest;    ///< the delay is this, halved 0 to 11 times
+  double probability;  ///< The probability of a delay for each call that transfers bytes or connects.
+  Duration longest;    ///< The maximum delay. Each actual delay is this value, halved 0 to 11 times.
 
   friend bool operator==(const Stall&, const Stall&) = default;
 };

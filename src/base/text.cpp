@@ -16,7 +16,7 @@ namespace {
 constexpr std::size_t kMaxShown = 64;
 constexpr std::size_t kMaxCompared = 100;
 
-/// The first kMaxShown characters of `text`, and "…" if it has more.
+/// Returns the first `kMaxShown` characters of `text`, followed by "…" if it has more.
 std::string cut_short(std::string_view text) {
   std::size_t end = 0;
   for (std::size_t shown = 0; end < text.size() && shown < kMaxShown; ++shown)
@@ -24,7 +24,8 @@ std::string cut_short(std::string_view text) {
   return std::string(text.substr(0, end)) + (end < text.size() ? "…" : "");
 }
 
-/// Optimal string alignment: insertions, deletions, replacements and swaps of neighbours.
+/// Returns the optimal string alignment distance, which counts insertions, deletions, replacements and swaps
+/// of adjacent letters.
 std::size_t edit_distance(std::string_view a, std::string_view b) {
   std::vector<std::size_t> before(b.size() + 1), last(b.size() + 1), row(b.size() + 1);
   std::iota(last.begin(), last.end(), std::size_t{0});

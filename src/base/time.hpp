@@ -1,20 +1,21 @@
 #pragma once
 
-// Time is an integer count of microseconds, everywhere: no rounding, no units to mix up.
+// All times and durations are integer microseconds, so there is no rounding and only one unit.
 
 #include <cstdint>
 #include <limits>
 
 namespace hearsay {
 
-/// An instant: microseconds since the run's time 0, when all nodes are ready.
+/// An instant, in microseconds since time 0 of the run, which is when all nodes are ready.
 using Tick = std::int64_t;
 
 /// A span of time in microseconds.
 using Duration = std::int64_t;
 
+/// Later than any real instant. It also stands for an infinite duration.
 inline constexpr Tick kNever = std::numeric_limits<Tick>::max();
-inline constexpr Tick kEver = std::numeric_limits<Tick>::min();  ///< before all instants
+inline constexpr Tick kEver = std::numeric_limits<Tick>::min();  ///< Earlier than any real instant.
 
 inline constexpr Duration kMicrosecond = 1;
 inline constexpr Duration kMillisecond = 1'000;
@@ -22,10 +23,10 @@ inline constexpr Duration kSecond = 1'000'000;
 inline constexpr Duration kMinute = 60 * kSecond;
 inline constexpr Duration kHour = 60 * kMinute;
 
-/// The longest span a scenario may name, so that sums of times cannot overflow.
+/// The longest duration that a scenario may specify, so that sums of times cannot overflow.
 inline constexpr Duration kLongest = 1'000 * kHour;
 
-/// Microseconds as milliseconds, for people and for the JSON.
+/// Converts a duration to milliseconds, for reports and JSON.
 constexpr double milliseconds(Duration span) { return static_cast<double>(span) / kMillisecond; }
 
 }  // namespace hearsay

@@ -14,7 +14,7 @@ namespace {
 struct TimeUnit {
   std::string_view name;
   Duration length;
-  std::string_view words;  ///< all that people write for it, each between spaces
+  std::string_view words;  ///< All accepted spellings, each surrounded by spaces.
 };
 
 constexpr std::array<TimeUnit, 5> kTimeUnits = {
@@ -24,7 +24,7 @@ constexpr std::array<TimeUnit, 5> kTimeUnits = {
      {"ms", kMillisecond, " ms msec msecs millis millisecond milliseconds "},
      {"us", kMicrosecond, " us \u00B5s \u03BCs usec microsecond microseconds "}}};
 
-/// The length of the unit that `word` names, in any case.
+/// Returns the length of the time unit that `word` names, ignoring case.
 std::optional<Duration> unit_named(std::string_view word) {
   const std::string wanted = ' ' + lower_case(word) + ' ';
   for (const TimeUnit& unit : kTimeUnits)
@@ -34,7 +34,8 @@ std::optional<Duration> unit_named(std::string_view word) {
 
 constexpr std::string_view kDigits = "0123456789";
 
-/// "12.50" as its whole and its fraction without trailing zeros; neither has a sign.
+/// The digits of an unsigned decimal number before and after its point, without trailing zeros: "12" and "5"
+/// for "12.50".
 struct Decimal {
   std::string_view whole;
   std::string_view fraction;
@@ -55,9 +56,9 @@ std::optional<Decimal> parse_decimal(std::string_view text) {
   return decimal;
 }
 
-/// The fraction of a unit, if it is a whole number of microseconds.
+/// Returns `unit` times 0.`fraction`, or nothing if that is not a whole number of microseconds.
 std::optional<Duration> fraction_of(Duration unit, std::string_view fraction) {
-  constexpr std::size_t kMaxDigits = 15;  // more cannot be exact, and would overflow
+  constexpr std::size_t kMaxDigits = 15;  // More digits cannot be exact, and would overflow.
   if (fraction.empty()) return 0;
   if (fraction.size() > kMaxDigits) return {};
   Duration divisor = 1;
@@ -73,7 +74,7 @@ std::optional<Duration> fraction_of(Duration unit, std::string_view fraction) {
   return exact ? std::optional(*numerator * unit / divisor) : std::nullopt;
 }
 
-/// `value` as a decimal number without trailing zeros.
+/// Formats `value` with at most `places` decimals, and without trailing zeros.
 std::string decimal_text(double value, int places) {
   std::string text = fmt::format("{:.{}f}", value, places);
   if (places > 0) text.erase(text.find_last_not_of('0') + 1);
@@ -87,7 +88,7 @@ std::string percent_text(double share, int significant_digits) {
   return decimal_text(percent, std::max(0, significant_digits - 1 - magnitude)) + "%";
 }
 
-/// "1.5" for 1500 of 1000.
+/// Returns `span / unit` as an exact decimal, such as "1.5" for 1500 / 1000.
 std::string quotient_text(Duration span, Duration unit) {
   std::string text = fmt::to_string(span / unit);
   Duration rest = span % unit;
@@ -96,14 +97,15 @@ std::string quotient_text(Duration span, Duration unit) {
   return text;
 }
 
-/// Removes the digits and points at the beginning of `text`, and the space after them. Returns the former.
+/// Removes the leading number and any whitespace after it from `text`, and returns the number.
 std::string_view take_number(std::string_view& text) {
   const std::string_view number = text.substr(0, text.find_first_not_of("0123456789."));
   text = after_space(text.substr(number.size()));
   return number;
 }
 
-/// So many of a unit, if that is a whole number of microseconds, and about kLongest at most.
+/// Returns the decimal `digits` times `unit`. Returns nothing if the result is not a whole number of
+/// microseconds, or if its integer part exceeds `kLongest`.
 std::optional<Duration> span_of_units(std::string_view digits, Duration unit) {
   const std::optional<Decimal> number = parse_decimal(digits);
   if (!number) return {};
@@ -135,7 +137,7 @@ std::optional<Duration> parse_duration(std::string_view text) {
 std::optional<double> parse_share(std::string_view text) {
   const std::string_view digits = take_number(text);
   if (!parse_decimal(digits) || (!text.empty() && text != "%")) return {};
-  // Shifting the text, not dividing the number, makes "0.1%" the very double that 0.001 is.
+  // Appending an exponent, instead of dividing by 100, makes "0.1%" exactly the same double as "0.001".
   const std::optional<double> share = parse_number<double>(std::string(digits) + (text.empty() ? "" : "e-2"));
   return share && *share <= 1 ? share : std::nullopt;
 }

@@ -1,7 +1,7 @@
 #pragma once
 
-// How durations, shares and rates are written. Shared by the scenario reader, the grammar of expectations and
-// the command line.
+// Parses and formats durations, shares (fractions from 0 to 1) and rates. The scenario reader, the
+// expectation parser and the command line all use this syntax.
 
 #include <charconv>
 #include <optional>
@@ -12,7 +12,7 @@
 
 namespace hearsay {
 
-/// The number that all of `text` is, as std::from_chars reads it. Nothing for any other text.
+/// Parses all of `text` with `std::from_chars`. Returns nothing on an error or if characters remain.
 template <typename Number>
 std::optional<Number> parse_number(std::string_view text) {
   Number number = 0;
@@ -20,28 +20,31 @@ std::optional<Number> parse_number(std::string_view text) {
   return error == std::errc{} && end == text.data() + text.size() ? std::optional(number) : std::nullopt;
 }
 
-/// "250us", "1.5s", "2m": a decimal number and a unit of us, ms, s, m, h; a whole number of microseconds
-/// from 0 to kLongest. Also as people type it: "1.5 sec", "2 Minutes", "1m30s". Nothing for any other text.
+/// Parses a decimal number with the unit us, ms, s, m or h, such as "250us" or "1.5s". Also accepts forms
+/// such as "1.5 sec", "2 Minutes" and "1m30s". Returns nothing unless the result is a whole number of
+/// microseconds from 0 to `kLongest`.
 std::optional<Duration> parse_duration(std::string_view text);
 
-/// "30%", "30 %", "0.3": from 0 to 1. Nothing for any other text.
+/// Parses a fraction from 0 to 1, such as "30%", "30 %" or "0.3". Returns nothing for any other text.
 std::optional<double> parse_share(std::string_view text);
 
-/// "2/s", "30/m", "5 / hour": a decimal number per unit of time. Returns the rate per second. Nothing
-/// for any other text.
+/// Parses a rate such as "2/s", "30/m" or "5 / hour", and returns it per second. Returns nothing for any
+/// other text.
 std::optional<double> parse_rate(std::string_view text);
 
-/// The exact text, in the largest unit that fits. Minutes and hours are only used for whole numbers: "1.5s",
-/// "250us", "90s", "2m", "0s". `span` is not negative.
+/// Formats a non-negative duration exactly, in the largest unit that fits: "1.5s", "250us", "90s", "2m",
+/// "0s". Minutes and hours are used only for whole numbers.
 std::string format_duration(Duration span);
 
-/// "30%", "0.1%": at most six significant digits.
+/// Formats a percentage with at most six significant digits: "30%", "0.1%".
 std::string format_share(double share);
 
-/// "29.94%", "0.00005%": at most four significant digits. Only 1 gives 100%.
+/// Formats a percentage with at most four significant digits: "29.94%", "0.00005%". Only exactly 1 gives
+/// "100%".
 std::string short_share(double share);
 
-/// "99.93%": to a hundredth of a point, for people. Only 1 gives 100%, and only 0 gives 0%.
+/// Formats a percentage with at most two decimals: "99.93%". Only exactly 1 gives "100%", and only exactly 0
+/// gives "0%".
 std::string rounded_share(double share);
 
 }  // namespace hearsay

@@ -1,8 +1,8 @@
 #pragma once
 
-// HEARSAY_WIDE, before a function: compile it twice, for processors with and without AVX2, and choose when
-// the program starts. For loops over columns of integers, which come out the same either way. (The choice is
-// made before sanitizers are ready, so with them there is only one version.)
+// `HEARSAY_WIDE` compiles the function that follows twice, with and without AVX2, and selects a version at
+// program start. Use it for loops over arrays of integers, whose results are the same either way. The
+// selection would run before the sanitizers are initialized, so sanitizer builds have only one version.
 
 #if defined(__x86_64__) && defined(__GNUC__) && !defined(__clang__) && !defined(__SANITIZE_ADDRESS__) && \
     !defined(__SANITIZE_THREAD__)

@@ -1,7 +1,7 @@
 #pragma once
 
-// What a version may carry: new values of keys. If two writes set the same key, the write with the greater
-// stamp wins on every node, in whatever order the node learns them.
+// The key-value updates that a version can carry. Conflicts are resolved by last-writer-wins: if two writes
+// set the same key, the one with the greater `Stamp` wins on every node, in whatever order they arrive.
 
 #include <compare>
 #include <cstdint>
@@ -14,7 +14,7 @@
 
 namespace hearsay {
 
-/// A key and its new value. No value: the key is deleted.
+/// A key and its new value. An entry without a value deletes the key.
 struct Entry {
   std::string key;
   std::optional<std::string> value = {};
@@ -22,9 +22,9 @@ struct Entry {
   friend bool operator==(const Entry&, const Entry&) = default;
 };
 
-/// When a version was written, by the hybrid logical clock of the node that wrote it. This clock is never
-/// behind the node's own clock, nor behind the stamps of the versions that the node held. If two stamps have
-/// the same time and count, the greater version number wins.
+/// The timestamp of a write, from the hybrid logical clock of the writing node. That clock is never behind
+/// the node's physical clock, nor behind the stamp of any version that the node holds. The version number,
+/// `name`, breaks ties.
 struct Stamp {
   Tick time = 0;
   std::uint32_t count = 0;
@@ -35,7 +35,7 @@ struct Stamp {
 
 struct Write {
   Stamp stamp = {};
-  std::vector<Entry> entries = {};  ///< at least one, and only one for each key
+  std::vector<Entry> entries = {};  ///< At least one entry, and at most one per key.
 
   friend bool operator==(const Write&, const Write&) = default;
 };
