@@ -7,7 +7,8 @@
 namespace hearsay::scenario {
 namespace {
 
-/// Of two groups, the one with the later name gives way. So no two wait for each other.
+/// Returns the selectors that each random group must avoid, by group name. Of two opposed random groups, only
+/// the one whose name sorts later avoids the other, so the dependencies have no cycle.
 std::map<std::string, std::vector<Avoided>> avoided_by_groups(const std::vector<PartitionSides>& opposites) {
   std::map<std::string, std::vector<Selector>> opposed;
   for (const auto& [a, b] : opposites) {

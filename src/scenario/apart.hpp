@@ -1,6 +1,7 @@
 #pragma once
 
-// The two sides of a partition share no node, and neither do two joins. So a random draw avoids its opposite.
+// Keeps random node selections disjoint where an overlap makes no sense: the two sides of a partition, and
+// the nodes of two join faults.
 
 #include <vector>
 
@@ -8,8 +9,8 @@
 
 namespace hearsay::scenario {
 
-/// Tells each random group, and each random join, which nodes to avoid. A group avoids them in all faults, so
-/// that it has the same nodes everywhere.
+/// Fills in `avoids` for each random group and each random join in `faults`. A group avoids the same nodes in
+/// every fault that names it, so that it has the same members everywhere.
 void keep_draws_apart(std::vector<Fault>& faults);
 
 }  // namespace hearsay::scenario

@@ -33,7 +33,8 @@ std::optional<Duration> sum_of_bound(std::string_view text) {
   return sum < kMillisecond ? std::nullopt : std::optional(sum);
 }
 
-/// Returns the text with the values of this run, and then with each choice of each knob that it has.
+/// Returns `text` with its placeholders filled in: first with `values`, and then once for each choice of each
+/// knob that it mentions.
 std::vector<std::string> fillings_of_bound(const std::string& text, const Values& values,
                                            const Table& knobs) {
   std::vector<std::string> all = {filled(text, {values})};

@@ -1,6 +1,6 @@
 #pragma once
 
-// A bound on time that may follow a value or a knob, such as "2 * {timeout}ms + 5s".
+// A time limit that may depend on [nodes.values] or [nodes.knobs], such as "2 * {timeout}ms + 5s".
 
 #include <string>
 
@@ -10,12 +10,12 @@
 namespace hearsay::scenario {
 
 struct Bound {
-  Duration time = 0;      ///< It holds for the values of this run.
-  std::string text = {};  ///< It is as the file has it.
+  Duration time = 0;      ///< The limit, evaluated with the values of this run.
+  std::string text = {};  ///< The expression as written. Empty for a plain duration.
 };
 
-/// Reads a sum of durations, each of which may have a whole factor. The bound must be valid for each choice
-/// of `knobs`.
+/// Returns the type for a sum of durations, each with an optional integer factor. The expression must be
+/// valid with `values`, and with each choice in `knobs`.
 ValueType<Bound> bound_with(const Values& values, const Table& knobs);
 
 }  // namespace hearsay::scenario

@@ -15,7 +15,7 @@ namespace {
 constexpr NodeId kUsualServers = 5;
 constexpr std::size_t kMaxGroups = 100;
 
-/// Why a group may not have this name; empty: it may.
+/// Returns why `name` is not a valid group name, or nothing if it is valid.
 std::optional<std::string_view> refusal_of(std::string_view name) {
   if (!is_name(name)) return "must have a name of 1 to 64 letters, digits, spaces, - and _, such as \"edge\"";
   if (name == "initiator") return "cannot be called \"initiator\": the initiator belongs to no group";
@@ -24,7 +24,8 @@ std::optional<std::string_view> refusal_of(std::string_view name) {
   return std::nullopt;
 }
 
-/// Adds a group without nodes if its nodes are wrong, so that no error is reported where it is named.
+/// Reads one entry of [cluster.groups]. If its selector is invalid, the group is still added, with no nodes,
+/// so that references to it cause no further errors.
 void read_group(Member& member, ClusterNames& members, std::vector<InputProblem>& problems) {
   const auto refuse = [&](const Location& where, std::string_view why) {
     problems.push_back({where, fmt::format("group {} in [cluster.groups] {}", quote(member.key), why)});

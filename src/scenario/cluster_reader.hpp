@@ -1,6 +1,6 @@
 #pragma once
 
-// From the table [cluster] to a Cluster.
+// Reads the table [cluster] into a `ClusterConfig`.
 
 #include <vector>
 
@@ -10,8 +10,8 @@
 
 namespace hearsay::scenario {
 
-/// Reads the table [cluster]. Adds what is wrong to `problems`, and what is known of the cluster to
-/// `members`.
+/// Reads [cluster]. Appends errors to `problems`, and stores the node count and the groups in `members`. If
+/// `of_servers` is true, the node count is optional.
 ClusterConfig read_cluster(Fields fields, ClusterNames& members, std::vector<InputProblem>& problems,
                            bool of_servers);
 

@@ -18,14 +18,14 @@ constexpr std::string_view kBlanks = " \t\r\n";
 
 using Names = std::vector<std::string_view>;
 
-/// A place in the text of an expectation, moving from left to right.
+/// The parser's position in the text of an expectation.
 class Cursor {
  public:
   Cursor(std::string_view text, const Location& where) : text_(text), where_(where) {}
 
   void skip_space() { at_ = std::min(text_.find_first_not_of(kBlanks, at_), text_.size()); }
 
-  /// The text up to the first of `stops`, without surrounding space. The cursor moves only to its start.
+  /// Skips whitespace, and returns the trimmed text up to the first of `stops` without consuming it.
   std::string_view until(std::string_view stops) {
     skip_space();
     return trimmed(text_.substr(at_, text_.find_first_of(stops, at_) - at_));
@@ -40,14 +40,14 @@ class Cursor {
     return true;
   }
 
-  /// Throws an InputError at the cursor's place.
+  /// Throws an `InputError` at the current position.
   [[noreturn]] void fail(const std::string& what) const {
     Location here = where_;
     for (const char letter : text_.substr(0, at_)) here.column += starts_character(letter) ? 1U : 0U;
     hearsay::fail(here, what);
   }
 
-  /// Throws an error that says what is allowed here.
+  /// Throws an `InputError` that says what is allowed at the current position.
   [[noreturn]] void expected(std::string_view allowed, std::string_view advice = "") {
     const std::string_view before = trimmed(text_.substr(0, at_));
     skip_space();
@@ -63,7 +63,7 @@ class Cursor {
 struct MetricName {
   std::string_view name;
   MetricId metric;
-  std::string_view example = {};  // the name with a field; empty: the metric has no fields
+  std::string_view example = {};  // The name with a sample field. Empty if there are no fields.
   std::string_view meaning = {};
   const MetricSpec* spec = nullptr;
 };
@@ -92,7 +92,7 @@ constexpr auto kMetrics = std::to_array<MetricName>({
      "for a map of built-in nodes, how long a node served an old value after a newer one was written"},
 });
 
-/// Those, and the metrics of checks.
+/// Returns `kMetrics`, followed by the metrics of checks.
 std::vector<MetricName> metrics_with(std::span<const MetricSpec* const> metrics) {
   std::vector<MetricName> all(kMetrics.begin(), kMetrics.end());
   for (const MetricSpec* metric_spec : metrics) {
@@ -109,7 +109,7 @@ constexpr std::array<std::string_view, 12> kFieldsOfMessages = {
 constexpr std::array<std::string_view, 2> kFieldsOfFaults = {"hit", "eligible"};
 constexpr std::array<std::string_view, 3> kFieldsOfStaleness = {"p50", "p99", "max"};
 
-/// Reads one of the `allowed` names and returns it. Errors call it a `kind`.
+/// Consumes and returns one of the `allowed` names. `kind` is the noun for errors, such as "metric".
 std::string_view take_name(Cursor& cursor, std::span<const std::string_view> allowed, std::string_view kind) {
   const Names known(allowed.begin(), allowed.end());
   const std::string_view word = cursor.until(". \t\r\n(<>=:{");
@@ -120,7 +120,7 @@ std::string_view take_name(Cursor& cursor, std::span<const std::string_view> all
   return word;
 }
 
-/// 0.99 for "p99". Nothing if the word is not a quantile.
+/// Returns 0.99 for "p99", or nothing if `word` is not a quantile.
 std::optional<double> parse_quantile(std::string_view word) {
   if (word.empty() || word.front() != 'p') return {};
   const std::optional<double> share = parse_share(std::string(word.substr(1)) + '%');
@@ -163,7 +163,8 @@ void read_within(Cursor& cursor, Condition& condition) {
   if (!cursor.take(")")) cursor.expected("a closing parenthesis");
 }
 
-/// Throws for a word such as "latency": the metric that it stands for also needs a field.
+/// Throws if the next word is a wrong name, such as "latency", for a metric that also needs a field. The
+/// error then suggests the name together with a field.
 void refuse_without_field(Cursor& cursor, const std::vector<MetricName>& metrics) {
   const std::string_view word = cursor.until(" \t\r\n(<>=");
   const Names known = names_of(metrics, &MetricName::name);
@@ -197,7 +198,7 @@ struct Sign {
   CompareOp comparison;
 };
 
-// The longer ones first, since ">=" starts with ">".
+// Longer operators come first, since ">=" starts with ">".
 constexpr std::array<Sign, 5> kSigns = {{{">=", CompareOp::at_least},
                                          {"<=", CompareOp::at_most},
                                          {"==", CompareOp::equal},
@@ -224,7 +225,7 @@ std::optional<double> parse_microseconds(std::string_view text) {
   return parse_duration(text).transform([](Duration span) { return static_cast<double>(span); });
 }
 
-/// What a bound is, and how errors speak of it.
+/// The parser for the right-hand side of a condition, and the description of its syntax for errors.
 struct BoundKind {
   std::optional<double> (*parse)(std::string_view text);
   std::string_view allowed;
@@ -243,7 +244,7 @@ BoundKind bound_kind(const Condition& condition) {
   return {parse_count, "a whole number such as 10"};
 }
 
-/// Refuses a rate of exactly 100 % or 0 %: no number of runs can prove it.
+/// Rejects a bound that demands a rate of exactly 100% or 0%, because no number of runs can prove it.
 void refuse_certainty(const Cursor& cursor, const Condition& condition, double bound) {
   if (condition.is_upper_bound() && bound == 0)
     cursor.fail("no number of versions can show a rate of 0%; write a rate above that, such as 1%");
@@ -288,7 +289,7 @@ Condition parse_condition(std::string_view text, const Location& where,
   Condition condition;
   read_metric(cursor, condition, faults, metrics_with(metrics));
   if (condition.metric == MetricId::converged) {
-    condition.comparison = CompareOp::equal;  // it holds if nodes differ in no key
+    condition.comparison = CompareOp::equal;  // `converged` holds if the number of differing keys is 0.
     if (!cursor.until("").empty()) cursor.expected("nothing more");
     return condition;
   }

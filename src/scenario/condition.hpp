@@ -1,6 +1,7 @@
 #pragma once
 
-// What an expectation demands, as a value. Only the reader sees its text.
+// The parsed form of an expectation, such as `commit_rate >= 99%`. No code outside the reader interprets the
+// text.
 
 #include <optional>
 #include <span>
@@ -15,19 +16,21 @@
 namespace hearsay::scenario {
 
 enum class MetricId {
-  commit_rate,     ///< share of versions that commit (`within` a time, if given): a rate
-  commit_latency,  ///< its pNN <= T is judged as the rate "at least NN % commit within T", its pNN >= T as
-                   ///< "at most NN % commit in less than T"; min and max are facts
+  commit_rate,  ///< The share of versions that commit, optionally `within` a time. Evaluated as a rate.
+  /// The time to commit. A quantile is evaluated as a rate: pNN <= T means "at least NN% commit within T",
+  /// and pNN >= T means "at most NN% commit in less than T". `min` and `max` are compared as observed.
+  commit_latency,
   lost,
   coverage,
-  messages,  ///< messages.sent, .delivered, … .per_version, .redundancy
-  fault,     ///< fault.NAME.hit, fault.NAME.eligible
-  recovery,  ///< from when the faults healed until every node that is up holds every version published before
-  converged,  ///< all nodes that are up serve the same values at the end; the metric counts the keys in which
-              ///< they differ
-  staleness,  ///< how long nodes went on serving values after newer ones were written: p50, p99 or max
-  of_check,   ///< of a check of programs
-  signature,  ///< It is 1 if some finding has the signature in `field`.
+  messages,  ///< messages.sent, messages.delivered, messages.per_version and so on.
+  fault,     ///< fault.NAME.hit or fault.NAME.eligible.
+  /// The time from the end of the faults until every node that is up holds every version published before
+  /// then.
+  recovery,
+  converged,  ///< The number of keys on which the nodes that are up still differ at the end.
+  staleness,  ///< How long nodes kept serving a value after a newer one was written: p50, p99 or max.
+  of_check,   ///< A metric that a check declares. See `Condition::spec`.
+  signature,  ///< 1 if some finding has the signature in `Condition::field`, and otherwise 0.
 };
 
 enum class CompareOp { at_least, at_most, above, below, equal };
@@ -35,13 +38,14 @@ enum class CompareOp { at_least, at_most, above, below, equal };
 /// A condition on the outcome, read from a text such as `commit_rate(within = "5s") >= 99%`.
 struct Condition {
   MetricId metric = MetricId::lost;
-  std::string field;                 ///< "p99", "min", "max" of times; "sent" … of messages; "hit" of faults
-  std::string fault;                 ///< the name, for MetricId::fault
-  const MetricSpec* spec = nullptr;  ///< for MetricId::of_check, and for a metric that a check measures
-  double quantile = 0;               ///< 0.99 for p99; 0: no quantile
+  /// The part after the dot, such as "p99", "max", "sent" or "hit". For `MetricId::signature`, the signature.
+  std::string field;
+  std::string fault;                 ///< The fault's name, for `MetricId::fault`.
+  const MetricSpec* spec = nullptr;  ///< The declaration, if a check measures the metric. Otherwise null.
+  double quantile = 0;               ///< 0.99 for p99. 0 if the field is not a quantile.
   std::optional<Duration> within;
   CompareOp comparison = CompareOp::at_least;
-  double bound = 0;  ///< shares as 0..1, durations in microseconds, counts as they are
+  double bound = 0;  ///< A share from 0 to 1, a duration in microseconds, or a count.
 
   /// Whether the metric is a duration.
   bool is_time() const {
@@ -55,20 +59,21 @@ struct Condition {
   /// Whether the metric is a ratio of messages, and not a count.
   bool is_ratio() const { return field == "per_version" || field == "redundancy"; }
 
-  /// Whether it is judged statistically, as a rate. All other conditions are judged as observed.
+  /// Whether the condition is evaluated statistically, as a rate. All other conditions compare the observed
+  /// value directly.
   bool is_rate() const { return metric == MetricId::commit_rate || quantile > 0; }
 
-  /// Whether the comparison is > or >=, and whether it is < or <=.
+  /// A lower bound uses > or >=, and an upper bound uses < or <=.
   bool is_lower_bound() const { return comparison == CompareOp::at_least || comparison == CompareOp::above; }
   bool is_upper_bound() const { return comparison == CompareOp::at_most || comparison == CompareOp::below; }
 
-  /// Whether this value of the metric meets the bound.
+  /// Whether the value `observed` meets the bound.
   bool holds(double observed) const;
 };
 
-/// Reads the text of an expectation. `where` is the place of its first character. Throws an InputError that
-/// has the place of the wrong character, and says what is allowed there. Rates do not take ==. `faults`
-/// are the names allowed in fault.NAME, and `metrics` those of the checks.
+/// Parses the text of an expectation, whose first character is at `where`. `faults` are the names allowed in
+/// fault.NAME, and `metrics` are those that checks declare. Rates do not allow ==. Throws an `InputError`
+/// that points at the offending character, and says what is allowed there.
 Condition parse_condition(std::string_view text, const Location& where,
                           const std::vector<std::string>& faults,
                           std::span<const MetricSpec* const> metrics = {});
@@ -78,7 +83,8 @@ struct ListedMetric {
   std::string meaning;
 };
 
-/// Returns the metrics that belong to no check. The meaning of each names its fields.
+/// Returns the built-in metrics for `hearsay list`, without those of checks. Each `meaning` lists the
+/// metric's fields.
 std::vector<ListedMetric> listed_metrics();
 
 }  // namespace hearsay::scenario

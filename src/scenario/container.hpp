@@ -1,6 +1,6 @@
 #pragma once
 
-// How a node runs in a container image.
+// The settings of a node that runs in a container image, from [nodes.container].
 
 #include <cstdint>
 #include <map>
@@ -13,36 +13,36 @@
 
 namespace hearsay::scenario {
 
-/// A node with an image has this command unless the description gives another one. It stands for the
-/// arguments of the container.
+/// The default `command` of a node with an image. It expands to the container's arguments.
 inline constexpr std::string_view kOwnArguments = R"("$@")";
 
-/// The invariant of this name also tells when a container is first ready.
+/// The name of the invariant that also determines when a container first becomes ready.
 inline constexpr std::string_view kHealthcheck = "healthcheck";
 
-/// A volume. Unless it has `from` or `text`, it begins with the files that the image has there.
+/// A volume or file that is mounted into a container. Without `from` or `text`, it starts with the files that
+/// the image has at `path`.
 struct Mount {
   std::string path = {};
-  std::string from = {};                 ///< It begins as a copy of this real file or folder.
-  std::optional<std::string> text = {};  ///< It is a file with this text.
-  std::string shared = {};               ///< All mounts with this name show the same folder.
-  bool is_empty = false;                 ///< It begins without the files of the image.
-  bool is_temporary = false;             ///< It is empty at each start.
+  std::string from = {};                 ///< A host file or directory that is copied into the mount.
+  std::optional<std::string> text = {};  ///< The contents, if the mount is a single file.
+  std::string shared = {};               ///< If not empty, all mounts with this name share one directory.
+  bool is_empty = false;                 ///< Whether the mount starts without the image's files.
+  bool is_temporary = false;             ///< Whether the mount is emptied at each start, like a tmpfs.
   bool is_read_only = false;
-  bool is_secret = false;  ///< Summaries mask its text.
+  bool is_secret = false;  ///< Whether the contents are masked in reports.
 };
 
-/// What a container waits for before its first start.
+/// The state of another group that a container waits for before its first start.
 enum class Dependency : std::uint8_t { started, healthy, completed };
 
 /// How Docker or Podman builds an image.
 struct ImageBuild {
   std::string context = {};
-  std::string dockerfile = {};  ///< Its path begins at the context. If it is empty, the engine chooses.
-  std::optional<std::string> text = {};  ///< It takes the place of a Dockerfile.
+  std::string dockerfile = {};           ///< A path relative to `context`. Empty for the engine's default.
+  std::optional<std::string> text = {};  ///< The contents of an inline Dockerfile.
   std::vector<std::string> options = {};
 
-  /// These images are built before, in this order. Each has its name.
+  /// The images to build before this one, in order. Each has its `name` set.
   std::vector<ImageBuild> bases = {};
   std::string name = {};
 
@@ -52,30 +52,34 @@ struct ImageBuild {
   friend bool operator==(const ImageBuild&, const ImageBuild&) = default;
 };
 
-/// What is left out comes from the image.
+/// The settings of a container. A field that is not set takes its value from the image.
 struct Container {
   std::string image = {};
   std::optional<std::vector<std::string>> entrypoint = {};
   std::optional<std::vector<std::string>> arguments = {};
-  std::vector<std::string> environment = {};  ///< Each has the form NAME=value, and no placeholders.
-  std::vector<std::string> unset = {};        ///< It lacks these variables of the image.
+  std::vector<std::string> environment = {};  ///< NAME=value entries, without placeholders.
+  std::vector<std::string> unset = {};        ///< The variables of the image to remove.
   std::string user = {};
   std::string directory = {};
   std::string stop_signal = {};
   Duration stop_grace = 10 * kSecond;
   bool has_init = false;
-  bool is_read_only = false;        ///< It can change only its volumes.
-  bool needs_first_run = true;      ///< A first run must still find its ports and its program.
-  std::optional<bool> is_job = {};  ///< If this is not known, it may exit with 0, and nobody waits for that.
+  bool is_read_only = false;  ///< Whether the container can write only to its volumes.
+  /// Whether a fault-free first run must still discover the container's ports and program.
+  bool needs_first_run = true;
+  /// Whether the container is a job, which does its work once and exits with 0. If this is unknown, the
+  /// container may exit with 0, but Hearsay does not wait for that.
+  std::optional<bool> is_job = {};
   std::optional<std::uint32_t> address = {};
   std::vector<Mount> mounts = {};
-  std::map<std::string, Dependency> dependencies = {};  ///< The keys are the names of groups.
+  std::map<std::string, Dependency> dependencies = {};  ///< What to wait for, by group name.
   std::optional<ImageBuild> build = {};
-  std::string recognized = {};  ///< A first run has found this known server in it. It may be empty.
-  std::string cluster = {};     ///< See `cluster_of`.
+  /// The known server that the first run found in the container. Empty if none.
+  std::string recognized = {};
+  std::string cluster = {};  ///< See `cluster_of`.
 };
 
-/// Returns the number of a signal such as "SIGTERM", "term", "RTMIN+3" or "15". It is 0 for any other text.
+/// Returns the number of a signal such as "SIGTERM", "term", "RTMIN+3" or "15". Returns 0 for any other text.
 int signal_named(std::string_view name);
 
 }  // namespace hearsay::scenario

@@ -22,7 +22,7 @@
 namespace hearsay::scenario {
 namespace {
 
-/// Calls `take` for each entry of a table whose values have this type.
+/// Reads the table at `key`, whose values must all have `type`, and calls `take` for each entry.
 void read_entries(Fields& fields, const DeclaredKey& key, const ValueType<std::string>& type,
                   const std::function<void(const std::string& name, const std::string& value)>& take) {
   const Member* const member = fields.take(key);
@@ -78,7 +78,9 @@ std::optional<ImageBuild> read_build(Fields& container, std::vector<InputProblem
   return {};
 }
 
-/// Returns whether a group waits for itself, by way of others. `chain` has the groups that wait for this one.
+/// Whether the dependencies of the group `name` contain a cycle. `chain` is the path of the depth-first
+/// search, and ends with the cycle if there is one. `sound` holds the groups that are known to lead to no
+/// cycle.
 bool waits_in_a_circle(const ProgramConfig& programs, const std::string& name,
                        std::vector<std::string>& chain, std::set<std::string>& sound) {
   const auto group = std::ranges::find(programs.groups, name, &Group::name);

@@ -11,18 +11,20 @@
 
 namespace hearsay::scenario {
 
+/// The value types of keys in [nodes.container]. Placeholders are not expanded in a literal value.
 ValueType<std::vector<std::string>> literal_words(std::string_view example);
 ValueType<std::string> literal_text();
 ValueType<std::string> path_in_image();
 ValueType<std::uint32_t> fixed_address();
 
-/// Whether this table [nodes], or one of its groups, has an image.
+/// Whether the table [nodes], or one of its groups, has an `image`.
 bool has_images(const Table& nodes);
 
-/// Returns nothing if there is no image.
+/// Reads `image` and `container`. Returns nothing if there is no image.
 std::optional<Container> read_container(Fields& nodes, std::vector<InputProblem>& problems);
 
-/// Reports what does not fit the other nodes. `where` is the place of [nodes].
+/// Reports errors that involve several nodes, such as duplicate addresses or dependency cycles. `where` is
+/// the location of [nodes].
 void check_containers(const ProgramConfig& programs, NodeId nodes, const Location& where,
                       std::vector<InputProblem>& problems);
 

@@ -1,6 +1,6 @@
 #pragma once
 
-// Tells text from other bytes, and converts between UTF-8 and Latin-1.
+// Distinguishes text from binary data, and converts between UTF-8 and Latin-1.
 
 #include <optional>
 #include <string>
@@ -8,7 +8,8 @@
 
 namespace hearsay::scenario {
 
-/// Returns nothing if there is a zero byte. Line ends that are only a carriage return become line feeds.
+/// Returns `bytes` as text, or nothing if they contain a zero byte. If there is no line feed at all, carriage
+/// returns become line feeds.
 std::optional<std::string> as_text(std::string bytes);
 
 bool is_utf8(std::string_view bytes);
@@ -16,7 +17,7 @@ bool is_utf8(std::string_view bytes);
 /// Returns UTF-8 with one character from U+0000 to U+00FF for each byte.
 std::string from_latin1(std::string_view bytes);
 
-/// The reverse. Returns nothing if the text has another character.
+/// The inverse of `from_latin1`. Returns nothing if `text` is invalid or has a character above U+00FF.
 std::optional<std::string> to_latin1(std::string_view text);
 
 }  // namespace hearsay::scenario

@@ -7,7 +7,8 @@
 namespace hearsay::scenario {
 namespace {
 
-/// Returns until when clients write for a fault. One without an end gets a few writes.
+/// Returns the time until which clients must write to cover `fault`. A fault without an end is covered by a
+/// few writes after its start.
 Tick writes_until(const Fault& fault, const Scenario& scenario) {
   constexpr int kWritesOfEndless = 5;
   const Tick end = latest_end(fault, scenario.cluster.nodes, 0);
@@ -33,7 +34,8 @@ PublishConfig writes_for_faults(const Scenario& scenario, bool has_interval) {
     end = std::max(end, writes_until(fault, scenario) + scenario.run.settle);
   if (!has_interval && end > kMaxUsual * publish.interval)
     publish.interval = (end / kMaxUsual / kSecond + 1) * kSecond;
-  // A fault that falls between two writes takes the next one forward.
+  // A fault that falls between two writes pulls the next write forward, so each short fault needs one more
+  // write.
   const auto short_faults = std::ranges::count_if(
       scenario.faults, [&](const Fault& fault) { return length_of_turn(fault) <= publish.interval; });
   const Duration needed = (end + publish.interval - 1) / publish.interval + short_faults;

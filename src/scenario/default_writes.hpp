@@ -1,13 +1,13 @@
 #pragma once
 
-// If a scenario of a program names no number of writes, clients write until its last fault has ended.
+// Chooses the default number of writes for a program: clients keep writing until the last fault has ended.
 
 #include "scenario/scenario.hpp"
 
 namespace hearsay::scenario {
 
-/// Returns `scenario.publish` with enough writes for its faults. They come less often in a long scenario,
-/// unless it `has_interval`. Their number may then exceed kMaxVersions.
+/// Returns `scenario.publish` with enough writes to cover all faults. In a long scenario the interval grows,
+/// unless the user has set it (`has_interval`). In that case, the number of writes may exceed `kMaxVersions`.
 PublishConfig writes_for_faults(const Scenario& scenario, bool has_interval);
 
 }  // namespace hearsay::scenario

@@ -27,7 +27,8 @@ std::optional<std::uint32_t> limit_in_policy(std::string_view policy) {
 constexpr std::string_view kADomainName =
     R"(a name that DNS allows, such as "db-1.local": letters, digits, - and _, at most 63 between two dots)";
 
-/// Resolvers take digits for an address, and answer for localhost themselves.
+/// Whether `name` is usable in DNS. Numeric names and "localhost" are not, because resolvers handle them
+/// without a query.
 bool is_domain_name(std::string_view name) {
   constexpr std::size_t kMaxBytes = 253;
   static const Pattern labels(R"(^(?:\w(?:[\w-]{0,61}\w)?\.)*\w(?:[\w-]{0,61}\w)?$)");
@@ -77,10 +78,11 @@ void read_names(Fields& fields, const ClusterNames& members, ProgramConfig& prog
   }
 }
 
-/// A name may be that of a host and of its group, but it must not stand for two things.
+/// Reports host names that are invalid or ambiguous. A host may share its name with a group or an entry of
+/// `names` only if that selects just this host.
 void check_hostnames(Fields& fields, NodeId nodes, const ProgramConfig& programs,
                      std::vector<InputProblem>& problems) {
-  constexpr std::size_t kMaxBytes = 64;  // in Linux
+  constexpr std::size_t kMaxBytes = 64;  // The limit of Linux.
   std::map<std::string, NodeId> hosts;
   for (NodeId node = 0; node < nodes && !has_containers(programs); ++node) hosts[name_of_node(node)] = node;
   for (NodeId node = 0; node < nodes; ++node) {
@@ -161,7 +163,8 @@ ValueType<std::string> restart_policy() {
           }};
 }
 
-/// Compose files also use public networks, so the table allows them. No packet leaves the virtual network.
+/// The table form also accepts public networks, because Compose files use them. This is safe, since no packet
+/// leaves the virtual network.
 ValueType<Subnet> private_subnet() {
   const std::string allowed =
       R"(a private network of IPv4 with a prefix of at most 30 bits, such as "10.0.0.0/24"; or any network without its first addresses, such as { network = "10.0.0.0/24", skip = 1 })";
@@ -231,7 +234,7 @@ void read_deployment(Fields& fields, Server& server) {
 
 void read_addresses(Fields& nodes, const ClusterNames& members, ProgramConfig& programs,
                     std::vector<InputProblem>& problems) {
-  constexpr NodeId kMaxChecked = 1'000;  // so many are refused anyway
+  constexpr NodeId kMaxChecked = 1'000;  // A larger cluster is rejected elsewhere.
   const NodeId count = std::min(members.nodes.value_or(0), kMaxChecked);
   read_subnet(nodes, count, programs);
   read_names(nodes, members, programs, problems);

@@ -11,27 +11,29 @@
 
 namespace hearsay::scenario {
 
-/// A name that DNS allows, in small letters and without a dot at its end.
+/// The type for a DNS name. The result is in lower case, without a trailing dot.
 ValueType<std::string> domain_name();
 
-/// A path that each server has for itself, without a slash at its end.
+/// The type for a path of which each server has a private copy. The result has no trailing slash.
 ValueType<std::string> private_path();
 
 ValueType<Subnet> private_subnet();
 
-/// A policy as Docker writes it, such as "always" or "on-failure:3".
+/// The type for a restart policy in Docker's syntax, such as "always" or "on-failure:3".
 ValueType<std::string> restart_policy();
 
-/// Reads a network of IPv4 with a prefix of 8 to 30 bits, whose addresses machines can have.
+/// Parses an IPv4 network with a prefix of 8 to 30 bits. Returns nothing for other text, and for loopback,
+/// multicast and reserved networks.
 std::optional<Subnet> subnet_in(std::string_view text);
 
-/// One value of a type, or a list of 1 to 100 of them.
+/// The type for a single value of `type`, or a list of `min` to 100 such values.
 ValueType<std::vector<std::string>> one_or_more(const ValueType<std::string>& type, std::size_t min = 1);
 
-/// Reads the keys that may differ between groups.
+/// Reads the deployment keys that a group may override: `hostname`, `member`, `after`, `restart` and
+/// `private`.
 void read_deployment(Fields& fields, Server& server);
 
-/// Reads "subnet" and "names", and checks the host names. The groups must have been read.
+/// Reads `subnet` and `names`, and validates the host names. Call this after the groups have been read.
 void read_addresses(Fields& nodes, const ClusterNames& members, ProgramConfig& programs,
                     std::vector<InputProblem>& problems);
 

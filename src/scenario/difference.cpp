@@ -7,7 +7,8 @@
 namespace hearsay::scenario {
 namespace {
 
-/// `of_sections` says that all tables in `whole` are merged key by key, and `of_entries` that none is.
+/// The recursion of `difference`, which mirrors the rules of `merge`. With `of_sections`, every subtable of
+/// `whole` is compared key by key. With `of_entries`, every subtable is compared as one value.
 Table keys_beyond(const Table& whole, const Table& base, bool of_sections, bool of_entries = false) {
   Table own;
   for (const Member& member : whole.members) {

@@ -1,3 +1,5 @@
+// Implements the value types for durations and their distributions, which types.hpp declares.
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -26,13 +28,13 @@ constexpr std::array<NamedShape, 4> kShapes = {{{"normal", Shape::normal},
                                                 {"exponential", Shape::exponential},
                                                 {"pareto", Shape::pareto}}};
 
-/// A bare number is the likeliest slip, so its error says what it lacks.
+/// Whether `node` is a number without a unit. This is the most common error, so it gets a specific message.
 bool is_bare_number(const Node& node) {
   if (node.is<std::int64_t>() || node.is<double>()) return true;
   return !node.text().empty() && node.text().find_first_not_of("0123456789.") == std::string::npos;
 }
 
-/// A type that `parse` reads from a text with units of time.
+/// Returns a type that reads a string with time units by calling `parse`.
 template <typename T, typename Parse>
 ValueType<T> span_of(const std::string& allowed, Parse parse) {
   return {allowed, [allowed, parse](const Node& node) -> ParsedValue<T> {

@@ -61,7 +61,8 @@ class ExpectationReader {
     expectation_.where = that.first;
   }
 
-  /// Refuses a key that takes the place of "that", if it stands beside one of the others.
+  /// Checks that `member`, an alternative to `that`, is not combined with `that`, `during` or `after_heal`.
+  /// Otherwise reports an error and returns false.
   bool stands_alone(const Member& member) {
     for (const std::string_view other : {"that", "during", "after_heal"})
       if (other != member.key && fields_.find(other) != nullptr) {

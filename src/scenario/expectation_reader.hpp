@@ -1,6 +1,6 @@
 #pragma once
 
-// From an [[expect]] to an expectation.
+// Reads one [[expect]] table into an `Expectation`.
 
 #include <string>
 #include <vector>
@@ -11,8 +11,8 @@
 
 namespace hearsay::scenario {
 
-/// Reads the table in `node`. `phases`: the names of the phases of a run. Adds what is wrong to `problems`,
-/// but does not check the text of `that`.
+/// Reads the table in `node`, and appends errors to `problems`. `phases` are the names that `during` may
+/// have. The text of `that` is not parsed here; see `parse_condition`.
 Expectation read_expectation(Node& node, const std::vector<std::string>& phases,
                              std::vector<InputProblem>& problems);
 

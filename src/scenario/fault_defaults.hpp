@@ -1,15 +1,18 @@
 #pragma once
 
-// A scenario that Hearsay saves spells out `state` and `protocol`, so that it keeps its meaning.
+// Writes the defaults of `state` and `protocol` into the faults of a saved scenario, so that the file keeps
+// its meaning if a later release changes them.
 
 #include "scenario/tree.hpp"
 
 namespace hearsay::scenario {
 
-/// Gives `state` to each kill and churn that lacks it, and `protocol` to each drop and burst of servers.
+/// Sets `state` in each kill and churn fault, and `protocol` in each drop and burst fault of servers, where
+/// the key is missing. A fault that drops responses gets the protocol "http".
 void spell_out_faults(Table& tree, const char* state, const char* protocol);
 
-/// Returns the scenario with its format number, and with today's defaults for those keys.
+/// Returns `tree` with the current `format`, and with the current defaults of `state` and `protocol` written
+/// out.
 Table as_saved(Table tree);
 
 }  // namespace hearsay::scenario

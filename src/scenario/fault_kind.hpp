@@ -11,41 +11,47 @@
 
 namespace hearsay::scenario {
 
-/// An error in parameters that are right one by one, but do not fit together.
+/// An error in fault parameters that are valid individually, but conflict with each other.
 struct ParameterConflict {
-  std::string_view key;  ///< the parameter to blame; empty: the fault as a whole
-  std::string why;       ///< follows `"behind" in fault "late" ` or `fault "late" `
-  std::string allowed;   ///< what would be right
+  std::string_view key;  ///< The parameter at which to report it. Empty for the fault as a whole.
+  std::string why;       ///< The message, which follows `"behind" in fault "late" ` or `fault "late" `.
+  std::string allowed;   ///< A description of what would be valid.
 };
 
-/// What the reader must know of a fault kind to accept a [[fault]] of it.
+/// What the reader needs to know about a fault kind to validate a [[fault]] of that kind.
 struct FaultKind {
   Declaration declaration;
-  bool on_messages;      ///< takes `from` and `to`; a fault on nodes has a parameter `nodes` instead
-  bool lasting;          ///< takes `for` and `until`; one that acts at one moment takes only `at` and `every`
-  bool on_links = true;  ///< false: this fault on messages takes sides, not `from` and `to`
-  std::vector<std::string_view> ramps = {};  ///< its shares and durations that take a `ramp`
+  /// Whether the fault acts on messages. A fault on nodes has a parameter `nodes` instead of `from` and `to`.
+  bool on_messages;
+  /// Whether the fault takes `for` and `until`. An instantaneous fault takes only `at` and `every`.
+  bool lasting;
+  /// For a fault on messages: whether it takes `from` and `to`, rather than `between`.
+  bool on_links = true;
+  std::vector<std::string_view> ramps = {};  ///< The share and duration parameters that `ramp` can vary.
 
-  /// Finds errors in a fault of this kind whose keys are right one by one; null: there can be none.
+  /// Returns the conflicts in a fault whose keys are valid individually. Null if the kind can have none.
   std::vector<ParameterConflict> (*check)(const Fault& fault) = nullptr;
 
   Effect effect = Effect::drops;
-  bool is_uniform = false;  ///< it treats each message alike, whatever it did to earlier ones
+  bool is_uniform = false;  ///< Whether each message is treated alike, independently of earlier messages.
 
-  /// A fault of a lasting kind that has this key acts at one moment instead, with this effect.
+  /// A key that makes a fault of a `lasting` kind instantaneous, and the effect that the fault then has. The
+  /// key is empty if the kind has none.
   std::string_view momentary_with = {};
   Effect momentary_effect = Effect::drops;
 
-  /// See Fault::changes_cluster; null: no fault of this kind does.
+  /// Computes `Fault::changes_cluster`. Null means false.
   bool (*changes_cluster)(const Fault& fault) = nullptr;
 
-  /// Says what the parameters of a fault mean. A fault with an error may lack some of them.
+  /// Derives the traits from a fault's parameters. It must tolerate missing parameters, because it is also
+  /// called for invalid faults.
   FaultTraits (*traits)(const Fault& fault) = nullptr;
 
   std::string_view name() const { return declaration.name; }
 };
 
-/// For `check`: finds an error unless exactly one of `parameters` is there, as a value or as a ramp.
+/// A helper for `FaultKind::check`. Returns a conflict unless exactly one of `parameters` is set, as a value
+/// or as a ramp.
 std::vector<ParameterConflict> exactly_one_of(const Fault& fault,
                                               const std::vector<std::string_view>& parameters);
 

@@ -22,7 +22,7 @@
 namespace hearsay::scenario {
 namespace {
 
-/// `fault "wifi"`, or `fault 2` (from 1) for one without a name.
+/// Returns how errors refer to a fault: `fault "wifi"`, or by its position from 1, as in `fault 2`.
 std::string title_of(const Table& table, std::size_t index) {
   const std::string& name = table["name"].text();
   return name.empty() ? fmt::format("fault {}", index + 1) : "fault " + quote(name);
@@ -90,7 +90,9 @@ class FaultReader {
       problems_.push_back({fault_.where, fmt::format("{} {}", title_, misfit.why), misfit.allowed});
   }
 
-  /// A fault may always have the name of its kind, which is the default. "settle" allows no "during" anyway.
+  /// Rejects a fault that is named like the phase "warmup" or "settle", since `during` would be ambiguous.
+  /// The name of the fault's own kind is always allowed, because it is the default. That is harmless for the
+  /// kind "settle", because a scenario with such a fault cannot use `during`.
   void refuse_names_of_phases() {
     const bool warmup = fault_.name == kWarmup && context_.schedule.opens > 0;
     const bool settle = fault_.name == kSettle && context_.schedule.closes != kNever;
@@ -98,7 +100,7 @@ class FaultReader {
       fields_.refuse(*fields_.find("name"), "is already the name of a phase in [run]", "another name");
   }
 
-  /// Call this before the parameters are read: a parameter that is ramped must not be written as well.
+  /// Reads `ramp`. Call this before `read_parameters`, which rejects a value for the ramped parameter.
   void find_ramp(const FaultKind& kind) {
     if (table_.find("ramp") == nullptr) return;
     if (kind.ramps.empty())
@@ -127,11 +129,13 @@ class FaultReader {
       const std::string why =
           fault_.kind + (kind.on_messages ? " uses \"between\" instead" : " acts on nodes, not on messages");
       const std::string allowed = kind.on_messages ? "\"between\"" : "\"nodes\"";
-      if (!fields_.is_known("from")) refuse_key("from", why, allowed);  // else it is a parameter
+      // Some kinds declare a parameter called `from`.
+      if (!fields_.is_known("from")) refuse_key("from", why, allowed);
       refuse_key("to", why, allowed);
     }
   }
 
+  // Reads `protocol`, `port` and `opened_by`, which select the traffic of servers.
   void read_aim(const FaultKind& kind) {
     if (!kind.on_messages) {
       for (const std::string_view key : {"protocol", "port", "opened_by"})
@@ -166,7 +170,7 @@ class FaultReader {
     if (spread.at > 0 || spread.length > 0) fault_.spread = spread;
   }
 
-  /// Reports a key that only other kinds of faults have.
+  /// Reports `key` if it is present, since this kind of fault does not support it.
   void refuse_key(std::string_view key, const std::string& why, const std::string& allowed) {
     if (const Member* member = table_.find(key)) {
       fields_.ignore(key);
@@ -184,7 +188,7 @@ class FaultReader {
   Fault fault_;
 };
 
-/// Reports names that were there before.
+/// Reports each fault that has the same name as an earlier one.
 void refuse_duplicates(std::span<const Node> tables, std::vector<InputProblem>& problems) {
   std::map<std::string_view, const Location*> seen;
   for (const Node& node : tables) {

@@ -1,6 +1,6 @@
 #pragma once
 
-// From the [[fault]] tables to faults.
+// Reads the [[fault]] tables.
 
 #include <span>
 #include <vector>
@@ -12,23 +12,23 @@
 
 namespace hearsay::scenario {
 
-/// The parts of a scenario that are read before its faults. Invalid values count as unknown.
+/// The parts of a scenario against which its faults are validated. Parts that had errors are left unknown.
 struct FaultContext {
   const Registry& known;
   const ClusterNames& members;
   RunSchedule schedule;
 };
 
-/// The roles of the programs, for ClusterNames.
+/// Returns the value of `ClusterNames::roles` for `programs`.
 std::map<std::string, bool, std::less<>> roles_of(const ProgramConfig& programs);
 
-/// Names each fault that has a kind and no name after that kind: "drop", "drop 2" and so on.
+/// Gives each unnamed fault a unique name after its kind: "drop", "drop 2" and so on.
 void name_faults(std::span<Node> tables);
 
-/// Does the same for the faults of a whole scenario.
+/// Names the faults in the tree of a whole scenario.
 void name_faults(Table& scenario);
 
-/// Reads the faults in `tables`. Adds what is wrong with them to `problems`.
+/// Reads the faults in `tables`, and appends errors to `problems`.
 std::vector<Fault> read_faults(std::span<Node> tables, const FaultContext& context,
                                std::vector<InputProblem>& problems);
 

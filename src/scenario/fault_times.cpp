@@ -17,8 +17,8 @@ NodeId count_selected(const Selector& selector, NodeId nodes) {
   return count;
 }
 
-/// Returns by how much the last of so many turns begins after the first. Each node `waits` besides its
-/// downtime.
+/// Returns the time from the start of the first turn to the start of the last. `waits` is the extra time per
+/// turn, beyond the downtime and the gap.
 Duration time_to_last_turn(const Fault& fault, std::int64_t turns, Duration waits = 0) {
   const std::optional<Duration> gap = fault.traits().gap;
   return gap ? (turns - 1) * (longest_downtime(fault).value_or(0) + *gap + waits) : 0;
@@ -36,7 +36,7 @@ std::optional<Duration> longest_downtime(const Fault& fault) {
 
 std::int64_t count_turns(const Fault& fault, NodeId nodes) {
   const FaultTraits traits = fault.traits();
-  if (!traits.gap || traits.nodes == nullptr) return 1;  // A fault with an error may lack its nodes.
+  if (!traits.gap || traits.nodes == nullptr) return 1;  // An invalid fault may have no `nodes`.
   return std::max<NodeId>(count_selected(*traits.nodes, nodes), 1);
 }
 

@@ -1,7 +1,11 @@
 #pragma once
 
-// When a fault acts. All code that needs the end of a fault before a run asks here. The times follow from its
-// window and from the traits that its kind gives it.
+// Computes when a fault acts, from its `Window` and its `FaultTraits`. All code that needs the end of a fault
+// before the run uses these functions.
+//
+// An *opening* is one activation of the fault's window; a fault with `every` has several. A rolling fault
+// takes its nodes down one after the other, and each node is one *turn* of the opening. Other faults have a
+// single turn.
 
 #include <cstdint>
 #include <optional>
@@ -10,25 +14,26 @@
 
 namespace hearsay::scenario {
 
-/// Returns how long a fault keeps a node down at most, or nothing if it restarts no node.
+/// Returns the longest time for which the fault keeps a node down, or nothing if it restarts no node.
 std::optional<Duration> longest_downtime(const Fault& fault);
 
-/// Returns how many nodes a fault takes one after the other. Most faults have one turn.
+/// Returns the number of turns in one opening: the number of selected nodes for a rolling fault, and
+/// otherwise 1.
 std::int64_t count_turns(const Fault& fault, NodeId nodes);
 
-/// Returns how long one turn lasts at most: the length of the window, or else the downtime. It is kNever if
-/// the fault has no end.
+/// Returns the maximum length of one turn: the length of the window, or else the downtime. Returns `kNever`
+/// if the fault has no end.
 Duration length_of_turn(const Fault& fault);
 
-/// The same for all turns of one opening, with the pauses between them.
+/// Returns the maximum length of all turns of one opening, including the pauses between them.
 Duration length_of_opening(const Fault& fault, NodeId nodes);
 
-/// Returns how long after an opening the fault is done, and its last node is up again. A fault without an end
-/// is done at once.
+/// Returns the time from the start of an opening until the fault is over and its last node is up again. A
+/// window without an end counts as 0.
 Duration time_until_done(const Fault& fault, NodeId nodes);
 
-/// Returns when the first opening is done at the latest, with any seed, and if the fault takes every node. A
-/// node may need `start_within` to get ready.
+/// Returns an upper bound for the end of the first opening, over all seeds, and assuming that the fault
+/// selects every node. `start_within` is the time that a restarted node may need to become ready.
 Tick latest_end(const Fault& fault, NodeId nodes, Duration start_within);
 
 }  // namespace hearsay::scenario

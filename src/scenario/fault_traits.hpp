@@ -11,33 +11,35 @@
 
 namespace hearsay::scenario {
 
-/// What the parameters of one fault mean. Its kind says that, so other modules need not know its keys. The
-/// pointers lead into the fault.
+/// A kind-independent summary of one fault's parameters. The fault's kind computes it, so that other modules
+/// need not know the kind's keys. The pointers and views refer into the `Fault`.
 struct FaultTraits {
-  // Whom it hits.
-  const Selector* nodes = nullptr;             ///< A fault on messages has none.
-  std::span<const PartitionSides> sides = {};  ///< The fault cuts all links between the sides of each pair.
-  bool is_one_way = false;                     ///< The cut spares the messages from the second side.
+  // The targets of the fault.
+  const Selector* nodes = nullptr;             ///< The affected nodes. Null for a fault on messages.
+  std::span<const PartitionSides> sides = {};  ///< The pairs of sides between which all links are cut.
+  bool is_one_way = false;                     ///< Whether only messages from side `a` to side `b` are cut.
 
-  // What it does to messages. A ramp takes the place of a value.
+  // The effect on messages. A parameter that is ramped has no value here.
   std::optional<double> probability = {};
   const DurationModel* delay = nullptr;
   bool spares_requests = false;
   bool drops_responses = false;
 
-  // How it takes nodes down.
-  std::optional<DurationModel> downtime = {};  ///< It has none if the nodes stay down, or with a ramp.
+  // How the fault takes nodes down.
+  /// The time until a node restarts. Not set if the nodes stay down, or if the time is ramped.
+  std::optional<DurationModel> downtime = {};
+  /// The name of the parameter that holds `downtime`.
   std::string_view downtime_key = {};
-  std::optional<Duration> grace = {};  ///< The nodes are asked to leave, and have so long for that.
+  std::optional<Duration> grace = {};  ///< The time that nodes get to shut down gracefully, if any.
   bool wipes = false;
-  bool moves = false;                    ///< The nodes come back at another address.
-  const std::string* command = nullptr;  ///< The nodes run this from then on.
+  bool moves = false;                    ///< Whether nodes restart at a new address.
+  const std::string* command = nullptr;  ///< The command that nodes run after the restart, as in an upgrade.
 
-  // How it spreads over time.
-  std::optional<Duration> gap = {};  ///< It takes one node after the other, with this pause between them.
-  bool waits_for_ready = false;      ///< The pause begins only when the node is ready.
-  bool strikes_at_random = false;    ///< It takes single nodes down at random times within its window.
-  bool repeats_per_node = false;     ///< Each repetition of its window takes the next node.
+  // How the fault is distributed over time.
+  std::optional<Duration> gap = {};  ///< For a rolling fault, the pause between one node and the next.
+  bool waits_for_ready = false;      ///< Whether `gap` starts only when the previous node is ready.
+  bool strikes_at_random = false;    ///< Whether single nodes go down at random times in the window.
+  bool repeats_per_node = false;     ///< Whether each repetition of the window affects the next node.
 };
 
 }  // namespace hearsay::scenario

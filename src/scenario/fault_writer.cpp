@@ -16,7 +16,7 @@ namespace {
 Node number_node(std::uint64_t number) { return {{}, static_cast<std::int64_t>(number)}; }
 Node time_node(Duration time) { return node_of((time < 0 ? "-" : "") + format_duration(std::abs(time))); }
 
-/// As a percentage, unless that would round it.
+/// Writes a share as a percentage, or as a plain number if the percentage would lose precision.
 Node share_node(double share) {
   return parse_share(format_share(share)) == share ? node_of(format_share(share)) : Node{{}, share};
 }
@@ -36,7 +36,8 @@ Node node_of_ids(const Selector& selector) {
   return parts.size() == 1 ? parts.front() : Node{{}, std::move(parts)};
 }
 
-/// Two lists of nodes stay inside a list of pairs, since they might be taken for two pairs.
+/// Writes the value of `between`. A single pair whose sides are both lists stays wrapped in an outer list,
+/// because it could otherwise be read as two pairs.
 Node node_of_sides(const std::vector<PartitionSides>& all) {
   Array pairs;
   for (const PartitionSides& sides : all) pairs.push_back({{}, Array{node_of(sides.a), node_of(sides.b)}});

@@ -1,6 +1,6 @@
 #pragma once
 
-// From a fault back to its [[fault]] table.
+// Converts a `Fault` back to its [[fault]] table.
 
 #include "base/random_duration.hpp"
 #include "scenario/fault_kind.hpp"
@@ -9,8 +9,8 @@
 
 namespace hearsay::scenario {
 
-/// The table that the reader takes for this fault. It leaves out defaults. A time that the seed has drawn
-/// from a range becomes a fixed one. `opens` is when a fault without `at` opens.
+/// Returns a table that reads back as `fault`. Defaults are omitted, and a time that the seed drew from a
+/// range becomes a fixed time. `opens` is the default of `at`.
 Table table_of(const Fault& fault, const FaultKind& kind, Tick opens = 0);
 
 Node node_of(std::string text);

@@ -10,7 +10,8 @@
 namespace hearsay::scenario {
 namespace {
 
-/// Where `key` belongs, if that is not the table that `label` names.
+/// Returns the full path of `key` if it belongs in a table other than the one that `label` names. Otherwise
+/// returns an empty string.
 std::string_view elsewhere(std::string_view key, std::string_view label) {
   const std::string_view path = full_key(key);
   const std::string table = fmt::format("[{}]", path.substr(0, path.find('.')));
@@ -46,8 +47,8 @@ void Fields::finish() const {
   std::vector<std::string_view> meant;
   for (const Member& member : table_.members) {
     if (is_known(member.key) || std::ranges::contains(ignored_, member.key)) continue;
-    if (problems_.size() > kMaxProblems && !meant.empty())
-      return;  // A wrong table adds at least one problem.
+    // Stops early, but only after this table has added a problem.
+    if (problems_.size() > kMaxProblems && !meant.empty()) return;
     const std::string_view name = own_name(member.key, known_);
     if (accepts_others_ && !std::ranges::contains(missing_, name, &Missing::key)) continue;
     meant.push_back(word_meant(member.key, known_));

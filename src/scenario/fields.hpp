@@ -1,7 +1,7 @@
 #pragma once
 
-// Reads one table. Every declared key that the caller takes or reads is known. At the end, all other keys are
-// reported.
+// `Fields` reads and validates one TOML table. Each declared key that the caller takes or reads becomes
+// *known*. `finish` then reports all other keys in the table as unknown.
 
 #include <span>
 #include <string>
@@ -19,15 +19,15 @@ namespace hearsay::scenario {
 
 class Fields {
  public:
-  /// `label` says in errors which table it is: ` in [gossip]`, ` in fault "wifi"`, or nothing. The table and
-  /// `problems` must outlive the Fields.
+  /// `label` names the table in errors, such as ` in [gossip]` or ` in fault "wifi"`, and may be empty.
+  /// `table` and `problems` must outlive this object.
   Fields(Table& table, Location where, std::string label, std::vector<InputProblem>& problems)
       : table_(table), where_(std::move(where)), label_(std::move(label)), problems_(problems) {}
 
-  /// Returns the member with this key, or null if it is not written.
+  /// Returns the member with this key, or null if it is missing.
   Member* find(std::string_view key) const { return table_.find(key); }
 
-  /// The same for a declared key, which is known from now on.
+  /// Like `find`, but also marks the key as known.
   Member* take(const DeclaredKey& key);
 
   /// Sets `into` if the key has a valid value, and reports an invalid value. Returns whether `into` was set.
@@ -37,40 +37,43 @@ class Fields {
     return take(key) != nullptr && read_as(key, key.type(context), into);
   }
 
-  /// The same for a key that must be written; finish() reports one that is not.
+  /// Like `read`, for a required key. `finish` reports the key if it is missing.
   template <typename T, typename Into>
   bool require(const TypedKey<T>& key, Into& into, const KeyContext& context = {}) {
     return require_as(key, key.type(context), into);
   }
 
-  // These two are for a key whose values depend on other keys.
+  // Like `read` and `require`, but with an explicit `type`, for a key whose allowed values depend on other
+  // keys.
   template <typename T, typename Into>
   bool read_as(const DeclaredKey& key, const ValueType<T>& type, Into& into);
   template <typename T, typename Into>
   bool require_as(const DeclaredKey& key, const ValueType<T>& type, Into& into);
 
-  /// Returns the array of tables in a key. If any of them is not a table, reports that and returns none.
+  /// Returns the array of tables at `key`. If the value is anything else, reports an error and returns an
+  /// empty span.
   std::span<Node> tables(const DeclaredKey& key);
 
-  /// Reports `why` about a key, at its value: `"fanout" in [gossip] must be …`.
+  /// Reports an error at the value of `member`. `why` completes a message such as `"fanout" in [gossip] must
+  /// be …`.
   void refuse(const Member& member, const std::string& why, const std::string& allowed = {}) const;
 
-  /// Does not report this key as unknown. Errors do not suggest it.
+  /// Accepts `key` without making it known, so `finish` neither reports it nor suggests it.
   void ignore(std::string_view key) { ignored_.push_back(key); }
 
-  /// From now on, reports an unknown key only if it stands for a missing one: nobody knows which keys this
-  /// table takes.
+  /// Stops `finish` from reporting unknown keys, except aliases of a missing key. Use this when an earlier
+  /// error, such as an invalid `kind`, leaves the set of valid keys unknown.
   void accept_others() { accepts_others_ = true; }
 
   /// Reports every unknown key, and every required key that is missing, unless one of the unknown keys looks
   /// like a misspelling of it.
   void finish() const;
 
-  /// Whether the key was asked for, and all that were.
+  /// Known keys are those that the caller has taken or read so far.
   bool is_known(std::string_view key) const;
   const std::vector<std::string_view>& known() const { return known_; }
 
-  /// The table's place in its file.
+  /// The location of the table.
   const Location& where() const { return where_; }
 
  private:
@@ -89,8 +92,8 @@ class Fields {
   bool accepts_others_ = false;
 };
 
-/// Reads `node`, or else its first other spelling that `type` takes, which then replaces `node`. An error is
-/// about the value as it is written.
+/// Reads `node` as `type`. If that fails, tries `other_spellings`, and replaces `node` with the first one
+/// that is valid. If none is, returns the error for the original value.
 template <typename T>
 ParsedValue<T> read_as_meant(const ValueType<T>& type, Node& node) {
   ParsedValue<T> written = type.read(node);

@@ -26,8 +26,9 @@ constexpr WorkerProcess::Limits kFilterLimits = {.processor_time = 2 * kSecond,
                                                  .memory_bytes = std::size_t{1} << 30};
 constexpr std::size_t kMaxFilteredBytes = std::size_t{16} << 20;
 
-/// This stands before each filter, on its first line. It hides what would look outside, and turns the abort
-/// of `implode` into an ordinary error. A filter behind it cannot import a module.
+/// The jq code that is prepended to each filter, on the same line. It disables the builtins that access the
+/// outside world, and turns the abort of `implode` on bad input into an ordinary error. It also prevents
+/// module imports, which must come first.
 constexpr std::string_view kPrelude =
     "def _outside: error(\"a filter has no clock, no time zone, no files and no further input\"); "
     "def now: _outside; def localtime: _outside; def strflocaltime(f): _outside; def input: _outside; "
@@ -38,7 +39,7 @@ constexpr std::string_view kPrelude =
     "def implode: if all(type == \"number\") then _implode else error(\"implode needs numbers\") end; "
     "{} as $ENV | ";
 
-/// Returns the text of a value, which this frees. A string has no quotes.
+/// Returns `value` as text, and frees it. A string is returned without quotes.
 std::string text_of_jv(jv value) {
   if (jv_get_kind(value) != JV_KIND_STRING) value = jv_dump_string(value, 0);
   std::string text(jv_string_value(value), static_cast<std::size_t>(jv_string_length_bytes(jv_copy(value))));
@@ -46,7 +47,8 @@ std::string text_of_jv(jv value) {
   return text;
 }
 
-/// Returns the message of an invalid value, which this frees. It is empty at a normal end.
+/// Returns the error message of an invalid value, and frees the value. The message is empty at the normal end
+/// of a stream.
 std::string message_of_jv(jv invalid) {
   if (jv_invalid_has_msg(jv_copy(invalid)) != 0) return text_of_jv(jv_invalid_get_msg(invalid));
   jv_free(invalid);
@@ -81,7 +83,7 @@ std::string with_exact_integers(std::string_view json) {
   return exact.append(json.substr(done));
 }
 
-/// Only a worker process uses this.
+/// A compiled jq program. It is used only inside a worker process.
 class CompiledFilter {
  public:
   explicit CompiledFilter(const std::string& filter) : state_(jq_init()) {
@@ -105,7 +107,8 @@ class CompiledFilter {
     for (bool is_first = true;; is_first = false) {
       const jv value = jv_parser_next(parser.get());
       if (jv_get_kind(value) != JV_KIND_INVALID) {
-        made.error.empty() ? run(value, made) : jv_free(value);  // The rest may show that it is no JSON.
+        // Parsing continues after an error, to detect invalid JSON.
+        made.error.empty() ? run(value, made) : jv_free(value);
       } else if (const std::string why = message_of_jv(value); is_first || !why.empty()) {
         return {.is_json = false, .error = why.empty() ? "it is empty" : why};
       } else {
@@ -119,7 +122,8 @@ class CompiledFilter {
   }
 
  private:
-  /// Keeps the first message, without its place in the prelude.
+  /// The error callback of jq. Keeps only the first message, and strips its position, which includes the
+  /// prelude.
   static void record_error(void* syntax_error, jv message) {
     constexpr std::string_view kLead = "jq: error: ";
     std::string text = text_of_jv(message);
@@ -135,7 +139,8 @@ class CompiledFilter {
     for (; jv_get_kind(result) != JV_KIND_INVALID && bytes_ <= kMaxFilteredBytes; result = jq_next(state_))
       add(result, made);
     made.error = jv_get_kind(result) == JV_KIND_INVALID ? message_of_jv(result) : text_of_jv(result);
-    if (bytes_ > kMaxFilteredBytes) throw std::length_error("too much output");  // This ends the worker.
+    // This ends the worker process.
+    if (bytes_ > kMaxFilteredBytes) throw std::length_error("too much output");
   }
 
   void add(jv result, FilterOutput& made) {
@@ -154,8 +159,9 @@ class CompiledFilter {
   std::size_t bytes_ = 0;
 };
 
-/// Runs in a worker. A request has a filter, and perhaps a text for it. Compiling takes far longer than a run
-/// of a filter, so a worker compiles each filter once.
+/// Handles one request in a worker. The request is the filter and, optionally, its input. The response is the
+/// result lines, the error, and two flag bytes. Compiling takes far longer than running a filter, so compiled
+/// filters are cached.
 WorkerProcess::Message handle_filter_call(const WorkerProcess::Message& request) {
   static std::map<std::string, CompiledFilter> compiled;
   CompiledFilter& filter = compiled.try_emplace(request[0], request[0]).first->second;
@@ -175,10 +181,11 @@ FilterOutput read_filter_response(WorkerProcess::Message answer) {
   return made;
 }
 
-/// Has one worker for each thread that filters at the same time as others.
+/// A pool of worker processes, which grows to the number of threads that filter concurrently.
 class FilterWorkers {
  public:
-  /// The end of a run in real time kills all children, and so also the workers that wait here.
+  /// Returns an idle worker, or starts a new one. Idle workers may be dead, because a real-time run kills all
+  /// child processes when it ends.
   std::unique_ptr<WorkerProcess> take() {
     const std::lock_guard lock(mutex_);
     while (!idle_.empty() && idle_.back()->has_ended()) idle_.pop_back();
@@ -198,7 +205,7 @@ class FilterWorkers {
   std::vector<std::unique_ptr<WorkerProcess>> idle_;
 };
 
-/// Returns nothing if the filter has ended its worker.
+/// Sends `request` to a worker. Returns nothing if the worker crashed or exceeded a limit.
 std::optional<FilterOutput> call_filter_worker(const WorkerProcess::Message& request) {
   static FilterWorkers workers;
   std::unique_ptr<WorkerProcess> worker = workers.take();

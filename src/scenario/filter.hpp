@@ -1,6 +1,7 @@
 #pragma once
 
-// Filters of jq. They see no files, no variables and no clock, so that runs reproduce.
+// Runs jq filters on the responses and logs of nodes. A filter cannot access files, the environment or the
+// clock, so runs stay reproducible. It runs in a `WorkerProcess`, with limits on time and memory.
 
 #include <optional>
 #include <string>
@@ -9,30 +10,30 @@
 
 namespace hearsay::scenario {
 
-/// What a filter makes of a text.
+/// The result of applying a filter to a text.
 struct FilterOutput {
-  /// Each result is a line, and a string has no quotes. A null gives no line.
+  /// The lines of all results. Strings have no quotes, and a null gives no line.
   std::vector<std::string> lines = {};
 
   bool has_null = false;
 
   bool is_json = true;
-  std::string error = {};  ///< It says why the text is no JSON, or why the filter failed.
+  std::string error = {};  ///< Why the text is not JSON, or why the filter failed. Empty on success.
 };
 
-/// Returns why the text is no filter, or nothing if it is one.
+/// Returns why `filter` is invalid, or nothing if it is valid.
 std::optional<std::string> syntax_error_in_filter(const std::string& filter);
 
-/// The release of the jq library, such as "1.6". It has no function for that, so this tests what each release
-/// has added.
+/// Returns the version of the jq library, such as "1.6". The library does not report it, so this probes for
+/// features of each release.
 std::string_view release_of_jq();
 
-/// Gives each JSON value of the text to a valid filter. An integer that a double cannot hold becomes a
-/// string, so that it keeps its digits. Threads may call this at once. Throws CannotRun if the filter
-/// exceeds a limit, or crashes jq.
+/// Applies a valid `filter` to each JSON value in `text`. An integer beyond 2^53 is passed as a string, so
+/// that it keeps its digits. Thread-safe. Throws `CannotRun` if the filter exceeds a limit or crashes jq.
 FilterOutput filtered(const std::string& filter, std::string_view text);
 
-/// Does the same for a line of a log or of a stream. A line that is no JSON object or array gives nothing.
+/// Like `filtered`, for one line of a log or a stream. A line that is not a JSON object or array gives no
+/// results and no error.
 FilterOutput filtered_line(const std::string& filter, std::string_view line);
 
 }  // namespace hearsay::scenario

@@ -39,7 +39,8 @@ std::string with_masked_references(std::string_view text) {
   return reference.replaced(text, "***");
 }
 
-/// A value that may have a secret.
+/// A string or number in the tree that may contain a secret. `reaches_program` says whether the value is
+/// passed to the program under test.
 struct Spot {
   std::string key;
   std::string text;
@@ -47,15 +48,17 @@ struct Spot {
   bool reaches_program;
 };
 
-constexpr std::size_t kNoWord = 12;  // A text of this length is not in a setting by chance.
+constexpr std::size_t kNoWord = 12;  // A secret of this length does not occur in a setting by chance.
 
-/// Returns the smallest number that can be a secret. Under most keys, a small one is a size or a count.
+/// Returns the smallest number that counts as a secret under `key`. Except for passwords, a small number is
+/// probably a size or a count.
 std::int64_t min_secret_number(const std::string& key) {
   static const Pattern of_password("(?i)(?:passw(?:or)?d|passphrase|pwd)$");
   return of_password.is_in(key) ? 0 : 100'000;
 }
 
-/// Whether a setting has kept the spelling of a fraction or a small number, such as 1.10.
+/// Whether `text` is a fraction or a small integer that --set stored as a string to keep its spelling, such
+/// as 1.10. Such a value is not a secret.
 bool is_typed_number(const Node& node, const std::string& key, const std::string& text) {
   if (!is_setting(node.where) || !respelled_by_toml("nodes.env.", text)) return false;
   const Node number = parse_value(text, {}).value();
@@ -70,7 +73,7 @@ void collect_spots(Node& node, const std::string& key, bool reaches, std::vector
       number != nullptr && reaches && *number >= min_secret_number(key))
     all.push_back({key, fmt::to_string(*number), &node, reaches});
   if (auto* const array = std::get_if<Array>(&node.value)) {
-    std::string option;  // The word after it is its value.
+    std::string option;  // The previous element. If it is an option, the current one is its value.
     for (Node& each : *array) {
       collect_spots(each, option.starts_with('-') && !option.contains('=') ? option : key, reaches, all);
       option = !each.is<Text>() ? "" : each.text();
@@ -97,7 +100,7 @@ std::vector<std::string> secrets_at(const Spot& spot) {
   return all;
 }
 
-/// Whether a text has the placeholder of this value in the place of a secret, as in "--password {word}".
+/// Whether some text uses the placeholder of `value` where a secret would be, as in "--password {word}".
 bool is_used_as_secret(const Spot& value, const std::vector<Spot>& all) {
   const std::string placeholder = '{' + value.key + '}';
   return std::ranges::any_of(all, [&](Spot user) {
@@ -109,7 +112,8 @@ bool is_used_as_secret(const Spot& value, const std::vector<Spot>& all) {
   });
 }
 
-/// Names a new secret after its key: API_TOKEN, or DB_URL_SECRET for a part of the value.
+/// Adds `secret` to `named` unless it is there already. The name comes from the key: API_TOKEN if the secret
+/// is the whole value, or DB_URL_SECRET if it is a part.
 void name_secret(const Spot& spot, const std::string& secret, const Table& tree, NamedSecrets& named) {
   for (const auto& [name, value] : named)
     if (value == secret && can_name_secret(tree, name)) return;
@@ -124,8 +128,9 @@ void name_secret(const Spot& spot, const std::string& secret, const Table& tree,
   named[name] = secret;
 }
 
-/// Returns whether the value had one of these secrets. A short one may also be an ordinary word, so it counts
-/// only as a whole value, as a whole word with a digit, or where it looks like a secret.
+/// Replaces the `named` secrets in `spot` with references, and returns whether there were any. A short secret
+/// may also be an ordinary word. So it is replaced only if it is the whole value, if it is a whole word with
+/// a digit, or if its context marks it as a secret.
 bool conceal_spot(const Spot& spot, const Table& tree, NamedSecrets named) {
   std::erase_if(named, [&](const auto& each) {
     const std::string& secret = each.second;
@@ -142,7 +147,8 @@ bool conceal_spot(const Spot& spot, const Table& tree, NamedSecrets named) {
   return true;
 }
 
-/// Returns the masked variables that a shell may have expanded into a setting, as in --set "KEY=$TOKEN".
+/// Returns the secret environment variables that a shell may have expanded into a setting, as in --set
+/// "KEY=$TOKEN". Short values are skipped, since they may match by chance.
 NamedSecrets long_secrets_of_environment(const Table& tree) {
   const Node& listed = tree["nodes"]["pass_env"];
   NamedSecrets all;
@@ -158,7 +164,7 @@ NamedSecrets long_secrets_of_environment(const Table& tree) {
   return all;
 }
 
-/// Adds the secrets of the setting to `named`.
+/// Returns `setting` with its secrets concealed, and adds them to `named`.
 std::string conceal_setting(const std::string& setting, NamedSecrets& named) {
   static const Pattern part(R"([^.\s]+)");
   const std::string key = setting.substr(0, setting.find('='));
@@ -179,8 +185,8 @@ std::string conceal_setting(const std::string& setting, NamedSecrets& named) {
   return has_secret ? key + '=' + (is_bare ? value->text() : toml_value(*value)) : setting;
 }
 
-/// Names each reference after a checksum of its secret, so that rows with different secrets stay different.
-/// The checksum has only 16 bits, too few to confirm a guess.
+/// Conceals `secrets` in `setting`, and names each reference after a checksum of its secret. So rows of
+/// --vary with different secrets stay different. The checksum has only 16 bits, too few to confirm a guess.
 std::string with_checksums(const std::string& setting, const NamedSecrets& secrets) {
   const std::size_t equals = setting.find('=');
   if (equals == std::string::npos ||
@@ -221,8 +227,8 @@ void take_given_secrets(Table& tree) {
   const NamedSecrets of_environment = long_secrets_of_environment(tree);
   const std::scoped_lock lock(secrets_of_process().mutex);
   NamedSecrets& named = secrets_of_process().all;
-  for (const std::string& name : unlisted_references(tree))
-    unlisted_secret(name);  // These keep their values.
+  // Loads existing references first, so that no new secret takes their names.
+  for (const std::string& name : unlisted_references(tree)) unlisted_secret(name);
   for (const Spot& spot : all) {
     if (!is_setting(spot.node->where)) continue;
     for (const auto& [name, value] : of_environment)
@@ -232,7 +238,8 @@ void take_given_secrets(Table& tree) {
   }
   for (const Spot& spot : all)
     if (is_setting(spot.node->where)) conceal_spot(spot, tree, named);
-  register_secrets(std::views::values(named) | std::ranges::to<std::vector>());  // An error may quote them.
+  // An error message may quote a secret.
+  register_secrets(std::views::values(named) | std::ranges::to<std::vector>());
 }
 
 std::optional<std::string> unlisted_secret(const std::string& name) {
@@ -279,7 +286,7 @@ std::string concealed_scenario(const std::string& toml, std::string_view options
   for (const Spot& spot : spots_in(tree)) has_secret |= conceal_spot(spot, tree, named);
   return has_secret ? to_readable_toml(tree) : toml;
 } catch (const InputError&) {
-  return toml;  // The command that runs it reports the damage.
+  return toml;  // The command that runs the scenario reports the syntax error.
 }
 
 std::string new_notes_on_given_secrets() {

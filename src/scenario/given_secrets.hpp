@@ -1,5 +1,9 @@
-// A secret from --set is saved as a reference that the table `secrets` does not list. This process remembers
-// its value, so it can read what it has written. A later one takes it from --set, or from the environment.
+// Keeps secrets from the command line out of saved files.
+//
+// A *given* secret comes from --set. It is saved as a reference, "<secret:NAME>", which the table `secrets`
+// in [nodes] does not list. This process remembers the value, so it can read back what it has written. A
+// later process gets the value from --set or from the environment. To *conceal* a secret is to replace it
+// with its reference.
 #pragma once
 
 #include <map>
@@ -13,38 +17,40 @@
 
 namespace hearsay::scenario {
 
-/// The values of secrets, by their names.
+/// The values of secrets, by name.
 using NamedSecrets = std::map<std::string, std::string>;
 
-/// Returns the value from a setting, or else from the environment.
+/// Returns the value of the secret `name` from an earlier --set, or else from the environment.
 std::optional<std::string> unlisted_secret(const std::string& name);
 
-/// Puts references in the place of the secrets that settings have put into the tree, and remembers them.
+/// Replaces the secrets that --set has put into `tree` with references, and remembers their values.
 void take_given_secrets(Table& tree);
 
-/// Puts references to the given secrets into the commands of a tree that was built from a scenario.
+/// Conceals the given secrets in each `command` of a tree that was generated from a `Scenario`.
 void conceal_commands(Table& tree);
 
-/// Returns "KEY=VALUE" with references in the place of its secrets.
+/// Returns the setting "KEY=VALUE" with its secrets concealed.
 std::string concealed_setting(const std::string& setting);
 
-/// Does the same for one value of --vary. Different secrets get different references, in any process.
+/// Like `concealed_setting`, for one value of --vary. A reference is named after a checksum of its secret, so
+/// that different secrets stay distinguishable across processes.
 std::string concealed_variation(const std::string& setting);
 Settings concealed_row(Settings row);
 
-/// Conceals each --set, --vary and --reference in a command of Hearsay.
+/// Conceals the secrets in each --set, --vary and --reference of a Hearsay command line.
 std::string concealed_options(std::string_view command);
 
-/// Returns a scenario with references in the place of the secrets that these options spell out.
+/// Returns the scenario `toml` with those secrets concealed that appear in the command-line `options`.
 std::string concealed_scenario(const std::string& toml, std::string_view options);
 
-/// Returns how to supply the secrets that a written file leaves out. It names each secret only once.
+/// Returns notes that tell the user how to supply the secrets which saved files omit. Each secret is
+/// mentioned only once per process.
 std::string new_notes_on_given_secrets();
 
 /// Returns the names of the secrets to which a saved text refers.
 std::set<std::string> references_in(std::string_view text);
 
-/// Whether both texts are equal, except that one has references where the other has secrets.
+/// Whether both texts are equal, except that one may have references where the other has secrets.
 bool differ_only_in_secrets(const std::string& one, const std::string& other);
 
 }  // namespace hearsay::scenario

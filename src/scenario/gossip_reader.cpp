@@ -20,10 +20,10 @@ const Named* find(const std::vector<Named>& all, std::string_view name) {
   return found != all.end() ? &*found : nullptr;
 }
 
-/// The word that `text` stands for, in the spelling of the tables of protocols and presets.
+/// Returns `text` trimmed and in lower case, as the names of protocols and presets are.
 std::string word_in(const Text& text) { return lower_case(trimmed(text.text)); }
 
-/// `parameter` with the default that the preset gives it, if there is one.
+/// Returns `parameter` with its default overridden by `preset`, which may be null.
 Parameter as_in(const Preset* preset, Parameter parameter) {
   if (preset == nullptr) return parameter;
   for (const auto& [name, value] : preset->parameters)
@@ -31,7 +31,8 @@ Parameter as_in(const Preset* preset, Parameter parameter) {
   return parameter;
 }
 
-/// The preset that `protocol = "serf"` or `"serf-lan"` stands for. Null for other values.
+/// Returns the preset that a user means by `protocol = "serf"` or `"serf-lan"`. Returns null for other
+/// values.
 const Preset* preset_meant(const Member* protocol, const Registry& known) {
   const auto name = protocol != nullptr ? protocol->node.as<Text>() : nullptr;
   if (name == nullptr) return nullptr;
@@ -44,7 +45,8 @@ Table* gossip_in(Table& tree) {
   return member != nullptr ? std::get_if<Table>(&member->node.value) : nullptr;
 }
 
-/// Removes those of the old keys that do not go with the protocol, or the preset, that `later` names.
+/// Removes each key of `gossip` that satisfies `is_old` and does not apply to the protocol or preset which
+/// `later` selects.
 template <typename IsOld>
 void drop_overruled(Table& gossip, const Table& later, const Registry& known, IsOld is_old) {
   const auto name = later.find_text("protocol");

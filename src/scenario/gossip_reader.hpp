@@ -1,21 +1,22 @@
 #pragma once
 
-// [gossip]: a protocol or a preset, and the parameters that the protocol declares.
+// Reads [gossip]: a protocol or a preset, and the parameters that the protocol declares.
 
 #include "scenario/fields.hpp"
 #include "scenario/reader.hpp"
 
 namespace hearsay::scenario {
 
-/// Reads the table, and reports what is wrong in it. A parameter that is not written has the default of the
-/// preset, or else that of the protocol.
+/// Reads [gossip], and reports its errors. A missing parameter gets the default of the preset, or else that
+/// of the protocol.
 GossipConfig read_gossip(Fields fields, const Registry& known, const ClusterNames& members);
 
-/// If a setting of the command line names the protocol or the preset, removes parameters of the file that
-/// were meant for another one. A protocol keeps only the parameters that it declares. A preset keeps none.
+/// If --set selects a protocol or a preset, removes the file's parameters that no longer apply. For a
+/// protocol, those are the parameters that it does not declare. For a preset, they are all parameters.
 void drop_overruled(Table& tree, const Registry& known);
 
-/// The same for `base`, if `over` names the protocol or the preset and is to be merged over it.
+/// Removes such parameters from `base`, if `over`, which will be merged over `base`, selects a protocol or
+/// another preset.
 void drop_overruled(Table& base, Table& over, const Registry& known);
 
 }  // namespace hearsay::scenario

@@ -20,8 +20,8 @@
 namespace hearsay::scenario {
 namespace {
 
-/// The variables that `fields` set, each as NAME=value. A number or a boolean becomes a text in the tree, so
-/// all that is saved or compared has what the node gets.
+/// Appends the entries of `env` to `environment` as NAME=value. Numbers and booleans become strings in the
+/// tree, so that saved and compared scenarios show exactly what the node gets.
 void read_environment(Fields& fields, std::vector<std::string>& environment) {
   const DeclaredKey& key = declared<NodesKeys>().env;
   Member* const member = fields.take(key);
@@ -42,7 +42,8 @@ void read_environment(Fields& fields, std::vector<std::string>& environment) {
 
 bool is_false(const Member& member) { return member.node.is_false(); }
 
-/// Lays the keys of a group over those of [nodes]. False takes a key, or an entry of a table, away.
+/// Returns the keys of `group` merged over those of `nodes`. The value `false` removes an inherited key or
+/// table entry.
 Table laid_over(Table nodes, Table group) {
   nodes.erase("group");
   nodes.erase("after");
@@ -85,7 +86,8 @@ class GroupsReader {
         return each.key != "nodes" && each.key != "command";
       });
     });
-    if (programs_.groups_differ && !problems_.empty()) return;  // each group would repeat them
+    // Each group would repeat the errors of [nodes].
+    if (programs_.groups_differ && !problems_.empty()) return;
     for (Node& node : all) programs_.groups_differ ? read_group(node) : read_command(node);
     if (!programs_.server) return;
     if (programs_.groups_differ) programs_.ungrouped = programs_.server;
@@ -93,6 +95,7 @@ class GroupsReader {
   }
 
  private:
+  // Reads a group in a description whose groups set only `nodes` and `command`.
   void read_command(Node& node) {
     Fields fields(std::get<Table>(node.value), node.where, " in [[nodes.group]]", problems_);
     Group& group = programs_.groups.emplace_back();
@@ -124,13 +127,15 @@ class GroupsReader {
     for (const Member& each : own.members)
       if (!fields.is_known(each.key) && nodes_.is_known(each.key))
         fields.refuse(each, "cannot differ between nodes; write it in [nodes]");
+      // `laid_over` drops a false key. Restoring it lets `finish` report it.
       else if (!fields.is_known(each.key))
-        merged.put(each);  // it may be false
+        merged.put(each);
     for (const std::string_view key : nodes_.known()) fields.ignore(key);
     fields.finish();
   }
 
-  /// Clients do not write to such nodes, unless the group says how.
+  /// Applies `read = false` to a group: its nodes are not read. They also get no writes, unless the group has
+  /// its own `write`.
   static void holds_nothing(Group& group, const Table& own) {
     Server& server = group.server.value();
     server.refuses_reads = true;
@@ -140,7 +145,8 @@ class GroupsReader {
     server.erase.reset();
   }
 
-  /// The name stands for those nodes of the last group that no earlier group has.
+  /// Registers the name of the group that was read last. The name selects those of the group's nodes that
+  /// belong to no earlier group.
   void add_name(Fields& fields) {
     const Group& group = programs_.groups.back();
     Selector own = {Selector::Kind::ids};
@@ -164,7 +170,8 @@ class GroupsReader {
     programs_.names.emplace(group.name, own);
   }
 
-  /// A group inherits "after" from [nodes], unless those nodes wait for it.
+  /// Resolves the start order, and checks it for cycles. A group without its own `after` inherits that of
+  /// [nodes], unless [nodes] waits for this group.
   void order(std::span<const Node> tables) {
     const std::vector<std::string>& of_others = programs_.server.value().after;
     std::set<const Group*> awaited;
@@ -179,7 +186,8 @@ class GroupsReader {
     }
   }
 
-  /// Adds all groups that these wait for. `chain` has the names of those that wait for these.
+  /// Adds the groups in `names` to `awaited`, with all groups that they wait for transitively. `chain` is the
+  /// path of group names that led here, for cycle detection.
   void follow(const std::vector<std::string>& names, const Member& after, std::vector<std::string> chain,
               std::set<const Group*>& awaited) {
     const auto refuse = [&](const std::string& why) {
@@ -207,7 +215,7 @@ class GroupsReader {
   std::vector<InputProblem>& problems_;
 };
 
-/// [nodes] as a whole has each request that some node has.
+/// If groups differ, sets `programs.server` to the union of the requests of all nodes.
 void unite(ProgramConfig& programs, NodeId nodes) {
   if (!programs.ungrouped) return;
   Server all = {.port = programs.ungrouped->port, .one_host = programs.ungrouped->one_host};

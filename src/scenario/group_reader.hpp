@@ -1,6 +1,6 @@
 #pragma once
 
-// Reads [[nodes.group]]. A group is laid over [nodes], and both are read by the same code.
+// Reads [[nodes.group]]. A group's keys are merged over those of [nodes], and the same code reads both.
 
 #include <vector>
 
@@ -9,15 +9,17 @@
 
 namespace hearsay::scenario {
 
-/// Reads the keys that may differ between nodes, but not those of servers.
+/// Reads the keys that a group may override and that apply to any program: `command`, `dir`, `env`, `values`
+/// and `knobs`.
 Group read_service(Fields& fields, bool has_image, std::vector<InputProblem>& problems);
 
-/// Reads the groups of [nodes], whose other keys `programs` has. Their names become names for their nodes,
-/// in `programs` and in `members`.
+/// Reads the groups in `table`, which is [nodes]. `programs` must already hold the other keys of [nodes].
+/// Each group's name becomes a DNS name in `programs`, and a selector name in `members`.
 void read_node_groups(Fields& nodes, const Table& table, ClusterNames& members, ProgramConfig& programs,
                       std::vector<InputProblem>& problems);
 
-/// Gives the servers their default requests, and lets `programs.server` have each request of any node.
+/// Adds the default requests to the servers, validates their requests, and sets `programs.server` to the
+/// union of the requests of all nodes.
 void complete_servers(ProgramConfig& programs, NodeId nodes, const Location& where,
                       std::vector<InputProblem>& problems);
 

@@ -81,7 +81,7 @@ const Values& values_of(const ProgramConfig& programs, NodeId node) {
   return group != nullptr ? group->values : programs.values;
 }
 
-/// An address or a folder makes no valid name.
+/// {address} and {dir} are filled with "?", so that a host name which uses them fails validation.
 std::string hostname_of(const ProgramConfig& programs, NodeId node) {
   if (!programs.server || server_of(programs, node).hostname.empty()) return name_of_node(node);
   const Server& server = server_of(programs, node);

@@ -1,6 +1,6 @@
 #pragma once
 
-// What holds for one node, if groups of nodes differ.
+// Looks up the effective configuration of a node, which its [[nodes.group]] may override.
 
 #include <map>
 #include <set>
@@ -11,16 +11,18 @@
 
 namespace hearsay::scenario {
 
-/// Whether a selector that is not random has the node.
+/// Whether the non-random selector `fixed` includes `node`.
 bool selects(const Selector& fixed, NodeId node);
 
-/// Null if the node belongs to no group, or if groups differ only in their commands.
+/// Returns the group of `node`. Returns null if it belongs to no group, or if groups differ only in their
+/// commands.
 const Group* group_of(const ProgramConfig& programs, NodeId node);
 
-/// The programs must be servers.
+/// Returns the effective server configuration of `node`. The programs must be servers.
 const Server& server_of(const ProgramConfig& programs, NodeId node);
 
-/// The servers of all groups and of the other nodes. Empty if the programs are no servers.
+/// Returns the server configuration of the ungrouped nodes, followed by that of each group. Empty if the
+/// programs are not servers.
 std::vector<const Server*> servers_in(const ProgramConfig& programs);
 
 /// Whether some node has the request "identity".
@@ -35,32 +37,32 @@ inline bool has_containers(const ProgramConfig& programs) {
 
 bool has_jobs(const ProgramConfig& programs);
 
-/// Returns those of the first `nodes` nodes at which faults aim: all but the side services. If fewer than two
-/// are left, it returns all.
+/// Returns the nodes that faults should target: all except auxiliary services such as dashboards. If that
+/// leaves fewer than two, returns all `nodes`.
 std::vector<NodeId> targets_among(const ProgramConfig& programs, NodeId nodes);
 
-/// Returns those targets by the name of their cluster. That of the members is empty.
+/// Returns the result of `targets_among`, grouped by `cluster_of`. The main cluster has the empty name.
 std::map<std::string, std::vector<NodeId>> clusters_among(const ProgramConfig& programs, NodeId nodes);
 
-/// Returns "node 3" or "nodes 1, 2". A container has its service beside its number: "node 3 (web)".
+/// Returns "node 3" or "nodes 1, 2". For a container, the service name is added: "node 3 (web)".
 std::string nodes_in_words(const ProgramConfig& programs, const std::set<NodeId>& nodes);
 
-/// Whether no node can get a new address: they share one, or one of them has a fixed one.
+/// Whether nodes cannot get new addresses, because they share one host or some container has a fixed address.
 bool has_fixed_addresses(const ProgramConfig& programs);
 
-/// Whether each of so many nodes can restart at a new address.
+/// Whether every node can restart at a new address.
 bool has_spare_addresses(const ProgramConfig& programs, NodeId nodes);
 
 const Values& values_of(const ProgramConfig& programs, NodeId node);
 
-/// The name of the node's machine: "n0", unless the description has "hostname".
+/// Returns the host name of the node's machine, such as "n0" unless the description sets `hostname`.
 std::string hostname_of(const ProgramConfig& programs, NodeId node);
 
-/// The names that stand for this node and for no other one. The first is its host name.
+/// Returns the DNS names that resolve to this node alone. The first is its host name.
 std::vector<std::string> own_names_of(const ProgramConfig& programs, NodeId node);
 
-/// Whether the node's server has this request, and is the first to have it where only the first is asked.
-/// Nodes for which `counts` is false are passed over.
+/// Whether `request` is sent to `node`. The node's server must have the request, and `counts(node)` must be
+/// true. With `on = "first"`, the node must also be the first such node.
 bool is_asked(const ProgramConfig& programs, std::optional<RequestSpec> Server::* request, NodeId node,
               auto counts) {
   const std::optional<RequestSpec>& own = server_of(programs, node).*request;
@@ -71,13 +73,14 @@ bool is_asked(const ProgramConfig& programs, std::optional<RequestSpec> Server::
   return own && counts(node);
 }
 
-/// What a run asks of one node.
+/// What the checks require of one node, and which requests it supports.
 struct NodeRequirements {
-  bool is_member = true;  ///< others must see it
+  bool is_member = true;  ///< Whether the other nodes must see this one as a member.
   bool reports_members = true;
   bool holds_versions = true;
   bool takes_writes = true;
-  /// The first node that gets the same request for `agree`; kInitiator: it gets none.
+  /// The lowest node with the same `agree` request, which identifies the set of nodes that must agree.
+  /// `kInitiator` if this node has no such request.
   NodeId agrees_with = 0;
 };
 

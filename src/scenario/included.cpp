@@ -21,7 +21,8 @@ struct ReferenceKeys : KeysOfTable {
   TypedKey<bool> one_line = add("one_line", yes_or_no(), {});
 };
 
-/// With `one_line`, a space takes the place of each line end and the indentation around it.
+/// Returns the contents of the file that `reference` names. With `one_line`, each line break and the
+/// whitespace around it become one space.
 Text text_of(Table& reference, const Location& where, const FileReader& read) {
   static const Pattern line_ends(R"(\s*\n\s*)");
   std::vector<InputProblem> problems;
@@ -47,7 +48,8 @@ Text text_of_latin1(Table& table, const Location& where, std::vector<InputProble
   return {bytes.value_or(""), where, bytes && !is_utf8(*bytes)};
 }
 
-/// Among the files and the values of [nodes] and of its groups, replaces each table that has the key `form`.
+/// In `files` and `values` of [nodes] and its groups, replaces each table that has the key `form` with the
+/// result of `text_for`.
 void replace_tables(Node& node, std::string_view form,
                     const std::function<Text(Table&, const Location&)>& text_for) {
   Table* const nodes = std::get_if<Table>(&node.value);

@@ -1,8 +1,8 @@
 #pragma once
 
-// A description may keep a script or a configuration in a file of its own: { file = "operator.sh" } stands
-// for that text in [nodes.files] and [nodes.values], also in those of a group. TOML cannot hold a text that
-// is not UTF-8, so a saved scenario has { latin1 = "…" } for it, with one character for each byte.
+// Includes external files in a description. In [nodes.files] and [nodes.values], also those of a group, {
+// file = "operator.sh" } stands for the contents of that file. TOML strings must be UTF-8, so a saved
+// scenario stores other contents as { latin1 = "…" }, with one character per byte.
 
 #include <functional>
 #include <string>
@@ -12,14 +12,14 @@
 
 namespace hearsay::scenario {
 
-/// Returns the text of the file with this path. Throws InputError at `where` if there is none.
+/// Returns the contents of the file at `path`. Throws `InputError` at `where` if it cannot be read.
 using FileReader = std::function<std::string(const std::string& path, const Location& where)>;
 
-/// Puts the text of each such file in the place of its table. So whatever is saved of the tree needs no other
-/// file. Throws InputError.
+/// Replaces each { file = … } with the contents of the file, so that the tree is self-contained when it is
+/// saved. Throws `InputError`.
 void include_files(Table& tree, const FileReader& read);
 
-/// Puts the bytes of each { latin1 = "…" } in the place of its table.
+/// Replaces each { latin1 = "…" } with the bytes that it encodes.
 void decode_latin1(Table& tree, std::vector<InputProblem>& problems);
 
 }  // namespace hearsay::scenario

@@ -1,17 +1,17 @@
 #pragma once
 
-// Under `extends`, expectations add up.
+// A file inherits the expectations of the file that it `extends`, in addition to its own.
 
 #include "scenario/tree.hpp"
 
 namespace hearsay::scenario {
 
-/// Takes the key `inherit_expect` out of a file, and returns whether the file inherits expectations. An empty
-/// list of its own also inherits none. Throws InputError.
+/// Removes `inherit_expect` from the file `own`, and returns whether the file inherits expectations. `expect
+/// = []` also disables inheritance. Throws `InputError`.
 bool take_inherit_expect(Table& own);
 
-/// Puts the expectations of `base` before those of `own`, unless `own` has one on the same metric, field and
-/// phase.
+/// Prepends the expectations of `base` to those of `own`, except where `own` has one on the same metric,
+/// field and phase.
 void inherit_expectations(const Table& base, Table& own);
 
 }  // namespace hearsay::scenario

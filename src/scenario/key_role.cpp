@@ -9,7 +9,8 @@
 namespace hearsay::scenario {
 namespace {
 
-/// Returns the declaration that gives a key its role. It is null for a section, and for an unknown key.
+/// Returns the declaration that determines the role of `key`. Returns null for a whole section such as
+/// "nodes", and for an unknown key.
 const DeclaredKey* declaration_of(std::string_view key) {
   const auto first_part = [](std::string_view path) { return path.substr(0, path.find('.')); };
   const DeclaredKey* const top = declared<TopKeys>().find(first_part(key));
@@ -24,7 +25,7 @@ const DeclaredKey* declaration_of(std::string_view key) {
 
 }  // namespace
 
-/// The checks declare further keys of [nodes].
+/// A key of [nodes] without a declaration here is a parameter of a check, and so has the role `semantics`.
 KeyRole role_of(std::string_view key) {
   if (const DeclaredKey* const own = declaration_of(key)) return own->role.value();
   return key.starts_with("nodes.") ? KeyRole::semantics : KeyRole::neutral;

@@ -64,7 +64,8 @@ std::map<std::string, std::string> keys_of(const Table& tree) {
 std::map<std::string, std::string> keys_of(const std::filesystem::path& path, const Registry& known,
                                            const std::vector<std::string>& settings) {
   std::vector<InputProblem> problems;
-  // Baselines also hold the parameters that another protocol overrules, so only the servers are known here.
+  // Baselines also record the parameters that a change of protocol would drop. A registry without protocols
+  // makes `load` keep them.
   Registry servers;
   servers.describe_server = known.describe_server;
   Table tree = load(path, servers).tree;

@@ -1,6 +1,6 @@
 #pragma once
 
-// What a scenario says, key by key, so that two scenarios can be compared.
+// Flattens a scenario into keys and values, so that two scenarios can be compared.
 
 #include <filesystem>
 #include <map>
@@ -12,13 +12,13 @@
 
 namespace hearsay::scenario {
 
-/// Every key of a tree with its value as text: "gossip.fanout" → "3", "fault.bad wifi.to" → "[1, 4]". Tables
-/// in arrays are called by their `name`, else by their number from 1: "expect.1.that". Tables without keys
-/// are keys themselves.
+/// Returns every key of `tree` with its value as text: "gossip.fanout" → "3", "fault.bad wifi.to" → "[1, 4]".
+/// A table in an array is identified by its `name`, or else by its position from 1, as in "expect.1.that". An
+/// empty table counts as a value.
 std::map<std::string, std::string> keys_of(const Table& tree);
 
-/// The keys of the file at `path`, merged with what it extends and with `settings`, as `read` does it. Throws
-/// InputError as `read` does, but does not check what keys and values mean.
+/// Returns the keys of the file at `path`, after applying `extends` and `settings` as `read` does. Throws
+/// `InputError` if that fails, but does not validate the keys and values.
 std::map<std::string, std::string> keys_of(const std::filesystem::path& path, const Registry& known,
                                            const std::vector<std::string>& settings);
 

@@ -27,19 +27,20 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// A saved scenario carries the texts of all included files, so it may be far larger than one of them.
+// A saved scenario embeds all included files, so its size limit is far higher than that of one included file.
 constexpr std::size_t kMaxMebibytesOfScenario = 256;
 constexpr std::size_t kMaxMebibytesOfPart = 1;
 constexpr std::size_t kMaxFiles = 8;
 
-/// The path that `extends` or `file` has, and where.
+/// A reference to another file, such as `extends` or `file`: the path as written, and its location.
 struct Extension {
   std::string text;
   Location where;
-  std::string_view verb = "extend";  ///< what is done with that file
+  std::string_view verb = "extend";  ///< The verb for errors, as in "cannot extend".
 };
 
-/// Throws with `why` at the file itself, or, for a base, where it is named.
+/// Throws `InputError` with `why`. The error is located at the reference `from` if there is one, and
+/// otherwise at the file itself.
 [[noreturn]] void refuse(const fs::path& path, const std::optional<Extension>& from, const std::string& why) {
   if (!from) fail({path.string()}, why);
   fail(from->where, fmt::format("cannot {} {}: {}", from->verb, quote(from->text), why));
@@ -73,7 +74,7 @@ std::optional<Extension> take_extension(Table& tree) {
   return extension;
 }
 
-/// Each file of a chain has its own.
+/// Validates `format`. Each file of an `extends` chain has its own format, so this runs before the merge.
 void check_format(const Table& tree) {
   const Member* const member = tree.find("format");
   if (member == nullptr) return;
@@ -88,16 +89,16 @@ fs::path identity(const fs::path& path) {
   return error ? path : canonical;
 }
 
-/// `path` without "." and "..". After a linked folder, ".." is the parent of the folder that the link leads
-/// to.
+/// Returns `path` without "." and "..". After a symbolic link to a directory, ".." is the parent of the
+/// link's target.
 fs::path simplified(const fs::path& path) {
   const auto directory_of = [](const fs::path& file) { return identity(fs::path(".") / file.parent_path()); };
   const fs::path plain = path.lexically_normal();
   return directory_of(plain) == directory_of(path) ? plain : directory_of(path) / path.filename();
 }
 
-/// The file that `extends` names in `file`. If `file` is a link, this looks beside the file that the link
-/// leads to, and then beside the link.
+/// Resolves the relative path `extends`, which is written in `file`. If `file` is a symbolic link, this looks
+/// beside the link's target first, and then beside the link.
 fs::path extended_by(const fs::path& file, const std::string& extends) {
   fs::path named = simplified(file.parent_path() / extends);
   std::error_code error;
@@ -123,7 +124,8 @@ class ChainLoader {
     const bool is_old = has_first_format(path, text, tree);
     if (!is_old) notify(path, notice_on_age(tree, false));
     if (is_old) upgrade_own_keys(tree);
-    // The defaults of an old heir reach no file that has a format of its own.
+    // If a format 1 file extends this one, its old defaults must not apply to a file that declares its own
+    // `format`.
     const bool keeps_its_defaults = has_old_heir_ && tree.find("format") != nullptr;
     has_old_heir_ |= is_old;
     const bool inherits_expect = take_inherit_expect(tree);
@@ -148,14 +150,14 @@ class ChainLoader {
     return keeps_its_defaults ? as_saved(std::move(tree)) : tree;
   }
 
-  /// All files that were read. The included ones come last.
+  /// Returns all files that were read. The included ones come last.
   std::vector<fs::path> files() const {
     std::vector<fs::path> all = chain_;
     all.append_range(included_);
     return all;
   }
 
-  /// Throws if no compose file has taken the key "services".
+  /// Throws if some file has the key `services`, but the chain has no Compose file.
   void check_services() const {
     if (!services_.members.empty())
       fail(services_.members.front().where, "\"services\" needs a compose file in \"extends\"");
@@ -167,7 +169,8 @@ class ChainLoader {
       known_.notify(printable(fmt::format("notice: {} {}.", path.string(), notice)));
   }
 
-  /// Each file wins over those that it extends.
+  /// Moves the key `services` from `tree` into `services_`. Entries from extending files, which were loaded
+  /// earlier, take precedence.
   void take_services(Table& tree) {
     const Member* const member = tree.find("services");
     if (member == nullptr) return;
@@ -192,7 +195,8 @@ class ChainLoader {
     return std::move(composed.tree);
   }
 
-  /// A file wins over a known server, unless it is a program. A path may name the program of a known server.
+  /// Loads the target of `extends`. An existing file takes precedence over a known server of the same name,
+  /// unless the file is an executable. The path of a known server's executable also selects that server.
   Table base_at(const fs::path& path, const Extension& extension) {
     std::error_code error;
     if (extends_from_working_directory(path, extension.text)) {
@@ -222,8 +226,9 @@ class ChainLoader {
   std::vector<fs::path> chain_;  // Each of these files extends the next one.
   std::vector<fs::path> included_;
   Table services_;
-  bool has_old_heir_ = false;  // One of them has the first format.
-  bool has_command_ = false;   // One of them replaces the command of a known server.
+  bool has_old_heir_ = false;  // Whether a file in `chain_` has format 1.
+  // Whether a file in `chain_` sets `command`. The known server's own program then need not be installed.
+  bool has_command_ = false;
 };
 
 }  // namespace

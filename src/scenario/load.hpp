@@ -10,27 +10,29 @@
 
 namespace hearsay::scenario {
 
-/// The place of a key from a shipped description has this, and the name of the server, as its file.
+/// For a key from the built-in description of a known server, `Location::file` is this prefix followed by the
+/// server's name.
 inline constexpr const char* kFileOfKnownServer = "the known server ";
 
 struct LoadedFiles {
   Table tree;
-  std::vector<std::filesystem::path> files;  ///< all that were read, by their canonical paths
+  std::vector<std::filesystem::path> files;  ///< The canonical paths of all files that were read.
 };
 
-/// The tree of the file at `path`, merged over that of the file that it extends, and so on. The `name` of an
-/// extended file is ignored, as are its parameters of another protocol. Throws InputError for a file that
-/// cannot be read, is not a regular file, is larger than 256 MiB or is not TOML. Also throws for a chain of
-/// more than 8 files, or a circle of them.
+/// Parses the file at `path`, and merges it over the chain of files that it extends. An extended file's
+/// `name` is ignored, and so are its parameters for a different protocol.
+///
+/// Throws `InputError` if a file is unreadable, not a regular file, larger than 256 MiB or not TOML, and if
+/// the chain has a cycle or more than 8 files.
 LoadedFiles load(const std::filesystem::path& path, const Registry& known = {});
 
-/// Whether the file could be a scenario or a part of one: it is TOML of at most 1 MiB, and has a key.
+/// Whether the file could be a scenario or a part of one: it is TOML of at most 1 MiB with at least one key.
 bool is_scenario(const std::filesystem::path& path);
 
-/// Whether the file can be executed, and is no scenario.
+/// Whether the file is executable and not a scenario.
 bool is_program(const std::filesystem::path& path);
 
-/// Whether the file has the name of one in YAML, and is no TOML. It is then read as a compose file.
+/// Whether the file is read as a Compose file: its name ends in .yml or .yaml, and it is not TOML.
 bool is_yaml(const std::filesystem::path& path);
 
 }  // namespace hearsay::scenario

@@ -9,83 +9,101 @@ namespace hearsay::scenario {
 
 struct Scenario;
 
-/// A check declares each of its metrics once. Expectations, reports, baselines, stores and the page look it
-/// up by name.
+/// The declaration of a metric that a check measures. Expectations, reports, baselines, stores and the HTML
+/// page look it up by name. For every metric, a higher value is worse.
 struct MetricSpec {
   enum class Unit : std::uint8_t {
     count,
     time,
-    share,  ///< the mean of observations that are 0 or 1
+    share,  ///< The mean of observations that are 0 or 1.
   };
 
-  /// Which part of a statistics is the metric, within a run and over several runs.
+  /// How observations are aggregated, both within a run and across runs.
   enum class Total : std::uint8_t { sum, max, mean };
 
-  /// When it must be 0, unless the scenario expects something else. More is worse for every metric.
+  /// Whether the metric is expected to be 0 by default. An expectation in the scenario overrides this.
   enum class Zero : std::uint8_t {
-    never,           ///< it only measures
-    without_faults,  ///< only `try` demands that
-    always,          ///< it counts its findings, and each of them is a failure
-    advisory,        ///< it counts its findings, and they only warn
+    never,           ///< No default expectation. The metric is only measured.
+    without_faults,  ///< `try` expects 0 in fault-free runs.
+    always,          ///< The metric counts findings, and each one is a failure.
+    advisory,        ///< The metric counts findings, but they only warn.
   };
 
-  /// What the timeline of a finding follows.
+  /// The subject of the timeline that a report shows for a finding: one version, the events around one
+  /// moment, membership views, or resource usage.
   enum class TimelineKind : std::uint8_t { version, moment, members, usage };
 
-  std::string_view name;        ///< in expectations. Stores keep it, so it never changes
-  std::string_view meaning;     ///< one line for the reference. Empty: it only serves another metric
-  std::string_view plain = {};  ///< The plain name that people see beside the key
+  std::string_view name;  ///< The name in expectations. It is stored with results, so it must never change.
+  /// A one-line description for the reference. Empty for a helper of another metric.
+  std::string_view meaning;
+  std::string_view plain = {};  ///< The readable name that reports show, such as "failure detection time".
   Unit unit = Unit::count;
   Total total = Total::sum;
   Zero zero = Zero::always;
 
-  /// Of several failures, the gravest is told first, since it may have caused the others.
+  /// Orders the failures of a run. The most severe is reported first, since it may have caused the others.
   int priority = 0;
-  bool may_recover = false;  ///< a longer quiet time might mend it
-  bool is_loss = false;  ///< it counts versions that did not arrive, which best effort allows under faults
+  bool may_recover = false;  ///< Whether a longer recovery period might resolve the finding.
+  /// Whether the metric counts undelivered versions, which a best-effort program may have under faults.
+  bool is_loss = false;
 
   TimelineKind timeline = TimelineKind::moment;
-  std::string_view title = {};  ///< of a finding; {node} and {version} stand for its own
+  /// The title of a finding. {node} and {version} are filled in from the finding.
+  std::string_view title = {};
 
-  /// These two say what the metric counts, with the count between them: "nodes lack 3 writes".
+  /// The words before and after the count in a summary. With the `breach` "nodes lack" and the `item`
+  /// "write", a count of 3 gives "nodes lack 3 writes".
   std::string_view breach = {};
   std::string_view item = "violation";
 
-  // Of a metric that is not always 0.
-  std::string_view label = {};  ///< The heading of its column. Without one, only JSON and changes show it.
-  std::string_view in_test_row = {};  ///< in a row of `try`: what took the time, or one of what is counted
-  std::string_view each = {};         ///< what a time is measured after: "kill"
-  std::string_view none = {};         ///< why a run may not show it
-  std::string_view censored = {};     ///< why the measurement of a time may be broken off
-  std::string_view per = {};          ///< the metric that has the time in which a count was taken
-  Duration (*precision)(const Scenario& scenario) = nullptr;  ///< by how much a time may be too long
+  // The following fields are for metrics that measure a time or an amount.
+  /// The heading of the metric's table column. Without one, the metric appears only in JSON and in lists of
+  /// changes.
+  std::string_view label = {};
+  /// The phrase in a result row of `try`, such as "failure detected" or "false positive".
+  std::string_view in_test_row = {};
+  std::string_view each = {};  ///< For a time, the event that starts each measurement, such as "death".
+  /// The reason to show if a run has no observation, such as "no node joined late".
+  std::string_view none = {};
+  std::string_view censored = {};  ///< The reason to show if a measurement was cut off before it completed.
+  /// For a count, the name of the metric that holds the length of the counting period.
+  std::string_view per = {};
+  /// Returns by how much a measured time may exceed the true one, such as the polling interval.
+  Duration (*precision)(const Scenario& scenario) = nullptr;
 
-  std::string_view word = {};            ///< an expectation that says alone that it is 0: "converged"
-  bool is_traffic = false;               ///< A comparison takes its mean.
-  bool grows_with_run = false;           ///< A count of traffic whose time `per` depends on the program.
-  std::string_view counted = "packets";  ///< What a metric of traffic counts: also "bytes" or "connections".
-  int rank = 0;                          ///< a narrow table leaves out the highest rank first; 0: never
+  std::string_view word = {};  ///< A shorthand for the expectation that the metric is 0, such as "converged".
+  bool is_traffic = false;     ///< Whether the metric counts traffic. Comparisons then use its mean.
+  /// Whether the metric counts traffic over a period (`per`) whose length depends on the program.
+  bool grows_with_run = false;
+  /// The unit of a traffic metric: "packets", "bytes" or "connections".
+  std::string_view counted = "packets";
+  int rank = 0;  ///< The order in which a narrow table drops columns, highest first. 0 means never.
 
-  /// A comparison excuses growth that has this cause. The statistics `net` has the metric without it.
+  /// A cause of growth that a comparison tolerates. `net` names a helper metric with the same measurement,
+  /// but without the contribution of that cause.
   enum class Cause : std::uint8_t { none, timer_phase, short_pause } harmless = Cause::none;
   std::string_view net = {};
-  bool includes_start = false;  ///< This time begins when a node starts, and not when it is ready.
+  /// Whether the time is measured from a node's start, not from when it is ready.
+  bool includes_start = false;
 
-  /// No key of a description asks for it. So its default expectation counts only if the run can judge it.
+  /// Whether the check applies without any key in the description. Its default expectation then counts only
+  /// in runs that can evaluate it.
   bool is_optional = false;
 
-  /// Only a key of the description asks for it. So some run must evaluate it, as if the user had written its
-  /// expectation.
+  /// Whether the check applies only because a key in the description enables it. Some run must then evaluate
+  /// it, as if the user had written the expectation.
   bool is_requested = false;
 
-  /// Many bugs show in its findings alike. So their signatures also say whether they need a fault.
+  /// Whether many different bugs cause the same finding. Its signature then also says whether the finding
+  /// needs a fault.
   bool is_symptom = false;
 
-  /// Whether it judges what the cluster knows. A run of `try` has a verdict only if it has such a metric, and
-  /// each one that a key of the description has `asked` for.
+  /// Whether the metric evaluates the state of the cluster, such as its data or its membership views. A run
+  /// of `try` has a verdict only if it has measured at least one `seen` or `asked` metric, and has left no
+  /// `asked` metric unevaluated. A metric is `asked` if a key in the description enables it.
   enum class State : std::uint8_t { none, seen, asked } state = State::none;
 
-  /// The expectation that it is 0.
+  /// Returns the text of the expectation that the metric is 0.
   std::string expectation() const { return word.empty() ? std::string(name) + " == 0" : std::string(word); }
 
   bool counts_findings() const { return zero == Zero::always || zero == Zero::advisory; }

@@ -10,7 +10,8 @@
 namespace hearsay::scenario {
 namespace {
 
-/// A larger folder cannot be mounted anyway.
+/// Returns the latest modification time of a file at or below `path`. The scan stops after `kMaxEntries`,
+/// since a larger directory cannot be mounted anyway.
 std::time_t last_change_below(const std::filesystem::path& path) {
   constexpr int kMaxEntries = 60'000;
   const auto change_of = [](const std::filesystem::path& file) {
@@ -40,8 +41,8 @@ std::time_t last_change_of_mounts(const Table& table) {
 }  // namespace
 
 std::optional<Date> date_after_mounts(const Table& nodes) {
-  constexpr std::time_t kDefault = 1'767'225'600;  // 2026-01-01
-  constexpr std::time_t kLast = 4'070'908'800;     // 2099-01-01
+  constexpr std::time_t kDefault = 1'767'225'600;  // 2026-01-01, the default date.
+  constexpr std::time_t kLast = 4'070'908'800;     // 2099-01-01.
   constexpr std::time_t kSecondsOfHour = 3'600;
   const std::time_t changed = std::min(last_change_of_mounts(nodes), kLast);
   if (changed <= kDefault) return {};

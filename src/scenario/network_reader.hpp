@@ -1,6 +1,6 @@
 #pragma once
 
-// From the table [network] to the latencies of links.
+// Reads the table [network], which sets the latencies of links.
 
 #include <vector>
 
@@ -9,7 +9,7 @@
 
 namespace hearsay::scenario {
 
-/// Reads the table [network]. `members` may be unknown. Adds what is wrong to `problems`.
+/// Reads [network], and appends errors to `problems`. The node count in `members` may be unknown.
 NetworkConfig read_network(Fields fields, const ClusterNames& members, std::vector<InputProblem>& problems);
 
 }  // namespace hearsay::scenario

@@ -17,14 +17,15 @@
 namespace hearsay::scenario {
 namespace {
 
-/// Some bugs that releases up to 0.11 gave these signatures have graver ones today.
+/// Whether a bug that had this signature in releases up to 0.11 may have a more severe signature now.
 bool may_be_renamed(std::string_view signature) {
   constexpr std::array kKinds = {"no-catch-up", "not-synced", "endless-exchange", "never-seen-dead",
                                  "comes-back"};
   return std::ranges::contains(kKinds, signature.substr(0, signature.find_first_of(":,")));
 }
 
-/// Earlier releases began the files of `keep` and `shrink` with one of these. Other comments may come first.
+/// Whether `text` has a heading that `keep` or `shrink` of an earlier release wrote. Other comments may
+/// precede it.
 bool has_old_heading(std::string_view text) {
   static const Pattern heading(
       "^(?:\xEF\xBB\xBF)?"
@@ -33,7 +34,8 @@ bool has_old_heading(std::string_view text) {
   return heading.is_in(text);
 }
 
-/// A person may put a scenario of their own into such a folder.
+/// Whether Hearsay saved this file in the directory of a failure. The directory alone does not prove that,
+/// because a user may add scenarios to it.
 bool is_saved_with_a_failure(const std::filesystem::path& path) {
   std::error_code error;
   const std::filesystem::path file = std::filesystem::canonical(path, error);
@@ -65,7 +67,7 @@ std::string notice_on_age(const Table& tree, bool is_old) {
              : "";
 }
 
-/// Release 0.1 had two more keys in [[expect]].
+/// Among other things, this drops `confidence` and `indifference`, which release 0.1 allowed in [[expect]].
 void upgrade_own_keys(Table& tree) {
   tree.erase("format");
   tree.set_missing("inherit_expect", false);
@@ -75,7 +77,7 @@ void upgrade_own_keys(Table& tree) {
   }
 }
 
-/// No known server had the key `durable`.
+/// The old descriptions of known servers did not set `durable`, so an inherited value is reset to true.
 void upgrade_defaults(Table& tree) {
   constexpr std::int64_t kWrites = 10;
   tree.set("format", kFormatOfScenarios);
@@ -107,7 +109,7 @@ std::string upgraded_text(const std::string& text, const std::string& file,
   return to_toml(tree);
 }
 
-/// Only later releases say in a kept test which signature must be absent.
+/// Releases after 0.7 write an `absent` expectation into each kept test.
 bool is_kept_by_release_07(const Table& tree, const Scenario& read) {
   return tree["run"].table().find("exact_seed") != nullptr && !is_regression_test(read);
 }

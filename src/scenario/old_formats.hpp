@@ -12,29 +12,33 @@
 
 namespace hearsay::scenario {
 
-/// Whether the file says so by its `format`. Without one, it must have the mark of an earlier release: its
-/// heading, or its place in the folder of a failure.
+/// Whether the file has format 1, that of releases up to 0.12. The key `format` decides. Without it, a file
+/// has format 1 if it has the heading that those releases wrote, or if it was saved in the directory of a
+/// failure.
 bool has_first_format(const std::filesystem::path& path, std::string_view text, const Table& tree);
 
-/// Returns what may give a file another meaning than it had, as the end of a sentence about it. It may be
-/// empty.
+/// Returns a notice about defaults that have changed since the file was written, or an empty string. The
+/// notice continues a sentence that starts with the file's path.
 std::string notice_on_age(const Table& tree, bool is_old);
 
-/// Gives such a file its old meaning. Call the first before the file is laid over the one that it extends,
-/// and the second afterwards.
+/// These two upgrade a format 1 file so that it keeps its meaning. Call `upgrade_own_keys` before the file is
+/// merged over the one that it extends, and `upgrade_defaults` afterwards.
 void upgrade_own_keys(Table& tree);
 void upgrade_defaults(Table& tree);
 
-/// Does the same for the whole scenario in a store, a part or a file of nights. The `settings` of a row may
-/// add the fault of --loss.
+/// Upgrades a complete scenario that is embedded in stored results: a result store, the output of a shard, or
+/// the record of nightly searches. `settings` are those of the result's row. They may add the fault of
+/// --loss, which needs the upgrade, too.
 std::string upgraded_text(const std::string& text, const std::string& file,
                           std::vector<std::string> settings = {});
 
-/// Whether release 0.7 has kept this test. It then needs the date and the addresses of that release.
+/// Whether `hearsay keep` of release 0.7 wrote this regression test. If so, the test needs the default date
+/// and addresses of that release.
 bool is_kept_by_release_07(const Table& tree, const Scenario& read);
 
-/// Whether `extends` names a compose file as seen from the working folder, as in a test that release 0.10
-/// wrote into a pipe. `path` is the file as seen from the test.
+/// Whether `extends` names a Compose file relative to the working directory, and not to the test file.
+/// Release 0.10 wrote such paths when its output was a pipe. `path` is `extends` resolved relative to the
+/// test file.
 bool extends_from_working_directory(const std::filesystem::path& path, const std::string& extends);
 
 }  // namespace hearsay::scenario

@@ -14,7 +14,8 @@ namespace {
 
 bool means_none(std::string_view text) { return text == "never" || text == "none"; }
 
-/// "never" or "none", where that is the default, is as good as not written.
+/// Whether the user has set the parameter. If the default is "never" or "none", writing that word is the same
+/// as omitting the key.
 bool is_written(const Parameter& declared, const Member* member) {
   if (member == nullptr) return false;
   return !means_none(declared.fallback) || lower_case(member->node.text()) != declared.fallback;

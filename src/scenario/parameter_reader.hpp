@@ -1,19 +1,21 @@
 #pragma once
 
-// Reads the parameters of a fault or a protocol, as its declaration names them.
+// Reads the declared parameters of a fault, a protocol or a check.
 
 #include "base/parameter.hpp"
 #include "scenario/fields.hpp"
 
 namespace hearsay::scenario {
 
-/// The parameter must outlive its key.
+/// Returns the key for a parameter. `declared` must outlive the result.
 DeclaredKey key_of(const Parameter& declared);
 
-/// Nothing if the parameter has no default. One that counts nodes is lowered to the number of nodes.
+/// Returns the default of a parameter, or nothing if it has none. A default that counts nodes is capped at
+/// the size of the cluster.
 std::optional<Value> default_of(const Parameter& declared, const ClusterNames& members = {});
 
-/// Puts the written value of `declared` into `parameters`, or else the default. Reports what is wrong.
+/// Stores the value of `declared` in `parameters`, or its default if the key is missing. Reports errors
+/// through `fields`.
 void read_parameter(const Parameter& declared, const ClusterNames& members, Fields& fields,
                     Parameters& parameters);
 

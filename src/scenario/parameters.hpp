@@ -1,6 +1,6 @@
 #pragma once
 
-// The parameters of a fault, a protocol or a check, as they were read.
+// The parsed parameters of a fault, a protocol or a check.
 
 #include <cstdint>
 #include <map>
@@ -16,21 +16,26 @@
 
 namespace hearsay::scenario {
 
-/// The value of one parameter of a fault or protocol; which alternative it holds follows from its
-/// ParameterType: share, number and factor → double, rate → double per second, duration and step → Duration,
-/// duration_range → DurationModel, count → uint64, nodes → Selector, sides → vector of PartitionSides,
-/// choice, command, name and pattern → string, domains → vector of strings.
+/// The value of one parameter. Its `ParameterType` determines the alternative:
+///  - share, number, factor, rate (per second): `double`
+///  - duration, step: `Duration`
+///  - duration_range: `DurationModel`
+///  - count: `std::uint64_t`
+///  - nodes: `Selector`
+///  - sides: a vector of `PartitionSides`
+///  - choice, command, name, pattern: a string
+///  - domains: a vector of strings
 using Value = std::variant<double, Duration, DurationModel, std::uint64_t, Selector,
                            std::vector<PartitionSides>, std::string, std::vector<std::string>>;
 
-/// The parameters of a fault or a protocol, by name. Every declared parameter is there. Only one whose
-/// default is "never" or "none" is absent, unless it was written.
+/// Parameter values by name. Every declared parameter is present, except one whose default is "never" or
+/// "none" and which the user has not set.
 struct Parameters {
   std::map<std::string, Value, std::less<>> parameters = {};
 
   bool has(std::string_view parameter) const { return parameters.contains(parameter); }
 
-  /// The value of a parameter. Throws Bug if there is none of this name and type.
+  /// Returns the value of a parameter. Throws `Bug` if there is none with this name and type.
   template <typename T>
   const T& get(std::string_view parameter) const {
     const auto found = parameters.find(parameter);
@@ -46,12 +51,12 @@ struct Parameters {
     return found == parameters.end() ? nullptr : std::get_if<T>(&found->second);
   }
 
-  /// Whether the parameter is there, and is this word.
+  /// Whether the parameter is present and equals `word`.
   bool says(std::string_view parameter, std::string_view word) const {
     return has(parameter) && is(parameter, word);
   }
 
-  /// Whether this word was chosen for a parameter.
+  /// Whether the parameter, which must be present, equals `word`.
   bool is(std::string_view parameter, std::string_view word) const {
     return get<std::string>(parameter) == word;
   }

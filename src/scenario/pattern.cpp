@@ -19,21 +19,24 @@ std::shared_ptr<const re2::RE2> compile(const std::string& text, bool is_utf8, b
   return std::make_shared<const re2::RE2>(text, options);
 }
 
-/// A pattern that names a byte, as \xff does, is about bytes.
+/// Whether the pattern should match UTF-8 characters: it has a non-ASCII character or \p, and no explicit
+/// high byte such as \xff.
 bool asks_for_characters(const std::string& text) {
   static const auto beyond_ascii = compile(R"([\x80-\xff]|\\[pP])", false);
   static const auto names_byte = compile(R"(\\x[89a-fA-F])", false);
   return re2::RE2::PartialMatch(text, *beyond_ascii) && !re2::RE2::PartialMatch(text, *names_byte);
 }
 
-/// A pattern that can never fit compiles to a single instruction.
+/// Whether the pattern can match only text with a line break. The test compiles it with line breaks
+/// forbidden: RE2 reduces a pattern that can never match to a single instruction.
 bool needs_line_end(const std::string& text) {
   if (!text.contains("\\n") && !text.contains('\n')) return false;
   return std::ranges::any_of(std::array{false, true},
                              [&](bool as_utf8) { return compile(text, as_utf8, false)->ProgramSize() == 1; });
 }
 
-/// Lines come without their \r, and the last one also without its \n.
+/// Adapts a multi-line pattern to the text of a `LineWindow`, which has no carriage returns and no final line
+/// feed.
 std::string for_joined_lines(std::string text) {
   re2::RE2::GlobalReplace(&text, *compile(R"((?:\\r|\r)(\\n|\n))", false), R"(\1)");
   re2::RE2::Replace(&text, *compile(R"re((^|[^\\])(?:\\n|\n)(\)*)\$?$)re", false), R"(\1$\2)");

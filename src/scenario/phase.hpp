@@ -11,7 +11,7 @@ namespace hearsay::scenario {
 inline constexpr std::string_view kWarmup = "warmup";
 inline constexpr std::string_view kSettle = "settle";
 
-/// A part of a run that has a name.
+/// A named time window of a run. `during` in an expectation refers to one.
 struct Phase {
   std::string name;
   Window window;

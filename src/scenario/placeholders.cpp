@@ -26,10 +26,11 @@ constexpr std::string_view kBytes = "bytes";
 constexpr int kMaxNesting = 32;
 constexpr std::size_t kMaxFilled = 16 << 20;
 
-/// {word}, {word+1}, or a word with a text: {peers:each}, {nodes( ):each}, {version:06}.
+/// A parsed placeholder: {word}, {word+1}, or a word with an argument, as in {peers:each}, {nodes( ):each}
+/// and {version:06}.
 struct Braces {
   std::string_view word;
-  std::size_t end = 0;  ///< after the closing brace
+  std::size_t end = 0;  ///< The offset just past the closing brace.
   std::optional<std::string_view> text = {};
   std::string_view separator = ",";
   std::uint32_t plus = 0;
@@ -37,12 +38,12 @@ struct Braces {
 
 bool is_list(std::string_view word) { return word == "peers" || word == "nodes"; }
 
-/// At most five digits.
+/// Parses a number of at most five digits.
 std::optional<std::uint32_t> small_number(std::string_view text) {
   return text.size() > 5 ? std::nullopt : parse_number<std::uint32_t>(text);
 }
 
-/// "00 ff" gives two bytes.
+/// Decodes pairs of hexadecimal digits, so "00 ff" gives two bytes.
 std::optional<std::string> bytes_in_hex(std::string_view text) {
   std::string bytes;
   for (text = trimmed(text); !text.empty(); text = trimmed(text.substr(2))) {
@@ -65,7 +66,8 @@ bool takes_text(std::string_view word, std::string_view text) {
   return word != kBytes || bytes_in_hex(text);
 }
 
-/// The braces that open at `at`, if they may be a placeholder.
+/// Parses the braces that open at offset `at`. Returns nothing if they do not have the syntax of a
+/// placeholder.
 std::optional<Braces> braces_at(std::string_view text, std::size_t at, bool is_command) {
   if (text[at] != '{' || (is_command && at > 0 && text[at - 1] == '$')) return {};
   std::size_t after = text.find_first_not_of(kOfWords, at + 1);
@@ -95,9 +97,10 @@ std::optional<Braces> braces_at(std::string_view text, std::size_t at, bool is_c
   return takes_text(braces.word, *braces.text) ? std::optional(braces) : std::nullopt;
 }
 
+/// Expands the placeholders of one text.
 class Filler {
  public:
-  /// A command or a file may be a script, in which ${name} is a variable of the shell.
+  /// A command or a file may be a script, in which ${name} is a shell variable and not a placeholder.
   Filler(const PlaceholderValues& with, bool is_command, bool is_file = false)
       : with_(with), is_command_(is_command), is_script_(is_command || is_file) {}
 
@@ -109,7 +112,7 @@ class Filler {
   std::optional<NodeId> unknown_identity() const { return unknown_identity_; }
 
  private:
-  /// Repeats each word that has {peer} for all peers.
+  /// Expands `text`, and repeats each word that contains {peer} once per peer.
   void add_words(std::string_view text, NodeId node) {
     for (std::size_t peer = find_peer(text); peer != kNowhere; peer = find_peer(text)) {
       const auto [begin, end] = word_around(text, peer);
@@ -125,6 +128,8 @@ class Filler {
     add(text, node);
   }
 
+  // Whether `braces` is a {founder:…} or {joiner:…} with several words. {peer} then repeats only a word
+  // inside it.
   static bool has_own_words(const Braces& braces) {
     return (braces.word == kFounder || braces.word == kJoiner) && braces.text &&
            braces.text->find_first_of(" \t\r\n") != kNowhere;
@@ -140,7 +145,8 @@ class Filler {
     return kNowhere;
   }
 
-  /// A quote that opens or closes outside of the word is no part of it.
+  /// Returns the bounds of the word around offset `at`. A quote whose partner lies outside the word is
+  /// excluded.
   std::pair<std::size_t, std::size_t> word_around(std::string_view text, std::size_t at) const {
     const std::string ends = std::string(" \t\r\n").append(is_command_ ? kShellOperators : "");
     std::size_t begin = text.find_last_of(ends, at) + 1;
@@ -176,7 +182,8 @@ class Filler {
     return with_.programs != nullptr ? server_of(*with_.programs, node) : *with_.server;
   }
 
-  /// Other descriptions may have the text {hostname}, as in a script.
+  /// Whether any server sets `hostname`. Only then is {hostname} a placeholder, since other descriptions may
+  /// use it as literal text in a script.
   bool has_hostnames() const {
     return with_.programs != nullptr &&
            std::ranges::any_of(servers_in(*with_.programs),
@@ -213,7 +220,8 @@ class Filler {
     return value.has_value();
   }
 
-  /// Returns the value of another node's group, or else that of this node. It is null if both lack it.
+  /// Looks up `name` in the values of `node`, and then in those of the node for which the text is filled.
+  /// Returns null if neither has it.
   const std::string* value_of(std::string_view name, NodeId node) const {
     const bool is_other = node != with_.node && with_.programs != nullptr;
     for (const Values* values : {is_other ? &values_of(*with_.programs, node) : &with_.values, &with_.values})

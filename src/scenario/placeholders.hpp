@@ -1,6 +1,7 @@
 #pragma once
 
-// Placeholders in the texts of [nodes], such as {address}. Braces around anything else stay as they are.
+// Expands placeholders such as {address} in the strings of [nodes]. Braces around any other word are left
+// unchanged.
 
 #include <cstdint>
 #include <functional>
@@ -14,16 +15,18 @@
 
 namespace hearsay::scenario {
 
-/// The name of a node's machine: "n0".
+/// Returns the default name of a node's machine, such as "n0".
 std::string name_of_node(NodeId node);
 
-/// The port at which a node listens.
+/// Returns the port on which a node listens.
 std::uint16_t port_of_node(const Server& server, NodeId node);
 
-/// Only `remove` and actions have this placeholder. A value of this name wins.
+/// {target} is the second node of `remove` or of an action. An entry of [nodes.values] with this name takes
+/// precedence.
 inline constexpr std::string_view kTarget = "target";
 
-/// Only `write` and `delete` have this one. A value of this name wins.
+/// {key} is the key of a map in `write`, `delete` and `read`. An entry of [nodes.values] with this name takes
+/// precedence.
 inline constexpr std::string_view kKey = "key";
 
 /// {founder:TEXT} gives TEXT only at the first start of the first node, and {joiner:TEXT} at all other
@@ -31,71 +34,81 @@ inline constexpr std::string_view kKey = "key";
 inline constexpr std::string_view kFounder = "founder";
 inline constexpr std::string_view kJoiner = "joiner";
 
-/// This is a placeholder only if the description has the request of this name.
+/// {identity} is a placeholder only if the description has the request `identity`.
 inline constexpr std::string_view kIdentity = "identity";
 
-/// What placeholders stand for.
+/// The context from which placeholders get their values.
 struct PlaceholderValues {
   const Values& values;
-  const Server* server = nullptr;  ///< null: only values are filled in
+  const Server* server = nullptr;  ///< If null, only the entries of `values` are filled in.
   NodeId nodes = 0;
   NodeId node = 0;
   std::function<std::string(NodeId)> dir = {};
   Version version = 0;
-  std::function<std::string(NodeId)> address = {};                       ///< at which a server listens
-  std::function<bool(NodeId)> has_joined = [](NodeId) { return true; };  ///< for {count} and {peer}
+  std::function<std::string(NodeId)> address = {};  ///< Returns the address at which a node listens.
+  /// Whether a node has joined. {count} and {peer} skip the others.
+  std::function<bool(NodeId)> has_joined = [](NodeId) { return true; };
   NodeId first = 0;
   std::optional<NodeId> target = {};
-  std::uint32_t key = 0;                    ///< 0: there is none
-  const ProgramConfig* programs = nullptr;  ///< tells of the other nodes; null: all are like this one
+  std::uint32_t key = 0;  ///< The value of {key}, or 0 if there is none.
+  /// The configuration of the other nodes. If null, they are all configured like this one.
+  const ProgramConfig* programs = nullptr;
   bool is_founder = false;
-  std::function<std::string(NodeId)> identity = {};  ///< It gives an empty text for one that is not known.
+  /// Returns the identity of a node, or an empty string if it is not known yet.
+  std::function<std::string(NodeId)> identity = {};
 };
 
-/// Fills in the placeholders. A word with {peer} is repeated for each other node. {peers:TEXT} and
-/// {nodes:TEXT} give TEXT for each other node and for each node, joined by commas, or as
-/// {peers(SEPARATOR):TEXT} says. {target:TEXT} and {first:TEXT} give it for that node. The {port} of
-/// {peer}:{port} is that of the peer; the same holds for {first} and {target}. Lists and counts have only
-/// members. In a list, {dir} stays the node's own folder. In the text for another node, values are those of
-/// that node. A list leaves out a node whose identity it needs, while that is not known.
+/// Returns `text` with its placeholders filled in. Besides simple ones such as {address}, there are:
+///  - {peer}: the word that contains it is repeated for each other node.
+///  - {peers:TEXT} and {nodes:TEXT}: a list of TEXT for each other node, or for each node. The separator is a
+///    comma, or is given as in {peers(SEPARATOR):TEXT}.
+///  - {target:TEXT} and {first:TEXT}: TEXT, filled in for that node.
+///
+/// In {peer}:{port}, the port is that of the peer, and likewise for {first} and {target}. A TEXT for another
+/// node uses the [nodes.values] of that node, but in a list, {dir} stays this node's directory. Lists and
+/// counts include only members. A list that uses {identity} omits the nodes whose identity is not known yet.
 std::string filled(std::string_view text, const PlaceholderValues& with);
 
-/// The same for the value in NAME=value.
+/// Like `filled`, for the value in NAME=value.
 inline std::string filled_variable(std::string_view variable, const PlaceholderValues& with) {
   const std::size_t value = variable.find('=') + 1;
   return std::string(variable.substr(0, value)) + filled(variable.substr(value), with);
 }
 
-/// The same for a shell, which takes each value for text, inside and outside of quotes. ${name} stays.
+/// Like `filled`, for a shell command. Each value is quoted so that the shell reads it literally, inside or
+/// outside of quotes. ${name} is left for the shell.
 std::string filled_command(std::string_view command, const PlaceholderValues& with);
 
-/// The same for the text of a file, which may be a script: ${name} stays.
+/// Like `filled`, for the contents of a file. The file may be a script, so ${name} is left unchanged.
 std::string filled_file(std::string_view text, const PlaceholderValues& with);
 
-/// Returns a node whose identity the text needs outside of a list, and which is not known.
+/// Returns a node whose identity `text` needs, outside of a list, but which is not known yet. Returns nothing
+/// if there is no such node.
 std::optional<NodeId> unknown_identity_in(std::string_view text, const PlaceholderValues& with,
                                           bool is_command);
 
-/// The names that only servers have, without those of values.
+/// Returns the names of the built-in placeholders that every server has.
 const std::vector<std::string_view>& placeholders_of_servers();
 
-/// The words that stand in braces in a text, as a placeholder would: "port" of {port}, "peers" of {peers:…}.
+/// Returns the name of everything in `text` that looks like a placeholder: "port" for {port}, "peers" for
+/// {peers:…}.
 std::vector<std::string_view> words_in_braces(std::string_view text, bool is_command);
 
-/// A list that a port follows, such as {peers}:7946. Only the last node of the list gets that port.
+/// A likely error: a list followed by a port, such as {peers}:7946, where only the last node gets the port.
 struct PortAfterList {
   std::string written;
-  std::string meant;  ///< This form gives each node the port.
+  std::string meant;  ///< The corrected form, which gives each node the port.
 };
 std::optional<PortAfterList> port_after_list(std::string_view text, bool is_command);
 
-/// Whether a request names a second node.
+/// Whether `request` or its effect uses {target}, and so needs a second node.
 bool has_target(const RequestSpec& request, const Values& values);
 
-/// The placeholder among `names` that a word in braces probably meant; empty: it is just text.
+/// Returns the placeholder in `names` of which `word` is probably a misspelling. Returns an empty string if
+/// `word` seems to be ordinary text.
 std::string_view placeholder_meant(std::string_view word, const std::vector<std::string_view>& names);
 
-/// Returns what {here} stands for.
+/// Returns the value of {here}: `programs.checkout` if it is set, and otherwise Hearsay's working directory.
 std::string value_of_here(const ProgramConfig& programs);
 
 }  // namespace hearsay::scenario

@@ -19,14 +19,14 @@
 
 namespace hearsay::scenario {
 
-/// The most nodes that run programs.
+/// The maximum number of nodes in a scenario that runs programs.
 inline constexpr NodeId kMaxProcesses = 200;
 
 /// A [[nodes.group]], with all that it inherits from [nodes].
 struct Group {
   Selector nodes = {};
   std::string command = {};
-  // Only if groups differ in more than their commands. See ProgramConfig.
+  // The remaining fields are set only if `ProgramConfig::groups_differ` is true.
   std::string name = {};
   std::string directory = {};
   std::vector<std::string> environment = {};
@@ -36,79 +36,89 @@ struct Group {
 
 /// How the messages of programs travel.
 enum class Transport : std::uint8_t {
-  lines,    ///< as JSON on standard input and output: Maelstrom's protocol
-  packets,  ///< through sockets: the programs are servers
+  lines,    ///< As JSON lines on standard input and output, in Maelstrom's protocol.
+  packets,  ///< Through sockets. The programs are servers.
 };
 
-/// The workloads of a server, which no scenario names. A `write` with {key} makes it a map.
+/// The workloads of servers, which the reader infers. A server is a map if its `write` has {key}.
 inline constexpr std::string_view kWorkloadOfServers = "versions";
 inline constexpr std::string_view kWorkloadOfMaps = "map";
 
-/// [nodes]: the program that every node runs. No command: nodes run the protocol of [gossip].
+/// The table [nodes], which describes the program under test. If `command` is empty, the nodes are built in,
+/// and run the protocol of [gossip].
 struct ProgramConfig {
-  std::string command = {};    ///< for a shell
-  std::string directory = {};  ///< where it starts; may have placeholders; empty: where Hearsay was started
-  std::vector<std::string> environment = {};  ///< NAME=value, besides what Hearsay was started with
+  std::string command = {};    ///< The shell command that starts a node.
+  std::string directory = {};  ///< The working directory, with placeholders. Empty for Hearsay's own.
+  std::vector<std::string> environment = {};  ///< NAME=value entries, in addition to the inherited variables.
   std::string workload = "broadcast";
   std::string topology = "grid";
-  std::string time = {};  ///< "virtual" or "real"; empty: virtual where that is possible
-  std::string logs = {};  ///< the folder for what nodes write to standard error; empty: it is not kept
-  Duration start_within = 10 * kSecond;  ///< how long a node may take to answer "init"
-  Duration stop_within = 0;              ///< how long it may run on after its input has ended
-  std::vector<Group> groups = {};        ///< a node belongs to the first one that has it
-  Values values = {};                    ///< for placeholders
-  /// Nothing: the program speaks Maelstrom's protocol. If groups differ, it has each request that some node
-  /// has; groups.hpp tells what holds for one node.
+  std::string time = {};  ///< "virtual" or "real". Empty means virtual where possible.
+  std::string logs = {};  ///< The directory for the logs of nodes. Empty if they are not kept.
+  /// The time for a node to reply to "init", or for servers to form a cluster.
+  Duration start_within = 10 * kSecond;
+  Duration stop_within = 0;  ///< How long a node may keep running after the end of its input or SIGTERM.
+  std::vector<Group> groups = {};  ///< A node belongs to the first group that selects it.
+  Values values = {};              ///< The user-defined placeholders.
+  /// The server configuration, or nothing for a Maelstrom program. If `groups_differ` is true, this is the
+  /// union of the requests of all nodes; use `server_of` for a single node.
   std::optional<Server> server = {};
-  Parameters checks = {};             ///< the keys that checks declare
-  bool durable = true;                ///< what a node acknowledged must survive a kill or a stop
-  bool is_durable_by_default = true;  ///< The description lacks the key `durable`.
-  bool has_silent_log = false;        ///< A node may log nothing, and `forbid` then holds.
-  bool owned = false;  ///< a version belongs to the node that acknowledged it, and ends when that drops it
+  Parameters checks = {};             ///< The values of the keys that checks declare.
+  bool durable = true;                ///< Whether acknowledged writes must survive a kill or a stop.
+  bool is_durable_by_default = true;  ///< Whether the description omits the key `durable`.
+  bool has_silent_log = false;        ///< Whether `forbid` passes even if the nodes log nothing.
+  /// Whether a version belongs to the node that acknowledged it, and must disappear everywhere when that node
+  /// drops it.
+  bool owned = false;
   Transport transport = Transport::lines;
-  std::optional<std::int64_t> date = {};  ///< what clocks show at the start, in seconds since 1970
+  std::optional<std::int64_t> date = {};  ///< The initial wall-clock time, in seconds since 1970.
 
-  Duration hangs_after = 20 * kSecond;             ///< of processor time in one instant
-  std::optional<Duration> expires = {};            ///< no node needs a version that is older
-  std::vector<std::string> passed_variables = {};  ///< the names in `pass_env`
-  std::vector<std::string> absent = {};            ///< the paths of files that no node can open
-  std::vector<std::string> shared = {};            ///< Nodes change these real files and folders.
-  std::vector<std::string> outside = {};  ///< Nodes may try to reach these addresses without a warning.
+  Duration hangs_after = 20 * kSecond;   ///< The CPU time without blocking after which a node counts as hung.
+  std::optional<Duration> expires = {};  ///< The age after which nodes may drop a version.
+  std::vector<std::string> passed_variables = {};  ///< The names in `pass_env`.
+  std::vector<std::string> absent = {};            ///< The paths of files that nodes cannot open.
+  std::vector<std::string> shared = {};            ///< Host files and directories that nodes really modify.
+  std::vector<std::string> outside = {};  ///< External addresses that nodes may try without a warning.
 
-  std::string coverage = {};  ///< This folder collects the counters of coverage, unless it is empty.
+  std::string coverage = {};  ///< The directory for code coverage counters. Empty if they are not collected.
 
-  // Of servers as they are deployed.
+  // The deployment of servers.
   bool builds_images = true;
   bool pins_images = true;
-  bool groups_differ = false;            ///< in more than their commands. Then their nodes are fixed
-  std::optional<Server> ungrouped = {};  ///< if they do: the server of all other nodes
+  /// Whether groups override more than `command`. If so, no group selects its nodes at random.
+  bool groups_differ = false;
+  std::optional<Server> ungrouped = {};  ///< If `groups_differ` is true, the server of the nodes in no group.
   std::optional<Subnet> subnet = {};
-  std::map<std::string, Selector> names = {};  ///< each stands for fixed nodes; in small letters
+  std::map<std::string, Selector> names = {};  ///< Extra DNS names, in lower case, and their fixed nodes.
 
-  /// Only `check` sets this absolute path. It replaces the directory in which Hearsay was started.
+  /// The absolute path of another checkout, which replaces Hearsay's working directory for the nodes. Only
+  /// `check` sets it, to run an older build.
   std::string checkout = {};
 
-  /// Returns the path with which Hearsay finds a folder that the description names.
+  /// Resolves a path from the description against `checkout`, if that is set.
   std::string in_checkout(const std::string& path) const {
     return checkout.empty() || path.starts_with('/') ? path : checkout + '/' + path;
   }
 };
 
-/// [clients]: what the clients of programs do, besides the writes of [publish].
+/// The table [clients]: what the clients of programs do, besides the writes of [publish].
 struct ClientConfig {
-  std::optional<std::uint32_t> count = {};  ///< nothing: one for each node
-  std::optional<std::uint64_t> reads = {};  ///< among the writes; nothing: one for each write, up to a limit
-  std::optional<Duration> recovery_period =
-      {};  ///< before the last read; nothing: longer if the program is slow
-  std::optional<Duration> recheck =
-      {};             ///< how soon a wait for servers asks them again; it ends rounds sooner
-  bool timed = true;  ///< more reads measure latency; for a Maelstrom program, in another run
-  std::optional<Duration> precision = {};    ///< the least time between two such reads of a node
-  std::string deltas = {};                   ///< "small" or "distinct"; empty: distinct only in a timed run
-  std::optional<std::uint64_t> budget = {};  ///< steps of work after which a run is cut short
-  std::optional<std::uint64_t> traffic_limit = {};  ///< It is the same for packets or messages.
-  bool last_writes = false;            ///< Clients write after the faults even in a run without versions.
-  std::optional<Duration> watch = {};  ///< A run of servers lasts at least so long after its load.
+  std::optional<std::uint32_t> count = {};  ///< The number of clients. The default is one per node.
+  /// The number of reads among the writes. The default is one per write, up to a limit.
+  std::optional<std::uint64_t> reads = {};
+  /// The key `quiet`: the fault-free time before the last read. By default, it grows if the program is slow.
+  std::optional<Duration> recovery_period = {};
+  /// The polling interval while waiting for servers to converge. A round also ends once they have stayed
+  /// converged for this long.
+  std::optional<Duration> recheck = {};
+  bool timed = true;  ///< Whether extra reads measure latency. A Maelstrom program gets them in a second run.
+  std::optional<Duration> precision = {};  ///< The minimum interval between those extra reads of one node.
+  /// The increments of a counter: "small" or "distinct". Empty means distinct only in a timed run.
+  std::string deltas = {};
+  std::optional<std::uint64_t> budget = {};  ///< The number of work steps after which a run is cut short.
+  /// The number of packets or messages after which a run is stopped as a traffic storm.
+  std::optional<std::uint64_t> traffic_limit = {};
+  bool last_writes = false;            ///< Whether clients write after the faults even if `versions` is 0.
+  std::optional<Duration> watch = {};  ///< The minimum time for which servers keep running after the load.
 };
 
 }  // namespace hearsay::scenario

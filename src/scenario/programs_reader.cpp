@@ -25,7 +25,7 @@ namespace {
 
 constexpr Duration kServersStartWithin = 60 * kSecond;
 
-/// Reports keys that only simulated nodes can follow.
+/// Reports the top-level keys that apply only to built-in nodes.
 void refuse_what_is_simulated(Fields& top) {
   const Member* world = top.find("world");
   if (world != nullptr && world->node.text() == "sim" && !is_setting(world->node.where))
@@ -34,7 +34,7 @@ void refuse_what_is_simulated(Fields& top) {
     top.refuse(*gossip, "cannot be combined with [nodes]: the program decides how it gossips");
 }
 
-/// Reports `owned` unless reads can show that a version is gone.
+/// Reports `owned` unless every `read` is polled. Only a complete response can show that a version is gone.
 void check_owners(const ProgramConfig& programs, Fields& fields) {
   const Member& owned = *fields.find("owned");
   const auto shows_only_news = [](const Server* each) { return each->read && each->read->every == 0; };
@@ -45,7 +45,7 @@ void check_owners(const ProgramConfig& programs, Fields& fields) {
                   R"(needs "every" in "read": only a whole answer shows what a node no longer serves)");
 }
 
-/// Reports a word of an `except` that names no step.
+/// Reports an entry in an invariant's `except` that is neither a fault kind nor an action.
 void check_exceptions(const ProgramConfig& programs, const Registry& known,
                       std::vector<InputProblem>& problems) {
   std::vector<std::string_view> steps = names_of(known.faults, &FaultKind::name);
@@ -62,7 +62,7 @@ void check_exceptions(const ProgramConfig& programs, const Registry& known,
                                     quote(name), quote(*word), suggestion(*word, steps))});
 }
 
-/// Reports keys of [nodes] that servers cannot follow.
+/// Reports the keys of [nodes] that apply only to Maelstrom programs.
 void refuse_what_is_maelstroms(const ProgramConfig& programs, Fields& fields) {
   for (const std::string_view key : {"speaks", "workload", "topology"})
     if (const Member* member = fields.find(key))
@@ -130,7 +130,7 @@ ProgramConfig read_programs(Fields fields, Fields& top, const Registry& known, C
   fields.read(keys.hangs_after, programs.hangs_after);
   fields.read(keys.build, programs.builds_images);
   fields.read(keys.pinned, programs.pins_images);
-  fields.take(keys.secrets);  // `reveal_secrets` has read it.
+  fields.take(keys.secrets);  // `reveal_secrets` has already read this key.
   fields.read(keys.pass_env, programs.passed_variables);
   fields.read(keys.absent, programs.absent);
   fields.read(keys.shared, programs.shared);
@@ -140,7 +140,7 @@ ProgramConfig read_programs(Fields fields, Fields& top, const Registry& known, C
   fields.read(keys.stop_within, programs.stop_within);
   fields.read(keys.owned, programs.owned);
   fields.read(keys.silent_log, programs.has_silent_log);
-  // A group accepts only those keys of [nodes] that are known by now.
+  // Groups come last, because they recognize only those keys of [nodes] that have been read by now.
   read_node_groups(fields, nodes->node.table(), members, programs, problems);
   if (!programs.shared.empty() && has_containers(programs))
     fields.refuse(*fields.find("shared"),
@@ -160,7 +160,7 @@ ProgramConfig read_programs(Fields fields, Fields& top, const Registry& known, C
 
 ClientConfig read_clients(Fields fields, const Scenario& scenario, Fields& top, const Registry& known) {
   ClientConfig clients;
-  if (scenario.programs.server) clients.reads = 0;  // "read" says when they read
+  if (scenario.programs.server) clients.reads = 0;  // Servers are read by their `read` request instead.
   const Member* table = top.find("clients");
   if (table == nullptr) return clients;
   const auto& keys = declared<ClientsKeys>();

@@ -1,6 +1,6 @@
 #pragma once
 
-// From the tables [nodes] and [clients] to the program that every node runs, and what its clients do.
+// Reads the tables [nodes] and [clients].
 
 #include <vector>
 
@@ -13,20 +13,22 @@ namespace hearsay::scenario {
 
 ValueType<std::string> absolute_path(std::string_view example);
 
-/// Its value is in seconds since 1970.
+/// The type of `date`. Its value is in seconds since 1970.
 ValueType<std::int64_t> date_of_start();
 
-/// Reads [nodes]. `top`: the whole file. Reports keys in it that cannot be used with [nodes].
+/// Reads [nodes] from `fields`. `top` is the top level of the file, whose keys are reported if they conflict
+/// with [nodes].
 ProgramConfig read_programs(Fields fields, Fields& top, const Registry& known, ClusterNames& members,
                             std::vector<InputProblem>& problems);
 
-/// Reads [clients]. `scenario` has its programs and its versions.
+/// Reads [clients]. `scenario.programs` and `scenario.publish` must have been read.
 ClientConfig read_clients(Fields fields, const Scenario& scenario, Fields& top, const Registry& known);
 
 /// Reports each part of the scenario that does not work with programs.
 void check_programs(const Scenario& scenario, Fields& top, std::vector<InputProblem>& problems);
 
-/// Expects that a program keeps what it acknowledges, and does not crash, unless the file says otherwise.
+/// Adds a default expectation for each metric in `Registry::zero_metrics`, such as lost writes or crashes,
+/// unless the file has its own expectation on that metric.
 void expect_of_programs(Scenario& scenario, const Registry& known, const Location& where);
 
 }  // namespace hearsay::scenario

@@ -16,7 +16,7 @@ const Parameter& parameter_of(const FaultKind& kind, std::string_view name) {
   return *found;
 }
 
-/// A share, or microseconds.
+/// Returns the type of a ramp's `from` and `to`: a share, or a duration in microseconds.
 ValueType<double> strength(bool is_share) {
   if (is_share) return share();
   return converted<double>(duration(0, "50ms"), [](Duration span) { return static_cast<double>(span); });
@@ -51,7 +51,7 @@ class RampReader {
   }
 
   const FaultKind& kind_;
-  bool from_is_duration_;  // If several parameters can be ramped, this shows which one is meant.
+  bool from_is_duration_;  // Selects the default parameter if several can be ramped.
   Fields fields_;
   Ramp ramp_;
 };

@@ -1,6 +1,6 @@
 #pragma once
 
-// The key `ramp` of a [[fault]].
+// Reads the key `ramp` of a [[fault]].
 
 #include <optional>
 #include <string>
@@ -11,8 +11,9 @@
 
 namespace hearsay::scenario {
 
-/// Reads the key `ramp`, if it is written. Even a wrong ramp says which parameter it is for. `title` names
-/// the fault in errors: `fault "wifi"`. `kind` must have parameters that can be ramped.
+/// Reads `ramp`, or returns nothing if it is missing. Even for an invalid ramp, the result names a parameter,
+/// so that this parameter is not also reported as missing. `title` names the fault in errors, as in `fault
+/// "wifi"`. `kind.ramps` must not be empty.
 std::optional<Ramp> read_ramp(Fields& fields, const FaultKind& kind, const std::string& title,
                               std::vector<InputProblem>& problems);
 

@@ -35,7 +35,8 @@ namespace {
 
 std::string default_name(const std::filesystem::path& file) { return file.stem().string(); }
 
-/// Reads one tree, table after table; later ones are checked against earlier ones that are right.
+/// Reads a merged tree into a `Scenario`, one table at a time. Each table is validated against the valid
+/// parts of the earlier ones.
 class ScenarioReader {
  public:
   ScenarioReader(Table& tree, const std::string& file, const Registry& known,
@@ -87,7 +88,8 @@ class ScenarioReader {
   }
 
  private:
-  /// The table [name]; an empty one, placed at the file as a whole, if it is not written.
+  /// Returns the fields of the top-level table `key`. A missing table is treated as empty, and located at the
+  /// file as a whole.
   Fields section(const DeclaredKey& key) {
     const std::string_view name = key.name;
     Member* member = top_.take(key);
@@ -102,7 +104,8 @@ class ScenarioReader {
             fmt::format(" in [{}]", name), problems_};
   }
 
-  /// The times of faults depend on the writes, too. So the faults are read again afterwards.
+  /// Chooses the default number of writes so that they cover all faults. This reads the faults provisionally.
+  /// Their default times depend on the writes in turn, so the caller reads them again afterwards.
   void plan_default_writes() {
     if (!scenario_.publish.has_default_versions || scenario_.publish.versions == 0 || !problems_.empty())
       return;
@@ -122,15 +125,17 @@ class ScenarioReader {
                planned.versions, kMaxVersions)});
   }
 
-  /// Only faults may select nodes by their roles. An action hands its role to the faults that run it.
+  /// Reads the [[fault]] tables. Roles are added to the selector context only here, since only faults may
+  /// select nodes by role. A fault that runs an action inherits the action's `role`.
   void read_steps(const RunSchedule& times, std::vector<InputProblem>& problems) {
     const Server server = scenario_.programs.server.value_or(Server());
     ClusterNames members = members_;
     members.roles = roles_of(scenario_.programs);
     scenario_.faults = read_faults(top_.tables(keys_.fault), FaultContext{known_, members, times}, problems);
     for (Fault& fault : scenario_.faults) {
+      // Unlike built-in nodes, programs have a disk.
       if (!scenario_.programs.command.empty() && fault.has("state") && fault.written.find("state") == nullptr)
-        fault.parameters["state"] = "keep";  // Only programs have a disk.
+        fault.parameters["state"] = "keep";
       if (fault.effect == Effect::requests && fault.has("do"))
         if (const auto action = server.actions.find(fault.get<std::string>("do"));
             action != server.actions.end())
@@ -149,7 +154,9 @@ class ScenarioReader {
       }
   }
 
-  /// The signature of a broken bound is the text of its expectation.
+  /// If an `absent` expectation has others = "warn", downgrades the other expectations to warnings. An
+  /// expectation whose text is the absent signature is exempt, since a violated bound has its text as its
+  /// signature.
   void weaken_other_expectations() {
     const auto own = std::ranges::find(scenario_.expectations, true, &Expectation::others_warn);
     if (own == scenario_.expectations.end()) return;
@@ -165,8 +172,9 @@ class ScenarioReader {
     if (!server.write) scenario_.publish.versions = 0;
     if (server.members || !server.write) scenario_.run.length = 60 * kSecond;
     const auto holds_nothing = [](const Server* each) { return !each->read; };
+    // Nodes without `read` count as down.
     if (server.read && std::ranges::any_of(servers_in(scenario_.programs), holds_nothing))
-      scenario_.cluster.commit = CommitRule::alive;  // those count as down
+      scenario_.cluster.commit = CommitRule::alive;
   }
 
   void read_run(Fields fields) {
@@ -191,7 +199,7 @@ class ScenarioReader {
     fields.finish();
   }
 
-  /// There must be time left between the warmup and the settle phase.
+  /// Reports an error unless there is time for faults between the warmup and the settle phase.
   void check_run(const Fields& fields) {
     const Tick over = settles_from(scenario_) + scenario_.run.settle;
     if (scenario_.run.warmup + scenario_.run.settle < over) return;
@@ -231,7 +239,8 @@ class ScenarioReader {
     fields.finish();
   }
 
-  /// What versions carry. Nodes write such versions, so the initiator has nothing to send.
+  /// Reads `keys`, `entries` and `writers`, which make versions carry key-value entries. Nodes write such
+  /// versions, so the initiator's keys `fanout` and `retry` are then rejected.
   void read_writes(Fields& fields) {
     PublishConfig& publish = scenario_.publish;
     const auto& keys = declared<PublishKeys>();
@@ -270,7 +279,7 @@ class ScenarioReader {
     return names;
   }
 
-  /// The schedule of the run; unknown if the file has the publishing wrong.
+  /// Returns the schedule of the run, or one without limits if [publish] has errors.
   RunSchedule schedule() const {
     return extent_known_ || known_.endless ? schedule_of(scenario_) : RunSchedule{};
   }
@@ -294,7 +303,8 @@ void apply(const std::vector<std::string>& settings, Table& tree, const Registry
   decode_latin1(tree, problems);
 }
 
-/// Removes the inherited values and knobs that no text uses. In a single text, they would be errors.
+/// Removes the inherited values and knobs that no text uses. Once all files are merged into one text, they
+/// would no longer count as inherited, and would be errors.
 void drop_unused_values(Table& tree, const std::string& file, const Registry& known) {
   Member* const nodes = tree.find("nodes");
   if (nodes == nullptr || !nodes->node.is<Table>()) return;
@@ -306,7 +316,8 @@ void drop_unused_values(Table& tree, const std::string& file, const Registry& kn
       std::get<Table>(nodes->node.value).put(*used);
 }
 
-/// Only [nodes] and [cluster] must be right for this, since the rest may need what it adds.
+/// Calls `Registry::complete_images` if the description has images. Only [nodes] and [cluster] must be valid
+/// at this point, since the other tables may depend on the keys that the call adds.
 std::vector<std::string> complete_images(Table& tree, const std::string& file, const Registry& known) {
   if (known.complete_images == nullptr || !has_images(tree["nodes"].table())) return {};
   Table part;
@@ -356,8 +367,8 @@ std::string text_in_force(const std::filesystem::path& path, const Registry& kno
   complete_images(tree, path.string(), known);
   drop_unused_values(tree, path.string(), known);
   const Member* world = tree.find("world");
-  if (world != nullptr && is_setting(world->node.where) && tree.find("nodes") != nullptr)
-    tree.erase("world");  // programs run in their own
+  // `world` has no effect on programs.
+  if (world != nullptr && is_setting(world->node.where) && tree.find("nodes") != nullptr) tree.erase("world");
   if (tree.find("name") == nullptr) tree.set_text("name", default_name(path), {path.string()});
   return to_toml(tree.set("format", kFormatOfScenarios));
 }

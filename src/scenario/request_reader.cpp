@@ -47,19 +47,22 @@ class RequestReader {
  private:
   std::string_view kind() const { return is_effect_ ? "effect" : key_.substr(0, key_.find('.')); }
 
-  /// Reads a key if this kind of request has it.
+  /// Reads `key` if it applies to this kind of request.
   template <typename T, typename Into>
   bool read_own(const TypedKey<T>& key, Into& into) {
     return key.is_in(kind()) && fields_.read(key, into);
   }
 
+  // Whether the request observes the node's state throughout the run.
   bool watches() const { return key_ == "read" || key_ == "members"; }
   bool is_invariant() const { return key_.starts_with("invariants."); }
+  // Whether Hearsay sends something, rather than passively following the log or the network.
   bool is_asked() const {
     return request_.form != RequestSpec::Form::log && request_.form != RequestSpec::Form::wire;
   }
 
-  /// Returns how many forms are written.
+  /// Reads the keys that select the form of the request, such as `run` or `http`. Returns how many of them
+  /// are set.
   int read_form() {
     int written = 0;
     const auto form = [&](const TypedKey<std::string>& key, RequestSpec::Form as) {
@@ -128,6 +131,7 @@ class RequestReader {
           RequestReader(fmt::format("{}.effect", key_), effect->node, nodes_, problems_, true).read());
   }
 
+  // Validates the combination of keys, and fills in the defaults that depend on the kind of request.
   void check() {
     refuse_unless("headers", request_.form == RequestSpec::Form::http, "is only for \"http\"");
     refuse_unless("json", is_asked() && request_.form != RequestSpec::Form::input,
@@ -157,8 +161,8 @@ class RequestReader {
     check_bound();
     if (is_effect_ && request_.every == 0)
       request_.every = (request_.form == RequestSpec::Form::run ? 500 : 100) * kMillisecond;
-    if (request_.form == RequestSpec::Form::wire)
-      request_.shows_own = false;  // the write of a client never passes the network
+    // A client's write does not cross the network, so `wire` cannot show it on the node that accepted it.
+    if (request_.form == RequestSpec::Form::wire) request_.shows_own = false;
     request_.has_default_match = request_.match.empty();
     if (request_.match.empty() && (!request_.jq.empty() || key_ == "identity")) {
       request_.match = R"(^\s*(\S(?:.*\S)?))";
@@ -269,8 +273,9 @@ RequestSpecs read_requests(std::string_view noun, std::string_view example, Fiel
           {each.where, fmt::format("{} {} in [nodes.{}] {}", noun, quote(each.key), key, why)});
     };
     if (const auto flag = each.node.as<bool>();
+        // `NAME = false` and `inherit` only control the merge with the extended file.
         flag != nullptr && (!*flag || (key == "actions" && each.key == "inherit")))
-      continue;  // both are about the file that this one extends
+      continue;
     if (!word.is_in(each.key))
       refuse("must have a name of 1 to 64 letters, digits, - and _ that begins with a letter");
     else if (key == "actions" && each.key == kRemove)

@@ -11,11 +11,12 @@
 
 namespace hearsay::scenario {
 
-/// Reads the request at a key of [nodes]. Nothing if there is none.
+/// Reads the request at `key` in [nodes]. Returns nothing if it is missing or not a table.
 std::optional<RequestSpec> read_request(std::string_view key, Fields& nodes,
                                         std::vector<InputProblem>& problems);
 
-/// Reads a table of requests, such as [nodes.actions]. `noun` is what one of them is called.
+/// Reads a table of named requests, such as [nodes.actions]. Errors call an entry a `noun`, and show
+/// `example` as a sample name.
 RequestSpecs read_requests(std::string_view noun, std::string_view example, Fields& nodes,
                            std::string_view key, std::vector<InputProblem>& problems);
 

@@ -1,24 +1,23 @@
 #pragma once
 
-// A run of programs depends only on its scenario and on these plain values. No file sets them.
+// Options that control how long a run of programs waits, and when it ends. Commands set them, never a file. A
+// run depends only on its scenario and on these plain values.
 //
-// The rules of waiting
+// A slow cluster is not a wrong one, so a failure that may resolve with time counts only after a wait:
 //
-// Slow is not wrong, so a failure that time may mend counts only after a wait.
-//
-// 1. The quiet time. After its faults, and between two rounds, a run waits until the cluster has been right
-//    for a stretch of time, but at most for its quiet time (harness/recovery.cpp). If the cluster was right,
-//    and is wrong at the last look, it gets one more quiet time.
-// 2. Patience. In a search, a new failure that outlasts the quiet time gets five minutes. It gets more
-//    while the cluster makes progress, while that is cheap, or if the program was slow before
-//    (checks/wait_extension.hpp). A server waits on in the same run. A read may repair a Maelstrom program,
-//    so that runs again with a longer quiet time. A saved scenario gets the longest quiet time that its run
-//    or a control run has needed.
-// 3. Early ends. A run may end after a short stretch, or once a failure that was seen before has lasted long
-//    enough (checks/wait.hpp). That changes no event before the end. Nothing new is reported from such a
-//    run: one without these limits confirms it first.
-// 4. After the last read, a check that is in doubt may watch the cluster for five more minutes, and new
-//    writes get their own wait (harness/new_writes_phase.cpp).
+// 1. Recovery period. After its faults, and between two rounds, a run waits until the cluster has stayed
+//    correct for a stability window, but at most for the recovery period (harness/recovery.cpp). If the
+//    cluster was correct, but is wrong at the last sample, it gets one more recovery period.
+// 2. Extended wait. In a search, a new failure that outlasts the recovery period gets five minutes. It gets
+//    more while the cluster makes progress, while waiting is cheap, or if the program was slow in earlier
+//    runs (checks/wait_extension.hpp). Servers keep waiting in the same run. A Maelstrom program is run again
+//    with a longer recovery period instead, because a read may repair its state. A saved scenario gets the
+//    longest recovery period that its run or a control run needed.
+// 3. Early end. A run may end after a short stability window, or once a previously seen failure has lasted
+//    long enough (checks/wait.hpp). This changes no event before the end. A new failure from such a run is
+//    reported only after a run without these limits has confirmed it.
+// 4. After the last read, an undecided check may observe the cluster for five more minutes, and new writes
+//    get their own wait (harness/new_writes_phase.cpp).
 
 #include <cstdint>
 #include <map>
@@ -32,64 +31,77 @@
 
 namespace hearsay::scenario {
 
-/// Which open questions of a run get an answer: see harness/follow_ups.hpp. A level includes those before it.
+/// Which follow-up runs a run may start; see harness/follow_ups.hpp. Each level includes the previous ones.
 enum class FollowUpLevel : std::uint8_t {
-  least,       ///< The run is itself an answer, so further runs do not nest.
-  signatures,  ///< It asks what decides its verdict and its signatures. It names no cause of a lost version.
-  causes,      ///< It tests and names that cause if the loss fails.
-  all,         ///< It does so for a warning, too, and tests whether a failure repeats.
+  least,       ///< Only indispensable ones. Follow-up runs have this level, so that they do not nest.
+  signatures,  ///< Those that decide the verdict and the signatures, but not the cause of a lost version.
+  causes,      ///< Also those that find the cause of a lost version, if the loss fails the run.
+  all,         ///< Also those that find the cause of a warning, and test whether a failure reproduces.
 };
 
+/// How long a run continues after its faults.
 enum class RunEnding : std::uint8_t {
   full,
 
-  /// As soon as the cluster has settled, as after a round, the clients make their last writes, and the run
-  /// ends. It misses what only comes later, and it neither warns of what nodes still lack, nor counts that.
+  /// As soon as the cluster has converged, as at the end of a round, the clients make their last writes, and
+  /// the run ends. Later failures go unnoticed, and data that nodes are still missing is neither counted nor
+  /// warned of.
   brief,
-  brief_unless_news,  ///< The run waits on for any finding that `concluded` lacks.
+  /// Like `brief`, but the run continues if it has a finding that is not in `RunLimits::concluded`.
+  brief_unless_news,
 };
 
-/// A yardstick has no faults, and only takes one of these measurements.
+/// What a reference run measures. A reference run has no faults, and exists only for that measurement. An
+/// ordinary run has `none`.
 enum class ReferenceKind : std::uint8_t { none, traffic, writers, writes, own_numbers, disks };
 
 struct RunLimits {
-  std::string_view name = "plain";  ///< The work of the run counts under this name, which decides nothing.
+  std::string_view name = "plain";  ///< The label for this run in work statistics. It has no other effect.
   FollowUpLevel follow_up_level = FollowUpLevel::all;
   ReferenceKind reference_kind = ReferenceKind::none;
 
   // ---- How long the run waits.
 
+  /// Whether a new failure gets the extended wait of rule 2 above.
   bool may_extend_wait = false;
-  Duration longest_wait = 0;  ///< An earlier run has needed this quiet time.
-  Tick open_until = kNever;   ///< Faults without an end stay until then, unless the run can end sooner.
+  Duration longest_wait = 0;  ///< The longest recovery period that an earlier run has needed.
+  /// The time until which faults without an end stay active, unless the run can end sooner.
+  Tick open_until = kNever;
 
-  bool has_short_hangs = false;  ///< A twentieth of `hangs_after` stands in for it, but at least a second.
-  std::optional<NodeId> confirms_hang_of = {};  ///< This node still gets all of `hangs_after`.
+  bool has_short_hangs = false;  ///< Whether `hangs_after` is cut to a twentieth, but not below a second.
+  std::optional<NodeId> confirms_hang_of = {};  ///< A node that is exempt from `has_short_hangs`.
 
-  // ---- Where it ends.
+  // ---- When the run ends.
 
   RunEnding ending = RunEnding::full;
-  std::set<std::string> concluded = {};  ///< Full endings have had these findings.
+  /// The findings that earlier runs with a full ending have had, as named by `control_key_for`.
+  std::set<std::string> concluded = {};
 
-  /// The run ends at the failure `wanted`. If that is empty, it ends at any that is neither known nor seen.
+  /// Whether the run ends at the failure whose signature is `wanted`. If `wanted` is empty, the run ends at
+  /// any failure that is neither in [[known]] nor in `seen`.
   bool ends_at_failure = false;
   std::string wanted = {};
 
-  /// A failure with one of these signatures counts again once it has lasted for so long.
+  /// The signatures of failures from earlier runs. Each maps to how long the failure must last to count
+  /// again.
   std::map<std::string, Duration> seen = {};
 
-  /// The run makes fewer new writes after its last read, if its workload has shown that they arrive.
+  /// Whether the run makes fewer new writes after its last read, if its workload has already shown that
+  /// writes are delivered.
   bool trusts_workload = false;
-  bool writes_after_loss = true;  ///< Lost versions do not keep the run from its new writes.
+  bool writes_after_loss = true;  ///< Whether the run still makes its new writes after it has lost versions.
 
-  // ---- What it takes as given.
+  // ---- What the run assumes.
 
-  /// Earlier control runs have upheld these excuses and causes, so this run does not ask again.
+  /// The tolerances and causes that earlier control runs have confirmed. This run starts no control run for
+  /// them.
   std::set<std::string> confirmed_causes = {};
 
-  bool checks_overlapping_actions =
-      false;  ///< An action that ends in time keeps its bound, also beside another one.
+  /// Whether an action that finishes in time counts as meeting its bound even if another action overlapped
+  /// it.
+  bool checks_overlapping_actions = false;
 
+  /// Returns the entry of `seen` for `signature`, if there is one.
   std::optional<Duration> time_to_count(const std::string& signature) const {
     const auto found = seen.find(signature);
     return found == seen.end() ? std::nullopt : std::optional(found->second);

@@ -1,7 +1,7 @@
 #pragma once
 
-// What a command asks of one run of programs, in addition to the scenario file. No file sets these values,
-// and none of them is stored.
+// The options that a command sets for one run of programs, in addition to the scenario file. No file sets
+// these values, and none of them is stored.
 
 #include <algorithm>
 #include <cstdint>
@@ -20,14 +20,16 @@ namespace hearsay::scenario {
 /// Where a run of programs stops for a debugger.
 struct DebugStop {
   Tick at = 0;
-  std::uint64_t message = 0;  ///< if not 0: when the message with this number ends, instead
+  /// If not 0, the run stops when the message with this number ends, not at `at`.
+  std::uint64_t message = 0;
 };
 
-/// A run ends when its nodes have sent more. A longer run may send more, in proportion.
+/// The traffic at which a run is stopped: more than `messages` in the first `within`. For a longer run, the
+/// limit grows in proportion to the time.
 struct TrafficLimit {
   std::uint64_t messages = 0;
   Duration within = kSecond;
-  std::optional<std::uint64_t> while_idle = {};  ///< The limit for the wait before time 0.
+  std::optional<std::uint64_t> while_idle = {};  ///< The limit for the idle period before time 0.
 
   bool is_exceeded(std::uint64_t sent, Tick now) const {
     return sent > messages && static_cast<double>(sent) / static_cast<double>(messages) >
@@ -35,9 +37,10 @@ struct TrafficLimit {
   }
 };
 
-/// An earlier run has waited in vain for these findings to mend. A run that has only those ends sooner.
+/// Shortens the wait for findings from which an earlier run did not recover. A run that has only these
+/// findings ends after waiting for `length`.
 struct ShortWait {
-  std::set<std::string> stems;  ///< They are the stems of signatures.
+  std::set<std::string> stems;  ///< The signature stems of the findings; see `checks::stem_of`.
   Duration length = 0;
 };
 
@@ -55,23 +58,27 @@ struct RunPlan {
   std::optional<DebugStop> stop = {};
   bool keeps_run_log = false;
   bool meters_usage = false;
-  std::vector<TracedExit> traced = {};  ///< The run ends after the last of these.
+  std::vector<TracedExit> traced = {};  ///< The exits to trace. The run ends after the last one.
 
   // ---- How a follow-up run differs from the main run.
 
-  std::optional<Schedule> follows = {};  ///< No write and no round begins sooner than in this schedule.
+  /// The schedule of the main run. No write or round starts earlier than it did there.
+  std::optional<Schedule> follows = {};
 
-  /// Clients do not write the numbers up to this one, so a node that shows one has generated it itself.
+  /// Clients skip the version numbers up to this one. So a node that shows such a number has generated it
+  /// itself.
   std::uint64_t unused_numbers = 0;
 
   // ---- Set by `check`.
 
   std::optional<TrafficLimit> traffic_limit = {};
   std::optional<ShortWait> short_wait = {};
-  bool has_baseline = false;  ///< The description has worked before, so a failure is not attributed to it.
-  bool is_checked = false;    ///< The run also measures what explains a regression.
+  /// Whether a baseline shows that the description works. A failure is then not attributed to the
+  /// description.
+  bool has_baseline = false;
+  bool is_checked = false;  ///< Whether the run also takes the measurements that explain a regression.
 
-  /// Returns the processor time after which a node hangs, given `hangs_after` of the description.
+  /// Returns the CPU time after which `node` counts as hung. `hangs_after` is the value in the description.
   Duration bound_of_hang(NodeId node, Duration hangs_after) const {
     return limits.has_short_hangs && limits.confirms_hang_of != node
                ? std::min(hangs_after, std::max(hangs_after / 20, kSecond))

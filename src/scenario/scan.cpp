@@ -66,14 +66,14 @@ class Scanner {
     return *character;
   }
 
-  /// Gives the parser a space in place of the next character.
+  /// Replaces the next character, which is `bytes` long, with a space.
   void blank(std::size_t bytes) {
     scanned_.text += ' ';
     text_.remove_prefix(bytes);
     ++at_.column;
   }
 
-  /// A comment may be in any encoding.
+  /// Replaces a comment with spaces, so that a comment may be in any encoding.
   void skip_comment() {
     while (!text_.empty() && text_.front() != '\n' && text_.front() != '\r')
       blank(first_character(text_).value_or(Character{0, 1}).bytes);
@@ -102,7 +102,7 @@ class Scanner {
     begin = at_;
     while (!text_.empty() && text_.substr(0, quotes.size()) != quotes) skip_character(escapes);
     close(opening, quotes);
-    // Up to two quotes more belong to the text: """a""""" ends in two of its own.
+    // TOML allows up to two more quotes as part of the string: """a""""" is a followed by two quotes.
     for (int more = 0; more < 2 && text_.substr(0, 1) == quotes.substr(0, 1); ++more) advance(1);
   }
 

@@ -1,7 +1,8 @@
 #pragma once
 
-// Scans a TOML text before it is parsed: for limits that the parser does not have, for places that it
-// does not tell, and for what pasting from a document does to a text.
+// A pass over a TOML text before it is parsed. It enforces nesting limits that toml++ does not have, records
+// where multi-line strings begin, and handles artifacts of pasting from a document, such as curly quotes and
+// no-break spaces.
 
 #include <map>
 #include <string>
@@ -9,7 +10,7 @@
 
 namespace hearsay::scenario {
 
-/// Line and column from 1; columns count characters, not bytes.
+/// A line and a column, both from 1. Columns count characters, not bytes.
 struct Position {
   unsigned line = 1;
   unsigned column = 1;
@@ -17,19 +18,19 @@ struct Position {
   friend auto operator<=>(const Position&, const Position&) = default;
 };
 
-/// Where the text of each """…""" and '''…''' begins, by the place of its opening quotes.
+/// The position of the first character of each multi-line string, by the position of its opening quotes.
 using LongTexts = std::map<Position, Position>;
 
 struct ScanResult {
-  /// For the parser. It has no byte order mark. Outside strings, every space is an ASCII space, and comments
-  /// are blank. All places are the same as in the original.
+  /// The text for the parser: without a byte order mark, with comments blanked, and with only ASCII spaces
+  /// outside strings. All positions are the same as in the original.
   std::string text;
   LongTexts long_texts;
 };
 
-/// Throws InputError for curly quotes, or for bytes outside comments that are not UTF-8. Also throws if
-/// `text` nests brackets deeper than 16 or joins more than 8 keys by dots. The tree of such a text would be
-/// too deep for recursive functions, even to destroy it.
+/// Scans `text`. Throws `InputError` for curly quotes, and for invalid UTF-8 outside comments. Also throws if
+/// brackets nest deeper than 16 or a key has more than 8 dots, because recursing over a very deep tree, even
+/// to destroy it, could overflow the stack.
 ScanResult scan(std::string_view text, const std::string& file);
 
 }  // namespace hearsay::scenario

@@ -209,7 +209,8 @@ Tick PublishConfig::time_of(std::uint64_t number) const {
   const auto on_schedule = [&](std::uint64_t extras) {
     return static_cast<Tick>(number - extras) * interval;
   };
-  // The extra times ascend and the others descend, so those that the versions up to this one take come first.
+  // Finds how many of the first `number` versions use an extra time. As i grows, `extra[i]` rises and
+  // `on_schedule(i)` falls, so a binary search works.
   const auto indices = std::views::iota(std::uint64_t{0}, std::min<std::uint64_t>(extra.size(), number));
   const auto taken = static_cast<std::uint64_t>(
       std::ranges::partition_point(indices, [&](std::uint64_t i) { return extra[i] < on_schedule(i); }) -

@@ -1,7 +1,7 @@
 #pragma once
 
-// What a scenario file says, validated and with its defaults filled in. Plain data; "written" keeps the tree
-// that it was read from.
+// `Scenario` and its parts: the contents of a scenario file as plain data, validated and with defaults filled
+// in.
 
 #include <algorithm>
 #include <cstdint>
@@ -29,12 +29,13 @@
 
 namespace hearsay::scenario {
 
-/// The value of `format` in each scenario that Hearsay writes. Format 1 has no such key.
+/// The value of `format` in each scenario that Hearsay writes. Releases with format 1 wrote no such key.
 inline constexpr std::int64_t kFormatOfScenarios = 2;
 
+/// When a version counts as committed.
 enum class CommitRule {
-  all,    ///< every node must hold the version, dead ones too
-  alive,  ///< every node that is up at that instant must hold it
+  all,    ///< Every node must hold the version, including nodes that are down.
+  alive,  ///< Every node that is up at that instant must hold the version.
 };
 
 /// The groups of a cluster, by name. Each selects ids, or a count or a share of random nodes.
@@ -42,14 +43,14 @@ using Groups = std::map<std::string, Selector, std::less<>>;
 
 struct ClusterConfig {
   NodeId nodes = 0;
-  std::uint16_t start_port = 0;  ///< 0: free ports
+  std::uint16_t start_port = 0;  ///< The port of node 0 in a live cluster. 0 picks free ports.
   CommitRule commit = CommitRule::all;
-  Groups groups = {};  ///< [cluster.groups]
+  Groups groups = {};  ///< The table [cluster.groups].
 };
 
-/// A [[network.group]]: the latency of messages between a node of one side and a node of the other, both
-/// ways. If the file has `nodes`, not `between`, both sides are these nodes. No side is random or has the
-/// initiator.
+/// A [[network.group]]: the latency of messages between the sides `a` and `b`, in both directions. If the
+/// file has `nodes` instead of `between`, both sides are those nodes. A side is never random, and never
+/// includes the initiator.
 struct LatencyGroup {
   Selector a;
   Selector b;
@@ -57,63 +58,72 @@ struct LatencyGroup {
 };
 
 struct NetworkConfig {
-  std::vector<LatencyGroup> groups;      ///< the first group that a message belongs to decides,
-  std::optional<DurationModel> latency;  ///< then this; not written: the world's own default
-  Location where;                        ///< of `latency`, or else of [network]
+  std::vector<LatencyGroup> groups;  ///< The first group that matches a message sets its latency.
+  /// The latency of all other messages. If not set, the world's default applies.
+  std::optional<DurationModel> latency;
+  Location where;  ///< The location of `latency`, or else of [network].
 };
 
-/// [gossip]: a protocol, with the parameters that it declares.
+/// The table [gossip]: a built-in protocol and its parameters.
 struct GossipConfig : Parameters {
   std::string protocol = "push";
 };
 
-/// As PublishConfig::versions: publish without end. A scenario file cannot set this value.
+/// The value of `PublishConfig::versions` for publishing forever. A scenario file cannot set it.
 inline constexpr std::uint64_t kEndless = std::numeric_limits<std::uint64_t>::max();
 
+/// The table [publish]: how many versions are written, and when.
 struct PublishConfig {
   std::uint64_t versions = 10;
   Duration interval = kSecond;
-  std::vector<Tick> extra = {};  ///< Versions also come at these times, which ascend.
-  std::uint32_t fanout = 3;      ///< default: that of the protocol, if it has one
+  std::vector<Tick> extra = {};  ///< Additional publishing times, in ascending order.
+  /// The number of nodes to which the initiator sends each version. The default is the protocol's `fanout`,
+  /// if it has one.
+  std::uint32_t fanout = 3;
   Duration deadline = 30 * kSecond;
-  bool retry = true;  ///< the initiator sends a version again if nobody answers
+  bool retry = true;  ///< Whether the initiator resends a version if no node responds.
   bool has_default_versions = false;
 
-  /// Hearsay has chosen `versions` for this file, as for a shrunk failure, whose faults need meet no write.
+  /// Whether Hearsay chose `versions` when it wrote this file, as for a shrunk failure. The faults then need
+  /// not overlap any write.
   bool has_planned_versions = false;
 
-  // Where versions carry entries, nodes write them, and the initiator has nothing to do.
-  std::uint32_t entries = 0;  ///< how many keys each version writes; 0: it carries nothing
-  std::uint32_t keys = 10;    ///< how many keys there are
-  Selector writers = {};      ///< nodes that write
+  // Key-value writes. If versions carry entries, nodes write them instead of the initiator.
+  std::uint32_t entries = 0;  ///< The number of keys that each version writes. May be 0.
+  std::uint32_t keys = 10;    ///< The number of distinct keys.
+  Selector writers = {};      ///< The nodes that write.
 
-  /// When the version with this number is published. The first has 1.
+  /// Returns the time at which version `number` is published. Versions count from 1.
   Tick time_of(std::uint64_t number) const;
 };
 
 struct Scenario;
 
-/// The phases of a run: first the cluster warms up, and last it settles. Faults without times of their own
-/// are open in between.
+/// The table [run]. A run starts with a warmup phase, and ends with a settle phase. Faults without explicit
+/// times are active in between.
 struct RunConfig {
   Duration warmup = 0;
   Duration settle = 0;
-  Duration length = 0;  ///< only for servers: faults act at least this long, even if publishing is over
-  std::optional<std::uint32_t> repeat = {};      ///< `hearsay run` makes so many runs.
-  std::optional<std::uint64_t> exact_seed = {};  ///< With this seed, each fault has the least of its times.
-  std::optional<Duration> stretch = {};          ///< See stretch.hpp.
-  std::shared_ptr<const Scenario> unstretched = {};  ///< It is null unless the seed has stretched the times.
-  std::optional<std::uint32_t> first_runs = {};      ///< `hearsay check` begins with so many runs.
-  std::optional<DurationModel> age =
-      {};  ///< The formed cluster idles for a time in this range before the run begins.
-  bool uses_measured_rate = false;  ///< A bound on a rate holds if the measured rate meets it.
+  Duration length = 0;  ///< For servers, the minimum time for which faults act, even after the last write.
+  std::optional<std::uint32_t> repeat = {};  ///< The number of runs that `hearsay run` makes.
+  /// The seed with which each time range of a fault gives its minimum.
+  std::optional<std::uint64_t> exact_seed = {};
+  /// The minimum fault length in fully stretched runs; see stretch.hpp.
+  std::optional<Duration> stretch = {};
+  /// The scenario before `apply_stretch`. Null if this seed stretches nothing.
+  std::shared_ptr<const Scenario> unstretched = {};
+  std::optional<std::uint32_t> first_runs = {};  ///< The number of runs with which `hearsay check` begins.
+  /// The range of the time for which the formed cluster idles before time 0.
+  std::optional<DurationModel> age = {};
+  /// Whether a bound on a rate is compared with the measured rate, without statistical proof.
+  bool uses_measured_rate = false;
 };
 
-/// When a fault is open: [at, at + length), again every `every`.
+/// When a fault is active, or *open*: during [at, at + length), repeated with the period `every`.
 struct Window {
   Tick at = 0;
-  Duration length = kNever;  ///< kNever: to the end
-  Duration every = 0;        ///< 0: once
+  Duration length = kNever;  ///< `kNever` if the window lasts to the end of the run.
+  Duration every = 0;        ///< 0 if the window does not repeat.
 
   friend bool operator==(const Window&, const Window&) = default;
 
@@ -123,176 +133,185 @@ struct Window {
   }
 };
 
-/// Times of a fault that the seed draws: at = "10s..40s", for = "1m..2m".
+/// The ranges from which the seed draws the window of a fault, as in at = "10s..40s" and for = "1m..2m".
 struct RandomTimes {
-  Window earliest = {};    ///< with the least of each time
-  Duration at = 0;         ///< by how much it may open later
-  Duration length = 0;     ///< by how much it may last longer
-  bool keeps_end = false;  ///< if it opens later, it does not close later
+  Window earliest = {};    ///< The window with the minimum of each range.
+  Duration at = 0;         ///< The maximum by which the start may be later.
+  Duration length = 0;     ///< The maximum by which the length may be greater.
+  bool keeps_end = false;  ///< Whether a later start shortens the window instead of moving its end.
 
   friend bool operator==(const RandomTimes&, const RandomTimes&) = default;
 };
 
-/// A share or duration that changes while a window is open. It is `from` when the window opens, goes in a
-/// straight line to `to` during `over`, and then stays there.
+/// A share or duration that changes while a window is open. It starts at `from`, moves linearly to `to`
+/// during `over`, and then stays there.
 struct Ramp {
-  std::string parameter;  ///< the parameter that changes; Fault::parameters does not have it
-  double from = 0;        ///< a share within 0..1, or microseconds
+  std::string parameter;  ///< The name of the ramped parameter, which `Fault::parameters` omits.
+  double from = 0;        ///< A share from 0 to 1, or a duration in microseconds.
   double to = 0;
-  Duration over = kSecond;  ///< above 0
+  Duration over = kSecond;  ///< Greater than 0.
 
   friend bool operator==(const Ramp&, const Ramp&) = default;
 };
 
-/// What a fault does. Code outside of the faults asks for this, and never for the name of a kind.
+/// What a fault does. Code outside of faults/ tests the effect, and never the name of a fault kind.
 enum class Effect : std::uint8_t {
   drops,
-  separates,  ///< it drops all messages between its sides
+  separates,  ///< Drops all messages between two sides.
   damages,
-  resets,  ///< connections
+  resets,  ///< Resets connections.
   delays,
   reorders,
   copies,
 
-  // On nodes.
+  // Effects on nodes.
   stops,
   pauses,
   slows,
-  stalls,    ///< their threads
-  skews,     ///< clocks
-  steps,     ///< wall clocks
-  misleads,  ///< their lookups of names
+  stalls,    ///< Delays the system calls of threads.
+  skews,     ///< Skews clocks.
+  steps,     ///< Makes wall clocks jump.
+  misleads,  ///< Disrupts DNS lookups.
   joins,
-  requests,  ///< as an operator
-  settles,   ///< it ends a round
+  requests,  ///< Sends a request as an operator would.
+  settles,   ///< Ends a round, so that the cluster is checked.
 };
 
-/// `when` of a fault: it opens after the first line from `at` on that fits a pattern.
+/// The key `when` of a fault. The fault starts `after` the first log line that matches `log`, on one of the
+/// nodes `on`. Lines before the fault's `at` are ignored.
 struct LogTrigger {
   std::string log;
   Selector on = {};
   Duration after = 0;
-  Duration within = kNever;  ///< a later line does not count
+  Duration within = kNever;  ///< Lines that come more than this after `at` are ignored.
 };
 
 /// One [[fault]], with the parameters that its kind declares. A parameter that is ramped is absent.
 struct Fault : Parameters {
   std::string name;
   std::string kind;
-  Selector from;  ///< the senders; "*" includes the initiator
+  Selector from;  ///< The senders. "*" includes the initiator.
   Selector to;
   Window window;
-  std::optional<std::uint64_t> limit = {};  ///< how many messages or nodes it may hit; at least 1
+  std::optional<std::uint64_t> limit = {};  ///< The maximum number of messages or nodes to hit. At least 1.
   std::optional<Ramp> ramp = {};
   Location where;
-  Table written = {};  ///< the table itself, as written, with the place of each of its keys
-  std::optional<RandomTimes> spread = {};  ///< with this, `window` is the one that `set_seed` drew
+  Table written = {};                      ///< The table as written, with the location of each key.
+  std::optional<RandomTimes> spread = {};  ///< The time ranges, if any. `set_seed` draws `window` from them.
 
   // Only for servers.
-  std::string protocol = {};  ///< "udp", "tcp", "ip" or "http"; empty: all that the fault can hit
-  std::uint16_t port = 0;     ///< at either end; 0: any
-  Selector opened_by = {};    ///< unless this is all nodes, it hits only connections of TCP that these opened
-  std::string role = {};      ///< of its action: it hits only nodes that have this role
+  std::string protocol = {};  ///< "udp", "tcp", "ip", "http" or "any". Empty for the kind's default.
+  std::uint16_t port = 0;     ///< The port at either end. 0 matches any port.
+  /// Unless it is "*", restricts the fault to TCP connections that these nodes opened.
+  Selector opened_by = {};
+  std::string role = {};  ///< The role that the fault's action requires of its nodes. May be empty.
 
   std::optional<LogTrigger> when = {};
 
-  // As its kind declares.
+  // Copied or computed from the `FaultKind`.
   Effect effect = Effect::drops;
-  bool is_uniform = false;  ///< see FaultKind
+  bool is_uniform = false;  ///< See `FaultKind::is_uniform`.
 
-  bool changes_cluster = false;  ///< it does more to nodes than a plain kill, a pause or a wrong clock does
+  /// Whether the fault changes the nodes more than a plain kill, a pause or a clock fault does, such as by a
+  /// join or a new address.
+  bool changes_cluster = false;
 
-  bool is_optional = false;  ///< it may hit nothing
+  bool is_optional = false;  ///< Whether a run may pass even if the fault hits nothing.
 
   bool is_on_messages = false;
 
-  FaultTraits (*traits_of)(const Fault& fault) = nullptr;  ///< Its kind gives this function.
+  FaultTraits (*traits_of)(const Fault& fault) = nullptr;  ///< A copy of `FaultKind::traits`.
   FaultTraits traits() const { return traits_of == nullptr ? FaultTraits() : traits_of(*this); }
 
   bool ramps(std::string_view parameter) const { return ramp && ramp->parameter == parameter; }
 
+  /// Whether `protocol` restricts the fault to a part of the traffic.
   bool spares_a_protocol() const { return !protocol.empty() && protocol != "ip" && protocol != "any"; }
 
-  /// Whether the commit counter may count messages as dropped by it.
+  /// Whether the commit counter may attribute dropped messages to this fault.
   bool may_drop() const {
     return effect == Effect::drops || effect == Effect::separates || effect == Effect::resets;
   }
 
-  /// Whether it drops each message with its "probability", or delays each by its "delay", and does no more.
+  /// Whether the fault only drops each message independently with its `probability`, or only delays each by
+  /// its `delay`.
   bool drops_uniformly() const { return effect == Effect::drops && is_uniform; }
   bool delays_uniformly() const { return effect == Effect::delays && is_uniform; }
 };
 
-/// All selectors of a fault, in a fixed order.
+/// Returns all selectors of a fault, in a fixed order.
 std::vector<Selector*> selectors_in(Fault& fault);
 std::vector<const Selector*> selectors_in(const Fault& fault);
 
-/// The roles that must be known before a fault can open.
+/// Returns the roles whose holders must be known before the fault can start.
 std::set<std::string> roles_in(const Fault& fault);
 
-/// Whether only the run can tell when a fault opens, or whom it hits.
+/// Whether the fault's start or its targets are determined only during the run, by a log line or a role.
 inline bool has_trigger(const Fault& fault) { return fault.when || !roles_in(fault).empty(); }
 
-/// The name of the request that a fault with the effect `requests` makes.
+/// Returns the name of the action that a fault with `Effect::requests` runs.
 inline const std::string& action_of(const Fault& fault) { return fault.get<std::string>("do"); }
 
-/// The most faults of a scenario.
+/// The maximum number of faults in a scenario.
 inline constexpr std::size_t kMaxFaults = 250;
 
-/// Whether two rules are equal, apart from their places in files.
+/// Whether two faults have the same name, kind, targets, window and parameters. Locations are ignored.
 bool same_rule(const Fault& a, const Fault& b);
 
 enum class Severity {
-  fail,  ///< a run that misses it fails
-  warn,  ///< a run that misses it only gets a warning
+  fail,  ///< A violation fails the run.
+  warn,  ///< A violation only causes a warning.
 };
 
-/// One [[expect]]. `after_heal = "10s"` is `recovery <= 10s`.
+/// One [[expect]]. `after_heal = "10s"` is stored as `recovery <= 10s`.
 struct Expectation {
-  std::string that;                        ///< as written; it is only shown and saved
-  Location where;                          ///< where the text of `that`, or the value of `after_heal`, begins
-  std::string during = {};                 ///< the name of one of the phases; empty: all of the run
-  std::optional<Location> during_at = {};  ///< where `during` is written, if it is
+  std::string that;         ///< The text of `condition`, only for display and for saving.
+  Location where;           ///< The start of the text of `that`, or of the value of `after_heal`.
+  std::string during = {};  ///< The name of a `Phase`. Empty for the whole run.
+  std::optional<Location> during_at = {};  ///< The location of `during`, if it is set.
   Severity severity = Severity::fail;
 
-  /// Programs get some expectations by default. An optional one counts only in runs that can judge it.
+  /// Whether the user wrote the expectation, or the reader added it for a program. An `optional` one is a
+  /// default that counts only in runs that can evaluate it.
   enum class Source : std::uint8_t { written, by_default, optional } source = Source::written;
   Condition condition = {};
-  bool others_warn = false;  ///< With `absent`: no other bug fails the run.
+  bool others_warn = false;  ///< For `absent`: whether all other failures only warn.
 
-  /// It would fail, but only warns because another one has `others_warn`. The run still examines its findings
-  /// as failures, since only that gives them their signatures.
+  /// Whether `severity` was lowered to `warn` because another expectation has `others_warn`. The run still
+  /// analyzes its findings as failures, since only failures get complete signatures.
   bool is_weakened = false;
 };
 
-/// Whether the user has asked for the expectation, so that a command cannot pass unless a run evaluates it.
+/// Whether the user has asked for the expectation, directly or by a key of the description. A command then
+/// cannot pass unless some run evaluates it.
 inline bool is_requested(const Expectation& expectation) {
   return expectation.source == Expectation::Source::written ||
          (expectation.condition.spec != nullptr && expectation.condition.spec->is_requested);
 }
 
-/// The expectation with this text. Throws as `parse_condition` does.
+/// Returns the expectation with the text `that`. Throws as `parse_condition` does.
 Expectation expectation_that(std::string that, const Location& where = {},
                              const std::vector<std::string>& faults = {},
                              std::span<const MetricSpec* const> metrics = {});
 
-/// The expectation that a metric is 0.
+/// Returns the expectation that `metric` is 0.
 Expectation expectation_of_none(const MetricSpec& metric);
 
-/// The expectation that no finding has this signature.
+/// Returns the expectation that no finding has `signature`.
 Expectation expectation_of_absence(const std::string& signature);
 
-/// [search] and [[known]]. Only `try` and regression tests read them.
+/// The tables [search] and [[known]]. Only `try` and regression tests use them.
 struct SearchConfig {
-  std::vector<std::string> without = {};  ///< kinds of fault that the program need not survive
-  std::optional<NodeId> destroys = {};    ///< the most nodes of a run that die for good, or are emptied
-  std::map<std::string, std::string> known = {};  ///< accepted failures: why, by signature
+  std::vector<std::string> without = {};  ///< The fault kinds that the search leaves out.
+  /// The maximum number of nodes that are permanently killed or wiped in one run.
+  std::optional<NodeId> destroys = {};
+  std::map<std::string, std::string> known = {};  ///< The reason for each accepted failure, by signature.
 };
 
 struct Scenario {
   std::string name;
-  std::string file;                ///< as the user named it
-  std::vector<std::string> files;  ///< all files it was read from, by canonical paths
+  std::string file;                ///< The path as the user gave it.
+  std::vector<std::string> files;  ///< The canonical paths of all files that were read.
   std::uint64_t seed = 1;
   std::string world = "live";
   ClusterConfig cluster;
@@ -304,41 +323,43 @@ struct Scenario {
   PublishConfig publish;
   std::vector<Fault> faults;
   std::vector<Expectation> expectations;
-  std::shared_ptr<const Table> written = {};  ///< all files and settings, merged into one tree
-  std::vector<std::string> caveats =
-      {};  ///< These sentences belong beside the verdict, such as that an image may be old.
-  std::vector<InputProblem> missing_secrets =
-      {};  ///< Results can be read without them, but no node can start.
+  std::shared_ptr<const Table> written = {};  ///< All files and settings, merged into one tree.
+  /// Notes to show beside the verdict, such as that an image may be outdated.
+  std::vector<std::string> caveats = {};
+  /// The errors for referenced secrets that have no value. Results can be read without the secrets, but no
+  /// node can start.
+  std::vector<InputProblem> missing_secrets = {};
   SearchConfig search = {};
   RunPlan plan = {};  ///< Set by commands, never by a file.
 };
 
-/// Sets the seed, and draws the times of faults that vary with it.
+/// Sets the seed, and draws the fault times that depend on it.
 void set_seed(Scenario& scenario, std::uint64_t seed);
 
-/// The commands of [nodes], of its groups and of upgrades. A scenario of built-in nodes has none.
+/// Returns the commands of [nodes], of its groups and of upgrade faults. Empty for built-in nodes.
 std::vector<std::string*> commands_in(Scenario& scenario);
 
-// ---- What a description of programs allows. Other modules ask these, and not which kind of program it is.
+// ---- Properties of the program under test. Other modules use these instead of testing the kind of program.
 
-/// For headings: "world sim", "world live", "Maelstrom programs" or "servers".
+/// Returns a phrase for headings: "world sim", "world live", "Maelstrom programs" or "servers".
 std::string what_runs(const Scenario& scenario);
 
-/// Whether nodes report whom they believe alive.
+/// Whether nodes report their membership views, through the request `members`.
 bool has_members(const Scenario& scenario);
 
-/// Returns how often nodes are asked for that. It is 0 if they report each change.
+/// Returns the longest polling interval of `members`, or 0 if nodes report each change themselves.
 Duration period_of_members(const Scenario& scenario);
 
 /// Whether the nodes are servers, and some fault has `every`.
 bool repeats_faults_on_servers(const Scenario& scenario);
 
-/// Whether the program makes its writes itself.
+/// Whether the program generates its writes itself, so that no client writes.
 inline bool makes_messages(const Scenario& scenario) {
   return scenario.programs.server && makes_messages(*scenario.programs.server);
 }
 
-/// Returns the mean time between the messages of such a program, which has made `count` of them by `last`.
+/// Returns the mean interval between the writes of a program that generates them itself, given that it has
+/// made `count` by the time `last`.
 inline Duration time_between_messages(std::uint64_t count, Tick last) {
   return std::max(last / static_cast<Duration>(count), kMillisecond);
 }
@@ -348,51 +369,52 @@ inline bool has_last_writes(const Scenario& scenario) {
   return !makes_messages(scenario) && (scenario.publish.versions > 0 || scenario.clients.last_writes);
 }
 
-/// Returns the actions that some step requests, of each group that has them.
+/// Returns the actions that some fault runs. An action appears once for each group that has it.
 std::vector<const RequestSpecs::value_type*> requested_actions(const Scenario& scenario);
 
-/// Returns the usual quiet time of servers, or a longer one if the bound of an invariant or of one of those
-/// actions needs that.
+/// Returns the recovery period of servers: `usual`, or more if needed to cover the `within` of an invariant
+/// or of a requested action.
 Duration recovery_period_for_bounds(const Scenario& scenario, Duration usual);
 
-/// Whether clients overwrite the keys of a server.
+/// Whether the server is a key-value map, whose keys clients overwrite.
 inline bool is_map(const Scenario& scenario) { return scenario.programs.workload == kWorkloadOfMaps; }
 
-/// Whether the writes are a set of numbers, and "read" takes any number for one of them.
+/// Whether the writes form a set of numbers, and `read` treats any number in a response as a version.
 inline bool reads_any_number(const Scenario& scenario) {
   const std::optional<Server>& server = scenario.programs.server;
   return server && server->read && server->read->takes_any_number && !makes_messages(scenario) &&
          !is_map(scenario);
 }
 
-/// Whether one program holds all nodes, so that none can fail alone.
+/// Whether one process holds all nodes, so that no node can fail alone.
 bool has_one_process(const Scenario& scenario);
 bool has_one_host(const Scenario& scenario);
 bool has_partial_views(const Scenario& scenario);
 
-/// Whether nodes may talk all the time, and the run ends when all is well. Then the number of messages says
-/// little.
+/// Whether nodes may exchange messages continuously, as servers do. The run then ends when the cluster is
+/// correct, not when it is idle, so the total number of messages says little.
 bool never_rests(const Scenario& scenario);
 
-/// Whether a text of [nodes] that starts a node or sets it up has this placeholder.
+/// Whether the placeholder {`word`} occurs in a command, variable, file or setup request with which a server
+/// starts.
 bool starts_with_placeholder(const ProgramConfig& programs, std::string_view word);
 
-/// Whether a server has no `join`, and may know only those peers that it was started with.
+/// Whether a server has no `join`, and may know only the peers that were listed when it started.
 bool knows_only_listed_peers(const ProgramConfig& programs);
 
-/// Whether nodes join the first one, or only that takes writes.
+/// Whether the cluster depends on node 0: the others join through it, or only it accepts writes.
 bool has_one_contact(const ProgramConfig& programs);
 
-/// Whether some server is started again when it exits.
+/// Whether some server is restarted automatically when it exits.
 bool has_restart_policy(const ProgramConfig& programs);
 
-/// The key of `read` in [nodes] that says how it asks, such as "log". Empty if there is none.
+/// Returns the key that gives `read` its form, such as "log" or "http". Empty if there is no `read`.
 std::string_view form_of_read(const Scenario& scenario);
 
-/// The names of all faults, in their order.
+/// Returns the names of `faults`, in order.
 std::vector<std::string> names(const std::vector<Fault>& faults);
 
-/// The first expectation on a metric; null: there is none.
+/// Returns the first expectation on a check's metric, or null if there is none.
 const Expectation* expectation_on(std::string_view metric, const Scenario& scenario);
 
 /// Whether an expectation demands that a signature is absent.
@@ -401,15 +423,15 @@ bool is_regression_test(const Scenario& scenario);
 /// Whether an expectation is about recovery. Then recovery must be measured.
 bool expects_recovery(const Scenario& scenario);
 
-/// Whether an expectation is about what nodes serve.
+/// Whether an expectation is about the values that nodes serve: `converged` or `staleness`.
 bool expects_convergence(const Scenario& scenario);
 
-/// The last instant at which a version of the initiator can commit. A run ends then at the latest. An endless
-/// run has kNever.
+/// Returns the last instant at which a version can commit, which is the latest end of the run. For servers,
+/// it also covers the faults. Returns `kNever` for an endless run.
 Tick last_deadline(const Scenario& scenario);
 
-/// When the settle phase begins. It lasts for `run.settle`, and ends one interval after the last version is
-/// published. Not for an endless run.
+/// Returns the start of the settle phase. The phase lasts for `run.settle`, and ends one interval after the
+/// last version is published, or at `run.length` if that is later. Not valid for an endless run.
 Tick settles_from(const Scenario& scenario);
 
 }  // namespace hearsay::scenario

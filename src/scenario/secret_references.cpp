@@ -24,14 +24,15 @@ namespace {
 
 constexpr const char* kKeyOfSecrets = "secrets";
 constexpr std::size_t kMaxSources = 16;
-constexpr std::size_t kUnmistakable = 8;  // A secret of this length is not a part of another word by chance.
+constexpr std::size_t kUnmistakable = 8;  // A secret of this length is not part of another word by chance.
 
 std::optional<std::string> inherited_variable(const std::string& name) {
   const char* const value = std::getenv(name.c_str());
   return value == nullptr ? std::nullopt : std::optional<std::string>(value);
 }
 
-/// A line of a file may use the variables of the environment, and those of the later sources.
+/// Returns the value of `name` from the first of `sources` that has it. A line in a file may refer to
+/// variables from the environment and from later sources.
 std::optional<std::string> value_from(std::span<const std::string> sources, const std::string& name) {
   if (sources.empty()) return {};
   const auto outer = [&](const std::string& other) {
@@ -43,7 +44,7 @@ std::optional<std::string> value_from(std::span<const std::string> sources, cons
   return all.contains(name) ? all.at(name) : value_from(sources.subspan(1), name);
 }
 
-/// Comments do not count.
+/// Returns the matches of `pattern` in `file`, ignoring comment lines.
 std::vector<std::string> matches_in_file(const std::string& file, const std::string& pattern) {
   static const Pattern comment(R"((?m)^[ \t]*#.*)");
   const std::string text = comment.replaced(text_of_secret_file(file), "");
@@ -52,7 +53,7 @@ std::vector<std::string> matches_in_file(const std::string& file, const std::str
 }
 
 struct ListedSecret {
-  std::string key;  ///< "TOKEN/2" names a second variable TOKEN, from other sources.
+  std::string key;  ///< The key in `secrets`. "TOKEN/2" is a second variable TOKEN, with other sources.
   std::optional<std::string> value;
   InputProblem if_missing;
   bool is_variable;
@@ -113,14 +114,14 @@ void visit_references(AnyNode& node, const Visit& visit) {
     for (auto& each : table->members) visit_references(each.node, visit);
 }
 
-/// Calls `visit` for each text that is saved with a reference.
+/// Calls `visit` for each string that contains a reference, or is saved with one.
 template <typename AnyTable, typename Visit>
 void for_each_reference(AnyTable& tree, const Visit& visit) {
   for (const char* const key : kSectionsWithSecrets)
     if (auto* const section = tree.find(key)) visit_references(section->node, visit);
 }
 
-/// Also returns those that only a reference names.
+/// Resolves the secrets in the table `secrets`, and also those that only a reference names.
 std::vector<ListedSecret> listed_secrets(const Table& tree) {
   std::vector<ListedSecret> all;
   for_each_reference(tree, [&](const Text& text) {
@@ -150,7 +151,8 @@ struct SecretSpelling {
   std::string text;
 };
 
-/// A healthcheck has a secret in quotes, and a command may split one into words. Longer texts come first.
+/// Returns each form in which a secret may appear, with its reference, longest first. Besides the plain
+/// value, a healthcheck may have it escaped for single quotes, and a command may split it into words.
 std::vector<SecretSpelling> spellings_in(const std::vector<ListedSecret>& secrets) {
   static const Pattern word(R"([^\s"'\\]+)");
   std::vector<SecretSpelling> all;
@@ -169,7 +171,7 @@ std::vector<SecretSpelling> spellings_in(const std::vector<ListedSecret>& secret
   return all;
 }
 
-/// Calls `visit` for each text that reaches a program, with the key of that text.
+/// Calls `visit` for each string that is passed to the program, together with its key.
 void for_each_text(Node& node, std::string_view key, bool reaches_program,
                    const std::function<void(std::string_view key, Text&)>& visit) {
   if (auto* const text = std::get_if<Text>(&node.value); text != nullptr && reaches_program)
@@ -181,7 +183,8 @@ void for_each_text(Node& node, std::string_view key, bool reaches_program,
       for_each_text(each.node, each.key, reaches_program || is_for_program(each.key), visit);
 }
 
-/// Replaces one side of each spelling by the other, in one pass. A short text must be a whole word.
+/// Replaces each occurrence of a spelling's `from` with its `to`, in one pass. A short `from` matches only as
+/// a whole word.
 std::string respelled(std::string_view text, const std::vector<SecretSpelling>& all,
                       std::string SecretSpelling::* from, std::string SecretSpelling::* to) {
   const auto is_of_word = [&](std::size_t at) {
@@ -233,8 +236,8 @@ void declare_secrets(Table& tree, const std::vector<OuterVariable>& variables) {
     if (variable.value.empty() ||
         (secrets_in_variable(variable.name, variable.value).empty() && std::ranges::none_of(by_use, has_it)))
       continue;
-    if (value_from(variable.sources, variable.name) != variable.value)
-      continue;  // Its reference would give another text.
+    // A reference would resolve to a different value.
+    if (value_from(variable.sources, variable.name) != variable.value) continue;
     Array sources;
     for (const std::string& source : variable.sources) sources.push_back({{}, Text{source, {}}});
     const int number = ++uses[variable.name];

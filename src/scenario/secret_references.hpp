@@ -1,5 +1,6 @@
-// A secret that a compose file takes from outside is saved as a reference: "<secret:NAME>". The table
-// `secrets` in [nodes] says where each one comes from. See given_secrets.hpp for those that it does not list.
+// Keeps secrets out of saved scenarios. A secret that a Compose file takes from the environment or from an
+// env file is saved as a reference, "<secret:NAME>". The table `secrets` in [nodes] lists the sources of each
+// one. For references that the table does not list, see given_secrets.hpp.
 #pragma once
 
 #include <array>
@@ -13,51 +14,53 @@
 
 namespace hearsay::scenario {
 
-/// This source stands for the environment of Hearsay. Each other one is a file with lines of the form
-/// NAME=value.
+/// The source name for Hearsay's environment. Any other source is the path of a file with NAME=value lines.
 inline constexpr const char* kFromEnvironment = "environment";
 
 inline constexpr std::array kSectionsWithSecrets = {"nodes", "fault"};
 
-/// Whether the texts at and below this key reach a program.
+/// Whether the strings at and below `key` are passed to the program under test.
 bool is_for_program(std::string_view key);
 
-/// A variable whose value does not stand in the compose file.
+/// A variable whose value comes from outside the Compose file.
 struct OuterVariable {
   std::string name;
   std::string value;
-  std::vector<std::string> sources;  ///< The first one that has the variable counts.
+  std::vector<std::string> sources;  ///< Where to look it up. The first source that has it is used.
 
   friend auto operator<=>(const OuterVariable&, const OuterVariable&) = default;
 };
 
-/// Lists in `secrets` those variables that look like secrets, by their names or by their use in the tree.
+/// Adds to the table `secrets` those `variables` that look like secrets, by their names or by their use in
+/// `tree`.
 void declare_secrets(Table& tree, const std::vector<OuterVariable>& variables);
 
-/// Gives each text that has a listed secret its concealed form. Throws InputError.
+/// Sets `Text::concealed` for each string that contains a listed secret. Throws `InputError`.
 void conceal_secrets(Table& tree);
 
-/// Saves `text` as a reference if it is a match of `pattern` in the file. Returns whether it is.
+/// If `text` equals a match of `pattern` in `file`, lists that match in `secrets` as `name`, and makes `text`
+/// be saved as a reference to it. Returns whether there was such a match.
 bool refer_to_file(Table& secrets, const std::string& name, const std::string& file,
                    const std::string& pattern, Text& text);
 
-/// Puts each secret in the place of its references. Returns a problem for each one that no source has; its
-/// references stay. Throws InputError if the table `secrets` is wrong.
+/// Replaces each reference in `tree` with its secret. Returns a problem for each secret that no source has,
+/// and leaves its references in place. Throws `InputError` if the table `secrets` is invalid.
 std::vector<InputProblem> reveal_secrets(Table& tree);
 
 /// Returns the names of the references that `secrets` does not list.
 std::set<std::string> unlisted_references(const Table& tree);
 
-/// Whether the tree leaves this name free for a secret from --set.
+/// Whether `name` is free for a secret from --set, because the table `secrets` does not list it.
 bool can_name_secret(const Table& tree, const std::string& name);
 
-/// Returns the text with a reference in the place of each of these secrets.
+/// Returns `text` with each of `secrets` replaced by its reference.
 std::string with_references(std::string_view text, const NamedSecrets& secrets);
 
-/// Returns a tree that is written with the values of its unlisted references.
+/// Returns a copy of `tree` that is serialized with the secrets from --set in plain text, instead of their
+/// references.
 Table with_given_secrets(Table tree);
 
-/// Returns the values of the referenced secrets that some source has. Throws InputError.
+/// Returns the values of all referenced secrets that can be resolved. Throws `InputError`.
 std::vector<std::string> referenced_secrets(const Table& tree);
 
 }  // namespace hearsay::scenario

@@ -32,7 +32,8 @@ bool names_a_credential(std::string_view name) {
   return ends.is_in(name);
 }
 
-/// Whether a value is a switch, a path, an option or the name of a variable, whatever its own name is.
+/// Whether `value` is a switch, a path, an option or a variable reference. Such a value is not a secret,
+/// whatever its name.
 bool is_plain_setting(std::string_view value) {
   static const Pattern plain(
       "(?i:^(?:true|false|none|null|enabled?|disabled?|bearer|basic|pass|fail|failure|error|name|message|"
@@ -63,15 +64,17 @@ bool is_mode_or_data_key(std::string_view name, std::string_view value) {
   return setting.is_in(fmt::format("{}={}", name, value));
 }
 
+/// Collects the values that heuristics identify as secrets.
 class SecretFinder {
  public:
   void add_verbatim(std::string_view value) {
     if (trimmed(value).size() >= kMinSecret) all_.emplace(trimmed(value));
   }
 
-  /// Of a text with placeholders, the parts between them count.
+  /// Adds `value` as a secret, unless it is a plain setting. If it has placeholders, the literal parts
+  /// between them are added instead.
   void add(std::string_view value) {
-    constexpr std::size_t kMinPart = 2 * kMinSecret;  // A shorter one is rather a prefix, such as "node-".
+    constexpr std::size_t kMinPart = 2 * kMinSecret;  // A shorter part is probably a prefix, such as "node-".
     static const Pattern placeholder(R"(\{\w+(?:[:(+].*)?\})");
     value = trimmed(value);
     if (is_plain_setting(value)) return;
@@ -79,11 +82,12 @@ class SecretFinder {
     for (std::string part; std::getline(parts, part, '\0');)
       if (part == value || part.size() >= kMinPart)
         add_verbatim(part);
-      else if (!part.empty() && value.size() >= kMinPart)  // The braces may belong to a password.
+      else if (!part.empty() && value.size() >= kMinPart)  // The braces may be part of a password.
         add_verbatim(value);
   }
 
-  /// A value such as "Bearer 123" may also show without its first word.
+  /// Adds `value` if `name` suggests a secret. For a value such as "Bearer 123", only the token is added,
+  /// since it may also appear alone.
   void add_named(std::string_view name, std::string_view value) {
     static const Pattern after_scheme(R"((?i)^(?:bearer|basic|token|apikey) +(\S+)$)");
     const std::string_view own = after_scheme.first_in(value);
@@ -96,8 +100,9 @@ class SecretFinder {
     add_named(variable.substr(0, sign), variable.substr(std::min(sign + 1, variable.size())));
   }
 
-  /// Looks for NAME=VALUE and "NAME": "VALUE". NAME VALUE counts for an option, at the beginning of a line,
-  /// and for the settings of Redis, which scripts often write with echo.
+  /// Adds the secrets in free text: NAME=VALUE, "NAME": "VALUE", and passwords in URLs and after --user. The
+  /// form NAME VALUE counts only for an option, at the start of a line, and for Redis settings, which scripts
+  /// often write with echo.
   void add_text(std::string_view text) {
     static const Pattern name(
         R"((?i)[\w.-]*(?:auth|token|secret|pass|pwd|cookie|credential|encrypt|key)[\w.-]*)");
@@ -128,7 +133,7 @@ class SecretFinder {
     if (request.effect) add_request(*request.effect, values);
   }
 
-  /// A node may log a declared secret whole, or only a password within it.
+  /// Adds a declared secret, and any password inside it, since a node may log either.
   void add_declared(const std::string& text) {
     add_verbatim(text);
     add_text(text);

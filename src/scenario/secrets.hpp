@@ -14,33 +14,34 @@ namespace hearsay::scenario {
 /// values of variables, headers, options and settings whose names suggest a secret.
 std::vector<std::string> secrets_of(const Scenario& scenario);
 
-/// Makes all later output of this process mask those secrets.
+/// Registers the result of `secrets_of`, so that all later output of this process masks those values.
 void register_secrets_of(const Scenario& scenario);
 
-/// Returns the secrets that a command spells out.
+/// Returns the secrets that appear literally in `command`.
 std::vector<std::string> secrets_in(std::string_view command);
 
-/// Returns the credentials in a variable: the secrets whose change does not count as a changed setting. Other
-/// masked values, such as a mode in `pass_env`, may change what a program does.
+/// Returns the credentials in a variable. Changing a credential does not count as changing a setting. This is
+/// narrower than what is masked, since other masked values, such as a mode in `pass_env`, may affect the
+/// program.
 std::vector<std::string> secrets_in_variable(std::string_view name, std::string_view value);
 
-/// Whether the name alone can make the value of a variable a secret.
+/// Whether a variable's name alone suggests that its value is a secret.
 bool may_name_a_secret(std::string_view name);
 
 /// Whether a variable of `pass_env` is a secret. All are, except those that every node inherits, paths of
 /// files, and switches and small numbers whose name suggests no secret.
 bool is_passed_secret(const std::string& name, const std::string& value);
 
-/// Returns the text of a regular file of at most 1 MiB, or else an empty text.
+/// Returns the contents of a regular text file of at most 1 MiB. Returns an empty string for any other path.
 std::string text_of_secret_file(const std::string& path);
 
-/// Whether `masked` is the text itself, or the text with "***" in the place of some words. So a signature
-/// that is copied from a summary still names its bug.
+/// Whether `masked` equals `text`, except that "***" may stand for any word. This lets a signature that was
+/// copied from a masked report still match its bug.
 bool is_masked_form(std::string_view masked, std::string_view text);
 
-/// A word of a command that Hearsay has printed.
+/// One word of a shell command that Hearsay has printed, with its offsets in the command.
 struct PrintedWord {
-  std::string text;  ///< without its quotes
+  std::string text;  ///< The word with its quotes removed.
   std::size_t begin;
   std::size_t end;
 };

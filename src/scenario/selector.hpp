@@ -10,7 +10,7 @@
 
 namespace hearsay::scenario {
 
-/// Nodes first..last, both included.
+/// The nodes from `first` to `last`, inclusive.
 struct NodeRange {
   NodeId first;
   NodeId last;
@@ -20,46 +20,50 @@ struct NodeRange {
 
 struct Selector;
 
-/// Nodes that a random draw takes only if no others are left. See apart.hpp.
+/// Nodes that a random selection picks only if no others are left. See apart.hpp.
 struct Avoided {
   std::shared_ptr<const Selector> nodes;
-  std::string fault = {};  ///< whose "nodes" these are, if that decides their draw
+  std::string fault = {};  ///< The fault that `nodes` belongs to, if its name keys their random draw.
 
-  /// It follows from what is written, so it makes no difference of its own.
+  /// Always true. This data is derived from the rest of the scenario, so it must not affect the comparison of
+  /// selectors.
   friend bool operator==(const Avoided&, const Avoided&) { return true; }
 };
 
-/// A named group of random nodes. It is drawn once for each run, by the key of the group, so it has the same
-/// nodes wherever it is named.
+/// A named group of random nodes. It is drawn once per run, with a random key from its name, so it has the
+/// same nodes wherever it is used.
 struct RandomGroup {
   std::string name;
-  std::uint32_t count = 0;  ///< 1..nodes; 0: a share
-  double share = 0;         ///< within (0, 1]
+  std::uint32_t count = 0;  ///< The number of nodes, or 0 if `share` is used.
+  double share = 0;         ///< The fraction of all nodes, in (0, 1].
   std::vector<Avoided> avoids = {};
 
   friend bool operator==(const RandomGroup&, const RandomGroup&) = default;
 };
 
-/// Which nodes a rule is about, as written. The fault layer draws the nodes of random kinds.
+/// A set of nodes as the scenario specifies it. The fault layer resolves the random kinds during the run.
 struct Selector {
   enum class Kind {
-    all,        ///< "*": every node, and the initiator where senders are selected
-    initiator,  ///< "initiator"
-    ids,        ///< 3, "0..9", [1, 4], groups: `ranges` and `groups` together
-    count,      ///< { count = 2 }: that many random nodes
-    share,      ///< { share = "10%" }: a random tenth of the nodes, rounded to nearest, at least one
-    role,       ///< { role = "replica", of = 2, count = 1 }: the nodes that have it when the fault starts
+    all,        ///< "*": every node, and also the initiator if senders are selected.
+    initiator,  ///< "initiator".
+    ids,        ///< 3, "0..9", [1, 4] or group names: the union of `ranges` and `groups`.
+    count,      ///< { count = 2 }: that many random nodes.
+    share,      ///< { share = "10%" }: a random tenth of the nodes, rounded to nearest, but at least one.
+    role,  ///< { role = "replica", of = 2, count = 1 }: the nodes that have the role when the fault starts.
   };
 
   Kind kind = Kind::all;
-  std::vector<NodeRange> ranges = {};    ///< for ids: sorted, disjoint, each within 0..nodes-1
-  std::uint32_t count = 0;               ///< for count: 1..nodes; for role: at most so many, and 0 is all
-  double share = 0;                      ///< for share: within (0, 1]
-  std::vector<RandomGroup> groups = {};  ///< for ids: the random groups; the nodes of others are in `ranges`
+  std::vector<NodeRange> ranges = {};  ///< For `ids`: sorted, disjoint ranges of valid nodes.
+  /// For `count`: the number of nodes. For `role`: the maximum number, or 0 for all.
+  std::uint32_t count = 0;
+  double share = 0;  ///< For `share`: a fraction in (0, 1].
+  /// For `ids`: the random groups. Fixed groups are expanded into `ranges`.
+  std::vector<RandomGroup> groups = {};
 
   std::string role = {};
-  std::optional<NodeId> of = {};     ///< for role: the node whose role it is; nothing: any
-  std::vector<Avoided> avoids = {};  ///< for count and share
+  /// For `role`: the node that the role relates to, such as a replica's primary. Not set means any.
+  std::optional<NodeId> of = {};
+  std::vector<Avoided> avoids = {};  ///< For `count` and `share`: the nodes to avoid.
 
   static Selector of_nodes(const std::vector<NodeId>& ascending) {
     Selector selector = {Kind::ids};
@@ -70,7 +74,7 @@ struct Selector {
   /// Whether any node is selected at random.
   bool random() const { return drawn_anew() || !groups.empty(); }
 
-  /// Whether the nodes are drawn anew for each opening of a fault's window.
+  /// Whether the nodes are drawn again each time that the fault's window opens.
   bool drawn_anew() const { return kind == Kind::count || kind == Kind::share; }
 
   bool is_one_node() const {
@@ -80,8 +84,9 @@ struct Selector {
   friend bool operator==(const Selector&, const Selector&) = default;
 };
 
-/// Two sides of a cluster. No node is written on both. A node that is on both by chance, or because b is "*",
-/// belongs to a: `["0..4", "*"]` is nodes 0 to 4 and all the others, with the initiator.
+/// The two sides of a partition. The file cannot list a node on both. A node that is on both by a random
+/// draw, or because `b` is "*", belongs to `a`. So `["0..4", "*"]` separates nodes 0 to 4 from all other
+/// nodes and the initiator.
 struct PartitionSides {
   Selector a;
   Selector b;

@@ -1,3 +1,5 @@
+// Implements the value types for node selectors, which types.hpp declares.
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -23,7 +25,7 @@ std::string allowed_of(SelectorContext what) {
       initiator);
 }
 
-/// Digits alone, at most a node id.
+/// Parses a node id of at most nine digits.
 std::optional<NodeId> parse_id(std::string_view text) {
   constexpr std::size_t kMaxDigits = 9;
   return text.size() <= kMaxDigits ? parse_number<NodeId>(text) : std::nullopt;
@@ -38,7 +40,7 @@ std::optional<NodeRange> parse_range(std::string_view text) {
   return NodeRange{*first, *last};
 }
 
-/// 3 or "0..9".
+/// Parses a single node such as 3, or a range such as "0..9".
 std::optional<NodeRange> range_of(const Node& node) {
   if (const auto text = node.as<Text>()) return parse_range(text->text);
   const auto id = node.as<std::int64_t>();
@@ -46,7 +48,7 @@ std::optional<NodeRange> range_of(const Node& node) {
   return NodeRange{static_cast<NodeId>(*id), static_cast<NodeId>(*id)};
 }
 
-/// Sorted, with overlapping and adjacent ranges joined.
+/// Sorts `ranges`, and merges those that overlap or are adjacent.
 std::vector<NodeRange> joined(std::vector<NodeRange> ranges) {
   std::sort(ranges.begin(), ranges.end(),
             [](const NodeRange& a, const NodeRange& b) { return a.first < b.first; });
@@ -61,7 +63,7 @@ std::vector<NodeRange> joined(std::vector<NodeRange> ranges) {
   return out;
 }
 
-/// Reads the selectors of one place in a scenario.
+/// Reads selectors, with the restrictions of one `SelectorContext`.
 class SelectorReader {
  public:
   SelectorReader(SelectorContext what, const ClusterNames& members)
@@ -106,7 +108,7 @@ class SelectorReader {
     return checked(std::move(all));
   }
 
-  /// Adds an id, a range or a group. False: `node` is none of them.
+  /// Adds an id, a range or a group to `onto`. Returns false if `node` is none of these.
   bool add(const Node& node, Selector& onto) const {
     if (const std::optional<NodeRange> range = range_of(node)) {
       onto.ranges.push_back(*range);
@@ -126,7 +128,7 @@ class SelectorReader {
     if (group.random() && !there) onto.groups.push_back(drawn);
   }
 
-  /// A hint at the group that a wrong name may mean; empty if there are no groups.
+  /// Returns the end of an error that suggests the group which `node` may mean. Empty if there are no groups.
   std::string meant(const Node& node) const {
     const auto text = node.as<Text>();
     if (text == nullptr || what_ == SelectorContext::group) return "";

@@ -1,6 +1,6 @@
 #pragma once
 
-// What [nodes] says about a server: a program that uses sockets. Plain data.
+// The parts of [nodes] that describe a server, which is a program that uses sockets. Plain data.
 
 #include <algorithm>
 #include <array>
@@ -18,126 +18,142 @@
 
 namespace hearsay::scenario {
 
-/// A way to tell a server something, or to learn something from it. It acts inside the server's machine.
+/// A request: how Hearsay sends a command to a server, or observes its state. Requests run inside the
+/// server's simulated machine. Some fields apply only to one kind of request, such as `members`.
 struct RequestSpec {
   enum class Form {
-    run,    ///< `text` is a shell command
-    http,   ///< `text` is a method and a path: "PUT /gossip"
-    send,   ///< `text` goes to a TCP port
-    log,    ///< what the server writes to standard output and error
-    wire,   ///< what the network delivers to the server
-    input,  ///< `text` goes to its standard input, and the log answers
+    run,    ///< Runs `text` as a shell command.
+    http,   ///< Sends an HTTP request. `text` is a method and a path, such as "PUT /gossip".
+    send,   ///< Sends `text` to a TCP port.
+    log,    ///< Follows the server's standard output and error.
+    wire,   ///< Follows the data that the network delivers to the server.
+    input,  ///< Writes `text` to standard input. The log is the response.
   };
 
   Form form = Form::log;
-  std::string text = {};   ///< with placeholders
-  std::string body = {};   ///< of http, with placeholders
-  std::string match = {};  ///< a pattern for each line of the answer, the log or the wire; may be empty
-  std::string gone = {};   ///< of `members`: a pattern for lines which say that a node is dead
-  Duration every = 0;      ///< ask again and again: each answer is the whole state; 0: follow one answer
+  std::string text = {};   ///< What to run or send, with placeholders.
+  std::string body = {};   ///< The HTTP body, with placeholders.
+  std::string match = {};  ///< The pattern for each line of the response, log or traffic. May be empty.
+  std::string gone = {};   ///< For `members`: a pattern for lines which say that a node is dead.
+  /// The polling interval. Each response is then the complete state. If 0, Hearsay follows a single endless
+  /// response.
+  Duration every = 0;
   Location where = {};
-  std::uint16_t port = 0;  ///< of http and send; 0: that of the server
-  bool on_first = false;   ///< of `setup` and `write`: only node 0 is asked
-  bool has_keys = false;   ///< of the `read` of a map: its pattern finds a key before each version
+  std::uint16_t port = 0;  ///< The port for `http` and `send`. 0 means the server's port.
+  bool on_first = false;   ///< For `setup` and `write`: whether only the first node gets it.
+  bool has_keys = false;   ///< For the `read` of a map: whether `match` captures a key before each version.
   bool has_default_match = false;
-  bool takes_any_number = false;  ///< of `read`: its pattern may also find numbers that are no versions
-  std::map<std::string, std::string> headers = {};  ///< of http, with placeholders
-  std::optional<std::string> json = {};             ///< a pointer to the part of the answer that counts
-  std::string jq = {};             ///< The patterns see only the results of this filter, unless it is empty.
-  bool needs_truth = false;        ///< It has no pattern, so its filter must give something else than false.
-  bool needs_only_truths = false;  ///< No result of that filter may be false or null.
-  std::string list =
-      {};  ///< of log: a pattern for the part of a line that lists all; `match` finds each in it
-  std::string names = {};   ///< of `members`: what the program calls each node, with placeholders
-  bool shows_own = true;    ///< of `read`: a node also shows the versions that clients wrote at it
-  bool is_partial = false;  ///< of `members`: a node knows only some others
-  bool is_always =
-      false;  ///< of an invariant: it must hold at any time, not only when the cluster has settled
-  bool repeats =
-      false;  ///< of `join`: after the faults, the operator repeats it for a node that is still outside
-  std::string until = {};  ///< a pattern for the last line of an answer that has no other end
-  std::string role = {};   ///< of an action: its node must have this role
+  /// For `read`: whether `match` accepts any number, even one that is not a version.
+  bool takes_any_number = false;
+  std::map<std::string, std::string> headers = {};  ///< The HTTP headers, with placeholders.
+  std::optional<std::string> json = {};             ///< A JSON pointer to the relevant part of the response.
+  std::string jq = {};  ///< A jq filter that is applied before the patterns. Empty for none.
+  /// Whether the request succeeds only if `jq` gives a result other than false. Set if there is a filter but
+  /// no `match`.
+  bool needs_truth = false;
+  /// Whether, in addition, no result of `jq` may be false or null. Set for invariants.
+  bool needs_only_truths = false;
+  /// For `log`: a pattern for the part of a line that lists all members or versions. `match` then finds each
+  /// item in that part.
+  std::string list = {};
+  std::string names = {};   ///< For `members`: the program's name for each node, with placeholders.
+  bool shows_own = true;    ///< For `read`: whether a node also shows the writes that it accepted itself.
+  bool is_partial = false;  ///< For `members`: whether a node knows only a subset of the others.
+  /// For an invariant: whether it must hold at all times, and not only after recovery.
+  bool is_always = false;
+  /// For `join`: whether it is retried after the faults for a node that is still not a member.
+  bool repeats = false;
+  std::string until = {};  ///< A pattern for the last line of a response that has no other end.
+  std::string role = {};   ///< For an action: the role that its node must have.
 
-  bool reads_each_key = false;  ///< The `read` of a map has {key}, so it is one request for each key.
+  /// For the `read` of a map: whether it has {key}, and so is sent once per key.
+  bool reads_each_key = false;
 
-  // These belong to actions and invariants.
-  /// An action and its effect must succeed in this time. An invariant must hold so long after the faults.
-  /// With 0, there is no bound.
+  // The remaining fields are for actions and invariants. `within` is the time limit, or 0 for none. An action
+  // and its `effect` must succeed within it. An invariant must hold again within it after the faults.
   Duration within = 0;
   std::shared_ptr<const RequestSpec> effect = {};
   bool only_warns = false;
-  std::string text_of_within = {};               ///< It may have placeholders.
-  std::optional<Duration> fault_free_time = {};  ///< It takes the place of kFaultFreeTimeBeforeAction.
-  std::vector<std::string> except =
-      {};  ///< These kinds of fault, and these actions, may break the invariant.
+  std::string text_of_within = {};  ///< `within` as written, if it is an expression with placeholders.
+  /// The key `calm`, which overrides `kFaultFreeTimeBeforeAction`.
+  std::optional<Duration> fault_free_time = {};
+  /// The fault kinds and actions that are allowed to break the invariant.
+  std::vector<std::string> except = {};
 
-  // An invariant must hold only while these nodes allow that: see history/premises.hpp.
+  // The invariant must hold only while all, any or a quorum of these nodes are up. See history/premises.hpp.
   std::optional<Selector> needs_all = {};
   std::optional<Selector> needs_any = {};
   std::optional<Selector> needs_quorum = {};
 };
 
-using RequestSpecs = std::map<std::string, RequestSpec, std::less<>>;  ///< by name
+using RequestSpecs = std::map<std::string, RequestSpec, std::less<>>;  ///< Requests by name.
 
-/// The bound of an action is judged only if no fault has acted for so long before it.
+/// An action's time limit is checked only if no fault was active for this long before the action.
 inline constexpr Duration kFaultFreeTimeBeforeAction = 30 * kSecond;
 
-/// The action that tells a node of another one which is gone. It has a key of its own in [nodes].
+/// The name of the action that tells a node that another one is gone. It has its own key in [nodes].
 inline constexpr std::string_view kRemove = "remove";
 
-/// A group of this name in the patterns of `members` finds which life of a node a line is about.
+/// The name of the capture group, in the patterns of `members`, for the incarnation of the reported node.
 inline constexpr std::string_view kIncarnation = "life";
 
-/// With `one_process`, a group of this name in the log pattern of `read` finds the port of a line's node.
+/// With `one_process`, the name of the capture group in the log pattern of `read` for the port of the node
+/// that logged the line.
 inline constexpr std::string_view kPortGroup = "port";
 
-/// Advice that names a key ends with this.
+/// The pointer to the manual that ends error messages which suggest a key such as `one_host`.
 inline constexpr std::string_view kOtherKindsOfProgram = "see docs/your-server.md#other-kinds-of-program";
 
-/// When a supervisor starts a server again that has exited.
+/// When a server that has exited is restarted automatically.
 enum class RestartPolicy : std::uint8_t { never, on_failure, always };
 
+/// The configuration of a server: its port, its requests and its deployment.
 struct Server {
-  std::uint16_t port = 0;                 ///< 0: it has none, and is ready at once
-  bool one_process = false;               ///< one program holds all nodes; node i has port + i
-  bool one_host = false;                  ///< all nodes share one localhost; node i has port + i
-  std::optional<RequestSpec> ready = {};  ///< nothing: a node is ready when it listens on its port
-  std::optional<RequestSpec> setup = {};  ///< once, when all nodes are ready
-  std::optional<RequestSpec> write =
-      {};  ///< there are `write` and `read`, or neither: then there are no versions
-  std::optional<RequestSpec> read = {};   ///< its `match` finds versions
-  std::optional<RequestSpec> erase = {};  ///< "delete": takes a key of a map away
-  std::optional<RequestSpec> agree = {};  ///< its `match` finds what all nodes must give alike in the end
-  std::optional<RequestSpec> members =
-      {};  ///< its `match` finds the names or addresses of nodes that seem alive
-  std::optional<RequestSpec> join = {};   ///< brings a new node in; nothing: its `setup` does
-  std::optional<RequestSpec> leave = {};  ///< asks a node to go; nothing: SIGTERM does
-  std::optional<RequestSpec> identity =
-      {};                                 ///< Its `match` finds the name that a node has made up for itself.
-  std::optional<RequestSpec> login = {};  ///< Each request with "send" begins with this one.
-  std::map<std::string, std::string> headers = {};  ///< Each request of HTTP has these, besides its own.
-  RequestSpecs actions = {};                        ///< of an operator; also kRemove
-  RequestSpecs roles =
-      {};  ///< a node has a role if its answer fits; a group in `match` names the node whose role it is
-  RequestSpecs invariants = {};  ///< each must succeed on each node that is up
-  /// Texts to fill, by their names in the folder of each node, or by their paths below a private path.
+  std::uint16_t port = 0;    ///< The client port. If 0, the server has none, and is ready immediately.
+  bool one_process = false;  ///< Whether one process holds all nodes. Node i then has `port` + i.
+  bool one_host = false;     ///< Whether all nodes share one localhost. Node i then has `port` + i.
+  /// Detects readiness. By default, a node is ready when it listens on `port`.
+  std::optional<RequestSpec> ready = {};
+  std::optional<RequestSpec> setup = {};  ///< Runs when all nodes are ready.
+  /// Writes a version. A cluster has both `write` and `read`, or else it has no versions.
+  std::optional<RequestSpec> write = {};
+  std::optional<RequestSpec> read = {};   ///< Its `match` finds the versions that a node holds.
+  std::optional<RequestSpec> erase = {};  ///< The key `delete`, which removes a key from a map.
+  /// Its `match` finds the text on which all nodes must eventually agree.
+  std::optional<RequestSpec> agree = {};
+  /// Its `match` finds the names or addresses of the nodes that a node sees as alive.
+  std::optional<RequestSpec> members = {};
+  std::optional<RequestSpec> join = {};   ///< Adds a node to the cluster. By default, `setup` does that.
+  std::optional<RequestSpec> leave = {};  ///< Asks a node to leave. By default, it gets SIGTERM.
+  /// Its `match` finds the name that a node has generated for itself.
+  std::optional<RequestSpec> identity = {};
+  std::optional<RequestSpec> login = {};            ///< Precedes each `send` request on its connection.
+  std::map<std::string, std::string> headers = {};  ///< Headers that are added to every HTTP request.
+  RequestSpecs actions = {};                        ///< The operator's actions, including `kRemove`.
+  /// A node has a role if the role's request succeeds. A capture group in `match` names the node that the
+  /// role relates to, such as a replica's primary.
+  RequestSpecs roles = {};
+  RequestSpecs invariants = {};  ///< Requests that must succeed on every node that is up.
+  /// File templates with placeholders. The key is a name in the node's data directory, or an absolute path
+  /// below one of `private_paths`.
   std::map<std::string, std::string> files = {};
 
-  bool refuses_reads = false;  ///< a group says so. Then it gets no default request
+  bool refuses_reads = false;  ///< Whether `read` is set to false, so that no default request is added.
   bool refuses_writes = false;
 
-  // How it is deployed.
-  std::string hostname = {};  ///< with placeholders; empty: "n0" and so on
+  // The deployment of the server.
+  std::string hostname = {};  ///< The host name, with placeholders. Empty means "n0", "n1" and so on.
   Location where_hostname = {};
   bool is_member = true;
   std::vector<std::string> private_paths = {};
-  std::vector<std::string> after = {};  ///< the groups that must be ready before its first start
+  std::vector<std::string> after = {};  ///< The groups that must be ready before the first start.
   RestartPolicy restart = RestartPolicy::never;
-  std::uint32_t max_restarts = 0;  ///< by that policy, since a fault last took the node down; 0: any number
+  /// The limit on automatic restarts since a fault last took the node down. 0 means no limit.
+  std::uint32_t max_restarts = 0;
   std::optional<Container> container = {};
 };
 
-/// The requests of which a server has at most one each, by their keys.
+/// A request of which a server has at most one: its key in [nodes], and its member of `Server`.
 struct SingleRequest {
   std::string_view key;
   std::optional<RequestSpec> Server::* request;
@@ -158,13 +174,13 @@ inline bool is_at_or_below(std::string_view path, std::string_view directory) {
   return path.starts_with(directory) && (path.size() == directory.size() || path[directory.size()] == '/');
 }
 
-/// Whether a path is a private one of the server, or below one.
+/// Whether `path` is at or below one of the server's private paths.
 inline bool is_private(const Server& server, std::string_view path) {
   return std::ranges::any_of(
       server.private_paths, [path](const std::string& directory) { return is_at_or_below(path, directory); });
 }
 
-/// Whether no client writes, since "write" follows the log.
+/// Whether the server generates its writes itself. `write` then only follows the log, and no client writes.
 inline bool makes_messages(const Server& server) {
   return server.write && server.write->form == RequestSpec::Form::log;
 }
@@ -173,27 +189,31 @@ inline bool is_job(const Server& server) {
   return server.container && server.container->is_job.value_or(false);
 }
 
+/// Whether the first run found a known server in the container.
 inline bool is_recognized(const Server& server) {
   return server.container && !server.container->recognized.empty();
 }
 
-/// Returns the name of its cluster, if that is another one than the members form.
+/// Returns the name of the secondary cluster to which a container belongs. Empty for members of the main
+/// cluster, and for nodes in no cluster.
 inline std::string cluster_of(const Server& server) {
   return server.container && !server.is_member ? server.container->cluster : "";
 }
 
-/// Whether it belongs to the cluster under test, and is no side service such as Grafana.
+/// Whether the server is part of the system under test, and not an auxiliary service such as Grafana.
 inline bool takes_part(const Server& server) {
   return server.is_member || server.read || server.write || server.agree || is_recognized(server) ||
          !cluster_of(server).empty();
 }
 
-/// Whether there is something to judge without versions. A container is judged even without any request.
+/// Whether there is something to check even without versions. A container is checked even if it has no
+/// requests.
 inline bool has_other_checks(const Server& server) {
   return server.members || server.agree || !server.invariants.empty() || server.container;
 }
 
-/// [nodes.values]: texts by name. A knob that no value pins has its first text here.
+/// The user-defined placeholders from [nodes.values], by name. A knob contributes its first choice, unless a
+/// value has the same name.
 using Values = std::map<std::string, std::string, std::less<>>;
 
 }  // namespace hearsay::scenario

@@ -36,7 +36,8 @@ void read_operations(Fields& nodes, Server& server, std::vector<InputProblem>& p
   server.invariants = read_requests("invariant", "slots", nodes, "invariants", problems);
 }
 
-/// Files and groups are merged by exact names, so two spellings would leave open which header wins.
+/// Reads `headers` of [nodes]. Rejects two names that differ only in case: files and groups are merged by
+/// exact name, so it would be unclear which one wins.
 void read_shared_headers(Fields& nodes, Server& server) {
   server.headers = read_headers(nodes, declared<NodesKeys>().headers);
   std::map<std::string, std::string> spellings;
@@ -46,7 +47,7 @@ void read_shared_headers(Fields& nodes, Server& server) {
                    fmt::format("has both {} and {}; spell them alike", quote(other->second), quote(name)));
 }
 
-/// A healthcheck that is false only keeps that of the image away.
+/// Removes the invariant `healthcheck = false`, which only serves to disable the image's own healthcheck.
 void drop_disabled_healthcheck(Fields& nodes) {
   Member* const member = nodes.find("invariants");
   if (member != nullptr && member->node[kHealthcheck].is<bool>())
@@ -88,7 +89,8 @@ void add_default_requests(Server& server, const Server& of_all, const Location& 
   if (!of_all.read && !server.refuses_reads)
     server.read = {.form = RequestSpec::Form::http,
                    .text = "GET /versions",
-                   .match = R"("[^"]*"\s*:\s*-?[\d.]+|(\d+))",  // not the 3 of {"node": 3}
+                   // Skips object values, such as the 3 in {"node": 3}.
+                   .match = R"("[^"]*"\s*:\s*-?[\d.]+|(\d+))",
                    .every = 100 * kMillisecond,
                    .where = where,
                    .takes_any_number = true};
@@ -177,11 +179,12 @@ void read_map(Server& server, bool is_map, const Values& values, std::vector<Inp
     problems.push_back({server.read->where, R"("read" in [nodes] has {key}, so "write" needs it, too)"});
   if (!is_map || !server.read || !problems.empty()) return;
   RequestSpec& read = *server.read;
-  // A script that lists keys and versions may have its own {key}, as in a string of Python.
+  // A script whose pattern captures both key and version lists all keys itself. A {key} in it is then its own
+  // syntax, as in a Python f-string.
   read.reads_each_key = has_key(server.read, values) &&
                         (read.form != RequestSpec::Form::run || Pattern(read.match).groups() < 2);
   const bool is_plain = read.match == R"((\d+))" || (read.reads_each_key && read.takes_any_number);
-  if (is_plain) read.match = R"(\d+"?\s*[:=]|(\d+))";  // The 3 of "k3": 17 is no version.
+  if (is_plain) read.match = R"(\d+"?\s*[:=]|(\d+))";  // Skips the 3 in "k3": 17, which is part of a key.
   const int groups = Pattern(read.match).groups();
   read.has_keys = groups == 2;
   if (read.every == 0)

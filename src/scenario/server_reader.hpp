@@ -1,6 +1,6 @@
 #pragma once
 
-// The keys of [nodes] that describe a server.
+// Reads the keys of [nodes] that describe a server.
 
 #include <optional>
 #include <vector>
@@ -13,20 +13,21 @@ namespace hearsay::scenario {
 /// Whether the table [nodes] of a file has a key that only servers have.
 bool describes_server(const Table& file);
 
-/// The same for the table itself. All these keys are known from then on.
+/// Whether `nodes` has a key that only servers have. Marks all such keys as known.
 bool has_keys_of_servers(Fields& nodes);
 
-/// Reads these keys of [nodes], or those of them that a group may have.
+/// Reads the server keys of [nodes]. With `is_group`, reads only those that a group may override.
 Server read_server(Fields& nodes, bool is_group, bool has_image, std::vector<InputProblem>& problems);
 
-/// If no node has `write` and `read`, servers speak the protocol of Hearsay's own nodes, unless they have
-/// `members`, `agree` or invariants. `of_all` has each request of any node.
+/// Gives `server` the `write` and `read` of Hearsay's built-in HTTP nodes, where no node defines that
+/// request. Adds nothing if the description has neither, but has other checks such as `members`. `of_all` is
+/// the union of the requests of all nodes.
 void add_default_requests(Server& server, const Server& of_all, const Location& where);
 
-/// Whether a request has {key}. A `write` with it makes a map.
+/// Whether `request` uses the placeholder {key}. A `write` that does makes the server a map.
 bool has_key(const std::optional<RequestSpec>& request, const Values& values);
 
-/// Reports what a server lacks for a map, or has without one.
+/// Validates the use of {key} in the server's requests against `is_map`, and completes the `read` of a map.
 void read_map(Server& server, bool is_map, const Values& values, std::vector<InputProblem>& problems);
 
 }  // namespace hearsay::scenario

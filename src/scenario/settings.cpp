@@ -19,12 +19,12 @@ namespace {
 constexpr std::string_view kPlace = "--set ";
 constexpr std::string_view kForm = "write KEY=VALUE, such as gossip.fanout=4 or fault.NAME.probability=30%";
 
-/// Thrown for a setting that has no place, with the reason.
+/// Thrown for a setting that cannot be applied.
 struct Misplaced {
   std::string why;
 };
 
-/// The table called `key`, made if there is none.
+/// Returns the table at `key`, and creates it if it is missing.
 Table& section(Table& tree, std::string_view key, const Location& where) {
   if (tree.find(key) == nullptr) tree.put({std::string(key), where, {where, Table{}}});
   Table* table = std::get_if<Table>(&tree.find(key)->node.value);
@@ -71,6 +71,7 @@ Table& added_expectation(Table& tree, const Location& where) {
   return std::get<Table>(all->emplace_back(Node{where, Table{}}).value);
 }
 
+/// Returns the table that holds the last part of `path`.
 Table& place_of(Table& tree, const std::vector<std::string_view>& path, const Location& where) {
   if (path.size() == 1) return tree;
   if (path == std::vector<std::string_view>{"expect", "that"}) return added_expectation(tree, where);
@@ -85,7 +86,8 @@ Table& place_of(Table& tree, const std::vector<std::string_view>& path, const Lo
   throw Misplaced{std::string(kForm)};
 }
 
-/// Reads a value as TOML, or else as plain text. A value or a variable of the nodes keeps its spelling.
+/// Parses a value as TOML, or else as plain text. A value in `nodes.values` or `nodes.env` keeps its
+/// spelling.
 std::optional<Node> value_of_setting(std::string_view key, std::string_view typed, const Location& where) {
   if (respelled_by_toml(key, typed)) return Node{where, Text{std::string(trimmed(typed)), where}};
   return parse_value(typed, where);
@@ -118,7 +120,7 @@ void apply(const std::vector<std::string>& settings, Table& tree, std::vector<In
   if (!settings.empty()) take_given_secrets(tree);
 }
 
-/// Whoever writes 10_000 means a number.
+/// A number with underscores, such as 10_000, is clearly meant as a TOML number, so its spelling is not kept.
 std::optional<std::string> respelled_by_toml(std::string_view key, std::string_view typed) {
   if (!key.starts_with("nodes.values.") && !key.starts_with("nodes.env.")) return {};
   const std::optional<Node> value = parse_value(typed, {});

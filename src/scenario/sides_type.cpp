@@ -1,3 +1,5 @@
+// Implements the value type of `between`, which types.hpp declares.
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -17,7 +19,7 @@ constexpr std::string_view kTwoSides =
 
 using SidesRead = ParsedValue<std::vector<PartitionSides>>;
 
-/// The first node that is written on both sides.
+/// Returns a node that both sides list explicitly, if there is one.
 std::optional<NodeId> on_both(const PartitionSides& sides) {
   for (const NodeRange& a : sides.a.ranges)
     for (const NodeRange& b : sides.b.ranges)
@@ -25,7 +27,7 @@ std::optional<NodeId> on_both(const PartitionSides& sides) {
   return {};
 }
 
-/// The random group that is written on both sides.
+/// Returns a random group that both sides list, or null.
 const RandomGroup* group_on_both(const PartitionSides& sides) {
   const auto& others = sides.b.groups;
   for (const RandomGroup& group : sides.a.groups)
@@ -33,7 +35,7 @@ const RandomGroup* group_on_both(const PartitionSides& sides) {
   return nullptr;
 }
 
-/// Why these are not two sides; empty if they are.
+/// Returns an error message if the two sides overlap, and otherwise an empty string.
 std::string overlap(const PartitionSides& sides) {
   using Kind = Selector::Kind;
   if (sides.a.kind == Kind::all)
@@ -48,12 +50,14 @@ std::string overlap(const PartitionSides& sides) {
 
 bool is_pair(const Node& array) { return array.array().size() == 2; }
 
-/// Whether these arrays are the nodes of two sides. Two arrays of two elements each are two pairs.
+/// Whether `arrays` are the node lists of two sides. Two arrays of two elements each are read as two pairs
+/// instead.
 bool are_two_lists(const Array& arrays) {
   return arrays.size() == 2 && !std::ranges::all_of(arrays, is_pair);
 }
 
-/// Whether these are two lists of two selectors, each of which might also stand in a list of nodes.
+/// Whether `between` has the ambiguous form [[a, b], [c, d]], which could be two node lists or two pairs of
+/// sides.
 bool are_two_flat_pairs(const Node& between) {
   const auto is_flat = [](const Node& side) {
     return side.is<std::int64_t>() || (side.is<Text>() && side.text() != "*" && side.text() != "initiator");
@@ -106,7 +110,7 @@ class SidesReader {
                     toml_value(node), toml_value(links)));
   }
 
-  /// Reads `two` sides into `into`. Returns why they are wrong; empty: they are right.
+  /// Reads the pair `two` into `into`. Returns an error message, or an empty string on success.
   std::string pair(const Array& two, PartitionSides& into) const {
     ParsedValue<Selector> a = side_.read(two.front());
     if (!a) return "has a first side that " + a.error().why;

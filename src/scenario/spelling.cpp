@@ -16,7 +16,8 @@ void trim(Node& node) {
   if (auto* text = std::get_if<Text>(&node.value)) text->text = std::string(trimmed(text->text));
 }
 
-/// 1e6 becomes a whole number, but 1.000 does not: in many countries that is a thousand.
+/// Converts a string to a number or a boolean, and a large whole float such as 1e6 to an integer. 1.000 stays
+/// a float, and so an error, because in many countries it means a thousand.
 void unquote(Node& node) {
   constexpr double kMin = 1000;
   constexpr double kMaxExact = 1e15;

@@ -1,6 +1,7 @@
 #pragma once
 
-// Values as people type them, where that has one meaning: "DROP", " 5", "true" in quotes, 1e6.
+// Normalizes values whose spelling is wrong but unambiguous, such as "DROP", " 5", "true" in quotes, or 1e6
+// for an integer.
 
 #include <vector>
 
@@ -8,8 +9,9 @@
 
 namespace hearsay::scenario {
 
-/// What a value may mean if its key does not take it as it is, the likeliest first. Texts lose the space at
-/// their ends, then become numbers or truth values, then lower case. Arrays and tables change throughout.
+/// Returns the alternatives to try if `node` is invalid as written, the most likely first. The steps are
+/// cumulative: strings are trimmed, then converted to numbers or booleans, and then put in lower case. Arrays
+/// and tables are converted recursively.
 std::vector<Node> other_spellings(const Node& node);
 
 }  // namespace hearsay::scenario

@@ -12,12 +12,14 @@ namespace {
 
 struct FaultScaling {
   double factor = 1;
-  bool is_full = false;  ///< Each fault also lasts at least as long as `run.stretch` says.
-  bool moves_writes =
-      false;  ///< The last write keeps its place among the steps. Otherwise all writes keep their times.
+  bool is_full = false;  ///< Whether each fault is also lengthened to at least `run.stretch`.
+  /// Whether the write interval grows, so that the last write keeps its position among the faults. Otherwise
+  /// all writes keep their times.
+  bool moves_writes = false;
 };
 
-// Some bugs need a step between two timeouts, so the factors lie close together.
+// The scalings that consecutive seeds cycle through. Some bugs need a step to fall between two timeouts, so
+// the factors are close together.
 constexpr auto kStretches = std::to_array<FaultScaling>({{},
                                                          {4, true, true},
                                                          {2, false, true},
@@ -34,7 +36,7 @@ FaultScaling stretch_of(const RunConfig& run, std::uint64_t seed) {
                                        : FaultScaling();
 }
 
-/// Returns the length of one turn. It is 0 for a fault that repeats, or that has no end.
+/// Returns the length of one turn of `fault`, or 0 if the fault repeats or has no end.
 Duration span_of(const Fault& fault) {
   const Duration length = length_of_turn(fault);
   return fault.window.every != 0 || length == kNever ? 0 : length;
@@ -59,6 +61,7 @@ void lengthen(Fault& fault, Duration more) {
   }
 }
 
+/// The piecewise linear mapping from original times to stretched times.
 class StretchedTime {
  public:
   StretchedTime(const std::vector<Fault>& faults, NodeId nodes, double factor, Duration min) {
@@ -83,7 +86,7 @@ class StretchedTime {
     }
   }
 
-  /// Returns how much later an instant comes.
+  /// Returns by how much the instant `time` is delayed.
   Duration shift_of(Tick time) const {
     Duration shift = 0;
     for (const auto& [begin, span] : spans_)
@@ -101,7 +104,7 @@ class StretchedTime {
     Duration length = 0;
     Duration more = 0;
   };
-  std::map<Tick, Span> spans_;  // The key is the start of a span.
+  std::map<Tick, Span> spans_;  // The spans, by their original start times.
 };
 
 }  // namespace
@@ -129,7 +132,7 @@ void apply_stretch(Scenario& scenario) {
     scenario.publish.deadline += time.shift_of(last);
     return;
   }
-  // A bug may also come a timeout after the last step.
+  // The time after the last step is stretched, too, since a bug may appear only one timeout later.
   const Duration ending = std::max<Duration>(run.length - last, 0) + kUsualEnding;
   run.length = last + time.shift_of(last) +
                static_cast<Duration>(stretch.factor * static_cast<double>(ending)) - kUsualEnding;

@@ -14,7 +14,8 @@
 namespace hearsay::scenario {
 namespace {
 
-/// From toml++'s tree, which loses places when copied, to ours. scan() has bounded the depth.
+/// Converts the tree of toml++, which loses its locations when it is copied, to a `Table`. The recursion is
+/// safe, because `scan` has limited the depth.
 class Converter {
  public:
   Converter(const std::string& file, LongTexts long_texts)
@@ -23,7 +24,7 @@ class Converter {
   Table convert(const toml::table& from) const {
     Table table;
     table.members.reserve(from.size());
-    for (const auto& [key, node] : from) {  // toml++ iterates in key order
+    for (const auto& [key, node] : from) {  // toml++ iterates in key order, as `Table` requires.
       table.members.push_back({std::string(key.str()), place(key.source()), convert(node)});
     }
     return table;
@@ -80,7 +81,8 @@ class Converter {
   LongTexts long_texts_;
 };
 
-/// "Error while parsing string: encountered end-of-file" becomes "not valid TOML (string): encountered …".
+/// Rewords an error of toml++: "Error while parsing string: encountered …" becomes "not valid TOML (string):
+/// encountered …".
 std::string explain(std::string_view description) {
   constexpr std::string_view kPrefix = "Error while parsing ";
   const std::size_t colon = description.find(": ");
@@ -91,13 +93,13 @@ std::string explain(std::string_view description) {
   return fmt::format("not valid TOML ({}): {}", what, description.substr(colon + 2));
 }
 
-/// Line `number` of `text`, counted from 1, without its comment and without space around it.
+/// Returns line `number` of `text`, counted from 1, trimmed and without its comment.
 std::string_view line_of(std::string_view text, std::size_t number) {
   for (; number > 1; --number) text.remove_prefix(std::min(text.find('\n'), text.size() - 1) + 1);
   return trimmed(text.substr(0, text.find_first_of("#\n")));
 }
 
-/// What to write instead of a line that is not TOML. Empty if the mistake is not a common one.
+/// Returns a suggestion for a line with a common syntax error, or an empty string for other errors.
 std::string advice_for(std::string_view line) {
   if (line == "[fault]" || line == "[expect]") return fmt::format("; write [{}] each time", line);
   const std::size_t equals = line.find('=');
@@ -108,7 +110,7 @@ std::string advice_for(std::string_view line) {
   if (!is_bare_text || line.contains('{')) return "";
   try {
     static_cast<void>(toml::parse(fmt::format("value = {}", value)));
-    return "";  // the mistake is in the key
+    return "";  // The value is valid, so the error is in the key.
   } catch (const toml::parse_error&) {
     return "; texts and units need quotes: " + quote(value);
   }
@@ -128,7 +130,7 @@ void place_all(Node& node, const Location& where) {
   }
 }
 
-/// The value of `text`, if it is one value and nothing else.
+/// Parses `text` as exactly one TOML value, or returns nothing.
 std::optional<Node> single_value(const std::string& text) {
   try {
     Table table = parse_toml("value = " + text, "");

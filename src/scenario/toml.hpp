@@ -1,6 +1,6 @@
 #pragma once
 
-// The only code that uses toml++.
+// Parses TOML into the types of tree.hpp. This is the only code that uses toml++.
 
 #include <optional>
 #include <string>
@@ -10,12 +10,12 @@
 
 namespace hearsay::scenario {
 
-/// Throws InputError, placed in `file`, if the text is not TOML. Only the first error is known.
+/// Parses `text`. Throws `InputError` for the first syntax error, with `file` in its location.
 Table parse_toml(std::string_view text, const std::string& file);
 
-/// Reads a value as users type it on a command line: TOML (4, "text", [1, 4], { count = 2 }), or else `text`
-/// itself as text. All of it is placed at `where`. Returns nothing if it is neither, because of control
-/// characters or invalid UTF-8.
+/// Parses a value from the command line: as TOML (4, "text", [1, 4], { count = 2 }), or else as a bare
+/// string. All parts of the result are located at `where`. Returns nothing if neither works, such as for
+/// control characters or invalid UTF-8.
 std::optional<Node> parse_value(std::string_view text, const Location& where);
 
 }  // namespace hearsay::scenario

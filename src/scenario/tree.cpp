@@ -21,7 +21,7 @@ auto lower_bound(Members& members, std::string_view key) {
 
 struct Describe {
   std::string operator()(std::int64_t value) const { return fmt::to_string(value); }
-  /// A whole value keeps its ".0". With "{:#}", versions of fmt differ in that.
+  /// Appends ".0" to a whole number by hand, because the output of "{:#}" differs between versions of fmt.
   std::string operator()(double value) const {
     const std::string text = fmt::format("{}", value);
     return text.find_first_not_of("-0123456789") == std::string::npos ? text + ".0" : text;
@@ -35,8 +35,8 @@ struct Describe {
   }
 };
 
-/// `of_sections`: the tables in `over` are sections, whatever their keys. `of_entries`: the user has chosen
-/// the keys, so none of them is a section.
+/// Merges `over` into `base`. With `of_sections`, every subtable is merged key by key, as at the top level.
+/// With `of_entries`, none is, because the keys are names that the user has chosen.
 void lay_over(Table& base, Table&& over, bool of_sections, bool of_entries = false) {
   std::vector<Member> added;
   for (Member& member : over.members) {

@@ -1,7 +1,8 @@
 #pragma once
 
-// What a TOML text says, each key and value with its place. Files that extend each other and settings are
-// merged in this form, so that every error still names the very place it is about.
+// The tree of a TOML document, in which each key and value has its source location. Extended files and --set
+// options are merged in this form, so that an error still points at the exact place where a value was
+// written.
 
 #include <algorithm>
 #include <cstddef>
@@ -27,8 +28,9 @@ struct Table;
 using Array = std::vector<Node>;
 using NodeValue = std::variant<std::int64_t, double, bool, Text, Date, Array, Table>;
 
-/// Points to a value that a file may lack, or have with another type. Only a variable of this type can be
-/// read, so `*node.as<Table>()` does not compile. Reading a variable that is null throws Bug.
+/// A pointer to a value that may be missing or have another type. Dereferencing a temporary, as in
+/// `*node.as<Table>()`, does not compile, which prompts the caller to store and test the pointer first.
+/// Dereferencing null throws `Bug`.
 template <typename T>
 class IfWritten {
  public:
@@ -49,28 +51,28 @@ class IfWritten {
   const T* value_;
 };
 
-/// Members sorted by key, each key once.
+/// A TOML table. Its members are sorted by key, and the keys are unique.
 struct Table {
   std::vector<Member> members;
 
   const Member* find(std::string_view key) const;
   Member* find(std::string_view key);
 
-  /// The text that `key` holds; null if it is not written or is not text.
+  /// Returns the string at `key`, or null if the key is missing or has another type.
   IfWritten<Text> find_text(std::string_view key) const;
 
-  /// Returns the value of a key, or an empty table if the key is not written.
+  /// Returns the value at `key`, or an empty table if the key is missing.
   const Node& operator[](std::string_view key) const;
 
   /// Adds `member`, or replaces the one with the same key.
   void put(Member member);
   void erase(std::string_view key);
 
-  /// Each sets a key. An error about that key names the place `where`.
+  /// These two set a key. `where` is the location for errors about that key.
   Table& set(std::string key, NodeValue value, const Location& where = {});
   Table& set_text(std::string key, std::string text, const Location& where = {});
 
-  /// Sets a key only if the table lacks it.
+  /// Sets a key only if it is missing.
   void set_missing(std::string key, NodeValue value);
 
   /// Returns the table at this key, and adds it if it is missing. A value of another type is replaced.
@@ -80,25 +82,27 @@ struct Table {
   std::vector<Table*> entries_of(std::string_view key);
 };
 
+/// A TOML string.
 struct Text {
   std::string text;
-  Location first;  ///< of its first character, after the quotes
+  Location first;  ///< The location of the first character, after the opening quotes.
 
-  /// The text is not UTF-8, so it is written as { latin1 = "…" }. Only a file or a value of [nodes] may be.
+  /// Whether `text` is not UTF-8, and so is saved as { latin1 = "…" }. Only entries of [nodes.files] and
+  /// [nodes.values] allow this.
   bool is_latin1 = false;
-  /// The text with references in the place of its secrets. If it is not empty, all that is saved has it
-  /// instead.
+  /// `text` with its secrets replaced by references. If this is not empty, it is saved instead of `text`.
   std::string concealed = {};
 };
 
 /// A date, a time of day, or both.
 struct Date {
-  std::string text = {};  ///< as TOML
-  std::optional<std::int64_t> seconds =
-      {};  ///< since 1970, in UTC unless it has an offset; nothing: it is only a time of day
-  bool follows_mounts = false;  ///< See mount_date.hpp.
+  std::string text = {};  ///< The value in TOML syntax.
+  /// Seconds since 1970. A value without an offset is taken as UTC. Not set for a time of day without a date.
+  std::optional<std::int64_t> seconds = {};
+  bool follows_mounts = false;  ///< Whether `resolve_date` computed this date from date = "mounts".
 };
 
+/// A TOML value with its location. It is a node of the tree, not of a cluster.
 struct Node {
   Location where;
   NodeValue value;
@@ -116,38 +120,40 @@ struct Node {
   bool is_true() const { return is<bool>() && std::get<bool>(value); }
   bool is_false() const { return is<bool>() && !std::get<bool>(value); }
 
-  // Each returns the value, or an empty one if the node has another type.
+  // Each of these returns the value, or an empty one if the node has another type.
   const Table& table() const;
   const Array& array() const;
   const std::string& text() const;
 
   const Node& operator[](std::string_view key) const { return table()[key]; }
 
-  /// Whether it is an array that is not empty, and has only values of type T.
+  /// Whether the node is a non-empty array whose elements all have the type `T`.
   template <typename T>
   bool is_array_of() const {
     return !array().empty() && std::ranges::all_of(array(), &Node::is<T>);
   }
 };
 
+/// A key of a table with its value.
 struct Member {
   std::string key;
-  Location where;  ///< of the key
+  Location where;  ///< The location of the key.
   Node node;
 };
 
-/// Lays one scenario over another. Sections, such as [gossip] and [nodes.env], are merged key by key.
-/// Anything else in `over` replaces what `base` has, even a table: that is one value, such as a distribution.
-/// [nodes.actions] is merged key by key only if it has `inherit = true`.
+/// Merges the scenario `over` into `base`. A *section*, which is a top-level table or one such as
+/// [nodes.env], is merged key by key. Any other value in `over` replaces that of `base`. This includes
+/// arrays, and tables that form one value, such as a distribution. [nodes.actions] is merged key by key only
+/// if it has `inherit = true`.
 void merge(Table& base, Table&& over);
 
-/// Does the same for two tables with the keys of [nodes].
+/// Like `merge`, for two tables that hold the keys of [nodes].
 void merge_nodes(Table& base, Table&& over);
 
-/// Whether a table within a section is a section, too.
+/// Whether the nested table `key`, such as "env" in [nodes], is merged key by key.
 bool is_merged_by_key(std::string_view key);
 
-/// A value as an error shows it: `3`, `0.5`, `"x"`, `an array`, `a table`, `a date`.
+/// Returns a value as errors show it: `3`, `0.5`, `"x"`, `an array`, `a table` or `a date`.
 std::string describe(const Node& node);
 
 }  // namespace hearsay::scenario

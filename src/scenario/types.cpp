@@ -19,7 +19,8 @@ namespace {
 
 constexpr std::size_t kMaxName = 64;
 
-/// A type whose every error is a mismatch: `parse` gives the value of a node, or nothing.
+/// Returns a type whose only error is the `mismatch` message. `parse` returns the value of a node, or
+/// nothing.
 template <typename T, typename Parse>
 ValueType<T> type_of(const std::string& allowed, Parse parse) {
   return {allowed, [allowed, parse](const Node& node) -> ParsedValue<T> {
@@ -28,7 +29,7 @@ ValueType<T> type_of(const std::string& allowed, Parse parse) {
           }};
 }
 
-/// A number, or a text that `parse` turns into one.
+/// Returns the number in `node`. A string is converted with `parse`.
 template <typename Parse>
 std::optional<double> number_or(const Node& node, Parse parse) {
   if (const auto whole = node.as<std::int64_t>()) return static_cast<double>(*whole);
@@ -39,7 +40,7 @@ std::optional<double> number_or(const Node& node, Parse parse) {
 
 std::optional<double> no_text(std::string_view) { return {}; }
 
-/// A number from `min` to `max`, or a text that `parse` turns into one.
+/// The type for a number from `min` to `max`. A string is converted with `parse`.
 template <typename Parse>
 ValueType<double> number_within(const std::string& allowed, double min, double max, Parse parse) {
   return type_of<double>(allowed, [=](const Node& node) {
@@ -48,19 +49,18 @@ ValueType<double> number_within(const std::string& allowed, double min, double m
   });
 }
 
-/// From 1; may have a fraction.
 ValueType<double> number() {
   constexpr double kMax = 1e9;
   return number_within("a number from 1 to 1000000000, such as 2.5", 1, kMax, no_text);
 }
 
-/// From 0.01 to 100.
 ValueType<double> factor() {
   constexpr double kMax = 100;
   return number_within("a factor from 0.01 to 100, such as 1.5", 1 / kMax, kMax, no_text);
 }
 
-/// "2/s", "30/m", "5/h", or a number, per second: from 0.001/h to 10^9/s.
+/// The type for a rate such as "2/s", or a plain number per second. A unit of bandwidth gets a specific
+/// error.
 ValueType<double> rate() {
   constexpr double kMax = 1e9;
   constexpr double kMin = 0.001 / 3600;
@@ -75,14 +75,14 @@ ValueType<double> rate() {
   return type;
 }
 
-/// Makes a type of Value from a type of T. Its values hold the alternative `As`.
+/// Wraps `type` so that it returns a `Value` with the alternative `As`.
 template <typename As, typename T>
 ValueType<Value> as_value(ValueType<T> type) {
   return converted<Value>(std::move(type),
                           [](T value) { return Value(std::in_place_type<As>, std::move(value)); });
 }
 
-/// The default, or 3 if there is none or a smaller one.
+/// Returns the sample value for errors about `parameter`: its default, but at least 3.
 std::int64_t example_of(const Parameter& parameter) {
   std::int64_t fallback = 0;
   const std::string_view text = parameter.fallback;
@@ -108,7 +108,7 @@ bool has_control_characters(std::string_view text) {
   });
 }
 
-/// The likely cause of a wrong value, for the end of an error. Empty if there is none.
+/// Returns the likely cause of an invalid value, to append to its error. Empty if none is recognized.
 std::string_view cause_in(const Node& node) {
   const std::string_view text = node.text();
   if (has_curly_quotes(text)) return "; remove the curly quotes";

@@ -1,7 +1,7 @@
 #pragma once
 
-// The types of values that the keys of a scenario may hold. Each type says how to read a value, and what an
-// error names as allowed.
+// The types of the values that scenario keys may hold. A `ValueType` pairs a parser with a description of the
+// allowed values, for errors and documentation. Most functions here return such a type.
 
 #include <cstdint>
 #include <expected>
@@ -18,10 +18,10 @@
 
 namespace hearsay::scenario {
 
-/// Why a node gives no value.
+/// The error from parsing a value.
 struct BadValue {
-  std::string why = {};                   ///< Follows `"fanout" in [gossip] ` in an error.
-  std::vector<InputProblem> inside = {};  ///< Problems that have places of their own.
+  std::string why = {};  ///< The message, which follows a prefix such as `"fanout" in [gossip] `.
+  std::vector<InputProblem> inside = {};  ///< Errors within a table value, which have their own locations.
 };
 
 template <typename T>
@@ -33,12 +33,12 @@ inline std::unexpected<BadValue> bad_value(std::string why) {
 
 template <typename T>
 struct ValueType {
-  std::string allowed;  ///< "a whole number of at least 1, such as 3"
+  std::string allowed;  ///< A description such as "a whole number of at least 1, such as 3".
   std::function<ParsedValue<T>(const Node&)> read;
-  std::vector<std::string_view> words = {};  ///< If it has any, the value is one of them.
+  std::vector<std::string_view> words = {};  ///< For an enumeration, its choices. Otherwise empty.
 };
 
-/// What a type allows, without the means to read it.
+/// The descriptive part of a `ValueType`, without its parser.
 struct AllowedValues {
   std::string text;
   std::vector<std::string_view> words = {};
@@ -46,10 +46,10 @@ struct AllowedValues {
 
 inline constexpr std::int64_t kHighestPort = 65'535;
 
-/// `must be {allowed}, not {what the node holds}`.
+/// Returns the message "must be ALLOWED, not VALUE" for `node`.
 std::string mismatch(std::string_view allowed, const Node& node);
 
-/// The type whose values are those of `type`, changed by `convert`.
+/// Returns a type that parses as `type` does, and then applies `convert`.
 template <typename To, typename From, typename Convert>
 ValueType<To> converted(ValueType<From> type, Convert convert) {
   return {type.allowed,
@@ -59,7 +59,7 @@ ValueType<To> converted(ValueType<From> type, Convert convert) {
           type.words};
 }
 
-/// Reads each element of a list. The first wrong one gives the reason.
+/// Parses each element of `list`. Returns the error of the first invalid element.
 template <typename T>
 ParsedValue<std::vector<T>> read_each(const ValueType<T>& type, const Array& list) {
   std::vector<T> all;
@@ -71,74 +71,78 @@ ParsedValue<std::vector<T>> read_each(const ValueType<T>& type, const Array& lis
   return all;
 }
 
-/// From `min` to `max`.
+/// An integer from `min` to `max`.
 ValueType<std::int64_t> whole_number(std::int64_t min, std::int64_t max, std::int64_t example);
 
-/// From `min` to kLongest.
+/// A duration from `min` to `kLongest`.
 ValueType<Duration> duration(Duration min, std::string_view example);
 ValueType<Duration> signed_duration();
 
-/// A list of times of a run. The result ascends.
+/// A list of times within a run. The result is sorted.
 ValueType<std::vector<Tick>> times();
 
-/// A constant or a range.
+/// A constant duration, or a uniform range such as "0s..30s".
 ValueType<DurationModel> duration_range();
 
-/// A constant, a range or a distribution. A distribution that can exceed 1h needs a `max`.
+/// A constant duration, a range or a distribution. A distribution that can exceed 1h needs a `max`.
 ValueType<DurationModel> duration_model();
 
-/// "30%", 0.3, or 0 and 1: from 0 to 1.
+/// A fraction from 0 to 1, such as "30%" or 0.3.
 ValueType<double> share();
 
-/// true or false.
+/// A boolean.
 ValueType<bool> yes_or_no();
 
 ValueType<std::string> choice(std::vector<std::string_view> words);
 
-/// A text for which `is_valid` holds.
+/// A string that satisfies `is_valid`.
 ValueType<std::string> text_that(const std::string& allowed, bool (*is_valid)(std::string_view text));
 
-/// Not empty, no control characters, so at most one line.
+/// A non-empty string without control characters, and so of one line.
 ValueType<std::string> plain_text(std::string_view example);
 
-/// A pattern of RE2, without placeholders.
+/// An RE2 pattern. Placeholders are rejected.
 ValueType<std::string> regular_expression();
 
-/// As `plain_text`, with its place.
+/// Like `plain_text`, but the result keeps its location.
 ValueType<Text> placed_text(std::string_view example);
 
-/// 1 to 64 letters, digits, spaces, - and _: the name of a fault or a group. All visible characters
-/// outside ASCII count as letters.
+/// Whether `text` is a valid name for a fault or a group: 1 to 64 letters, digits, spaces, - and _. All
+/// visible non-ASCII characters count as letters.
 bool is_name(std::string_view text);
 
-/// Where a selector stands: in a fault, in [[network.group]], in [cluster.groups].
+/// Where a selector is used, which determines the forms that it allows. The first four are for keys of a
+/// fault, `latencies` is for [[network.group]], and `group` is for [cluster.groups].
 enum class SelectorContext { senders, receivers, nodes, side, latencies, group };
 
-/// The cluster that selectors are about, as far as it is known.
+/// What selectors are validated against: the node count, the groups and the roles, as far as they are known.
 struct ClusterNames {
   std::optional<NodeId> nodes = {};
   Groups groups = {};
-  std::map<std::string, bool, std::less<>> roles = {};  ///< whether each names the node whose role it is
+  /// For each role, whether its pattern captures a related node, which `of` in a selector requires.
+  std::map<std::string, bool, std::less<>> roles = {};
 };
 
-/// From `min` to the number of nodes. `members` must outlive the type.
+/// An integer from `min` to the number of nodes. `members` must outlive the type.
 ValueType<std::int64_t> count_of_nodes(std::int64_t min, const ClusterNames& members, std::int64_t example);
 
-/// Checks ids and counts against `members`, and knows its groups. `members` must outlive the type.
+/// A node selector, whose ids, counts and group names are validated against `members`. `members` must outlive
+/// the type.
 ValueType<Selector> selector(SelectorContext what, const ClusterNames& members);
 
 /// A selector without groups, roles or a random choice.
 ValueType<Selector> fixed_nodes();
 
-/// [A, B], or pairs [[A, B], [C, D]]. Two arrays are two sides, unless each has two elements. `what` is
-/// `latencies` or `side`. With `side`, no node is on both sides, and only the second side may be "*", all
-/// others.
+/// A pair of sides [A, B], or several pairs [[A, B], [C, D]]. Two arrays are read as two sides, unless each
+/// has two elements. `what` is `latencies` or `side`. With `side`, the sides must not overlap, and only the
+/// second may be "*", which means all other nodes.
 ValueType<std::vector<PartitionSides>> sides(SelectorContext what, const ClusterNames& members);
 
-/// Rewrites [[0, 1], [2, 3]], which `sides` refuses, so that it means two pairs of sides.
+/// Rewrites the ambiguous [[0, 1], [2, 3]], which `sides` rejects, to [[[0], [1]], [[2], [3]]], which means
+/// two pairs of sides.
 void keep_as_pairs(Node& between);
 
-/// What `parameter` may hold in the cluster of `members`, which must outlive the type.
+/// Returns the value type for `parameter`. `members` must outlive the type.
 ValueType<Value> value_of(const Parameter& parameter, const ClusterNames& members);
 
 }  // namespace hearsay::scenario

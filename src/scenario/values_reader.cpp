@@ -20,7 +20,7 @@
 namespace hearsay::scenario {
 namespace {
 
-/// Looks at the words in braces of each text.
+/// Validates the placeholders in each text that it inspects, and records which ones are used.
 class PlaceholderCheck {
  public:
   PlaceholderCheck(const ProgramConfig& programs, std::vector<InputProblem>& problems)
@@ -35,7 +35,7 @@ class PlaceholderCheck {
   void inspect(std::string_view text, std::string_view key, const Location& where, bool is_command) try {
     for (const std::string_view word : words_in_braces(text, is_command)) {
       const auto refuse = [&](const std::string& why) {
-        if (refused_.emplace(where, word).second)  // groups inherit texts
+        if (refused_.emplace(where, word).second)  // Reports once, although groups inherit the text.
           problems_.push_back({where, fmt::format("{} in [nodes] has {{{}}}{}", quote(key), word, why)});
       };
       if (word == kTarget && !std::ranges::contains(names_, word)) {
@@ -64,7 +64,7 @@ class PlaceholderCheck {
     for (const auto& [name, value] : request->headers) inspect(value, key, request->where, false);
   }
 
-  /// Looks at the key "command" of each of these tables.
+  /// Inspects the key `command` of each table in the array `tables`, which may be null.
   void inspect_commands(const Member* tables) {
     if (tables == nullptr) return;
     for (const Node& each : tables->node.array())
@@ -83,7 +83,7 @@ class PlaceholderCheck {
   std::set<std::pair<Location, std::string>> refused_;
 };
 
-/// Why a value or a knob cannot have this name; empty: it can.
+/// Returns why `name` is invalid for a value or a knob, or nothing if it is valid.
 std::optional<std::string> why_no_name(const std::string& name) {
   static const Pattern word(R"(^[A-Za-z]\w{0,63}$)");
   if (!word.is_in(name)) return "must have a name of 1 to 64 letters, digits and _ that begins with a letter";
@@ -92,7 +92,7 @@ std::optional<std::string> why_no_name(const std::string& name) {
   return std::nullopt;
 }
 
-/// The first choice.
+/// Validates all choices of a knob, and returns the first, which is its default.
 ParsedValue<std::string> text_of_knob(const Node& node) {
   constexpr std::size_t kMaxChoices = 100;
   const Array& choices = node.array();
@@ -104,7 +104,8 @@ ParsedValue<std::string> text_of_knob(const Node& node) {
   return text_of_value(choices.front());
 }
 
-/// [nodes.knobs] and [nodes.values]. The later one wins.
+/// How to read [nodes.knobs] or [nodes.values]. Values come later in `kTablesOfValues`, so they override
+/// knobs.
 struct TableOfValues {
   std::string_view key;
   std::string_view noun;
@@ -115,12 +116,12 @@ constexpr std::array kTablesOfValues = {
     TableOfValues{"knobs", "knob", "lists, such as { timeout = [15000, 500] }", text_of_knob},
     TableOfValues{"values", "value", "strings and numbers, such as { timeout = \"60s\" }", text_of_value}};
 
-/// Whether a setting has changed this key, or one within it.
+/// Whether --set has changed `member`, or a key within it.
 bool has_setting(const Member& member) {
   return is_setting(member.where) || std::ranges::any_of(member.node.table().members, has_setting);
 }
 
-/// Whether a setting has changed a key of [nodes] that may have used a value.
+/// Whether --set has replaced a key of [nodes] whose old text may have used a value.
 bool has_texts_from_settings(Fields& nodes) {
   return std::ranges::any_of(nodes.known(), [&](std::string_view key) {
     const Member* const member = nodes.find(key);
@@ -128,9 +129,9 @@ bool has_texts_from_settings(Fields& nodes) {
   });
 }
 
-/// Removes the unused values and knobs that are inherited, and reports the other unused ones. A file inherits
-/// from the files that it extends, and settings inherit from `file`. A knob also counts as inherited if the
-/// command is from another file.
+/// Removes the unused values and knobs that are inherited, and reports the other unused ones. An entry is
+/// inherited if it comes from a file that `file` extends, or from `file` itself after --set has replaced a
+/// text. A knob is also inherited if `command` comes from another file.
 void check_unused(const PlaceholderCheck& check, Values& values, Fields& nodes, const std::string& file,
                   std::vector<InputProblem>& problems) {
   const bool is_overridden = has_texts_from_settings(nodes);
@@ -214,7 +215,7 @@ void check_placeholders(ProgramConfig& programs, Fields& nodes, Fields& top,
         check.inspect(variable, "env", place("group"), false);
   }
   for (const Server* server : servers_in(programs)) {
-    check.forget("version");  // Each write needs its own.
+    check.forget("version");  // Each group's `write` must use {version} itself.
     for (const auto& [name, text] : server->files) check.inspect(text, "files", place("files"), true);
     for (const auto& [name, text] : server->headers) check.inspect(text, "headers", place("headers"), false);
     check.inspect(server->hostname, "hostname", server->where_hostname, false);

@@ -1,6 +1,7 @@
 #pragma once
 
-// The values of [nodes], and the placeholders in its texts.
+// Reads the user-defined placeholders in [nodes.values] and [nodes.knobs], and validates the use of all
+// placeholders. A knob is a value with several choices, which `try` varies.
 
 #include <vector>
 
@@ -8,17 +9,18 @@
 
 namespace hearsay::scenario {
 
-/// Reads a string, a number or a boolean as the text that a node gets.
+/// Converts a string, a number or a boolean to the text that the program gets.
 ParsedValue<std::string> text_of_value(const Node& node);
 
-/// Reads [nodes.values].
+/// Reads [nodes.values] and [nodes.knobs].
 Values read_values(Fields& nodes, std::vector<InputProblem>& problems);
 
-/// Returns the same values, and reports nothing.
+/// Like `read_values`, but silently skips invalid entries.
 Values valid_values(const Fields& nodes);
 
-/// Reports placeholders that are misspelled or out of place, and values that no text uses. An inherited value
-/// or knob may be unused. It is then removed from `programs` and from the tree, so a saved scenario lacks it.
+/// Reports placeholders that are misspelled or not allowed where they appear, and values that no text uses.
+/// An unused value or knob that is inherited is not an error. It is removed from `programs` and from the
+/// tree, so a saved scenario omits it.
 void check_placeholders(ProgramConfig& programs, Fields& nodes, Fields& top,
                         std::vector<InputProblem>& problems);
 

@@ -99,7 +99,7 @@ class WindowReader {
   Fields& fields_;
   bool lasting_;
   const RunSchedule& schedule_;
-  Window window_;  // with the least of each time
+  Window window_;  // Holds the minimum of each range.
   RandomTimes spread_;
 };
 
@@ -122,7 +122,8 @@ RunSchedule schedule_of(const Scenario& scenario) {
   const Tick last = last_deadline(scenario);
   RunSchedule schedule{.opens = scenario.run.warmup};
   if (last == kNever) return schedule;
-  if (!scenario.programs.server) schedule.last_deadline = last;  // a run of servers waits for its faults
+  // A run of servers waits for its faults, however late they start.
+  if (!scenario.programs.server) schedule.last_deadline = last;
   if (scenario.run.settle > 0) schedule.closes = settles_from(scenario);
   return schedule;
 }

@@ -1,6 +1,6 @@
 #pragma once
 
-// When a fault is open: the keys at, for, until and every of a [[fault]].
+// Reads the keys `at`, `for`, `until` and `every` of a [[fault]], which say when it is active.
 
 #include <optional>
 
@@ -15,21 +15,21 @@ struct DurationBounds {
   Duration max;
 };
 
-/// A duration, or a range from which the seed picks one.
+/// The type for a duration, or for a range from which the seed draws one.
 ValueType<DurationBounds> times(Duration minimum, std::string_view example);
 
-/// The course of a run. Windows are checked against it, and take their defaults from it.
+/// The key times of a run. Fault windows are validated against them, and take their defaults from them.
 struct RunSchedule {
-  Tick opens = 0;        ///< the end of the warmup
-  Tick closes = kNever;  ///< the beginning of the settle phase; kNever: windows last to the end
-  std::optional<Tick> last_deadline = {};  ///< nothing: there is none, or it is unknown
+  Tick opens = 0;        ///< The default start of a fault: the end of the warmup.
+  Tick closes = kNever;  ///< The default end of a fault: the start of the settle phase, or `kNever`.
+  /// The latest valid start of a fault. Not set if there is no limit, or it is unknown.
+  std::optional<Tick> last_deadline = {};
 };
 
-/// The course of a run of `scenario`.
 RunSchedule schedule_of(const Scenario& scenario);
 
-/// Reads the window in `fields`. `lasting`: the kind of the fault takes `for` and `until`.
-/// Its times may be ranges.
+/// Reads the window of a fault, whose times may be ranges. `lasting` says whether the fault takes `for` and
+/// `until`.
 RandomTimes read_window(Fields& fields, bool lasting, const RunSchedule& schedule);
 
 }  // namespace hearsay::scenario

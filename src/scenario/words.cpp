@@ -9,17 +9,19 @@
 namespace hearsay::scenario {
 namespace {
 
-/// Words that people use, and what to write here. Spaces separate the words of a list.
+/// One row of the alias table. `said` holds the aliases. Both `said` and `names` are lists separated by
+/// spaces.
 struct Meant {
   std::string_view said;
-  std::string_view names;        // the row applies where all of these are allowed; the first is meant
-  std::string_view advice = {};  // if the name alone would not help
+  // The row applies only where all these names are allowed. The first is the suggestion.
+  std::string_view names;
+  std::string_view advice = {};  // Shown instead, if the name alone would not help.
 
   std::string_view name() const { return names.substr(0, names.find(' ')); }
 };
 
-/// Natural guesses, and the words of Toxiproxy, Chaos Mesh and k6, in lower case. The first row that applies
-/// wins.
+/// The aliases, in lower case: natural guesses, and terms from Toxiproxy, Chaos Mesh and k6. The first row
+/// that applies is used.
 constexpr auto kOtherNames = std::to_array<Meant>({
     // Kinds of faults.
     {"loss lose packet_loss packet-loss", "drop"},
@@ -58,7 +60,7 @@ constexpr auto kOtherNames = std::to_array<Meant>({
     {"graceperiod", "moment", R"(to let nodes shut down, use the kind "stop" with "grace")"},
     {"timeoffset offset", "step"},
     {"patterns", "names kind"},
-    // Whom it hits.
+    // The targets of a fault.
     {"groups sides nodes node selector target targets mode value", "between"},
     {"stream", "direction between", R"(write direction = "one-way")"},
     {"to from upstream downstream", "one-way", R"(write "one-way", and name the senders first in "between")"},
@@ -69,7 +71,7 @@ constexpr auto kOtherNames = std::to_array<Meant>({
     {"nodes node pods selector between direction stream upstream downstream", "from to kind",
      R"(name the senders in "from", or the receivers in "to")"},
     {"nodes selector source", "from kind"},
-    // When it acts.
+    // The timing of a fault.
     {"start", "at"},
     {"stop end", "until"},
     {"duration timeout", "for"},
@@ -104,7 +106,7 @@ constexpr auto kOtherNames = std::to_array<Meant>({
     {"count", "sent"},
 });
 
-/// The row that applies. Null if none does, or if `written` is itself a candidate.
+/// Returns the alias row for `written`. Returns null if none applies, or if `written` is itself a candidate.
 const Meant* row_for(std::string_view written, const std::vector<std::string_view>& candidates) {
   const std::string word = lower_case(written);
   const auto is_allowed = [&](std::string_view name) { return std::ranges::contains(candidates, name); };

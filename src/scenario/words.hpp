@@ -1,6 +1,7 @@
 #pragma once
 
-// What people mean by a word that scenarios do not have.
+// Suggests the intended word for an unknown key or value. Besides misspellings, it recognizes aliases:
+// synonyms, and terms from other tools.
 
 #include <functional>
 #include <string>
@@ -9,7 +10,8 @@
 
 namespace hearsay::scenario {
 
-/// The name of each of `all`, in their order. `name_of` returns a view of it, or a reference.
+/// Returns the name of each element of `all`, in order. `name_of` must return a view or a reference, not a
+/// temporary string.
 template <typename All, typename NameOf>
 std::vector<std::string_view> names_of(const All& all, NameOf name_of) {
   std::vector<std::string_view> names;
@@ -18,23 +20,25 @@ std::vector<std::string_view> names_of(const All& all, NameOf name_of) {
   return names;
 }
 
-/// The parts between the separators, also the empty ones.
+/// Splits `text` at each `separator`, and keeps empty parts.
 std::vector<std::string_view> split(std::string_view text, char separator);
 
-/// The full name of a key that people often write without its table: "gossip.fanout" for "fanout". Empty for
-/// other keys.
+/// Returns the full path of a key that users often write outside its table, such as "gossip.fanout" for
+/// "fanout". Returns an empty string for other keys.
 std::string_view full_key(std::string_view key);
 
-/// The candidate that `written` is another name for: "drop" for "loss". Empty if there is none.
+/// Returns the candidate for which `written` is an alias, such as "drop" for "loss". Returns an empty string
+/// if there is none.
 std::string_view own_name(std::string_view written, const std::vector<std::string_view>& candidates);
 
-/// What to write in place of such a name, as the end of an error. Empty if the candidate alone says it.
+/// Returns the advice for the alias `written`, to append to an error. Empty if it is no alias, or if the
+/// correct name needs no explanation.
 std::string advice_for(std::string_view written, const std::vector<std::string_view>& candidates);
 
-/// Like `nearest`, with these other names.
+/// Like `nearest`, but tries the aliases first.
 std::string_view word_meant(std::string_view written, const std::vector<std::string_view>& candidates);
 
-/// Like `suggestion`, with these other names and their advice.
+/// Like `suggestion`, but tries the aliases and their advice first.
 std::string hint_for(std::string_view written, const std::vector<std::string_view>& candidates);
 
 }  // namespace hearsay::scenario

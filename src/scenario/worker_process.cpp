@@ -30,7 +30,7 @@ void append_with_length(std::string& bytes, std::string_view text) {
   bytes.append(reinterpret_cast<const char*>(&length), sizeof length).append(text);
 }
 
-/// Returns the text that `bytes` begins with, unless a part of it is missing.
+/// Returns the length-prefixed string at the start of `bytes`, or nothing if it is incomplete.
 std::optional<std::string_view> first_with_length(std::string_view bytes) {
   std::size_t length = 0;
   if (bytes.size() < sizeof length) return std::nullopt;
@@ -75,8 +75,9 @@ rlim_t mapped_bytes() {
   return pages * static_cast<rlim_t>(sysconf(_SC_PAGESIZE));
 }
 
-/// The time zone and the files in a user's home must not change an answer. `setenv` would need a lock that
-/// another thread may have held at the fork.
+/// Replaces the environment, so that neither the time zone nor files in the user's home can affect a
+/// response. It assigns `environ` directly, because `setenv` takes a lock that another thread may have held
+/// at the fork.
 void fix_environment() {
   static char zone[] = "TZ=UTC0";
   static char home[] = "HOME=/dev/null";
@@ -84,7 +85,8 @@ void fix_environment() {
   environ = fixed;
 }
 
-/// Leaves the child only its socket, as descriptor 0, and only the signal of its time limit.
+/// Sets up the child: closes all descriptors except `socket`, which becomes descriptor 0, and limits the
+/// memory. Blocks all signals except SIGPROF, which enforces the time limit.
 void isolate_worker(int socket, rlim_t max_mapped_bytes) {
   fix_environment();
   if (dup2(socket, STDIN_FILENO) < 0) _exit(1);
@@ -132,15 +134,16 @@ WorkerProcess::WorkerProcess(const std::function<Message(const Message&)>& handl
   socket_ = sockets[0];
   close(sockets[1]);
   if (child_ > 0) {
-    receive_message(socket_);  // The child has closed our files.
+    receive_message(socket_);  // Waits until the child has closed the inherited descriptors.
     return;
   }
   close(socket_);
   refuse_worker(error);
 }
 
-// `shutdown` also ends the copies of the socket in guard processes. The wait fails at once if the worker has
-// become the child of a guard, or was already collected.
+// `shutdown` makes the worker see the end of its input even if a guard process (host/guard.hpp) holds a copy
+// of the socket. `waitpid` fails immediately if the worker is now the child of a guard, or was already
+// reaped.
 WorkerProcess::~WorkerProcess() {
   shutdown(socket_, SHUT_RDWR);
   close(socket_);

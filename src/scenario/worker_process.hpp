@@ -1,6 +1,6 @@
 #pragma once
 
-// Runs the code of a library in a child process, so that it can neither hang nor abort Hearsay.
+// Runs library code in a child process, so that it can neither hang nor abort Hearsay.
 
 #include <sys/types.h>
 
@@ -19,17 +19,18 @@ class WorkerProcess {
   using Message = std::vector<std::string>;
 
   struct Limits {
-    Duration processor_time;  ///< for each call
+    Duration processor_time;  ///< The limit for each call.
     std::size_t memory_bytes;
   };
 
-  /// Forks. The child answers each call with `handle`, which must take no lock that another thread may hold.
-  /// The child keeps no file of its parent, and ends with it. Throws CannotRun.
+  /// Forks the child, which responds to each call with `handle`. `handle` must not take a lock that another
+  /// thread may have held at the fork. The child closes all inherited descriptors, and exits when its parent
+  /// does. Throws `CannotRun`.
   WorkerProcess(const std::function<Message(const Message&)>& handle, const Limits& limits);
   ~WorkerProcess();
   WorkerProcess(WorkerProcess&&) = delete;
 
-  /// Returns the answer, or nothing if the child has ended: it crashed, or exceeded a limit.
+  /// Returns the response, or nothing if the child has crashed or exceeded a limit.
   std::optional<Message> call(const Message& request) const;
 
   /// Whether the child has ended since the last call.

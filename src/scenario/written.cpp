@@ -43,7 +43,7 @@ std::string joined(const Parts& parts, std::string_view opening, std::string_vie
 struct Write {
   bool keeps_lines;
 
-  /// A number or a boolean is written as in messages.
+  /// Writes a number or a boolean, for which `describe` already gives valid TOML.
   std::string operator()(auto plain) const { return describe({{}, plain}); }
   std::string operator()(const Text& value) const {
     const std::string& text = value.concealed.empty() ? value.text : value.concealed;

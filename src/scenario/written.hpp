@@ -1,5 +1,7 @@
 #pragma once
 
+// Serializes the types of tree.hpp as TOML.
+
 #include <string>
 #include <string_view>
 
@@ -7,20 +9,21 @@
 
 namespace hearsay::scenario {
 
-/// Writes a tree as TOML, in the order of its keys. The text parses to the same tree, except for places.
-/// Equal trees give equal texts.
+/// Writes `tree` as TOML, sorted by key. The text parses to the same tree, except for locations. Equal trees
+/// give equal texts.
 std::string to_toml(const Table& tree);
 
-/// The same for people to read: a script or a configuration keeps its lines.
+/// Like `to_toml`, but for human readers: scripts and configuration files become multi-line strings. A
+/// comment explains how to supply each omitted secret.
 std::string to_readable_toml(const Table& tree);
 
-/// The keys of one table, a line for each.
+/// Writes one `key = value` line for each key of `table`.
 std::string toml_lines(const Table& table);
 
-/// One value, on one line.
+/// Writes one value on a single line.
 std::string toml_value(const Node& node);
 
-/// A string as TOML has it, in double quotes.
+/// Writes `text` as a TOML string in double quotes.
 std::string toml_string(std::string_view text);
 
 }  // namespace hearsay::scenario

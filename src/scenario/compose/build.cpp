@@ -11,7 +11,8 @@
 namespace hearsay::scenario::compose {
 namespace {
 
-/// Returns the entries of a map, or of a list of NAME=value. A name alone takes the caller's value.
+/// Returns the entries of a map, or of a list of NAME=value. A name without a value takes it from the
+/// environment or from .env.
 Variables assignments_in(const Yaml& written, const Project& project) {
   Variables all;
   for (const Yaml& entry : entries_of(written)) {
@@ -46,6 +47,7 @@ const Yaml* service_of_context(const std::string& context, const Yaml& entry, co
   return &service;
 }
 
+/// Translates one `build`, without the images that it depends on.
 Table own_build_of(const Yaml& build, const Project& project, std::set<std::string>& ignored) {
   Table written;
   written.set_text("context",
@@ -87,8 +89,8 @@ Table own_build_of(const Yaml& build, const Project& project, std::set<std::stri
   return written;
 }
 
-/// Adds each service that a build starts from, after its own bases. `chain` has those that wait for this
-/// build.
+/// Appends to `bases` each service whose image `build` uses as a context, dependencies first. `chain` is the
+/// path of services that led here, for cycle detection.
 void add_bases(const Yaml& build, const Project& project, std::vector<const Yaml*>& chain,
                std::vector<const Yaml*>& bases) {
   const Yaml& contexts = build["additional_contexts"];

@@ -1,4 +1,4 @@
-// The key "build" of a service.
+// Translates the key `build` of a Compose service.
 #pragma once
 
 #include <set>
@@ -9,8 +9,8 @@
 
 namespace hearsay::scenario::compose {
 
-/// Returns the table "build" of its container, and adds the keys without effect to `ignored`. Throws
-/// InputError.
+/// Returns the table [nodes.container.build] for a service's `build`. Adds the keys that have no effect to
+/// `ignored`. Throws `InputError`.
 Table build_of(const Yaml& build, const Project& project, std::set<std::string>& ignored);
 
 }  // namespace hearsay::scenario::compose

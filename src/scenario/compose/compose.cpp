@@ -22,6 +22,7 @@
 namespace hearsay::scenario::compose {
 namespace {
 
+/// A service that runs. Its replicas are the `count` nodes from `first` on.
 struct Service {
   const Yaml* yaml;
   NodeId first;
@@ -88,7 +89,8 @@ class Translation {
              "a service in \"services\" must be false, true, or a table with keys of [nodes]");
   }
 
-  /// A description that names a service decides. Else one of its profiles must be active, if it has any.
+  /// Whether `service` runs. An entry in the description's `services` decides. Without one, a service with
+  /// profiles runs only if one of them is active.
   bool is_wanted(const Yaml& service) const {
     if (const Member* const change = changes_.find(service.key)) return !change->node.is_false();
     const std::string active = ',' + project_.variable("COMPOSE_PROFILES").value_or("") + ',';
@@ -127,7 +129,8 @@ class Translation {
     for (NodeId i = 0; i < service.count; ++i) names_[lower_case(name)].insert(service.first + i);
   }
 
-  /// A link or an extra host gives its name to all containers, not only to the one that has it.
+  /// Adds the DNS names that `service` defines. Unlike in Compose, a name from `links` or `extra_hosts`
+  /// resolves in all containers, not only in the one that declares it.
   void add_names_of(const Service& service) {
     const Yaml& yaml = *service.yaml;
     if (yaml["container_name"]) add_name(text_of(yaml["container_name"]), service);
@@ -155,6 +158,7 @@ class Translation {
     }
   }
 
+  // Adds the name of each service, and the form NAME.NETWORK of every name.
   void add_names_with_networks() {
     constexpr std::size_t kMaxNames = 1'000;
     for (const Service& service : services_) add_name(service.yaml->key, service);
@@ -170,7 +174,7 @@ class Translation {
         }
   }
 
-  /// The name of a service is that of its group already.
+  /// Returns the table [nodes.names]. Service names are omitted, because they already resolve as group names.
   Table names() {
     const Location& where = project_["services"].where;
     Table all;
@@ -192,7 +196,7 @@ class Translation {
     return (yaml["hostname"] ? text_of(yaml["hostname"]) : yaml.key) + (service.count > 1 ? "-{id+1}" : "");
   }
 
-  /// Nobody waits for a service that is left out.
+  /// Returns the table `depends_on` for `service`, without dependencies on services that do not run.
   Table dependencies_of(const Yaml& service) const {
     Table all;
     for (const Yaml& link : list_of(service["links"]))
@@ -214,7 +218,8 @@ class Translation {
     return all;
   }
 
-  /// Another service may build its image, even one that does not run.
+  /// Returns the `build` that produces the image of `service`. It may belong to another service with the same
+  /// image, even one that does not run.
   const Yaml& build_for(const Yaml& service) const {
     const auto tagged = [this](const Yaml& each) {
       const std::string name = image_of(each, project_);
@@ -251,9 +256,10 @@ class Translation {
     return group;
   }
 
-  /// Returns a sentence on the first mounted folder that lies in another one. It is empty if there is none.
+  /// Returns a notice about the first mounted directory that lies inside another one, or an empty string if
+  /// there is none.
   std::string note_on_directories() const {
-    std::map<std::string, std::string> directories;  // The key is the absolute path.
+    std::map<std::string, std::string> directories;  // The paths as written, by absolute path.
     for (const auto& [source, users] : users_)
       if (source.ends_with('/')) directories[std::filesystem::absolute(source).lexically_normal()] = source;
     for (const auto& [whole, outer] : directories)
@@ -288,7 +294,7 @@ class Translation {
   const Table& changes_;
   std::vector<Service> services_;
   NodeId nodes_ = 0;
-  std::map<std::string, NodeId> users_;  // So many containers mount each source.
+  std::map<std::string, NodeId> users_;  // The number of containers that mount each source.
   std::map<std::string, std::set<NodeId>> names_;
   std::set<std::string> ignored_;
 };

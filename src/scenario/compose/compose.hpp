@@ -1,6 +1,7 @@
 #pragma once
 
-// Reads a compose file as a description. Each service becomes a group, and all networks become one.
+// Translates a Compose file into a description. Each service becomes a [[nodes.group]], and all networks are
+// merged into one.
 
 #include <string>
 #include <vector>
@@ -11,10 +12,11 @@ namespace hearsay::scenario::compose {
 
 struct ComposeResult {
   Table tree;
-  std::vector<std::string> notes;  ///< These sentences tell the user what has no effect.
+  std::vector<std::string> notes;  ///< Notices for the user, such as which keys were ignored.
 };
 
-/// `services` is the table of that name in a description that extends the file. Throws InputError.
+/// Returns the description for `project`. `services` holds the per-service overrides from the key `services`
+/// of a description that extends the Compose file. Throws `InputError`.
 ComposeResult description_of(const Project& project, const Table& services);
 
 }  // namespace hearsay::scenario::compose

@@ -14,7 +14,8 @@ ServiceMount mount_at(const std::string& path, const Location& where) {
   return {Table().set_text("path", path, where)};
 }
 
-/// Docker makes a missing folder, so that is an empty volume.
+/// Translates a bind mount. A missing source becomes an empty volume, because Docker would create the
+/// directory.
 ServiceMount bind_mount(const std::string& source, const std::string& target, const Location& where,
                         const Project& project) {
   const fs::path path = project.path_of(source);
@@ -28,7 +29,7 @@ ServiceMount bind_mount(const std::string& source, const std::string& target, co
   return mount;
 }
 
-/// An entry of "volumes", in its short form or its long one.
+/// An entry of `volumes`, parsed from the short or the long syntax.
 struct Volume {
   std::string type;
   std::string source;
@@ -93,7 +94,8 @@ ServiceMount volume_of(const Yaml& entry, const Project& project, std::set<std::
   return mount;
 }
 
-/// `kind` is "configs" or "secrets", and `directory` is where they lie unless they have an absolute target.
+/// Translates one entry of `configs` or `secrets`; `kind` says which. The file is mounted in `directory`,
+/// unless its target is an absolute path.
 ServiceMount given_file(const Yaml& entry, const std::string& kind, const fs::path& directory,
                         const Project& project) {
   const std::string& name = text_of(entry.is == Yaml::Type::map ? entry["source"] : entry);

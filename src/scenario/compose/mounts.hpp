@@ -1,6 +1,6 @@
 #pragma once
 
-// The volumes, tmpfs, configs and secrets of a service.
+// Translates the `volumes`, `tmpfs`, `configs` and `secrets` of a Compose service.
 
 #include <set>
 #include <string>
@@ -11,11 +11,14 @@
 namespace hearsay::scenario::compose {
 
 struct ServiceMount {
+  /// The entry for [[nodes.container.mounts]].
   Table written;
-  std::string source = {};  ///< It names a folder that other containers may have, too. It may be empty.
+  /// The volume name or host directory, which other containers may also mount. Empty if the mount cannot be
+  /// shared.
+  std::string source = {};
 };
 
-/// Adds the options that it does not follow to `ignored`. Throws InputError.
+/// Returns the mounts of `service`. Adds unsupported options to `ignored`. Throws `InputError`.
 std::vector<ServiceMount> mounts_of(const Yaml& service, const Project& project,
                                     std::set<std::string>& ignored);
 

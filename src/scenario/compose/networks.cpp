@@ -13,15 +13,15 @@
 namespace hearsay::scenario::compose {
 namespace {
 
-/// Returns the first entry for IPv4 in the "ipam" of a network, or a null.
+/// Returns the first IPv4 entry in the `ipam` configuration of a network, or a null value.
 Yaml pool_of(const std::string& network, const Project& project) {
   for (const Yaml& pool : list_of(project["networks"][network]["ipam"]["config"]))
     if (pool["subnet"].text.contains('.')) return pool;
   return {};
 }
 
-/// Containers begin in "ip_range". The gateway has the first address there, unless the file gives it another
-/// one.
+/// Returns how many leading addresses of `subnet` containers do not get. Allocation starts in `ip_range`,
+/// where the gateway takes the first address unless the file gives it another one.
 std::uint32_t skipped_in(const Subnet& subnet, const Yaml& pool, NodeId nodes) {
   const std::uint32_t first =
       std::max(subnet_in(pool["ip_range"].text).value_or(subnet).first, subnet.first + 1);
@@ -44,7 +44,8 @@ std::string name_of_network(const std::string& key, const Project& project) {
   return name ? name.text : project.name() + '_' + key;
 }
 
-/// Two keys may name one network. The bridge of the engine is no network of the project.
+/// Returns the full names of the networks that `service` joins, since two keys may name the same network. A
+/// service with `network_mode` joins none of the project's networks.
 std::set<std::string> joined_by(const Yaml& service, const Project& project) {
   if (service["network_mode"]) return {service["network_mode"].text};
   std::set<std::string> all;
@@ -66,7 +67,8 @@ std::set<std::string> domains_of(const Yaml& service, const Project& project) {
   return all;
 }
 
-/// The error names the service that is apart from most others, since that is most likely a side service.
+/// The error names the service that is isolated from the most others, since it is most likely an auxiliary
+/// service that can be left out.
 void check_shared_networks(const std::vector<const Yaml*>& services, const Project& project) {
   const Yaml* unattached_service = nullptr;
   std::vector<std::string_view> most;
@@ -89,8 +91,8 @@ void check_shared_networks(const std::vector<const Yaml*>& services, const Proje
              quote(unattached_service->key), fmt::join(most, ", "), unattached_service->key));
 }
 
-/// The first fixed address decides, or else the first network with a subnet. That must have room for the
-/// gateway and all nodes.
+/// Uses the network of the first fixed address, or else the first subnet with room for the gateway and all
+/// nodes.
 Table subnet_of(const std::vector<const Yaml*>& services, NodeId nodes, const Project& project,
                 std::set<std::string>& ignored) {
   for (const Yaml* service : services)

@@ -1,4 +1,4 @@
-// The networks of a compose file: their addresses and their names.
+// Translates the networks of a Compose file: their subnets and their DNS names.
 #pragma once
 
 #include <set>
@@ -11,19 +11,21 @@
 
 namespace hearsay::scenario::compose {
 
-/// Docker chooses this network first.
+/// The default subnet, which is the first one that Docker would choose.
 inline constexpr const char* kUsualSubnet = "172.18.0.0/16";
 
 /// Returns the keys of the networks that a service joins.
 std::vector<std::string> networks_of(const Yaml& service);
 
-/// Returns the domains in which the names of a service resolve, too: the keys and the names of its networks.
+/// Returns the DNS suffixes under which the names of a service also resolve: the key and the full name of
+/// each of its networks.
 std::set<std::string> domains_of(const Yaml& service, const Project& project);
 
-/// Throws InputError if two of these services share no network.
+/// Throws `InputError` if two of `services` share no network, because Hearsay cannot isolate them from each
+/// other.
 void check_shared_networks(const std::vector<const Yaml*>& services, const Project& project);
 
-/// Returns the value of "subnet" in [nodes] for these services, which have so many containers.
+/// Returns the value of `subnet` in [nodes] for `services`, which have `nodes` containers in total.
 Table subnet_of(const std::vector<const Yaml*>& services, NodeId nodes, const Project& project,
                 std::set<std::string>& ignored);
 

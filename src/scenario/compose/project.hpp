@@ -1,6 +1,6 @@
 #pragma once
 
-// A compose file with its variables, and the helpers that read its values.
+// A parsed Compose file with its variables interpolated, and helpers that read its values.
 
 #include <filesystem>
 #include <functional>
@@ -17,26 +17,27 @@
 
 namespace hearsay::scenario::compose {
 
-/// Returns the text of a file. Throws InputError at `where` if there is none.
+/// Returns the contents of a file. Throws `InputError` at `where` if the file cannot be read.
 using ReadFile = std::function<std::string(const std::filesystem::path& path, const Location& where)>;
 
 class Project {
  public:
-  /// Reads the text, and the file .env beside it. Throws InputError.
+  /// Parses `text`, the contents of `path`, and reads the .env file beside it. Throws `InputError`.
   Project(const std::string& text, const std::filesystem::path& path, ReadFile read);
 
   const Yaml& operator[](std::string_view key) const { return root_[key]; }
   std::string name() const;
 
-  /// The variables of the caller win over those of .env.
+  /// Returns the value of a variable from Hearsay's environment, or else from .env.
   std::optional<std::string> variable(const std::string& name) const;
   const std::set<std::string>& unset() const { return unset_; }
 
-  /// The variables that were taken from the environment or from files. `variable` notes its own.
+  /// Returns the variables that were read from the environment or from env files, which may be secrets.
+  /// `variable` records its lookups automatically, and `note_outer` records others.
   std::vector<OuterVariable> outer() const { return {outer_.begin(), outer_.end()}; }
   void note_outer(OuterVariable variable) const { outer_.insert(std::move(variable)); }
 
-  /// Returns a path of the file as one from the current folder.
+  /// Converts a path in the Compose file to one that is valid from the working directory.
   std::filesystem::path path_of(const std::string& written) const;
   std::string read(const Yaml& path) const { return read_(path_of(path.text), path.where); }
 
@@ -52,18 +53,18 @@ class Project {
   std::size_t bytes_ = 0;
 };
 
-// Each of these throws InputError if the value has another form.
+// These two throw `InputError` if the value has another type.
 const std::string& text_of(const Yaml& value);
 bool is_true(const Yaml& value);
 
-/// Adds "PREFIX.KEY" to `ignored` for each key of a map that Hearsay does not read.
+/// Adds "PREFIX.KEY" to `ignored` for each key of `map` that is not in `read`.
 void note_unread(const Yaml& map, std::string_view prefix, std::initializer_list<std::string_view> read,
                  std::set<std::string>& ignored);
 
-/// A single value counts as a list of one, and a null as an empty one.
+/// Returns the items of a list. A scalar counts as a list of one item, and a null as an empty list.
 std::vector<Yaml> list_of(const Yaml& value);
 
-/// A list of names counts as a map of nulls.
+/// Returns the entries of a map. A list of names counts as a map whose values are null.
 std::vector<Yaml> entries_of(const Yaml& value);
 
 }  // namespace hearsay::scenario::compose

@@ -21,7 +21,8 @@ std::vector<std::string> arguments_in(const Yaml& value) {
   return words;
 }
 
-/// Compose reads a value without quotes as a number or a truth value, and writes that in its usual form.
+/// Returns the value of an entry of `environment`. Like Compose, this normalizes an unquoted number or
+/// boolean, so 0x10 becomes "16" and True becomes "true".
 std::string value_of_variable(const Yaml& entry) {
   static const Pattern truth("^(?:True|TRUE|False|FALSE)$");
   static const Pattern whole(R"(^[-+]?(?:0x[\da-fA-F_]{1,15}|0[0-7_]{0,18}|[1-9][\d_]{0,17})$)");
@@ -35,7 +36,8 @@ std::string value_of_variable(const Yaml& entry) {
   return std::to_string(std::stoll(text, nullptr, 0));
 }
 
-/// A name alone takes the caller's value. It has none if the caller has none.
+/// The `environment` of a service. A name without a value takes it from Hearsay's environment or from .env,
+/// and stays unset if neither has it.
 using OwnVariables = std::map<std::string, std::optional<std::string>>;
 OwnVariables own_variables_of(const Yaml& service, const Project& project) {
   OwnVariables all;
@@ -48,8 +50,8 @@ OwnVariables own_variables_of(const Yaml& service, const Project& project) {
   return all;
 }
 
-/// Later files win over earlier ones. A line may use the variables of the caller, of the service, and of
-/// earlier lines, in this order.
+/// Returns the variables from the service's `env_file` entries. Later files override earlier ones. A $NAME in
+/// a line is looked up in Hearsay's environment and .env, then in `own`, and then in earlier lines.
 Variables variables_in_files_of(const Yaml& service, const OwnVariables& own, const Project& project) {
   Variables all;
   const Lookup lookup = [&](const std::string& name) {
@@ -73,7 +75,8 @@ Variables variables_in_files_of(const Yaml& service, const OwnVariables& own, co
   return all;
 }
 
-/// `environment` wins over the files. A name without a value also takes the variable of the image away.
+/// Sets `env` and `unset` in `container`. `environment` overrides `env_file`. A name without a value also
+/// removes the image's variable of that name.
 void add_environment(const Yaml& service, const Project& project, Table& container) {
   const OwnVariables own = own_variables_of(service, project);
   Table set;
@@ -101,7 +104,7 @@ std::string restart_policy_of(const Yaml& service) {
                                                     : "always";
 }
 
-/// Lists the parts of the keys that Hearsay reads only in part.
+/// Adds the unsupported subkeys of partly supported keys, such as `deploy`, to `ignored`.
 void note_unread_parts(const Yaml& service, std::set<std::string>& ignored) {
   note_unread(service["deploy"], "deploy", {"replicas", "restart_policy"}, ignored);
   const Yaml& policy = service["deploy"]["restart_policy"];
@@ -160,7 +163,7 @@ void check_keys_of(const Yaml& service, std::set<std::string>& ignored) {
   note_unread_parts(service, ignored);
 }
 
-/// A file with an image lies beside the compose file, as any other file that it names.
+/// If `image` names an archive file, its path is relative to the Compose file, like all other paths.
 std::string image_of(const Yaml& service, const Project& project) {
   if (!service["image"]) return lower_case(project.name() + '-' + service.key);
   const std::string& name = text_of(service["image"]);

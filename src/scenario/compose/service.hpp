@@ -1,6 +1,7 @@
 #pragma once
 
-// Turns what one service of a compose file says about itself into the keys of a group.
+// Translates the keys of a Compose service that do not involve other services into the keys of a
+// [[nodes.group]].
 
 #include <set>
 #include <string>
@@ -10,26 +11,29 @@
 
 namespace hearsay::scenario::compose {
 
-/// Refuses keys that would change the verdict, and adds those that do not matter to `ignored`. Throws
-/// InputError.
+/// Throws `InputError` for an unsupported key that could change the verdict. Adds the harmless unsupported
+/// keys to `ignored`.
 void check_keys_of(const Yaml& service, std::set<std::string>& ignored);
 
-/// Returns the name of its image. Without "image", that is the name which Compose gives to its build.
+/// Returns the image name of `service`. Without `image`, this is the name that Compose gives to the built
+/// image.
 std::string image_of(const Yaml& service, const Project& project);
 
-/// Returns the keys of its group, and those of its container that need no other service.
+/// These return the keys of [[nodes.group]] and of [nodes.container] that depend on no other service.
 Table group_of_service(const Yaml& service, const Project& project);
 Table container_of_service(const Yaml& service, const Project& project);
 
-/// Returns the invariant for a test of health: "CMD" and its words, or "CMD-SHELL" and a script. Any other
-/// test gives false. Only the image knows its shell, so the word "CMD-SHELL" stays in the command.
+/// Translates a healthcheck `test` into an invariant. `test` is "CMD" with arguments, or "CMD-SHELL" with a
+/// script. Any other test gives the value `false`. The shell is not known until the image is loaded, so
+/// "CMD-SHELL" stays in the command for `set_shell_of_health` to replace.
 Node invariant_of_health(const std::vector<std::string>& test, const Location& where);
 
-/// Puts the SHELL of an image, which may be empty, in the place of that word in the healthcheck of a group.
+/// Replaces "CMD-SHELL" in the healthcheck of `group` with `shell`, the image's SHELL. An empty `shell` means
+/// /bin/sh -c.
 void set_shell_of_health(Table& group, const std::vector<std::string>& shell);
 
-/// Escapes a text for single quotes. It adds no backslash, so the command also runs in an image that has no
-/// shell. Two quotes after each brace keep it from beginning a placeholder.
+/// Escapes `text` for use inside single quotes. It adds no backslashes, so the command also runs in an image
+/// without a shell. It inserts '' after each opening brace, so that the brace cannot begin a placeholder.
 std::string for_single_quotes(const std::string& text);
 
 }  // namespace hearsay::scenario::compose

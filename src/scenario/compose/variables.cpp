@@ -23,8 +23,7 @@ std::string_view variable_at(std::string_view text) {
              : "";
 }
 
-/// Returns the length of the text that begins with a brace, with the brace that closes it. It is 0 if there
-/// is none.
+/// Returns the length of the balanced {…} at the start of `text`, or 0 if it is not closed.
 std::size_t length_of_braces(std::string_view text) {
   constexpr int kMaxOpen = 32;
   int open = 0;
@@ -35,7 +34,7 @@ std::size_t length_of_braces(std::string_view text) {
   return 0;
 }
 
-/// `inside` is the text between the braces.
+/// Expands one ${…}. `inside` is the text between the braces.
 std::string value_of_braces(std::string_view inside, const Lookup& lookup, const Location& where,
                             std::set<std::string>& unset) {
   const std::string name(variable_at(inside));
@@ -60,7 +59,7 @@ std::string value_of_braces(std::string_view inside, const Lookup& lookup, const
   return other();
 }
 
-/// Takes a value in quotes from the beginning of the text. It may span lines.
+/// Removes a quoted value from the start of `text`, and returns it unescaped. The value may span lines.
 std::string take_quoted(std::string_view& text, const Location& where) {
   constexpr std::string_view kEscaped = "nrt\\$";
   constexpr std::array<std::string_view, 5> kMeant = {"\n", "\r", "\t", "\\", "$$"};

@@ -16,7 +16,8 @@
 namespace hearsay::scenario::compose {
 namespace {
 
-/// libfyaml may take an invalid byte for the end of the text, without an error.
+/// Throws `InputError` unless `text` is UTF-8. libfyaml may silently treat an invalid byte as the end of the
+/// text.
 void check_encoding(std::string_view text, const std::string& file) {
   for (unsigned line = 1, column = 1; !text.empty();) {
     const std::optional<Character> next = first_character(text);
@@ -80,7 +81,8 @@ class YamlParser {
     return text == nullptr ? "" : std::string(text, size);
   }
 
-  /// Adds a value to the size of the document.
+  /// Counts `value` and its children against the size limits, which guard against exponential expansion of
+  /// aliases.
   void count(const Yaml& value, int depth, const Location& where) {
     constexpr std::size_t kMaxValues = 200'000;
     constexpr std::size_t kMaxBytes = 16 << 20;
@@ -128,7 +130,8 @@ class YamlParser {
     return found->second;
   }
 
-  /// The map's own keys win over merged ones, and earlier merged maps win over later ones.
+  /// Parses the entries of a map. Its own keys override those merged with "<<", and earlier merged maps
+  /// override later ones.
   std::vector<Yaml> entries(int depth) {
     std::vector<Yaml> own;
     std::vector<Yaml> merged;

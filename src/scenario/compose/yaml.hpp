@@ -1,6 +1,6 @@
 #pragma once
 
-// The only code that uses libfyaml.
+// Parses YAML. This is the only code that uses libfyaml.
 
 #include <cstdint>
 #include <string>
@@ -11,25 +11,25 @@
 
 namespace hearsay::scenario::compose {
 
-/// A value of YAML, after aliases and "<<" have been expanded.
+/// A YAML value, with aliases and "<<" merge keys expanded.
 struct Yaml {
   enum class Type : std::uint8_t { null, scalar, list, map };
 
   Type is = Type::null;
   Location where = {};
-  std::string key = {};          ///< An entry of a map has one.
-  std::string text = {};         ///< A scalar has one.
-  std::vector<Yaml> items = {};  ///< They are in the order of the file.
-  bool is_plain = false;         ///< A scalar has no quotes, no tag and no variable.
+  std::string key = {};          ///< The key, if this value is an entry of a map.
+  std::string text = {};         ///< The text of a scalar.
+  std::vector<Yaml> items = {};  ///< The children of a list or a map, in file order.
+  bool is_plain = false;         ///< Whether a scalar was written without quotes, tags or variables.
 
-  /// Returns a null if this is no map, or lacks the key.
+  /// Returns the entry `name` of a map. Returns a null value if the key is missing, or if this is not a map.
   const Yaml& operator[](std::string_view name) const;
 
   explicit operator bool() const { return is != Type::null; }
 };
 
-/// Reads the only document of the text. Throws InputError, also if it expands to more than 200,000 values or
-/// 16 MiB, or is nested more than 64 deep.
+/// Parses `text`, which must have a single document. Throws `InputError` if it is invalid, expands to more
+/// than 200,000 values or 16 MiB, or nests more than 64 levels deep.
 Yaml parse_yaml(const std::string& text, const std::string& file);
 
 }  // namespace hearsay::scenario::compose

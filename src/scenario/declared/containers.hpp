@@ -1,6 +1,6 @@
 #pragma once
 
-// The keys that say how a node runs in its image.
+// Declares the keys of [nodes.container], and of its tables `build` and `mounts`.
 
 #include <cstdint>
 #include <string>

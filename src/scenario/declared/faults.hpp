@@ -1,6 +1,6 @@
 #pragma once
 
-// The keys that faults share.
+// Declares the keys that all kinds of [[fault]] share, and those of `when` and `ramp`.
 
 #include <cstdint>
 #include <string>
@@ -11,7 +11,7 @@
 
 namespace hearsay::scenario {
 
-/// The kinds of fault declare the other keys.
+/// The common keys of [[fault]]. Each fault kind declares its other keys as a `Parameter`.
 struct FaultKeys : KeysOfTable {
   FaultKeys() : KeysOfTable("fault", true) {}
 

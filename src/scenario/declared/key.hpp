@@ -1,8 +1,8 @@
 #pragma once
 
-// Each key of a scenario is declared once, in this folder, or as a parameter of a fault, a protocol or a
-// check. The readers accept only declared keys. `list keys`, the reference and the JSON schema show the same
-// declarations.
+// The types for declaring scenario keys. Each key is declared once: in this directory, or as a `Parameter` of
+// a fault kind, a protocol or a check. The readers accept only declared keys. `hearsay list keys`, the
+// reference manual and the JSON schema are generated from the same declarations.
 
 #include <algorithm>
 #include <functional>
@@ -18,48 +18,50 @@
 
 namespace hearsay::scenario {
 
-/// What the values of some keys depend on. Both must outlive the types that are made from them.
+/// The context that determines the allowed values of some keys, such as the node count for a selector. Both
+/// objects must outlive any `ValueType` that is built from them.
 struct KeyContext {
   const ClusterNames* members = nullptr;
   const Registry* known = nullptr;
 };
 
-/// What a declaration says besides the name and the type.
+/// The documentation and attributes of a key, other than its name and type.
 struct KeyDocumentation {
   std::string meaning = {};
-  std::string fallback = {};  ///< It names the default. It is empty if the key is required.
+  std::string fallback = {};  ///< A description of the default. Empty if the key is required.
 
-  /// Only these kinds of request have the key. If this is empty, all have it.
+  /// The kinds of request that accept the key, such as "read". Empty means all.
   std::vector<std::string_view> only_in = {};
 
-  std::string_view holds = {};    ///< The value has the keys of this table.
-  std::string_view variant = {};  ///< The value is a request of this kind.
-  bool is_by_name = false;        ///< The value is a table of such requests.
-  bool is_of_servers = false;     ///< A table [nodes] with this key describes a server.
-  bool may_differ = false;        ///< A [[nodes.group]] may have this key of [nodes].
+  std::string_view holds = {};  ///< If the value is a table, the `KeysOfTable::path` that declares its keys.
+  std::string_view variant = {};  ///< If the value is a request, its kind.
+  bool is_by_name = false;        ///< Whether the value is a table of named requests.
+  bool is_of_servers = false;     ///< Whether this key in [nodes] marks the program as a server.
+  bool may_differ = false;        ///< Whether a [[nodes.group]] may override this key of [nodes].
 };
 
 struct DeclaredKey {
   std::string_view name;
   KeyDocumentation about;
   std::function<AllowedValues(const KeyContext&)> allowed;
-  std::optional<KeyRole> role = {};  ///< Only the keys of a KeysWithRoles have one.
+  std::optional<KeyRole> role = {};  ///< Set only for the keys of a `KeysWithRoles`.
 
   bool is_in(std::string_view variant) const {
     return about.only_in.empty() || std::ranges::contains(about.only_in, variant);
   }
 };
 
+/// A declared key with the type that parses its value.
 template <typename T>
 struct TypedKey : DeclaredKey {
   std::function<ValueType<T>(const KeyContext&)> type;
 };
 
-/// The keys of one table. A subclass declares each as a member.
+/// The declared keys of one TOML table. A subclass declares each key as a member that `add` initializes.
 class KeysOfTable {
  public:
-  std::string_view path;  ///< It is "cluster" or "network.group", and empty for the top of a file.
-  bool repeats;           ///< It is an array of tables, such as [[fault]].
+  std::string_view path;  ///< The table's name, such as "network.group". Empty for the top level.
+  bool repeats;           ///< Whether this is an array of tables, such as [[fault]].
   std::vector<DeclaredKey> all = {};
 
   /// Returns null if the table has no such key.
@@ -72,7 +74,7 @@ class KeysOfTable {
   explicit KeysOfTable(std::string_view its_path, bool is_array = false)
       : path(its_path), repeats(is_array) {}
 
-  /// Declares a key whose type depends on the context.
+  /// Declares a key whose type depends on the `KeyContext`.
   template <typename T>
   TypedKey<T> add(std::string_view name, ValueType<T> (*type)(const KeyContext&), KeyDocumentation about) {
     return typed<T>(name, type, std::move(about));
@@ -83,18 +85,19 @@ class KeysOfTable {
     return typed<T>(name, [type](const KeyContext&) { return type; }, std::move(about));
   }
 
-  /// Declares a key whose value is a table or a list with a reader of its own.
+  /// Declares a key without a `ValueType`, whose value is parsed by separate code. `takes` describes the
+  /// allowed values.
   DeclaredKey add(std::string_view name, const char* takes, KeyDocumentation about) {
     return all.emplace_back(
         DeclaredKey{name, std::move(about), [takes](const KeyContext&) { return AllowedValues{takes}; }});
   }
 
-  /// Declares a key that is another table of the file.
+  /// Declares a key whose value is a nested table. `table` is that table's `path`.
   DeclaredKey add_table(std::string_view name, std::string_view table) {
     return add(name, "", {.holds = table});
   }
 
-  /// The defaults come from a scenario that nothing has changed.
+  /// Returns a default-constructed `Scenario`, from which the documented defaults are taken.
   static const Scenario& plain() {
     static const Scenario scenario;
     return scenario;
@@ -112,8 +115,8 @@ class KeysOfTable {
   }
 };
 
-/// The keys of a table whose keys differ in their roles, so each must name its own. The keys of any other
-/// table have the role of the key that holds it.
+/// A table in which each key declares its own `KeyRole`. In any other table, the keys inherit the role of the
+/// key that contains the table.
 class KeysWithRoles : public KeysOfTable {
  protected:
   using KeysOfTable::KeysOfTable;
@@ -129,10 +132,11 @@ class KeysWithRoles : public KeysOfTable {
     return add(name, role, "", {.holds = table});
   }
 
-  /// Declares a key that is another KeysWithRoles.
+  /// Declares a nested table that is itself a `KeysWithRoles`, and so needs no role.
   DeclaredKey add_section(std::string_view name) { return KeysOfTable::add_table(name, name); }
 };
 
+/// Returns the only instance of a subclass of `KeysOfTable`.
 template <typename Keys>
 const Keys& declared() {
   static const Keys keys;

@@ -16,8 +16,8 @@
 namespace hearsay::scenario {
 namespace {
 
-/// Several kinds of fault may have one key. It then takes the words of all, and those that agree share a
-/// meaning.
+/// Adds `key`, as declared by `of`, to `keys`. Several fault kinds may declare the same key. Its entry then
+/// allows the choices of all of them, and kinds with the same meaning and default share one `KeyMeaning`.
 void add_to_list(const DeclaredKey& key, std::string_view of, const KeyContext& context,
                  std::vector<ListedKey>& keys) {
   const AllowedValues allowed = key.allowed(context);

@@ -1,7 +1,7 @@
 #pragma once
 
-// All declared keys, with the parameters of faults, protocols and checks among them, for help and for
-// editors.
+// Lists all declared keys, including the parameters of faults, protocols and checks, for the help and the
+// JSON schema.
 
 #include <string>
 #include <string_view>
@@ -11,17 +11,17 @@
 
 namespace hearsay::scenario {
 
-/// What a key means for some faults, protocols or requests.
+/// The meaning and default of a key for particular fault kinds, protocols or requests.
 struct KeyMeaning {
-  std::string of;  ///< It is "kill, stop". It is empty if the key means the same for all.
+  std::string of;  ///< What this meaning applies to, such as "kill, stop". Empty if it applies to all.
   std::string text;
-  std::string fallback;  ///< It is empty if the key is required.
+  std::string fallback;  ///< The default. Empty if the key is required.
 };
 
 struct ListedKey {
   DeclaredKey key;
   AllowedValues allowed;
-  std::vector<KeyMeaning> meanings;  ///< A table of the file has none.
+  std::vector<KeyMeaning> meanings;  ///< Empty if the key only holds a nested table.
 };
 
 struct ListedTable {
@@ -30,7 +30,7 @@ struct ListedTable {
   std::vector<ListedKey> keys;
 };
 
-/// The top of a file comes first.
+/// Returns all tables with their keys, starting with the top level of a file.
 std::vector<ListedTable> listed_tables(const Registry& known);
 
 }  // namespace hearsay::scenario

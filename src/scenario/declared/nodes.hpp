@@ -1,6 +1,6 @@
 #pragma once
 
-// The keys that describe a program.
+// Declares the keys of [nodes] and [[nodes.group]], which describe the program under test.
 
 #include <fmt/format.h>
 
@@ -18,7 +18,7 @@
 
 namespace hearsay::scenario {
 
-/// The checks declare the other keys.
+/// The keys of [nodes]. Checks declare further ones in `Registry::keys_of_checks`.
 struct NodesKeys : KeysWithRoles {
   NodesKeys() : KeysWithRoles("nodes") {}
 
@@ -380,7 +380,8 @@ struct NodesKeys : KeysWithRoles {
   DeclaredKey group = add_table("group", KeyRole::start, "nodes.group");
 };
 
-/// A group also has the keys of [nodes] that may differ.
+/// The keys that only [[nodes.group]] has. A group also accepts each key of [nodes] that has `may_differ`
+/// set.
 struct NodeGroupKeys : KeysOfTable {
   NodeGroupKeys() : KeysOfTable("nodes.group", true) {}
 

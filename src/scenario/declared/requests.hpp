@@ -1,6 +1,6 @@
 #pragma once
 
-// The keys of a request, such as `write` or an action.
+// Declares the keys of a request to a server, such as `write` or an action.
 
 #include <fmt/format.h>
 
@@ -45,7 +45,8 @@ inline ValueType<std::string> jq_filter() {
   return type;
 }
 
-/// The kind of a request is its key in [nodes], or "effect".
+/// The keys of all requests. `only_in` restricts a key to some kinds of request. A request's kind is its key
+/// in [nodes], or "effect" for the `effect` of an action.
 struct RequestKeys : KeysOfTable {
   RequestKeys() : KeysOfTable("request") {}
 

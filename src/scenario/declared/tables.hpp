@@ -1,6 +1,6 @@
 #pragma once
 
-// The keys at the top of a scenario, and those of its small tables.
+// Declares the top-level keys of a scenario, and those of the smaller tables, such as [cluster] and [run].
 
 #include <fmt/format.h>
 
@@ -238,7 +238,7 @@ struct ClientsKeys : KeysOfTable {
                                               "none; check derives one from its baseline"});
 };
 
-/// The protocols declare the other keys.
+/// The common keys of [gossip]. Each protocol declares its other keys as a `Parameter`.
 struct GossipKeys : KeysOfTable {
   GossipKeys() : KeysOfTable("gossip") {}
 
