@@ -1,3 +1,5 @@
+// The fault `action`: runs an operator's command, such as the removal of a member, on nodes that are up.
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -37,7 +39,8 @@ class Action final : public MomentaryFault {
   std::optional<NodeSelection> targets_;
 };
 
-/// `must_be_in_time`: only those that fail a run if they are late, or that have their own "calm".
+/// Returns the names of the server's actions, except `remove`. With `must_be_in_time`, returns only the
+/// actions that fail a run if they exceed their time bound, or that set the key `calm`.
 std::vector<std::string_view> plain_actions(const GeneratorContext& generator_context,
                                             bool must_be_in_time = false) {
   std::vector<std::string_view> names;
@@ -49,11 +52,12 @@ std::vector<std::string_view> plain_actions(const GeneratorContext& generator_co
   return names;
 }
 
-/// An action with a role is told to a node with that role, unless `is_role_optional`.
+/// Returns the TOML keys of a fault that runs the action `name`. If the action declares a role, the fault
+/// selects a node with that role, unless `is_role_optional`.
 std::string keys_of_action(const std::string& name, const RandomSource& random,
                            const GeneratorContext& context, bool is_role_optional) {
   const scenario::RequestSpec& action = context.program.server.value().actions.at(name);
-  GeneratorContext able = context;  // about a node that has the action
+  GeneratorContext able = context;  // A copy whose focus node is one that has the action.
   for (const NodeId node : context.order(random))
     if (!scenario::server_of(context.program, able.focus).actions.contains(name)) able.focus = node;
   std::string keys =
@@ -69,7 +73,8 @@ std::string drawn_timed_action(const RandomSource& random, const GeneratorContex
   return keys_of_action(std::string(names[random.number("do", 0, names.size() - 1)]), random, context, false);
 }
 
-/// Each run leaves out a random half of the actions, so that one with a plain bug does not end them all.
+/// Draws the keys of a random action. Each run leaves out a random half of the actions, so that one action
+/// with an obvious bug does not end every run and hide the other bugs.
 std::string drawn_action(const RandomSource& random, const GeneratorContext& context) {
   if (!context.action.empty()) return keys_of_action(std::string(context.action), random, context, false);
   std::vector<std::string_view> names = plain_actions(context);
@@ -107,6 +112,7 @@ std::vector<FaultGenerator> generators_of_action() {
            .has_length = false}};
 }
 
+/// Checks that the server has the action, and that the rule has a `target` exactly if the action takes one.
 std::vector<scenario::ParameterConflict> misfits_of_action(const scenario::Fault& rule,
                                                            const scenario::Scenario& scenario) {
   const auto& actions = scenario.programs.server.value().actions;

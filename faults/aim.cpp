@@ -14,7 +14,7 @@ bool aims_at_opener(const scenario::Fault& rule) {
   return rule.opened_by.kind != scenario::Selector::Kind::all;
 }
 
-/// Reports the problems of one fault.
+/// Adds validation errors about one fault to `problems`.
 struct Refusals {
   const scenario::Fault& fault;
   std::vector<InputProblem>& problems;
@@ -23,7 +23,7 @@ struct Refusals {
     problems.push_back({fault.where, fmt::format("fault {} {}", quote(fault.name), why)});
   }
 
-  /// Does nothing if the key is not written.
+  /// Reports an error about `key`. Does nothing if the scenario file does not set that key.
   void key(std::string_view key, std::string_view why) const {
     if (const scenario::Member* member = fault.written.find(key))
       problems.push_back(
@@ -45,6 +45,7 @@ void check_protocol(const Refusals& refuse) {
     refuse.key("protocol", "must be \"http\": only HTTP has responses to drop");
 }
 
+/// Rejects the faults and keys that cannot work if all nodes run in a single process.
 void check_one_process(const Refusals& refuse) {
   const scenario::Fault& fault = refuse.fault;
   constexpr std::string_view kUnknown =

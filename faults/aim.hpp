@@ -1,6 +1,7 @@
 #pragma once
 
-// Which traffic of servers a fault on messages hits: that follows from its kind, `protocol` and `port`.
+// Decides which traffic of servers a message fault may hit. That follows from the fault's kind, and from its
+// keys `protocol` and `port`.
 
 #include <cstdint>
 #include <vector>
@@ -15,16 +16,18 @@ class TrafficFilter {
  public:
   explicit TrafficFilter(const scenario::Fault& rule);
 
-  /// For batches of servers, and of a model if the aim is narrow. Its initiator counts as a client on TCP.
+  /// Whether the fault applies to the batch. Call this for the traffic of servers, and for the traffic of
+  /// built-in nodes if `is_narrow`. The initiator's messages count as TCP traffic.
   bool takes(const MessageBatch& batch) const;
 
-  /// Whether `protocol`, `port` or `opened_by` spare some traffic.
+  /// Whether the keys `protocol`, `port` or `opened_by` exclude some traffic from the fault.
   bool is_narrow() const { return is_narrow_; }
 
-  /// Whether it takes HTTP requests as a whole, and so spares the packets of their connections.
+  /// Whether the fault acts on whole HTTP requests, and not on the packets of their connections.
   bool takes_requests() const { return requests_; }
 
-  /// Whether it decides on each fragment of a datagram. A fault with a limit counts whole datagrams.
+  /// Whether the fault decides separately for each IP fragment of a datagram. A fault with a `limit` does
+  /// not, because its limit counts whole datagrams.
   bool takes_fragments() const { return fragments_; }
 
  private:
@@ -33,12 +36,14 @@ class TrafficFilter {
   bool packets_ = false;
   bool http_packets_ = false;
   bool requests_ = false;
+  /// Whether the fault ignores TCP packets that have no payload.
   bool needs_bytes_ = false;
   bool is_narrow_;
   std::uint16_t port_;
 };
 
-/// Adds the faults that cannot apply to servers, or to one process, and those that need servers.
+/// Validates the keys that select traffic. Adds a problem for each fault that cannot apply to servers or to
+/// `one_process`, and for each key that needs servers in a scenario without them.
 void check_aims(const scenario::Scenario& scenario, std::vector<InputProblem>& problems);
 
 }  // namespace hearsay::faults

@@ -17,24 +17,25 @@
 namespace hearsay::faults {
 namespace {
 
-/// A Markov chain with a good and a bad state. Before each message, it moves from good to bad with chance p,
-/// and back with chance r.
+/// A Markov chain with a good and a bad state. Before each message, the chain moves from good to bad with
+/// probability `p`, and from bad to good with probability `r`. Each state has its own loss rate.
 struct Model {
   double p;
   double r;
   double bad_loss;
   double good_loss;
 
-  /// The share of messages that find the chain bad.
+  /// The long-run fraction of messages that are sent in the bad state.
   double bad() const { return p + r == 0 ? 0 : p / (p + r); }
   double loss() const { return bad() * bad_loss + (1 - bad()) * good_loss; }
 };
 
-/// The model that drops every message in the bad state, and none in the good state. The length of a burst of
-/// drops is geometric, with mean `length`.
+/// Returns the model that drops every message in the bad state and none in the good state, and has the mean
+/// loss rate `loss`. The length of a burst is geometrically distributed, with mean `length`.
 Model of_runs(double loss, double length) {
   if (loss >= 1) return {1, 0, 1, 0};
-  const double r = 1 / std::max(length, loss / (1 - loss));  // A ramp to 100% needs longer bursts on its way.
+  // A ramp towards 100% passes loss rates that need bursts longer than `length`: see `min_length`.
+  const double r = 1 / std::max(length, loss / (1 - loss));
   return {std::min(1.0, r * loss / (1 - loss)), r, 1, 0};
 }
 
@@ -78,9 +79,9 @@ class Burst final : public MessageFault {
   }
 
  private:
-  /// One word, since there may be millions of links.
+  /// The state of one Markov chain. It is packed into 8 bytes, since there may be millions of links.
   struct Chain {
-    std::uint64_t messages : 63 = 0;  // so far
+    std::uint64_t messages : 63 = 0;  // The number of messages so far.
     bool bad : 1 = false;
   };
 
@@ -89,8 +90,10 @@ class Burst final : public MessageFault {
     return {p_.at(at), r_.at(at), bad_loss_.at(at), good_loss_.at(at)};
   }
 
-  /// Whether the next message of this scope is dropped. One random word moves the chain. A low word makes it
-  /// bad from either state. So a chain with a greater loss is mostly bad wherever one with a smaller loss is.
+  /// Advances the chain of `scope`, and returns whether its next message is dropped.
+  ///
+  /// One random word decides the transition, and a low word leads to the bad state from either state. So with
+  /// the same seed, a higher loss rate mostly drops the same messages as a lower one, and more.
   bool loses(std::uint64_t scope, Tick at) {
     const Model model = ramped_ ? model_at(at) : model_;
     Chain& chain = chains_[scope];
@@ -104,7 +107,7 @@ class Burst final : public MessageFault {
 
   RandomKey key_;
   StateScope scope_;
-  double length_;  // 0: the model is written as p and r
+  double length_;  // The mean burst length, or 0 if the rule gives `p` and `r` instead.
   RampedShare loss_;
   RampedShare p_;
   RampedShare r_;
@@ -142,7 +145,7 @@ Misfits check_burst(const scenario::Fault& rule) {
   if (!runs) return {};
   const double loss =
       rule.ramps("probability") ? std::max(rule.ramp->from, rule.ramp->to) : rule.get<double>("probability");
-  constexpr double kRounding = 1e-5;  // The error names the bound with six digits.
+  constexpr double kRounding = 1e-5;  // Tolerance, since the error message rounds the bound to six digits.
   if (rule.get<double>("burst_length") >= min_length(loss) * (1 - kRounding)) return {};
   return {
       {"burst_length",

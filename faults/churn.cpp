@@ -1,3 +1,5 @@
+// The fault `churn`: kills random nodes at random times, and restarts each after a downtime.
+
 #include <algorithm>
 #include <optional>
 #include <vector>
@@ -13,8 +15,8 @@
 namespace hearsay::faults {
 namespace {
 
-/// When nodes leave: a Poisson process that pauses while the window is closed. The gaps are exponential. The
-/// draw of gap n is keyed by (fault, n).
+/// The times at which nodes leave: a Poisson process that pauses while the fault's window is closed. The gaps
+/// between departures are exponentially distributed. Gap n is drawn with the random key (fault, n).
 class Departures {
  public:
   Departures(const Context& context, Window window)
@@ -25,7 +27,7 @@ class Departures {
     draw();
   }
 
-  /// When the next departure comes; kNever: none does.
+  /// The time of the next departure, or `kNever` if there is none.
   Tick next() const { return next_; }
 
   void pass() {
@@ -33,14 +35,15 @@ class Departures {
     draw();
   }
 
-  /// Four random words for the next departure. `purpose` 0 is already in use.
+  /// Returns four random words for the next departure. `purpose` must not be 0, which draws the gap.
   RandomBlock words(std::uint32_t purpose) const {
     return key_.block(static_cast<std::uint32_t>(number_), static_cast<std::uint32_t>(number_ >> 32), purpose,
                       0);
   }
 
  private:
-  static constexpr Duration kUnit = kMinute;  // the mean of `gap_`; large, to keep rounding errors small
+  // The mean of `gap_`, whose samples are then scaled to `mean_`. A large value keeps rounding errors small.
+  static constexpr Duration kUnit = kMinute;
 
   void draw() {
     open_for_ += static_cast<double>(gap_.of(words(0)[0])) / static_cast<double>(kUnit) * mean_;
@@ -50,10 +53,10 @@ class Departures {
 
   Window window_;
   RandomKey key_;
-  double mean_;  // of the gaps, in microseconds
+  double mean_;  // The mean gap between departures, in microseconds.
   RandomDuration gap_;
   std::uint64_t number_ = 0;
-  double open_for_ = 0;  // the window's total open time at the next departure
+  double open_for_ = 0;  // How long the window will have been open in total at the next departure.
   Tick next_ = kNever;
 };
 
@@ -103,7 +106,8 @@ class Churn final : public NodeFault {
     candidates_ = nodes_.nodes(*opening);
   }
 
-  /// Chooses one of the candidates that are up, all equally likely. First tries candidates at random.
+  /// Chooses uniformly among the candidates that are up. Returns nothing if all are down. Tries rejection
+  /// sampling first, which avoids a scan of a large cluster.
   std::optional<NodeId> choose(const NodeControl& control) const {
     for (std::uint32_t attempt = 0; attempt < kTries; ++attempt) {
       const NodeId node = any_of(candidates_, attempt);
@@ -129,8 +133,8 @@ class Churn final : public NodeFault {
   RampedDuration restart_after_;
   bool wipe_;
   NodeLimit limit_;
-  std::optional<std::uint64_t> opening_;  // the opening that `candidates_` belongs to
-  std::vector<NodeId> candidates_;        // the nodes that may leave
+  std::optional<std::uint64_t> opening_;  // The opening of the window for which `candidates_` was selected.
+  std::vector<NodeId> candidates_;        // The nodes that may leave.
   Restarts restarts_;
 };
 

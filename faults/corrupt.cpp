@@ -3,7 +3,8 @@
 namespace hearsay::faults {
 namespace {
 
-/// Marks messages as corrupted. What arrives is then not a version, and the receiver rejects it.
+/// Marks messages as corrupted. A built-in node rejects a corrupted message, while a server receives the
+/// damaged bytes.
 class Corrupt final : public ChanceFault {
  public:
   using ChanceFault::ChanceFault;

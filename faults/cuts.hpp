@@ -1,6 +1,7 @@
 #pragma once
 
-// Which nodes cannot reach each other. A node that declares such a peer dead makes no mistake.
+// Finds the pairs of nodes that faults have cut off from each other. A node that declares an unreachable peer
+// dead is correct, so that does not count as a membership error.
 
 #include <algorithm>
 #include <cstdint>
@@ -22,13 +23,14 @@ class Cuts {
     replace(scenario.faults, scenario);
   }
 
-  /// The layer now has these faults of the scenario.
+  /// Call this when the fault layer has replaced all its faults by `rules`.
   void replace(const std::vector<scenario::Fault>& rules, const scenario::Scenario& scenario) {
     drops_.clear();
     for (const scenario::Fault& fault : rules) add(fault, scenario);
   }
 
-  /// The layer has opened this fault, too.
+  /// Call this when the fault layer has opened a further fault. Only a `drop` of 100% of the messages is
+  /// recorded here, since the layer itself reports partitions.
   void add(const scenario::Fault& fault, const scenario::Scenario& scenario) {
     const bool drops_all = fault.drops_uniformly() && fault.is("what", "request") &&
                            fault.has("probability") && fault.get<double>("probability") == 1;
@@ -37,7 +39,7 @@ class Cuts {
     drops_.push_back({Window(fault.window), {fault.from, context, "from"}, {fault.to, context, "to"}});
   }
 
-  /// Whether a partition, or a drop of all messages, cuts one direction between two nodes.
+  /// Whether a partition, or a drop of all messages, cuts at least one direction between two nodes.
   bool separate(NodeId one, NodeId other, Tick now) { return cut(one, other, now) || cut(other, one, now); }
 
  private:

@@ -1,4 +1,4 @@
-// The fault "delay": it holds each message back for a constant or a random time.
+// The fault `delay`: delays each message by a constant or a random time.
 
 #include <fmt/format.h>
 
@@ -52,9 +52,11 @@ class RampedDelay final : public MessageFault {
 
 double correlation(const Context& context) { return RampedShare(context.rule, "correlation").max(); }
 
-/// A random word gives each message its delay. With the chance `correlation`, a message takes the word of the
-/// message before it on its link, instead of its own. So messages that are k apart have the k-th power of
-/// this correlation, for any distribution, and the distribution itself does not change.
+/// A random delay that is correlated with the previous delay on the same link.
+///
+/// Each delay is computed from a random word. With probability `correlation`, a message reuses the word of
+/// the previous message on its link. So the delays of messages that are k apart have the correlation
+/// `correlation`^k, for any distribution, and the distribution itself does not change.
 class CorrelatedDelay final : public MessageFault {
  public:
   explicit CorrelatedDelay(const Context& context)
@@ -87,7 +89,8 @@ class CorrelatedDelay final : public MessageFault {
   Chance repeat_;
   RandomDuration delay_;
   StateScope links_{"link"};
-  std::vector<std::uint32_t> repeats_;  // a word for each message of the batch
+  // For each message of the batch, the random word that decides whether it reuses the previous delay.
+  std::vector<std::uint32_t> repeats_;
   StateByScope<std::uint32_t> last_words_;
 };
 

@@ -1,3 +1,5 @@
+// The fault `dns`: makes the name lookups of servers fail, or return late or stale results.
+
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -45,7 +47,7 @@ std::string names_of_focus(const GeneratorContext& generator_context) {
       fmt::join(scenario::own_names_of(generator_context.program, generator_context.focus), "\", \""));
 }
 
-/// Most resolvers wait five seconds for an answer.
+/// Draws the keys of a failing lookup. The delay of 4s is just below the usual resolver timeout of 5s.
 std::string drawn_failure(const RandomSource& random) {
   return random.one_of("how",
                        {"how = \"missing\"", "how = \"missing\"\ndelay = \"4s\"", "how = \"timeout\""});

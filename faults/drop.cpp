@@ -1,4 +1,4 @@
-// The fault "drop": it drops each message with some probability.
+// The fault `drop`: drops each message with some probability.
 
 #include <cstdint>
 #include <optional>
@@ -12,7 +12,7 @@ namespace hearsay::faults {
 namespace {
 
 /// Drops messages, their responses, or both. If only the response is dropped, the message is delivered, but
-/// its sender never hears of that.
+/// its sender never finds out.
 class Drop final : public RandomFault {
  public:
   explicit Drop(const Context& context) : RandomFault(context), response_key_(context.key.with("response")) {

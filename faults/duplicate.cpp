@@ -1,3 +1,5 @@
+// The fault `duplicate`: sends extra copies of some messages.
+
 #include <cstdint>
 
 #include <fmt/format.h>

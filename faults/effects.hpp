@@ -1,6 +1,6 @@
 #pragma once
 
-// The effects of faults on messages, other than drops and delays.
+// Support for message faults that do more than drop or delay: they copy messages, or hold them back.
 
 #include <cstddef>
 #include <cstdint>
@@ -21,25 +21,27 @@ namespace hearsay::faults {
 /// Selects messages of a batch: it has a 1 for each selected message, and a 0 for each other one.
 using MessageMask = std::span<const std::uint8_t>;
 
-/// A version that has not settled.
+/// A version that has been published, but has not settled: its outcome may still change.
 struct OpenVersion {
   VersionIndex index;
   Version version;
 };
 
-/// Keeps the copies that faults make of messages, until the later faults have seen these copies. Also keeps
-/// the messages that faults hold, and the versions that have not settled, because some faults need them.
+/// State that all message faults share: the copies of messages that the later faults have yet to see, the
+/// messages that faults hold back, and the unsettled versions, from which the fault `stale` chooses.
 class Effects {
  public:
-  /// Sets the first rule that will see the copies made from now on.
+  /// Sets the position of the first rule that is applied to the copies made from now on.
   void set_next_rule(std::size_t rule) { next_rule_ = rule; }
 
-  /// Makes copy `k` (1..) of the selected messages of `of`. At least one must be selected. `fault` is the key
-  /// of the fault that wants the copy. The copy's number follows from this key, the number of `of` and k, so
-  /// other faults do not change it. The caller may still change the copy.
+  /// Makes copy number `k` (from 1) of the messages of `of` that `mask` selects, and returns it. The caller
+  /// may still change the copy. `mask` must select at least one message.
+  ///
+  /// `fault` is the random key of the calling fault. The copy's id is derived from that key, the id of `of`
+  /// and `k`, so adding or removing other faults does not change it.
   MessageBatch& copy(const MessageBatch& of, MessageMask mask, const RandomKey& fault, std::uint32_t k);
 
-  /// A batch of copies, and the first fault that is to see it.
+  /// A batch of copies, and the position of the first rule to apply to it.
   struct CopiedBatch {
     std::unique_ptr<MessageBatch> batch;
     std::size_t next_rule = 0;
@@ -48,24 +50,24 @@ class Effects {
   MessageBuffer& holds() { return buffer_; }
   const MessageBuffer& holds() const { return buffer_; }
 
-  /// A version entered under the next index, or settled.
+  /// Records that a version has entered the run. Call this in the order of the indices.
   void on_version_opened(VersionIndex version_index, Version version) {
     open_.push_back({version_index, version});
   }
   void on_version_settled(VersionIndex version_index);
 
-  /// From now on, `holds` says whether a node holds a version. By default, all nodes hold all versions.
+  /// Sets the function that says whether a node holds a version. By default, all nodes hold all versions.
   void set_holds_function(std::function<bool(VersionIndex, NodeId)> holds) {
     holds_version_ = std::move(holds);
   }
 
-  /// Returns the unsettled versions that the node holds and that entered before `version_index`, oldest
-  /// first. The initiator holds all versions. Valid until the next call.
+  /// Returns the unsettled versions that `node` holds and that entered before `version_index`, oldest first.
+  /// The initiator holds all versions. The result is valid until the next call.
   std::span<const OpenVersion> opened_before(VersionIndex version_index, NodeId node) const;
 
   bool empty() const { return copies_.empty(); }
 
-  /// Takes the copies that were made first. There must be some. Valid until the next call.
+  /// Removes and returns the oldest batch of copies, which must exist. It is valid until the next call.
   CopiedBatch& take();
 
  private:

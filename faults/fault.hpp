@@ -1,6 +1,7 @@
 #pragma once
 
-// The interfaces that a kind of fault implements. A fault decides, and the world carries the decision out.
+// The interfaces that a kind of fault implements. A fault only decides what happens. The code that runs the
+// nodes carries the decision out. See README.md for an overview.
 
 #include <cstdint>
 #include <memory>
@@ -25,26 +26,28 @@ namespace hearsay::faults {
 /// The arguments for making a fault: its rule in the scenario, and facts about the run.
 struct Context {
   const scenario::Fault& rule;
-  RandomKey key;  ///< the key of all random draws of this fault, made from seed and name
+  RandomKey key;  ///< The key of all random draws of this fault, derived from the seed and the fault's name.
   NodeId nodes;
   std::uint64_t seed;
-  Tick since = 0;              ///< the fault does nothing to nodes before this instant
-  Duration longest_delay = 0;  ///< See `longest_delay_in`.
+  Tick since = 0;              ///< The fault does nothing to nodes before this time.
+  Duration longest_delay = 0;  ///< The most that latency and all delays add up to: see `longest_delay_in`.
 };
 
-/// The context of a rule in the run of `seed`.
+/// Returns the context of `rule` in the run with this seed.
 inline Context context_of(const scenario::Fault& rule, std::uint64_t seed, NodeId nodes, Tick since = 0) {
   return {rule, RandomKey(seed, "fault " + rule.name), nodes, seed, since};
 }
 
-/// A fault that decides about messages.
+/// A fault that acts on messages when they are sent.
 class MessageFault {
  public:
   virtual ~MessageFault() = default;
 
-  /// Acts on the eligible messages. A message is eligible if it is not dropped yet, matches the selectors,
-  /// and is sent in the window. To drop a message, set its `dropped_by` to `id`. A fault may also add to a
-  /// message's delay, mark the message, or copy it with `effects`. Returns how many messages were hit.
+  /// Acts on the eligible messages, and returns how many were hit. A message is eligible if it is not dropped
+  /// yet, matches the fault's selectors, and is sent while the fault's window is open.
+  ///
+  /// To drop a message, set its `dropped_by` to `id`. A fault may also add to a message's delay, mark the
+  /// message, or copy it with `effects`.
   virtual std::uint64_t apply(MessageBatch& batch, MessageMask eligible, FaultId id, Effects& effects) = 0;
 
   /// Whether the fault is configured to do nothing.
@@ -53,51 +56,54 @@ class MessageFault {
   /// Whether the fault delays messages.
   virtual bool delays() const { return false; }
 
-  /// Whether the fault drops everything on the links that it hits, even answers.
+  /// Whether the fault drops everything on the links that it hits, including responses.
   virtual bool cuts_links() const { return false; }
 
-  /// Whether, on such a link, the sender also gets an error.
+  /// Whether a send on a link that this fault cuts also returns an error to the sender.
   virtual bool fails_sends() const { return false; }
 
-  /// Whether the decision on a message depends on earlier messages. Then messages must come in order of time,
-  /// and those of one instant in the order of their identities. Each batch must come from one node.
+  /// Whether the fault is stateful: its decision on a message depends on earlier messages. If so, messages
+  /// must be passed in order of time, simultaneous ones in a deterministic order, and each batch must have a
+  /// single sender.
   virtual bool remembers() const { return false; }
 
-  /// Called instead of `apply` once the fault's limit is used up. Must not hit any message.
+  /// Called instead of `apply` once the fault's `limit` is used up, so that a stateful fault still sees the
+  /// messages. Must not hit any message.
   virtual void pass_through(MessageBatch& /*batch*/, MessageMask /*eligible*/, Effects& /*effects*/) {}
 
-  /// Clears `eligible` for messages that do not meet the fault's own conditions, beyond window and selectors.
-  /// `opening`: how often the window had opened before.
+  /// Clears `eligible` for messages that do not meet the fault's further conditions, beyond its window and
+  /// selectors. `opening` is the number of the window's current opening, from 0.
   virtual void narrow(const MessageBatch& /*batch*/, std::uint64_t /*opening*/, const Effects& /*effects*/,
                       std::span<std::uint8_t> /*eligible*/) {}
 
-  /// The configured chance that an eligible message is hit. Nothing: no chance decides it.
+  /// The configured probability that an eligible message is hit, or nothing if there is no constant one.
   virtual std::optional<double> chance() const { return {}; }
 
-  /// Whether each eligible message is hit with that chance, independently of the others. The number of hits
-  /// is then binomial, and results are checked against this.
+  /// Whether each eligible message is hit with probability `chance`, independently of the others. The number
+  /// of hits is then binomially distributed, and results are checked against that distribution.
   virtual bool is_independent() const { return false; }
 };
 
-/// A fault that acts on nodes at instants of its own.
+/// A fault that acts on nodes. It schedules itself: `next` says when to call `heal` and `act`.
 class NodeFault {
  public:
   virtual ~NodeFault() = default;
 
-  /// The next instant at which the fault acts or heals; kNever: none.
+  /// The next time at which the fault acts or heals, or `kNever` if it has nothing scheduled.
   virtual Tick next() const = 0;
 
-  /// Undoes the effects that end at `now` or before; at kNever, all effects. In each instant, this comes
-  /// before `act`.
+  /// Undoes the effects that end at `now` or before, or all effects if `now` is `kNever`. At each instant,
+  /// `heal` is called before `act`.
   virtual void heal(Tick /*now*/, NodeControl& /*control*/) {}
 
   /// Starts the effects that are due at `now` or before. Returns the number of nodes that the fault acted on.
   virtual std::uint64_t act(Tick now, NodeControl& control) = 0;
 
-  /// Lets the fault see what it waits for: that a node has left, or is up. This may change `next`.
+  /// Lets the fault check for a state that it waits for, such as a node having exited or being up. This may
+  /// change `next`.
   virtual void observe_nodes(Tick /*now*/, const NodeControl& /*control*/) {}
 
-  /// Lets a node go on early, if the fault has paused it.
+  /// Resumes a node early, if this fault has paused it.
   virtual void end_pause(NodeId /*node*/, NodeControl& /*control*/) {}
 
   /// How many nodes the fault affects now.
@@ -109,10 +115,11 @@ class NodeFault {
   /// Whether the fault is configured to do nothing.
   virtual bool is_off() const { return false; }
 
-  /// Whether the fault makes the versions of a run depend on each other. Its choice of nodes does not count.
+  /// Whether the fault makes the versions of a run statistically dependent on each other. A random choice of
+  /// nodes does not count here, since `FaultLayer` checks for that itself.
   virtual bool is_shared() const { return false; }
 
-  /// Returns the nodes that it has hit since the last call.
+  /// Returns the nodes that the fault has hit since the last call.
   std::vector<NodeId> take_victims() { return std::exchange(victims_, {}); }
 
  protected:
@@ -125,63 +132,68 @@ class NodeFault {
 /// The greatest value of a random duration.
 struct LongestDuration {
   Duration duration = 0;
-  bool bounded = true;  ///< the user wrote a bound; false: only the random draw has one
+  /// Whether the user gave an upper bound. If not, `duration` is only the largest value that can be drawn.
+  bool bounded = true;
 
   static LongestDuration of(const DurationModel& model) {
     return {RandomDuration(model).max(), model.high != kNever};
   }
 };
 
-/// What a fault on messages hits if nodes are servers.
+/// The traffic that a kind of message fault hits if the nodes are servers.
 enum class TargetTraffic : std::uint8_t {
-  packets,      ///< datagrams, and all packets of TCP
-  losses,       ///< the same, or whole requests of HTTP/1 if the fault asks for them
-  connections,  ///< requests of HTTP/1, and other packets of TCP that carry bytes
+  packets,      ///< Datagrams, and all TCP packets.
+  losses,       ///< Like `packets`, or whole HTTP/1 requests if the key `protocol` selects HTTP.
+  connections,  ///< HTTP/1 requests, and the packets of other TCP connections that have a payload.
   datagrams,
 };
 
 using scenario::Effect;
 
-/// A kind of fault: its parameters and its factory. Exactly one of `on_messages` and `on_nodes` is set.
+/// A kind of fault, such as `drop`: its parameters, its factory, and what the search and the reports need to
+/// know about it. Exactly one of `on_messages` and `on_nodes` is set.
 struct Kind {
+  /// What the scenario reader needs: the name, the parameters, their validation, and the effect.
   scenario::FaultKind known;
-  /// The ways in which a search may draw it.
+  /// The generators with which a search draws random faults of this kind.
   std::vector<FaultGenerator> generators = {};
-  /// The key of a time that makes the fault milder if it is shorter; empty: there is none.
+  /// The key of the duration that the minimizer shortens to make the fault milder. Empty if there is none.
   std::string_view length_key = "for";
-  /// Values of parameters, each of which makes the fault milder or simpler. A minimizer tries them.
+  /// Pairs of a parameter and a value that make the fault milder or simpler. The minimizer tries each pair.
   std::vector<std::pair<std::string_view, scenario::Value>> milder = {};
 
-  /// The same rule without what excuses a node, such as its loss of data. Null: only its absence gives none.
+  /// For control runs: returns a variant of the rule that gives no reason to tolerate a finding. For example,
+  /// a killed node keeps its data and its address. If null, a control run removes the fault instead.
   scenario::Fault (*without_tolerance)(scenario::Fault rule) = nullptr;
 
-  /// For how long after that length a rule still acts, in a cluster of this size; null: not at all.
+  /// Returns how long a rule still has an effect after the duration in `length_key` has passed, in a cluster
+  /// of `nodes` nodes. Null if the effect ends with that duration.
   Duration (*outlasts)(const scenario::Fault& rule, NodeId nodes) = nullptr;
-  /// How long a rule of this kind delays messages at most; null: it does not.
+  /// Returns the longest delay that a rule adds to a message. Null if the kind delays no messages.
   LongestDuration (*longest_delay)(const scenario::Fault& rule) = nullptr;
-  /// The keys that set this delay. Errors are placed at the first of them that is written.
+  /// The keys that determine `longest_delay`. An error about it points to the first one that the file sets.
   std::vector<std::string_view> delay_keys = {};
   TargetTraffic target = TargetTraffic::packets;
-  /// How a rule of this kind takes nodes down; null: it does not.
+  /// Returns how a rule takes nodes down. Null if the kind takes no nodes down.
   Takedown::Mode (*takes_down)(const scenario::Fault& rule) = nullptr;
-  /// Finds what does not fit the rest of the scenario; null: there can be nothing.
+  /// Returns the conflicts between a rule and the rest of the scenario. Null if the kind can have none.
   std::vector<scenario::ParameterConflict> (*misfits)(const scenario::Fault& rule,
                                                       const scenario::Scenario& scenario) = nullptr;
-  /// Why it does not work in the worlds that its declaration lacks; may be empty.
+  /// For error messages: why the kind needs the worlds that its declaration lists. May be empty.
   std::string_view why_not_elsewhere = {};
-  /// While it lasts, it stops some node, link or name from working at all.
+  /// Whether the fault stops some node, link or DNS name from working at all while it lasts.
   bool blocks = false;
-  /// Each kind says what a rule does, as an instruction for a report. {name} stands for a parameter, or for a
-  /// word of `Wording::in`. Empty: the summary does.
+  /// A template that describes a rule as an instruction for a bug report, such as "Pause {nodes}".
+  /// `FaultWording::in` replaces each {name} by that parameter, or by one of its predefined phrases.
   std::string_view instruction = {};
-  /// The same as a sentence of a timeline; {is} stands for "is" or "are". Empty: the timeline tells what
-  /// becomes of the nodes.
+  /// A template like `instruction`, but for a sentence in a timeline. {is} stands for "is" or "are". Empty if
+  /// the timeline shows the events of the affected nodes instead.
   std::string_view narration = {};
   std::unique_ptr<MessageFault> (*on_messages)(const Context& context) = nullptr;
   std::unique_ptr<NodeFault> (*on_nodes)(const Context& context) = nullptr;
 };
 
-/// The usual value of `on_messages` or `on_nodes`: `new_fault<Drop>`.
+/// The usual factory for `on_messages` or `on_nodes`, as in `new_fault<Drop>`.
 template <typename Concrete, typename Interface>
 std::unique_ptr<Interface> new_fault(const Context& context) {
   return std::make_unique<Concrete>(context);

@@ -1,6 +1,7 @@
 #pragma once
 
-// How a search draws faults.
+// Generators, with which the search of `hearsay try` draws random faults. A generator returns the TOML keys
+// of one step of a test case.
 
 #include <fmt/format.h>
 
@@ -22,7 +23,8 @@
 
 namespace hearsay::faults {
 
-/// Each draw has a name, so that adding a draw does not change the others.
+/// Random choices for generating a test case. Each draw has a name, from which its value is derived, so
+/// adding a draw does not change the others.
 class RandomSource {
  public:
   explicit RandomSource(const RandomKey& key) : key_(key) {}
@@ -40,14 +42,14 @@ class RandomSource {
     return *(all.begin() + number(name, 0, all.size() - 1));
   }
 
-  /// Whole milliseconds.
+  /// Draws a duration from `min` to `max`, uniformly and in whole milliseconds.
   Duration time(std::string_view name, Duration min, Duration max) const {
     const auto drawn = number(name, static_cast<std::uint64_t>(min / kMillisecond),
                               static_cast<std::uint64_t>(max / kMillisecond));
     return static_cast<Duration>(drawn) * kMillisecond;
   }
 
-  /// From a millisecond to `max`. Each order of magnitude is equally likely.
+  /// Draws a duration from one millisecond to `max`. Each order of magnitude is equally likely.
   Duration any_time(std::string_view name, Duration max) const {
     const auto halvings =
         static_cast<std::uint64_t>(std::bit_width(static_cast<std::uint64_t>(max / kMillisecond)));
@@ -55,13 +57,14 @@ class RandomSource {
     return time(name, std::max(top / 2, kMillisecond), top);
   }
 
-  /// The same from `min` on.
+  /// Draws a duration from about `min` to `max`. Each order of magnitude is equally likely.
   Duration any_time(std::string_view name, Duration min, Duration max) const {
     const auto halvings = static_cast<std::uint64_t>(std::bit_width(static_cast<std::uint64_t>(max / min)));
     const Duration top = max >> of(name).number("halvings", 0, std::max<std::uint64_t>(halvings, 2) - 2);
     return time(name, std::max(top / 2, kMillisecond), std::max(top, kMillisecond));
   }
 
+  /// Returns the TOML key `probability`, with a multiple of 5% from `min` to `max` percent.
   std::string probability(std::uint64_t min, std::uint64_t max) const {
     return fmt::format("probability = \"{}%\"", 5 * number("share", min / 5, max / 5));
   }
@@ -78,19 +81,21 @@ class RandomSource {
   RandomKey key_;
 };
 
-/// What a search has decided before it asks a kind for the keys of a step.
+/// The input of a generator: what the search has already decided about the step.
 struct GeneratorContext {
   const scenario::ProgramConfig& program;
   NodeId nodes;
-  NodeId focus;  ///< the step is about this node
+  NodeId focus;  ///< The focus node: the main target of the step.
   Duration length;
-  bool is_durable = false;          ///< the user says that versions survive a kill
-  std::optional<NodeId> peer = {};  ///< the steps of a burst often have this as their second node
-  std::uint64_t run = 0;            ///< the seed of the run
-  bool wants_simple = false;        ///< The step must hit only the focus, in the plainest way.
-  std::string_view action = {};     ///< The step must be this action, if it is not empty.
+  bool is_durable = false;  ///< Whether the user has declared that writes survive a kill.
+  /// The preferred second node, so that the steps of one burst of faults often hit the same pair of nodes.
+  std::optional<NodeId> peer = {};
+  std::uint64_t run = 0;         ///< The seed of the run.
+  bool wants_simple = false;     ///< Whether the step must hit only the focus node, in the plainest way.
+  std::string_view action = {};  ///< The operator action that the step must run. Empty if any action will do.
 
-  /// All nodes in a random order, but the focus first, and side services last.
+  /// Returns all nodes in a random order, but with the focus node first, and with the side services (nodes
+  /// that faults do not target) last. `peer`, if set, usually comes second.
   std::vector<NodeId> order(const RandomSource& random) const {
     std::vector<NodeId> all = random.shuffled(nodes);
     std::iter_swap(all.begin(), std::ranges::find(all, focus));
@@ -103,7 +108,7 @@ struct GeneratorContext {
     return all;
   }
 
-  /// Returns the first half of each cluster in that order.
+  /// Returns half of the nodes of each cluster in the scenario: those that come first in `order`.
   std::vector<NodeId> half(const RandomSource& random) const {
     std::map<std::string, std::size_t> wanted;
     for (const auto& [name, cluster] : scenario::clusters_among(program, nodes))
@@ -118,8 +123,10 @@ struct GeneratorContext {
     return some;
   }
 
-  /// The key "nodes": the focus alone; or mostly that, but also two nodes, all, or one with a role.
+  /// Returns the TOML key `nodes` that selects only the focus node.
   std::string one() const { return fmt::format("nodes = {}", focus); }
+  /// Returns a TOML key `nodes` that usually selects the focus node, but sometimes two nodes, all nodes, or a
+  /// node with a role.
   std::string some(const RandomSource& random) const {
     if (wants_simple) return one();
     const std::uint64_t which = random.number("some", 1, 8);
@@ -134,14 +141,15 @@ struct GeneratorContext {
     return which == 1 ? "nodes = \"*\"" : fmt::format("nodes = [{}, {}]", focus, order(random)[1]);
   }
 
-  /// The key "nodes" for one node with a role. Where a role can be that of the focus, it often is.
+  /// Returns the TOML key `nodes` that selects one node with `role`. If the role is relative to another node,
+  /// such as the replica of a primary, it is sometimes taken relative to the focus node.
   std::string with_role(const RandomSource& random, const std::string& role) const {
     const bool can_belong = scenario::Pattern(program.server.value().roles.at(role).match).groups() > 0;
     return fmt::format("nodes = {{ role = \"{}\", count = 1{} }}", role,
                        can_belong && random.one_in(3, "of") ? fmt::format(", of = {}", focus) : "");
   }
 
-  /// Whether a node that is new or empty has a way into the cluster.
+  /// Whether a new node, or one with an empty data directory, is able to join the cluster.
   bool can_join() const {
     if (!program.server || (!program.server->setup && scenario::has_jobs(program))) return false;
     return program.server->join || !program.server->setup || !program.server->setup->on_first;
@@ -150,39 +158,47 @@ struct GeneratorContext {
 
 inline bool has_servers(const GeneratorContext& context) { return context.program.server.has_value(); }
 
-/// A way in which a search draws a fault of some kind.
+/// One way to draw a random fault of some kind. A kind may have several generators.
 struct FaultGenerator {
-  /// Where in a run it may stand.
+  /// Where in a test case the step may be placed.
   enum class Position : std::uint8_t {
     anywhere,
-    last_round,   ///< it gives an excuse, which would also cover later rounds
-    destruction,  ///< the same, and its node dies for good or is emptied
-    aftermath,    ///< only after a destruction, on the same node
-    companion,    ///< only together with a destruction or a move, on the same node
-    at_rest,      ///< only as the last step, when the cluster has had time to settle
-    prelude,      ///< only just before a restart, on the same node; `GeneratorContext::length` outlasts that
+    /// Only in the last round: findings are tolerated after this fault, which would hide bugs in later
+    /// rounds.
+    last_round,
+    destruction,  ///< Like `last_round`, and the node dies permanently or loses its data.
+    aftermath,    ///< Only after a `destruction` step, on the same node.
+    companion,    ///< Only together with a `destruction` step or a change of address, on the same node.
+    at_rest,      ///< Only as the last step, when the cluster has had time to converge.
+    /// Only just before a restart of the same node. `GeneratorContext::length` reaches beyond the restart.
+    prelude,
   };
 
-  std::string_view name;  ///< that the fault gets; no two generators of any kinds share one
-  std::string_view noun;  ///< for sentences: "a one-way partition"
+  /// The name of the generated fault. It is unique among the generators of all kinds.
+  std::string_view name;
+  std::string_view noun;  ///< A noun phrase for reports, such as "a one-way partition".
 
-  /// Its keys as lines of TOML, without its name, its kind and its times.
+  /// Returns the fault's keys as lines of TOML, without its name, its kind and its times.
   std::string (*keys)(const RandomSource& random, const GeneratorContext& context);
 
-  /// Whether it makes sense for the program. The search also leaves out what the reader of scenarios refuses.
+  /// Whether the generator makes sense for the program under test. The search also skips generators whose
+  /// output the scenario reader rejects.
   bool (*fits)(const GeneratorContext& context) = [](const GeneratorContext&) { return true; };
 
   Position place = Position::anywhere;
-  std::uint32_t weight = 1;  ///< how often it is drawn, against others
+  std::uint32_t weight = 1;  ///< How often the generator is drawn, relative to the others.
   NodeId min_nodes = 2;
   bool has_length = true;
-  bool may_last = false;  ///< some runs have only this fault, for far longer than anybody has planned
+  bool may_last = false;  ///< Whether some runs have only this fault, and keep it open for a very long time.
+  /// Whether Maelstrom can inject such a fault, too.
   bool maelstrom_has_it = false;
-  bool is_narrow = false;  ///< it always aims at one protocol or port
+  bool is_narrow = false;  ///< Whether the fault is always restricted to one protocol or port.
 
-  /// Many programs crash at once under it, which would hide their other bugs. So the first runs leave it out.
+  /// Whether many programs crash immediately under this fault, which would hide their other bugs. The first
+  /// runs of a search leave such faults out.
   bool crashes_many_programs = false;
-  bool is_simple = false;  ///< It is about one node, and the search covers all pairs of such ways.
+  /// Whether the fault can target a single node. The search covers all pairs of such generators.
+  bool is_simple = false;
 };
 
 }  // namespace hearsay::faults

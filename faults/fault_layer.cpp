@@ -17,14 +17,14 @@ bool picks_nodes(const scenario::Fault& rule) {
   return std::ranges::any_of(scenario::selectors_in(rule), &Selector::random);
 }
 
-/// Whether the random choice of nodes affects the result. If so, the versions of a run are not independent,
-/// because they share that choice.
+/// Whether the random choice of nodes affects the result. If so, the versions of a run are not statistically
+/// independent, because they share that choice.
 ///
-/// A single choice among equal nodes does not matter: each version has the same chance, whichever nodes are
-/// picked. The choice matters if another selector also picks or names nodes, if `nodes_differ`, or if nodes
-/// are picked anew in each opening of a window.
+/// A single choice among interchangeable nodes does not matter: each version has the same chance to commit,
+/// whichever nodes are picked. The choice matters if another selector also picks or names nodes, if
+/// `nodes_differ`, or if nodes are picked anew in each opening of a window.
 bool random_nodes_matter(const std::vector<const scenario::Fault*>& faults, bool nodes_differ) {
-  std::set<std::string> picks;  // a group counts once, however often it is named
+  std::set<std::string> picks;  // The random choices. A named group counts once, however often it is used.
   std::size_t number = 0;
   for (const scenario::Fault* rule : faults)
     for (const Selector* selector : scenario::selectors_in(*rule)) {
@@ -70,7 +70,8 @@ FaultLayer::FaultLayer(const std::vector<scenario::Fault>& faults, std::uint64_t
   update_order();
 }
 
-/// A fault that waits for its cue gets only its entry in `hits_`.
+/// Creates the fault of a rule. A fault that waits for a trigger only gets its entry in `hits_`, and is
+/// created later, by `open`.
 void FaultLayer::add(const scenario::Fault& rule, Tick since, std::uint64_t opening) {
   Context context = context_of(rule, seed_, nodes_, since);
   context.longest_delay = longest_delay_;
@@ -89,7 +90,8 @@ void FaultLayer::add(const scenario::Fault& rule, Tick since, std::uint64_t open
   if (kind.on_messages != nullptr) {
     MessageRule created(kind.on_messages(context), context, index);
     hits.off = created.fault().is_off();
-    hits.shared |= !hits.off && created.remembers();  // Versions then depend on each other.
+    // A stateful fault makes the versions of the run depend on each other.
+    hits.shared |= !hits.off && created.remembers();
     if (!hits.off) message_rules_.push_back(std::move(created));
   } else {
     NodeRule created{kind.on_nodes(context), index};
@@ -114,7 +116,8 @@ bool FaultLayer::is_in_force(const scenario::Fault& rule) const {
   return std::ranges::any_of(in_force_, [&](const scenario::Fault& other) { return same_rule(rule, other); });
 }
 
-/// Even removed faults keep their ids, so that results and traces can tell faults apart.
+/// Throws `InputError` if `faults` would exceed the number of fault ids. Removed faults keep their ids, so
+/// that results and traces can tell faults apart.
 void FaultLayer::refuse_too_many_faults(const std::vector<scenario::Fault>& faults) const {
   std::size_t names = hits_.size();
   for (const scenario::Fault& rule : faults) {
@@ -170,7 +173,8 @@ std::vector<std::size_t> FaultLayer::replace(const std::vector<scenario::Fault>&
   return closed;
 }
 
-/// Updates what depends on the rules and their order.
+/// Renumbers the message rules, and invalidates the cache of open rules. Call this when the rules have
+/// changed.
 void FaultLayer::update_order() {
   for (std::size_t index = 0; index < message_rules_.size(); ++index)
     message_rules_[index].set_position(index);
@@ -238,7 +242,7 @@ std::pair<Tick, Tick> FaultLayer::last_cut(NodeId one, NodeId other, Tick at) {
     if (!is_cut(one, other) && !is_cut(other, one)) continue;
     if (last.first == kNever || begin > last.second)
       last = {begin, end};
-    else if (end >= last.first)  // they overlap
+    else if (end >= last.first)  // The two cuts overlap, so merge them.
       last = {std::min(begin, last.first), std::max(end, last.second)};
   }
   return last;
@@ -315,7 +319,8 @@ std::vector<metrics::FaultHits> FaultLayer::hits(Tick end) const {
   for (const MessageRule& rule : message_rules_) {
     metrics::FaultHits& hits = all[rule.index()];
     add_counts(rule, hits);
-    if (rule.limited()) continue;  // with a limit, the hits do not depend on chance alone
+    // With a limit, the number of hits does not follow from the probability alone.
+    if (rule.limited()) continue;
     hits.chance = rule.fault().chance();
     hits.independent = rule.fault().is_independent();
   }

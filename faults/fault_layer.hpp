@@ -1,7 +1,7 @@
 #pragma once
 
 // The fault layer: all faults of a scenario, in file order, and how often each has hit. The engine passes
-// each batch of messages to `apply`, and calls `act` when a fault on nodes is due.
+// each batch of messages to `apply`, and calls `act` when a node fault is due.
 
 #include <cstdint>
 #include <functional>
@@ -22,48 +22,49 @@ namespace hearsay::faults {
 
 class FaultLayer {
  public:
-  /// Set `nodes_differ` if nodes differ even without these faults, for example in latency. `longest_delay_in`
-  /// gives the last argument.
+  /// Set `nodes_differ` if the nodes are not interchangeable even without these faults, for example because
+  /// their latencies differ. Pass the result of `longest_delay_in` as `longest_delay`.
   FaultLayer(const std::vector<scenario::Fault>& faults, std::uint64_t seed, NodeId nodes,
              bool nodes_differ = false, Duration longest_delay = 0);
 
-  /// Applies every fault in turn to an addressed batch; each sees the messages that no earlier fault dropped.
-  /// No window may open or close between the first and the last message. Returns whether a fault that delays
-  /// hit any message.
+  /// Applies each message fault in turn to a batch whose receivers are set. A fault sees only the messages
+  /// that no earlier fault has dropped. No window may open or close between the first and the last message.
+  /// Returns whether a fault that delays has hit any message.
   bool apply(MessageBatch& batch) { return apply(batch, 0); }
 
-  /// Whether a fault cuts the link from one node to another. That counts as no hit. A fault that
-  /// aims at a protocol or a port leaves the link open.
+  /// Whether a fault cuts the link from `from` to `to` at `at`. The query does not count as a hit. A fault
+  /// that is restricted to a protocol or a port does not cut the link.
   bool cuts(NodeId from, NodeId to, Tick at) { return cuts(from, to, at, false); }
 
-  /// The same for faults under which a send fails.
+  /// Like `cuts`, but considers only faults under which the sender gets an error.
   bool fails_send(NodeId from, NodeId to, Tick at) { return cuts(from, to, at, true); }
 
-  /// When the last cut between two nodes, in either direction, began and ends. It began at `at` or before.
-  /// Both are kNever if there was none. Faults with a limit, or that aim at a protocol, do not count.
+  /// Returns the start and the end of the latest cut between two nodes, in either direction, that started at
+  /// `at` or before. Both are `kNever` if there was none. Ignores faults that have a `limit`, or that are
+  /// restricted to some traffic.
   std::pair<Tick, Tick> last_cut(NodeId one, NodeId other, Tick at);
 
-  /// Returns the next batch of copies that faults created, or null if none is left. The later faults have
-  /// already seen the copies. Valid until the next call.
+  /// Returns the next batch of copies that faults have made, or null if none is left. The faults after the
+  /// one that made the copies have been applied to them. The batch is valid until the next call.
   MessageBatch* next_copies();
 
-  /// `holds` says whether a node holds a version. Some faults must know this.
+  /// Sets the function that says whether a node holds a version. The fault `stale` needs it.
   void set_holds_function(std::function<bool(VersionIndex, NodeId)> holds) {
     effects_.set_holds_function(std::move(holds));
   }
 
-  /// A version entered, or settled. Some faults must know this.
+  /// These two record that a version has entered the run, or has settled. The fault `stale` needs them.
   void on_version_opened(VersionIndex index, Version version) { effects_.on_version_opened(index, version); }
   void on_version_settled(VersionIndex index) { effects_.on_version_settled(index); }
 
-  /// The messages that faults hold. Their sender asks here which of them may go.
+  /// The messages that faults hold back. The caller must poll this buffer for released messages.
   MessageBuffer& holds() { return effects_.holds(); }
   const MessageBuffer& holds() const { return effects_.holds(); }
 
-  /// Whether a fault on messages that is open at `at` remembers them: see MessageFault::remembers.
+  /// Whether a stateful message fault is open at `at`: see `MessageFault::remembers`.
   bool remembers(Tick at);
 
-  /// Whether any fault on messages may ever remember them.
+  /// Whether any message fault is stateful, regardless of its window.
   bool may_remember() const;
 
   /// The first instant after `at` at which the window of a fault on messages opens or closes.
@@ -72,13 +73,13 @@ class FaultLayer {
   /// The index of the last fault that hit a message.
   std::size_t last_to_hit() const { return last_to_hit_; }
 
-  /// The fault that calls NodeControl now, in `act`; else kNoFault.
+  /// The fault whose `NodeFault::act` is running now, or `kNoFault`.
   FaultId acting_fault() const { return acting_; }
 
-  /// The next instant at which a fault acts on nodes; kNever: none does any more.
+  /// The next time at which a node fault acts or heals, or `kNever` if none is scheduled.
   Tick next_action() const;
 
-  /// The next instant after `at` at which the window of a fault opens or closes; kNever: none does.
+  /// The next time after `at` at which the window of a fault opens or closes, or `kNever`.
   Tick next_window(Tick at) const;
 
   /// Calls `each` with an event for each fault whose window opens or closes at `at`. Openings that follow
@@ -96,38 +97,43 @@ class FaultLayer {
     }
   }
 
-  /// Returns the lasting faults whose windows are open at `at`.
+  /// Returns the lasting faults (see `is_lasting`) whose windows are open at `at`.
   std::set<FaultId> lasting_at(Tick at) const;
 
   /// Whether a fault may still take nodes down.
   bool may_kill() const;
 
-  /// Lets node faults do what is due at `now` or before: first they heal, then they act. An action counts as
-  /// a hit if some version is `unsettled`.
+  /// Runs what the node faults have due at `now` or before: first all heal, then all act. `unsettled` says
+  /// whether some version is unsettled. Only then does an action count as a hit, since only then can it
+  /// affect a version.
   void act(Tick now, NodeControl& control, bool unsettled);
 
-  /// Takes the node out of each fault that pauses it now.
+  /// Ends the pause of `node` in every fault that pauses it now.
   void end_pauses(NodeId node, NodeControl& control) {
     for (const NodeRule& rule : node_rules_) rule.fault->end_pause(node, control);
   }
 
-  /// Call this when nodes may have changed by themselves. See NodeFault::observe_nodes.
+  /// Call this when the state of a node may have changed without a fault, for example because its process has
+  /// exited. See `NodeFault::observe_nodes`.
   void observe_nodes(Tick now, const NodeControl& control);
 
-  /// Call this when a version enters. Each node that a fault still affects now counts as a hit, if it did not
-  /// yet.
+  /// Call this when a version enters the run. Actions that did not count as hits, because all versions were
+  /// settled, now count for each node that the fault still affects.
   void count_pending_hits();
 
-  /// Replaces all faults by `faults`. Unchanged faults go on. The effects of removed or changed faults on
-  /// nodes are undone. A new fault does nothing to nodes before `since`. The hits of removed faults
-  /// remain. Returns the index of each fault that was open at `since` and no longer is. If the run
-  /// would have more faults than a FaultId can number, changes nothing and throws InputError, which names the
-  /// first fault that does not fit.
+  /// Replaces all faults by `faults`. Unchanged faults keep their state. The effects of removed or changed
+  /// faults on nodes are undone, but their hit counts remain. A new fault does nothing to nodes before
+  /// `since`.
+  ///
+  /// Returns the index of each fault that was open at `since` and no longer is. If the run would have more
+  /// faults than a `FaultId` can number, changes nothing and throws `InputError`, which names the first fault
+  /// that does not fit.
   std::vector<std::size_t> replace(const std::vector<scenario::Fault>& faults, Tick since,
                                    NodeControl& control);
 
-  /// A fault that waited for its cue has got it. `rule` has its name, but fixed times and nodes. Its earlier
-  /// openings go on.
+  /// Opens a fault whose trigger has fired (see `scenario::has_trigger`). `rule` has the name of that fault,
+  /// but concrete times and nodes. `opening` is how often the fault has opened before. Its earlier openings
+  /// continue.
   void open(const scenario::Fault& rule, std::uint64_t opening);
 
   /// Returns the hits of all faults, in file order. The run ended at `end`.
@@ -137,8 +143,8 @@ class FaultLayer {
   bool cuts(NodeId from, NodeId to, Tick at, bool with_error);
   struct NodeRule {
     std::unique_ptr<NodeFault> fault;
-    std::size_t index;            // its index in `hits_`
-    std::uint64_t uncounted = 0;  // how many nodes it acted on while all versions were settled
+    std::size_t index;            // The fault's index in `hits_`.
+    std::uint64_t uncounted = 0;  // How many nodes the fault acted on while all versions were settled.
   };
 
   struct OpenRule {
@@ -159,12 +165,13 @@ class FaultLayer {
   NodeId nodes_;
   Duration longest_delay_;
   std::vector<scenario::Fault> in_force_;
-  std::vector<MessageRule> message_rules_;  // without rules that are off
+  std::vector<MessageRule> message_rules_;  // Excludes the rules that are configured to do nothing.
   std::vector<NodeRule> node_rules_;
-  std::vector<metrics::FaultHits> hits_;  // by rule index; message rules in force keep their own counts
-  std::vector<Tick> opens_;               // when each fault first opens
-  // Between these two instants, no window opens or closes, and only the rules in `open_` are open. So no
-  // other rule sees messages, however many there are.
+  // By rule index. The counts of the current message rules are kept in those rules, and added by `hits`.
+  std::vector<metrics::FaultHits> hits_;
+  std::vector<Tick> opens_;  // By rule index: when the fault first opens.
+  // A cache: from `open_from_` until just before `open_until_`, exactly the rules in `open_` are open. So
+  // closed rules cost no time per message, however many there are.
   Tick open_from_ = kNever;
   Tick open_until_ = 0;
   std::vector<OpenRule> open_;

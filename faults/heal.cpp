@@ -12,7 +12,7 @@
 namespace hearsay::faults {
 namespace {
 
-/// Nodes that only go down and come up.
+/// A stand-in for the cluster in `last_restart`. It only tracks which nodes are down.
 class Nodes final : public NodeControl {
  public:
   explicit Nodes(NodeId nodes) : down_(nodes) {}
@@ -40,7 +40,7 @@ class Nodes final : public NodeControl {
 
 bool restarts_nodes(const scenario::Fault& rule) { return rule.has(kRestart) || rule.ramps(kRestart); }
 
-/// When the window of a fault closes. Nothing if the fault does not heal.
+/// Returns when the fault's window closes, or nothing if the fault never heals.
 std::optional<Tick> closing(const scenario::Fault& rule) {
   const bool lasting = is_lasting(rule);
   const bool closes = lasting ? rule.window.length != kNever : restarts_nodes(rule);
@@ -48,13 +48,14 @@ std::optional<Tick> closing(const scenario::Fault& rule) {
   return rule.window.at + (lasting ? rule.window.length : 0);
 }
 
-/// When the faults that heal restart their last node; or some time after the end of the run, if they take
-/// that long. Plays all faults on nodes together, since none can take down a node that another keeps down.
+/// Returns when the faults that heal restart their last node, or some time after the end of the run if they
+/// take that long. Simulates all node faults together, since a fault cannot take down a node that another one
+/// keeps down.
 Tick last_restart(const scenario::Scenario& scenario) {
   std::vector<std::unique_ptr<NodeFault>> all;
   std::vector<const NodeFault*> healing;
   for (const scenario::Fault& rule : scenario.faults) {
-    // Only the run tells which nodes have a role.
+    // Skip faults that select nodes by role, since roles are only known during the run.
     if (kind_of(rule).on_nodes == nullptr || !scenario::roles_in(rule).empty()) continue;
     all.push_back(kind_of(rule).on_nodes(context_of(rule, scenario.seed, scenario.cluster.nodes)));
     if (all.back()->is_off())
@@ -99,6 +100,7 @@ bool has_no_end(const scenario::Fault& fault) {
 
 namespace {
 
+/// Whether the fault lets nothing through while it is open: it drops or corrupts 100%, or its kind `blocks`.
 bool blocks_all(const scenario::Fault& fault) {
   const double probability = fault.has("probability")                   ? fault.get<double>("probability")
                              : fault.ramp && fault.ramps("probability") ? fault.ramp->to

@@ -9,7 +9,7 @@
 namespace hearsay::faults {
 namespace {
 
-/// Delays each message until the window closes.
+/// The fault `hold`: delays each message until the fault's window closes.
 class Hold final : public MessageFault {
  public:
   explicit Hold(const Context& context) : window_(context.rule.window) {}

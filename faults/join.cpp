@@ -19,8 +19,9 @@ std::vector<NodeId> nodes_that_join(const Context& context) {
   return nodes;
 }
 
-/// With `every`, one node joins after the other. A node that has nobody to join waits until some node comes
-/// up.
+/// The fault `join`: starts nodes that were kept out of the cluster at first. With `every`, they join one at
+/// a time. If a node has no member to join through, the fault retries whenever the set of nodes that are up
+/// changes.
 class Join final : public NodeFault {
  public:
   explicit Join(const Context& context)
@@ -58,7 +59,8 @@ class Join final : public NodeFault {
   NodeId all_;
   std::vector<NodeId> nodes_;
   std::size_t done_ = 0;
-  std::optional<std::vector<bool>> up_;  // while it waits: the nodes that were up when it last tried
+  // Set while the fault waits to retry: which nodes were up at the last attempt.
+  std::optional<std::vector<bool>> up_;
   Tick waited_until_ = 0;
 };
 

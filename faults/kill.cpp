@@ -1,4 +1,5 @@
-// The fault "kill": it takes nodes down, and may restart them. takedown.cpp does that for all such faults.
+// The fault `kill`: takes nodes down, and may restart them. The implementation is in takedown.cpp, which
+// `stop` and `power-off` share.
 
 #include <fmt/format.h>
 
@@ -36,7 +37,7 @@ std::vector<FaultGenerator> generators_of_kill() {
        .fits =
            [](const GeneratorContext& context) {
              return !context.is_durable;
-           },  // a plain kill excuses no lost version
+           },  // Not for durable programs: a write that they lose to a plain kill is not tolerated.
        .place = FaultGenerator::Position::destruction,
        .has_length = false},
       {.name = "move",

@@ -18,10 +18,11 @@
 namespace hearsay::faults {
 namespace {
 
-// Delays are counted in 32 bits of microseconds, which hold 71 minutes.
+// The limit on the total delay of a message. Delays are 32-bit counts of microseconds, which hold 71 minutes.
 constexpr Duration kMaxDelay = kHour;
 
-// The least `every` of a fault that acts on nodes or draws them anew. No world could keep up with less.
+// The shortest `every` of a fault that acts on nodes, or that selects new random nodes at each opening. No
+// world could keep up with a shorter period.
 constexpr Duration kMinEvery = kMillisecond;
 
 /// Whether `fault` may be open at the instant at which `other` opens.
@@ -33,8 +34,8 @@ bool may_meet(const scenario::Fault& fault, const scenario::Fault& other) {
   return fault.window.open(other.window.at);
 }
 
-/// The longest latency, then the longest delay of every fault that may be open when `last` opens. For one
-/// message, all of them may add up. Without `last`, there is only the latency.
+/// Returns the delays that may add up for one message: the longest latency, and the longest delay of each
+/// fault that may be open when `last` opens. If `last` is null, returns only the latency.
 std::vector<LongestDuration> longest_of(const scenario::Scenario& scenario, const scenario::Fault* last) {
   LongestDuration longest = LongestDuration::of(scenario.network.latency.value_or(DurationModel{}));
   for (const scenario::LatencyGroup& group : scenario.network.groups)
@@ -87,7 +88,8 @@ void check_every(const scenario::Scenario& scenario, std::vector<InputProblem>& 
                           "at least 1ms"});
 }
 
-/// Programs decide themselves what they send. In real time their clock is that of the machine.
+/// Adds a problem for each part of `fault` that the scenario's nodes do not support. For example, a fault
+/// cannot change which versions a program sends, or skew the clock of a program that runs in real time.
 void check_world(const scenario::Fault& fault, const scenario::Scenario& scenario,
                  std::vector<InputProblem>& problems) {
   const Kind& kind = kind_of(fault);

@@ -10,8 +10,8 @@
 
 namespace hearsay::faults {
 
-/// A fault that affects nodes as long as its window is open. It selects these nodes at each opening, whether
-/// they are up or down.
+/// Base class of the faults that affect nodes for as long as their window is open, such as `pause`. It
+/// selects the nodes at each opening, whether they are up or down.
 class LastingFault : public NodeFault {
  public:
   /// `key` is the parameter that selects the nodes.
@@ -37,10 +37,10 @@ class LastingFault : public NodeFault {
   Window window_;
   NodeSelection nodes_;
   NodeLimit limit_;
-  std::uint64_t opening_;         // the number of the next opening
-  Tick closes_ = kNever;          // when the present opening ends
-  std::vector<NodeId> affected_;  // the nodes that it affects
-  std::uint64_t acted_ = 0;       // how many of them were up when it opened
+  std::uint64_t opening_;         // The number of the next opening.
+  Tick closes_ = kNever;          // When the current opening ends, or `kNever`.
+  std::vector<NodeId> affected_;  // The nodes that the fault affects now.
+  std::uint64_t acted_ = 0;       // How many of the selected nodes were up when the window opened.
 };
 
 }  // namespace hearsay::faults

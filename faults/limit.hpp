@@ -6,7 +6,7 @@
 
 namespace hearsay::faults {
 
-/// On how many nodes a fault may still act.
+/// Enforces the key `limit` of a node fault: counts on how many more nodes the fault may act.
 class NodeLimit {
  public:
   /// If `max` is empty, there is no limit.

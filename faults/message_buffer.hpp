@@ -1,6 +1,7 @@
 #pragma once
 
-// Messages that faults hold until others have passed. All other code counts them as in flight.
+// Stores the messages that `reorder` holds back until later messages have overtaken them. All other code
+// counts these messages as in flight.
 
 #include <cstdint>
 #include <functional>
@@ -20,17 +21,18 @@ class MessageBuffer {
   /// Identifies a held message.
   using Number = std::uint64_t;
 
-  /// For faults: holds message `i` of the batch that is being judged, until `let_go`, or until `until` at
-  /// most.
+  /// For faults: holds back message `i` of the current batch, until `let_go` is called or the time `until` is
+  /// reached.
   Number hold(MessageBatch& batch, std::size_t i, Tick until);
 
-  /// For faults: releases a message at `at`. Does nothing if it has left already, or if a fault dropped it.
+  /// For faults: releases a message at `at`. Does nothing if the message was already released, or dropped.
   void let_go(Number number, Tick at) { released_.emplace_back(number, at); }
 
-  /// For senders: stores the held messages of a batch. Call this after all faults have judged the batch.
+  /// For the network: stores the held messages of a batch. Call this after all faults have been applied to
+  /// it.
   void keep(const MessageBatch& filtered);
 
-  /// When the next held message times out; kNever: no message is held.
+  /// When the next held message times out, or `kNever` if no message is held.
   Tick next() const { return untils_.empty() ? kNever : untils_.top().first; }
 
   /// Releases the messages that have timed out by `now`.
@@ -40,7 +42,7 @@ class MessageBuffer {
   /// is left.
   bool depart(MessageBatch& into);
 
-  /// How many messages wait.
+  /// The number of held messages.
   std::size_t size() const { return waiting_.size(); }
 
  private:
@@ -66,11 +68,13 @@ class MessageBuffer {
   void forget_gone();
 
   Number last_ = 0;
-  std::vector<PendingHold> pending_holds_;               // of the batch that is being judged
-  std::unordered_map<Number, BufferedMessage> waiting_;  // looked up only, never iterated
-  std::priority_queue<Until, std::vector<Until>, std::greater<>> untils_;  // the top one is still held
-  std::vector<std::pair<Number, Tick>> released_;                          // in order of release
-  std::size_t departed_ = 0;  // how many of `released_` have left
+  std::vector<PendingHold> pending_holds_;  // The calls of `hold` for the current batch.
+  // Never iterated, since its order is not deterministic.
+  std::unordered_map<Number, BufferedMessage> waiting_;
+  // The timeouts, earliest first. Entries of released messages are removed lazily, but are never on top.
+  std::priority_queue<Until, std::vector<Until>, std::greater<>> untils_;
+  std::vector<std::pair<Number, Tick>> released_;  // In order of release.
+  std::size_t departed_ = 0;  // How many entries of `released_` were consumed by `depart`.
 };
 
 }  // namespace hearsay::faults

@@ -24,7 +24,7 @@ MessageRule::MessageRule(std::unique_ptr<MessageFault> fault, const Context& con
       limit_(context.rule.limit.value_or(kNoLimit)) {}
 
 std::uint64_t MessageRule::apply(MessageBatch& batch, std::uint64_t opening, Effects& effects) {
-  // The messages of built-in nodes have no ports. A fault hits them all, unless it names a protocol.
+  // The messages of built-in nodes have no ports. A fault applies to all of them, unless it names a protocol.
   const Traffic& traffic = batch.traffic();
   const bool is_of_servers = traffic.from_port != 0 || traffic.to_port != 0;
   if ((is_of_servers || aim_.is_narrow()) && !aim_.takes(batch)) return 0;
@@ -39,7 +39,8 @@ std::uint64_t MessageRule::apply(MessageBatch& batch, std::uint64_t opening, Eff
   return hits;
 }
 
-/// A batch of servers has one message. If a request was hit and goes on, its response was dropped.
+/// Counts the hits on the traffic of servers by unit. Such a batch has a single message. If an HTTP request
+/// was hit but not dropped, the fault has dropped its response.
 void MessageRule::count_units(const MessageBatch& batch, std::uint64_t hits) {
   if (batch.traffic().unit == Traffic::Unit::datagram || batch.traffic().unit == Traffic::Unit::fragment)
     units_.datagrams += hits;
@@ -66,8 +67,8 @@ std::uint64_t MessageRule::hit(MessageBatch& batch, std::uint64_t eligible, Effe
   return 0;
 }
 
-// The fault may want to hit more messages than its limit allows. So it gets at most as many at once as the
-// limit has left.
+// Applies the fault to a batch with more eligible messages than the limit still allows. The fault gets them
+// in parts, each no larger than the remaining limit, so it cannot exceed the limit.
 std::uint64_t MessageRule::hit_in_parts(MessageBatch& batch, Effects& effects) {
   std::uint64_t hits = 0;
   for (std::size_t i = 0; i < batch.size();) {

@@ -21,8 +21,8 @@ class MessageRule {
   /// `index` is the rule's index among all faults.
   MessageRule(std::unique_ptr<MessageFault> fault, const Context& context, std::size_t index);
 
-  /// Judges those messages of a batch that go on and match the selectors. All must be sent in `opening` of
-  /// the window. Returns how many were hit.
+  /// Applies the fault to the messages of a batch that are not dropped and match the selectors. All messages
+  /// must be sent during `opening` of the window. Returns how many were hit.
   std::uint64_t apply(MessageBatch& batch, std::uint64_t opening, Effects& effects);
 
   /// Whether any message of the batch is eligible.
@@ -42,7 +42,7 @@ class MessageRule {
   /// Whether the decision on a message depends on earlier messages.
   bool remembers() const { return limited() || fault_->remembers(); }
 
-  /// Whether there is a limit to how many messages it may hit.
+  /// Whether the rule has a limit on the number of messages that it hits.
   bool limited() const { return limit_ != kNoLimit; }
 
   std::uint64_t eligible() const { return eligible_count_; }
@@ -72,8 +72,8 @@ class MessageRule {
   std::uint64_t eligible_count_ = 0;
   std::uint64_t hits_ = 0;
   metrics::HitUnits units_;
-  std::vector<std::uint8_t> eligible_;  // marks for the messages of a batch
-  std::vector<std::uint8_t> part_;      // marks that pick a single message
+  std::vector<std::uint8_t> eligible_;  // The mask of the eligible messages in the current batch.
+  std::vector<std::uint8_t> part_;      // The mask of the messages that `hit_in_parts` passes to the fault.
 };
 
 }  // namespace hearsay::faults

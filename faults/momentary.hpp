@@ -9,7 +9,7 @@
 
 namespace hearsay::faults {
 
-/// A fault that does something to each of its nodes at each opening of its window.
+/// Base class of the faults that act once on each selected node whenever their window opens, such as `kill`.
 class MomentaryFault : public NodeFault {
  public:
   explicit MomentaryFault(const Context& context)
@@ -44,16 +44,16 @@ class MomentaryFault : public NodeFault {
   std::uint64_t opening() const { return opening_; }
 
  private:
-  /// Returns false if it did nothing.
+  /// Acts on one node. Returns false if that had no effect, for example because the node is already down.
   virtual bool hit(NodeId node, Tick now, NodeControl& control) = 0;
 
-  /// Whether a random node that it cannot hit is drawn again.
+  /// Whether another node is drawn in place of a randomly selected node that cannot be hit.
   virtual bool takes_substitutes() const { return false; }
 
   Window window_;
   NodeSelection nodes_;
   NodeLimit limit_;
-  std::uint64_t opening_;  // the number of the next opening
+  std::uint64_t opening_;  // The number of the next opening.
 };
 
 }  // namespace hearsay::faults

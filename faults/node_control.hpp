@@ -11,7 +11,7 @@
 
 namespace hearsay::faults {
 
-/// How long a slow node needs for each message that it handles.
+/// The source of a slow node's processing time for each message.
 class Slowness {
  public:
   virtual ~Slowness() = default;
@@ -24,44 +24,48 @@ class Slowness {
 struct Takedown {
   enum class Mode : std::uint8_t {
     kill,
-    stop,       ///< the node is asked to leave, and killed after `grace`
-    power_off,  ///< its machine falls silent, and loses what was not synced
+    stop,       ///< The node is asked to leave, and is killed after `grace`.
+    power_off,  ///< The node's machine stops responding, and loses the data that was not synced.
   };
 
   Mode how = Mode::kill;
   bool wipe = false;
-  bool is_busy = false;  ///< the program may first go on until one of its next writes
-  bool moves = false;    ///< the node comes back at another address
+  bool is_busy = false;  ///< Whether the program keeps running until one of its next writes, and dies there.
+  bool moves = false;    ///< Whether the node restarts at another address.
   Duration grace = 0;
-  static constexpr Duration kUsualGrace = 30 * kSecond;  ///< A container has a default of its own.
+  /// The default `grace`. A container has a different default.
+  static constexpr Duration kUsualGrace = 30 * kSecond;
   bool comes_back = true;
-  bool syncs_first = false;  ///< A loss of power then takes no data.
+  bool syncs_first = false;  ///< Whether all data is synced first, so that a power loss destroys none.
 };
 
-/// What a fault may do to nodes. The code that runs the nodes carries it out. A pause, a slowness or a skew
-/// stays on a node while the node is down. Each must be removed as often as it was added.
+/// The operations that faults perform on nodes. The code that runs the nodes implements them.
+///
+/// A pause, a slowdown or a clock skew stays on a node while the node is down. Each must be removed as often
+/// as it was added.
 class NodeControl {
  public:
   virtual ~NodeControl() = default;
 
   virtual bool is_up(NodeId node) const = 0;
 
-  /// How often the node went down. Needed only if a user can take nodes down, too.
+  /// How often the node has gone down. Only needed if a user can take nodes down, too.
   virtual std::uint32_t downs(NodeId) const { return 0; }
 
   /// Takes a node down. With `wipe`, the node forgets its versions. Returns false, and does nothing, if the
   /// node is down already.
   virtual bool kill(NodeId node, bool wipe) = 0;
 
-  /// The same in one of the ways that programs have. A node may go on for a while: until it has left, or
-  /// until a busy moment.
+  /// Like `kill`, but in any of the modes that programs support. The node may keep running for a while: until
+  /// it has shut down, or until its next write if `takedown.is_busy`.
   virtual bool take_down(NodeId node, const Takedown& takedown) { return kill(node, takedown.wipe); }
+  /// Whether `take_down` was called for the node, but the node is still running.
   virtual bool is_leaving(NodeId) const { return false; }
 
-  /// Starts a node that was no part of the cluster. Returns false if it has nobody to join now.
+  /// Starts a node that was not part of the cluster. Returns false if no member is available to join through.
   virtual bool join(NodeId node) { return restart(node); }
 
-  /// Runs an action of an operator on a node. Returns false if the node is not up.
+  /// Runs an operator action on a node. Returns false if the node is not up.
   virtual bool request(NodeId, const std::string& /*action*/, std::optional<NodeId> /*target*/) {
     return false;
   }
@@ -69,17 +73,17 @@ class NodeControl {
   /// Restarts a node that is down. Returns false if the node is up already.
   virtual bool restart(NodeId node) = 0;
 
-  /// From its next start on, the node runs this command; empty: the one that it began the run with. Nodes of
-  /// a model have no command.
+  /// Sets the command that the node runs from its next start on. An empty command restores the original one.
+  /// Built-in nodes have no command, and ignore this.
   virtual void set_command(NodeId, const std::string& /*command*/) {}
 
-  /// Adds a pause to a node, or removes one. While it has any, its rounds and the messages that reach it
+  /// Adds a pause to a node, or removes one. While the node has any pause, its timers and incoming messages
   /// wait.
   virtual void pause(NodeId node) = 0;
   virtual void resume(NodeId node) = 0;
 
-  /// Adds a slowness to a node, or removes it. The node then handles one message at a time. For each message,
-  /// it needs the sum of its slownesses.
+  /// Adds a slowdown to a node, or removes it. A slow node handles one message at a time. Each message takes
+  /// the sum of the times of all its slowdowns.
   virtual void slow(NodeId node, Slowness& by) = 0;
   virtual void unslow(NodeId node, Slowness& by) = 0;
 
@@ -87,16 +91,16 @@ class NodeControl {
   virtual void skew(NodeId node, double factor) = 0;
   virtual void unskew(NodeId node, double factor) = 0;
 
-  /// Moves the wall clock of a node for good. Nodes of a model have none.
+  /// Moves the wall clock of a node permanently. Built-in nodes have no wall clock, and ignore this.
   virtual void step_clock(NodeId, Duration /*step*/) {}
 
-  /// Begins or ends a fault on the names that a node looks up. Only servers do that.
+  /// Begins or ends a fault on the DNS lookups of a node. Only servers support this.
   virtual void mislead(NodeId, const NameFault& /*fault*/, bool /*begins*/) {}
 
-  /// Adds a stall to the threads of a node, or removes it. Only servers have that.
+  /// Begins or ends random stalls of a node's threads. Only servers support this.
   virtual void stall(NodeId, const Stall&, bool /*begins*/) {}
 
-  /// Ends a round. Only programs have rounds.
+  /// Ends a round: all faults end, and the cluster gets time to converge. Only programs support this.
   virtual void settle() {}
 };
 

@@ -56,7 +56,8 @@ std::vector<scenario::ParameterConflict> check_partition(const scenario::Fault& 
            "how = \"silent\""}};
 }
 
-/// Drops every message that crosses from one side of a pair to the other.
+/// The fault `partition`: drops every message that crosses from one side to the other, for any of its pairs
+/// of sides.
 class Partition final : public MessageFault {
  public:
   explicit Partition(const Context& context)
@@ -85,13 +86,14 @@ class Partition final : public MessageFault {
   }
 
  private:
-  /// For the senders, or the receivers, of a batch: a 1 for each that is on that side.
+  /// For each sender, or each receiver, of a batch: `a` has a 1 if the node is on side a, and `b` if it is on
+  /// side b.
   struct Sides {
     std::vector<std::uint8_t> a;
     std::vector<std::uint8_t> b;
   };
 
-  /// A node on both sides belongs to a.
+  /// Fills `sides` for `nodes`. A node that both selectors match belongs to side a.
   static void find_sides(std::span<const NodeId> nodes, std::uint64_t opening, Pair& pair, Sides& sides) {
     sides.a.assign(nodes.size(), 1);
     sides.b.assign(nodes.size(), 1);
@@ -118,8 +120,9 @@ std::string drawn_halves(const RandomSource& random, const GeneratorContext& con
   return fmt::format("between = [{}, \"*\"]", text_of_side(half));
 }
 
-/// The key "between": the focus and `first` - 1 other nodes against `second` nodes; 0: against all others.
-/// With `is_focus_last`, the focus is among those others.
+/// Returns the TOML key `between` for a random partition. One side has `first` nodes, including the focus
+/// node. The other side has `second` nodes, or all the rest if `second` is 0. With `is_focus_last`, the focus
+/// node is among the rest instead.
 std::string drawn_sides(const RandomSource& random, const GeneratorContext& context, std::uint64_t first,
                         std::uint64_t second = 0, bool is_focus_last = false) {
   std::vector<NodeId> all = context.order(random);

@@ -1,3 +1,5 @@
+// The fault `pause`: freezes nodes, so that their timers and messages wait until the fault ends.
+
 #include "faults/lasting.hpp"
 
 namespace hearsay::faults {

@@ -13,7 +13,8 @@
 namespace hearsay::faults {
 namespace {
 
-/// Whether a random kill has drawn a node that was down, so that its first draw does not name its victims.
+/// Whether a fault that takes random nodes down has drawn a node that was already down. The fault then hit a
+/// substitute, so the first draw does not identify the nodes that it hit.
 bool draws_again(const scenario::Fault& rule, const scenario::Scenario& scenario,
                  const metrics::RunLog& run_log) {
   if (kind_of(rule).takes_down == nullptr || !rule.has("nodes") ||

@@ -1,3 +1,5 @@
+// The fault `power-off`: cuts the power of machines, which lose their unsynced data. See takedown.cpp.
+
 #include "faults/restarts.hpp"
 #include "faults/takedown.hpp"
 

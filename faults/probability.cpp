@@ -5,6 +5,7 @@
 namespace hearsay::faults {
 namespace {
 
+/// Sets `hits[i]` if message i is eligible and its random word is at most `last`. Returns the number of hits.
 HEARSAY_WIDE std::uint32_t hit(std::size_t count, const std::uint8_t* eligible, const std::uint32_t* drawn,
                                std::uint32_t last, std::uint8_t* hits) {
   std::uint32_t sum = 0;
@@ -15,6 +16,7 @@ HEARSAY_WIDE std::uint32_t hit(std::size_t count, const std::uint8_t* eligible, 
   return sum;
 }
 
+/// Sets `dropped_by[i]` to `id` for each hit. The loop has no branch, so that it can be vectorized.
 HEARSAY_WIDE void give(std::size_t count, const std::uint8_t* hits, FaultId id, FaultId* dropped_by) {
   for (std::size_t i = 0; i < count; ++i)
     dropped_by[i] = static_cast<FaultId>(dropped_by[i] | (hits[i] * id));

@@ -11,7 +11,7 @@
 
 namespace hearsay::faults {
 
-/// A fault that hits each message with its "probability", independently of all others.
+/// Base class of the faults that hit each message with their `probability`, independently of other messages.
 class RandomFault : public MessageFault {
  public:
   explicit RandomFault(const Context& context);
@@ -19,7 +19,7 @@ class RandomFault : public MessageFault {
   bool is_off() const override { return share_.max() == 0; }
   bool is_independent() const override { return share_.constant(); }
 
-  /// The probability; nothing if it is ramped.
+  /// The probability, or nothing if a ramp changes it over time.
   std::optional<double> chance() const override {
     return share_.constant() ? std::optional(share_.max()) : std::nullopt;
   }
@@ -27,7 +27,7 @@ class RandomFault : public MessageFault {
  protected:
   const RandomKey& key() const { return key_; }
 
-  /// Draws under `key` which eligible messages are hit, and marks them in `hits_`. Returns their number.
+  /// Draws with `key` which eligible messages are hit, and marks them in `hits_`. Returns their number.
   std::uint64_t draw(MessageBatch& batch, const RandomKey& key, MessageMask eligible);
 
   std::vector<std::uint8_t> hits_;
@@ -38,7 +38,7 @@ class RandomFault : public MessageFault {
   Chance chance_;
 };
 
-/// Such a fault with one draw for each eligible message. Its subclasses say what a hit does.
+/// A `RandomFault` with exactly one draw for each eligible message. Subclasses only implement `hit`.
 class ChanceFault : public RandomFault {
  public:
   using RandomFault::RandomFault;
@@ -46,7 +46,7 @@ class ChanceFault : public RandomFault {
   std::uint64_t apply(MessageBatch& batch, MessageMask eligible, FaultId id, Effects& effects) final;
 
  protected:
-  /// Applies the fault to the messages that `hits` selects. There is at least one.
+  /// Applies the fault to the messages that `hits` selects. `hits` selects at least one.
   virtual void hit(MessageBatch& batch, MessageMask hits, FaultId id, Effects& effects) = 0;
 };
 

@@ -5,7 +5,8 @@
 namespace hearsay::faults {
 namespace {
 
-/// `steps` * part / whole, rounded to nearest; part <= whole. The product may need 84 bits.
+/// Returns `steps * part / whole`, rounded to nearest. Requires `part <= whole`. The product may need 84
+/// bits.
 std::int64_t portion(std::int64_t steps, Duration part, Duration whole) {
   __extension__ using Wide = unsigned __int128;
   const auto of = static_cast<Wide>(whole);

@@ -11,25 +11,25 @@
 
 namespace hearsay::faults {
 
-/// The value of a rule's ramp at each instant. It is a whole number that goes in a straight line from one
-/// number to another and then stays there, rounded to nearest. It starts anew in each opening of the rule's
-/// window. It is the same on every machine. A value type.
+/// The value of a rule's `ramp` over time: an integer that changes linearly from `from` to `to`, and then
+/// stays there. It restarts in each opening of the rule's window. It is computed with integers and rounded to
+/// nearest, so it is the same on every machine.
 class RampValue {
  public:
-  /// The ramp of a share. Its value is the share times 2^32.
+  /// Returns the ramp of a fraction, such as a probability. Its values are the fraction times 2^32.
   static RampValue of_share(const scenario::Fault& rule);
 
   /// The ramp of a duration, in microseconds.
   static RampValue of_duration(const scenario::Fault& rule);
 
-  /// `from` and `to` are from 0 to kLongest; `over` is above 0.
+  /// `from` and `to` must be in 0..`kLongest`, and `over` must be positive.
   RampValue(const scenario::Window& window, std::int64_t from, std::int64_t to, Duration over)
       : window_(window), from_(from), to_(to), over_(over) {}
 
-  /// The value at an instant within an opening.
+  /// The value at `now`, which must be within an opening of the window.
   std::int64_t at(Tick now) const;
 
-  /// The greatest value that it reaches.
+  /// The greatest value of the ramp.
   std::int64_t max() const { return from_ < to_ ? to_ : from_; }
 
  private:
@@ -39,18 +39,18 @@ class RampValue {
   Duration over_;
 };
 
-/// A share in a rule: constant, or given by a ramp.
+/// A parameter of a rule that is a fraction, such as a probability. It is constant, or follows a ramp.
 class RampedShare {
  public:
-  /// Reads `parameter` of `rule`. If the rule does not have it, the share is `fallback`.
+  /// Reads `parameter` of `rule`. If the rule does not have it, the fraction is `fallback`.
   RampedShare(const scenario::Fault& rule, std::string_view parameter, double fallback = 0);
 
   bool constant() const { return !ramp_; }
 
-  /// The share at an instant in the window of the rule.
+  /// The fraction at `at`, which must be within an opening of the window.
   double at(Tick at) const;
 
-  /// The greatest share that it reaches.
+  /// The greatest value of the fraction.
   double max() const;
 
  private:
@@ -58,16 +58,16 @@ class RampedShare {
   std::optional<RampValue> ramp_;
 };
 
-/// A duration of a fault: random, or given by a ramp.
+/// A parameter of a rule that is a duration. It is drawn from a distribution, or follows a ramp.
 class RampedDuration {
  public:
   /// Reads the duration `parameter` of `rule`. The rule must have a value or a ramp for it.
   RampedDuration(const scenario::Fault& rule, std::string_view parameter);
 
-  /// Whether it is always 0.
+  /// Whether the duration is always 0.
   bool zero() const { return ramping_ ? ramping_->max() == 0 : drawn_.max() == 0; }
 
-  /// The duration for a drawn word, at an instant within an opening.
+  /// Returns the duration for the random word `drawn`, or the ramp's value at `now` if there is a ramp.
   Duration of(std::uint32_t drawn, Tick now) const { return ramping_ ? ramping_->at(now) : drawn_.of(drawn); }
 
  private:

@@ -34,7 +34,8 @@ class ReorderByTime final : public ChanceFault {
   RandomDuration delay_;
 };
 
-/// Holds a message until `behind` later messages of its scope have come, but no longer than `at_most`.
+/// Holds a message back until `behind` later messages of its `StateScope` have been sent, but for no longer
+/// than `at_most`.
 class ReorderBehind final : public RandomFault {
  public:
   explicit ReorderBehind(const Context& context)
@@ -57,7 +58,7 @@ class ReorderBehind final : public RandomFault {
   bool remembers() const override { return true; }
   bool delays() const override { return true; }
 
-  /// A message that another fault already holds cannot wait here, too.
+  /// Excludes the messages that another fault already holds back, since a message can be held only once.
   void narrow(const MessageBatch& batch, std::uint64_t, const Effects&,
               std::span<std::uint8_t> eligible) override {
     for (std::size_t i = 0; batch.has_marks() && i < batch.size(); ++i)
@@ -65,16 +66,19 @@ class ReorderBehind final : public RandomFault {
   }
 
  private:
-  /// The held messages of one scope, in the order in which they will go.
+  /// The held messages of one scope, in the order of their release.
   struct Line {
     struct Place {
-      std::uint64_t release_at;  // the message is released when `came` reaches this
+      std::uint64_t release_at;  // The message is released when `came` reaches this count.
       MessageBuffer::Number number;
     };
+    // The number of messages that the scope has sent since this line was created.
     std::uint64_t came = 0;
     Fifo<Place> places;
   };
 
+  // Counts the eligible messages, releases the held messages that have been overtaken often enough, and holds
+  // back the messages in `hits_`.
   void pass(MessageBatch& batch, MessageMask eligible, Effects& effects) {
     for (std::size_t i = 0; i < batch.size(); ++i) {
       if (eligible[i] == 0) continue;

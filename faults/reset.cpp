@@ -3,7 +3,8 @@
 namespace hearsay::faults {
 namespace {
 
-/// Drops messages, and their senders notice. A world with sockets cuts the connection of each such message.
+/// The fault `reset`: drops messages so that their senders notice. A world with sockets cuts the connection
+/// of each message that is hit.
 class Reset final : public ChanceFault {
  public:
   using ChanceFault::ChanceFault;

@@ -22,18 +22,18 @@ inline constexpr std::string_view kMeaningOfState =
 /// Which nodes a fault took down, and when it brings each up again.
 class Restarts {
  public:
-  /// The fault took `node` down just now, and it comes up again at `at`. kNever: only when the fault itself
-  /// is undone.
+  /// Records that the fault has just taken `node` down, and restarts it at `at`. With `kNever`, the node only
+  /// restarts if the fault is removed.
   void add(Tick at, NodeId node, const NodeControl& control) { due_.emplace(at, node, control.downs(node)); }
 
   /// How many nodes are down.
   std::size_t count() const { return due_.size(); }
 
-  /// When the next restart is due; kNever: none is.
+  /// When the next restart is due, or `kNever`.
   Tick next() const { return due_.empty() ? kNever : std::get<Tick>(due_.top()); }
 
-  /// Brings up the nodes that are due at `now` or before. A node that somebody else restarted and took down
-  /// again stays down.
+  /// Restarts the nodes that are due at `now` or before. A node stays down if a user or another fault has
+  /// restarted it and taken it down again in the meantime.
   void heal(Tick now, NodeControl& control) {
     for (; next() <= now && !due_.empty(); due_.pop()) {
       const auto [at, node, downs] = due_.top();
@@ -42,7 +42,8 @@ class Restarts {
   }
 
  private:
-  using Restart = std::tuple<Tick, NodeId, std::uint32_t>;  // when, which node, how often it had gone down
+  // The time of a restart, the node, and its `NodeControl::downs` when the fault took it down.
+  using Restart = std::tuple<Tick, NodeId, std::uint32_t>;
   std::priority_queue<Restart, std::vector<Restart>, std::greater<>> due_;
 };
 

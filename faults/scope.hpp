@@ -22,7 +22,7 @@ class StateScope {
     HEARSAY_CHECK(from_ || to_ || word == "all", "no such scope");
   }
 
-  /// The number of the scope that a message belongs to.
+  /// Returns the id of the scope that a message from `from` to `to` belongs to.
   std::uint64_t of(NodeId from, NodeId to) const {
     return (from_ ? std::uint64_t{from} << 32 : 0) | (to_ ? to : 0);
   }
@@ -36,7 +36,7 @@ class StateScope {
   bool to_;
 };
 
-/// Spreads numbers that differ only in a few bits.
+/// A hash for scope ids, which often differ in only a few bits.
 struct ScopeHash {
   std::size_t operator()(std::uint64_t scope) const {
     const std::uint64_t product = (scope ^ scope >> 32) * 0x9E3779B97F4A7C15;
@@ -44,11 +44,11 @@ struct ScopeHash {
   }
 };
 
-/// What a fault remembers of each scope. It has no order, so no result may depend on one.
+/// The state of a fault for each scope. The iteration order is unspecified, so no result may depend on it.
 template <typename T>
 using StateByScope = tsl::robin_map<std::uint64_t, T, ScopeHash>;
 
-/// A queue that takes no memory of its own while it is empty.
+/// A queue that allocates no memory while it is empty, since there may be one for each of millions of links.
 template <typename T>
 class Fifo {
  public:
@@ -70,7 +70,7 @@ class Fifo {
 
  private:
   std::vector<T> items_;
-  std::size_t first_ = 0;  // the index of the front item
+  std::size_t first_ = 0;  // The index of the front item.
 };
 
 }  // namespace hearsay::faults

@@ -15,13 +15,14 @@ namespace {
 constexpr std::uint64_t kNoOpening = std::numeric_limits<std::uint64_t>::max();
 constexpr std::uint64_t kLastRank = std::numeric_limits<std::uint64_t>::max();
 
+/// Packs the last eight characters of `text` into an integer, for use in a random key.
 std::uint64_t fold(std::string_view text) {
   std::uint64_t folded = 0;
   for (const char letter : text) folded = folded << 8 | static_cast<unsigned char>(letter);
   return folded;
 }
 
-/// Calls `each` with every node and its rank under `key`.
+/// Calls `each` with every node and its rank: a random 64-bit number derived from `key`.
 template <typename Each>
 void rank(const RandomKey& key, NodeId nodes, Each each) {
   constexpr NodeId kBatchSize = 256;
@@ -43,7 +44,7 @@ HEARSAY_WIDE bool any_initiator(const NodeId* nodes, std::size_t count) {
   return any != 0;
 }
 
-/// This share of all ranks is below the returned number.
+/// Returns the threshold below which the fraction `share` of all possible ranks lies.
 std::uint64_t rank_of(double share) {
   if (share <= 0) return 0;
   return share < 1 ? static_cast<std::uint64_t>(std::ldexp(share, 64)) : kLastRank;
@@ -67,7 +68,7 @@ bool NodeSelection::matches(NodeId node, std::uint64_t opening) {
   return chosen_.test(node);
 }
 
-// This does not branch on random data, so it is fast.
+// The loop for ordinary nodes has no branch, since random receivers would defeat branch prediction.
 void NodeSelection::mark(std::span<const NodeId> nodes, std::uint64_t opening,
                          std::span<std::uint8_t> marks) {
   if (everyone()) return;
@@ -163,16 +164,17 @@ void NodeSelection::draw(const RandomKey& key, std::uint32_t count,
   for (const auto& each : std::span(ranked).first(count)) chosen_.set(std::get<NodeId>(each));
 }
 
-// All ranks together would take more memory than the rest of a large cluster. So this keeps and sorts only
-// ranks near the expected rank of the last chosen node. The real one is almost never far from there.
+// Selects the `count` nodes with the lowest ranks. Storing all ranks would take more memory than the rest of
+// a large cluster. So this only stores and sorts the ranks near the expected cut-off, and retries with a
+// wider margin in the rare case that the true cut-off is further away.
 void NodeSelection::draw(const RandomKey& key, std::uint32_t count) {
   constexpr double kDeviations = 7;
   double margin = kDeviations * std::sqrt(count) + 1;
   while (!draw(key, count, margin)) margin *= 2;
 }
 
-/// Chooses the `count` nodes that rank first. This works only if the last of them ranks at most `margin`
-/// places from where it does on average. Else this does nothing, and returns false.
+/// Selects the `count` nodes with the lowest ranks, provided that the cut-off is within `margin` places of
+/// its expected position. Otherwise does nothing, and returns false.
 bool NodeSelection::draw(const RandomKey& key, std::uint32_t count, double margin) {
   const std::uint64_t sure = rank_of((count - margin) / nodes_);
   const std::uint64_t possible = rank_of((count + margin) / nodes_);
@@ -184,7 +186,7 @@ bool NodeSelection::draw(const RandomKey& key, std::uint32_t count, double margi
     left -= rank < sure ? 1 : 0;
     if (rank >= sure && rank <= possible) borderline.emplace_back(rank, node);
   });
-  if (left > borderline.size()) return false;  // also if `left` wrapped around below 0
+  if (left > borderline.size()) return false;  // Also true if `left` has wrapped around below 0.
   std::ranges::sort(borderline);
   for (const auto& [rank, node] : std::span(borderline).first(left)) chosen.set(node);
   chosen_ = std::move(chosen);

@@ -14,32 +14,35 @@
 
 namespace hearsay::faults {
 
-/// The nodes that a fault's selector selects. A random selector is drawn anew for each opening of the fault's
-/// window, keyed by (fault, field, opening). The draw ranks all nodes and selects the first ones. So a
-/// greater count includes all nodes of a smaller one. A random group is keyed by its name alone.
+/// Resolves a selector of a fault to concrete nodes.
+///
+/// A random selector is drawn anew for each opening of the fault's window, with the random key (fault, field,
+/// opening). The draw gives each node a random rank, and selects the lowest ranks. So a greater count
+/// includes all nodes of a smaller one. The key of a named random group is only its name, so all faults get
+/// the same nodes for it.
 class NodeSelection {
  public:
-  /// A selector of the fault of `context`; `field` is the name of the parameter.
+  /// `selector` belongs to the fault in `context`. `field` is the name of its parameter.
   NodeSelection(const scenario::Selector& selector, const Context& context, std::string_view field);
 
   /// Whether all nodes and the initiator are always selected.
   bool everyone() const { return selector_.kind == scenario::Selector::Kind::all; }
 
-  /// Whether `node` is selected in this opening. `node` may be kInitiator.
+  /// Whether `node` is selected in this opening. `node` may be `kInitiator`.
   bool matches(NodeId node, std::uint64_t opening);
 
-  /// Clears marks[i] if nodes[i] is not selected in this opening.
+  /// Clears `marks[i]` if `nodes[i]` is not selected in this opening.
   void mark(std::span<const NodeId> nodes, std::uint64_t opening, std::span<std::uint8_t> marks);
 
   /// The nodes that are selected in this opening, ascending.
   std::vector<NodeId> nodes(std::uint64_t opening);
 
-  /// The nodes that can stand in for selected ones, by their rank in this opening. Only a selector that is
-  /// drawn anew has any.
+  /// Returns the unselected nodes in the order of their ranks, to replace selected nodes that cannot be used.
+  /// Empty unless the selector is drawn anew for each opening.
   std::vector<NodeId> substitutes(std::uint64_t opening);
 
-  /// From now on, a drawn node that both select gives way to a substitute, as long as there is one. If both
-  /// are drawn, `other` keeps its draw.
+  /// Makes two selections avoid each other: from now on, a randomly drawn node that both select is replaced
+  /// by a substitute, as long as there is one. If both selections are random, only `yielding` changes.
   static void keep_apart(NodeSelection& yielding, NodeSelection& other);
 
   /// The number of nodes that a random selector with this count or share draws.
@@ -58,11 +61,12 @@ class NodeSelection {
   NodeId nodes_;
   BitSet chosen_;
   std::shared_ptr<NodeSelection> avoided_;
-  std::uint64_t resolved_;  // the opening that `chosen_` belongs to
+  std::uint64_t resolved_;  // The opening for which `chosen_` was computed.
 };
 
-/// The senders and the receivers of a fault on messages. A random end avoids the other one, if that is random
-/// or a single node. A wider fixed end leaves links to hit anyway.
+/// The senders and the receivers that a message fault selects. A random selection avoids the nodes of the
+/// other end if that end is also random, or is a single node. Otherwise the fault might match only a node's
+/// link to itself. A fixed end with several nodes always leaves real links to hit.
 struct LinkEnds {
   explicit LinkEnds(const Context& context);
 

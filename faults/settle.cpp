@@ -1,3 +1,6 @@
+// The step `settle`: ends a round. All faults end, and later faults and writes wait until the cluster
+// converges.
+
 #include <algorithm>
 #include <vector>
 

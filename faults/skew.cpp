@@ -1,3 +1,6 @@
+// The fault `skew`: makes the clocks of nodes run fast or slow (`factor`), or makes their wall clocks jump
+// (`step`).
+
 #include <fmt/format.h>
 
 #include "faults/lasting.hpp"

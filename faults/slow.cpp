@@ -1,3 +1,5 @@
+// The fault `slow`: makes nodes handle one message at a time, each with a delay.
+
 #include "base/random.hpp"
 #include "faults/lasting.hpp"
 #include "faults/ramping.hpp"
@@ -12,7 +14,7 @@ class Slow final : public LastingFault, private Slowness {
       : LastingFault(context), key_(context.key), delay_(context.rule, "delay") {}
 
   bool is_off() const override { return delay_.zero(); }
-  bool is_shared() const override { return true; }  // versions wait for each other
+  bool is_shared() const override { return true; }  // Versions queue behind each other at a slow node.
 
  private:
   void begin(NodeId node, NodeControl& control) override { control.slow(node, *this); }
@@ -27,7 +29,7 @@ class Slow final : public LastingFault, private Slowness {
 
   RandomKey key_;
   RampedDuration delay_;
-  StateByScope<std::uint64_t> handled_;  // by node: messages so far
+  StateByScope<std::uint64_t> handled_;  // By node: the number of messages handled so far.
 };
 
 }  // namespace

@@ -7,14 +7,14 @@
 namespace hearsay::faults {
 namespace {
 
-/// Beside each message that is hit, a second one goes from the same sender to the same receiver. It tells an
-/// older version that the sender holds and that has not settled, chosen at random. If the first message is
-/// not a plain version, every version counts as older.
+/// The fault `stale`: for each message that is hit, sends a second message on the same link. The second
+/// message carries a random older version that the sender holds and that has not settled. If the first
+/// message is not a single plain version, every version counts as older.
 class Stale final : public ChanceFault {
  public:
   explicit Stale(const Context& context) : ChanceFault(context), which_key_(context.key.with("which")) {}
 
-  /// Which versions have not settled depends on all that happened before.
+  /// The fault is stateful, because the set of unsettled versions depends on all earlier messages.
   bool remembers() const override { return true; }
 
   /// A message is eligible only if its sender holds an older, unsettled version.
@@ -39,7 +39,7 @@ class Stale final : public ChanceFault {
   }
 
   RandomKey which_key_;
-  std::vector<std::uint8_t> one_;  // marks a single message
+  std::vector<std::uint8_t> one_;  // A mask that selects a single message.
 };
 
 }  // namespace

@@ -1,3 +1,5 @@
+// The fault `stall`: delays single threads of a server at system calls, while its other threads keep running.
+
 #include "base/stall.hpp"
 
 #include <fmt/format.h>
@@ -22,7 +24,7 @@ class Stalling final : public LastingFault {
   Stall stall_;
 };
 
-/// Often and briefly, or seldom and for as long as a timeout.
+/// Draws the keys of a stall: the defaults, more frequent stalls, or stalls as long as a typical timeout.
 std::string drawn_stall(const RandomSource& random, const GeneratorContext& generator_context) {
   return fmt::format("{}\n{}", random.one_in(2, "all") ? "nodes = \"*\"" : generator_context.one(),
                      random.one_of("how", {"", "probability = \"25%\"", "delay = \"2s\""}));

@@ -1,3 +1,5 @@
+// The fault `stop`: shuts nodes down gracefully, and may restart them. See takedown.cpp.
+
 #include "faults/restarts.hpp"
 #include "faults/takedown.hpp"
 

@@ -10,7 +10,8 @@
 namespace hearsay::faults {
 namespace {
 
-/// No scenario file can have this state.
+/// An internal value of the key `state`: keep all files, including unsynced ones. Scenario files cannot use
+/// it.
 constexpr const char* kSynced = "synced";
 
 class TakingDown final : public MomentaryFault {
@@ -40,7 +41,7 @@ class TakingDown final : public MomentaryFault {
     return true;
   }
 
-  /// Returns false if the node has not left yet.
+  /// Schedules the restart of a node. Returns false, and does nothing, if the node has not exited yet.
   bool plan_restart(NodeId node, Tick now, const NodeControl& control) {
     if (control.is_leaving(node)) return false;
     restarts_.add(downtimes_ ? now + downtimes_->next() : kNever, node, control);

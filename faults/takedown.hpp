@@ -1,6 +1,6 @@
 #pragma once
 
-// What `kill`, `stop` and `power-off` share.
+// The common implementation of the faults that take nodes down: `kill`, `stop` and `power-off`.
 
 #include <memory>
 #include <string_view>
@@ -12,7 +12,8 @@
 
 namespace hearsay::faults {
 
-/// What the parameters of a rule say. Those that its kind lacks keep their defaults.
+/// Reads a `Takedown` from the parameters of a rule. Parameters that the rule's kind does not have keep their
+/// defaults.
 Takedown takedown_of(const scenario::Fault& rule, Takedown::Mode how);
 
 /// Draws how long each node stays down, as `restart_after` says.
@@ -34,16 +35,20 @@ class DowntimeSampler {
   std::uint32_t drawn_ = 0;
 };
 
-/// At each opening it takes its nodes down, and starts each again `restart_after` its end.
+/// Returns a fault that takes its nodes down at each opening of its window. If the rule has `restart_after`,
+/// each node restarts that long after it has exited.
 std::unique_ptr<NodeFault> taking_down(const Context& context, Takedown::Mode how);
 
-/// The parameters that these kinds share. The first of `states` is the default.
+/// Returns the parameters that these kinds share, plus the kind's extra parameter `own`. `states` are the
+/// choices for the key `state`, and the first is the default.
 std::vector<Parameter> parameters_of_takedown(std::vector<std::string_view> states, const Parameter& own);
 
-/// The same takedown, after which a node has its address, and all its files.
+/// Returns a variant of the rule after which the node keeps its address and all its files, including unsynced
+/// ones. See `Kind::without_tolerance`.
 scenario::Fault keeping_the_node(scenario::Fault rule);
 
-/// For FaultGenerator::fits. A Maelstrom program need not survive a restart, unless the user says so.
+/// A value for `FaultGenerator::fits`: whether the search may restart the program. A Maelstrom program need
+/// not survive a restart, unless the user declares it durable.
 inline bool may_restart(const GeneratorContext& generator_context) {
   return generator_context.program.server || generator_context.is_durable;
 }

@@ -14,12 +14,12 @@
 namespace hearsay::faults {
 namespace {
 
-/// Time in microseconds and fractions of them, so that rounding does not add up over many messages.
+/// A fixed-point time in microseconds, so that rounding errors do not add up over many messages.
 struct Fine {
   static constexpr std::uint64_t kParts = std::uint64_t{1} << 32;
 
   Tick whole = 0;
-  std::uint64_t parts = 0;  // below kParts
+  std::uint64_t parts = 0;  // The fraction of a microsecond, in units of 1 / `kParts`.
 
   /// Rounds up to whole microseconds.
   Tick up() const { return whole + (parts == 0 ? 0 : 1); }
@@ -43,19 +43,20 @@ Fine time_of_one(double per_second) {
   return {static_cast<Tick>(whole), static_cast<std::uint64_t>(parts)};
 }
 
-constexpr std::uint64_t kMaxBytes = 19;  // the most digits of a version number
+constexpr std::uint64_t kMaxBytes = 19;  // The size of a message with one version: at most 19 digits.
 
 bool by_bytes(const scenario::Fault& rule) { return rule.has("bytes"); }
 double rate_of(const scenario::Fault& rule) { return rule.get<double>(by_bytes(rule) ? "bytes" : "rate"); }
 
-/// The longest that a message of one version can wait: behind a full queue.
+/// The longest time that a message with one version can wait, which is behind a full queue.
 LongestDuration longest_wait(const scenario::Fault& rule) {
   const double each = static_cast<double>(kSecond) / rate_of(rule) * (by_bytes(rule) ? double{kMaxBytes} : 1);
   const double all = each * static_cast<double>(rule.get<std::uint64_t>("queue") + 1);
   return {all < static_cast<double>(kLongest) ? static_cast<Duration>(std::ceil(all)) + 1 : kLongest};
 }
 
-/// A server that messages pass one after the other, at a constant rate, with a queue before it.
+/// The fault `throttle`: a queueing model in which a `Server` forwards messages one at a time at a constant
+/// rate. Messages wait in a bounded queue, and are dropped if it is full. Each scope has its own `Server`.
 class Throttle final : public MessageFault {
  public:
   explicit Throttle(const Context& context)
@@ -85,11 +86,12 @@ class Throttle final : public MessageFault {
 
  private:
   struct Server {
-    Fine free;           // when the server can serve the next message
-    Fifo<Tick> waiting;  // when each waiting message will be served
+    Fine free;           // When the server can serve the next message.
+    Fifo<Tick> waiting;  // When each waiting message will be served.
   };
 
-  /// An idle server acts like a new one. Most links of a large cluster are idle.
+  /// Removes the idle servers to save memory, since most links of a large cluster are idle. That changes no
+  /// result, because an idle server behaves like a new one.
   void forget_idle(Tick now) {
     StateByScope<Server> busy(servers_.bucket_count());
     for (const auto& [scope, server] : servers_)
@@ -98,16 +100,16 @@ class Throttle final : public MessageFault {
     forget_from_ = std::max(forget_from_, 2 * servers_.size());
   }
 
-  /// Large bodies wait longer than the scenario has planned. The sum of all delays must still fit into a
-  /// batch, which holds about 70 minutes.
+  /// Returns how long a message may wait at most. Large bodies can wait longer than `longest_wait` predicts,
+  /// but the sum of all delays must still fit into the 32-bit delay of a batch (about 70 minutes).
   Duration max_wait(Duration earlier_delays) const {
     const Duration space =
         Duration{std::numeric_limits<std::uint32_t>::max()} - std::max(earlier_delays, other_delays_);
     return std::min(kHour, space);
   }
 
-  /// How long a message that comes at `at` waits. Nothing: the queue is full, or would take longer than
-  /// `max`.
+  /// Enqueues a message that comes at `at`, and returns how long it waits. Returns nothing if the queue is
+  /// full, or if the wait would exceed `max`.
   std::optional<Duration> pass(Server& server, Tick at, std::uint64_t units, Duration max) const {
     while (!server.waiting.empty() && server.waiting.front() <= at) server.waiting.pop();
     server.free = std::max(server.free, Fine{at});
@@ -124,9 +126,9 @@ class Throttle final : public MessageFault {
   bool by_bytes_;
   Fine each_;
   std::size_t queue_size_;
-  Duration other_delays_;  // the most that the latency and the other faults add
+  Duration other_delays_;  // The most that the latency and the other faults add to a message.
   StateByScope<Server> servers_;
-  std::size_t forget_from_ = 1'000;  // forget_idle runs when there are this many servers
+  std::size_t forget_from_ = 1'000;  // `forget_idle` runs when there are this many servers.
 };
 
 std::vector<scenario::ParameterConflict> check_throttle(const scenario::Fault& rule) {

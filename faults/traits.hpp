@@ -4,8 +4,8 @@
 
 namespace hearsay::faults {
 
-/// Reads the keys that mean the same in several kinds: "nodes", "probability", "delay", and those with which
-/// a fault takes nodes down. A kind with further traits adds them to these.
+/// Returns the traits that follow from keys with the same meaning in several kinds: `nodes`, `probability`,
+/// `delay`, and the keys of a takedown. A kind with further traits adds them to this result.
 scenario::FaultTraits usual_traits(const scenario::Fault& rule);
 
 }  // namespace hearsay::faults

@@ -17,7 +17,8 @@ Takedown::Mode how_of_upgrade(const scenario::Fault& rule) {
   return rule.says("by", "stop") ? Takedown::Mode::stop : Takedown::Mode::kill;
 }
 
-/// Each opening is one pass over the nodes, in the order of their ids. A pass waits for the one before it.
+/// The fault `upgrade`: a rolling restart. Each opening of the window is one pass over the nodes, in the
+/// order of their ids. A pass does not start before the previous one has finished.
 class Upgrade final : public NodeFault {
  public:
   explicit Upgrade(const Context& context)
@@ -36,7 +37,8 @@ class Upgrade final : public NodeFault {
   std::uint64_t count_affected() const override { return restarts_.count(); }
   bool kills() const override { return next_turn() != kNever; }
 
-  /// A node that is down already gets its command, too. It stays down as long as the other fault wants.
+  /// Takes the next node down. A node that is already down also gets the new command, but its restart is left
+  /// to the fault that took it down.
   std::uint64_t act(Tick now, NodeControl& control) override {
     if (next_turn() > now) return 0;
     if (done_ == 0) pass_ = nodes_.nodes(opening_);
@@ -55,7 +57,8 @@ class Upgrade final : public NodeFault {
     return 1;
   }
 
-  /// If a node never gets ready, the others keep their command, as an operator would let them.
+  /// Waits for the current node to exit, and with `wait = "ready"` to become ready. If the node never does,
+  /// the upgrade stops, as an operator would stop it, and the other nodes keep their command.
   void observe_nodes(Tick now, const NodeControl& control) override {
     if (awaited_ == Awaited::exit && !control.is_leaving(node_)) {
       restarts_.add(now + down_for_, node_, control);
@@ -79,15 +82,15 @@ class Upgrade final : public NodeFault {
   std::string command_;
   Takedown takedown_;
   DowntimeSampler downtimes_;
-  Duration down_for_ = 0;  // of the node whose turn it was last
+  Duration down_for_ = 0;  // The downtime of `node_`.
   Duration gap_;
   bool waits_for_ready_;
   NodeLimit limit_;
   std::uint64_t opening_;
-  Tick turn_ = 0;  // of the next node
+  Tick turn_ = 0;  // The earliest time at which the next node goes down.
   std::vector<NodeId> pass_;
-  std::size_t done_ = 0;  // nodes of this pass
-  NodeId node_ = 0;       // whose turn it was last
+  std::size_t done_ = 0;  // How many nodes of `pass_` have had their turn.
+  NodeId node_ = 0;       // The node that was taken down last.
   Awaited awaited_ = Awaited::nothing;
   Restarts restarts_;
 };

@@ -21,7 +21,7 @@ namespace {
 
 using scenario::Selector;
 
-// Words are not worth drawing the nodes of a larger cluster, or following its links.
+// In a larger cluster, it is too expensive to draw nodes or to check connectivity just for a description.
 constexpr NodeId kMaxNodesToName = 1'000;
 
 constexpr std::array<std::pair<std::string_view, std::string_view>, 7> kPhrases = {
@@ -33,7 +33,7 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 7> kPhrases 
      {"opened_by", ", only on connections that {} opened"},
      {"limit", ", but at most {} in all"}}};
 
-/// Returns the nodes that the selector of this field means in one opening.
+/// Returns the nodes that a selector of the fault selects in one opening.
 std::vector<NodeId> nodes_of_field(const Selector& selector, const Context& context, std::string_view field,
                                    std::uint64_t opening) {
   if (&selector == &context.rule.from) return LinkEnds(context).from.nodes(opening);
@@ -41,7 +41,7 @@ std::vector<NodeId> nodes_of_field(const Selector& selector, const Context& cont
   return NodeSelection(selector, context, field).nodes(opening);
 }
 
-/// "node 3", "nodes 0..9, 12 and 14".
+/// Returns a text such as "node 3" or "nodes 0..9, 12 and 14".
 std::string ranges_in_words(const std::vector<scenario::NodeRange>& ranges) {
   constexpr std::size_t kMaxParts = 12;
   constexpr NodeId kMaxInARow = 4;
@@ -77,7 +77,7 @@ bool ends_with_its_round(const scenario::Fault& rule, const scenario::Scenario& 
   });
 }
 
-/// "At 1s", "During the whole run", "From 2s until the recovery period".
+/// Says when the fault acts, such as "At 1s", "During the whole run" or "From 2s until the recovery period".
 std::string time_in_words(const scenario::Fault& rule, const scenario::Scenario& scenario, bool is_one_run) {
   const bool varies = rule.spread && !is_one_run;
   std::string start =
@@ -113,7 +113,7 @@ FaultWording::FaultWording(scenario::Fault rule, const scenario::Scenario& scena
       has_servers_(scenario.programs.server.has_value()),
       has_initiator_(!has_programs_ && scenario.publish.entries == 0),
       is_one_run_(is_one_run) {
-  rule_.written = scenario::table_of(rule_, kind_.known);  // the values as they were understood
+  rule_.written = scenario::table_of(rule_, kind_.known);  // Use the parsed values, not the user's spelling.
 }
 
 std::string FaultWording::instruction() { return in(std::string(kind_.instruction)); }
@@ -192,7 +192,7 @@ std::string FaultWording::restart() {
                      has_programs_ ? "data directory" : "state", moves ? ", at a new address" : "");
 }
 
-/// Whether the selector means the same known nodes each time that the fault starts.
+/// Whether the text can list the selector's nodes: they must be known, and the same in each opening.
 bool FaultWording::can_name(const Selector& selector) const {
   if (selector.kind == Selector::Kind::role || context_.nodes > kMaxNodesToName) return false;
   return !selector.random() || (is_one_run_ && (!selector.drawn_anew() || rule_.window.every == 0));
@@ -234,7 +234,7 @@ std::string FaultWording::take(std::string_view key) {
   return text != nullptr && key != "do" ? text->text : scenario::toml_value(written->node);
 }
 
-/// "0% (changing to 60% within 10s)".
+/// Describes the rule's ramp, such as "0% (rising to 60% within 10s)".
 std::string FaultWording::ramp() {
   described_keys_.emplace("ramp");
   const scenario::Ramp& ramp = rule_.ramp.value();

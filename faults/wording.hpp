@@ -1,6 +1,6 @@
 #pragma once
 
-// Puts the rule of a fault into words. Timelines, bug reports and the results of a run share them.
+// Describes the rule of a fault in English, for timelines, bug reports and the results of a run.
 
 #include <set>
 #include <string>
@@ -11,21 +11,25 @@
 
 namespace hearsay::faults {
 
-/// It tells each key of the rule once, so it serves for one sentence.
+/// Builds one sentence about a rule. The object tracks which keys it has described, so that it mentions each
+/// only once. Use a new object for each sentence.
 class FaultWording {
  public:
-  /// With `is_one_run`, the words name the nodes and times that the seed of the scenario draws.
+  /// With `is_one_run`, the text names the concrete nodes and times that the scenario's seed draws. Otherwise
+  /// it describes the random choices.
   FaultWording(scenario::Fault rule, const scenario::Scenario& scenario, bool is_one_run = true);
   FaultWording(const FaultWording&) = delete;
   FaultWording& operator=(const FaultWording&) = delete;
 
-  /// Fills each {name} in `text` with that parameter, and appends the other keys.
+  /// Replaces each {name} in `text` by that parameter, and appends the rule's remaining keys.
   std::string in(std::string text);
 
-  /// "Kill node 2 with SIGKILL. Start again after 3s, with an empty folder".
+  /// Returns the rule as an instruction, such as "Kill node 2 with SIGKILL. Start again after 3s, with an
+  /// empty data directory".
   std::string instruction();
 
-  /// "nodes 1 and 2", "3 random nodes". `field` is the name under which the fault draws this selector.
+  /// Describes a selector, such as "nodes 1 and 2" or "3 random nodes". `field` is the name with which the
+  /// fault draws this selector: see `NodeSelection`.
   std::string words_for(const scenario::Selector& selector, std::string_view field) const;
 
  private:
@@ -52,11 +56,11 @@ class FaultWording {
 /// Whether a partition cuts links between nodes, but each node can still reach each other one through others.
 bool cuts_without_splitting(const scenario::Fault& rule, const scenario::Scenario& scenario);
 
-/// Says how Hearsay has understood a fault: which nodes, which links, when, and how much.
+/// Describes how Hearsay has interpreted a fault: which nodes, which links, when, and how much.
 std::string description_of(const scenario::Fault& rule, const scenario::Scenario& scenario, bool is_one_run);
 
-/// Names the random nodes of each of the first turns of a fault on messages, until `end`. Empty if they are
-/// unknown.
+/// Lists the nodes that a message fault draws in each of its first few openings before `end`. Empty if the
+/// fault has a trigger, or if the cluster is very large.
 std::string choices_in_words(const scenario::Fault& rule, const scenario::Scenario& scenario, Tick end);
 
 }  // namespace hearsay::faults
