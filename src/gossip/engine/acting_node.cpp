@@ -1,4 +1,4 @@
-// The functions that a protocol calls on a node. Those that send are in message.cpp.
+// The engine's implementation of `protocol::Node`. The functions that send messages are in message.cpp.
 
 #include <algorithm>
 #include <cmath>
@@ -9,7 +9,7 @@
 namespace hearsay::engine {
 namespace {
 
-/// Maps a draw to 0..range - 1. 32 bits are enough for 71 minutes.
+/// Maps random bits to 0..`range` - 1. One 32-bit word is used if it suffices, as for times up to 71 minutes.
 std::uint64_t below(std::uint64_t range, const RandomBlock& drawn) {
   if (range <= std::uint64_t{1} << 32) return scaled(range, drawn[0]);
   return (std::uint64_t{drawn[1]} << 32 | drawn[0]) % range;
@@ -17,8 +17,8 @@ std::uint64_t below(std::uint64_t range, const RandomBlock& drawn) {
 
 }  // namespace
 
-/// The delay counts from when the current action was due. So neither a pause nor a late machine shifts later
-/// timers.
+/// The delay counts from when the current action was due, not from when it ran. So neither a pause nor an
+/// overloaded machine shifts later timers.
 void Engine::ActingNode::after(Duration delay, VersionIndex version, Round round) {
   const Event timer = {.at = engine_.nodes_.after(cause_.node, cause_.at, delay),
                        .node = cause_.node,
@@ -33,7 +33,7 @@ void Engine::ActingNode::after(Duration delay, VersionIndex version, Round round
   engine_.schedule_timer(timer);
 }
 
-/// The first round of a node comes at a random time within the first interval.
+/// Unless `aligned`, the first round of each node comes at a random time within the first interval.
 Duration Engine::ActingNode::until_round(Duration interval, bool aligned) const {
   const auto local_time = std::llround(engine_.nodes_.local_time(cause_.node, cause_.at));
   const RandomBlock drawn = engine_.rounds_.block(cause_.node, 0, 0, 0);

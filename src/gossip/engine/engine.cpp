@@ -1,4 +1,4 @@
-// What happens in an instant, and when a version is over. The life of a message is in message.cpp.
+// The phases of one instant, timers, and the rules for when a version settles. Messages are in message.cpp.
 
 #include "gossip/engine/engine.hpp"
 
@@ -38,13 +38,14 @@ Engine::Engine(const scenario::Scenario& scenario, const WorldTraits& world, Obs
   network_.faults().set_holds_function(
       [this](VersionIndex version, NodeId node) { return commit_counter_.holds(version, node); });
   for (NodeId node = 0; node < scenario.cluster.nodes; ++node) start(node);
-  for (const Event& timer : std::exchange(due_timers_, {})) queue_.push(timer);  // they fire at time 0
+  // These timers fire at time 0.
+  for (const Event& timer : std::exchange(due_timers_, {})) queue_.push(timer);
   queue_.push({.at = scenario.publish.time_of(1), .kind = Event::Kind::publish});
   schedule_faults();
 }
 
-// Within one instant, every message sees its receiver as it was before that instant. Nodes learn only
-// afterwards. So the order of events inside each step changes nothing.
+// Within one instant, every message sees its receiver as it was before that instant, since nodes learn
+// versions only in `finish_instant`. So the order of the events within each phase does not affect the result.
 void Engine::apply_events(Tick now, std::span<Event> due) {
   now_ = now;
   changes_.clear();
@@ -67,7 +68,7 @@ void Engine::finish_instant() {
     schedule_faults();
   }
   if (open_until_ != kNever) return;
-  // If several nodes sent the same version, the sender with the lowest id counts.
+  // If several nodes sent the same version, the sender with the lowest id counts as its source.
   if (deliveries_.size() > 1) std::ranges::sort(deliveries_);
   for (const VersionDelivery& delivery : deliveries_) learn(delivery);
   deliveries_.clear();
@@ -75,15 +76,17 @@ void Engine::finish_instant() {
   received_responses_.clear();
   if (may_end_versions()) end_versions();
   fire_timers();
-  for (std::size_t i = 0; i < publishing_.size(); ++i) publish(Event(publishing_[i]));  // this may add more
+  // `publish` may append to `publishing_`, so use an index and a copy.
+  for (std::size_t i = 0; i < publishing_.size(); ++i) publish(Event(publishing_[i]));
   publishing_.clear();
-  fire_timers();  // timers of writers that send at once
+  fire_timers();  // A node that has just written a version may have set a timer without delay.
   if (may_end_versions()) end_versions();
   if (gap_) find_next_gap();
 }
 
-/// Faults act on nodes, and release messages that have waited long enough. The clock may show a later time
-/// than `due`. Faults only use `due`, so a late machine changes neither what they do nor the order.
+/// Lets faults act on nodes, and releases the held messages that have timed out. On an overloaded machine,
+/// `now_` may be later than `due`. Node faults only use `due`, so that changes neither their actions nor
+/// their order.
 void Engine::apply_faults(Tick due) {
   next_faults_at_ = kNever;
   if (due >= open_until_) open_until_ = kNever;
@@ -95,8 +98,8 @@ void Engine::apply_faults(Tick due) {
   faults_applied_at_ = std::max(faults_applied_at_, due);
   network_.faults().holds().pass(now_);
   network_.release([this](MessageBatch& held) { enqueue_released(held); });
-  if (network_.faults().next_action() > due && healed_at_ > due)
-    return schedule_faults();  // No node changes.
+  // No node fault is due.
+  if (network_.faults().next_action() > due && healed_at_ > due) return schedule_faults();
   network_.faults().act(due, *this, !commit_counter_.are_all_settled() || may_recover());
   finish_node_changes(due);
 }
@@ -106,7 +109,8 @@ void Engine::finish_node_changes(Tick due) {
   reschedule_skewed_timers();
   commit_counter_.commit_due(now_);
   if (healed_at_ <= due) commit_counter_.record_healing(std::exchange(healed_at_, kNever));
-  // A node that went down may have ended any unsettled version. Learnings of this instant still count.
+  // A node that went down may have decided the outcome of any unsettled version. The versions are only
+  // checked at the end of the instant, so the deliveries of this instant still count.
   maybe_over_.append_range(commit_counter_.unsettled());
   schedule_faults();
 }
@@ -122,8 +126,9 @@ void Engine::schedule_faults() {
   queue_.push({.at = next, .kind = Event::Kind::faults});
 }
 
-/// Schedules a timer. With sockets, overdue timers fire one round at a time. If all fired at once, a slow
-/// machine would fall further behind in each step, and would never serve its sockets.
+/// Schedules a timer. With sockets, an overdue timer goes back into the queue, so that overdue rounds fire
+/// one at a time. If all fired in one step, a slow machine would fall ever further behind, and would never
+/// serve its sockets.
 void Engine::schedule_timer(const Event& timer) {
   if (timer.at > now_) return queue_.push(timer);
   if (timer.at >= now_ - transfer_time_ || !has_sockets_) return due_timers_.push_back(timer);
@@ -133,8 +138,9 @@ void Engine::schedule_timer(const Event& timer) {
   queue_.push(late);
 }
 
-/// Sorts the events of one instant if their order matters: for faults that remember messages, and for paused
-/// or slow nodes. The order must not depend on the queue. The numbers of texts do, so the sort ignores them.
+/// Sorts the events of one instant if their order matters, which it does for stateful faults and for paused
+/// or slow nodes. The result must not depend on the order in the queue. The ids of stored payloads do depend
+/// on it, so the sort treats them all as equal.
 void Engine::sort_events(std::span<Event> events) {
   if (events.size() < 2 || (nodes_.all_attend() && !network_.faults().remembers(now_))) return;
   std::ranges::sort(events, {}, [](const Event& event) {
@@ -146,27 +152,29 @@ void Engine::sort_events(std::span<Event> events) {
 void Engine::fire_timers() {
   if (due_timers_.empty()) return;
   sort_events(due_timers_);
-  for (std::size_t i = 0; i < due_timers_.size(); ++i)
-    fire_timer(Event(due_timers_[i]));  // this may add more
+  // `fire_timer` may append to `due_timers_`, so use an index and a copy.
+  for (std::size_t i = 0; i < due_timers_.size(); ++i) fire_timer(Event(due_timers_[i]));
   due_timers_.clear();
 }
 
 void Engine::fire_timer(const Event& timer) {
-  if (timer.downs != static_cast<std::uint16_t>(downs_[timer.node])) return;  // the node lost its timers
+  // The node has gone down since it set the timer, which cancels the timer.
+  if (timer.downs != static_cast<std::uint16_t>(downs_[timer.node])) return;
   if (nodes_.is_paused(timer.node)) return paused_timers_[timer.node].push_back(timer);
   Cause cause = {.node = timer.node, .at = timer.sent_at(), .version = timer.content, .round = timer.number};
   if (PayloadTable::is_version(timer.content)) {
     timers_.rang(timer.content, timer.node);
     if (!timers_.any(timer.content)) maybe_over_.push_back(timer.content);
   } else {
-    cause.name = downs_[timer.node];  // after a restart, rounds count from 1 again
+    // Rounds count from 1 again after a restart, so this keeps their random draws distinct.
+    cause.name = downs_[timer.node];
   }
   transfer_time_ = std::min(transfer_time_, now_ - cause.at);
   ActingNode node(*this, cause);
   protocol_->timer(node, timer.content, timer.number);
 }
 
-/// Whether recovery is still awaited, and nodes may still exchange the versions that they lack.
+/// Whether the run still waits for recovery, and nodes may still exchange the versions that they are missing.
 bool Engine::may_recover() const {
   return has_node_timers_ && commit_counter_.count_opened() > 0 && commit_counter_.awaits_recovery();
 }
@@ -183,6 +191,7 @@ Tick Engine::last_commit_time(VersionIndex version) {
   return commit_counter_.deadline(version) + (more ? slack_->with_next_hop(version) : 0);
 }
 
+/// Handles the deadline of a version. If slack extends the deadline, schedules another deadline event.
 void Engine::pass_deadline(VersionIndex version) {
   maybe_over_.push_back(version);
   const Tick last = last_commit_time(version);
@@ -195,7 +204,8 @@ void Engine::pass_deadline(VersionIndex version) {
 bool Engine::is_over(VersionIndex version) {
   const bool late = now_ > last_commit_time(version);
   const bool busy = commit_counter_.in_flight(version) != 0 || timers_.any(version);
-  const bool carries = commit_counter_.record(version).write != nullptr;  // it may still be overtaken
+  // A version with key/value entries can still commit if newer writes overwrite all its keys.
+  const bool carries = commit_counter_.record(version).write != nullptr;
   const bool is_gone = commit_counter_.holders(version) == 0 && !carries;
   if (has_node_timers_ || carries)
     return late || (!busy && (commit_counter_.is_committed(version) || is_gone));
@@ -205,6 +215,7 @@ bool Engine::is_over(VersionIndex version) {
   return late || commit_counter_.is_committed(version) || !deaths_may_commit;
 }
 
+/// Settles each version in `maybe_over_` whose outcome is final, and frees its state if possible.
 void Engine::end_versions() {
   if (open_until_ != kNever) return;
   if (!commit_counter_.state().empty())
@@ -217,7 +228,8 @@ void Engine::end_versions() {
         record.end == metrics::VersionEnd::lost)
       observer_.lost(commit_counter_.version(version), record.holding, record.required);
     network_.faults().on_version_settled(version);
-    if (has_sockets_ || has_node_timers_ || !writers_.empty()) continue;  // nodes may still learn it
+    // In these cases, nodes may still learn the version after it has settled, so its state is kept.
+    if (has_sockets_ || has_node_timers_ || !writers_.empty()) continue;
     commit_counter_.release(version, network_.faults().may_kill());
     held_versions_.released(version);
     timers_.close(version);

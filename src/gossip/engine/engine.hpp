@@ -1,10 +1,11 @@
 #pragma once
 
-// The engine runs a scenario as a series of events: it knows what is due next, and what comes of each event.
-// It has no clock and no socket. A world takes the events that are due, and tells the engine when they have
-// happened. sim/simulation.cpp is a whole world in a few lines.
+// The engine runs the built-in nodes as a discrete-event simulation: it knows which events are due next, and
+// what each event causes. It has no clock and no socket. A world (src/sim or src/http_nodes) takes the due
+// events, and passes them back when they happen. src/sim/simulation.cpp is a whole world in a few lines.
 //
-// Read message.cpp first: it is the life of a message, from top to bottom.
+// Read message.cpp first: it follows a message from its sender to its receiver. See ../README.md for the
+// terms.
 
 #include <algorithm>
 #include <cstdint>
@@ -46,32 +47,32 @@ class Engine final : private faults::NodeControl {
   Engine(const scenario::Scenario& scenario, const WorldTraits& world, Observer& observer,
          std::unique_ptr<protocol::Protocol> protocol = {});
 
-  /// Takes all events of the next instant, or none if that instant comes after `last`. They are valid until
-  /// the next call.
+  /// Removes and returns all events of the next instant, or none if that instant is after `last`. They are
+  /// valid until the next call.
   std::span<Event> take_due(Tick last) { return queue_.take(last); }
 
   /// Nothing is due before this instant.
   Tick next_due() const { return queue_.next(); }
 
-  /// Makes all these events happen at `now`. May change their order in `due`.
+  /// Processes the events in `due` at the time `now`. May reorder `due`.
   void apply_events(Tick now, std::span<Event> due);
 
-  /// Whether all versions are published, and each is committed or lost. If recovery or convergence is
-  /// expected, the faults must also have healed, and nothing may be left to wait for. After `start_repair`:
-  /// whether the nodes have caught up.
+  /// Whether all versions are published, and each is committed or lost. If the scenario expects recovery or
+  /// convergence, the faults must also have healed, and the cluster must have recovered or converged, or be
+  /// unable to. After `start_repair`, returns whether the nodes have caught up.
   bool is_done() const {
     if (measured_) return !gap_;
     return published_ == scenario_.publish.versions && commit_counter_.are_all_settled() &&
            healed_at_ == kNever && !may_recover() && !may_converge();
   }
 
-  /// Call this when the run is done. Returns true if it goes on, so that nodes can catch up: see repair.cpp.
+  /// Call this when `is_done`. Returns true if the run continues so that nodes can catch up: see repair.cpp.
   bool start_repair();
 
-  /// The instant of the last events.
+  /// The time of the most recent events.
   Tick now() const { return now_; }
 
-  /// The last instant of the run.
+  /// The time at which the run ends at the latest.
   Tick end() const { return end_; }
 
   /// How far the run has come.
@@ -83,29 +84,33 @@ class Engine final : private faults::NodeControl {
   /// Ends the run and returns what was measured.
   metrics::Outcome finish(bool interrupted);
 
-  // For a world with sockets.
+  // ---- For a world with sockets.
 
-  /// What a node answered to the last message that happened.
+  /// A node's response to the message that it has handled last.
   struct Reply {
-    bool known = false;        ///< the node already held all versions in the message
-    bool is_delivered = true;  ///< false: a fault drops the response
+    bool known = false;        ///< Whether the node already held all versions in the message.
+    bool is_delivered = true;  ///< False if a fault drops the response.
     protocol::Payload payload = {};
-    std::optional<Event> answer = {};  ///< The sender awaits this. Pass it to `receive_response`.
+    /// The response event, if the sender waits for one. Pass it to `receive_response`.
+    std::optional<Event> answer = {};
   };
   const Reply& reply() const { return reply_; }
 
-  /// A node now handles a request. It acts on `body`, whatever the message was sent with, and rejects a
-  /// request without a valid one. Afterwards, `reply` has the response.
+  /// Lets a node handle a request that has arrived on its socket. The node acts on the received `body`, even
+  /// if that differs from what was sent. An empty `body` means that the request was invalid, and the node
+  /// rejects it. Afterwards, `reply` has the response.
   ///
-  /// The timers and links that follow make up for `transfer_time`, so the machine's share does not add up.
+  /// `transfer_time` is the real time that the transfer took. It is subtracted from the timers and latencies
+  /// that follow, so that the machine's delays do not add up over several hops.
   void receive_request(Tick now, Event request, std::optional<protocol::Payload> body,
                        Duration transfer_time = 0);
 
-  /// The sender of `request` has read the response. It acts on `body` when `answer` is due. Set `answer.cut`
-  /// if no response came.
+  /// Call this when the sender of `request` has read the response from its socket. The sender acts on `body`
+  /// when `answer` is due. Set `answer.cut` if no response came.
   void receive_response(Tick now, const Event& request, Event answer, std::optional<protocol::Payload> body);
 
-  /// What faults did to a node in the last events that happened.
+  /// What happened to a node during the most recent events. `attention` means that the node became paused or
+  /// slow, or stopped being so.
   struct NodeChange {
     enum class Type { down, up, attention } what;
     NodeId node;
@@ -115,75 +120,79 @@ class Engine final : private faults::NodeControl {
   /// Returns `payload` as the body of a message.
   std::string encode_body(const protocol::Payload& payload) const;
 
-  /// Frees a cut message that the world has sent. Do not pass this message to `apply_events`.
+  /// Frees the content of a message whose connection a fault cuts, once the world has sent it. Do not pass
+  /// such a message to `apply_events`.
   void free_message(const Event& message) { payloads_.drop(message.content); }
 
-  /// Whether a timer may do something else if its node has heard a message before.
+  /// Whether the effect of a timer may depend on the messages that its node has received before it.
   bool timers_depend_on_messages() const { return protocol_->uses_responses; }
 
-  /// A peer has sent this external version, so nobody has written it.
+  /// Marks an external version that first appeared in a peer's message, so that no client has written it. See
+  /// `CommitCounter::mark_unpublished`.
   void mark_unpublished(VersionIndex version) { commit_counter_.mark_unpublished(version); }
 
   const NodeStates& nodes() const { return nodes_; }
   const PayloadTable& payloads() const { return payloads_; }
   const metrics::CommitCounter& commit_counter() const { return commit_counter_; }
 
-  /// How many messages are on their way or wait at a node, without those that the world carries. This may
-  /// remove them, so call it only at the end of the run.
+  /// Counts the messages in flight that the engine stores, not those that the world is transferring. This
+  /// removes them from the queues, so call it only at the end of the run.
   std::uint64_t count_queued_messages();
 
-  // For clients and users outside of the cluster:
+  // ---- For external clients, and for users of the control interface.
 
-  /// A version that the scenario has not published enters the run, even if another one has its number.
-  /// Returns nothing if the run has no space for it.
+  /// Adds a version that the scenario has not published, even if another version has the same number. Returns
+  /// nothing if the run has reached its limit of versions or bytes.
   std::optional<VersionIndex> open_foreign(Version version, Tick now,
                                            std::shared_ptr<const Write> write = {});
 
-  /// An external client writes an entry at a node that is up. Returns the version that carries the entry, or
-  /// nothing if the run has no space for it.
+  /// Writes an external client's entry at a node that is up. Returns the version that carries the entry, or
+  /// nothing if the run has reached its limit of versions or bytes.
   std::optional<Version> write_outside(Tick now, NodeId node, Entry entry);
 
-  /// A node now handles a message of an external client. Afterwards, `reply` has the answer.
+  /// Lets a node handle a message of an external client. Afterwards, `reply` has the response.
   void receive_external(Tick now, NodeId node, const protocol::Payload& said);
 
-  /// An external client made a request.
+  /// Counts one request of an external client.
   void count_external_request() { commit_counter_.record_external_request(); }
 
   /// Lets a user act on nodes: calls `act` at `now`.
   void control(Tick now, const std::function<void(faults::NodeControl&)>& act);
 
-  /// A user lets a node go on, whoever has paused it.
+  /// Resumes a node at a user's request, whether a user or a fault has paused it.
   void end_pauses(Tick now, NodeId node);
 
-  /// A user replaces the faults: see faults::FaultLayer::replace.
+  /// Replaces the faults at a user's request: see `faults::FaultLayer::replace`.
   void replace_faults(Tick now, const std::vector<scenario::Fault>& faults, Tick since);
 
-  /// The initiator publishes one more version now. Returns nothing if the run has no space for it.
+  /// Makes the initiator publish one more version now. Returns nothing if the run has `kMaxVersions`
+  /// versions.
   std::optional<Version> publish_now(Tick now);
 
   /// What each fault has hit so far.
   std::vector<metrics::FaultHits> fault_hits() const { return network_.faults().hits(now_); }
 
  private:
-  /// Why a node acts. The node's random draws depend on this, but not on the time.
+  /// The event that makes a node act. The node's random draws are keyed by it, but not by its time.
   struct Cause {
     NodeId node;
-    Tick at;                                      // when the action was due
-    VersionIndex version = protocol::kNoVersion;  // the version that was learned, or the timer's version
-    Round round = 0;                              // the timer's round
-    std::uint32_t name = 0;  // the name of the message or answer that the node heard, if any
+    Tick at;                                      // When the action was due.
+    VersionIndex version = protocol::kNoVersion;  // The version that was learned, or the timer's version.
+    Round round = 0;                              // The timer's round.
+    std::uint32_t name = 0;  // The random id of the message or response that the node has received, if any.
   };
+  /// A version that has reached a node that did not hold it. The node learns it at the end of the instant.
   struct VersionDelivery {
     VersionIndex version;
     NodeId node;
-    NodeId from;  // the sender of the message
-    Tick left;    // when that message left
+    NodeId from;  // The sender of the message.
+    Tick left;    // When the message was sent.
 
     friend auto operator<=>(const VersionDelivery&, const VersionDelivery&) = default;
   };
   class ActingNode;
 
-  // message.cpp: the life of a message
+  // message.cpp: sending, delivering and responding to messages.
   void start_batch(const Cause& cause, ContentId what, std::uint32_t fanout);
   Version version_of(const Cause& cause) const;
   void apply_network(const Event* request = nullptr);
@@ -202,14 +211,14 @@ class Engine final : private faults::NodeControl {
   void learn(const VersionDelivery& delivery);
   void handle_response(const Event& answer);
 
-  // receive.cpp: what comes from a socket
+  // receive.cpp: requests and responses that were read from sockets.
   void replace_content(Event& message, ContentId received);
 
-  // repair.cpp: nodes catch up after the measurement
+  // repair.cpp: nodes catch up after the measurement.
   void find_next_gap();
   metrics::Outcome with_repairs(const metrics::Outcome& repaired);
 
-  // publish.cpp: how versions enter
+  // publish.cpp: how versions enter the run.
   static std::vector<NodeId> writers_of(const scenario::Scenario& scenario);
   void publish(const Event& due);
   void publish_next(Tick due);
@@ -220,7 +229,7 @@ class Engine final : private faults::NodeControl {
   void write_next(Version version, Tick due);
   VersionIndex write(Version version, NodeId node, std::vector<Entry> entries, Tick due);
 
-  // engine.cpp: what else happens, and when a version is over
+  // engine.cpp: the phases of an instant, timers, and settling versions.
   void finish_instant();
   void apply_faults(Tick due);
   void finish_node_changes(Tick due);
@@ -238,7 +247,7 @@ class Engine final : private faults::NodeControl {
   void end_versions();
   metrics::Outcome close(metrics::CommitCounter& commit_counter, bool interrupted) const;
 
-  // node_faults.cpp: what faults do to nodes
+  // node_faults.cpp: what faults do to nodes.
   bool is_up(NodeId node) const override { return nodes_.is_up(node); }
   std::uint32_t downs(NodeId node) const override { return downs_[node]; }
   bool kill(NodeId node, bool wipe) override;
@@ -261,24 +270,28 @@ class Engine final : private faults::NodeControl {
 
   const scenario::Scenario& scenario_;
   Observer& observer_;
-  metrics::EventSink* events_;  // null: nobody asked for events
+  metrics::EventSink* events_;  // Null if the observer does not want events.
   bool has_sockets_;
   EventQueue queue_;
   Tick now_ = 0;
   Tick end_;
-  Tick next_faults_at_ = kNever;  // when the next event for faults is due
-  Tick open_until_ = kNever;      // until then, the present instant does not finish: see resume
-  Tick faults_applied_at_ = -1;   // when the last event for faults was due
+  Tick next_faults_at_ = kNever;  // When the next `Event::Kind::faults` event is due.
+  // `finish_instant` is postponed until this time: see `resume`. `kNever` if it is not postponed.
+  Tick open_until_ = kNever;
+  Tick faults_applied_at_ = -1;  // When the last `Event::Kind::faults` event was due.
 
   std::unique_ptr<protocol::Protocol> protocol_;
-  bool has_node_timers_ = false;  // nodes have timers for kNoVersion: they may exchange versions at any time
+  // Whether nodes have set timers for `kNoVersion`. If so, they may exchange any version at any time.
+  bool has_node_timers_ = false;
   NodeStates nodes_;
-  SparseNodeMap<std::uint32_t> downs_;  // how often each node went down
-  SparseNodeMap<Tick> down_at_;         // when each node last went down
-  Inbox<Event> inbox_;                  // messages at nodes that are paused or slow
+  SparseNodeMap<std::uint32_t> downs_;  // How often each node went down.
+  SparseNodeMap<Tick> down_at_;         // When each node last went down.
+  Inbox<Event> inbox_;                  // The messages that wait at paused or slow nodes.
   std::unordered_map<NodeId, std::vector<Event>> paused_timers_;
-  std::vector<NodeId> skewed_;    // nodes whose clocks changed speed in this instant
-  std::set<NodeId> late_starts_;  // start once the old timers are moved, so that their new ones stay
+  std::vector<NodeId> skewed_;  // The nodes whose clocks changed speed in this instant.
+  // Restarted nodes that are also in `skewed_`. The protocol starts on them only after
+  // `reschedule_skewed_timers` has moved the old timers, so that their new timers are not moved.
+  std::set<NodeId> late_starts_;
   TimerCounts timers_;
   PublishAttempts tries_;
 
@@ -287,32 +300,38 @@ class Engine final : private faults::NodeControl {
   PayloadTable payloads_;
   metrics::CommitCounter commit_counter_;
   HeldVersions held_versions_;
-  std::optional<HopSlack> slack_;                   // only in a world with slack
-  std::optional<metrics::Outcome> measured_;        // the outcome at `start_repair`
-  std::optional<metrics::CommitCounter::Gap> gap_;  // the repair waits for this
-  Tick healed_at_;                                  // when all faults have healed: see heal_of
+  std::optional<HopSlack> slack_;             // Only set if `WorldTraits::slack` is not 0.
+  std::optional<metrics::Outcome> measured_;  // The outcome at `start_repair`.
+  // The missing version that the repair phase currently waits for.
+  std::optional<metrics::CommitCounter::Gap> gap_;
+  // When all faults have healed (see `heal_of`). Reset to `kNever` once that time has been reached.
+  Tick healed_at_;
 
   std::uint64_t published_ = 0;
-  Version last_version_ = 0;  // the number of the version published last
-  std::vector<VersionIndex>
-      number_gaps_;  // versions whose numbers do not follow those of the versions opened before them
-  std::vector<NodeId> writers_;  // nodes that write versions; empty: the initiator publishes
-  bool controlled_ = false;      // a user changed the run, which affects all versions
+  Version last_version_ = 0;  // The number of the version that was published last.
+  // The indices of the versions whose number is not the previous version's number plus 1, ascending.
+  std::vector<VersionIndex> number_gaps_;
+  std::vector<NodeId> writers_;  // The nodes that write versions. Empty if the initiator publishes them.
+  // Whether a user has changed the run. That affects all versions, so they are not independent samples.
+  bool controlled_ = false;
   RandomKey names_;
   RandomKey coins_;
   RandomKey rounds_;
   RandomKey draws_of_writes_;
   MessageBatch batch_;
   Reply reply_;
-  Duration transfer_time_ = 0;  // of the request that a node handles
-  bool is_in_request_ = false;  // an answer goes into `reply_`, and not into the queue
+  Duration transfer_time_ = 0;  // The real transfer time of the request that is being handled.
+  // Whether `receive_request` is running. A response then goes into `reply_`, not the queue.
+  bool is_in_request_ = false;
   std::vector<NodeChange> changes_;
-  std::vector<VersionDelivery> deliveries_;  // this and the lists below are for one instant
-  std::size_t deliveries_before_ = 0;        // how many of them came before the message that a node reads
+  // This list and the ones below collect the work of the current instant.
+  std::vector<VersionDelivery> deliveries_;
+  std::size_t deliveries_before_ = 0;  // The size of `deliveries_` before the current message was read.
   std::vector<Event> received_responses_;
   std::vector<Event> due_timers_;
   std::vector<Event> publishing_;
-  std::vector<VersionIndex> maybe_over_;  // versions that this instant may have ended
+  // The versions that may be able to settle at the end of this instant.
+  std::vector<VersionIndex> maybe_over_;
 };
 
 /// The node that the protocol acts on during one call.

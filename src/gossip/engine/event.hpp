@@ -7,39 +7,43 @@
 
 namespace hearsay::engine {
 
-/// Something that is due. Within one instant, events happen in the order of their kinds.
+/// An entry of the engine's event queue. Within one instant, events happen in the order of their kinds.
 struct Event {
   enum class Kind : std::uint8_t {
-    faults,    ///< faults act on nodes, or release messages that they held
-    message,   ///< a message, or an answer, reaches a node
-    deadline,  ///< the deadline of a version has passed
-    timer,     ///< a timer of a node has expired
-    publish,   ///< the initiator publishes its next version, or retries one; `number` counts the tries
+    faults,    ///< Faults act on nodes, or release messages that they have held back.
+    message,   ///< A message or a response reaches a node.
+    deadline,  ///< The deadline of a version has passed.
+    timer,     ///< A timer of a node has expired.
+    publish,   ///< The initiator publishes its next version, or retries one. `number` is the attempt, from 0.
   };
 
   Tick at = 0;
-  NodeId node = 0;  ///< the node at which the event happens
-  NodeId from = 0;  ///< the sender of a message
-  ContentId content =
-      0;  ///< the version of a timer or a deadline; or what the message says, see PayloadTable
+  NodeId node = 0;  ///< The node at which the event happens.
+  NodeId from = 0;  ///< The sender of a message.
+  /// The version of a timer or a deadline, or the content of a message: see `PayloadTable`.
+  ContentId content = 0;
 
-  /// A timer's round, or a message's random name. Random draws that the message causes depend on the name.
+  /// The round of a timer, or the random id of a message. That id keys the random draws that the message
+  /// causes.
   std::uint32_t number = 0;
-  std::uint32_t travel = 0;  ///< how long ago the message left, or the timer expired if it had to wait
-  std::uint16_t downs = 0;  ///< how often the node that set the timer, or will hear the answer, had gone down
+  /// Microseconds from `sent_at` to `at`: the travel time of a message, or how overdue a timer is.
+  std::uint32_t travel = 0;
+  /// How often the node that set the timer, or that sent the request, had gone down by then. If the count has
+  /// changed since, the timer or the response is ignored.
+  std::uint16_t downs = 0;
   Kind kind = Kind::faults;
 
   // Only messages use these flags:
-  bool is_corrupted : 1 = false;        ///< a fault corrupted it
-  bool cut : 1 = false;                 ///< its connection broke: it fails
-  bool expects_response : 1 = false;    ///< its sender will hear the answer
-  bool loses_response : 1 = false;      ///< a fault drops the response: the sender hears nothing at all
-  bool is_response : 1 = false;         ///< it answers another message
-  bool is_uncounted : 1 = false;        ///< the commit counter does not count this message
-  bool has_waited : 1 = false;          ///< it has already waited until the node could handle it
-  bool is_publish_attempt : 1 = false;  ///< the initiator tries again if nobody answers it
+  bool is_corrupted : 1 = false;        ///< A fault has corrupted the message.
+  bool cut : 1 = false;                 ///< The connection breaks, so the message fails.
+  bool expects_response : 1 = false;    ///< The sender will receive the response.
+  bool loses_response : 1 = false;      ///< A fault drops the response, so the sender receives nothing.
+  bool is_response : 1 = false;         ///< The message is the response to another one.
+  bool is_uncounted : 1 = false;        ///< The commit counter does not count this message.
+  bool has_waited : 1 = false;          ///< The message has already waited at its paused or slow receiver.
+  bool is_publish_attempt : 1 = false;  ///< The initiator sent it, and retries if no node responds.
 
-  /// Whether the commit counter counts it as a message in flight.
+  /// Whether the commit counter counts this event as a message in flight.
   bool is_in_flight() const { return kind == Kind::message && !is_uncounted && (!cut || is_response); }
 
   Tick sent_at() const { return at - travel; }

@@ -1,6 +1,6 @@
 #pragma once
 
-// What every engine needs at the beginning and at the end of a run.
+// The setup and the end of a run. The engine, the accelerator and the harness share these functions.
 
 #include "gossip/engine/network.hpp"
 #include "gossip/engine/observer.hpp"
@@ -12,7 +12,8 @@ namespace hearsay::engine {
 
 metrics::CommitCounter make_commit_counter(const scenario::Scenario& scenario);
 
-/// When all faults have healed, if the scenario asks for recovery or convergence; else kNever.
+/// Returns when all faults have healed. Returns `kNever` if none heals, or if the scenario expects neither
+/// recovery nor convergence.
 Tick heal_of(const scenario::Scenario& scenario);
 
 Progress progress_of(const metrics::CommitCounter& commit_counter, Tick now, Tick end);

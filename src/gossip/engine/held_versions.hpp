@@ -11,19 +11,19 @@
 
 namespace hearsay::engine {
 
-/// What protocols ask about one node: its versions, and its notes on them. The commit counter lists the nodes
-/// of each version, so its answer would take longer with every version of the run.
+/// An index by node for protocols: the versions that a node holds, and its notes on them (see
+/// `protocol::Node::note`). The commit counter is indexed by version, so querying it for one node would get
+/// slower with every version of the run.
 ///
-/// `held` and `noted` each build their sets when they first need them, so protocols that never ask pay
-/// nothing.
+/// `held` and `noted` build their sets on first use, so protocols that never call them pay nothing.
 class HeldVersions {
  public:
-  /// `commit_counter` must outlive this. Report each of its changes with `learned`, `released` and
+  /// `commit_counter` must outlive this object. Report each of its changes with `learned`, `released` and
   /// `went_down`.
   HeldVersions(NodeId nodes, const metrics::CommitCounter& commit_counter)
       : nodes_(nodes), commit_counter_(commit_counter) {}
 
-  /// See protocol::Node for these three.
+  /// `held`, `noted` and `note` implement the functions of `protocol::Node` with the same names.
   Versions held(NodeId node) {
     if (commit_counter_.count_opened() <= kFew) return look_up(node);
     if (held_.empty()) held_ = held_by_all();
@@ -47,11 +47,12 @@ class HeldVersions {
   }
 
   void released(VersionIndex version) {
-    if (!commit_counter_.holders_of(version).empty()) return;  // the commit counter still needs it
+    // The commit counter has kept the version's holders, so keep them here, too.
+    if (!commit_counter_.holders_of(version).empty()) return;
     for (Versions& versions : held_) versions = versions - Versions(version);
   }
 
-  /// The node loses its notes; with `wipe`, also its versions.
+  /// Clears the notes of a node that has gone down. With `wipe`, also clears its versions.
   void went_down(NodeId node, bool wipe) {
     for (std::vector<std::uint32_t>& notes : notes_)
       if (!notes.empty()) notes[node] = 0;
@@ -59,8 +60,8 @@ class HeldVersions {
   }
 
  private:
-  /// With so few versions, the commit counter answers faster: in a large cluster, its bits fit into the
-  /// caches.
+  /// Up to this many versions, querying the commit counter is faster than the index, because its bit sets fit
+  /// into the processor's caches even in a large cluster.
   static constexpr VersionIndex kFew = 4;
 
   Versions look_up(NodeId node) const {
@@ -93,9 +94,10 @@ class HeldVersions {
 
   NodeId nodes_;
   const metrics::CommitCounter& commit_counter_;
-  std::vector<Versions> held_;                     // by node
-  std::vector<Versions> maybe_noted_;              // by node: at least the versions that `noted` returns
-  std::vector<std::vector<std::uint32_t>> notes_;  // first kNoVersion, then by version
+  std::vector<Versions> held_;         // By node. Empty until first used.
+  std::vector<Versions> maybe_noted_;  // By node: a superset of the versions that `noted` returns.
+  // By version, then by node. Index 0 is for `kNoVersion`, so version v has index v + 1.
+  std::vector<std::vector<std::uint32_t>> notes_;
 };
 
 }  // namespace hearsay::engine

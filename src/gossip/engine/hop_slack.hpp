@@ -11,7 +11,8 @@
 
 namespace hearsay::engine {
 
-/// Bounds the machine's part of each latency. It is at most WorldTraits::slack for each hop of the version.
+/// In a live run, real transfers add to each measured commit latency. This class computes an upper bound on
+/// that error, the slack: `WorldTraits::slack` for each hop on the version's longest path.
 class HopSlack {
  public:
   HopSlack(NodeId nodes, Duration per_hop) : nodes_(nodes), per_hop_(per_hop) {}
@@ -25,10 +26,11 @@ class HopSlack {
     hops.longest = std::max(hops.longest, hops.by_node[node]);
   }
 
-  /// The slack of a version so far, and of one more hop that may be on its way.
+  /// The slack of a version so far, plus the slack of one more hop that may be in flight.
   Duration with_next_hop(VersionIndex version) const { return of(version) + per_hop_; }
 
-  /// Notes the slack of the run, and when each version may have committed on an infinitely fast machine.
+  /// Adds to `outcome` the largest slack of the run, and the earliest time at which each version might have
+  /// committed on an infinitely fast machine.
   void add_to(metrics::Outcome& outcome, const metrics::CommitCounter& commit_counter) const {
     Duration slack = 0;
     for (metrics::VersionRecord& record : outcome.versions) {
@@ -53,7 +55,7 @@ class HopSlack {
 
   NodeId nodes_;
   Duration per_hop_;
-  std::vector<Hops> versions_;  // by version index
+  std::vector<Hops> versions_;  // By version index.
 };
 
 }  // namespace hearsay::engine

@@ -17,12 +17,12 @@
 namespace hearsay::engine {
 
 /// A paused node handles nothing. When it resumes, it handles its messages in order of arrival. A slow node
-/// handles one message at a time, and each takes some time. A pause does not shorten this time. `Thing` is
-/// the world's type for a message or request.
+/// handles one message at a time, and each takes some processing time. Time spent in a pause does not count
+/// towards that. `Thing` is the caller's type for a message or a request.
 template <typename Thing>
 class Inbox {
  public:
-  /// `nodes` must outlive it.
+  /// `nodes` must outlive the inbox.
   explicit Inbox(const NodeStates& nodes) : nodes_(nodes) {}
 
   bool empty() const { return boxes_.empty(); }
@@ -34,7 +34,7 @@ class Inbox {
     if (box.waiting.size() == 1) begin(node, box, at);
   }
 
-  /// At `at`, the node became paused or slow, or is so no longer.
+  /// Call this when the node has become paused or slow at `at`, or has stopped being so.
   void attention_changed(NodeId node, Tick at) {
     const auto found = boxes_.find(node);
     if (found == boxes_.end()) return;
@@ -50,10 +50,10 @@ class Inbox {
     begin(node, box, at);
   }
 
-  /// When a node next handles a thing; kNever: no thing is due.
+  /// When the next message is due to be handled, or `kNever` if none is.
   Tick next() const { return due_.empty() ? kNever : due_.begin()->first; }
 
-  /// Calls `handle(node, when, thing)` for each thing that is due at `until` or before, in order of time.
+  /// Calls `handle(node, when, thing)` for each message that is due at `until` or before, in order of time.
   template <typename Handle>
   void serve(Tick until, Handle handle) {
     while (next() <= until) {
@@ -71,7 +71,7 @@ class Inbox {
     }
   }
 
-  /// Empties the inbox of a node: calls `lose` with each thing that waits there, in order.
+  /// Empties the inbox of a node, and calls `lose` with each message that waits there, in order.
   template <typename Lose>
   void clear(NodeId node, Lose lose) {
     auto box = boxes_.extract(node);
@@ -86,9 +86,10 @@ class Inbox {
     Thing thing;
   };
   struct Box {
-    std::deque<Waiting> waiting;        // never empty
-    Tick done = kNever;                 // when the first thing is handled
-    std::optional<Duration> left = {};  // the time that it still needs, if a pause interrupted it
+    std::deque<Waiting> waiting;  // Never empty.
+    Tick done = kNever;           // When the first message is handled. `kNever` during a pause.
+    // The remaining processing time of the first message, if a pause has interrupted it.
+    std::optional<Duration> left = {};
   };
 
   void begin(NodeId node, Box& box, Tick at) {
@@ -103,7 +104,7 @@ class Inbox {
   void stop(NodeId node, Box& box) { due_.erase({std::exchange(box.done, kNever), node}); }
 
   const NodeStates& nodes_;
-  std::unordered_map<NodeId, Box> boxes_;  // looked up only, never iterated
+  std::unordered_map<NodeId, Box> boxes_;  // Never iterated, since its order is not deterministic.
   std::set<std::pair<Tick, NodeId>> due_;
 };
 

@@ -1,12 +1,12 @@
-// The life of a message, from top to bottom:
+// The life of a message, in the order of this file:
 //
-//   1. a node sends
-//   2. the network decides
-//   3. the message arrives
-//   4. the node takes it in, and answers
-//   5. the commit counter notes what the node learned
+//   1. A node sends it.
+//   2. The network applies faults and latency.
+//   3. The message arrives.
+//   4. The receiver handles it, and responds.
+//   5. The commit counter records what the receiver has learned.
 //
-// An answer is a message, too, and takes the same steps.
+// A response is a message, too, and takes the same steps.
 
 #include <algorithm>
 #include <utility>
@@ -32,7 +32,8 @@ void Engine::ActingNode::gossip(protocol::Payload what, std::uint64_t fanout) {
   engine_.payloads_.drop(text);
 }
 
-/// The random draws also depend on the receiver, because a node may send to several nodes at once.
+/// The message's random draws are also keyed by its receiver, because a node may call `send` for several
+/// receivers in one action.
 void Engine::ActingNode::send(NodeId to, protocol::Payload what) {
   if (to == kInitiator) return;
   HEARSAY_CHECK(to < nodes(), "the protocol sends to node " + std::to_string(to) + ", which does not exist");
@@ -70,9 +71,10 @@ Version Engine::version_of(const Cause& cause) const {
   return PayloadTable::is_version(cause.version) ? commit_counter_.version(cause.version) : 0;
 }
 
-// ---- 2. The network decides: faults drop, delay, copy or hold messages, and each link has its latency.
+// ---- 2. The network applies faults, which drop, delay, copy or hold messages, and adds the link's latency.
 
-/// `request` is the message that the batch answers, or null. A copy of an answer is not an answer.
+/// Sends `batch_`. `request` is the message that the batch responds to, or null. If a fault copies a
+/// response, the copy counts as an ordinary message.
 void Engine::apply_network(const Event* request) {
   const auto sent = [&](MessageBatch& batch) {
     record_sent(batch);
@@ -87,9 +89,12 @@ void Engine::record_sent(const MessageBatch& batch) {
   if (batch.has_marks()) schedule_faults();
 }
 
-/// Queues each message that is neither dropped nor held. Held messages leave later. A world with sockets also
-/// sends a cut message, and then cuts its connection. An answer has no connection of its own. A sender hears
-/// no answer to a copy, and no answer that a fault drops.
+/// Schedules the arrival of each message that is neither dropped nor held back. Held messages are scheduled
+/// when they are released.
+///
+/// With sockets, a request that a fault resets is scheduled, too, so that the world can send it and cut its
+/// connection. That does not apply to a response, which has no connection of its own. A sender gets no
+/// response to a copy, or if a fault drops the response.
 void Engine::enqueue(MessageBatch& batch, const Event* request) {
   const bool is_original = request == nullptr && batch.copy() == 0;
   const bool is_try = is_original && batch.from()[0] == kInitiator;
@@ -123,21 +128,22 @@ void Engine::enqueue(MessageBatch& batch, const Event* request) {
   }
 }
 
-/// The answer to a request travels in its response, and enters the queue only when the sender has read that.
+/// Returns the event to fill in for a new message. With sockets, a response travels in the HTTP response, so
+/// it goes into `reply_`, and enters the queue only when the sender has read it.
 Event& Engine::add_message(Tick due, bool is_response) {
   return is_response && is_in_request_ ? reply_.answer.emplace() : queue_.add(due);
 }
 
-/// A message that a fault held leaves.
+/// Schedules a message that a fault had held back and has now released.
 void Engine::enqueue_released(MessageBatch& held) {
   enqueue(held);
   payloads_.drop(held.content());
 }
 
-// ---- 3. The message arrives. At a node that is paused or slow, it waits in line.
+// ---- 3. The message arrives. At a paused or slow node, it waits in the inbox.
 
 void Engine::arrive(const Event& message) {
-  // A slow node needs no time to hear an acknowledgement.
+  // An acknowledgement (see `acknowledge`) waits at a paused node, but takes no time at a slow node.
   const bool waits =
       message.is_uncounted ? nodes_.is_paused(message.node) : !nodes_.handles_immediately(message.node);
   if (message.has_waited || !waits || !nodes_.is_up(message.node))
@@ -146,7 +152,7 @@ void Engine::arrive(const Event& message) {
     inbox_.put(message.node, now_, message);
 }
 
-// ---- 4. The node takes the message in, and answers. It learns nothing until step 5.
+// ---- 4. The receiver handles the message, and responds. It learns no version until step 5.
 
 void Engine::handle_message(const Event& message) {
   const std::span<const VersionIndex> carried = payloads_.carried(message.content);
@@ -161,14 +167,15 @@ void Engine::handle_message(const Event& message) {
   payloads_.drop(message.content);
 }
 
-/// The initiator tries again unless it hears that a node has taken its message.
+/// Ends one of the initiator's messages. It counts as failed, which may cause a retry, unless a node has
+/// accepted it and the response reaches the initiator.
 void Engine::end_attempt(const Event& message, bool fails) {
   const bool is_delivered =
       !message.loses_response && !network_.faults().cuts(message.node, kInitiator, now_);
   if (fails || message.is_corrupted || !is_delivered) fail_attempt(message.content);
 }
 
-/// Call this when an answer has arrived or failed. The versions that its request carried may be over now.
+/// Call this when a response has arrived or failed. The versions in its request may now be able to settle.
 void Engine::on_response_ended(ContentId answer) {
   const ContentId request = payloads_.request(answer);
   const std::span<const VersionIndex> carried = payloads_.carried(request);
@@ -214,8 +221,8 @@ void Engine::answer(const Event& message) {
   payloads_.drop(what);
 }
 
-/// The commit counter does not count an answer that only says what a node holds. Only a cut link can stop
-/// this answer.
+/// Sends an acknowledgement: a response that only says which versions the node holds. The commit counter does
+/// not count it as a message, and it bypasses the faults, except that a cut link stops it.
 void Engine::acknowledge(const Event& request, ContentId what) {
   if (request.from == kInitiator) return;
   const auto latency = network_.response_latency(request.node, request.from, now_, request.number);
@@ -234,11 +241,11 @@ void Engine::acknowledge(const Event& request, ContentId what) {
                             .is_uncounted = true};
 }
 
-// ---- 5. The commit counter notes what the nodes learned. Then they hear the answers to what they sent.
+// ---- 5. The commit counter records what the nodes have learned. Then the senders handle their responses.
 
 void Engine::learn(const VersionDelivery& delivery) {
   const auto [version, node, from, left] = delivery;
-  if (commit_counter_.holds(version, node)) return;  // two messages of this instant carried it
+  if (commit_counter_.holds(version, node)) return;  // Two messages of this instant carried the version.
   const bool commits = commit_counter_.record_delivery(version, node, now_, from, left);
   held_versions_.learned(version, node);
   if (slack_ && now_ <= commit_counter_.completed_at(version)) slack_->learned(version, node, from);
@@ -249,7 +256,8 @@ void Engine::learn(const VersionDelivery& delivery) {
   if (commits) maybe_over_.push_back(version);
 }
 
-/// The wanted versions are sent as round 1, so that their random draws differ from the protocol's own.
+/// Passes a response to the protocol, and then sends the versions that the response asks for. Those are sent
+/// as round 1, so that their random draws differ from the draws of the protocol's messages.
 void Engine::handle_response(const Event& answer) {
   ActingNode me(*this, {.node = answer.node, .at = now_, .name = answer.number});
   const protocol::Payload payload = payloads_.read(answer.content);

@@ -15,7 +15,7 @@ RandomDuration at_least(Duration min, DurationModel model) {
   return RandomDuration(model);
 }
 
-/// How many messages that go on were delayed.
+/// Counts the messages that are delayed and not dropped.
 HEARSAY_WIDE std::uint32_t count_late(std::size_t count, const FaultId* dropped_by,
                                       const std::uint32_t* delay) {
   std::uint32_t late = 0;
@@ -63,7 +63,8 @@ MessageBatch* Network::next_copies() {
   return copies;
 }
 
-/// Counts delayed messages, then adds latency. Until then, every delay above 0 comes from a fault.
+/// Counts the messages that faults have delayed, and then adds the latency. The order matters: until the
+/// latency is added, every delay above 0 comes from a fault.
 void Network::leave(MessageBatch& batch, bool delayed) {
   if (delayed) batch.count_delayed(count_late(batch.size(), batch.dropped_by().data(), batch.delay().data()));
   for (std::size_t i = 0; delayed && batch.has_marks() && i < batch.size(); ++i)

@@ -17,41 +17,43 @@ namespace hearsay::engine {
 /// The latency between built-in nodes, in both worlds, if the scenario names none.
 inline constexpr DurationModel kUsualLatency = {.low = kMillisecond, .high = kMillisecond};
 
-/// What the engine must know of the world that a scenario runs in.
+/// What the engine must know about the world in which a scenario runs.
 struct WorldTraits {
-  /// The latency of messages if the scenario names none. Nothing: as fast as the world carries them.
+  /// The latency of messages if the scenario names none. If this is empty, too, no latency is added.
   std::optional<DurationModel> latency = {};
-  /// The least latency of any message, whatever the scenario says.
+  /// The minimum latency of any message, whatever the scenario says.
   Duration min_latency = 0;
-  /// Messages go over real connections, and external clients may send and ask for any version at any time.
+  /// Whether messages go over real connections. External clients may then send or request any version at any
+  /// time.
   bool has_sockets = false;
-  /// The most that the machine can add to the time of a message. It is 0 if that is nothing, or has no limit.
+  /// The most real time that the machine can add to one hop. 0 if it adds none, or if there is no bound.
   Duration slack = 0;
 };
 
-/// What lies between sender and receiver: the latency of links, and the faults.
+/// The simulated network between sender and receiver: the latency of the links, and the faults.
 class Network {
  public:
-  /// A message has the latency of the first group it belongs to, else that of the network, else that of the
-  /// world.
+  /// A message gets the latency of the first `[[network.group]]` that matches its link. Otherwise it gets the
+  /// latency of `[network]`, or else the default of `world`.
   Network(const scenario::Scenario& scenario, const WorldTraits& world);
 
-  /// Decides which addressed messages are dropped, and sets the delay of each message that is not dropped.
+  /// Applies the faults and the latency to a batch whose receivers are set. Afterwards, each message is
+  /// dropped or has its total delay.
   void apply_faults(MessageBatch& batch);
 
-  /// Applies the faults to a single message that travels inside of others, like a request in its packets. It
-  /// gets no latency, and counts only if it is dropped.
+  /// Applies the faults to a single message that other messages transport, such as an HTTP request in TCP
+  /// packets. It gets no latency, and counts in `by_phase` only if it is dropped.
   void apply_faults_separately(MessageBatch& batch);
 
-  /// Adds the latency of its link to each message. No fault sees them.
+  /// Adds the latency of its link to each message, without applying any fault.
   void add_latency(MessageBatch& batch);
 
   /// Returns the next batch of copies that faults made in the last `apply_faults`, or null if none is left.
-  /// The later faults have already seen the copies. Valid until the next call.
+  /// The later faults and the latency have been applied to it. It is valid until the next call.
   MessageBatch* next_copies();
 
-  /// Sends an addressed batch: faults drop, delay, copy or hold its messages. Calls `sent` with the
-  /// batch, and then with each batch of copies. Then calls `release`.
+  /// Applies the faults to a batch whose receivers are set. Calls `sent` with the batch, and then with each
+  /// batch of copies. Finally calls `released` as `release` does.
   template <typename Sent, typename Released>
   void send(MessageBatch& batch, Sent sent, Released released) {
     apply_faults(batch);
@@ -62,18 +64,18 @@ class Network {
     release(released);
   }
 
-  /// Calls `released` with each held message that may leave: others have passed it, or it has waited long
-  /// enough.
+  /// Calls `released` with each held message that may now leave, because enough others have overtaken it or
+  /// because it has timed out.
   template <typename Released>
   void release(Released released) {
     while (faults_.holds().depart(released_batch_)) released(released_batch_);
   }
 
-  /// The latency of an answer that does not count as a message. `drawn` is its random word. Returns nothing
-  /// if a fault cuts the link.
+  /// Returns the latency of an acknowledgement, which message faults do not see, or nothing if a fault cuts
+  /// the link. `drawn` is the random word for the latency.
   std::optional<Duration> response_latency(NodeId from, NodeId to, Tick at, std::uint32_t drawn);
 
-  /// The least time that any message can take, whatever faults add; 0 if some have no latency.
+  /// The shortest time that any message can take. 0 if some link has no latency.
   Duration min_latency() const;
 
   faults::FaultLayer& faults() { return faults_; }
@@ -94,8 +96,8 @@ class Network {
   const RandomDuration& latency_between(NodeId from, NodeId to);
 
   std::vector<Group> groups_;
-  RandomDuration latency_;  // of messages that belong to no group
-  bool drawn_;              // some latency is random
+  RandomDuration latency_;  // The latency of the links that belong to no group.
+  bool drawn_;              // Whether any latency is random.
   RandomKey key_;
   faults::FaultLayer faults_;
   MessageBatch released_batch_;

@@ -1,4 +1,5 @@
-// What faults do to nodes. Only src/sim/batch and src/harness have code of their own for this.
+// The engine's implementation of `faults::NodeControl`: what faults and users do to nodes. src/sim/batch and
+// src/harness have separate implementations.
 
 #include <algorithm>
 #include <utility>
@@ -21,8 +22,8 @@ void Engine::replace_faults(Tick now, const std::vector<scenario::Fault>& faults
   control(now, [&](faults::NodeControl& nodes) {
     for (const std::size_t fault : network_.faults().replace(faults, since, nodes))
       emit({.at = now, .kind = metrics::Event::Kind::close, .fault = static_cast<FaultId>(fault + 1)});
-    faults_applied_at_ =
-        std::max(faults_applied_at_, since - 1);  // do not report window changes before `since`
+    // Do not report window changes from before `since`.
+    faults_applied_at_ = std::max(faults_applied_at_, since - 1);
   });
 }
 
@@ -78,7 +79,7 @@ void Engine::start(NodeId node) {
   protocol_->started(me);
 }
 
-/// A node that is down or paused serves nothing.
+/// Updates whether the node serves its key/value state. A node that is down or paused does not.
 void Engine::update_serving(NodeId node) {
   commit_counter_.state().serve(node, nodes_.is_up(node) && !nodes_.is_paused(node), now_);
 }
@@ -90,9 +91,11 @@ void Engine::pause(NodeId node) {
   on_attention_changed(node);
 }
 
-/// In one instant, the node answers all its waiting messages by what it knew before, learns from them, and
-/// fires the timers that expired during the pause. With sockets, the world has those messages. So the instant
-/// stays open until the next event for faults, before which the world delivers them.
+/// Within one instant, a resumed node responds to all its waiting messages from its old state, then learns
+/// their versions, and then fires the timers that expired during the pause.
+///
+/// With sockets, the world has the waiting messages, not the engine. So `open_until_` postpones the end of
+/// the instant until the next `faults` event, and the world delivers the messages before that event.
 void Engine::resume(NodeId node) {
   nodes_.resume(node);
   if (nodes_.is_paused(node)) return;

@@ -14,8 +14,8 @@
 
 namespace hearsay::engine {
 
-/// What faults did to the nodes: which of them are down, paused or slow, and how fast their clocks run.
-/// Pauses, slownesses and clock speeds last while a node is down.
+/// The effects of faults on the nodes: which are down, paused or slow, and how fast their clocks run. Pauses,
+/// slowdowns and clock speeds persist while a node is down.
 class NodeStates {
  public:
   explicit NodeStates(NodeId nodes) : down_(nodes) {}
@@ -24,7 +24,7 @@ class NodeStates {
   void take_down(NodeId node) { down_.set(node); }
   void bring_up(NodeId node) { down_.clear(node); }
 
-  /// Whether a node handles messages at once: it is neither paused nor slow.
+  /// Whether a node handles messages immediately: it is neither paused nor slow.
   bool handles_immediately(NodeId node) const { return all_attend() || (!is_paused(node) && !is_slow(node)); }
   bool all_attend() const { return paused_.empty() && slow_.empty(); }
   bool is_paused(NodeId node) const { return paused_.contains(node); }
@@ -37,7 +37,7 @@ class NodeStates {
     if (--paused_[node] == 0) paused_.erase(node);
   }
 
-  /// Adds a slowness to the node, or removes it.
+  /// Adds a slowdown to the node, or removes it.
   void slow(NodeId node, faults::Slowness& by) { slow_[node].push_back(&by); }
   void unslow(NodeId node, faults::Slowness& by) {
     std::vector<faults::Slowness*>& all = slow_.at(node);
@@ -68,7 +68,8 @@ class NodeStates {
     turn(clocks_[node], now);
   }
 
-  /// What the clock of the node shows at an instant, in microseconds; and the reverse.
+  /// `local_time` converts the true time to the time on the node's clock, in microseconds. `when` is its
+  /// inverse.
   double local_time(NodeId node, Tick at) const { return turn_before(node, at, &Turn::since).at(at); }
   Tick when(NodeId node, double local_time) const {
     const Turn& turn = turn_before(node, local_time, &Turn::local_time);
@@ -90,7 +91,8 @@ class NodeStates {
   }
 
  private:
-  /// The clock runs at one speed from `since` on, until the next turn.
+  /// One segment of a clock's history: from `since` until the next segment, the clock runs at a constant
+  /// speed.
   struct Turn {
     Tick since = 0;
     double local_time = 0;
@@ -99,21 +101,24 @@ class NodeStates {
     double at(Tick at) const { return local_time + static_cast<double>(at - since) * speed; }
   };
   struct Clock {
-    std::vector<double> factors = {};    // ascending, so that their product does not depend on their order
-    std::vector<Turn> turns = {Turn{}};  // in order of time
+    // Ascending, so that their rounded product does not depend on the order in which they were added.
+    std::vector<double> factors = {};
+    std::vector<Turn> turns = {Turn{}};  // In order of time.
   };
 
   static void turn(Clock& clock, Tick now) {
     double speed = 1;
     for (const double factor : clock.factors) speed *= factor;
     Turn& last = clock.turns.back();
+    // Merge the changes of one instant.
     if (last.since == now && clock.turns.size() > 1)
-      last.speed = speed;  // merges the changes of one instant
+      last.speed = speed;
     else
       clock.turns.push_back({now, last.at(now), speed});
   }
 
-  /// The last turn of a clock before `value`: an instant, or what the clock shows.
+  /// Returns the last segment of the node's clock that starts at or before `value`. `by` selects whether
+  /// `value` is a true time or a local time.
   template <typename Value>
   const Turn& turn_before(NodeId node, Value value, Value Turn::* by) const {
     static const Turn none;
@@ -124,7 +129,8 @@ class NodeStates {
   }
 
   BitSet down_;
-  // Pauses, slownesses, and the clocks that were skewed. Looked up only, never iterated.
+  // By node: the number of pauses, the slowdowns, and the clock if it was ever skewed. These maps are never
+  // iterated, since their order is not deterministic.
   std::unordered_map<NodeId, std::uint32_t> paused_;
   std::unordered_map<NodeId, std::vector<faults::Slowness*>> slow_;
   std::unordered_map<NodeId, Clock> clocks_;

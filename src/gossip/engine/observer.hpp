@@ -17,14 +17,16 @@ struct Progress {
   enum class Stage : std::uint8_t { none, start, load, recovery, last_checks, control_run };
 
   Tick now = 0;
-  Tick end = 0;  ///< Built-in nodes end then at the latest. Programs end about then, if they recover at once.
+  /// When the run ends. For built-in nodes, this is an upper bound. For programs, it is an estimate that
+  /// assumes immediate recovery.
+  Tick end = 0;
   std::uint64_t published = 0;
   std::uint64_t committed = 0;  ///< The commits of programs are counted only after their run.
   std::uint64_t sent = 0;
   std::uint64_t in_flight = 0;
-  Duration lag = 0;            ///< the longest time by which the machine was late so far
-  Duration waited = 0;         ///< how long the clock has waited for the machine
-  bool is_overloaded = false;  ///< the clock has stood still for most of the last seconds
+  Duration lag = 0;     ///< Live runs: the longest time by which an event was late so far.
+  Duration waited = 0;  ///< Live runs: how long the scenario clock has stopped to wait for the machine.
+  bool is_overloaded = false;  ///< Live runs: the scenario clock was stopped for most of the last seconds.
   Stage stage = Stage::none;
 };
 
@@ -33,19 +35,20 @@ class Observer {
  public:
   virtual ~Observer() = default;
 
-  /// All nodes are ready. In worlds with ports, node i listens on ports[i].
+  /// Called when all nodes are ready. In a world with sockets, node i listens on `ports[i]`.
   virtual void ready(const std::vector<std::uint16_t>& /*ports*/) {}
 
   virtual void published(Version) {}
 
-  /// A node learned the version at `at`; now `holders` nodes hold it. `commits`: this learning committed it.
+  /// Called when a node has learned the version at `at`, so that `holders` nodes now hold it. `commits` says
+  /// whether this delivery has committed the version.
   virtual void learned(Version, Tick /*at*/, NodeId /*holders*/, bool /*commits*/) {}
 
-  /// The version can no longer commit in time. `holding` of the `required` nodes have it.
+  /// Called when the version can no longer commit in time. `holding` of the `required` nodes have it.
   virtual void lost(Version, NodeId /*holding*/, NodeId /*required*/) {}
 
-  /// The run of programs has failed for certain, with this finding. It may go on, and further runs may look
-  /// for the cause.
+  /// Called as soon as a run of programs is certain to fail with `finding`. The run may continue, and
+  /// follow-up runs may look for the cause.
   virtual void failed(const std::string& /*finding*/) {}
 
   /// Called several times a second.
@@ -58,18 +61,19 @@ class Observer {
   virtual bool interrupted() { return false; }
 };
 
-/// Tells an observer several times a second how far a run has come, without asking the clock too often.
+/// Reports progress to an observer several times a second, without reading the system clock too often.
 class ProgressTicker {
  public:
   explicit ProgressTicker(Observer& observer) : observer_(observer) {}
 
-  /// Whether the run is to end now. `work`: about how many messages were handled since the last call.
-  /// `progress` is called when it is time to tell the observer.
+  /// Returns whether the observer interrupts the run. `work` is roughly the number of messages handled since
+  /// the last call. `progress` is only called when a report is due.
   template <typename Progress>
   bool interrupted(std::uint64_t work, Progress progress) {
-    constexpr std::uint64_t kWork = 100'000;  // some milliseconds
+    constexpr std::uint64_t kWork = 100'000;  // The work between two reads of the clock: a few milliseconds.
     constexpr std::chrono::milliseconds kEvery(100);
-    constexpr std::uint64_t kOfCall = 100;  // An instant without messages may have many faults.
+    // The fixed work of each call, since an instant without messages may still have many faults.
+    constexpr std::uint64_t kOfCall = 100;
     work_ += work + kOfCall;
     if (work_ < kWork) return false;
     work_ = 0;

@@ -11,22 +11,24 @@
 
 namespace hearsay::engine {
 
-/// Encodes the content of each message in flight as one number:
+/// Encodes the content of each message in flight as one `ContentId`, so that common messages need no
+/// allocation. The ranges of ids are, in ascending order:
 ///
-///   below kMaxVersions          here is the version with this index; most messages say that
-///   kMaxVersions                an empty message, or an empty answer to it
-///   then kMaxVersions numbers   the answer "I held that version already", for each version
-///   then kMaxVersions numbers   the answer "I did not hold that version"
-///   all others                  a text that is kept here, as long as it has users
+///  - Below `kMaxVersions`: a message that carries only the version with this index. Most messages do.
+///  - `kNothing`: an empty message, or an empty response to one.
+///  - From `kHeld`: the response "I already held that version", for each version.
+///  - From `kNotHeld`: the response "I did not hold that version", for each version.
+///  - From `kTexts`: any other payload. It is stored in this table, and is reference-counted.
 class PayloadTable {
  public:
   static bool is_version(ContentId what) { return what < kMaxVersions; }
   static bool is_text(ContentId what) { return what >= kTexts; }
 
-  /// The answer to a message that carried this version, and nothing else.
+  /// Returns the id of the response to a message that carried only `version`.
   static ContentId answer(VersionIndex version, bool held) { return (held ? kHeld : kNotHeld) + version; }
 
-  /// Keeps a text for one user, and returns its number. The text of an answer also keeps its request.
+  /// Stores a payload with one reference, and returns its id. For a response, pass the id of its `request`,
+  /// to which the response then holds a reference.
   ContentId keep(protocol::Payload text, ContentId request = kNothing) {
     const bool is_empty = text.carries.empty() && text.holds.empty() && text.wants.empty();
     if (request == kNothing && is_empty && text.transport == protocol::Transport::any) return kNothing;
@@ -38,7 +40,7 @@ class PayloadTable {
     return kTexts + place;
   }
 
-  /// `use` adds a user of the content `what`. `drop` removes one.
+  /// `use` adds a reference to the content `what`. `drop` removes one.
   void use(ContentId what) {
     if (what >= kTexts)
       texts_.use(what - kTexts);
@@ -55,10 +57,11 @@ class PayloadTable {
     }
   }
 
-  /// Whether a text or an answer that has users is about the version.
+  /// Whether a payload or a response that is still referenced involves the version.
   bool mention(VersionIndex version) const { return version < mentions_.size() && mentions_[version] != 0; }
 
-  /// The versions that a message carries. Valid as long as `what` lives and its text has users.
+  /// The versions that a message carries. The span may point to `what` itself, so it is valid only while that
+  /// variable lives and the payload is referenced.
   std::span<const VersionIndex> carried(const ContentId& what) const {
     if (is_version(what)) return {&what, 1};
     if (what < kTexts) return {};
@@ -74,14 +77,14 @@ class PayloadTable {
     return {};
   }
 
-  /// Copies what a body does not say: the kind of packet that the message stands for, and its tag.
+  /// Copies the fields that an HTTP body does not encode: the transport and the tag.
   void copy_envelope(ContentId from, protocol::Payload& to) const {
     if (!is_text(from)) return;
     to.transport = text(from).text.transport;
     to.tag = text(from).text.tag;
   }
 
-  /// What was said in the message that `answer` answers.
+  /// Returns the content of the request that `answer` responds to.
   ContentId request(ContentId answer) const {
     if (answer == kNothing) return kNothing;
     if (answer >= kTexts) return text(answer).request;
@@ -96,7 +99,7 @@ class PayloadTable {
 
   struct Text {
     protocol::Payload text = {};
-    std::vector<VersionIndex> carried = {};  // the versions in text.carries
+    std::vector<VersionIndex> carried = {};  // The versions in `text.carries`, as a list.
     ContentId request = kNothing;
   };
 
@@ -114,7 +117,7 @@ class PayloadTable {
   }
 
   SharedPool<Text> texts_;
-  std::vector<std::uint32_t> mentions_;  // by version: how many texts and answers are about it
+  std::vector<std::uint32_t> mentions_;  // By version: how many stored payloads and responses involve it.
 };
 
 }  // namespace hearsay::engine

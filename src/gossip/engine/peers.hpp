@@ -14,14 +14,15 @@ class PeerSelector {
  public:
   PeerSelector(std::uint64_t seed, NodeId nodes) : key_(seed, "targets"), any_node_(nodes), chosen_(nodes) {}
 
-  /// Addresses the messages of one node to distinct random nodes, which may include the sender. A greater
-  /// fanout keeps the targets of a smaller one, and adds more.
+  /// Sets the receivers of a batch with one sender to distinct random nodes, which may include the sender. A
+  /// greater fanout keeps the receivers of a smaller one, and adds more.
   void address(MessageBatch& batch) {
     batch.draw(key_);
     choose(batch, 0, 1);
   }
 
-  /// The same for one of the `senders` of a batch. Call batch.draw(key()) first.
+  /// Like `address`, for the sender with index `sender` in a batch with `senders` senders. Call
+  /// `batch.draw(key())` first.
   void choose(MessageBatch& batch, std::size_t sender, std::size_t senders) {
     const auto targets = batch.to();
     for (std::size_t i = sender; i < targets.size(); i += senders) {
@@ -45,7 +46,7 @@ class PeerSelector {
 
   RandomKey key_;
   UniformBelow any_node_;
-  BitSet chosen_;  // the targets of the current sender so far
+  BitSet chosen_;  // The receivers chosen so far for the current sender.
 };
 
 }  // namespace hearsay::engine

@@ -1,4 +1,4 @@
-// How versions enter a run: the initiator publishes them, nodes write them, and external clients bring them.
+// How versions enter a run: the initiator publishes them, nodes write them, or external clients send them.
 
 #include <fmt/format.h>
 
@@ -12,10 +12,10 @@
 namespace hearsay::engine {
 namespace {
 
-/// On average, one in kDeletes entries deletes its key.
+/// On average, one in `kDeletes` entries deletes its key.
 constexpr std::uint32_t kDeletes = 10;
 
-/// Versions that clients write at node n get numbers above (n + 1) * kFirstOfNode.
+/// Versions that external clients write at node n get numbers above (n + 1) * `kFirstOfNode`.
 constexpr Version kFirstOfNode = 1'000'000'000;
 
 }  // namespace
@@ -31,7 +31,7 @@ void Engine::publish(const Event& due) {
     queue_.push({.at = scenario_.publish.time_of(published_ + 1), .kind = Event::Kind::publish});
 }
 
-/// Outside clients may have taken numbers that the initiator must skip.
+/// Publishes the next version. Skips the numbers that external clients have already used.
 void Engine::publish_next(Tick due) {
   while (commit_counter_.find(++last_version_)) continue;
   observer_.published(last_version_);
@@ -46,7 +46,8 @@ void Engine::send_to_cluster(VersionIndex version, Tick due, Round number) {
   maybe_over_.push_back(version);
 }
 
-/// A message of the initiator failed, or nobody will answer it.
+/// Records that a message of the initiator has failed, or will get no response. Schedules a retry if all
+/// messages of the attempt have failed.
 void Engine::fail_attempt(VersionIndex version) {
   const std::optional<Event> next = tries_.fail(version, now_, commit_counter_.deadline(version));
   if (!next) return;
@@ -69,7 +70,8 @@ VersionIndex Engine::open(Version version, Tick due, std::shared_ptr<const Write
   return index;
 }
 
-/// Room is kept for the versions that the scenario still publishes.
+/// Whether an external client may add a version. Space is reserved for the versions that the scenario has yet
+/// to publish.
 bool Engine::has_space() const {
   const bool endless = scenario_.publish.versions == scenario::kEndless;
   const std::uint64_t to_come = endless ? 0 : scenario_.publish.versions - published_;
@@ -91,10 +93,10 @@ std::optional<Version> Engine::publish_now(Tick now) {
   return last_version_;
 }
 
-// Versions that carry entries. A node writes such a version itself: it stamps it once, by its own clock, and
-// holds it at once.
+// ---- Versions that carry key/value entries. A node writes such a version itself, stamps it with its hybrid
+// logical clock, and holds it immediately.
 
-/// The nodes that write the scenario's versions; none if its versions carry nothing.
+/// Returns the nodes that write the scenario's versions. Empty if the versions carry no entries.
 std::vector<NodeId> Engine::writers_of(const scenario::Scenario& scenario) {
   if (scenario.publish.entries == 0) return {};
   const scenario::Fault nothing = {};
@@ -102,8 +104,8 @@ std::vector<NodeId> Engine::writers_of(const scenario::Scenario& scenario) {
   return faults::NodeSelection(scenario.publish.writers, context, "writers").nodes(0);
 }
 
-/// Draws a node to write the version. If this node cannot write now, the next one that can does it. If no
-/// node can, the version never enters.
+/// Draws a random writer, and lets it write the version. If that node is down or paused, the next writer that
+/// is available takes over. If none is, the version is opened, but never reaches a node.
 void Engine::write_next(Version version, Tick due) {
   const auto number = static_cast<std::uint32_t>(version);
   const RandomBlock drawn = draws_of_writes_.block(number, 0, 0, 0);

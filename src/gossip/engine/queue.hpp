@@ -14,15 +14,18 @@
 
 namespace hearsay::engine {
 
-/// All events that are to come, in a hierarchical timing wheel. A time is cut into digits of 11 bits each.
-/// Each event lies in the wheel of the highest digit in which its time differs from now, in the slot that
-/// this digit names. The events of a slot are stored together, because memory access limits the speed.
+/// The queue of future events, as a hierarchical timing wheel.
+///
+/// A time is split into digits of 11 bits, and there is one wheel for each digit. An event is stored in the
+/// wheel of the highest digit in which its time differs from `now_`, and the value of that digit is its slot.
+/// The events of a slot are stored in chunks, because memory access limits the speed.
 class EventQueue {
  public:
-  /// Adds an event. A late event is due at once.
+  /// Adds an event. An event in the past is due immediately.
   void push(const Event& event) { add(event.at) = event; }
 
-  /// Adds an event that is due at `due`. The caller must fill it in before it calls anything else here.
+  /// Adds an event that is due at `due`, and returns it. The caller must fill it in before the next call to
+  /// the queue.
   Event& add(Tick due) {
     const Tick at = std::clamp(due, now_, (Tick{1} << kWheels * kBits) - 1);
     std::size_t wheel = 0;
@@ -39,8 +42,8 @@ class EventQueue {
     return chunk->events[chunk->size++];
   }
 
-  /// Takes all events of the next instant, or none if that instant comes after `last`. They are valid until
-  /// the next call.
+  /// Removes and returns all events of the next instant, or none if that instant is after `last`. They are
+  /// valid until the next call.
   std::span<Event> take(Tick last) {
     due_.clear();
     for (Place place = first(); place.begin <= last && place.begin != kNever; place = first()) {
@@ -49,18 +52,18 @@ class EventQueue {
       if (place.wheel == 0 || (list->size == 1 && list->next == nullptr && list->events[0].at <= last)) {
         now_ = std::max(now_, list->events[0].at);
         for_each(list, [this](const Event& event) { due_.push_back(event); });
-        __builtin_prefetch(wheels_[0].slots[first().slot]);  // most often the next instant
+        __builtin_prefetch(wheels_[0].slots[first().slot]);  // This slot is most often the next instant.
         return due_;
       }
-      for_each(list, [this](const Event& event) { push(event); });  // into a lower wheel
+      for_each(list, [this](const Event& event) { push(event); });  // Move the events to a lower wheel.
     }
     return {};
   }
 
-  /// No event comes before this instant; kNever: there is no event.
+  /// A lower bound on the time of the next event, or `kNever` if the queue is empty.
   Tick next() const { return first().begin; }
 
-  /// Takes out the events for which `wanted` is true. This looks at every event, so call it rarely.
+  /// Removes and returns the events for which `wanted` is true. This visits every event, so call it rarely.
   std::vector<Event> take_if(auto wanted) {
     std::vector<Event> taken;
     std::vector<Event> left;
@@ -75,24 +78,25 @@ class EventQueue {
   static constexpr std::size_t kBits = 11;
   static constexpr std::size_t kSlots = std::size_t{1} << kBits;
 
-  /// Some events of a slot.
+  /// A node in the linked list of a slot's events.
   struct Chunk {
-    Chunk* next = nullptr;  // with more events of this slot; or the next spare chunk
+    Chunk* next = nullptr;  // The next chunk of the slot, or of the free list.
     std::size_t size = 0;
     std::array<Event, 7> events = {};
   };
   struct Wheel {
     std::array<Chunk*, kSlots> slots = {};
-    std::array<std::uint64_t, kSlots / 64> full = {};  // one bit for each slot that holds an event
-    std::uint64_t words = 0;                           // one bit for each word of `full` that is not 0
+    std::array<std::uint64_t, kSlots / 64> full = {};  // One bit for each slot that holds an event.
+    std::uint64_t words = 0;                           // One bit for each word of `full` that is not 0.
   };
   struct Place {
     std::size_t wheel;
     std::size_t slot;
-    Tick begin;  // the first instant that the slot stands for
+    Tick begin;  // The first instant that the slot covers.
   };
 
-  /// The first slot that holds an event. A lower wheel always comes before a higher one.
+  /// Returns the earliest slot that holds an event. All events in a lower wheel precede those in a higher
+  /// one.
   Place first() const {
     for (std::size_t wheel = 0; wheel < kWheels; ++wheel) {
       if (wheels_[wheel].words == 0) continue;
@@ -104,7 +108,7 @@ class EventQueue {
     return {0, 0, kNever};
   }
 
-  /// Empties the first slot that holds an event. Returns its events.
+  /// Empties the slot `place`, which must be the result of `first`. Returns the list of its events.
   Chunk* empty(const Place& place) {
     Wheel& wheel = wheels_[place.wheel];
     std::uint64_t& full = wheel.full[place.slot / 64];
@@ -126,7 +130,7 @@ class EventQueue {
   Tick now_ = 0;
   std::array<Wheel, kWheels> wheels_;
   std::deque<Chunk> chunks_;
-  Chunk* spare_ = nullptr;  // the first chunk that no slot uses
+  Chunk* spare_ = nullptr;  // The head of the free list of chunks.
   std::vector<Event> due_;
 };
 

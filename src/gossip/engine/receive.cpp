@@ -1,5 +1,5 @@
-// What a world with sockets has read from them. The bytes decide what a node learns. The event only says
-// which message this is, and what the faults have decided.
+// Handles the requests and responses that a world has read from its sockets. The received bytes decide what a
+// node learns. The `Event` only identifies the message, and says what the faults have decided.
 
 #include <utility>
 
@@ -8,7 +8,7 @@
 namespace hearsay::engine {
 namespace {
 
-/// Returns the version of a payload that carries one version and says nothing else.
+/// If the payload consists of exactly one carried version, returns that version.
 std::optional<VersionIndex> only_version(const protocol::Payload& payload) {
   const std::span<const Versions::Range> carried = payload.carries.ranges();
   const bool carries_one = carried.size() == 1 && carried[0].end == carried[0].begin + 1;
@@ -25,11 +25,11 @@ void Engine::receive_request(Tick now, Event request, std::optional<protocol::Pa
   reply_ = {.is_delivered = !request.loses_response};
   request.has_waited = true;
   request.is_corrupted = !body;
-  if (request.is_publish_attempt)
-    end_attempt(request, false);  // The initiator retries the version that it has sent.
+  // Do this before the content is replaced: a retry must be for the version that was sent.
+  if (request.is_publish_attempt) end_attempt(request, false);
   request.is_publish_attempt = false;
   const ContentId sent = request.content;
-  payloads_.use(sent);  // The sender remembers its request until the response comes.
+  payloads_.use(sent);  // Keep the request's content until the response comes.
   if (body) {
     payloads_.copy_envelope(sent, *body);
     const std::optional<VersionIndex> only = only_version(*body);
@@ -51,7 +51,8 @@ void Engine::receive_response(Tick now, const Event& request, Event answer,
                               std::optional<protocol::Payload> body) {
   answer.is_corrupted = !body;
   on_response_ended(answer.content);
-  protocol::Payload received = body ? *std::move(body) : payloads_.read(answer.content);  // for the accounts
+  // Without a valid body, use the content that was sent, so that the in-flight counts stay correct.
+  protocol::Payload received = body ? *std::move(body) : payloads_.read(answer.content);
   replace_content(answer, payloads_.keep(std::move(received), request.content));
   payloads_.drop(request.content);
   if (now > answer.at) {
@@ -61,7 +62,8 @@ void Engine::receive_response(Tick now, const Event& request, Event answer,
   queue_.push(answer);
 }
 
-/// The message becomes the user of `received`.
+/// Replaces the content of a message by what was actually received, and updates the in-flight counts. The
+/// message takes over the caller's reference to `received`.
 void Engine::replace_content(Event& message, ContentId received) {
   const ContentId sent = std::exchange(message.content, received);
   if (sent == received) return;
@@ -71,7 +73,7 @@ void Engine::replace_content(Event& message, ContentId received) {
   payloads_.drop(sent);
 }
 
-/// The node handles and answers the message of an external client at once.
+/// The message of an external client bypasses the faults and the inbox, so the node responds immediately.
 void Engine::receive_external(Tick now, NodeId node, const protocol::Payload& payload) {
   payload.carries.for_each([&](VersionIndex version) {
     if (!commit_counter_.holds(version, node)) commit_counter_.mark_delivered_externally(version);

@@ -1,6 +1,9 @@
-// A run is done when its last version has settled. Restarted nodes may still lack older versions then, and
-// the faster the gossip is, the more they lack. So a protocol that repairs may go on until the last deadline.
-// That changes only what nodes hold in the end. All else is measured before, and the trace ends there.
+// The repair phase, which lets nodes catch up after the measurement.
+//
+// A run is done when its last version has settled. Restarted nodes may still be missing older versions then,
+// and a faster protocol ends the run sooner, so its nodes are missing more. To be fair, a protocol with
+// `Protocol::repairs` may continue until the last deadline. That only changes what the nodes hold in the end.
+// Everything else is measured before the repair phase, and the trace ends there.
 
 #include <algorithm>
 #include <utility>
@@ -27,13 +30,15 @@ bool Engine::start_repair() {
   return true;
 }
 
-/// A node that restarts meanwhile may open a gap before the present one, so the search wraps around.
+/// Advances `gap_` to the next version that a node is missing. A node that restarts in the meantime may be
+/// missing an earlier version, so the search wraps around.
 void Engine::find_next_gap() {
   gap_ = commit_counter_.find_gap(gap_.value());
   if (!gap_) gap_ = commit_counter_.find_gap({});
 }
 
-/// A node that was down at the end of the measurement, and had no time to catch up, lowers no coverage.
+/// Returns the measured outcome, updated with what the nodes hold after the repair phase. Coverage never
+/// falls: a node that was down at the end of the measurement may have restarted too late to catch up.
 metrics::Outcome Engine::with_repairs(const metrics::Outcome& repaired) {
   metrics::Outcome outcome = std::move(measured_).value();
   for (std::size_t i = 0; i < outcome.versions.size(); ++i)

@@ -14,13 +14,13 @@
 
 namespace hearsay::engine {
 
-/// Counts the pending timers of each version, for each node and for the initiator. A version is not over
-/// while it has a timer.
+/// Counts the pending timers of each version, for each node and for the initiator. A pending timer may still
+/// spread its version, so it keeps the version from settling early.
 class TimerCounts {
  public:
   explicit TimerCounts(NodeId nodes) : nodes_(nodes) {}
 
-  /// A version enters under the next index.
+  /// Adds the counters for the next version index.
   void open() { versions_.push_back({.by_node = std::vector<std::uint8_t>(nodes_ + std::size_t{1})}); }
   void close(VersionIndex version) { versions_[version] = {}; }
 
@@ -36,7 +36,7 @@ class TimerCounts {
     --versions_[version].all;
   }
 
-  /// The node went down: its timers will not fire.
+  /// Forgets the timers of a node that has gone down, since they will not fire.
   void drop(NodeId node) {
     std::erase_if(busy_, [&](VersionIndex version) {
       OfVersion& counts = versions_[version];
@@ -50,20 +50,21 @@ class TimerCounts {
 
  private:
   struct OfVersion {
-    std::vector<std::uint8_t> by_node = {};  // empty once the version is over
+    std::vector<std::uint8_t> by_node = {};  // Empty after `close`.
     std::uint64_t all = 0;
     bool is_busy = false;
   };
 
-  std::size_t place(NodeId node) const { return std::min(node, nodes_); }  // the last is the initiator's
+  // The index of a node in `by_node`. The last entry is for the initiator.
+  std::size_t place(NodeId node) const { return std::min(node, nodes_); }
 
   NodeId nodes_;
   std::vector<OfVersion> versions_;
-  std::vector<VersionIndex> busy_;  // includes all versions that have a timer
+  std::vector<VersionIndex> busy_;  // A superset of the versions that have a timer.
 };
 
-/// The initiator's tries to send each version to the cluster. Like a real client, it tries again if nobody
-/// answers.
+/// Tracks the initiator's attempts to send each version to the cluster. Like a real client, the initiator
+/// retries if no node responds.
 class PublishAttempts {
  public:
   explicit PublishAttempts(const scenario::Scenario& scenario)
@@ -71,14 +72,14 @@ class PublishAttempts {
         messages_(scenario.publish.fanout),
         interval_(scenario.gossip.has("interval") ? scenario.gossip.get<Duration>("interval") : kSecond) {}
 
-  /// The initiator sends a version at `at`. This is try `number`, which counts from 0.
+  /// Records that the initiator sends a version at `at`. `number` is the attempt, from 0.
   void begin(VersionIndex version, Tick at, Round number) {
     if (version >= last_.size()) last_.resize(version + 1);
     last_[version] = {.at = at, .failed = at, .number = number, .left = messages_};
   }
 
-  /// Notes that a message of the last try, or its answer, failed at `at`. Returns the next try if all
-  /// messages have now failed, retries are on, and the next try comes before `deadline`.
+  /// Records that a message of the latest attempt, or its response, failed at `at`. Returns the event of the
+  /// next attempt if all messages have now failed, retries are on, and that attempt comes before `deadline`.
   std::optional<Event> fail(VersionIndex version, Tick at, Tick deadline) {
     Try& last = last_[version];
     last.failed = std::max(last.failed, at);
@@ -90,15 +91,15 @@ class PublishAttempts {
  private:
   struct Try {
     Tick at = 0;
-    Tick failed = 0;  // when one of its messages last failed
+    Tick failed = 0;  // When one of the attempt's messages last failed.
     Round number = 0;
-    std::uint32_t left = 0;  // messages that have not failed
+    std::uint32_t left = 0;  // The number of messages that have not failed.
   };
 
   bool retry_;
   std::uint32_t messages_;
   Duration interval_;
-  std::vector<Try> last_;  // by version
+  std::vector<Try> last_;  // By version: the latest attempt.
 };
 
 }  // namespace hearsay::engine

@@ -3,8 +3,8 @@
 namespace hearsay::protocol {
 namespace {
 
-/// In every round, a node tells another one which versions it holds. The other node tells the versions that
-/// the first one lacks (pull), asks for those that it lacks itself (push), or both.
+/// In every round, a node sends the list of its versions to random peers. Each peer responds with the
+/// versions that the node is missing (pull), asks for those that it is missing itself (push), or both.
 class AntiEntropy final : public Protocol {
  public:
   explicit AntiEntropy(const scenario::GossipConfig& gossip) : contacts_(contacts_of(gossip)) {

@@ -1,6 +1,6 @@
 #pragma once
 
-// What several protocols have in common: in every round, a node contacts random others, to give them versions
+// What several protocols have in common: in every round, a node contacts random peers, to give them versions
 // (push), to get versions from them (pull), or both.
 
 #include <bit>
@@ -30,11 +30,13 @@ inline const Parameter kRetransmit =
 inline const Parameter kExchangeInterval = Parameter::duration(
     "exchange", "30s", {0}, "time between comparisons with a random node, longer above 32 nodes; 0s: never");
 
-/// The interval of exchanges is twice as long from 33 nodes on, three times from 65 on, and so on.
+/// Scales the interval of full state exchanges with the cluster size, as memberlist does: it is twice as long
+/// from 33 nodes on, three times as long from 65 on, and so on.
 inline Duration scaled_exchange(Duration interval, NodeId nodes) {
   return interval * (1 + std::bit_width((nodes - 1) / 32));
 }
 
+/// How often a node contacts how many peers, and in which directions versions flow.
 struct ContactPolicy {
   std::uint64_t fanout = 1;
   Duration interval = kSecond;
@@ -48,13 +50,14 @@ struct ContactPolicy {
   }
   void go_on(Node& me, VersionIndex version, Round round) const { me.after(interval, version, round + 1); }
 
-  /// A round of an exchange: the node says which versions it holds.
+  /// Runs one round of a full exchange: sends the list of the node's versions, and schedules the next round.
   void exchange(Node& me, Round round) const {
     me.gossip({.holds = me.held()}, fanout);
     go_on(me, kNoVersion, round);
   }
 
-  /// Answers an exchange: tells the versions that the peer lacks, and asks for the versions that `me` lacks.
+  /// Responds to an exchange: sends the versions that the peer is missing (with `pull`), and asks for the
+  /// versions that `me` is missing (with `push`).
   Payload compare(Node& me, const Payload& payload) const {
     if (!payload.carries.empty() || !payload.wants.empty()) return {};
     const Versions held = me.held();
@@ -72,7 +75,7 @@ inline ContactPolicy rounds_of(const scenario::GossipConfig& gossip) {
           .aligned = gossip.is("timing", "aligned")};
 }
 
-/// Reads these three parameters and `direction`.
+/// Reads the parameters `fanout`, `interval`, `timing` and `direction`.
 inline ContactPolicy contacts_of(const scenario::GossipConfig& gossip) {
   ContactPolicy contacts = rounds_of(gossip);
   contacts.push = !gossip.is("direction", "pull");

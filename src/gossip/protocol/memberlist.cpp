@@ -1,4 +1,5 @@
-// How Serf spreads user events over hashicorp/memberlist. Names in comments are those of their sources.
+// A model of how Serf spreads user events over hashicorp/memberlist. A version stands for a user event. Names
+// such as `pushPull` in the comments refer to the Go sources of these two projects.
 
 #include <algorithm>
 #include <utility>
@@ -11,15 +12,15 @@
 namespace hearsay::protocol {
 namespace {
 
-// Bytes of a packet that carry no name and no payload of an event.
+// The overhead in a UDP packet, in bytes: everything except the names and payloads of events.
 constexpr std::uint64_t kPacketHeader = 2;
-constexpr std::uint64_t kEventFrame = 35;  // Serf's encoding of an event, and its place in the packet
-constexpr std::uint64_t kPingBytes = 65;   // about; it depends on the names of nodes
-constexpr std::uint64_t kAckBytes = 150;   // about; Serf adds the node's network coordinate
+constexpr std::uint64_t kEventFrame = 35;  // Serf's encoding of one event, and its framing in the packet.
+constexpr std::uint64_t kPingBytes = 65;   // Approximate, since it depends on the names of the nodes.
+constexpr std::uint64_t kAckBytes = 150;   // Approximate. Serf adds the node's network coordinate.
 
 constexpr Duration kReconnectInterval = 30 * kSecond;
 
-// Linux sends a lost segment again after this time, which then doubles.
+// The initial TCP retransmission timeouts of Linux. Each doubles after every retransmission.
 constexpr Duration kHandshakeRetry = kSecond;
 constexpr Duration kDataRetry = 200 * kMillisecond;
 
@@ -40,7 +41,7 @@ class Memberlist final : public Protocol {
     repairs = exchange_ != 0;
   }
 
-  /// A node that starts again has an empty queue, and joins: it exchanges its state at once.
+  /// A restarted node has an empty send queue. It rejoins by exchanging its state with a peer immediately.
   void started(Node& me) override {
     members_.resize(me.nodes());
     Member& member = members_[me.id()];
@@ -97,32 +98,36 @@ class Memberlist final : public Protocol {
   }
 
  private:
-  /// A timer's round is unique for its node. The remainder of the round tells the kind.
+  /// The types of timer. Each timer of a node has a unique `Round` as its id, and `round % kKinds` is its
+  /// type.
   enum class Timer : Round { gossip, probe, exchange, reconnect, segment };
   static constexpr Round kKinds = 5;
-  static constexpr std::uint32_t kPing = 1;  // the tag of a packet that asks for an ack
+  static constexpr std::uint32_t kPing = 1;  // The `Payload::tag` of a packet that asks for an ack.
 
-  /// An exchange of state (pushPull) takes four segments of TCP, in turns. Its sender repeats each segment
-  /// until it has arrived, or the time is over.
+  /// A state exchange (`pushPull`) is modelled as four TCP segments, which the two nodes send in turn. The
+  /// sender retransmits each segment until it has arrived, or the exchange times out.
   enum class Step { syn, syn_ack, push, pull };
   struct Segment {
     Step step;
     NodeId to;
     Tick until;
-    Payload payload = {};     // its tag is the round of its first timer
-    std::uint64_t clock = 0;  // of the sender
+    Payload payload = {};     // Its `tag` identifies the segment: it is the id of the segment's first timer.
+    std::uint64_t clock = 0;  // The sender's Lamport clock.
     Duration retry = 0;
     Round timer = 0;
   };
 
   struct Member {
-    Round timers = 0;         // how many it has set
-    std::uint64_t clock = 1;  // the Lamport time of its next event
+    Round timers = 0;         // How many timers the node has set.
+    std::uint64_t clock = 1;  // The Lamport time of the node's next event.
     SendQueue queue = {};
-    bool gossips = false;  // these timers run only while the queue has versions
+    // Whether the gossip timer and the probe timer are set. They only run while the queue has versions.
+    bool gossips = false;
     bool probes = false;
-    std::vector<Segment> segments = {};  // on their way
-    Versions merged = {};                // came with an exchange at `merged_at`; Serf does not gossip these
+    // The segments that the node has sent, and that have not arrived yet.
+    std::vector<Segment> segments = {};
+    // The versions that came with a state exchange at `merged_at`. Serf does not gossip those.
+    Versions merged = {};
     Tick merged_at = kNever;
   };
 
@@ -132,7 +137,7 @@ class Memberlist final : public Protocol {
     return round;
   }
 
-  // ---- The event buffer.
+  // ---- Serf's event buffer. A node refuses events that are more than `buffer_` Lamport times old.
 
   void witness(const Node& me, std::uint64_t time) {
     std::uint64_t& clock = members_[me.id()].clock;
@@ -150,14 +155,16 @@ class Memberlist final : public Protocol {
     });
   }
 
-  // ---- Packets of UDP.
+  // ---- UDP packets.
 
-  /// How many versions fit into a packet beside a message of `used` bytes. The others wait for the next one.
+  /// How many versions fit into a packet beside a message of `used` bytes. The others wait for the next
+  /// packet.
   std::uint64_t space(std::uint64_t used) const {
     return (packet_ - std::min(packet_, kPacketHeader + used)) / event_bytes_;
   }
 
-  /// The digits are log10(nodes + 1), rounded up. Serf counts dead nodes, too.
+  /// Sends a packet with as many queued versions as fit. Each version is sent `retransmit_` times
+  /// ceil(log10(nodes + 1)) times in all. Dead nodes count in `nodes`, as they do in Serf.
   void send_packet(Node& me, NodeId to, std::uint64_t used, std::uint32_t tag = 0) {
     Versions news = members_[me.id()].queue.pack(space(used), retransmit_ * digits_of(me.nodes()));
     if (!news.empty() || tag == kPing)
@@ -172,7 +179,8 @@ class Memberlist final : public Protocol {
     if (member.gossips) set(me, Timer::gossip, rounds_.interval);
   }
 
-  /// In each interval, a node sends one ping, and on average one ack. Both carry versions.
+  /// Models the failure detector's traffic. In each probe interval, a node sends one ping, and on average one
+  /// ack. Versions piggyback on both.
   void probe(Node& me) {
     std::uint64_t used = kPingBytes;
     for (const NodeId peer : view_.pick(me, 2, MembershipView::State::suspect))
@@ -182,18 +190,20 @@ class Memberlist final : public Protocol {
     if (member.probes) set(me, Timer::probe, probe_);
   }
 
-  // ---- The exchange of state over TCP: at intervals, after a restart, and to reconnect to a dead peer.
+  // ---- The state exchange over TCP: periodically, after a restart, and to reconnect to a dead peer.
 
-  /// pushPullScale: the interval is twice as long from 33 nodes on, three times from 65 on, and so on.
+  /// The interval between state exchanges, scaled with the cluster size as in `pushPullScale`.
   Duration exchange_interval(const Node& me) const { return scaled_exchange(exchange_, me.nodes()); }
 
-  /// `exchange = "0s"` turns off every exchange, also to join and to reconnect.
+  /// Starts a state exchange with the first of `peers`. `exchange = "0s"` turns off every exchange, including
+  /// those for joining and reconnecting.
   void connect(Node& me, const std::vector<NodeId>& peers) {
     if (exchange_ != 0 && !peers.empty()) send_segment(me, {Step::syn, peers.front(), me.now() + timeout_});
   }
 
-  /// Serf sends its whole buffer. To the same effect, this sends only what the peer does not hold.
-  /// A state is one segment, whatever its size.
+  /// Sends one segment of a state exchange, and sets its retransmission timer. Serf sends its whole event
+  /// buffer. This model sends only the versions that the peer does not hold, which has the same effect. The
+  /// state is always one segment, whatever its size.
   void send_segment(Node& me, Segment segment, const Versions& held_by_peer = {}) {
     Member& member = members_[me.id()];
     const bool has_state = segment.step >= Step::push;
@@ -220,8 +230,8 @@ class Memberlist final : public Protocol {
     me.send(segment->to, segment->payload);
   }
 
-  /// The receiver takes the segment from its sender. That stands for an acknowledgement. A lost one would
-  /// only cause a copy, which changes nothing.
+  /// Handles a segment, and removes it from the sender's list of unacknowledged segments. That stands in for
+  /// the TCP acknowledgement, whose loss need not be modelled: it would only cause a harmless duplicate.
   void on_segment(Node& me, NodeId from, const Payload& payload) {
     std::vector<Segment>& segments = members_[from].segments;
     const auto found =
@@ -231,14 +241,15 @@ class Memberlist final : public Protocol {
     const Segment segment = std::move(*found);
     segments.erase(found);
     if (segment.step == Step::syn) return send_segment(me, {Step::syn_ack, from, segment.until});
-    if (segment.step == Step::syn_ack)  // the connection stands, and the timeout begins again
+    if (segment.step == Step::syn_ack)  // The connection is established, so the timeout restarts.
       return send_segment(me, {Step::push, from, me.now() + timeout_}, payload.holds);
     if (segment.step == Step::push) send_segment(me, {Step::pull, from, segment.until}, payload.holds);
     merge(me, payload.carries, segment.clock);
     view_.met(me, from);
   }
 
-  /// MergeRemoteState: the peer's clock comes first, so it can make versions too old.
+  /// Merges a peer's state, like `MergeRemoteState`. The peer's Lamport clock is applied first, so it can
+  /// make some of the received versions too old to accept.
   void merge(Node& me, const Versions& carried, std::uint64_t clock) {
     witness(me, clock - 1);
     refuse_old(me, carried);
@@ -257,7 +268,7 @@ class Memberlist final : public Protocol {
   Duration probe_;
   MembershipView view_;
   std::vector<Member> members_;
-  std::vector<std::uint64_t> times_;  // the Lamport time of each version; 0: no node has learned it
+  std::vector<std::uint64_t> times_;  // By version: its Lamport time, or 0 if no node has learned it.
 };
 
 }  // namespace

@@ -10,10 +10,12 @@ namespace hearsay::protocol {
 namespace {
 
 // Defaults of memberlist, the same in all profiles.
-constexpr double kSlowestProbes = 8;     // AwarenessMaxMultiplier: a node that hears nobody probes less often
-constexpr double kLongestSuspicion = 6;  // SuspicionMaxTimeoutMult: if no other node confirms a suspicion
+// `AwarenessMaxMultiplier`: a node that reaches no peer probes this many times less often.
+constexpr double kSlowestProbes = 8;
+// `SuspicionMaxTimeoutMult`: a suspicion lasts this many times longer if no other node confirms it.
+constexpr double kLongestSuspicion = 6;
 
-/// Many random numbers within one call of the protocol.
+/// A stream of random numbers for one call of the protocol, in which `Node::random` gives only a single draw.
 class Dice {
  public:
   explicit Dice(const Node& me) : key_(me.random(std::numeric_limits<std::uint64_t>::max()), "dice") {}
@@ -27,7 +29,8 @@ class Dice {
   std::uint32_t thrown_ = 0;
 };
 
-/// All peers of a node. In a large cluster, an evenly spaced sample that begins `offset` nodes further on.
+/// Returns all peers of a node. In a large cluster, returns an evenly spaced sample, shifted by `offset`
+/// nodes.
 std::vector<NodeId> sample_of_peers(const Node& me, NodeId offset) {
   constexpr std::uint64_t kMaxPeers = 64;
   const std::uint64_t peers = me.nodes() - 1;
@@ -46,8 +49,9 @@ MembershipView::MembershipView(const scenario::GossipConfig& gossip)
       suspicion_(static_cast<double>(gossip.get<std::uint64_t>("suspicion"))),
       to_dead_(gossip.get<Duration>("to_dead")) {}
 
-// Each node probes all its peers in turn. The more nodes are on its side, the sooner one of them probes the
-// silent peer. That probe fails after one more interval.
+// Estimates the detection times for an outage that starts at `begin`. Each node probes all its peers in turn.
+// The more nodes `me` can still reach, the sooner one of them probes the unreachable peer. That probe fails
+// after one more interval.
 const MembershipView::Delays& MembershipView::delays(Node& me, Tick begin) {
   delays_.resize(me.nodes());
   Delays& known = delays_[me.id()];
@@ -73,13 +77,14 @@ MembershipView::State MembershipView::of(Node& me, NodeId peer) {
   if (silence.begin == kNever || silence.end <= merged_) return State::alive;
   const Delays& after = delays(me, silence.begin);
   const Duration passed = me.now() - silence.begin;
-  if (std::min(silence.end - silence.begin, passed) < after.dead)  // a suspect that is back refutes at once
+  // A suspect that is reachable again refutes the suspicion immediately.
+  if (std::min(silence.end - silence.begin, passed) < after.dead)
     return silence.end > me.now() && passed >= after.suspect ? State::suspect : State::alive;
   return passed - after.dead > to_dead_ ? State::long_dead : State::dead;
 }
 
-// Like memberlist, this gives up after three draws for each node. The second bound keeps a node that is cut
-// off from a large cluster cheap.
+// Like memberlist, this gives up after three draws for each node of the cluster. `kDrawsForEach` is a further
+// bound, which limits the cost for a node that is cut off from a large cluster.
 std::vector<NodeId> MembershipView::pick(Node& me, std::uint64_t count, State worst) {
   constexpr std::uint64_t kDrawsForEach = 100;
   std::vector<NodeId> picked;

@@ -1,8 +1,10 @@
 #pragma once
 
-// Whom the nodes of memberlist believe to be dead. No probes are sent. A node's belief follows from the time
-// for which a peer has been down or cut off, and from the time that memberlist needs to notice that. So loss
-// and delay never make a node believe that a healthy peer is dead.
+// A model of memberlist's failure detector: which peers each node sees as alive, suspect or dead.
+//
+// No probes are sent. A node's view of a peer is computed from how long the peer has been down or cut off,
+// and from the time that memberlist needs to detect that. So loss and delay never make a node declare a
+// healthy peer dead.
 
 #include <cstdint>
 #include <vector>
@@ -14,7 +16,8 @@ namespace hearsay::protocol {
 
 class MembershipView {
  public:
-  /// A belief only moves from left to right, until the peer is back.
+  /// A peer passes through these states in order, until it is back. Nodes do not gossip to a `long_dead`
+  /// peer.
   enum class State { alive, suspect, dead, long_dead };
 
   /// Reads the parameters `probe`, `suspicion` and `to_dead`.
@@ -22,18 +25,20 @@ class MembershipView {
 
   State of(Node& me, NodeId peer);
 
-  /// Up to `count` distinct random peers whose state is `worst` or better.
+  /// Returns up to `count` distinct random peers whose state is `worst` or better.
   std::vector<NodeId> pick(Node& me, std::uint64_t count, State worst);
 
-  /// Serf's attempt to reconnect: a random dead peer, by the chance of dead / alive peers. Else no peer.
+  /// Chooses the peer for Serf's attempt to reconnect. Returns one random dead peer with the probability
+  /// (dead nodes / alive nodes), and otherwise no peer.
   std::vector<NodeId> pick_dead(Node& me);
 
-  /// The node got the state of a peer. If it believed that peer dead, the cluster merges: all nodes take back
-  /// what they believed because of partitions that have healed.
+  /// Call this when the node has received the state of `peer`. If the node saw that peer as dead, the cluster
+  /// merges: all nodes forget the failures that they detected during partitions that have since healed.
   void met(Node& me, NodeId peer);
 
  private:
-  /// How long after `begin` a node suspects a peer that has been silent since then, and declares it dead.
+  /// For a peer that has been unreachable since `begin`: how long a node takes to suspect it, and to declare
+  /// it dead.
   struct Delays {
     Tick begin = kNever;
     Duration suspect = 0;
@@ -45,7 +50,7 @@ class MembershipView {
   double suspicion_;
   Duration to_dead_;
   Tick merged_ = kEver;
-  std::vector<Delays> delays_;  // by node: the last result of `delays`
+  std::vector<Delays> delays_;  // By node: the cached last result of `delays`.
 };
 
 }  // namespace hearsay::protocol

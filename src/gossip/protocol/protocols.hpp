@@ -1,6 +1,6 @@
 #pragma once
 
-// The table of protocols: one file each, and one line in protocols.cpp.
+// The table of protocols. Each protocol has one source file, and one entry in protocols.cpp.
 
 #include <memory>
 #include <string_view>
@@ -13,27 +13,27 @@
 
 namespace hearsay::protocol {
 
-/// A protocol as users see it, and how one is made for a scenario.
+/// A protocol's entry in the table: its name and parameters, and its factory.
 struct Kind {
   Declaration declaration;
 
-  /// Whether it promises delivery: after all faults have healed, every version that a node holds reaches all
-  /// nodes that are up, in the end.
+  /// Whether the protocol guarantees delivery: after all faults have healed, every version that a node holds
+  /// eventually reaches all nodes that are up.
   bool delivers = false;
 
-  std::string_view source;  ///< the publication, or the program, that it comes from
+  std::string_view source;  ///< The publication or the program that the protocol comes from.
   std::unique_ptr<Protocol> (*make)(const scenario::GossipConfig& gossip);
 };
 
 const std::vector<Kind>& protocols();
 
-/// What `gossip.like` may name: one entry each in presets.cpp.
+/// The presets that the key `gossip.like` may name. They are defined in presets.cpp.
 const std::vector<Preset>& presets();
 
 /// Makes the protocol that a scenario names.
 std::unique_ptr<Protocol> make_protocol(const scenario::GossipConfig& gossip);
 
-/// Makes a protocol of class P.
+/// The usual factory for `Kind::make`. It also detects whether the protocol `P` needs responses.
 template <typename P>
 std::unique_ptr<Protocol> make(const scenario::GossipConfig& gossip) {
   auto protocol = std::make_unique<P>(gossip);

@@ -3,7 +3,7 @@
 namespace hearsay::protocol {
 namespace {
 
-/// Sends each version in a fixed number of rounds, whatever others know.
+/// Sends each new version to random nodes for a fixed number of rounds, whether or not they already hold it.
 class Push final : public Protocol {
  public:
   explicit Push(const scenario::GossipConfig& gossip)

@@ -3,8 +3,8 @@
 namespace hearsay::protocol {
 namespace {
 
-/// Pushes each version as `push` does, for speed. Now and then, a node exchanges versions with another one,
-/// to get the versions that no push delivered.
+/// Pushes each version as `push` does, for speed. Each node also periodically compares all its versions with
+/// a random peer, to get those that no push delivered.
 class PushPull final : public Protocol {
  public:
   explicit PushPull(const scenario::GossipConfig& gossip)

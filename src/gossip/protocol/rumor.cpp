@@ -3,13 +3,14 @@
 namespace hearsay::protocol {
 namespace {
 
-// The parts of a node's note on a version. A note of 0 means that the node does not spread the version.
-constexpr std::uint32_t kUseless = 1;  // it told a node that knew the version, in this round
-constexpr std::uint32_t kUseful = 2;   // it told a node that needed the version, in this round
-constexpr std::uint32_t kRound = 4;    // note / kRound is 1 + the number of useless rounds in a row
+// The bit fields of a node's `Node::note` on a version. A note of 0 means that the node does not spread it.
+constexpr std::uint32_t kUseless = 1;  // In this round, a receiver already held the version.
+constexpr std::uint32_t kUseful = 2;   // In this round, a receiver needed the version.
+constexpr std::uint32_t kRound = 4;    // `note / kRound` is 1 + the number of consecutive useless rounds.
 
-/// In every round, a node sends each version that interests it to others (push), or asks others for the
-/// versions that interest them (pull), or both.
+/// Rumor mongering: a node spreads a version until it loses interest in it. In every round, a node sends the
+/// versions that it spreads to random peers (push), asks peers for the versions that they spread (pull), or
+/// both.
 class Rumor final : public Protocol {
  public:
   explicit Rumor(const scenario::GossipConfig& gossip)
@@ -37,8 +38,8 @@ class Rumor final : public Protocol {
     contacts_.go_on(me, version, round);
   }
 
-  /// The versions go as a message, not as the answer. Only a message is answered, and the answer tells
-  /// whether they were needed.
+  /// Handles a pull request. The versions are sent as a new message, not in the response, because only a
+  /// message gets a response, which says whether they were needed.
   Payload on_message(Node& me, NodeId from, const Payload& payload) override {
     if (!contacts_.pull || !payload.carries.empty()) return {};
     const Versions interesting = me.noted();
@@ -54,7 +55,8 @@ class Rumor final : public Protocol {
   }
 
  private:
-  /// Call this after a round. A round in which nobody needed the version counts against the version.
+  /// Call this after each round. Returns whether the node keeps spreading the version. A round in which no
+  /// receiver needed the version counts towards stopping. With `blind_`, every round does.
   bool stays_interested(Node& me, VersionIndex version) const {
     std::uint32_t& note = me.note(version);
     const std::uint32_t feedback = blind_ ? kUseless : note % kRound;

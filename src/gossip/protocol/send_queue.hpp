@@ -9,7 +9,7 @@
 
 namespace hearsay::protocol {
 
-/// The versions that a node still has to gossip, in the order of memberlist's TransmitLimitedQueue: first
+/// The versions that a node still has to gossip, in the order of memberlist's `TransmitLimitedQueue`: first
 /// those that were sent least often, and among these the newest.
 class SendQueue {
  public:

@@ -7,11 +7,15 @@
 namespace hearsay::protocol {
 namespace {
 
-constexpr Round kExchange = Round{1} << 31;  // rounds from this one on are exchanges
+// Timers with this round or a higher one are for full state exchanges.
+constexpr Round kExchange = Round{1} << 31;
 
-/// A node sends all its news in one message. Versions with fewer sends left than the fanout go in separate
-/// messages, to some of the same peers. The note on a version counts its sends left. The note on kNoVersion
-/// says whether a round is scheduled.
+/// SWIM-style dissemination: in each round, a node sends all its recent versions in one message, and each
+/// version a limited number of times. Versions with fewer sends left than the fanout go in separate messages,
+/// to some of the same peers.
+///
+/// The `Node::note` on a version counts its remaining sends. The note on `kNoVersion` is 1 while a round is
+/// scheduled.
 class Swim final : public Protocol {
  public:
   explicit Swim(const scenario::GossipConfig& gossip)
@@ -28,13 +32,13 @@ class Swim final : public Protocol {
   }
 
   void learned(Node& me, VersionIndex version) override {
-    me.note(version) = retransmit_ * digits_of(me.nodes());  // the digits are log10(nodes + 1), rounded up
+    me.note(version) = retransmit_ * digits_of(me.nodes());  // `digits_of` is log10(nodes + 1), rounded up.
     if (!pings_ && std::exchange(me.note(kNoVersion), 1U) == 0) rounds_.begin(me, version);
   }
 
   void timer(Node& me, VersionIndex first, Round round) override {
     if (round >= kExchange) return exchange(me, round);
-    std::map<std::uint32_t, Versions> news;  // by the number of nodes to which they go
+    std::map<std::uint32_t, Versions> news;  // The versions to send, by their number of receivers.
     const auto fanout = static_cast<std::uint32_t>(rounds_.fanout);
     if (pings_) news[fanout] = {};
     me.noted().for_each([&](VersionIndex version) {
@@ -55,7 +59,8 @@ class Swim final : public Protocol {
   }
 
  private:
-  /// The exchange of a node that holds nothing would look like a ping, so it names its transport.
+  /// Runs one round of the full state exchange. If the node holds nothing, the message is empty and would
+  /// look like a ping, so it is marked with the transport `tcp`.
   void exchange(Node& me, Round round) const {
     if (!pings_ || !me.held().empty()) return exchanges(me).exchange(me, round);
     me.gossip({.transport = Transport::tcp}, 1);

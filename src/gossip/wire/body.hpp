@@ -1,12 +1,13 @@
 #pragma once
 
-// The body of a message between nodes. A message that tells one version, and nothing else, is a plain decimal
+// The HTTP body of a message between nodes. A message that only carries one version is a plain decimal
 // number. All other messages are JSON:
 //
 //   {"tells":[7,[9,12]],"holds":[[1,6]],"wants":[8]}
 //
-// Each key has a list of versions and of ranges of them, [first, last]. A list that is empty is left out. A
-// version that carries entries is told with them, and with its stamp; null deletes a key:
+// `tells` lists the versions that the message carries. Each list has versions and ranges, [first, last]. An
+// empty list is left out. A version with key/value entries is sent with them, and with its stamp. A null
+// value deletes the key:
 //
 //   {"tells":[{"version":7,"time":1200000,"count":0,"entries":{"timeout":"5s","old":null}}]}
 
@@ -23,33 +24,34 @@
 
 namespace hearsay::wire {
 
-/// What the index of a version stands for.
+/// What the encoder needs to know about a version index: the version's number, and its entries.
 struct VersionContents {
   Version version;
-  const Write* write = nullptr;  ///< null: it carries nothing
-  VersionIndex in_a_row =
-      1;  ///< at least this many indexes, from this one on, stand for consecutive versions
+  const Write* write = nullptr;  ///< Null if the version has no entries.
+  /// At least this many consecutive indices, starting with this one, have consecutive version numbers.
+  VersionIndex in_a_row = 1;
 };
 
 /// Returns `payload` as the body of a message.
 std::string body_of(const protocol::Payload& payload,
                     const std::function<VersionContents(VersionIndex)>& contents_of);
 
-/// Versions from `first` to `last`.
+/// The versions from `first` to `last`, inclusive.
 struct Range {
   Version first;
   Version last;
   friend bool operator==(const Range&, const Range&) = default;
 };
 
-/// What a body says.
+/// A parsed body. Unlike `protocol::Payload`, it has version numbers, not indices.
 struct Body {
   std::vector<Range> carries = {};
   std::vector<Range> holds = {};
   std::vector<Range> wants = {};
-  std::vector<Write> writes = {};  ///< also told: versions that carry entries, by the names in their stamps
+  /// The carried versions that have entries. `Stamp::name` is the number of each. They are not in `carries`.
+  std::vector<Write> writes = {};
 
-  /// The body was a plain number: nothing but this version is told.
+  /// Set if the body was a plain number: the only version that it carries.
   std::optional<Version> only = {};
 };
 
@@ -57,20 +59,21 @@ struct Body {
 inline constexpr std::size_t kMaxKey = 256;
 inline constexpr std::size_t kMaxValue = std::size_t{1} << 16;
 
-/// How many versions one message of an external client may tell.
+/// How many versions one message of an external client may carry.
 inline constexpr Version kMaxNewVersions = 10'000;
 
-/// Reads a body: a version, which is a number from 1 to 2^63-1 that may have white space around it, or such
-/// JSON. Returns nothing if it is neither.
+/// Parses a body: either JSON as described at the top of this file, or a version, which is a number from 1 to
+/// 2^63-1 with optional white space around it. Returns nothing if the body is neither.
 std::optional<Body> read_body(std::string_view body);
 
 /// Returns the response of a node to a plain version that it already holds.
 std::string already_saw(NodeId node, std::uint16_t port, Version version);
 
-/// Reads the body of a response: a body as above, that of `already_saw`, or an empty one, which says nothing.
+/// Parses the body of a response. Accepts what `read_body` accepts, the text of `already_saw`, and an empty
+/// body.
 std::optional<Body> read_response(std::string_view body);
 
-/// Turns a body into bytes that no reader accepts.
+/// Turns a body into bytes that neither `read_body` nor `read_response` accepts.
 void corrupt(std::string& body);
 
 }  // namespace hearsay::wire

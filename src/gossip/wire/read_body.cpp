@@ -25,7 +25,7 @@ bool is_version(const json& value) {
          value >= 1;
 }
 
-/// A version, or [first, last].
+/// Parses a single version, or a range [first, last]. Returns nothing if `value` is neither.
 std::optional<Range> range_of(const json& value) {
   if (is_version(value)) return Range{value, value};
   if (!value.is_array() || value.size() != 2 || !is_version(value[0]) || !is_version(value[1])) return {};
@@ -40,7 +40,7 @@ const json& member(const json& object, const char* key) {
   return found == object.end() ? null : *found;
 }
 
-/// A version with what it carries.
+/// Parses a version with its stamp and its entries. Returns nothing if `value` is not a valid one.
 std::optional<Write> write_of(const json& value) {
   if (!value.is_object() || value.size() != 4) return {};
   const json& version = member(value, "version");
@@ -62,7 +62,8 @@ std::optional<Write> write_of(const json& value) {
   return write;
 }
 
-/// Reads a list. Returns whether it was right. `writes` is null if no version in the list may carry entries.
+/// Parses the list of versions under `key`, and returns whether it is valid. Versions with entries go into
+/// `writes`. If that is null, they are not allowed.
 bool read(const json& object, const char* key, std::vector<Range>& into, std::vector<Write>* writes) {
   const auto found = object.find(key);
   if (found == object.end()) return true;

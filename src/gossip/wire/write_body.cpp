@@ -12,8 +12,8 @@ namespace {
 
 using ContentsOf = std::function<VersionContents(VersionIndex)>;
 
-/// Returns the versions in ascending order, with consecutive ones joined in one item. If they are `told`, a
-/// version that carries something stays alone.
+/// Returns the versions in ascending order, with consecutive ones joined into one item. `told` means that the
+/// message carries the versions. Then a version with entries gets an item of its own.
 std::vector<VersionContents> rows_of(const Versions& versions, bool told, const ContentsOf& contents_of) {
   std::vector<VersionContents> rows;
   rows.reserve(versions.ranges().size());
@@ -48,7 +48,8 @@ std::string object_of(const VersionContents& told) {
                      stamp.count, entries);
 }
 
-/// Writes three versions in a row, or more, as a range.
+/// Appends `rows` to the JSON object in `body`, as a list under `key`. Three or more consecutive versions are
+/// written as a range.
 void write(std::string& body, std::string_view key, const std::vector<VersionContents>& rows) {
   if (rows.empty()) return;
   body += body.size() > 1 ? ",\"" : "\"";
