@@ -8,11 +8,12 @@
 
 namespace hearsay::sim {
 
-/// Runs a scenario in this world. If the scenario names no latency, a message takes 1 ms. Several threads may
-/// run scenarios at the same time. Each run calls its observer on its own thread.
+/// Simulates a scenario. If the scenario names no latency, a message takes 1 ms. Several threads may run
+/// scenarios at the same time. Each run calls its observer on its own thread.
 metrics::Outcome run(const scenario::Scenario& scenario, engine::Observer& observer);
 
-/// The same, but always by the engine for all protocols, never by the accelerator. This is slower.
+/// Like `run`, but always uses the engine, never the accelerator. The result is the same, but may take
+/// longer.
 metrics::Outcome run_event_by_event(const scenario::Scenario& scenario, engine::Observer& observer);
 
 }  // namespace hearsay::sim

@@ -7,10 +7,12 @@
 
 namespace hearsay::batch {
 
-/// A version that reaches a node, in 8 bytes since there are millions of them.
+/// A message in flight: its version, its receiver and its arrival time. It is packed into 8 bytes, since
+/// there are millions of them.
 class Arrival {
  public:
-  /// `offset` microseconds after the beginning of a window; less than 2^16.
+  /// `offset` is the arrival time in microseconds from the start of a `Calendar` window. It must be below
+  /// 2^16.
   Arrival(std::uint32_t offset, VersionIndex version, NodeId to)
       : bits_(std::uint64_t{offset} << 48 | std::uint64_t{version} << 28 | to) {}
   Arrival() = default;
@@ -23,7 +25,7 @@ class Arrival {
   std::uint64_t bits_ = 0;
 };
 
-/// Sorts arrivals by their offsets. `spare` is memory for the sort.
+/// Sorts arrivals by their offsets. `spare` is scratch space.
 void sort(std::vector<Arrival>& arrivals, std::vector<Arrival>& spare);
 
 }  // namespace hearsay::batch

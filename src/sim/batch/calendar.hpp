@@ -10,8 +10,8 @@
 
 namespace hearsay::batch {
 
-/// Messages on their way, grouped by the window of time in which they arrive. A window lasts 2^bits
-/// microseconds, at most 2^16. Messages have no order inside a window.
+/// A calendar queue of the messages in flight, grouped by the window of time in which they arrive. A window
+/// lasts 2^`bits` microseconds, and at most 2^16. The messages within a window are unordered.
 class Calendar {
  public:
   explicit Calendar(unsigned bits) : bits_(bits), near_(kNear) {}
@@ -28,29 +28,30 @@ class Calendar {
     window.emplace_back(static_cast<std::uint32_t>(at - begin_of(at)), version, to);
   }
 
-  /// No message arrives before this instant; kNever: there is none.
+  /// A lower bound on the next arrival time, or `kNever` if no message is in flight.
   Tick next() const;
 
-  /// Takes all messages that arrive at `last` or before, in the window of `last`. Offsets count from the
-  /// beginning of that window. Valid until the next call.
+  /// Removes and returns the messages in the window of `last` that arrive at `last` or before. Their offsets
+  /// count from the start of that window. The result is valid until the next call.
   const std::vector<Arrival>& take(Tick last);
 
   Tick begin_of(Tick at) const { return at >> bits_ << bits_; }
   Tick end_of(Tick at) const { return begin_of(at) + (Tick{1} << bits_) - 1; }
 
  private:
-  using Window = Tick;  // the number of a window
+  using Window = Tick;  // The number of a window.
   static constexpr Window kNear = 1024;
 
   static std::size_t place(Window window) { return static_cast<std::size_t>(window % kNear); }
 
   unsigned bits_;
-  Window first_ = 0;                            // the window that was taken last
-  Window latest_ = 0;                           // the latest window in `near_` that ever had a message
-  std::vector<std::vector<Arrival>> near_;      // the next kNear windows
-  std::map<Window, std::vector<Arrival>> far_;  // all others
+  Window first_ = 0;                        // The window that was taken last.
+  Window latest_ = 0;                       // The latest window in `near_` that ever had a message.
+  std::vector<std::vector<Arrival>> near_;  // A ring buffer of the next `kNear` windows.
+  // The windows that were beyond `near_` when a message was added.
+  std::map<Window, std::vector<Arrival>> far_;
   std::vector<Arrival> taken_;
-  std::vector<std::vector<Arrival>> spare_;  // memory for windows to come
+  std::vector<std::vector<Arrival>> spare_;  // Empty vectors whose memory new windows reuse.
 };
 
 }  // namespace hearsay::batch

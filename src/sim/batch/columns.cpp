@@ -1,7 +1,9 @@
-// Time advances in short spans. In each span, nodes first send what is due, then messages arrive, then nodes
-// learn. A span is so short that a message that is sent because a node learned something in the span arrives
-// after the span. So the order inside a span changes nothing, and each step handles hundreds of messages at
-// once.
+// The accelerator's main loop. Time advances in short spans. In each span, nodes first send what is due, then
+// messages arrive, and then nodes learn versions.
+//
+// A span is no longer than the time from learning a version to the first arrival that this can cause
+// (`reaction`). So no message within a span depends on another delivery within it, their order does not
+// matter, and each step can handle hundreds of messages in one vectorized loop.
 
 #include "sim/batch/columns.hpp"
 
@@ -25,7 +27,7 @@
 namespace hearsay::batch {
 namespace {
 
-constexpr std::size_t kMaxSenders = 256;  // in one batch
+constexpr std::size_t kMaxSenders = 256;  // The most senders in one batch.
 
 Schedule schedule_of(const scenario::GossipConfig& gossip) {
   const auto interval = gossip.get<Duration>("interval");
@@ -34,20 +36,22 @@ Schedule schedule_of(const scenario::GossipConfig& gossip) {
           .rounds = static_cast<std::uint32_t>(gossip.get<std::uint64_t>("rounds"))};
 }
 
-/// Messages of a batch that need not travel.
+/// Sums up the messages of a batch that are certain to arrive without any effect, and so need no simulation.
 struct Certain {
   std::uint64_t count = 0;
-  std::uint32_t latest = 0;  ///< when the last one arrives
+  std::uint32_t latest = 0;  ///< When the last of them arrives, in microseconds from the batch's first send.
 };
 
-/// Marks the messages that must travel. Faults dropped some of the others. The rest arrive before `horizon`
-/// at nodes that already hold the version. `horizon` and the latest arrival count from `first`.
+/// Sets `travels[i]` for each message that must be simulated. The others are either dropped, or certain: they
+/// arrive before `horizon` at a node that already holds the version (`known[i]`). Returns a summary of the
+/// certain messages. `horizon` counts from `first`.
 HEARSAY_WIDE Certain find_certain(const MessageBatch& batch, Tick first, std::uint32_t horizon,
                                   const std::uint8_t* known, std::uint8_t* travels) {
   const FaultId* const dropped_by = batch.dropped_by().data();
   const Tick* const at = batch.at().data();
   const std::uint32_t* const delay = batch.delay().data();
-  const std::size_t size = batch.size();  // a local: else compilers think that the loop changes it
+  // A local copy, since the compiler would otherwise assume that the loop may change the size.
+  const std::size_t size = batch.size();
   std::uint32_t count = 0;
   std::uint32_t latest = 0;
   for (std::size_t i = 0; i < size; ++i) {
@@ -61,6 +65,7 @@ HEARSAY_WIDE Certain find_certain(const MessageBatch& batch, Tick first, std::ui
   return {count, latest};
 }
 
+/// One run of the accelerator. It follows the rules of `engine::Engine`, but works on batches of messages.
 class Columns final : private faults::NodeControl {
  public:
   Columns(const scenario::Scenario& scenario, const engine::WorldTraits& world, engine::Observer& observer)
@@ -103,11 +108,12 @@ class Columns final : private faults::NodeControl {
            commit_counter_.are_all_settled() && heal_ == kNever;
   }
 
-  /// The least time from when a node learns a version until its first message about it can arrive.
+  /// The minimum time from when a node learns a version until its first message with that version can arrive.
   Duration reaction() const { return schedule_.first + network_.min_latency(); }
 
   unsigned window_bits() const {
-    constexpr unsigned kMax = 13;  // so that the processor's caches hold what arrives in a window
+    // Small enough that the arrivals of one window fit into the processor's caches.
+    constexpr unsigned kMax = 13;
     return std::min(kMax, static_cast<unsigned>(std::bit_width(static_cast<std::uint64_t>(reaction()))) - 1);
   }
 
@@ -121,17 +127,17 @@ class Columns final : private faults::NodeControl {
     return passed_ == commit_counter_.count_opened() ? kNever : commit_counter_.deadline(passed_) + 1;
   }
 
-  /// False: the run has come to its end.
+  /// Simulates the next span. Returns false if the run has reached its end.
   bool step() {
     const Tick next = std::min(
         {next_action(), rounds_.next().at, next_publish(), next_try(), next_deadline(), calendar_.next()});
     const Tick begin = std::max(now_, next);
     if (begin > end_) return false;
     if (next_action() <= begin) act(begin);
-    // A try that failed may be followed by another one at once.
+    // The span also ends where a message of the initiator may fail, since a retry may follow immediately.
     const Tick last = std::min({calendar_.end_of(begin), begin + reaction() - 1, next_action() - 1, end_,
                                 unanswered_.empty() ? kNever : std::max(begin, unanswered_.begin()->at)});
-    // What is due in a single instant is sent after its arrivals.
+    // In a span of a single instant, the arrivals come before the sends, as in the engine.
     if (last > begin) send(last);
     collect_responses(last);
     arrive(last);
@@ -141,7 +147,7 @@ class Columns final : private faults::NodeControl {
     return true;
   }
 
-  // What happens to nodes.
+  // ---- What faults do to nodes.
 
   void act(Tick now) {
     now_ = now;
@@ -189,14 +195,15 @@ class Columns final : private faults::NodeControl {
   void unskew(NodeId, double) override { refuse(); }
   static void refuse() { HEARSAY_CHECK(false, "the accelerator took a fault that it is not made for"); }
 
-  /// Whether a node has the rounds of what it learned at `learned`: it loses them when it goes down.
+  /// Whether a node still sends the rounds of a version that it learned at `learned`. Going down cancels
+  /// them.
   bool has_rounds(NodeId node, Tick learned) const {
     return is_up(node) && (counts_from_.empty() || learned >= counts_from_[node]);
   }
 
-  // The life of a message: see gossip/engine/message.cpp for the same, one message at a time.
+  // ---- The life of a message. gossip/engine/message.cpp does the same for one message at a time.
 
-  /// Sends all that is due at `last` or before.
+  /// Sends all messages that are due at `last` or before.
   void send(Tick last) {
     while (!interrupted_) {
       const Rounds::Due due = rounds_.next();
@@ -237,8 +244,8 @@ class Columns final : private faults::NodeControl {
     send_batch(1);
   }
 
-  /// Finds out which of the initiator's messages fail. This is not known yet for a message that arrives after
-  /// faults have acted on nodes again.
+  /// Finds out which of the initiator's messages fail. If a message arrives after the next node fault, that
+  /// is not known yet, so it goes into `unanswered_` for `collect_responses`.
   void await_responses(const MessageBatch& batch) {
     for (std::size_t i = 0; i < batch.size(); ++i) {
       const Tick arrives = batch.at()[i] + batch.delay()[i];
@@ -266,8 +273,8 @@ class Columns final : private faults::NodeControl {
     if (next && due_tries_.insert({next->at, version, next->number}).second) ++tries_due_[version];
   }
 
-  /// Sends the messages of some nodes that have this round at `last` or before. No window of a fault opens or
-  /// closes between them.
+  /// Sends one batch for the round `due`, from up to `kMaxSenders` nodes that reach that round at `last` or
+  /// before. The batch ends before the window of any fault opens or closes.
   void send_round(const Rounds::Due& due, Tick last) {
     const Tick until = std::min(last, network_.faults().open_until(due.at) - 1);
     const Duration offset = schedule_.offset(due.round);
@@ -284,8 +291,8 @@ class Columns final : private faults::NodeControl {
     send_batch(senders);
   }
 
-  /// Removes the senders that lost their rounds, and looks up the lives of the others. Returns how many are
-  /// left.
+  /// Removes the senders whose rounds were cancelled because they went down, and looks up the incarnations of
+  /// the others. Returns how many senders are left.
   std::size_t keep_senders_with_rounds(std::size_t senders, Duration offset) {
     std::fill_n(incarnation_.begin(), senders, 0);
     if (downs_ == 0 && counts_from_.empty()) return senders;
@@ -317,8 +324,9 @@ class Columns final : private faults::NodeControl {
     note_work(batch_.size());
   }
 
-  /// Most messages tell a node a version that it holds already. If nothing can happen to the node before the
-  /// message arrives, the message surely arrives and changes nothing. So it need not travel.
+  /// Counts a batch as sent, and puts its messages into the calendar. Most messages carry a version that the
+  /// receiver already holds. If no fault can act on nodes before such a message arrives, it is certain to
+  /// arrive and to change nothing. So it is counted as delivered immediately, and skips the calendar.
   void leave(const MessageBatch& batch) {
     const VersionIndex version = batch.content();
     commit_counter_.record_sent(batch, {&version, 1});
@@ -375,7 +383,7 @@ class Columns final : private faults::NodeControl {
     for (const Arrival arrival : unheld_) {
       const VersionIndex version = arrival.version();
       const NodeId node = arrival.to();
-      if (commit_counter_.holds(version, node)) continue;  // another message came first
+      if (commit_counter_.holds(version, node)) continue;  // Another message came first.
       const Tick at = begin + arrival.offset();
       const bool commits = commit_counter_.record_delivery(version, node, at);
       rounds_.learned(version, node, at);
@@ -383,7 +391,7 @@ class Columns final : private faults::NodeControl {
     }
   }
 
-  // When a version is over.
+  // ---- Settling versions.
 
   void pass_deadlines(Tick last) {
     for (; next_deadline() <= last; ++passed_) settle_if_over(passed_, next_deadline());
@@ -412,9 +420,10 @@ class Columns final : private faults::NodeControl {
   metrics::CommitCounter commit_counter_;
   Tick now_ = 0;
   Tick end_;
-  Tick healed_ = 0;          // when they have
-  Tick heal_;                // when all faults have healed, if the scenario asks for recovery
-  VersionIndex passed_ = 0;  // so many versions are past their deadlines
+  Tick healed_ = 0;  // When all faults healed, or 0 if they have not yet.
+  // When all faults will have healed (see `engine::heal_of`). `kNever` once that time has been reached.
+  Tick heal_;
+  VersionIndex passed_ = 0;  // The number of versions that are past their deadlines.
   bool interrupted_ = false;
   Rounds rounds_;
   Calendar calendar_;
@@ -423,7 +432,8 @@ class Columns final : private faults::NodeControl {
   BitSet down_;
   BitSet was_down_;
   NodeId downs_ = 0;
-  SparseNodeMap<Tick> counts_from_;  // a node has no rounds for versions learned before this time
+  // By node: its last restart. It sends no rounds for versions that it learned before then.
+  SparseNodeMap<Tick> counts_from_;
   engine::ProgressTicker pulse_;
 
   struct Try {
@@ -433,30 +443,30 @@ class Columns final : private faults::NodeControl {
     friend auto operator<=>(const Try&, const Try&) = default;
   };
   struct Unanswered {
-    Tick at;  // when it arrives
+    Tick at;  // When the message arrives.
     VersionIndex version;
     NodeId to;
     friend auto operator<=>(const Unanswered&, const Unanswered&) = default;
   };
-  std::set<Try> due_tries_;               // of the initiator
-  std::vector<std::uint32_t> tries_due_;  // by version
-  std::multiset<Unanswered> unanswered_;  // its messages on their way
+  std::set<Try> due_tries_;               // The initiator's scheduled retries.
+  std::vector<std::uint32_t> tries_due_;  // By version: its number of entries in `due_tries_`.
+  std::multiset<Unanswered> unanswered_;  // The initiator's messages whose fate is not known yet.
 
-  std::vector<Tick> last_;  // by version: when a message of it last left or arrived
+  std::vector<Tick> last_;  // By version: when a message with it was last sent or last arrived.
   MessageBatch batch_;
   std::array<NodeId, kMaxSenders> from_ = {};
   std::array<Incarnation, kMaxSenders> incarnation_ = {};
   std::array<Tick, kMaxSenders> at_ = {};
-  std::vector<std::uint8_t> marks_;    // whether each sender of a batch was ever down
-  std::vector<std::uint8_t> known_;    // marks for the messages of a batch: the receiver holds the version
-  std::vector<std::uint8_t> travels_;  // the same: it is not certain what comes of it
-  std::vector<Arrival> unheld_;        // what arrived and may teach something
+  std::vector<std::uint8_t> marks_;    // For each sender of a batch: whether it was ever down.
+  std::vector<std::uint8_t> known_;    // For each message of a batch: whether its receiver holds the version.
+  std::vector<std::uint8_t> travels_;  // For each message of a batch: whether it must go into the calendar.
+  std::vector<Arrival> unheld_;        // The arrivals at nodes that did not hold the version.
   std::vector<Arrival> spare_;
-  std::vector<VersionIndex> landed_;  // versions of which nothing is on its way any more
+  std::vector<VersionIndex> landed_;  // The versions whose last message in flight has just arrived.
 };
 
-/// Whether the accelerator supports a fault: one on messages without memory, or one that only takes nodes
-/// down and up.
+/// Whether the accelerator supports the fault's kind. It supports the main stateless message faults, and the
+/// faults that only kill and restart nodes.
 bool takes(const scenario::Fault& fault) {
   constexpr std::string_view kKinds[] = {"churn", "delay", "drop", "duplicate", "kill", "partition", "reset"};
   return std::ranges::contains(kKinds, fault.kind);
@@ -467,8 +477,8 @@ bool takes(const scenario::Fault& fault) {
 std::optional<metrics::Outcome> run(const scenario::Scenario& scenario, const engine::WorldTraits& world,
                                     engine::Observer& observer) {
   if (scenario.gossip.protocol != "push" || observer.events() != nullptr) return std::nullopt;
-  if (scenario.publish.entries > 0)
-    return std::nullopt;  // nodes write such versions, and answer for their keys
+  // Key/value entries are not supported: nodes write those versions themselves.
+  if (scenario.publish.entries > 0) return std::nullopt;
   if (!std::ranges::all_of(scenario.faults, takes)) return std::nullopt;
   Columns columns(scenario, world, observer);
   if (!columns.takes()) return std::nullopt;

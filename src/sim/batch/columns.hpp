@@ -1,7 +1,8 @@
 #pragma once
 
-// The accelerator: it simulates `push` among very many nodes, some twenty times as fast as the engine in
-// src/gossip/engine, and with the same result. No other code needs to know that it exists.
+// The accelerator: it simulates the protocol `push` in very large clusters, about twenty times as fast as the
+// engine in src/gossip/engine, and with exactly the same result. Only `sim::run` needs to know that it
+// exists.
 
 #include <optional>
 

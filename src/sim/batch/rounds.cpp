@@ -10,7 +10,7 @@ void Rounds::learned(VersionIndex version, NodeId node, Tick at) {
   if (log.passed.front() + 1 == log.end()) schedule(version, 1);
 }
 
-/// Makes the round due for the next node that has not had it.
+/// Schedules `round` for the next node that has not sent it.
 void Rounds::schedule(VersionIndex version, Round round) {
   const Log& log = *logs_[version];
   const std::uint64_t delivery = log.deliveries[log.passed[round - 1] - log.gone];

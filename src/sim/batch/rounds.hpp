@@ -13,7 +13,8 @@
 
 namespace hearsay::batch {
 
-/// When nodes send: `rounds` times, `first` after they learned a version and then every `interval`.
+/// When a node sends a version: `rounds` times in all. The first round comes `first` after the node has
+/// learned the version, and the others follow every `interval`.
 struct Schedule {
   Duration first = 0;
   Duration interval = 0;
@@ -22,24 +23,26 @@ struct Schedule {
   Duration offset(Round round) const { return first + (round - 1) * interval; }
 };
 
-/// The rounds that are still to come. A node has its rounds at fixed times after it learned a version, so
-/// rounds are not events. Each version has a log of who learned it when, and each round goes through this log
-/// at its own time.
+/// The pending rounds of all nodes. A node's rounds come at fixed offsets after it has learned a version, so
+/// they need no timer events. Instead, each version has a log of its deliveries (which node learned it, and
+/// when), and each round is a cursor that moves through this log.
 class Rounds {
  public:
   explicit Rounds(const Schedule& schedule) : schedule_(schedule) {}
 
-  /// A node must learn a version less than this long after its publish. Later times do not fit in the log.
+  /// A node must learn a version less than this long after it was published. Later times do not fit in the
+  /// log.
   static constexpr Duration kLongest = Duration{1} << 36;
 
-  /// `open`: a version enters under the next index. `close`: no node will send the version any more.
+  /// `open` creates the log for the next version index. `close` frees a log when no node will send its
+  /// version again.
   void open(Tick published) { logs_.push_back(std::make_unique<Log>(published)); }
   void close(VersionIndex version) { logs_[version].reset(); }
 
-  /// A node learned a version. Calls must come in order of time.
+  /// Records that a node has learned a version. Calls must come in order of time.
   void learned(VersionIndex version, NodeId node, Tick at);
 
-  /// A round of a version, and when the next node has it.
+  /// A round of a version, and when the next node sends it.
   struct Due {
     Tick at = kNever;
     VersionIndex version = 0;
@@ -47,15 +50,15 @@ class Rounds {
     friend auto operator<=>(const Due&, const Due&) = default;
   };
 
-  /// The round that is due next. Its `at` is kNever if there is none.
+  /// The round that is due next. Its `at` is `kNever` if there is none.
   Due next() const { return due_.empty() ? Due{} : due_.top(); }
 
-  /// Calls `sends(node, when it learned)` for the nodes that have this round at `until` or before, but for no
-  /// more than `max`. `due` must be what `next` gave.
+  /// Calls `sends(node, learned_at)` for up to `max` nodes that send the round `due` at `until` or before.
+  /// `due` must be the result of `next`.
   template <typename Sends>
   void take(const Due& due, Tick until, std::size_t max, Sends sends);
 
-  /// Whether this version has rounds to come for any node where `sends(node, when it learned)` is true.
+  /// Whether the version has rounds to come at any node for which `sends(node, learned_at)` is true.
   template <typename Sends>
   bool pending(VersionIndex version, Sends sends) const {
     const Log& log = *logs_[version];
@@ -71,9 +74,11 @@ class Rounds {
     explicit Log(Tick at) : published(at) {}
 
     Tick published;
-    std::deque<std::uint64_t> deliveries = {};  // of nodes whose last round is to come, 8 bytes each
-    std::uint64_t gone = 0;                     // how many learnings were removed before them
-    std::vector<std::uint64_t> passed = {};     // by round - 1: how many learnings had that round
+    // The deliveries to nodes that have not sent their last round. Each is the time since `published` in the
+    // high 36 bits, and the node in the low 28 bits.
+    std::deque<std::uint64_t> deliveries = {};
+    std::uint64_t gone = 0;                  // How many earlier deliveries were removed from `deliveries`.
+    std::vector<std::uint64_t> passed = {};  // The cursors: `passed[r - 1]` nodes have sent round r.
 
     Tick time_of(std::uint64_t delivery) const { return published + static_cast<Tick>(delivery >> 28); }
     std::uint64_t end() const { return gone + deliveries.size(); }
@@ -82,7 +87,7 @@ class Rounds {
   void schedule(VersionIndex version, Round round);
 
   Schedule schedule_;
-  std::vector<std::unique_ptr<Log>> logs_;  // by version; null once it is closed
+  std::vector<std::unique_ptr<Log>> logs_;  // By version. Null after `close`.
   std::priority_queue<Due, std::vector<Due>, std::greater<>> due_;
 };
 
@@ -95,7 +100,7 @@ void Rounds::take(const Due& due, Tick until, std::size_t max, Sends sends) {
   const std::uint64_t end = due.round == 1 ? log.end() : log.passed[due.round - 2];
   const std::uint64_t begin = passed;
   const std::uint64_t space = std::min<std::uint64_t>(end - begin, max);
-  std::uint64_t taken = 0;  // a local stays in a register
+  std::uint64_t taken = 0;  // A local variable, so that it stays in a register.
   for (auto delivery = log.deliveries.begin() + static_cast<std::ptrdiff_t>(begin - log.gone);
        taken < space && log.time_of(*delivery) <= last; ++taken, ++delivery)
     sends(node_of(*delivery), log.time_of(*delivery));
@@ -103,7 +108,8 @@ void Rounds::take(const Due& due, Tick until, std::size_t max, Sends sends) {
   due_.pop();
   if (passed < end) schedule(due.version, due.round);
   if (due.round < schedule_.rounds) {
-    // If the next round had caught up with this one, it has work again.
+    // If the next round's cursor had caught up with this one, that round was idle and must be scheduled
+    // again.
     if (log.passed[due.round] == begin && passed != begin) schedule(due.version, due.round + 1);
     return;
   }

@@ -14,7 +14,7 @@ using scenario::Fault;
 using scenario::Scenario;
 using scenario::Selector;
 
-/// Whether the fault is open whenever a version is on its way.
+/// Whether the fault is open and unchanged from the first publish to the end of the run.
 bool always(const Fault& fault, const Scenario& scenario) {
   return !fault.spread && fault.window.at <= scenario.publish.time_of(1) && fault.window.length == kNever &&
          !fault.limit && !fault.ramp;
@@ -24,7 +24,8 @@ bool among_all(const Fault& fault) {
   return fault.from.kind == Selector::Kind::all && fault.to.kind == Selector::Kind::all;
 }
 
-/// The chance that the fault drops a message, the same for all messages. Nothing: it does something else.
+/// Returns the probability that the fault drops a message, which is 0 for a delay. Returns nothing if the
+/// probability is not the same for all messages, or if the fault has some other effect.
 std::optional<double> loss(const Fault& fault, const Scenario& scenario) {
   if (fault.delays_uniformly() && !fault.ramp) return 0;
   if (!fault.drops_uniformly() || fault.ramp) return {};
@@ -35,7 +36,7 @@ std::optional<double> loss(const Fault& fault, const Scenario& scenario) {
                                                                          : std::nullopt;
 }
 
-/// The chance that any of the faults drops a message.
+/// Returns the probability that any of the faults drops a message, or nothing if some fault is not supported.
 std::optional<double> loss(const Scenario& scenario) {
   double through = 1;
   for (const Fault& fault : scenario.faults) {
@@ -46,13 +47,13 @@ std::optional<double> loss(const Scenario& scenario) {
   return 1 - through;
 }
 
-/// The duration that only one in a million exceeds.
+/// The duration that only one draw in a million exceeds.
 Duration longest(const DurationModel& model) {
   constexpr std::uint32_t kOneInAMillion = 0xFFFFFFFF - (1U << 12);
   return RandomDuration(model).of(kOneInAMillion);
 }
 
-/// How long a message is on its way at most, latency and delays together.
+/// The longest time that a message is in flight, with latency and delays together.
 Duration longest_path(const Scenario& scenario) {
   Duration latency = longest(scenario.network.latency.value_or(DurationModel{}));
   for (const scenario::LatencyGroup& group : scenario.network.groups)
@@ -74,9 +75,9 @@ struct Push {
   Duration interval;
 };
 
-/// Whether the last node learns before the deadline. In each interval the informed nodes become 1 + fanout
-/// times as many, less the dropped messages. Three times the time that this takes, and the rounds of the last
-/// node, are enough.
+/// Whether the deadline is so late that it practically never stops a version from spreading. In each
+/// interval, the number of informed nodes grows by the factor 1 + fanout * (1 - loss). Three times the time
+/// to reach all nodes at that rate, plus the rounds of the last node, is taken as enough.
 bool in_time(const Push& push, const Scenario& scenario, double loss) {
   const double growth = std::log1p(push.fanout * (1 - loss));
   const double intervals = 3 * std::log(scenario.cluster.nodes) / growth + push.rounds;
@@ -84,6 +85,7 @@ bool in_time(const Push& push, const Scenario& scenario, double loss) {
   return intervals * interval <= static_cast<double>(scenario.publish.deadline);
 }
 
+/// Whether the cluster is small enough for `push_final_reach` to finish in about a second.
 bool small(const Push& push, const Scenario& scenario) {
   constexpr double kMaxSteps = 2e8;
   const double nodes = scenario.cluster.nodes;
@@ -103,7 +105,8 @@ std::optional<double> commit_chance(const Scenario& scenario) {
   const std::vector<double> reach =
       push_final_reach(scenario.cluster.nodes, push.fanout, push.rounds, *lost, scenario.publish.fanout);
   if (!scenario.publish.retry) return reach.back();
-  return std::min(1.0, reach.back() / (1 - reach.front()));  // rounding may lead beyond 1
+  // With retries, condition on the version reaching at least one node. Rounding may push the ratio above 1.
+  return std::min(1.0, reach.back() / (1 - reach.front()));
 }
 
 }  // namespace hearsay::theory

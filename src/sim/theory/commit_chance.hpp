@@ -6,13 +6,12 @@
 
 namespace hearsay::theory {
 
-/// The exact chance that a version of `scenario` commits. It is known for
-/// `push` if each fault only delays messages, or drops all messages independently with one constant chance
-/// (`drop` from everyone to everyone, all the time).
+/// Returns the exact probability that a version of `scenario` commits. It is known for the protocol `push` if
+/// each fault either only delays messages, or is a constant `drop` on all links for the whole run.
 ///
-/// Returns nothing where it is not known: for all other faults; where responses can be dropped; where
-/// latencies and delays are so long that the deadline cuts something off; and for clusters so large that it
-/// would take more than about a second to compute.
+/// Returns nothing for other protocols and faults; if responses can be dropped; if latencies and delays are
+/// so long that the deadline matters; and for clusters so large that the computation would take more than
+/// about a second.
 std::optional<double> commit_chance(const scenario::Scenario& scenario);
 
 }  // namespace hearsay::theory

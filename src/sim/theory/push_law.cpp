@@ -7,6 +7,7 @@
 namespace hearsay::theory {
 namespace {
 
+/// A probability distribution over the number of informed nodes.
 using Law = std::vector<double>;
 
 long double choose(unsigned n, unsigned k) {
@@ -16,8 +17,8 @@ long double choose(unsigned n, unsigned k) {
   return combinations;
 }
 
-/// What one round of a node does, for every number of informed nodes: element [more][informed] is the
-/// probability that it informs so many more.
+/// Returns the transition probabilities of one round of one node. Element `[more][informed]` is the
+/// probability that the round informs `more` further nodes if `informed` nodes were informed before.
 std::vector<Law> round_of(unsigned nodes, unsigned fanout, double loss) {
   std::vector<Law> learned(fanout + 1, Law(nodes + 1));
   std::vector<std::vector<long double>> kept(fanout + 1);
@@ -35,7 +36,7 @@ std::vector<Law> round_of(unsigned nodes, unsigned fanout, double loss) {
   return learned;
 }
 
-/// The law of the number of informed nodes, while nodes are taken one by one.
+/// The distribution of the number of informed nodes, while the nodes send their rounds one after another.
 class Informed {
  public:
   explicit Informed(unsigned nodes) : law_(nodes + 1), next_(nodes + 1) { law_[0] = 1; }
@@ -51,7 +52,7 @@ class Informed {
     leave_out_the_rare();
   }
 
-  /// Takes this number out of the law, and returns its probability.
+  /// Removes the state with `informed` informed nodes from the distribution, and returns its probability.
   double take(std::size_t informed) {
     if (informed < begin_ || informed >= end_) return 0;
     begin_ = informed + 1;
@@ -68,7 +69,8 @@ class Informed {
 
   Law law_;
   Law next_;
-  std::size_t begin_ = 0;  // all others are too rare to count
+  // Only the states from `begin_` to `end_` (exclusive) count. The others were taken, or are too rare.
+  std::size_t begin_ = 0;
   std::size_t end_ = 1;
 };
 
@@ -84,7 +86,8 @@ std::vector<double> push_final_reach(unsigned nodes, unsigned fanout, unsigned r
     reach[taken] = informed.take(taken);
     for (unsigned round = 0; round < rounds; ++round) informed.after_round(learned);
   }
-  const double all = std::accumulate(reach.begin(), reach.end(), 0.0);  // 1, but for rounding
+  // The sum is 1, except for rounding errors.
+  const double all = std::accumulate(reach.begin(), reach.end(), 0.0);
   for (double& probability : reach) probability /= all;
   return reach;
 }

@@ -1,24 +1,27 @@
 #pragma once
 
-// The exact law of how far one version of protocol `push` gets under independent loss.
+// The exact probability distribution of how many nodes one version reaches, with the protocol `push` and
+// independent loss.
 //
-// The initiator sends once to `publish_fanout` nodes. Every node that learned the version sends `rounds`
-// times to `fanout` distinct nodes, drawn uniformly from all, the sender not excluded. Each message is
-// dropped with probability `loss`, independently of all else.
+// The initiator sends once to `publish_fanout` nodes. Every node that has learned the version (is informed)
+// sends `rounds` times to `fanout` distinct nodes. They are drawn uniformly from all nodes, including the
+// sender. Each message is dropped with probability `loss`, independently.
 //
-// Who learns in the end does not depend on when: draw all targets and drops beforehand, and the version
-// reaches the nodes to which a path of surviving messages leads from the initiator. Such paths may be
-// explored in any order, so take the informed nodes one at a time. The state is (informed, taken). Take a
-// node, and let it send a round: of its targets, a hypergeometric number are among the nodes - informed
-// uninformed ones (every other message changes nothing), and of those a binomial number learns. After
-// `rounds` rounds the node is taken. The version has got as far as it will when taken = informed.
+// Timing does not affect which nodes are informed in the end. If all receivers and drops are drawn in
+// advance, the version reaches exactly the nodes to which a path of surviving messages leads from the
+// initiator. Those paths may be explored in any order, so the computation takes the informed nodes one at a
+// time, and lets each send all its rounds. The state is the pair (informed nodes, taken nodes).
+//
+// In one round, the number of receivers that are still uninformed is hypergeometric, and the number of those
+// that get the message is binomial. The spread ends when all informed nodes are taken.
 
 #include <vector>
 
 namespace hearsay::theory {
 
-/// Element n is the probability that n nodes, 0..nodes, learn a version in the end. fanout and publish_fanout
-/// in 0..nodes, loss in 0..1. States rarer than 1e-30 are left out.
+/// Returns a vector whose element n is the probability that exactly n nodes learn a version in the end.
+/// `fanout` and `publish_fanout` must be in 0..`nodes`, and `loss` in 0..1. States rarer than 1e-30 are
+/// ignored.
 std::vector<double> push_final_reach(unsigned nodes, unsigned fanout, unsigned rounds, double loss,
                                      unsigned publish_fanout);
 
