@@ -1,7 +1,7 @@
 #pragma once
 
-// The scenario clock follows the wall clock, but never runs more than kSlack ahead of the oldest work that is
-// due. So a busy machine makes a run longer, and adds at most the slack to each hop. Network emulators call
+// The scenario clock follows the wall clock, but never runs more than `kSlack` ahead of the oldest work that
+// is due. So a busy machine makes a run longer, and adds at most `kSlack` to each hop. Network emulators call
 // this time dilation.
 
 #include <deque>
@@ -12,25 +12,28 @@ namespace hearsay::http_nodes {
 
 inline constexpr Duration kSlack = kMillisecond;
 
-/// A burst of messages stops the clock on an idle machine, too. The clock makes up for so much of that.
+/// The most waiting time that `make_up_for_wait` recovers. Even on an idle machine, a burst of messages stops
+/// the clock briefly, which would otherwise make every run longer.
 inline constexpr Duration kMaxMakeUp = 20 * kMillisecond;
 
 class ScenarioClock {
  public:
-  /// Returns the scenario time. `wall` is the wall time since the start. `oldest_due` is when the oldest
-  /// unfinished work was or will be due; with kNever, the clock does not wait. The clock never goes back.
+  /// Advances the clock, and returns the scenario time. `wall` is the wall time since the start. `oldest_due`
+  /// is when the oldest unfinished work was or will be due. If it is `kNever`, the clock does not wait. The
+  /// clock never goes back.
   Tick advance(Tick wall, Tick oldest_due);
 
   /// Jumps ahead to `at`, unless the clock has passed it.
   void skip_to(Tick at);
 
-  /// Nothing is to be done before `idle_until`. Skips as much of that time as the clock has lately waited.
+  /// Call this when no work is due before `idle_until`. Skips as much of that idle time as the clock has
+  /// recently spent waiting.
   void make_up_for_wait(Tick idle_until);
 
-  /// How long the clock has stood still, less what it has made up for.
+  /// How long the clock has stood still in total, minus the time that `make_up_for_wait` has recovered.
   Duration waited() const { return waited_ - caught_up_; }
 
-  /// The wall time from the instant `due` to the last `advance`, for work that is still unfinished.
+  /// How late unfinished work is in wall time: from when the clock showed `due` to the last `advance`.
   Duration lag(Tick due) const;
 
  private:
@@ -44,7 +47,7 @@ class ScenarioClock {
   Duration waited_ = 0;
   Duration caught_up_ = 0;
   Duration to_make_up_ = 0;
-  std::deque<Stop> stops_;  // those within the last kSlack, in order
+  std::deque<Stop> stops_;  // The clock's stops within the last `kSlack` of scenario time, in order.
 };
 
 }  // namespace hearsay::http_nodes

@@ -18,17 +18,19 @@ using EventKind = engine::Event::Kind;
 constexpr Duration kMaxBatchTime = 2 * kMillisecond;
 constexpr Duration kReportInterval = 100 * kMillisecond;
 
-// These two count reports and not wall time, so a stall or ^Z of any length counts only once.
+// These two timeouts count progress reports, not wall time. So suspending the process (^Z) for any length of
+// time counts as only one report.
 constexpr unsigned kReportsUntilStuck = 100;
 constexpr unsigned kReportsUntilOverloaded = 20;
 
-/// A machine is overloaded if it takes this many times the scenario time.
+/// A machine counts as overloaded if the wall time passes this many times as fast as the scenario time.
 constexpr int kOverloadFactor = 3;
 
-/// libevent would end the process if it could not open the files of its loop.
+/// Raises the limit on open files, and then creates the event loop. The limit is checked first, because
+/// libevent would exit the process if it could not open the loop's descriptors.
 EventLoop make_loop(NodeId nodes) {
-  constexpr rlim_t kPerNode = 3;   // a listener, and both ends of one connection
-  constexpr rlim_t kOthers = 160;  // standard streams, the event loop, output files and external clients
+  constexpr rlim_t kPerNode = 3;   // A listener, and both ends of one connection.
+  constexpr rlim_t kOthers = 160;  // Standard streams, the event loop, output files and external clients.
   const rlim_t needed = kPerNode * nodes + kOthers;
   if (const rlim_t allowed = raise_file_limit(needed).raised; allowed < needed)
     throw CannotRun(fmt::format(
@@ -55,7 +57,8 @@ Cluster::Cluster(const scenario::Scenario& scenario, engine::Observer& observer,
            .slack = clock_waits_ ? kSlack : 0},
           observer) {}
 
-/// Under a waiting clock, connections have no timeout, since it would expire during ^Z.
+/// With `ClockMode::waiting`, connections have no idle timeout, since it could expire while the process is
+/// suspended (^Z).
 std::vector<Cluster::Node> Cluster::start_nodes() {
   const scenario::ClusterConfig& cluster = scenario_.cluster;
   NodeHandler& handler = *this;
@@ -88,7 +91,7 @@ metrics::Outcome Cluster::run() {
   const Duration waited = clock_.waited();
   const metrics::DurationQuantiles lag = lag_.lag();
   if (clock_waits_ && !interrupted_ && engine_.start_repair()) {
-    skips_idle_time_ = true;  // No time is measured from here on.
+    skips_idle_time_ = true;  // The repair phase measures no times, so idle time can be skipped.
     run_until_done();
   }
   check_descriptor_limit();
@@ -107,7 +110,7 @@ void Cluster::run_until_done() {
     apply_due_events();
     serve_deferred_requests();
     client_.start_transfers();
-    const bool has_responses = read_responses();  // A node that is down refuses at once.
+    const bool has_responses = read_responses();  // A transfer to a node that is down fails immediately.
     if (wall_time() >= next_report_) report_progress();
     if (interrupted_ || engine_.is_done() || event_time() >= last_instant() + kSlack) break;
     if (has_responses)
@@ -118,7 +121,8 @@ void Cluster::run_until_done() {
   apply_events(event_time(), {});
 }
 
-/// Stops after kMaxBatchTime, so that sockets and ^C get their turn even under overload.
+/// Applies the engine's events that are due. Stops after `kMaxBatchTime`, so that sockets and ^C are served
+/// even under overload.
 void Cluster::apply_due_events() {
   for (const Tick until = wall_time() + kMaxBatchTime; wall_time() < until;) {
     const Tick clock = now();
@@ -139,7 +143,9 @@ void Cluster::apply_due_events() {
   }
 }
 
-/// The slack must not decide whether a request comes before a fault on nodes, or a round of its node.
+/// Whether `events` must wait for requests that were due earlier but are still being transferred. Otherwise
+/// the speed of the machine would decide whether a request comes before a node fault, or before a timer of
+/// its receiver.
 bool Cluster::must_wait(std::span<const engine::Event> events) const {
   return clock_waits_ && std::ranges::any_of(events, [this](const engine::Event& event) {
            if (event.kind == EventKind::timer)
@@ -154,7 +160,8 @@ void Cluster::apply_events(Tick at, std::span<engine::Event> events) {
   apply_node_changes();
 }
 
-/// Does to the HTTP servers what faults have done to the engine's nodes.
+/// Stops and starts the HTTP servers, and updates their inboxes, to match what faults have done in the
+/// engine.
 void Cluster::apply_node_changes() {
   using Type = engine::Engine::NodeChange::Type;
   if (control_) control_->log_step();
@@ -178,7 +185,8 @@ void Cluster::apply_node_changes() {
   engine_.apply_events(engine_.now(), lost);
 }
 
-/// Requests that are queued for a paused or slow node count as having reached it. So they fail with it.
+/// Stops a node's server. If the node was paused or slow, the requests in the client's queue for it count as
+/// having reached it, so they fail, too.
 void Cluster::stop_node(NodeId node) {
   deferred_.clear(node, [this](const Waiting& waiting) {
     if (const auto* const answer = std::get_if<engine::Event>(&waiting))
@@ -206,7 +214,8 @@ void Cluster::report_progress() {
   check_machine();
   if (control_) {
     control_->update_viewers();
-    latencies_.update(engine_.commit_counter(), engine_.now());  // so that no scrape has much to add
+    // Update now, so that a request for /metrics has little left to do.
+    latencies_.update(engine_.commit_counter(), engine_.now());
   }
   engine::Progress progress = engine_.progress();
   progress.lag = lag_.max();
@@ -235,7 +244,8 @@ void Cluster::check_machine() {
         *node, nodes_[*node].server->port(), format_duration(kReportsUntilStuck * kReportInterval)));
 }
 
-/// A message that failed because no file descriptor was left says nothing about the protocol.
+/// Throws `CannotRun` if a node has refused a connection because no file descriptor was left. Such a failure
+/// says nothing about the protocol, so the result would be misleading.
 void Cluster::check_descriptor_limit() const {
   if (!clock_waits_ || connections_turned_away() == turned_away_before_) return;
   throw CannotRun(
@@ -243,6 +253,7 @@ void Cluster::check_descriptor_limit() const {
       "them, or raise the limit with `ulimit -Hn`");
 }
 
+/// Asserts that each message that the commit counter has as in flight is in some queue or transfer.
 void Cluster::check_accounts() {
   const auto taken = static_cast<std::size_t>(std::ranges::count_if(taken_, &engine::Event::is_in_flight));
   const auto answers = static_cast<std::size_t>(std::ranges::count_if(
@@ -257,7 +268,8 @@ Tick Cluster::wall_time() const {
   return (std::chrono::steady_clock::now() - started_) / std::chrono::microseconds(1);
 }
 
-/// No later event happens, however late the loop wakes. A deadline passes one tick after its time.
+/// The last time at which an event may happen, however late the loop wakes. It is one tick after the engine's
+/// end, because a deadline event comes one tick after its deadline.
 Tick Cluster::last_instant() const { return std::min(engine_.end(), kNever - 3 * kSlack) + 1; }
 
 Tick Cluster::next_event() const {
@@ -265,7 +277,8 @@ Tick Cluster::next_event() const {
   return next <= last_instant() ? next : kNever;
 }
 
-/// The run lasts kSlack beyond its last instant, so that all requests that were due before arrive.
+/// When the loop next has work that does not come from a socket. The run lasts `kSlack` beyond its last
+/// instant, so that all requests that were due before then arrive.
 Tick Cluster::next_timer() const {
   return std::min({next_event(), deferred_.next(), last_instant() + kSlack});
 }
@@ -274,8 +287,8 @@ Tick Cluster::now() {
   return clock_.advance(wall_time(), clock_waits_ ? std::min(next_timer(), client_.oldest_due()) : kNever);
 }
 
-/// Returns the time of something that a socket brings now. Under a waiting clock, it does not overtake the
-/// engine's events, so those happen exactly when they are due.
+/// Returns the timestamp for something that has just arrived on a socket. With `ClockMode::waiting`, it is
+/// never later than the engine's next event, so that the engine's events happen exactly when they are due.
 Tick Cluster::event_time() {
   return clock_waits_ ? std::max(std::min(now(), next_event()), engine_.now()) : now();
 }

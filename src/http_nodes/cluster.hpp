@@ -30,31 +30,34 @@
 namespace hearsay::http_nodes {
 
 enum class ClockMode {
-  waiting,  ///< For a run that has a verdict. The machine's lag is left out, and its failures end the run.
-  wall,     ///< For a cluster that people use. It goes on, whatever the machine does.
+  /// For a run with a verdict. The clock waits for a slow machine (see `ScenarioClock`), and a transfer that
+  /// fails without a fault ends the run.
+  waiting,
+  /// For an interactive cluster. The clock is the wall clock, and failed transfers do not end the run.
+  wall,
 };
 
 class Cluster final : private NodeHandler {
  public:
-  /// Starts all nodes. Time 0 is when the constructor returns. Throws CannotRun if this machine lacks free
-  /// ports or file descriptors. `scenario` and `observer` must outlive the cluster.
+  /// Starts all nodes. Time 0 is when the constructor returns. Throws `CannotRun` if this machine has too few
+  /// free ports or file descriptors. `scenario` and `observer` must outlive the cluster.
   Cluster(const scenario::Scenario& scenario, engine::Observer& observer,
           ClockMode mode = ClockMode::waiting);
 
-  /// Starts the HTTP control interface, and returns its port. Call it at most once, before `run`. Throws
-  /// CannotRun as a Listener does.
+  /// Starts the HTTP control interface, and returns its port. Call this at most once, before `run`. Throws
+  /// `CannotRun` if the port is not available.
   std::uint16_t open_to_control(const ControlOptions& options);
 
-  /// Runs to the end, or until the observer interrupts. Call it only once. With a waiting clock, it throws
-  /// CannotRun if a transfer fails without a fault, or never ends.
+  /// Runs to the end, or until the observer interrupts. Call this only once. With `ClockMode::waiting`,
+  /// throws `CannotRun` if a transfer fails without a fault, or gets stuck.
   metrics::Outcome run();
 
   std::vector<std::uint16_t> ports() const;
 
-  /// The name of the fault that has this number in events.
+  /// The name of the fault that has this id in events.
   std::string fault(FaultId id) const { return engine_.fault_hits().at(id - std::size_t{1}).name; }
 
-  /// After `run`: the last state of the latencies that the control interface shows.
+  /// The commit latencies that the control interface shows. They are final after `run`.
   const metrics::CommitLatencies& latencies() const { return latencies_; }
 
   /// How many connections the client opened so far.
@@ -63,13 +66,15 @@ class Cluster final : private NodeHandler {
  private:
   struct Node {
     std::unique_ptr<NodeServer> server;
-    std::optional<engine::Event> answer = {};  // It travels in the response that the node is sending.
+    // The engine's event for the HTTP response that the node is sending.
+    std::optional<engine::Event> answer = {};
     bool has_dropped_response = false;
     Tick restarted_at = kEver;
-    Tick stalled_until = 0;  // A fault has held the node up, so its lag counts only from here.
+    // When a fault last held the node up. Its lag is only measured from this time on.
+    Tick stalled_until = 0;
   };
 
-  // cluster.cpp
+  // cluster.cpp: the event loop and the clock.
   std::vector<Node> start_nodes();
   void run_until_done();
   void apply_due_events();
@@ -90,7 +95,7 @@ class Cluster final : private NodeHandler {
   Tick event_time();
   void add_lag(NodeId node, Tick due);
 
-  // cluster_messages.cpp
+  // cluster_messages.cpp: requests and responses.
   void send_request(const engine::Event& message);
   bool defer(NodeId node, evhttp_request* request) override;
   std::span<engine::Event> defer_responses(Tick at, std::span<engine::Event> events);
@@ -120,25 +125,28 @@ class Cluster final : private NodeHandler {
   GossipClient client_;
   engine::Engine engine_;
   BodyDecoder decoder_{engine_};
-  using Waiting = std::variant<evhttp_request*, engine::Event>;  // a request, or an answer at a slow node
+  // What can wait at a node: a request, or a response at a slow node.
+  using Waiting = std::variant<evhttp_request*, engine::Event>;
   engine::Inbox<Waiting> deferred_{engine_.nodes()};
   std::size_t deferred_responses_ = 0;
-  std::vector<engine::Event> lost_responses_;  // waited at a node that has just gone down
-  std::span<engine::Event> taken_;             // These events of the next instant wait for earlier requests.
+  // The responses that were waiting at a node that has just gone down.
+  std::vector<engine::Event> lost_responses_;
+  // Events that were taken from the engine, but must wait for earlier requests: see `must_wait`.
+  std::span<engine::Event> taken_;
   ScenarioClock clock_;
   metrics::LagMeter lag_;
   metrics::CommitLatencies latencies_;
   bool skips_idle_time_ = false;
   bool interrupted_ = false;
-  Tick next_report_ = 0;  // wall time
+  Tick next_report_ = 0;  // The wall time of the next progress report.
   std::uint64_t delivered_at_report_ = 0;
-  std::deque<Tick> report_times_;  // the scenario times of the last reports
+  std::deque<Tick> report_times_;  // The scenario times of the most recent progress reports.
   std::uint64_t turned_away_before_ = connections_turned_away();
   std::chrono::steady_clock::time_point started_ = std::chrono::steady_clock::now();
-  std::unique_ptr<ClusterControl> control_;  // null: there is no control interface
+  std::unique_ptr<ClusterControl> control_;  // Null if there is no control interface.
 };
 
-/// Runs a scenario in this world: Cluster from start to end.
+/// Runs a scenario on a new `Cluster`, from start to end.
 metrics::Outcome run(const scenario::Scenario& scenario, engine::Observer& observer);
 
 }  // namespace hearsay::http_nodes

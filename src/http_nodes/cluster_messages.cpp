@@ -1,4 +1,4 @@
-// The way of a message over HTTP, from top to bottom, and the other routes of a node.
+// The path of a message over HTTP, step by step, followed by the other HTTP routes of a node.
 
 #include <event2/http.h>
 #include <fmt/format.h>
@@ -11,9 +11,11 @@
 
 namespace hearsay::http_nodes {
 
-// ---- 1. The client sends a request when the faults and the latency of its link say that it arrives.
+// ---- 1. The client sends the request at the message's arrival time, after its latency and delays have
+// passed.
 
-/// The accounts already have a message that is cut as dropped.
+/// If a fault cuts the message's connection, the commit counter has already counted it as dropped. So its
+/// content is freed here, and the engine never sees it again.
 void Cluster::send_request(const engine::Event& message) {
   std::string body = engine_.encode_body(engine_.payloads().read(message.content));
   nodes_[message.node].server->expect_body(body.size());
@@ -21,9 +23,10 @@ void Cluster::send_request(const engine::Event& message) {
   if (message.cut) engine_.free_message(message);
 }
 
-// ---- 2. At a paused or slow node, the request waits in line. The clock does not wait for it.
+// ---- 2. At a paused or slow node, the request is queued. The clock does not wait for a queued request.
 
-/// A peer's request waits from when it was due. Else the transfer times of a long line would add up.
+/// Queues the request if the node is paused or slow. A peer's request counts as queued from when it was due.
+/// Otherwise the real transfer times of all requests in a long queue would add up.
 bool Cluster::defer(NodeId node, evhttp_request* request) {
   if (engine_.nodes().handles_immediately(node)) return false;
   Tick since = event_time();
@@ -35,7 +38,8 @@ bool Cluster::defer(NodeId node, evhttp_request* request) {
   return true;
 }
 
-/// A slow node handles one message at a time, so answers wait in the same line. Returns the other events.
+/// Queues the responses in `events` that go to slow nodes, and returns the other events. A slow node handles
+/// one message at a time, so responses wait in the same queue as requests.
 std::span<engine::Event> Cluster::defer_responses(Tick at, std::span<engine::Event> events) {
   const auto answers = std::ranges::partition(events, [this](const engine::Event& event) {
     return !event.is_in_flight() || !engine_.nodes().is_slow(event.node) ||
@@ -107,9 +111,10 @@ GossipResponse Cluster::response_to(const wire::Body& request) const {
   return response;
 }
 
-// ---- 4. The sender decodes the response. It acts on it when the faults say that it arrives.
+// ---- 4. The sender decodes the response, and acts on it once its latency and delays have passed.
 
-/// Returns whether any transfer has ended. The time is read first, while those still hold the clock.
+/// Handles the finished transfers, and returns whether there were any. The time is read first, while these
+/// transfers still keep the clock from advancing.
 bool Cluster::read_responses() {
   const Tick at = event_time();
   bool has_any = false;
@@ -137,7 +142,8 @@ void Cluster::on_response(const TransferResult& response, Tick at) {
                            body ? decoder_.decode(*body, Sender::peer, at) : std::nullopt);
 }
 
-/// Ends the run if a transfer has failed without a fault. Else the result would blame the faults for it.
+/// Throws `CannotRun` if a transfer has failed without a fault. Otherwise the result would attribute that
+/// failure to the faults.
 void Cluster::check_transfer(const TransferResult& response) const {
   const NodeId id = response.request.node;
   const Node& node = nodes_[id];
@@ -160,7 +166,8 @@ std::vector<Version> Cluster::versions(NodeId node) {
   for (VersionIndex index = 0; index < commit_counter.count_opened(); ++index)
     if (commit_counter.holds(index, node)) held.push_back(commit_counter.version(index));
   std::ranges::sort(held);
-  held.erase(std::ranges::unique(held).begin(), held.end());  // An altered version has the number of another.
+  // A version that was altered in transit has the same number as its original.
+  held.erase(std::ranges::unique(held).begin(), held.end());
   return held;
 }
 

@@ -5,7 +5,7 @@
 namespace hearsay::http_nodes {
 namespace {
 
-/// Rare enough that an open page hardly slows a small cluster.
+/// The interval of status updates. It is long enough that an open dashboard hardly slows a small cluster.
 constexpr Duration kStatusEvery = 250 * kMillisecond;
 
 }  // namespace
@@ -74,6 +74,8 @@ page::Feed::Now ClusterControl::state() {
           .backlog = backlog(now)};
 }
 
+/// Counts the versions that are still spreading, and finds the paused or down nodes that keep them from
+/// committing.
 page::Feed::Backlog ClusterControl::backlog(const control::Status& status) const {
   const metrics::CommitCounter& counter = engine_.commit_counter();
   std::vector<NodeId> off = status.paused;
@@ -94,7 +96,8 @@ page::Feed::Backlog ClusterControl::backlog(const control::Status& status) const
   return backlog;
 }
 
-/// A version is lost at its deadline, although its messages may still be on their way.
+/// Whether a version has missed its deadline but has not settled yet, because messages with it are still in
+/// flight. The dashboard already shows it as lost.
 bool ClusterControl::is_overdue(VersionIndex index) const {
   const metrics::CommitCounter& counter = engine_.commit_counter();
   return !counter.is_settled(index) && !counter.is_committed(index) &&

@@ -21,24 +21,28 @@ namespace hearsay::http_nodes {
 
 /// Options of the control interface.
 struct ControlOptions {
-  std::uint16_t port = 0;              ///< of 127.0.0.1; 0: a free one
-  std::string token;                   ///< needed for changes; not empty
-  scenario::Registry known;            ///< what posted faults may name
-  page::Recorder* recorder = nullptr;  ///< the observer of the cluster, for a page; null: there is no page
-  bool watch_only = false;             ///< the page changes nothing
+  std::uint16_t port = 0;    ///< The port on 127.0.0.1, or 0 for any free port.
+  std::string token;         ///< The bearer token that requests need to change anything. Must not be empty.
+  scenario::Registry known;  ///< The kinds of fault that requests may add.
+  /// The cluster's observer, which feeds the dashboard. Null if there is no dashboard.
+  page::Recorder* recorder = nullptr;
+  bool watch_only = false;  ///< Whether the dashboard is read-only.
 };
 
+/// Connects the control API and the dashboard to the engine of a live cluster.
 class ClusterControl final : private control::ControlledCluster {
  public:
-  /// Starts to serve. `scenario`, `loop`, `engine` and `latencies` must outlive this; `now` tells the time of
-  /// the run, and `changed` is called when something was done to nodes. Throws CannotRun as a Listener does.
+  /// Starts to serve. `scenario`, `loop`, `engine` and `latencies` must outlive this object. `now` returns
+  /// the scenario time, and `changed` is called after a request has acted on nodes. Throws `CannotRun` if the
+  /// port is not available.
   ClusterControl(const ControlOptions& options, const scenario::Scenario& scenario, EventLoop& loop,
                  engine::Engine& engine, metrics::CommitLatencies& latencies, std::function<Tick()> now,
                  std::function<void()> changed);
 
   std::uint16_t port() const { return server_.port(); }
 
-  /// Call this once after each step of the engine, and from `changed`.
+  /// Records the engine's latest node changes and fault hits, for GET /scenario. Call this once after each
+  /// step of the engine, and from `changed`.
   void log_step();
 
   /// Sends updates of versions and the cluster's status to browsers. Call it several times a second.
@@ -67,12 +71,13 @@ class ClusterControl final : private control::ControlledCluster {
   std::function<void()> changed_;
   metrics::CommitLatencies& latencies_;
   control::OutageLogs outage_logs_;
-  std::map<NodeId, Incarnation> incarnations_;  // as of the last change of each node
+  // Each node's incarnation when it last went down. A change means that the node was wiped.
+  std::map<NodeId, Incarnation> incarnations_;
   control::Api api_;
   page::Recorder* recorder_;
-  std::optional<page::Feed> feed_;  // if there is a recorder
+  std::optional<page::Feed> feed_;  // Only set if there is a recorder.
   DashboardViewers viewers_;
-  Tick next_status_ = 0;  // when viewers get the next status
+  Tick next_status_ = 0;  // When browsers get the next status update.
   ControlServer server_;
 };
 

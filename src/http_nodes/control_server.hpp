@@ -15,9 +15,9 @@ class EventLoop;
 
 class ControlServer {
  public:
-  /// Starts to serve `api` on `port` of 127.0.0.1; 0 takes a free port. Also serves the page, unless
-  /// `viewers` is null. `loop`, `api` and `viewers` must outlive the server. Throws CannotRun as a Listener
-  /// does.
+  /// Starts to serve `api` on `port` of 127.0.0.1, or on a free port if that is 0. Also serves the dashboard,
+  /// unless `viewers` is null. `loop`, `api` and `viewers` must outlive the server. Throws `CannotRun` if the
+  /// port is not available.
   ControlServer(std::uint16_t port, EventLoop& loop, control::Api& api, DashboardViewers* viewers);
 
   std::uint16_t port() const { return listener_.port(); }

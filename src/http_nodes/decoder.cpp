@@ -14,7 +14,8 @@ bool has_at_most(const std::vector<wire::Range>& ranges, Version limit) {
   return true;
 }
 
-/// Null stands for a version without entries. The reader sorts the `received` entries by key.
+/// Whether two writes have the same stamp and entries. Null stands for a version without entries. The entries
+/// of `received` must be sorted by key, as `wire::read_body` returns them.
 bool is_same_write(const Write* published, const Write* received) {
   if (published == nullptr || received == nullptr) return published == received;
   const auto was_received = [received](const Entry& entry) {
@@ -70,14 +71,14 @@ std::optional<VersionIndex> BodyDecoder::index_of(Version version, const Write* 
   return foreign;
 }
 
-/// Leaves out the numbers that no version of the run has.
+/// Translates version numbers to indices. Leaves out the numbers that no version of the run has.
 Versions BodyDecoder::known_versions(const std::vector<wire::Range>& ranges) {
   if (ranges.empty()) return {};
   update_index();
   std::vector<wire::Range> ascending = ranges;
   std::ranges::sort(ascending, {}, &wire::Range::first);
   std::vector<Versions::Range> found;
-  Version covered = 0;  // Ranges may overlap, and each number is looked up once.
+  Version covered = 0;  // The highest number looked up so far, since ranges may overlap.
   for (const wire::Range& range : ascending) {
     if (range.last <= covered) continue;
     const Version first = std::max(range.first, covered + 1);
@@ -97,7 +98,8 @@ void BodyDecoder::update_index() {
   const metrics::CommitCounter& commit_counter = engine_.commit_counter();
   for (; indexed_ < commit_counter.count_opened(); ++indexed_) {
     const Version version = commit_counter.version(indexed_);
-    if (commit_counter.find(version) != indexed_) continue;  // It was altered.
+    // Skip an altered version: its number stands for the original.
+    if (commit_counter.find(version) != indexed_) continue;
     Versions::Range indices = {indexed_, indexed_ + 1};
     if (const auto row = index_.find(version - 1); row != index_.end() && row->second.end == indexed_) {
       indices.begin = row->second.begin;

@@ -1,7 +1,7 @@
 #pragma once
 
-// A body names versions by their numbers, and the engine by their indices. The decoder translates what a node
-// has received, from peers and from external clients alike.
+// An HTTP body identifies versions by their numbers, while the engine uses indices. The decoder translates
+// the bodies that a node receives, from peers and from external clients alike.
 
 #include <map>
 #include <optional>
@@ -20,12 +20,13 @@ class BodyDecoder {
   /// `engine` must outlive the decoder.
   explicit BodyDecoder(engine::Engine& engine) : engine_(engine) {}
 
-  /// A version that nobody has published enters the run as an external one. So does a version that a peer
-  /// sends with other entries than it was published with; an external client may name a version by its number
-  /// alone.
+  /// Translates `body` into a payload. A version that nobody has published enters the run as an external
+  /// version. So does an altered version: one that a peer sends with other entries than it was published
+  /// with. An external client may refer to a published version by its number alone.
   ///
   /// Returns nothing if the body carries too many versions, or if the run has no space for them. An external
-  /// client may send wire::kMaxNewVersions. A peer may send all versions of the run besides.
+  /// client may send `wire::kMaxNewVersions` versions. A peer may send that many plus all versions of the
+  /// run.
   std::optional<protocol::Payload> decode(const wire::Body& body, Sender sender, Tick now);
 
  private:
@@ -34,10 +35,11 @@ class BodyDecoder {
   void update_index();
 
   engine::Engine& engine_;
-  std::map<Version, Versions::Range>
-      index_;  // rows of consecutive versions and indices, by their last version
+  // Ranges of indices whose versions have consecutive numbers, by the last number of each range.
+  std::map<Version, Versions::Range> index_;
   VersionIndex indexed_ = 0;
-  std::multimap<Version, VersionIndex> altered_;  // external versions that have the number of another one
+  // The indices of the altered versions, by the number that each shares with its original.
+  std::multimap<Version, VersionIndex> altered_;
 };
 
 }  // namespace hearsay::http_nodes

@@ -10,8 +10,9 @@
 namespace hearsay::http_nodes {
 namespace {
 
-constexpr std::size_t kMaxActiveTransfers = 32;  // More of them cost time, and carry no more messages.
-constexpr std::size_t kNodesPerMulti = 64;       // A multi handle has a hash table of 97 connections.
+constexpr std::size_t kMaxActiveTransfers = 32;  // More concurrent transfers add overhead, but no throughput.
+// Nodes are spread over several multi handles, because the connection table of each has only 97 buckets.
+constexpr std::size_t kNodesPerMulti = 64;
 
 }  // namespace
 

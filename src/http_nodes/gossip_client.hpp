@@ -1,7 +1,7 @@
 #pragma once
 
-// The gossip client of all nodes and of the initiator. It keeps one connection to each node alive, and sends
-// that node one request after the other.
+// The HTTP client that sends the messages of all nodes and of the initiator. It keeps one persistent
+// connection to each node, and has at most one request in progress on it.
 
 #include <cstdint>
 #include <deque>
@@ -19,10 +19,10 @@
 
 namespace hearsay::http_nodes {
 
-/// Use it only on the thread of the event loop.
+/// Use the client only on the thread of the event loop.
 ///
-/// Each request has a ticket in a header. The ticket says which message this is, and carries no content. A
-/// message counts as delivered when its node has handled it, whatever becomes of the response.
+/// Each request has a ticket in a header. The ticket identifies the message, and carries no content. A
+/// message counts as delivered when its receiver has handled it, whatever happens to the response.
 class GossipClient {
  public:
   /// Node i listens on `ports[i]`. `loop` must outlive the client.
@@ -33,37 +33,37 @@ class GossipClient {
   /// Queues a request. It is due at `message.at`.
   void send(GossipRequest request);
 
-  /// Starts queued requests while there is space.
+  /// Starts queued requests, up to the limit on concurrent transfers.
   void start_transfers();
 
-  /// Returns what came of the next request that has ended, if any has.
+  /// Returns the result of the next finished request, or nothing if none has finished.
   std::optional<TransferResult> next_response();
 
-  /// Whether a request with this ticket is on its way to the node.
+  /// Whether a request with this ticket is in flight to the node, and has not been handled yet.
   bool awaits(NodeId node, std::string_view ticket) const;
 
-  /// The node handles the request that it awaits. Returns its message.
+  /// Marks the request in flight to `node` as handled, and returns its message.
   const engine::Event& deliver(NodeId node);
 
-  /// The node has deferred the request that it awaits. Until `resume`, no request to that node is due, and
-  /// its transfer leaves space for another one.
+  /// Call this when the node has deferred the request in flight to it. Until `resume`, `oldest_due` ignores
+  /// the requests to that node, and its transfer does not count towards the limit on concurrent transfers.
   void suspend(NodeId node);
 
   /// The requests to a suspended node are due again, from `at` on.
   void resume(NodeId node, Tick at);
 
-  /// Ends the requests to the node that have not started. They fail.
+  /// Cancels the requests to the node that have not started. `next_response` reports them as failed.
   void cancel_queued(NodeId node);
 
-  /// When the oldest unfinished request became due, to one node or to any. It is kNever if there is none.
+  /// When the oldest unfinished request to `node`, or to any node, became due. `kNever` if there is none.
   Tick oldest_due(NodeId node) const { return peers_[node].due; }
   Tick oldest_due() const { return by_due_.empty() ? kNever : by_due_.begin()->first; }
 
   /// Returns a node whose transfer is due, but has moved no byte during the last `checks` calls.
   std::optional<NodeId> find_stuck_transfer(unsigned checks);
 
-  /// Counts the requests that no node has handled, and that `next_response` has not returned. Those that are
-  /// cut do not count.
+  /// Counts the requests that no node has handled, and that `next_response` has not returned. Requests whose
+  /// connection a fault cuts do not count.
   std::size_t count_undelivered() const;
 
   /// How many connections were opened.
@@ -73,10 +73,10 @@ class GossipClient {
   struct Peer {
     std::unique_ptr<CURLU, decltype(&curl_url_cleanup)> url{nullptr, curl_url_cleanup};
     std::deque<GossipRequest> queue;
-    std::unique_ptr<Transfer> transfer;  // null: none is in progress
+    std::unique_ptr<Transfer> transfer;  // Null if no request is in progress.
     bool is_suspended = false;
     Tick resumed_at = 0;
-    Tick due = kNever;  // its key in `by_due_`
+    Tick due = kNever;  // The peer's key in `by_due_`.
   };
 
   CurlMulti& multi_of(NodeId node) { return *multis_[node % multis_.size()]; }
@@ -87,11 +87,12 @@ class GossipClient {
   std::vector<std::unique_ptr<CurlMulti>> multis_;
   std::vector<Peer> peers_;
   std::vector<std::unique_ptr<Transfer>> spare_transfers_;
-  std::deque<NodeId> ready_;                  // peers with a queue and without a transfer
-  std::set<std::pair<Tick, NodeId>> by_due_;  // peers with unfinished requests, unless they are suspended
+  std::deque<NodeId> ready_;  // The peers with queued requests and without a transfer.
+  // The peers with unfinished requests, unless they are suspended.
+  std::set<std::pair<Tick, NodeId>> by_due_;
   std::deque<GossipRequest> cancelled_;
-  std::size_t active_transfers_ = 0;  // without suspended ones
-  std::size_t next_multi_ = 0;        // `next_response` goes on here
+  std::size_t active_transfers_ = 0;  // Excludes the suspended transfers.
+  std::size_t next_multi_ = 0;        // The index in `multis_` at which `next_response` continues.
   std::uint64_t connections_ = 0;
 };
 

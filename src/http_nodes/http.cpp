@@ -22,8 +22,9 @@ namespace {
 
 constexpr std::uint16_t kAllMethods = 0x1FF;
 
-/// A spare file descriptor. Without a free one, a new connection can be neither accepted nor refused, and the
-/// event loop would report it again and again. The spare one serves to accept that connection and close it.
+/// A spare file descriptor. If the process has none left, a new connection can be neither accepted nor
+/// refused, and the event loop would report it again and again. Closing the spare one makes room to accept
+/// that connection and close it.
 class Reserve {
  public:
   std::uint64_t turned_away() const { return turned_away_; }
@@ -78,7 +79,7 @@ HttpServer::HttpServer(EventLoop& loop, int listening, const HttpLimits& limits,
   reserve.hold();
 }
 
-// libevent takes a body out of the buffer only when it is whole.
+// The buffer must be larger than the body, since libevent consumes a body only when it is complete.
 void HttpServer::set_max_body_bytes(std::size_t bytes) {
   evhttp_set_max_body_size(http_.get(), static_cast<ev_ssize_t>(bytes));
   max_buffered_bytes_ = bytes + bytes / 2;
@@ -86,7 +87,7 @@ void HttpServer::set_max_body_bytes(std::size_t bytes) {
 
 std::uint64_t connections_turned_away() { return reserve.turned_away(); }
 
-// libevent parses what follows two slashes as a host.
+// A target that starts with two slashes is returned as it is, since libevent would parse its start as a host.
 std::string_view path_of(evhttp_request* request) {
   const std::string_view target = evhttp_request_get_uri(request);
   const char* path = evhttp_uri_get_path(evhttp_request_get_evhttp_uri(request));

@@ -14,7 +14,8 @@
 namespace hearsay::http_nodes {
 namespace {
 
-/// Returns `memory`, unless its allocation has failed. The exception tells the terminate handler the reason.
+/// Returns `memory`, or terminates if its allocation has failed. The exception is thrown and caught so that
+/// the terminate handler can report the reason.
 void* or_terminate(void* memory, std::size_t size) try {
   if (memory == nullptr && size > 0) throw std::bad_alloc();
   return memory;

@@ -29,7 +29,7 @@ void set_option(int descriptor, int level, int option, int value = 1) {
   setsockopt(descriptor, level, option, &value, sizeof value);
 }
 
-// A socket bound to `port`; accepted connections inherit TCP_NODELAY from it.
+// Returns a socket that is bound to `port`. Accepted connections inherit TCP_NODELAY from it.
 int bound(std::uint16_t port, const char* any_port) {
   const int descriptor = socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
   if (descriptor < 0) refuse_to_run(port, "open a socket", any_port);

@@ -4,12 +4,14 @@
 
 namespace hearsay::http_nodes {
 
-/// A TCP socket bound to one port of 127.0.0.1, whether it listens or refuses connections. Once it has
-/// listened, no other program gets the port while the Listener lives. Use it on one thread.
+/// A TCP socket that stays bound to one port of 127.0.0.1, and can switch between accepting and refusing
+/// connections. Once it has listened, no other program gets the port while the `Listener` lives. It is not
+/// thread-safe.
 class Listener {
  public:
-  /// Binds `port`; 0 takes a free port. Does not listen yet. Throws CannotRun if the port is taken or no file
-  /// descriptor is left. The error suggests `any_port`, the option with which a user asks for a free port.
+  /// Binds `port`, or a free port if that is 0. Does not listen yet. Throws `CannotRun` if the port is taken
+  /// or no file descriptor is left. The error suggests `any_port`, the option with which a user asks for a
+  /// free port.
   Listener(std::uint16_t port, const char* any_port);
   ~Listener();
   Listener(const Listener&) = delete;

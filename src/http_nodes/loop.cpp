@@ -17,8 +17,8 @@ event_base* make_base() {
   start_libraries();
   const std::unique_ptr<event_config, void (*)(event_config*)> config(event_config_new(), &event_config_free);
   event_config_set_flag(config.get(), EVENT_BASE_FLAG_PRECISE_TIMER);
-  // With this flag, libevent removes a socket from epoll after it was closed. By then another thread may use
-  // its number. That does no harm, but the thread sanitizer takes it for a race.
+  // With the following flag, libevent may remove a socket from epoll after it was closed. By then, another
+  // thread may have reused the descriptor. That does no harm, but the thread sanitizer reports it as a race.
 #ifndef HEARSAY_THREAD_SANITIZER
   event_config_set_flag(config.get(), EVENT_BASE_FLAG_EPOLL_USE_CHANGELIST);
 #endif
@@ -35,7 +35,7 @@ void add_event(const Event& event, const timeval* timeout) {
   if (event_add(event.get(), timeout) != 0) throw CannotRun("libevent cannot watch a socket or a timer");
 }
 
-// Without SIGPIPE, writing to a closed connection is an error of that write, not the end of the process.
+// Ignores SIGPIPE, so that a write to a closed connection fails instead of killing the process.
 EventLoop::EventLoop() : base_(make_base()), timer_(evtimer_new(base_, [](int, short, void*) {}, nullptr)) {
   std::signal(SIGPIPE, SIG_IGN);
 }

@@ -16,11 +16,11 @@ struct FreeEvent {
 };
 using Event = std::unique_ptr<event, FreeEvent>;
 
-/// Makes an event pending. Throws CannotRun if libevent refuses.
+/// Adds an event to its loop. Throws `CannotRun` if libevent refuses.
 void add_event(const Event& event, const timeval* timeout = nullptr);
 
-/// An event loop. Its callbacks are called by C code, which exceptions must not cross, so `guard` carries
-/// them to `turn`. Use it on one thread.
+/// A libevent event loop. Its callbacks are called by C code, which exceptions must not cross, so `guard`
+/// catches them and `turn` rethrows them. It is not thread-safe.
 class EventLoop {
  public:
   EventLoop();
@@ -49,7 +49,7 @@ class EventLoop {
 
   event_base* base_;
   Event timer_;
-  std::exception_ptr thrown_;  // the first exception of a callback
+  std::exception_ptr thrown_;  // The first exception that a callback has thrown.
 };
 
 }  // namespace hearsay::http_nodes

@@ -104,7 +104,8 @@ void CurlMulti::write(curl_socket_t socket) {
   if (found != watches_.end() && found->second.wants_write) add_event(found->second.write);
 }
 
-// Closes connections by reset. So none stays in TIME_WAIT, and repeated runs do not use up the free ports.
+// Makes a new socket close with a TCP reset. So no connection stays in TIME_WAIT, and repeated runs do not
+// use up the free ports.
 int CurlMulti::on_open(void*, curl_socket_t socket, curlsocktype) {
   const linger abortive_close = {1, 0};
   setsockopt(socket, SOL_SOCKET, SO_LINGER, &abortive_close, sizeof abortive_close);

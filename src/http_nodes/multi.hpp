@@ -9,10 +9,10 @@
 
 namespace hearsay::http_nodes {
 
-/// A libcurl multi handle whose sockets and timers an event loop serves. One thread.
+/// A libcurl multi handle whose sockets and timers are served by an `EventLoop`. It is not thread-safe.
 class CurlMulti {
  public:
-  /// `connections`: how many it keeps open between transfers. `loop` must outlive it.
+  /// `connections` is how many connections stay open between transfers. `loop` must outlive this object.
   CurlMulti(EventLoop& loop, long connections);
   CurlMulti(const CurlMulti&) = delete;
   CurlMulti& operator=(const CurlMulti&) = delete;
@@ -21,18 +21,19 @@ class CurlMulti {
   void add(CURL* easy);
   CURLMcode remove(CURL* easy);
 
-  /// Starts the transfers that were added, and handles timers that ran out.
+  /// Starts the transfers that were added, and handles libcurl's expired timers.
   void run_timers();
 
   /// Returns a finished transfer and sets `result`. Returns null if there is none.
   CURL* next_finished(CURLcode& result);
 
  private:
-  // A socket stays registered while its connection lives, even if it is idle. Registering it for each
-  // transfer would cost two system calls.
+  // The libevent events of one socket. A socket stays registered while its connection lives, even if it is
+  // idle. Registering it for each transfer would cost two system calls.
   struct Watch {
     Event read;
-    Event write;  // one shot: libcurl waits to write only while it connects, or sends a body in parts
+    // A one-shot event, since libcurl waits to write only while it connects, or sends a body in parts.
+    Event write;
     bool reading = false;
     bool wants_read = false;
     bool wants_write = false;
@@ -59,7 +60,8 @@ class CurlMulti {
   Event timer_;
   bool is_timer_due_ = false;
   std::unordered_map<curl_socket_t, Watch> watches_;
-  std::unique_ptr<CURLM, FreeMulti> multi_;  // It is freed first, since its callbacks use the other members.
+  // Declared last so that it is freed first, since its callbacks use the other members.
+  std::unique_ptr<CURLM, FreeMulti> multi_;
 };
 
 }  // namespace hearsay::http_nodes

@@ -44,7 +44,8 @@ bool is_read(evhttp_request* request) {
   return method == EVHTTP_REQ_GET || method == EVHTTP_REQ_HEAD;
 }
 
-/// Returns the value of the header Date. libevent would format it anew for each response.
+/// Returns the value of the Date header. It is cached for a second, since libevent would format it anew for
+/// each response.
 const char* current_date() {
   thread_local std::time_t formatted_at = -1;
   thread_local std::array<char, 40> text;
@@ -210,10 +211,11 @@ void NodeServer::reply(evhttp_request* request, int status, const char* reason, 
   if (evhttp_request_get_command(request) != EVHTTP_REQ_HEAD)
     evbuffer_add(evhttp_request_get_output_buffer(request), text.data(), text.size());
   evhttp_connection* const connection = evhttp_request_get_connection(request);
-  if (connection == nullptr) return evhttp_request_free(request);  // The client left while it was deferred.
+  // The client has disconnected while the request was deferred.
+  if (connection == nullptr) return evhttp_request_free(request);
   const evutil_socket_t socket = bufferevent_getfd(evhttp_connection_get_bufferevent(connection));
   evhttp_send_reply(request, status, reason, nullptr);
-  // Writes in this turn of the loop, so that libevent need not watch the socket.
+  // Trigger the write in this turn of the loop, so that libevent need not poll the socket for writability.
   event_base_active_by_fd(loop_.base(), socket, EV_WRITE);
 }
 

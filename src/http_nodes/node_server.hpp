@@ -21,41 +21,43 @@ struct evhttp_request;
 
 namespace hearsay::http_nodes {
 
-/// The header that says which message of a peer a request is.
+/// The header that identifies which message of a peer a request is. See `GossipClient`.
 inline constexpr const char* kTicketHeader = "Hearsay-Ticket";
 
 /// How a node responds to PUT /gossip.
 struct GossipResponse {
   enum class Kind {
-    learned,       ///< The body was a plain version that the node lacked.
-    known,         ///< The body was a plain version that the node had.
+    learned,       ///< The body was a plain version that the node did not hold.
+    known,         ///< The body was a plain version that the node already held.
     json,          ///< The response is `body`.
-    full,          ///< The cluster takes no more versions.
-    stale_ticket,  ///< The ticket names no message that is on its way, so the node ignored the request.
+    full,          ///< The cluster accepts no more versions.
+    stale_ticket,  ///< The ticket matches no message in flight, so the node ignored the request.
     dropped,       ///< A fault drops the response: the node closes the connection.
-    invalid,       ///< The body was no valid message.
+    invalid,       ///< The body was not a valid message.
   } kind;
   std::string body = {};
 };
 
-/// What a NodeServer asks of the cluster. All calls come on the thread of the event loop.
+/// The interface through which a `NodeServer` calls the cluster. All calls come on the thread of the event
+/// loop.
 class NodeHandler {
  public:
   virtual ~NodeHandler() = default;
 
-  /// A request has reached `node`. Returns true if the node is paused or slow. Then the handler must call
-  /// `NodeServer::respond` later, unless the server stops before: that ends the request.
+  /// Called when a request has reached `node`. Returns true to defer it, because the node is paused or slow.
+  /// The handler must then call `NodeServer::respond` later, unless the server stops first, which frees the
+  /// request.
   virtual bool defer(NodeId node, evhttp_request* request) = 0;
 
-  /// Whether the ticket names a message of a peer that is on its way to `node`.
+  /// Whether the ticket belongs to a peer's message that is in flight to `node`.
   virtual bool is_from_peer(NodeId node, std::string_view ticket) const = 0;
 
-  /// `node` handles PUT /gossip. `body` is empty if it was no valid message. Most external clients send no
-  /// ticket, but they may make one up.
+  /// Handles PUT /gossip at `node`. `body` is empty if it was not a valid message. Most external clients send
+  /// no ticket, but they may make one up.
   virtual GossipResponse on_gossip(NodeId node, const std::optional<wire::Body>& body,
                                    std::string_view ticket) = 0;
 
-  /// The node handles any other request. Only external clients send those.
+  /// Called for each request that does not reach `on_gossip`. Only external clients send those.
   virtual void on_other_request() = 0;
 
   /// The versions that `node` holds, ascending.
@@ -65,19 +67,19 @@ class NodeHandler {
   virtual std::map<std::string, std::string> state(NodeId node) = 0;
   virtual std::optional<std::string> value(NodeId node, const std::string& key) = 0;
 
-  /// A client writes an entry at `node`. Returns the version that carries the entry, or nothing if the
-  /// cluster takes no more.
+  /// Writes a client's entry at `node`. Returns the version that carries the entry, or nothing if the cluster
+  /// accepts no more versions.
   virtual std::optional<Version> write(NodeId node, Entry entry) = 0;
 };
 
-/// The most bytes of a message's body: as JSON from an external client, and as a plain version.
+/// The size limits of a message's body: for JSON from an external client, and for a plain version.
 inline constexpr std::size_t kMaxJsonBodyBytes = std::size_t{2} << 20;
 inline constexpr std::size_t kMaxPlainBodyBytes = 1024;
 
 class NodeServer {
  public:
-  /// Starts to serve node `id` on `port`; 0 takes a free port. `loop` and `handler` must outlive the server.
-  /// Throws CannotRun as a Listener does.
+  /// Starts to serve node `id` on `port`, or on a free port if that is 0. `loop` and `handler` must outlive
+  /// the server. Throws `CannotRun` if the port is not available.
   NodeServer(NodeId id, std::uint16_t port, EventLoop& loop, NodeHandler& handler,
              bool closes_idle_connections = true);
   ~NodeServer();
@@ -89,11 +91,12 @@ class NodeServer {
   /// Serves again, after `stop`.
   void start();
 
-  /// Handles a request that was deferred.
+  /// Handles a request, and sends the response. Call this for a request that `NodeHandler::defer` has
+  /// deferred.
   void respond(evhttp_request* request);
 
-  /// A peer is about to send a body of this size. If that exceeds kMaxJsonBodyBytes, it needs a new
-  /// connection.
+  /// Raises the size limit for a body that a peer is about to send. A higher limit only applies to new
+  /// connections, so a body above `kMaxJsonBodyBytes` needs one.
   void expect_body(std::size_t bytes);
 
   std::uint16_t port() const { return listener_.port(); }
@@ -113,7 +116,7 @@ class NodeServer {
   EventLoop& loop_;
   NodeHandler& handler_;
   HttpLimits limits_ = {.body_bytes = kMaxJsonBodyBytes, .header_bytes = 2 * kMaxHeaderBytes};
-  std::optional<HttpServer> http_;  // empty while the node is down
+  std::optional<HttpServer> http_;  // Empty while the node is down.
 };
 
 }  // namespace hearsay::http_nodes

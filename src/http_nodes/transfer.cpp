@@ -16,7 +16,7 @@
 namespace hearsay::http_nodes {
 namespace {
 
-/// Each ticket begins with this random text, which external clients cannot know.
+/// Returns the random prefix of all tickets of this process, which external clients cannot guess.
 const std::string& ticket_prefix() {
   static const std::string prefix = [] {
     std::random_device device;
@@ -47,7 +47,8 @@ Transfer::Transfer() : easy_(curl_easy_init(), curl_easy_cleanup) {
   set(CURLOPT_PROXY, "");
   set(CURLOPT_NOSIGNAL, 1L);
   set(CURLOPT_DNS_CACHE_TIMEOUT, -1L);
-  set(CURLOPT_CONNECTTIMEOUT_MS, long{std::numeric_limits<int>::max()});  // ^Z must not fail a transfer.
+  // In effect no timeout, so that suspending the process (^Z) cannot fail a transfer.
+  set(CURLOPT_CONNECTTIMEOUT_MS, long{std::numeric_limits<int>::max()});
   set(CURLOPT_WRITEFUNCTION, &Transfer::on_response_bytes);
   set(CURLOPT_WRITEDATA, this);
   set(CURLOPT_PREREQFUNCTION, &Transfer::on_connected);
@@ -83,7 +84,7 @@ void Transfer::prepare(GossipRequest request, CURLU* url) {
   std::string& body = request_.body;
   if (message().is_corrupted) wire::corrupt(body);
   set(CURLOPT_CURLU, url);
-  // A request that is cut announces one byte more than it has.
+  // A request that is cut announces one byte more than it sends, so that the node never gets it completely.
   set(CURLOPT_POSTFIELDSIZE, static_cast<long>(body.size()) + (message().cut ? 1 : 0));
   set(CURLOPT_POSTFIELDS, message().cut ? nullptr : body.data());
   set(CURLOPT_POST, 1L);
@@ -117,15 +118,15 @@ std::uint64_t Transfer::new_connections() const {
   return static_cast<std::uint64_t>(get<long>(CURLINFO_NUM_CONNECTS));
 }
 
-// A failed allocation ends the program, as it does inside libcurl: see start_libraries.
+// A failed allocation terminates the program, as it does inside libcurl: see `start_libraries`.
 std::size_t Transfer::on_response_bytes(char* bytes, std::size_t size, std::size_t count,
                                         void* self) noexcept {
   static_cast<Transfer*>(self)->response_.append(bytes, size * count);
   return size * count;
 }
 
-// Only a request that is cut uses this. It sends one part of the body and aborts, which closes the
-// connection.
+// The read callback, which only a request that is cut uses. It sends one part of the body and then aborts,
+// which closes the connection.
 std::size_t Transfer::on_body_needed(char* into, std::size_t size, std::size_t count, void* self) {
   auto& transfer = *static_cast<Transfer*>(self);
   if (std::exchange(transfer.has_sent_part_, true)) return CURL_READFUNC_ABORT;

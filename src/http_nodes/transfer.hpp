@@ -11,19 +11,19 @@
 
 namespace hearsay::http_nodes {
 
-/// A message on its way to `message.node`.
+/// A message to send to `message.node`, with its encoded body.
 struct GossipRequest {
   engine::Event message;
   std::string body;
 };
 
-/// What came of a request.
+/// The result of a finished request.
 struct TransferResult {
   engine::Event request;
-  bool was_delivered = false;  ///< The node has handled the request, even if no response came.
-  long status = 0;             ///< It is 0 if no whole response came.
+  bool was_delivered = false;  ///< Whether the node has handled the request, even if no response came.
+  long status = 0;             ///< The HTTP status, or 0 if no complete response came.
   std::string body = {};
-  std::string error = {};  ///< It says why no whole response came.
+  std::string error = {};  ///< Why no complete response came.
 };
 
 /// A reusable libcurl handle for PUT /gossip.
@@ -42,8 +42,8 @@ class Transfer {
   /// closes in the middle of the request. `url` must outlive the transfer.
   void prepare(GossipRequest request, CURLU* url);
 
-  /// Call this when libcurl has finished. A failure makes the ticket invalid, so a node ignores the request
-  /// if it still arrives.
+  /// Call this when libcurl has finished. A failure invalidates the ticket, so a node ignores the request if
+  /// it still arrives.
   TransferResult finish(CURLcode result);
 
   /// Whether the request has this ticket, and its node has not handled it yet.
@@ -51,7 +51,8 @@ class Transfer {
   bool is_undelivered() const { return !was_delivered_ && !request_.message.cut; }
   void mark_delivered() { was_delivered_ = true; }
 
-  /// Returns how many calls in a row have found that no further byte was sent or received.
+  /// Checks for progress. Returns how many consecutive calls have found that no further byte was sent or
+  /// received.
   unsigned count_idle_checks();
 
   CURL* handle() const { return easy_.get(); }
@@ -75,7 +76,7 @@ class Transfer {
   GossipRequest request_ = {};
   std::string response_;
   bool was_delivered_ = false;
-  bool has_sent_part_ = false;  // of a request that is cut
+  bool has_sent_part_ = false;  // For a request that is cut: whether the partial body has been sent.
   unsigned attempts_ = 0;
   curl_off_t bytes_at_check_ = 0;
   unsigned idle_checks_ = 0;

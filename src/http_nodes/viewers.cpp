@@ -12,7 +12,7 @@
 namespace hearsay::http_nodes {
 namespace {
 
-/// The most bytes of events that may wait for one browser: some thousand versions of a small cluster.
+/// The most bytes of events to buffer for one browser. That is a few thousand versions of a small cluster.
 constexpr std::size_t kMaxUnsentBytes = std::size_t{1} << 20;
 
 constexpr const char* kPolicy =
@@ -40,7 +40,7 @@ std::size_t unread(evhttp_connection* connection) {
 
 }  // namespace
 
-/// The connections themselves end with the server.
+/// Only removes the callbacks. The connections are closed when the server is destroyed.
 DashboardViewers::~DashboardViewers() {
   for (const auto& [connection, request] : listening_)
     evhttp_connection_set_closecb(connection, nullptr, nullptr);

@@ -1,6 +1,6 @@
 #pragma once
 
-// The browsers that watch a running cluster.
+// Serves the dashboard of a running cluster, and streams updates to browsers as server-sent events.
 
 #include <functional>
 #include <map>
@@ -20,10 +20,10 @@ class DashboardViewers {
   DashboardViewers(const DashboardViewers&) = delete;
   DashboardViewers& operator=(const DashboardViewers&) = delete;
 
-  /// Answers a request for the page, its files or its events. Returns false if `path` is anything else.
+  /// Answers a request for the dashboard, its files or its event stream. Returns false for any other `path`.
   bool answer(evhttp_request* request, std::string_view path);
 
-  /// Sends an event to all browsers. It closes the connection of one that reads too slowly.
+  /// Sends an event to all browsers. Closes the connection of any browser that reads too slowly.
   void broadcast(std::string_view event, const std::string& data);
 
   bool empty() const { return listening_.empty(); }

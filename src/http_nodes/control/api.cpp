@@ -25,7 +25,8 @@ using scenario::Text;
 constexpr std::string_view kRules = "/faults";
 constexpr std::string_view kNodes = "/nodes/";
 
-// Parameters that all kinds on messages have (`from`, `to`), and all kinds that last (`for`).
+// The parameters that kinds do not declare themselves: `from` and `to` of message faults, and `for` of
+// lasting faults.
 const Parameter kFrom = {"from", ParameterType::nodes, "*", "which senders"};
 const Parameter kTo = {"to", ParameterType::nodes, "*", "which receivers"};
 const Parameter kFor = {"for", ParameterType::duration, "never", "how long it lasts"};
@@ -37,10 +38,10 @@ std::string_view name_of(ParameterType type) {
   return kNames[static_cast<std::size_t>(type)];
 }
 
-/// The body as a whole.
+/// The error location that stands for the whole request body.
 Location whole_body() { return {.file = "/"}; }
 
-/// The rule at `place` of the body. It opens now if it has no `at`.
+/// Returns the rule found at `location` in the body. If it has no `at`, sets that to `now`.
 Node opening_at(Table rule, const Location& location, Tick now) {
   const Location where{.file = (location == whole_body() ? "" : location.file) + "/at"};
   if (rule.find("at") == nullptr) rule.put({"at", where, {where, Text{fmt::format("{}us", now), where}}});
@@ -87,7 +88,8 @@ Json quantiles_in_ms(const metrics::CommitLatencies& latencies) {
   return all;
 }
 
-/// Lost versions have a counter of their own: a single one would make the sum infinite for ever.
+/// Formats the commit latencies as an OpenMetrics histogram. Lost versions are left out, and have a separate
+/// counter: a single one would make the sum permanently infinite.
 std::string histogram_of(const metrics::CommitLatencies& latencies) {
   constexpr std::string_view kName = "hearsay_commit_latency_seconds";
   const auto in_seconds = [](Duration time) { return Json(static_cast<double>(time) / kSecond).dump(); };
@@ -115,7 +117,8 @@ bool wipes(std::string_view body) {
   return state->text == "wipe";
 }
 
-/// For requests without parameters. A parameter is refused, so that nobody believes it has an effect.
+/// Rejects a body with any key, for requests that take no parameters. Ignoring the key would suggest to the
+/// user that it has an effect.
 void refuse_any_key(std::string_view body) {
   if (body.empty()) return;
   const Table table = parse_object(body);
@@ -132,7 +135,7 @@ bool without_parameters(ControlledCluster& cluster, NodeId node, std::string_vie
 /// An action on a node, and the error if the node is in that state already.
 struct Verb {
   std::string_view name;
-  Effect effect;  // that it begins or ends
+  Effect effect;  // The effect that the action begins or ends.
   std::string_view refusal;
   bool (*act)(ControlledCluster& cluster, NodeId node, std::string_view body);
 };
@@ -247,7 +250,7 @@ Response Api::metrics() {
               {"{state=\"lost\"}", latencies.lost()}});
   Samples messages;
   Json counts = account(now.messages);
-  counts.erase("in_flight");  // A counter must never fall.
+  counts.erase("in_flight");  // `in_flight` can decrease, which a Prometheus counter must not.
   for (const auto& [name, count] : counts.items())
     messages.emplace_back(fmt::format("{{fate=\"{}\"}}", name), count.get<std::uint64_t>());
   add("messages", "counter", "Messages by outcome.", messages);
@@ -361,7 +364,7 @@ Response Api::publish(std::string_view body) {
   return ok({{"version", *version}});
 }
 
-/// All rules are read and checked before any is in force.
+/// Replaces the cluster's faults by `rules`. All rules are validated before any takes effect.
 void Api::put_in_force(Array rules, Tick now) {
   scenario::Scenario next = scenario_;
   next.faults = scenario::read_faults(rules, scenario_, known_);
@@ -379,8 +382,8 @@ std::size_t Api::find(std::string_view name) const {
   return index;
 }
 
-/// Throws if another rule than `own` has the name. That rule is not in the body, so the error points to no
-/// place.
+/// Throws if a current rule, other than the one with index `own`, has the name of `rule`. That other rule is
+/// not in the request body, so the error cannot point to it.
 void Api::refuse_taken_name(const Table& rule, std::size_t own) const {
   const auto name = rule.find_text("name");
   const std::size_t index = name != nullptr ? find(name->text) : own;

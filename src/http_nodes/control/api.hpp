@@ -1,21 +1,21 @@
 #pragma once
 
-// The control interface of a running cluster: what can be asked and changed over HTTP.
+// The control interface of a running cluster: what can be queried and changed over HTTP.
 //
-//   GET    /status                 the cluster now
+//   GET    /status                 the current state of the cluster
 //   GET    /metrics                the same for Prometheus (OpenMetrics)
-//   GET    /scenario               a scenario that repeats what was done so far
-//   GET    /kinds                  the kinds of faults, with their parameters
-//   GET    /faults                 the faults, as written, with their evidence so far
-//   POST   /faults                 adds a fault; without `at` it opens now
+//   GET    /scenario               a scenario that reproduces what was done so far
+//   GET    /kinds                  the kinds of fault, with their parameters
+//   GET    /faults                 the faults as written, with their hit counts so far
+//   POST   /faults                 adds a fault; without `at`, it opens now
 //   PATCH  /faults/NAME            changes the keys that are given
-//   DELETE /faults/NAME            ends it and undoes what it did to nodes
-//   POST   /faults:replace         replaces all faults at once, by {"faults": […]}
-//   POST   /nodes/ID/kill          {"state": "wipe" | "keep"}; or restart, pause, resume
-//   POST   /publish                the initiator's next version, now
+//   DELETE /faults/NAME            ends the fault, and undoes what it did to nodes
+//   POST   /faults:replace         replaces all faults atomically by {"faults": […]}
+//   POST   /nodes/ID/kill          {"state": "wipe" | "keep"}; likewise restart, pause and resume
+//   POST   /publish                makes the initiator publish its next version now
 //
 // A fault is written with the keys of a scenario's [[fault]], and passes the same checks. Times count from
-// the start of the run. A request takes effect as a whole or not at all. HEAD is answered like GET.
+// the start of the run. A request takes effect completely or not at all. HEAD is answered like GET.
 
 #include <nlohmann/json_fwd.hpp>
 #include <optional>
@@ -37,7 +37,8 @@ inline constexpr std::size_t kMaxBody = 1 << 20;
 
 class Api {
  public:
-  /// `scenario` is what the cluster runs. `known` is what new faults may name. `cluster` must outlive this.
+  /// `scenario` is what the cluster runs. `known` has the kinds of fault that requests may add. `cluster`
+  /// must outlive this object.
   Api(const scenario::Scenario& scenario, const scenario::Registry& known, std::string token,
       ControlledCluster& cluster);
 
@@ -48,7 +49,7 @@ class Api {
     if (history_.needs_hits()) history_.count_hits(cluster_.fault_hits(), now);
   }
 
-  /// Returns the refusal if the request has a wrong host, origin or token; else nothing.
+  /// Returns an error response if the request has a wrong host, origin or token, and otherwise nothing.
   std::optional<Response> refusal(const Request& request) const { return refusal_of(request, token_); }
 
  private:
@@ -73,7 +74,7 @@ class Api {
   scenario::Registry known_;
   std::string token_;
   ControlledCluster& cluster_;
-  scenario::Array rules_;  // as written
+  scenario::Array rules_;  // The current faults, as the user wrote them.
   ControlHistory history_;
 };
 

@@ -19,15 +19,16 @@ namespace hearsay::control {
 struct Status {
   Tick now = 0;
   NodeId nodes = 0;
-  std::vector<NodeId> down;    ///< ascending
-  std::vector<NodeId> paused;  ///< ascending
+  std::vector<NodeId> down;    ///< In ascending order.
+  std::vector<NodeId> paused;  ///< In ascending order.
   std::uint64_t published = 0;
-  std::uint64_t on_schedule = 0;  ///< versions published on schedule, not by clients or POST /publish
+  std::uint64_t on_schedule = 0;  ///< The versions published on schedule, not by clients or POST /publish.
   std::uint64_t committed = 0;
-  metrics::MessageCounts messages;  ///< so far
+  metrics::MessageCounts messages;  ///< The totals so far.
 };
 
-/// Call this only on the cluster's thread. Each change affects all versions of the run.
+/// The operations that `Api` needs from a cluster. Call them only on the cluster's thread. After any change,
+/// the versions of the run no longer count as independent samples.
 class ControlledCluster {
  public:
   virtual ~ControlledCluster() = default;
@@ -42,11 +43,11 @@ class ControlledCluster {
 
   virtual const OutageLogs& outage_logs() = 0;
 
-  /// Replaces all faults at once. A fault that did not change goes on. What a removed fault did to nodes is
+  /// Replaces all faults atomically. An unchanged fault continues. What a removed fault did to nodes is
   /// undone. A new fault skips what it would have done to nodes before `since`.
   virtual void replace_faults(const std::vector<scenario::Fault>& faults, Tick since) = 0;
 
-  /// These four return false if they change nothing. `resume` also ends the pause of a fault.
+  /// These four return false if they change nothing. `resume` also ends a pause that a fault has caused.
   virtual bool kill(NodeId node, bool wipe) = 0;
   virtual bool restart(NodeId node) = 0;
   virtual bool pause(NodeId node) = 0;

@@ -21,18 +21,19 @@ std::string_view without_port(std::string_view host) {
   return has_port ? host.substr(0, colon) : host;
 }
 
-/// Digits and dots, beginning with 127.
+/// Whether `name` is an IPv4 loopback address: only digits and dots, beginning with "127.".
 bool is_loopback(std::string_view name) {
   return name.starts_with("127.") && name.find_first_not_of("0123456789.") == std::string_view::npos;
 }
 
-/// Prevents DNS rebinding: a page in a user's browser could reach this server by a foreign name.
+/// Whether a Host header names this machine. The check prevents DNS rebinding, in which a web page reaches
+/// this server through a domain name that its author controls.
 bool is_local(std::string_view host) {
   const std::string_view name = without_port(host);
   return name == "localhost" || name == "[::1]" || is_loopback(name);
 }
 
-// Takes the same time for a wrong token as for the right one, so that timing reveals nothing.
+// Checks the bearer token in constant time, so that the timing reveals nothing about it.
 bool knows_token(const std::string& authorization, const std::string& token) {
   const std::string expected = std::string(kBearer) + token;
   if (authorization.size() != expected.size()) return false;

@@ -1,6 +1,7 @@
 #pragma once
 
-// Decides who may do what. Pages of other origins may do nothing. Changes need the token.
+// Access control for the control interface. Web pages of other origins may do nothing. Changes need the
+// token.
 
 #include <optional>
 #include <string>
@@ -9,7 +10,7 @@
 
 namespace hearsay::control {
 
-/// Returns the refusal, or nothing if the request is allowed. A request that changes something needs
+/// Returns an error response, or nothing if the request is allowed. A request that changes something needs
 /// `Authorization: Bearer TOKEN`. `token` must not be empty.
 std::optional<Response> refusal_of(const Request& request, const std::string& token);
 

@@ -28,7 +28,7 @@ void put_span(Table& table, std::string key, Duration span) {
   table.set_text(std::move(key), format_duration(span));
 }
 
-/// Lets the ramp of `rule` begin at the value that it has after `passed`.
+/// Makes the ramp of `rule` start at the value that it has reached after the time `passed`.
 void advance_ramp(Table& rule, const scenario::Ramp& ramp, Duration passed) {
   Table& written = std::get<Table>(rule.find("ramp")->node.value);
   const double share = std::min(static_cast<double>(passed) / static_cast<double>(ramp.over), 1.0);
@@ -47,15 +47,16 @@ scenario::NodeValue list_of(std::span<const NodeId> nodes) {
   return all;
 }
 
-/// "*" and "initiator" stay as they are, since no list has the initiator.
+/// Returns one side of a partition as a list of `nodes`. "*" and "initiator" stay as they are, since a list
+/// cannot include the initiator.
 Node side_of(const Selector& written, std::span<const NodeId> nodes) {
   if (written.kind == Selector::Kind::all) return {{}, Text{"*", {}}};
   if (written.kind == Selector::Kind::initiator) return {{}, Text{"initiator", {}}};
   return {{}, list_of(nodes)};
 }
 
-/// Replaces each random choice of the rule by the nodes that it drew for this opening. Returns false if those
-/// leave the fault nothing to hit.
+/// Replaces each random selector in the rule by the nodes that it drew for this opening. Returns false if the
+/// fault then has nothing to hit.
 bool name_drawn_nodes(Table& rule, const faults::Context& context, std::uint64_t opening) {
   const scenario::Fault& fault = context.rule;
   faults::LinkEnds ends(context);
@@ -98,7 +99,8 @@ bool is_logged(Effect effect) { return effect == Effect::stops || effect == Effe
 /// The faults of the saved scenario.
 class ControlHistory::RuleList {
  public:
-  /// Random numbers follow from the name of a fault, so a rule that must draw the same ones keeps its name.
+  /// Keeps `add_renamed` from using `name`. A fault's random numbers are derived from its name, so a rule
+  /// that must reproduce them has to keep its name.
   void reserve(const std::string& name) { names_.insert(name); }
 
   void add(Table rule, Tick at) {
@@ -107,7 +109,7 @@ class ControlHistory::RuleList {
     last_begin = std::max(last_begin, at);
   }
 
-  /// Makes the rule's name unique: "split", "split 2", … A name has at most 64 letters.
+  /// Adds a rule under a unique name: "split", "split 2", … A name has at most 64 characters.
   void add_renamed(Table rule, Tick at) {
     const std::string name = rule["name"].text();
     std::string free = name;
@@ -128,13 +130,13 @@ class ControlHistory::RuleList {
 void ControlHistory::replace_faults(const Array& rules, const std::vector<scenario::Fault>& faults,
                                     Tick now) {
   needs_hits_ = std::ranges::any_of(faults, shares_a_limit);
-  std::vector<std::size_t> places;  // of the rules in `done_`
+  std::vector<std::size_t> places;  // The index of each rule in `done_`.
   for (std::size_t i = 0; i < rules.size(); ++i) {
     std::string written = scenario::to_toml(rules[i].table());
     const auto continues = [&](const Done& done) { return done.until == kNever && done.written == written; };
     const auto place = static_cast<std::size_t>(std::ranges::find_if(done_, continues) - done_.begin());
     if (place == done_.size()) done_.push_back({rules[i].table(), std::move(written), faults.at(i), now});
-    // Faults of one instant act in their order.
+    // Simultaneous faults act in the order of the rules, so reordering them counts as interference.
     if (!places.empty() && place < std::ranges::max(places)) interfere(faults[i].effect);
     places.push_back(place);
   }
@@ -155,8 +157,9 @@ void ControlHistory::count_hits(const std::vector<metrics::FaultHits>& hits, Tic
   }
 }
 
-/// Each opening becomes a fault of its own, with what was left of the `limit`. If the later openings are all
-/// alike, one fault stands for them. A fault that lasts may have been open before it came in force.
+/// Adds one fault for each opening of a rule that was changed, with the `limit` that was left at that point.
+/// If all later openings are alike, one repeating fault stands for them. If the window of a lasting fault was
+/// already open when the rule was installed, only the rest of that opening is added.
 void ControlHistory::add_openings(const Done& done, Tick now, RuleList& rules) const {
   if (done.until <= done.from) return;
   const scenario::Fault& fault = done.fault;
@@ -191,7 +194,8 @@ void ControlHistory::add_openings(const Done& done, Tick now, RuleList& rules) c
   }
 }
 
-/// A run ends with its last version. So if none came after the last change, the scenario has one more, now.
+/// Writes the versions published so far into the table `publish`. A run ends when its last version settles.
+/// So if no version came after `last_change`, one is added at `now`, to make the run include that change.
 void ControlHistory::set_versions(Table& publish, std::uint64_t scheduled, Tick last_change, Tick now) const {
   scenario::PublishConfig config = publish_;
   std::erase_if(config.extra, [now](Tick at) { return at > now; });
@@ -229,9 +233,10 @@ std::optional<std::string> ControlHistory::to_toml(Tick now, std::uint64_t sched
   if (rules.has_too_many()) return {};
 
   Table tree = *scenario_;
-  tree.erase("expect");  // `up` judges nothing, and the phase of an expectation may be gone
-  if (tree.find("run") != nullptr) tree.table_at("run").erase("settle");  // an endless run never settles
-  tree.table_at("cluster").erase("start_port");  // the cluster may still have those ports
+  tree.erase("expect");  // `up` evaluates no expectations, and one may refer to a fault that was removed.
+  // The live run had no end, so it never settled.
+  if (tree.find("run") != nullptr) tree.table_at("run").erase("settle");
+  tree.table_at("cluster").erase("start_port");  // The running cluster may still occupy those ports.
   set_versions(tree.table_at("publish"), scheduled,
                std::max({rules.last_begin, logs.kills.last_change(), logs.pauses.last_change()}), now);
   if (rules.rules.empty())

@@ -1,11 +1,12 @@
 #pragma once
 
-// Records what was done to a running cluster, and writes a scenario that repeats it.
+// Records what was done to a running cluster, and writes a scenario that reproduces it (GET /scenario).
 //
-// A fault that nobody has interfered with repeats by itself, and is written as it was given. Of any other
-// fault, the scenario has what it did: its openings, with the nodes that they drew. Which node a kill hits
-// depends on all other kills. So after one interference, the log of outages replaces all kills, or all
-// pauses.
+// A fault that was never changed is deterministic, so it is written as it was given. Any other fault is
+// replaced by what it actually did: one fault for each opening, with the nodes that it drew.
+//
+// Which node a kill hits depends on all other kills. So once a user has interfered with any kill, all kills
+// are replaced by the entries of the `OutageLog`. The same holds for pauses.
 
 #include <cstdint>
 #include <map>
@@ -33,34 +34,36 @@ class ControlHistory {
         nodes_(scenario.cluster.nodes),
         publish_(scenario.publish) {}
 
-  /// From `now` on, the faults are exactly `rules`. `faults` has the same ones, as they were read.
+  /// Records that the faults are exactly `rules` from `now` on. `faults` has the same rules in parsed form.
   void replace_faults(const scenario::Array& rules, const std::vector<scenario::Fault>& faults, Tick now);
 
-  /// Somebody began or ended this effect on a node.
+  /// Records that a user has begun or ended `effect` on some node, so the rules alone no longer reproduce it.
   void interfere(scenario::Effect effect) { disturbed_.insert(effect); }
 
-  /// Whether the openings of some fault in force share a `limit`. Then `count_hits` must follow each step.
-  /// It must also precede each change of the faults.
+  /// Whether some current fault repeats and has a `limit`, which its openings share. If so, call `count_hits`
+  /// after each step of the cluster. In any case, call it before each change of the faults.
   bool needs_hits() const { return needs_hits_; }
   void count_hits(const std::vector<metrics::FaultHits>& hits, Tick now);
 
-  /// Somebody had the initiator publish a version.
+  /// Records that a user has made the initiator publish a version.
   void publish(Tick now) { requested_.push_back(now); }
 
-  /// Returns what has happened until `now`, as TOML. `scheduled` versions came without a request. Returns
-  /// nothing if the scenario would have too many faults.
+  /// Returns a scenario in TOML that reproduces the run until `now`. `scheduled` is the number of versions
+  /// that were published on schedule. Returns nothing if the scenario would have too many faults.
   std::optional<std::string> to_toml(Tick now, std::uint64_t scheduled, const OutageLogs& logs) const;
 
  private:
-  /// A rule, and the time in which it was in force.
+  /// A rule, and the interval in which it was installed in the cluster.
   struct Done {
     scenario::Table rule;
-    std::string written;  // the rule as TOML
+    std::string written;  // The rule as TOML.
     scenario::Fault fault;
     Tick from;
     Tick until = kNever;
-    std::map<std::uint64_t, std::uint64_t> hits = {};  // of each opening, if those share a limit
+    // The hits in each opening, if the openings share a `limit`.
+    std::map<std::uint64_t, std::uint64_t> hits = {};
 
+    /// Whether the rule was installed before it first opened, and has not been changed or removed since.
     bool is_intact() const { return from <= fault.window.at && until == kNever; }
   };
   class RuleList;
@@ -72,12 +75,12 @@ class ControlHistory {
   std::uint64_t seed_;
   NodeId nodes_;
   scenario::PublishConfig publish_;
-  std::vector<Tick> requested_;  // when versions were published by requests
+  std::vector<Tick> requested_;  // When users had versions published.
   std::vector<Done> done_;
   bool needs_hits_ = false;
-  std::map<std::string, std::uint64_t> hits_;  // by name, as last counted
-  std::set<scenario::Effect>
-      disturbed_;  // The rules with these effects do not explain what happened to nodes.
+  std::map<std::string, std::uint64_t> hits_;  // By fault name: its hits at the last `count_hits`.
+  // The effects that a user has interfered with. The rules do not explain what they did to nodes.
+  std::set<scenario::Effect> disturbed_;
 };
 
 }  // namespace hearsay::control

@@ -20,16 +20,16 @@ using scenario::Table;
 using scenario::Text;
 
 constexpr int kMaxDepth = 16;
-constexpr int kMaxKeys = 5'000;  // the largest allowed number of faults has fewer
+constexpr int kMaxKeys = 5'000;  // More than enough for the largest allowed number of faults.
 
-/// Refuses the whole body.
+/// Throws an `InputError` about the whole body.
 [[noreturn]] void refuse_body(std::string what) { refuse("body", std::move(what), "one JSON object"); }
 
 std::string below(const std::string& location, std::string_view key) {
   return location + (Json::json_pointer() / std::string(key)).to_string();
 }
 
-/// Checks during parsing what the parsed value no longer shows, such as a key that comes twice.
+/// A parser callback that enforces the limits, and finds duplicate keys, which the parsed value would hide.
 class Strict {
  public:
   bool operator()(int depth, Json::parse_event_t event, const Json& parsed) {
@@ -44,8 +44,8 @@ class Strict {
   }
 
  private:
-  std::vector<std::set<std::string>> keys_;  // of the objects that are open
-  int count_ = 0;                            // of all keys so far
+  std::vector<std::set<std::string>> keys_;  // The keys of each object that is still open.
+  int count_ = 0;                            // The number of keys so far, in all objects.
 };
 
 Json parse(std::string_view text) {

@@ -12,12 +12,14 @@
 
 namespace hearsay::control {
 
-/// Parses one JSON object. Errors name places by JSON pointer (RFC 6901), such as "/probability". Throws
-/// InputError if the text is not a JSON object, has a key twice, has a number too large for a double, or
-/// nests deeper than 16 levels. With `removed`, keys of the object may be null: they are added there.
+/// Parses one JSON object. Errors give their location as a JSON pointer (RFC 6901), such as "/probability".
+/// Throws `InputError` if the text is not a JSON object, has a duplicate key, has a number too large for a
+/// double, or nests deeper than 16 levels.
+///
+/// If `removed` is not null, top-level values may be null. Their keys are then appended to `removed`.
 scenario::Table parse_object(std::string_view text, std::vector<std::string>* removed = nullptr);
 
-/// The reverse. Members are sorted by key.
+/// The inverse of `parse_object`. Members are sorted by key.
 nlohmann::ordered_json to_json(const scenario::Table& table);
 
 }  // namespace hearsay::control

@@ -1,6 +1,6 @@
 #pragma once
 
-// When the nodes of a running cluster were down or paused, whoever caused it.
+// Records when the nodes of a running cluster were down or paused, whether a fault or a user caused it.
 
 #include <map>
 #include <vector>
@@ -20,13 +20,14 @@ class OutageLog {
     friend auto operator<=>(const Period&, const Period&) = default;
   };
 
-  /// Each does nothing if the node is in that state already. An outage lasts at least one tick, so that those
-  /// of one node keep their order.
+  /// `begin` and `end` record the start and the end of a node's outage. Each does nothing if the node is
+  /// already in that state. An outage lasts at least one tick, so that the outages of one node keep their
+  /// order.
   void begin(NodeId node, Tick now, bool wipes = false);
   void end(NodeId node, Tick now);
 
-  /// Returns the outages with their nodes, in the order of time. The log stops growing once it has more of
-  /// them than a scenario can have faults.
+  /// Returns the outages with their nodes, in order of time. The log stops growing once it has more outages
+  /// than a scenario can have faults.
   std::map<Period, std::vector<NodeId>> outages() const;
 
   Tick last_change() const { return last_change_; }

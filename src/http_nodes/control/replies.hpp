@@ -16,10 +16,10 @@ using Json = nlohmann::ordered_json;
 
 Response ok(const Json& value, int status = 200);
 
-/// {"errors": [{"what": …, "where": …, "allowed": …}]}
+/// Returns an error response with the body {"errors": [{"what": …, "where": …, "allowed": …}]}.
 Response error(int status, std::string_view what, std::string_view where, std::string_view allowed);
 
-/// Throws an InputError of one problem.
+/// Throws an `InputError` with one problem.
 [[noreturn]] void refuse(std::string where, std::string what, std::string allowed);
 
 /// Like `error`, for bad input: lists all of its problems.

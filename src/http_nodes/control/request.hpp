@@ -8,8 +8,8 @@ namespace hearsay::control {
 
 struct Request {
   std::string method = {};
-  std::string path = {};  ///< percent-decoded, without query
-  std::string host = {};  ///< this and the next two are headers; empty: not sent
+  std::string path = {};  ///< Percent-decoded, and without the query string.
+  std::string host = {};  ///< This field and the next two are headers. Each is empty if it was not sent.
   std::string origin = {};
   std::string authorization = {};
   std::string body = {};
@@ -17,8 +17,9 @@ struct Request {
 
 struct Response {
   int status = 200;
-  std::string body;        ///< one line of JSON, unless `type` differs; also set for HEAD, for its length
-  std::string allow = {};  ///< for status 405: the methods that are allowed
+  /// One line of JSON, unless `type` differs. It is also set for HEAD, which needs its length.
+  std::string body;
+  std::string allow = {};  ///< For status 405: the methods that are allowed.
   const char* type = "application/json";
 };
 
