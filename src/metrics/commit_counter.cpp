@@ -90,7 +90,8 @@ bool CommitCounter::record_delivery(VersionIndex index, NodeId node, Tick at, No
   return commit(entry, at);
 }
 
-/// Notes it if a node that lacks a version now holds what overwrote it.
+/// If `node` is missing the version, but now holds newer values of all its keys, stops counting it as
+/// missing.
 void CommitCounter::overtake(VersionIndex index, NodeId node, Tick at) {
   Entry& entry = entries_[index];
   const auto holds_published = [this](VersionIndex other, NodeId holder) {
@@ -164,7 +165,7 @@ void CommitCounter::record_forgetting(VersionIndex index, NodeId node) {
     recovery_.add_missing(has_counted ? NodeId{is_up(node)} : count_missing_nodes(entry));
 }
 
-/// How many of the versions that count for recovery a node lacks.
+/// Counts the versions that recovery waits for and that `node` is missing.
 std::uint64_t CommitCounter::count_missing(NodeId node) const {
   std::uint64_t was_missing = 0;
   for (const VersionIndex index : unreleased_)
@@ -172,7 +173,7 @@ std::uint64_t CommitCounter::count_missing(NodeId node) const {
   return was_missing;
 }
 
-/// How many nodes that are up lack a version.
+/// Counts the nodes that are up and are missing the version.
 NodeId CommitCounter::count_missing_nodes(const Entry& entry) const {
   if (up_ == nodes_ && entry.overtaken.empty()) return nodes_ - entry.holders;
   NodeId missing = 0;
@@ -231,7 +232,7 @@ void CommitCounter::record_sent(const MessageBatch& batch, std::span<const Versi
   }
 }
 
-/// Notes which messages were dropped on their way to nodes that lack the version.
+/// Records the messages of `batch` that were dropped on their way to nodes that are missing the version.
 void CommitCounter::record_misses(Entry& entry, const MessageBatch& batch) {
   for_each_nonzero(batch.dropped_by(), [&](std::size_t i) {
     const NodeId to = batch.to()[i];
@@ -281,12 +282,15 @@ void CommitCounter::settle(VersionIndex index, Tick at) {
   last_settled_ = std::max(last_settled_, at);
 }
 
+/// Finds the required nodes that are missing the version because they are or were down. Adds them, and the
+/// faults that took them down, to the version's record.
 void CommitCounter::note_absent_nodes(Entry& entry) const {
   VersionRecord& record = entry.record;
   for (NodeId node = 0; node < nodes_; ++node) {
     if (!must_hold(node) || !entry.is_missing_at(node) || (is_up(node) && record.end != VersionEnd::lost))
       continue;
-    if (is_up(node) && !state_.serves(node)) continue;  // A paused node lacks it without any downtime, too.
+    // A paused node would be missing the version even if it had never been down.
+    if (is_up(node) && !state_.serves(node)) continue;
     const bool is_named = record.down_nodes.size() < VersionRecord::kMaxDownNodes;
     if (is_up(node) || is_named) {
       const std::vector<FaultId> causes = downtimes_.causes(
@@ -309,7 +313,8 @@ bool CommitCounter::still_holds(const Entry& entry, NodeId node) const {
   return entry.last_held.test(node) && released_at_wipe_[node] <= entry.released_before;
 }
 
-/// Call this once for each version, when it is final which nodes hold it.
+/// Adds the version to `restarted_` for each restarted node that is missing it. Call this once for each
+/// version, when its holders are final.
 void CommitCounter::count_shortfalls(const Entry& entry) {
   if (!downtimes_.has_restarts() || entry.record.foreign || (!entry.held.empty() && entry.missing == 0))
     return;
@@ -338,7 +343,8 @@ void CommitCounter::release(VersionIndex index, bool nodes_may_go_down) {
   unreleased_.pop_back();
 }
 
-/// Which faults dropped the messages that would have carried the version to the nodes that lack it.
+/// Records why a version was lost: for each fault, how many messages it dropped that would have carried the
+/// version to the nodes that are still missing it.
 void CommitCounter::attribute_loss(Entry& entry) const {
   std::map<FaultId, std::uint64_t> by;
   entry.misses.for_each([&](NodeId to, Incarnation incarnation, FaultId dropped_by) {
@@ -352,7 +358,7 @@ void CommitCounter::attribute_loss(Entry& entry) const {
   }
 }
 
-/// The share of the required nodes that hold the version now. If no node is required, all nodes count.
+/// The fraction of the required nodes that hold the version now. If no node is required, all nodes count.
 double CommitCounter::coverage(const Entry& entry) const {
   const bool none_required = required_nodes() == 0;
   const double nodes = none_required ? nodes_ : required_nodes();

@@ -1,7 +1,8 @@
 #pragma once
 
-// The commit counter: which node holds which version, and when each version is committed. The caller reports
-// every change. The counter passes messages on to its account, and notes why a lost version did not arrive.
+// The commit counter tracks which node holds which version, and when each version is committed. The caller
+// reports every change. The counter also counts messages in a `MessageAccount`, and records why a lost
+// version did not arrive. See README.md for the life cycle of a version.
 
 #include <algorithm>
 #include <cstdint>
@@ -28,16 +29,16 @@ namespace hearsay::metrics {
 
 /// Which nodes must hold a version for it to be committed.
 enum class RequiredNodes {
-  every_node,  ///< those that are down, too
-  nodes_up,    ///< those that are up at that instant, at least one
+  every_node,  ///< All nodes, including those that are down.
+  nodes_up,    ///< The nodes that are up at that instant. There must be at least one.
 };
 
 class CommitCounter {
  public:
-  /// All nodes are up and hold nothing. A commit counts until `deadline` after the publish.
+  /// At first, all nodes are up and hold nothing. A version must commit within `deadline` of being published.
   CommitCounter(NodeId nodes, RequiredNodes required, Duration deadline);
 
-  /// `events` gets all that happens to messages and versions. It may be null.
+  /// Sets the receiver of the events of messages and versions. `events` may be null.
   void set_event_sink(EventSink* events) {
     events_ = events;
     messages_.set_event_sink(events);
@@ -45,53 +46,57 @@ class CommitCounter {
 
   // ---- Versions and nodes
 
-  /// A version enters. Returns its index, which counts from 0. A version that carries entries is committed
-  /// when each required node holds it, or holds versions that overwrote all its keys.
+  /// Adds a version to the run, and returns its index, which counts from 0. A version with key/value entries
+  /// is committed when each required node holds either that version, or newer values of all its keys.
   VersionIndex open(Version version, Tick published, std::shared_ptr<const Write> write = {});
 
-  /// Sets what an open version carries. No node may have learned any version yet.
+  /// Sets the entries of a version that is already open. No node may have learned any version yet.
   void set_write(VersionIndex index, std::shared_ptr<const Write> write);
 
-  /// The index of a version that was opened.
+  /// Returns the index of a version, or nothing if it was never opened.
   std::optional<VersionIndex> find(Version version) const;
 
-  /// A node that is up learned a version that it did not hold, from a message that `from` sent at `left`.
-  /// Returns whether this committed the version.
+  /// Records that a node has learned a version from a message that `from` sent at `left`. The node must be
+  /// up, and must not hold the version yet. Returns whether this has committed the version.
   bool record_delivery(VersionIndex index, NodeId node, Tick at, NodeId from = kInitiator, Tick left = 0);
 
-  /// A node went down, came up, or forgot all that it held and began its next incarnation.
+  /// These three record that a node went down, came up, or was wiped. A wiped node loses all its versions,
+  /// and begins its next incarnation.
   void record_down(NodeId node, Tick at = 0, FaultId by = kNoFault);
   void record_up(NodeId node, Tick at = 0);
   void record_wipe(NodeId node);
 
-  /// A node no longer holds a version that it held.
+  /// Records that a node no longer holds a version.
   void record_forgetting(VersionIndex index, NodeId node);
 
-  /// A node that is down begins or ceases to start. The cluster has not recovered meanwhile.
+  /// Records that a node that is down has begun or finished starting up. While a node is starting, the
+  /// cluster does not count as recovered.
   void set_starting(bool is_starting) { is_starting ? recovery_.add_missing(1) : recovery_.hold(1); }
 
-  /// Call this when all changes of an instant are recorded. Returns the versions that this commits: the last
-  /// node that lacked one may have gone down, or may have learned versions that overwrote it.
+  /// Call this when all changes of an instant are recorded. Commits and returns the versions that became
+  /// complete without a delivery: the last node that was missing one may have gone down, or may have learned
+  /// newer values of all its keys.
   std::vector<VersionIndex> commit_due(Tick at);
 
-  /// Does the same for an instant in which nodes have only learned. That costs no time for the other
-  /// versions.
+  /// A faster `commit_due` for an instant in which no node went down or came up. It only checks the versions
+  /// that newer writes have overwritten.
   std::vector<VersionIndex> commit_overtaken(Tick at);
 
   /// Measures recovery from faults that begin at `begin`. Call this before a version is opened.
   void measure_recovery(Tick begin) { recovery_.ask(begin); }
 
-  /// Recovery does not wait for this version. Call it just before `record_healing`.
+  /// Makes recovery not wait for this version. Call this just before `record_healing`.
   void exclude_from_recovery(VersionIndex index) { recovery_.exclude(index); }
 
-  /// Whether recovery is to be measured, and has not come yet.
+  /// Whether recovery is being measured, and the cluster has not recovered yet.
   bool awaits_recovery() const { return recovery_.awaited(); }
 
-  /// The faults healed at `at`. Call this at most once, when all changes of nodes in that instant are
-  /// recorded. `before`: how many versions were published by then, if not all that are open now.
+  /// Records that the faults healed at `at`. Call this at most once, when all changes of nodes in that
+  /// instant are recorded. `before` is the number of versions published by then. By default, it is all that
+  /// are open.
   void record_healing(Tick at, std::optional<VersionIndex> before = {});
 
-  // ---- Messages: see MessageAccount
+  // ---- Messages: see `MessageAccount`
 
   void record_sent(const MessageBatch& batch, std::span<const VersionIndex> carried);
   void record_altered(std::span<const VersionIndex> sent, std::span<const VersionIndex> received) {
@@ -110,13 +115,16 @@ class CommitCounter {
 
   void record_external_request() { messages_.record_external_request(); }
 
-  /// An external client has published the version, so nobody waits for it. Call this before it settles.
+  /// Marks a version as published by an external client, so that the run does not wait for it. Call this
+  /// before it settles.
   void mark_external(VersionIndex index);
 
-  /// Nobody has written this external version, so it commits no older one by overwriting its keys.
+  /// Marks an external version that no client has written, such as one that was altered in transit.
+  /// Overwriting the keys of an older version with it does not help that version to commit.
   void mark_unpublished(VersionIndex index) { entries_[index].unpublished = true; }
 
-  /// A node learned a version from an external client.
+  /// Records that a node learns a version from an external client, not by gossip. That makes the version's
+  /// outcome uncertain: see `VersionRecord::unsure`.
   void mark_delivered_externally(VersionIndex index) {
     Entry& entry = entries_[index];
     entry.is_delivered_externally = true;
@@ -129,23 +137,24 @@ class CommitCounter {
   /// committed, or too late to be in time.
   void settle(VersionIndex index, Tick at);
 
-  /// No node will learn this settled version any more. Changes of nodes then cost no time for it, unless
-  /// recovery needs it. If all nodes are up and will stay up, this also frees the list of its holders.
+  /// Call this when no node will learn this settled version any more. Node changes then skip the version,
+  /// which saves time. If all nodes are up and will stay up, this also frees the set of its holders. Does
+  /// nothing if the measurement of recovery still needs the version.
   void release(VersionIndex index, bool nodes_may_go_down);
 
-  /// Ends the run: settles all versions that have not settled. If the run was interrupted, a version that is
-  /// not committed ends as open if its deadline is after `at`. Then moves the account, the versions and the
-  /// digest to `outcome`.
+  /// Ends the run, and settles all remaining versions. If the run was interrupted, an uncommitted version
+  /// whose deadline is after `at` ends as `VersionEnd::open`. Then moves the message counts, the versions and
+  /// the digest to `outcome`.
   void close(Tick at, bool interrupted, Outcome& outcome);
 
   // ---- Queries
 
-  /// Whether a node holds a version that is not released.
+  /// Whether a node holds a version. Always false once the version is released.
   bool holds(VersionIndex index, NodeId node) const {
     return index < count_opened() && !entries_[index].held.empty() && entries_[index].held.test(node);
   }
 
-  /// A node that is up lacks a version of the scenario, and another node that is up holds it.
+  /// A version of the scenario that is missing at a node that is up, while another node that is up holds it.
   struct Gap {
     VersionIndex version = 0;
     NodeId node = 0;
@@ -154,10 +163,10 @@ class CommitCounter {
   /// Returns the first gap from `from` on, in the order of versions and then of nodes.
   std::optional<Gap> find_gap(Gap from) const;
 
-  /// The nodes that hold a version that is not released.
+  /// The nodes that hold a version. The set is empty once the version is released.
   const BitSet& holders_of(VersionIndex index) const { return entries_[index].held; }
 
-  /// What versions carry, and which values nodes serve.
+  /// The key/value entries of the versions, and which values the nodes serve.
   KeyValueState& state() { return state_; }
   const KeyValueState& state() const { return state_; }
   KeyValueState::Holds holds_function() const {
@@ -171,18 +180,18 @@ class CommitCounter {
   /// since.
   const std::vector<VersionIndex>& unsettled() const { return unsettled_; }
 
-  /// When all required nodes first held the version, in time or not; kNever: never.
+  /// When all required nodes first held the version, even after its deadline. `kNever` if they never did.
   Tick completed_at(VersionIndex index) const { return entries_[index].complete; }
 
-  /// What is known of a version. Once it has settled, only `close` adds to this: the coverage.
+  /// What is known about a version. Once it has settled, only `close` changes the record.
   const VersionRecord& record(VersionIndex index) const { return entries_[index].record; }
 
   bool is_committed(VersionIndex index) const { return entries_[index].record.committed != kNever; }
   bool is_settled(VersionIndex index) const { return entries_[index].settled; }
-  bool are_all_settled() const {
-    return settled_ == entries_.size();
-  }  ///< all versions, except external ones
-  Tick last_settled() const { return last_settled_; }  ///< when the last one settled; 0: none did
+  /// Whether all versions have settled, apart from those of external clients.
+  bool are_all_settled() const { return settled_ == entries_.size(); }
+  /// The latest time at which a version settled, or 0 if none has.
+  Tick last_settled() const { return last_settled_; }
   Tick deadline(VersionIndex index) const { return entries_[index].record.published + deadline_; }
   Version version(VersionIndex index) const { return entries_[index].record.version; }
   NodeId holders(VersionIndex index) const { return entries_[index].holders; }
@@ -192,18 +201,21 @@ class CommitCounter {
   std::uint64_t commits() const { return commits_; }
 
  private:
+  /// Takes the place of a fault's id in `Entry::misses` for a message that failed or was rejected.
   static constexpr FaultId kRefused = 0xFF;
 
   struct Entry {
     VersionRecord record;
-    BitSet held = {};       // empty once released
-    BitSet overtaken = {};  // nodes that lack it, but hold newer values of all its keys; may be empty
-    BitSet last_held = {};  // `held` at the release, if nodes may change afterwards
-    VersionIndex released_before = 0;  // how many versions were released before it
+    BitSet held = {};  // The nodes that hold the version. Empty once it is released.
+    // The nodes that are missing the version, but hold newer values of all its keys. Allocated on first use.
+    BitSet overtaken = {};
+    // `held` at the time of the release. Only kept if nodes may go down or come up afterwards.
+    BitSet last_held = {};
+    VersionIndex released_before = 0;  // How many versions were released before this one.
     NodeId holders = 0;
-    NodeId missing = 0;        // how many required nodes lack it
-    Tick complete = kNever;    // when `missing` was first 0
-    std::size_t position = 0;  // in `unreleased_`
+    NodeId missing = 0;        // How many required nodes are missing the version.
+    Tick complete = kNever;    // When `missing` was first 0.
+    std::size_t position = 0;  // The version's position in `unreleased_`.
     MissedMessages misses = {};
     bool settled = false;
     bool is_delivered_externally = false;
@@ -238,18 +250,21 @@ class CommitCounter {
   Duration deadline_;
   NodeId up_;
   BitSet down_;
-  std::vector<Entry> entries_;                         // by index
-  std::unordered_map<Version, VersionIndex> indices_;  // looked up only, never iterated
-  std::vector<VersionIndex> unsettled_;                // also versions that settled since commit_due
-  std::vector<VersionIndex> unreleased_;               // versions that are not released, in any order
-  std::vector<VersionIndex> overtaken_;  // versions that an overtaking has completed in this instant
+  std::vector<Entry> entries_;  // By version index.
+  // Never iterated, since its order is not deterministic.
+  std::unordered_map<Version, VersionIndex> indices_;
+  // May include versions that have settled since the last `commit_due`.
+  std::vector<VersionIndex> unsettled_;
+  std::vector<VersionIndex> unreleased_;  // The versions that are not released, in any order.
+  // The versions that became complete in this instant because newer writes overwrote them.
+  std::vector<VersionIndex> overtaken_;
   SparseNodeMap<Incarnation> incarnations_;
-  SparseNodeMap<VersionIndex>
-      released_at_wipe_;  // how many versions were released when the node was last wiped
+  // By node: how many versions had been released when it was last wiped.
+  SparseNodeMap<VersionIndex> released_at_wipe_;
   Downtimes downtimes_{nodes_};
   Shortfalls restarted_;
   Tick last_settled_ = 0;
-  std::size_t settled_ = 0;  // how many are settled or foreign
+  std::size_t settled_ = 0;  // How many versions are settled or external.
   MessageAccount messages_;
   std::uint64_t commits_ = 0;
   RecoveryMeter recovery_;

@@ -1,6 +1,6 @@
 #pragma once
 
-// Remembers when each node was down, and finds the faults that have cost it a version.
+// Records when each node was down, to attribute a missing version to the faults that took the node down.
 
 #include <cstdint>
 #include <vector>
@@ -21,9 +21,11 @@ class Downtimes {
   bool has_restarts() const { return has_restarts_; }
   bool was_down_after(NodeId node, Tick at) const { return last_.has(node) && all_[last_[node]].until > at; }
 
-  /// Returns the fault of each downtime that explains why a node lacks a version. Such a downtime overlaps
-  /// the spread of the version, wipes the node, or still lasts. Without one, the first later downtime counts,
-  /// unless `has_drops` gives another explanation.
+  /// Returns the fault of each downtime that explains why `node` is missing a version. A downtime does so if
+  /// it ended after `published`, and either began by `last_learned`, wiped the node, or still lasts.
+  ///
+  /// If there is none, the first downtime after `published` counts, unless `has_drops` says that dropped
+  /// messages are another explanation.
   std::vector<FaultId> causes(NodeId node, Tick published, Tick last_learned, bool has_drops) const;
 
  private:
@@ -35,7 +37,8 @@ class Downtimes {
     bool wipes = false;
   };
 
-  std::vector<Downtime> all_ = std::vector<Downtime>(1);  // Index 0 ends each node's list.
+  // A linked list for each node, newest first. Index 0 is the sentinel that ends each list.
+  std::vector<Downtime> all_ = std::vector<Downtime>(1);
   SparseNodeMap<std::uint32_t> last_;
   bool has_restarts_ = false;
 };

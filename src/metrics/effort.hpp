@@ -15,8 +15,8 @@ class SearchEffort {
     std::uint64_t runs = 0;
     std::uint64_t work = 0;
 
-    /// The trapped system calls, which follow the processor time more closely than `work` does. See
-    /// host::NodeSetup::calls for their weights.
+    /// The weighted number of trapped system calls, which tracks processor time more closely than `work`
+    /// does. See `host::NodeSetup::calls` for the weights.
     std::uint64_t calls = 0;
 
     Count& operator+=(const Count& more) {
@@ -28,7 +28,8 @@ class SearchEffort {
   };
   using ByPurpose = std::map<std::string, Count>;
 
-  /// Many runs may use the result of one run. That has an `identity` other than 0, and counts only once.
+  /// Adds the cost of a run. A run whose result many other runs share has a nonzero `identity`, and counts
+  /// only once, however often it is added.
   void add(std::string_view purpose, const Count& count, std::uint64_t identity = 0) {
     include({std::string(purpose), identity}, count);
   }
@@ -50,7 +51,7 @@ class SearchEffort {
     return sum;
   }
 
-  /// Leaves out the runs that have an identity, since further seeds do not need them again.
+  /// The total without the shared runs (those with an identity), which further seeds do not have to repeat.
   Count unshared() const {
     Count sum;
     for (const auto& [key, count] : all_)
@@ -59,7 +60,7 @@ class SearchEffort {
   }
 
  private:
-  using Key = std::pair<std::string, std::uint64_t>;  // a purpose and an identity
+  using Key = std::pair<std::string, std::uint64_t>;  // A purpose and an identity.
 
   void include(const Key& key, const Count& more) {
     Count& own = all_[key];

@@ -1,6 +1,6 @@
 #pragma once
 
-// What happens in a run, event by event: what `--trace` writes, in every world alike.
+// The events of a run, which `--trace` writes. They are the same in every world.
 
 #include <cstdint>
 #include <string>
@@ -16,51 +16,58 @@ namespace hearsay::metrics {
 struct Event {
   /// The events of one instant are listed in this order.
   enum class Kind : std::uint8_t {
-    open,     ///< the window of a fault opened
-    close,    ///< the window of a fault closed
-    up,       ///< node `to` came up, in its incarnation `incarnation`
-    down,     ///< node `to` went down
-    deliver,  ///< `to` took in a message from `from`
-    fail,     ///< a message from `from` to `to` failed: its connection broke, or `to` was down
-    learn,    ///< node `to`, in its incarnation `incarnation`, learned the version from `from`
-    commit,   ///< the version was committed
-    send,     ///< `from` sent message `index` of `round` to `to`; `incarnation` is the sender's life
-    publish,  ///< the version entered: by the initiator, or an outside client
+    open,     ///< The window of a fault opened.
+    close,    ///< The window of a fault closed.
+    up,       ///< Node `to` came up, in its incarnation `incarnation`.
+    down,     ///< Node `to` went down.
+    deliver,  ///< Node `to` received a message from `from`.
+    fail,     ///< A message from `from` to `to` failed: its connection broke, or `to` was down.
+    learn,    ///< Node `to`, in its incarnation `incarnation`, learned the version from `from`.
+    commit,   ///< The version was committed.
+    send,     ///< `from` sent message `index` of `round` to `to`. `incarnation` is the sender's.
+    publish,  ///< The initiator or an external client published the version.
 
-    // Only for servers with `members`. At time 0, all that have joined believe each other alive. A node that
-    // goes down loses its beliefs: it comes up again believing nobody alive.
-    sees_alive,  ///< node `from` now believes that node `to` is alive
-    sees_dead,   ///< or that it is dead
+    // Changes of membership views, only for servers with `members`. At time 0, all nodes that have joined see
+    // each other as alive. A node that goes down loses its view, and comes up again seeing nobody as alive.
+    sees_alive,  ///< Node `from` now sees node `to` as alive.
+    sees_dead,   ///< Node `from` now sees node `to` as dead.
 
-    change,  ///< a fault or an operator did to node `to` what `type` says
+    change,  ///< A fault or an operator did something to node `to`. `type` says what.
   };
 
   Tick at = 0;
   Kind kind = Kind::send;
-  Version version = 0;             ///< 0 where there is none
-  std::vector<Version> more = {};  ///< the other versions, if a message tells several
-  NodeId from = 0;                 ///< kInitiator: the initiator, or an outside client
+  Version version = 0;             ///< 0 if the event has no version.
+  std::vector<Version> more = {};  ///< The other versions, if a message carries several.
+  NodeId from = 0;                 ///< `kInitiator` for the initiator or an external client.
   Incarnation incarnation = 0;
-  Round round = 0;             ///< only for send
-  std::uint32_t index = 0;     ///< only for send
-  NodeId to = 0;               ///< the receiver, or the node that the event is about
-  FaultId fault = kNoFault;    ///< send: the fault that dropped the message, if any; open, close: the fault
-  std::uint32_t duration = 0;  ///< send, unless dropped: microseconds from send or release to arrival
-  std::uint32_t copy = 0;      ///< send: the number of a copy that a fault made; 0: an original
-  MessageMarks marks = 0;      ///< send: the marks that faults set; deliver: kCorrupted if it was rejected
-  Tick left = 0;               ///< learn: when the message that told the version left
-  std::string type = {};  ///< send: the "type" that a user's program gave the message. Else words for people
-  bool is_of_machine = false;  ///< send: the program was down, and its machine refused or closed a connection
-  bool is_packet = false;      ///< send: between servers
-  bool is_outdated = false;    ///< With believes_dead, `from` knows only an earlier life of `to`.
-  Connection connection = {};  ///< of such a packet
-  std::uint32_t key = 0;       ///< With publish, a client writes this key of a server's map.
-  bool deletes = false;        ///< It deletes that key.
+  Round round = 0;          ///< Only for `send`.
+  std::uint32_t index = 0;  ///< Only for `send`.
+  NodeId to = 0;            ///< The receiver, or the node that the event is about.
+  /// For `send`: the fault that dropped the message, if any. For `open` and `close`: the fault.
+  FaultId fault = kNoFault;
+  /// For `send`, unless dropped: the microseconds from sending, or from the release of a held message, to
+  /// arrival.
+  std::uint32_t duration = 0;
+  std::uint32_t copy = 0;  ///< For `send`: the id of a copy that a fault made, or 0 for an original.
+  /// For `send`: the marks that faults set. For `deliver`: `kCorrupted` if the message was rejected.
+  MessageMarks marks = 0;
+  Tick left = 0;  ///< For `learn`: when the message that carried the version was sent.
+  /// For `send`: the "type" that the user's program gave the message. Otherwise a human-readable description.
+  std::string type = {};
+  /// For `send`: the program was down, and its machine sent this packet to refuse or close a connection.
+  bool is_of_machine = false;
+  bool is_packet = false;  ///< For `send`: the message is a packet between servers.
+  /// For `sees_dead`: `from` has not declared `to` dead, but knows only an earlier incarnation of it.
+  bool is_outdated = false;
+  Connection connection = {};  ///< If `is_packet`: what the packet does to its TCP connection.
+  std::uint32_t key = 0;       ///< For `publish`: the key of the server's map that the client writes.
+  bool deletes = false;        ///< For `publish`: the client deletes `key`.
 
   friend auto operator<=>(const Event&, const Event&) = default;
 };
 
-/// The `type` of a change of a built-in node.
+/// The values of `Event::type` for `change` events of built-in nodes.
 inline constexpr const char* kIsPaused = "is paused";
 inline constexpr const char* kResumes = "goes on";
 
@@ -71,7 +78,7 @@ class EventSink {
 
   virtual void happened(const Event& event) = 0;
 
-  /// All events before `now` have been told.
+  /// Called when all events before `now` have been reported.
   virtual void reached(Tick /*now*/) {}
 };
 

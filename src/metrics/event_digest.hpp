@@ -5,7 +5,7 @@
 
 namespace hearsay::metrics {
 
-/// A digest of all events of a run. The order in which the events of an instant are told does not matter.
+/// A digest of all events of a run. The order in which the events of an instant are reported does not matter.
 class EventDigest final : public EventSink {
  public:
   void happened(const Event& event) override {

@@ -1,6 +1,7 @@
 #pragma once
 
-// What a program of the user did wrong in a run. Checks make findings, and the judge rules on them.
+// Findings: what the user's program did wrong in a run. Checks produce them, and src/checks/evaluation
+// decides whether each one fails the run or is tolerated.
 
 #include <cstdint>
 #include <optional>
@@ -16,108 +17,123 @@
 
 namespace hearsay::metrics {
 
-/// A kind of mistake that programs make.
+/// A class of bug that programs have.
 struct FindingKind {
-  std::string name = {};    ///< its name, such as "not-retried". Compare kinds, never sentences
-  std::string should = {};  ///< what a program without this kind of finding does
+  /// An identifier, such as "not-retried". Code compares these names, never the texts.
+  std::string name = {};
+  std::string should = {};  ///< A description of what a correct program does instead.
 };
 
-/// What kind of trouble a finding shows. An excuse explains only some kinds.
+/// The kind of trouble that a finding shows. Each tolerance covers only some symptoms.
 enum class Symptom : std::uint8_t {
   other,
-  missing_data,  ///< nodes lack data of each other
-  order,         ///< a write lost against an older one
-  peer_view,     ///< nodes are wrong about who is alive
-  refusal,       ///< nodes take no writes
-  silence,       ///< a node runs, but does not answer
-  exit,          ///< a node exited with a status
-  failed_start,  ///< a node did not come up again
-  not_ready,     ///< the same, though it runs
-  crash,         ///< a fatal signal, a hang or a flood
+  missing_data,  ///< Some nodes are missing data that others have.
+  order,         ///< An older write has won over a newer one.
+  peer_view,     ///< Nodes are wrong about which peers are alive.
+  refusal,       ///< Nodes accept no writes.
+  silence,       ///< A node is running, but does not respond.
+  exit,          ///< A node exited with a status.
+  failed_start,  ///< A node did not come up again.
+  not_ready,     ///< A restarted node is running, but never became ready.
+  crash,         ///< A fatal signal, a hang or a flood.
 };
 
-/// Where and when a finding lies. That decides which excuses may explain it.
+/// The nodes and the time that a finding involves. They decide which tolerances can apply to it.
 struct FindingScope {
   std::vector<Symptom> symptoms = {Symptom::other};
 
-  /// The groups of nodes that differ from each other. kInitiator stands for a node that is not known. Empty:
-  /// the finding is about its own node alone.
+  /// The groups of nodes that disagree with each other. `kInitiator` stands for an unknown node. Empty if the
+  /// finding is only about `Finding::node`.
   std::vector<std::vector<NodeId>> sides = {};
 
-  Tick since = kNever;  ///< it may have begun this early; kNever: it began at `until`
-  Tick until = kNever;  ///< when it was seen; kNever: at the moment of the finding
+  /// The earliest time at which the problem may have begun. `kNever` if it began at `until`.
+  Tick since = kNever;
+  Tick until = kNever;  ///< When the problem was observed. `kNever` stands for `Finding::at`.
 
-  /// A running peer has the data that a node lacks. So no loss of power explains it.
+  /// Whether a running peer has the missing data, and so could repair it. A power loss then does not justify
+  /// it.
   bool is_repairable = false;
 
-  /// What came after the write that the finding is about.
+  /// An event that came after the write in the finding, and that may explain why the write is missing.
   enum class Predates : std::uint8_t {
     nothing,
-    end,     ///< A node of a program that is not durable went down or came back.
-    rejoin,  ///< Such a node had just restarted, and may have met its peers only later.
-    wipe,    ///< Each node that lacks the write came back with an empty disk.
+    end,     ///< A node of a program that is not durable went down or restarted.
+    rejoin,  ///< A node of such a program had just restarted, and may have rejoined its peers only later.
+    wipe,    ///< Each node that is missing the write came back with an empty disk.
   } predates = Predates::nothing;
-  std::string why_behind = {};  ///< For `rejoin`: the words before those of the finding, if it only warns.
+  /// For `Predates::rejoin`: an explanation to put before the finding's text, if the finding becomes a
+  /// warning.
+  std::string why_behind = {};
 
-  /// Whether only a run without the ends of nodes can show that the finding is a bug.
+  /// Whether the finding may just be the result of a node going down. Only a control run in which no node
+  /// goes down can show that it is a bug.
   bool may_need_an_end() const { return predates == Predates::end || predates == Predates::rejoin; }
 };
 
-/// Something that a program of the user did wrong.
+/// One violation of a check by the user's program.
 struct Finding {
-  std::uint32_t run = 0;  ///< the index of the run in a merged result
-  std::string text = {};  ///< a sentence without a full stop
+  std::uint32_t run = 0;  ///< The index of the run in a merged result.
+  std::string text = {};  ///< A sentence without a full stop.
   FindingKind kind = {};
-  Version version = 0;       ///< the version that a node lacks; 0: none
-  NodeId node = kInitiator;  ///< the node that lacks it, or made the mistake; kInitiator: no single one
-  Tick at = kNever;          ///< the moment that matters; kNever: there is none
-  std::vector<std::string> log =
-      {};  ///< the end of the log at a crash, or a detector's report. Stores do not keep it
-  std::string heading_of_log = {};  ///< It is set if `log` is only a hint: see checks/error_lines.hpp.
+  Version version = 0;  ///< The version that a node is missing, or 0.
+  /// The node that is missing the version or that misbehaved. `kInitiator` if there is no single one.
+  NodeId node = kInitiator;
+  Tick at = kNever;  ///< The time that the finding refers to, or `kNever` if there is none.
+  /// The end of the node's log at a crash, or the report of a detector such as a sanitizer. Not stored.
+  std::vector<std::string> log = {};
+  std::string heading_of_log = {};  ///< Set if `log` is only a hint at the cause: see checks/error_lines.hpp.
 
-  /// The metric that counts it, or whose worst case it tells. Empty: it is a plain warning, which no
-  /// expectation judges. A run has at most one of those for each kind of finding and each request.
+  /// The metric that counts the finding, or whose worst case the finding describes. Empty for a plain
+  /// warning, which no expectation evaluates. A run has at most one plain warning for each kind of finding
+  /// and each request.
   std::string metric = {};
 
-  /// The message to `node` that the text quotes. Stores do not keep it.
+  /// The message to `node` that the text quotes. Not stored.
   struct Quoted {
     NodeId from;
     Tick arrived;
   };
   std::optional<Quoted> quoted = {};
 
-  /// If kills took all copies of the version: each node that had one, and when. Stores do not keep it.
+  /// If kills destroyed all copies of the version: each node that had a copy, and when it was killed. Not
+  /// stored.
   std::vector<std::pair<NodeId, Tick>> ends_of_copies = {};
 
-  // Of the following, stores keep what store/details.cpp declares.
+  // Of the following fields, only those that store/details.cpp declares are stored.
   FindingScope scope = {};
-  std::uint64_t missing = 0;                 ///< its part of ProgramResult::lacking
-  std::set<FaultId> attributed_faults = {};  ///< the faults that its text names
-  bool has_untested_attribution =
-      false;                   ///< Its kind may name faults that it does not need. Its text names none.
-  bool has_new_kind = false;   ///< The test of its blame has changed its kind.
-  std::string counts_as = {};  ///< findings that share this count as one; empty: it counts by itself
-  std::string request = {};    ///< It names the invariant that is broken, or the late action.
-  std::optional<ProcessExit> exit = {};  ///< of the process that crashed or hung
+  std::uint64_t missing = 0;                 ///< This finding's contribution to `ProgramResult::missing`.
+  std::set<FaultId> attributed_faults = {};  ///< The faults that `text` names as the cause.
+  /// Whether the attribution was not tested by a control run. `kind` may then point to faults that the
+  /// finding does not need, and `text` names no fault.
+  bool has_untested_attribution = false;
+  bool has_new_kind = false;  ///< Whether the control run that tested the attribution has changed `kind`.
+  /// Findings with the same value here count as one. If it is empty, the finding counts by itself.
+  std::string counts_as = {};
+  std::string request = {};  ///< The name of the violated invariant, or of the action that was late.
+  std::optional<ProcessExit> exit = {};  ///< How the process ended, if it crashed or hung.
 
-  // The parts of its signature: see checks/evaluation/signature.hpp.
-  std::string mark = {};  ///< what tells it from other bugs of its kind
+  // The parts of the finding's signature: see checks/evaluation/signature.hpp.
+  std::string mark = {};  ///< What distinguishes this bug from others of the same kind.
 
-  /// The function that crashed or is blocked. Empty if the mark already names the place.
+  /// The function that crashed or is blocked. The string is empty if `mark` already names the place, and
+  /// unset if the function has not been determined.
   std::optional<std::string> frame = {};
 
-  /// The entries of [[known]] that name it although their text differs: a secret in the signature is masked.
+  /// The signatures in [[known]] that match this finding although their text differs, because a secret in the
+  /// finding's signature is masked.
   std::set<std::string> accepted_by = {};
 
-  std::optional<bool> needs_a_fault = {};  ///< of a symptom
+  /// For a signature that names only a symptom: whether the finding appears only in runs with faults.
+  std::optional<bool> needs_a_fault = {};
 
-  // What it causes, or what has caused it.
-  std::optional<NodeId> takes_out = {};  ///< the cluster has lost this node by it
+  // Causal links to other findings.
+  /// The node that this finding has put out of service, as a crash does.
+  std::optional<NodeId> takes_out = {};
 
-  /// The metric and the node of the finding that this one only accompanies.
+  /// If this finding is only a side effect of another one: the metric and the node of that other finding.
   std::optional<std::pair<std::string, NodeId>> part_of = {};
 
-  /// What the finding was before an excuse turned it into a warning.
+  /// What the finding was before a tolerance turned it into a warning.
   struct Tolerated {
     std::string metric;
     std::string kind;
@@ -125,15 +141,15 @@ struct Finding {
   };
   std::optional<Tolerated> tolerated = {};
 
-  std::string observed =
-      {};  ///< Its text without the faults that it blames. It is empty if only the whole text is known.
-  std::set<std::string> places =
-      {};  ///< Each pair of lines between which a race with this signature happened.
+  /// The finding's text without the attributed faults. Empty if only the whole text is known.
+  std::string observed = {};
+  /// For a data race: each pair of source lines between which a race with this signature happened.
+  std::set<std::string> places = {};
 
   bool is_missing_frame() const { return exit && !frame; }
 };
 
-/// Counts findings as their metric does.
+/// Counts findings as their metric does: those with the same `Finding::counts_as` count once.
 class FindingCount {
  public:
   void add(const Finding& finding) {

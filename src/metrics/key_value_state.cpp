@@ -6,7 +6,7 @@
 namespace hearsay::metrics {
 namespace {
 
-/// The size of a text in JSON, where some characters take six bytes.
+/// An upper bound on the size of a text in JSON, where an escaped character takes up to six bytes.
 std::size_t bytes_of(const std::string& text) {
   const auto is_escaped = [](char letter) {
     return static_cast<unsigned char>(letter) < ' ' || letter == '"' || letter == '\\';
@@ -18,7 +18,7 @@ bool same(const std::string* a, const std::string* b) {
   return a == nullptr || b == nullptr ? a == b : *a == *b;
 }
 
-/// The smallest value that is at least as great as this share of all values.
+/// Returns the smallest value that at least the fraction `share` of the values do not exceed. Reorders `all`.
 Duration quantile(std::vector<Duration>& all, double share) {
   const auto rank = static_cast<std::ptrdiff_t>(std::ceil(share * static_cast<double>(all.size())));
   std::ranges::nth_element(all, all.begin() + rank - 1);
@@ -40,7 +40,7 @@ bool KeyValueState::add(VersionIndex version, std::shared_ptr<const Write> write
     while (older != writes.begin() && (--older)->first_published > at) older->first_published = at;
   }
   beaten_ += wins ? 0 : 1;
-  bytes_ += 100;  // for its stamp
+  bytes_ += 100;  // An allowance for the stamp.
   writes_[version] = std::move(write);
   return wins;
 }
@@ -50,7 +50,7 @@ const std::shared_ptr<const Write>& KeyValueState::write(VersionIndex version) c
   return version < writes_.size() ? writes_[version] : none;
 }
 
-/// Returns the index of a version among the writes of a key. Most often, it is the last one.
+/// Returns the position of a version among the writes of a key. Most often, it is the last one.
 std::size_t KeyValueState::position(const Key& key, VersionIndex version) const {
   if (key.writes.back().version == version) return key.writes.size() - 1;
   const std::pair rank(writes_[version]->stamp, version);
@@ -58,7 +58,7 @@ std::size_t KeyValueState::position(const Key& key, VersionIndex version) const 
                                   key.writes.begin());
 }
 
-/// Null: the node holds no version that writes the key.
+/// Returns the newest write of `key` that the node holds, or null if it holds none.
 const KeyValueState::Written* KeyValueState::served(const Key& key, NodeId node, const Holds& holds) const {
   if (key.newest.empty() || !key.newest[node]) return nullptr;
   for (std::size_t i = position(key, *key.newest[node]) + 1; i-- > 0;)
@@ -117,7 +117,8 @@ std::vector<VersionIndex> KeyValueState::learn(VersionIndex version, NodeId node
   return older;
 }
 
-/// When the first version that is newer than what a node serves was published.
+/// Returns when the first write of `key` that is newer than `served` was published, or `kNever` if there is
+/// none.
 Tick KeyValueState::overwritten(const Key& key, const Written* served) {
   const std::size_t next = served == nullptr ? 0 : static_cast<std::size_t>(served - key.writes.data()) + 1;
   return next < key.writes.size() ? key.writes[next].first_published : kNever;
@@ -163,7 +164,8 @@ std::vector<DivergentKey> KeyValueState::apart(Tick at, const Holds& holds, std:
       if (!serves(node)) continue;
       const Written* const written = served(key, node, holds);
       serving.emplace_back(node, written);
-      newest = std::max(newest, written);  // both are places in one array, in order of stamps
+      // Both point into one array that is sorted by stamp, so the greater pointer is the newer write.
+      newest = std::max(newest, written);
     }
     const std::string* const right = seen(newest);
     DivergentKey apart = {.key = name, .since = at};
@@ -181,7 +183,8 @@ std::vector<DivergentKey> KeyValueState::apart(Tick at, const Holds& holds, std:
   return all;
 }
 
-/// Notes how long the node served old values that it will not serve any more.
+/// Call this when a node stops serving its values. For each of them that was outdated, appends to `staleness`
+/// how long the node served it while it was.
 void KeyValueState::end_service(NodeId node, Tick at, const Holds& holds,
                                 std::vector<Duration>& staleness) const {
   for (const auto& [name, key] : keys_) {

@@ -16,7 +16,8 @@ void LagMeter::add(Duration late) {
 
 DurationQuantiles LagMeter::lag() const { return {quantile(0.5), quantile(0.99), max_}; }
 
-// Values below 2^(kSubBits + 1) have a bucket each; every further power of two is divided in 2^kSubBits.
+// Each value below 2^(`kSubBits` + 1) has its own bucket. Each higher power of two is split into 2^`kSubBits`
+// buckets.
 std::size_t LagMeter::bucket(std::uint64_t late) {
   const auto width = static_cast<unsigned>(std::bit_width(late));
   const unsigned shift = width > kSubBits + 1 ? width - kSubBits - 1 : 0;

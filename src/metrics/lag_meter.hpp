@@ -8,11 +8,11 @@
 
 namespace hearsay::metrics {
 
-/// How late a machine is: a histogram in constant memory. Quantiles are exact below 128 us and above that at
-/// most 1.6 % too high, never too low; the maximum is exact.
+/// A constant-size histogram of how late the events of a live run were. Quantiles are exact below 128 us.
+/// Above that, they are at most 1.6% too high, and never too low. The maximum is exact.
 class LagMeter {
  public:
-  /// Something happened `late` after it was due; negative counts as 0.
+  /// Records that something happened `late` after it was due. A negative value counts as 0.
   void add(Duration late);
 
   DurationQuantiles lag() const;

@@ -11,33 +11,36 @@
 
 namespace hearsay::metrics {
 
-/// A run of programs has these statistics. They count the traffic outside of its recovery periods, in which
-/// no fault acts. The first counts as the commit counter does. The second counts the HTTP requests between
+/// Names in `ProgramResult::stats` for the traffic that was exposed to faults, which excludes the recovery
+/// periods. The first counts messages as the commit counter does. The second counts the HTTP requests between
 /// servers.
 inline constexpr std::string_view kExposedMessages = "exposed_messages";
 inline constexpr std::string_view kExposedRequests = "exposed_requests";
 
-/// The commit counter counts a datagram once. These statistics count its further fragments, and those of them
-/// that were lost.
+/// Names in `ProgramResult::stats` for IP fragments. The commit counter counts a datagram once, so these
+/// count its additional fragments, and how many of those were lost.
 inline constexpr std::string_view kFragments = "fragments";
 inline constexpr std::string_view kLostFragments = "lost_fragments";
 
-/// This statistic counts all messages of a run of programs, which a merged result has only as a sum.
+/// The name in `ProgramResult::stats` for all messages of one run. `Outcome::messages` of a merged result
+/// only has their sum over the runs.
 inline constexpr std::string_view kSentMessages = "sent_messages";
 
 enum class LossUnit : std::uint8_t { messages, packets, requests };
 
 struct Loss {
   std::uint64_t dropped = 0;
-  std::optional<std::uint64_t> sent = 0;  ///< Stores of release 0.7 and earlier lack it for programs.
+  /// Unknown for results of programs that were stored by release 0.7 or earlier.
+  std::optional<std::uint64_t> sent = 0;
 
-  /// Returns nothing if nothing was sent, or if that number is unknown.
+  /// Returns `dropped / sent`, or nothing if `sent` is 0 or unknown.
   std::optional<double> rate() const;
 };
 
 using Losses = std::map<LossUnit, Loss>;
 
-/// Servers lose packets, and also requests if they speak HTTP/1. All other nodes lose messages.
+/// Returns the loss in each unit that applies: packets for servers, and also requests if they speak HTTP/1;
+/// messages for all other nodes.
 Losses losses_of(const Outcome& outcome, bool of_servers);
 
 void add(Losses& into, const Losses& more);

@@ -1,6 +1,6 @@
 #pragma once
 
-// The account of messages: how many were sent, and what became of them.
+// The bookkeeping of messages: how many were sent, and what happened to them.
 
 #include <cstdint>
 #include <span>
@@ -23,33 +23,33 @@ struct MessageArrival {
   bool is_corrupted;
 };
 
-/// Each message is counted once: sent = delivered + dropped + failed + in flight. In all functions, `carried`
-/// has the versions that each of the messages carries.
+/// Each message is counted exactly once: sent = delivered + dropped + failed + in flight. In all functions,
+/// `carried` has the versions that each of the messages carries.
 class MessageAccount {
  public:
   /// `events` gets an event for each message that is sent or arrives. It may be null.
   void set_event_sink(EventSink* events) { events_ = events; }
 
-  /// The version gets the next index.
+  /// Registers a version under the next index.
   void add_version(Version version) { versions_.push_back({version}); }
 
-  /// Returns how many of the messages a fault has dropped.
+  /// Counts a batch to which the faults have been applied. Returns how many of its messages were dropped.
   std::size_t record_sent(const MessageBatch& batch, std::span<const VersionIndex> carried);
 
-  /// A message in flight carries other versions than those that it was sent with.
+  /// Records that a message in flight carries the versions `received`, although it was sent with `sent`.
   void record_altered(std::span<const VersionIndex> sent, std::span<const VersionIndex> received);
 
   void record_delivered(std::span<const VersionIndex> carried, std::uint64_t messages);
 
-  /// The receiver has rejected a corrupted message. It counts as delivered.
+  /// Records that the receiver has rejected a corrupted message. The message counts as delivered.
   void record_rejected(std::span<const VersionIndex> carried);
 
   void record_failed(std::span<const VersionIndex> carried);
 
-  /// Emits the event for a message that is counted already.
+  /// Emits the event for an arrival, without counting the message.
   void emit_arrival(const MessageArrival& message, std::span<const VersionIndex> carried) const;
 
-  /// The request of an external client counts apart from the messages of the run.
+  /// Counts a request of an external client. Those are counted separately from the messages of the run.
   void record_external_request() { ++counts_.foreign; }
 
   const MessageCounts& counts() const { return counts_; }
@@ -57,7 +57,7 @@ class MessageAccount {
   /// Returns how many messages in flight carry the version.
   std::uint64_t in_flight(VersionIndex index) const { return versions_[index].in_flight; }
 
-  /// Throws Bug unless the account balances.
+  /// Throws `Bug` unless sent = delivered + dropped + failed + in flight.
   void check_balance() const;
 
  private:

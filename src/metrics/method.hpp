@@ -2,8 +2,8 @@
 
 namespace hearsay::metrics {
 
-/// The number of the rules by which Hearsay measures and judges. A store keeps it with each row, and a
-/// baseline tells it by its schema. Raise it whenever a metric gets another meaning.
+/// The version of the rules by which Hearsay measures and evaluates. A store keeps it with each row, and a
+/// baseline file implies it by its schema version. Raise it whenever the meaning of a metric changes.
 inline constexpr int kMethod = 10;
 
 }  // namespace hearsay::metrics

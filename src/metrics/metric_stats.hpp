@@ -9,15 +9,16 @@
 
 namespace hearsay::metrics {
 
-/// The observations of one metric: counts, or times in microseconds. kNever stands for infinity.
+/// A summary of the observations of one metric: counts, or times in microseconds. `kNever` stands for
+/// infinity.
 struct MetricStats {
   std::uint64_t count = 0;
-  std::int64_t sum = 0;  ///< of the finite ones
+  std::int64_t sum = 0;  ///< The sum of the finite observations.
   std::int64_t min = kNever;
   std::int64_t max = 0;
 
-  /// A censored observation was broken off, so it shows only that the true value is greater. The fields above
-  /// leave it out.
+  /// The number of censored observations. Such an observation was cut short, so it is only a lower bound on
+  /// the true value. The fields above leave it out.
   std::uint64_t censored = 0;
   std::int64_t max_censored = 0;
 
@@ -37,7 +38,7 @@ struct MetricStats {
   friend bool operator==(const MetricStats&, const MetricStats&) = default;
 };
 
-/// The metrics of one run, by name. A metric that the run cannot show is absent.
+/// The metrics of one run, by name. A metric that the run could not measure is absent.
 using StatsByMetric = std::map<std::string, MetricStats, std::less<>>;
 
 }  // namespace hearsay::metrics

@@ -8,10 +8,12 @@
 
 namespace hearsay::metrics {
 
-/// Records the messages that did not reach a node that lacked their version. Each record has the fault that
-/// dropped the message, and the receiver's life: a miss does not explain why a later incarnation lacks the
-/// version. There may be more misses than nodes. So each needs only 4 bytes in a node's first few lives, and
-/// no memory is reserved ahead.
+/// Records the messages of one version that did not reach a node that was missing the version. Each record
+/// has the fault that dropped the message, and the receiver's incarnation, since a miss does not explain why
+/// a later incarnation is missing the version.
+///
+/// There may be more misses than nodes. So a miss takes only 4 bytes in a node's first few incarnations, and
+/// little memory is reserved ahead.
 class MissedMessages {
  public:
   void add(NodeId to, Incarnation incarnation, FaultId by) {
@@ -23,7 +25,7 @@ class MissedMessages {
 
   void clear() { *this = MissedMessages(); }
 
-  /// Calls `each(to, incarnation_index, by)` for every message, in no order.
+  /// Calls `each(to, incarnation, by)` for every missed message, in no particular order.
   template <typename Each>
   void for_each(Each each) const {
     for (const Alike& alike : alike_)
@@ -40,7 +42,8 @@ class MissedMessages {
     FaultId by;
   };
 
-  /// A list in pieces. A vector that doubles its size would take most of the memory of a large run.
+  /// A list of nodes in fixed-size chunks. A vector that doubles its capacity would take most of the memory
+  /// of a large run.
   struct List {
     static constexpr std::size_t kPiece = 256;
 
@@ -54,7 +57,7 @@ class MissedMessages {
     }
   };
 
-  /// The misses with the same incarnation and the same fate.
+  /// The receivers of all misses that have the same incarnation and the same cause.
   struct Alike {
     Incarnation incarnation;
     FaultId by;
@@ -67,7 +70,7 @@ class MissedMessages {
     return alike_.emplace_back(Alike{incarnation_index, by}).nodes;
   }
 
-  std::vector<Alike> alike_;  // few
+  std::vector<Alike> alike_;  // Has few entries, so a linear search is enough.
   std::vector<Miss> others_;
 };
 

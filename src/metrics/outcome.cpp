@@ -96,7 +96,8 @@ void Shortfalls::add(NodeId node, std::uint64_t versions) {
 
 double share_holding(const VersionRecord& version) {
   if (version.coverage) return *version.coverage;
-  if (version.required == 0) return version.end == VersionEnd::committed ? 1 : 0;  // all have gone down since
+  // All nodes had gone down when the version settled.
+  if (version.required == 0) return version.end == VersionEnd::committed ? 1 : 0;
   return static_cast<double>(version.holding) / version.required;
 }
 

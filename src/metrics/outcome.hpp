@@ -1,6 +1,6 @@
 #pragma once
 
-// What a run measured: plain data that every world fills in alike, and that verdicts and reports read.
+// What a run measured: plain data that every world fills in the same way, and that verdicts and reports read.
 
 #include <cstdint>
 #include <limits>
@@ -21,50 +21,63 @@ namespace hearsay::metrics {
 enum class VersionEnd {
   committed,
   lost,
-  open,  ///< only after an interruption: published less than `deadline` before it
+  open,  ///< Undecided: the run was interrupted before the version's deadline.
 };
 
-/// The messages that one fault dropped on their way to nodes that still lacked the version when it settled.
+/// How many messages one fault dropped on their way to nodes that were still missing the version when it
+/// settled.
 struct DroppedMessages {
-  std::uint32_t fault;  ///< index into Outcome::faults
+  std::uint32_t fault;  ///< An index into `Outcome::faults`.
   std::uint64_t messages;
 };
 
 /// One version of one run.
 struct VersionRecord {
-  std::uint32_t run = 0;  ///< the index of the run in a merged result
+  std::uint32_t run = 0;  ///< The index of the run in a merged result.
   Version version = 0;
   VersionEnd end = VersionEnd::open;
-  Tick published = 0;          ///< the intended instant
-  Tick committed = kNever;     ///< kNever unless it ended committed
-  std::uint32_t required = 0;  ///< how many nodes had to hold it when it settled
-  std::uint32_t holding = 0;   ///< how many of these nodes held it then
+  Tick published = 0;          ///< When the version was due to be published, even if the machine was late.
+  Tick committed = kNever;     ///< When the version committed, or `kNever`.
+  std::uint32_t required = 0;  ///< How many nodes had to hold the version when it settled.
+  std::uint32_t holding = 0;   ///< How many of the required nodes held it then.
   std::uint64_t deliveries = 0;
-  std::uint64_t sent = 0;      ///< messages that carry it
-  Tick last_learned = kNever;  ///< the last time a node learned it; kNever: it never entered the cluster
-  std::vector<DroppedMessages> dropped = {};  ///< if lost: dropped messages to nodes that lack it, by fault
-  std::uint64_t refused = 0;                  ///< if lost: failed or rejected messages to nodes that lack it
-  bool foreign = false;                       ///< an external client published it: nobody judges it
-  std::uint32_t down = 0;       ///< if lost: how many of the nodes that lack it were down at its end
-  std::uint32_t overtaken = 0;  ///< nodes that lacked it at its commit, but held newer values of all its keys
-  std::shared_ptr<const Write> write = {};  ///< what it carries; null: nothing
+  std::uint64_t sent = 0;      ///< The number of messages that carried the version.
+  Tick last_learned = kNever;  ///< When a node last learned the version, or `kNever` if no node ever did.
+  /// If lost: the dropped messages to the nodes that are missing the version, by fault.
+  std::vector<DroppedMessages> dropped = {};
+  /// If lost: the number of failed or rejected messages to the nodes that are missing the version.
+  std::uint64_t refused = 0;
+  bool foreign = false;  ///< Whether an external client published the version. It is then not evaluated.
+  /// If lost: how many of the nodes that are missing the version were down when it settled.
+  std::uint32_t down = 0;
+  /// How many nodes were missing the version at its commit, but held newer values of all its keys.
+  std::uint32_t overtaken = 0;
+  std::shared_ptr<const Write> write = {};  ///< The version's key/value entries, or null if it has none.
 
-  /// The share of the required nodes that hold it when the run ends. Records of older releases lack it.
+  /// The fraction of the required nodes that hold the version when the run ends. Unset in records of older
+  /// releases.
   std::optional<double> coverage = {};
 
-  /// If it is late: when all required nodes had it. kNever: it is not late, or the record lacks the time.
+  /// If the version is late (see `is_late`): when all required nodes had it. `kNever` if it is not late, or
+  /// if the time was not recorded.
   Tick arrived = kNever;
 
-  // These fields are for worlds in which times are not exact, or external clients may tell versions:
-  Tick earliest = kNever;  ///< the earliest time at which it may have committed; kNever: not in time
-  Tick latest = 0;         ///< the latest such time; 0: no later than it did; kNever: maybe not at all
-  bool unsure = false;     ///< even if it is lost, it may have committed
-  std::uint32_t sure = std::numeric_limits<std::uint32_t>::max();  ///< how many nodes surely hold it
+  // The next four fields give the uncertainty of the result, where times are not exact or external clients
+  // may deliver versions.
+  /// The earliest time at which the version may have committed. `kNever` if that cannot have been in time.
+  Tick earliest = kNever;
+  /// The latest time at which the version may have committed. 0 if that is no later than `committed`.
+  /// `kNever` if it may not have committed at all.
+  Tick latest = 0;
+  bool unsure = false;  ///< Whether the version may have committed even if it counts as lost.
+  /// How many nodes are certain to hold the version.
+  std::uint32_t sure = std::numeric_limits<std::uint32_t>::max();
 
   /// The first few of the nodes that `down` and `returned` count.
   std::vector<NodeId> down_nodes = {};
   static constexpr std::size_t kMaxDownNodes = 6;
-  std::uint32_t returned = 0;  ///< If lost: the nodes that lack it since they were down, and are back.
+  /// If lost: how many nodes are up again, but are missing the version because they were down.
+  std::uint32_t returned = 0;
   std::vector<std::uint32_t> kills = {};  ///< The indices of the faults that took `down_nodes` down.
 
   /// Whether a late machine or an external client may have changed which nodes the version reached.
@@ -72,31 +85,31 @@ struct VersionRecord {
 
   bool never_entered() const { return deliveries == 0; }
 
-  /// The time from publish to commit; kNever unless the version committed.
+  /// The time from publish to commit, or `kNever` if the version did not commit.
   Duration latency() const { return end == VersionEnd::committed ? committed - published : kNever; }
 };
 
-/// The balance of messages: sent = delivered + dropped + failed + in_flight, exactly.
+/// The message totals of a run. Always, `sent == delivered + dropped + failed + in_flight`.
 struct MessageCounts {
   std::uint64_t sent = 0;
-  std::uint64_t delivered = 0;  ///< the receiver's handler took it in
-  std::uint64_t dropped = 0;    ///< a fault dropped it
-  std::uint64_t failed = 0;     ///< its connection broke, or the receiver was down
-  std::uint64_t in_flight = 0;  ///< none of these when the run ended
+  std::uint64_t delivered = 0;  ///< Messages that their receiver handled.
+  std::uint64_t dropped = 0;    ///< Messages that a fault dropped.
+  std::uint64_t failed = 0;     ///< Messages whose connection broke, or whose receiver was down.
+  std::uint64_t in_flight = 0;  ///< Messages that were still on their way when the run ended.
   std::uint64_t duplicated = 0;
-  std::uint64_t delayed = 0;   ///< held back by a fault
-  std::uint64_t rejected = 0;  ///< delivered, but the receiver found it invalid
-  std::uint64_t foreign = 0;   ///< requests of external clients; `sent` does not count them
-  std::uint64_t bytes = 0;     ///< the bodies of all messages that were sent, without headers
+  std::uint64_t delayed = 0;   ///< Messages that a fault delayed or held back.
+  std::uint64_t rejected = 0;  ///< Delivered messages that the receiver found invalid.
+  std::uint64_t foreign = 0;   ///< Requests of external clients. `sent` does not count them.
+  std::uint64_t bytes = 0;     ///< The total size of the bodies of all sent messages, without headers.
 
   MessageCounts& operator+=(const MessageCounts& other);
 };
 
-/// What a fault hit, if nodes are servers.
+/// The hits of a fault on the traffic of servers, by unit of traffic.
 struct HitUnits {
   std::uint64_t datagrams = 0;
-  std::uint64_t packets = 0;   ///< of TCP
-  std::uint64_t requests = 0;  ///< whole ones, of HTTP/1
+  std::uint64_t packets = 0;   ///< TCP packets.
+  std::uint64_t requests = 0;  ///< Whole HTTP/1 requests.
   std::uint64_t responses = 0;
 
   HitUnits& operator+=(const HitUnits& other);
@@ -106,54 +119,61 @@ struct HitUnits {
 struct FaultHits {
   std::string name;
   std::string kind;
-  std::uint64_t eligible = 0;  ///< messages that reached it, matched its selectors and came in its window
+  /// The messages that matched the fault's selectors and window, and that no earlier fault had dropped. For a
+  /// node fault, the number of its actions on nodes.
+  std::uint64_t eligible = 0;
   std::uint64_t hit = 0;
-  bool on_nodes = false;              ///< it acts on nodes: `hit` counts actions while a version is unsettled
-  bool off = false;                   ///< set to do nothing
-  bool opened = false;                ///< a window of it opened before the run ended
-  bool shared = false;                ///< it drew something that the versions of a run share
-  double expected_hits = 0;           ///< the expected number of hits if chance decides them; else = eligible
-  std::optional<double> chance = {};  ///< the configured chance of an eligible message to be hit, if any
-  bool independent = false;           ///< each eligible message was hit with `chance`, independently
+  /// Whether this is a node fault. `hit` then counts only the actions that could affect an unsettled version.
+  bool on_nodes = false;
+  bool off = false;     ///< Whether the fault is configured to do nothing.
+  bool opened = false;  ///< Whether the fault's window opened before the run ended.
+  /// Whether the fault has state or a random choice that all versions of a run share. The versions are then
+  /// not independent samples.
+  bool shared = false;
+  /// The expected value of `hit` if a probability decides the hits. Otherwise `eligible`, capped by `limit`.
+  double expected_hits = 0;
+  /// The configured probability that an eligible message is hit, if there is one.
+  std::optional<double> chance = {};
+  bool independent = false;  ///< Whether each eligible message was hit with `chance`, independently.
 
-  std::vector<Tick> times = {};  ///< the first kMaxTimes instants at which it acted on nodes
-  std::uint64_t instants = 0;    ///< at how many instants it acted
+  std::vector<Tick> times = {};  ///< The first `kMaxTimes` instants at which the fault acted on nodes.
+  std::uint64_t instants = 0;    ///< The number of instants at which the fault acted on nodes.
   static constexpr std::size_t kMaxTimes = 1'000;
 
   HitUnits units = {};
-  std::vector<NodeId> victims = {};  ///< The first kMaxTimes nodes that it hit, in order.
-  Tick began = 0;                    ///< When it first opened, if it did. Merged runs have the latest time.
+  std::vector<NodeId> victims = {};  ///< The first `kMaxTimes` nodes that the fault hit, in order.
+  Tick began = 0;  ///< When the fault first opened, if it did. Merged runs have the latest time.
 
   void add_victims(const std::vector<NodeId>& more) {
     for (const NodeId node : more)
       if (victims.size() < kMaxTimes) victims.push_back(node);
   }
 
-  /// The fault acted at this instant. Call this once for each instant.
+  /// Records that the fault acted at `at`. Call this once for each instant.
   void add_time(Tick at) {
     if (++instants <= kMaxTimes) times.push_back(at);
   }
 };
 
-/// The distribution of many durations. Mostly, this is how late the machine was: with each event that was
-/// due, and with each message until its receiver took it in or the message failed.
+/// A summary of many durations. Its main use is the lag of a live run: how late the machine was with each
+/// event, and with each message until it was delivered or failed.
 struct DurationQuantiles {
   Duration p50 = 0;
   Duration p99 = 0;
   Duration max = 0;
 };
 
-/// The greater value of each metric. If one side is missing, returns the other.
+/// Returns the greater value of each quantile. If one argument is empty, returns the other.
 std::optional<DurationQuantiles> worst(const std::optional<DurationQuantiles>& a,
                                        const std::optional<DurationQuantiles>& b);
 
-/// How the scenario clock of a live run dealt with the machine.
+/// How the speed of the machine affected the scenario clock of a live run.
 struct ClockWait {
   Duration waited = 0;  ///< The wall time for which the clock stood still. Merged runs have the sum.
   Duration slack = 0;   ///< The most that the machine can have added to a latency.
 };
 
-/// The messages sent while a phase of the scenario was open.
+/// The messages that were sent during one phase of the scenario: see `scenario::phases`.
 struct PhaseMessages {
   std::string name;
   std::uint64_t sent = 0;
@@ -164,32 +184,35 @@ struct PhaseMessages {
 
 /// How a run recovered from its faults. Merged runs keep the worst time.
 struct Recovery {
-  Duration longest = 0;  ///< from when the faults healed until every node that was up held every version
-                         ///< published before; kNever: it never did
-  std::uint32_t unhealed = 0;  ///< runs that ended before their faults healed; `longest` ignores them
-  Duration late = 0;           ///< how much of `longest` may be an error of measurement
+  /// The time from when the faults healed until every node that was up held every version published before
+  /// then. `kNever` if that never happened.
+  Duration longest = 0;
+  std::uint32_t unhealed = 0;  ///< The runs that ended before their faults healed. `longest` ignores them.
+  Duration late = 0;           ///< How much of `longest` may be measurement error.
 };
 
 /// A key for which nodes that are up serve different values at the end of a run.
 struct DivergentKey {
-  std::uint32_t run = 0;  ///< the index of the run in a merged result
+  std::uint32_t run = 0;  ///< The index of the run in a merged result.
   std::string key = {};
-  Tick since = 0;                   ///< when the first value that some of them lack was written
-  std::vector<NodeId> behind = {};  ///< the nodes that do not serve the newest value
-  Version newest = 0;               ///< the version that has the newest value
+  Tick since = 0;                   ///< When the first value that some of the nodes are missing was written.
+  std::vector<NodeId> behind = {};  ///< The nodes that do not serve the newest value.
+  Version newest = 0;               ///< The version that has the newest value.
 };
 
-/// What nodes served, where versions carry entries.
+/// Statistics on the values that nodes served, in a run whose versions have key/value entries.
 struct ServedValues {
   std::vector<DivergentKey> apart = {};
-  DurationQuantiles staleness = {};  ///< how long a node went on serving a value after a newer one was
-                                     ///< written; kNever: to the end. Merged runs keep the worst.
-  Duration late = 0;                 ///< how much of `staleness` may be an error of measurement
-  std::uint64_t beaten = 0;  ///< how many writes lost against older ones, because the clocks of nodes differ
+  /// How long a node kept serving a value after a newer one was written. `kNever` if it did so to the end.
+  /// Merged runs keep the worst.
+  DurationQuantiles staleness = {};
+  Duration late = 0;         ///< How much of `staleness` may be measurement error.
+  std::uint64_t beaten = 0;  ///< How many writes lost against older ones, because the clocks of nodes differ.
 };
 
-/// The metric of an expectation in one run. Its least and its greatest possible value differ if a late
-/// machine or an external client may have changed it. NaN: the run does not show the metric.
+/// The value of an expectation's metric in one run. `seen` is the measured value. `min` and `max` bound the
+/// true value, and differ if a late machine or an external client may have changed it. The values are NaN if
+/// the run could not measure the metric.
 struct RunValue {
   double min = 0;
   double max = 0;
@@ -197,13 +220,14 @@ struct RunValue {
 };
 
 /// Messages that were sent just after the window of a fault opened or closed, or a node went down or came up.
-/// On a machine that is never late, they might have been sent before. Only stores of schema 8 have them.
+/// On a machine that is never late, they might have been sent before that change. Only results from stores of
+/// schema 8 have these counts.
 struct NearWindows {
   std::uint64_t sent = 0;
-  std::uint64_t hit = 0;  ///< how often faults hit them
+  std::uint64_t hit = 0;  ///< How often faults hit these messages.
 };
 
-/// The versions that restarted nodes lack at the end of a run. Merged runs have the sums.
+/// How many versions restarted nodes are missing at the end of a run. Merged runs have the sums.
 struct Shortfalls {
   struct OfNode {
     NodeId node = 0;
@@ -211,7 +235,7 @@ struct Shortfalls {
   };
 
   static constexpr std::size_t kMaxNamed = 6;
-  std::vector<OfNode> named = {};  ///< The nodes with the lowest numbers, ascending.
+  std::vector<OfNode> named = {};  ///< The first `kMaxNamed` such nodes, by ascending id.
   std::uint64_t of_others = 0;
 
   void add(NodeId node, std::uint64_t versions);
@@ -220,80 +244,86 @@ struct Shortfalls {
 /// What statistics count as one independent observation.
 enum class SamplingUnit { version, run };
 
-/// One run, or several merged ones.
+/// The measurements of one run, or of several merged runs.
 struct Outcome {
   std::string world;
-  std::uint64_t seed = 0;  ///< of the first run; run i uses seed + i
+  std::uint64_t seed = 0;  ///< The seed of the first run. Run i uses `seed + i`.
   std::uint32_t runs = 1;
   std::uint32_t nodes = 0;
-  Duration duration = 0;  ///< summed over the runs
+  Duration duration = 0;  ///< Summed over the runs.
   bool interrupted = false;
   SamplingUnit unit = SamplingUnit::version;
-  bool sequential = false;  ///< runs were added until they were enough: statistics must allow for that
-  std::vector<VersionRecord> versions;     ///< by run, then in order of publishing
-  std::vector<VersionRecord> foreign;      ///< versions that external clients published
-  std::uint64_t delivered_externally = 0;  ///< how many of `versions` a node learned from external clients
+  /// Whether runs were added until the result was clear. The statistics must allow for such sequential
+  /// sampling.
+  bool sequential = false;
+  std::vector<VersionRecord> versions;  ///< By run, then in order of publishing.
+  std::vector<VersionRecord> foreign;   ///< The versions that external clients published.
+  /// How many of `versions` some node learned from an external client.
+  std::uint64_t delivered_externally = 0;
   NearWindows near_windows = {};
   MessageCounts messages;
-  std::vector<PhaseMessages> phases;           ///< only phases that expectations name
-  std::vector<FaultHits> faults;               ///< in file order
-  std::optional<Recovery> recovery;            ///< only where it was asked for
-  std::optional<ServedValues> served = {};     ///< only where versions carry entries
-  std::optional<ProgramResult> programs = {};  ///< only where nodes run the user's own program
-  std::vector<RunValue> run_values;            ///< for each run, one for each expectation
-  std::optional<Digest> trace_digest;          ///< only of deterministic worlds
-  Digest learned_digest = {};                  ///< who learned what in which life, no times
-  std::optional<DurationQuantiles> lag;        ///< only of worlds in real time
+  std::vector<PhaseMessages> phases;           ///< Only the phases that expectations name.
+  std::vector<FaultHits> faults;               ///< In file order.
+  std::optional<Recovery> recovery;            ///< Only set if the scenario measures recovery.
+  std::optional<ServedValues> served = {};     ///< Only set if versions have key/value entries.
+  std::optional<ProgramResult> programs = {};  ///< Only set if the nodes run the user's program.
+  std::vector<RunValue> run_values;            ///< By run, then by expectation.
+  std::optional<Digest> trace_digest;          ///< A digest of all events. Only set in deterministic worlds.
+  /// A digest of which node learned which version in which incarnation, without the times.
+  Digest learned_digest = {};
+  std::optional<DurationQuantiles> lag;  ///< How late the machine was. Only set for runs in real time.
   Shortfalls restarted = {};
-  std::optional<ClockWait> clock = {};  ///< Only if the clock waits for the machine.
+  std::optional<ClockWait> clock = {};  ///< Only set if the scenario clock waits for the machine.
 
   Duration waited() const { return clock ? clock->waited : 0; }
 };
 
-/// The metrics that text, JSON and verdicts give of an outcome's versions. Open versions count only in
-/// `published` and `open`.
+/// The metrics of an outcome's versions that reports and verdicts use. Versions that ended as
+/// `VersionEnd::open` count only in `published` and `open`.
 struct Summary {
   std::uint64_t published = 0;
   std::uint64_t committed = 0;
   std::uint64_t lost = 0;
   std::uint64_t never_entered = 0;
   std::uint64_t open = 0;
-  std::uint64_t overtaken = 0;  ///< committed, though some nodes hold only newer values of its keys
-  double coverage = 0;          ///< the mean of `share_holding` over the settled versions; 1 if there is none
-  double per_version = 0;       ///< messages sent per version published; 0 if there is none
-  double redundancy = 0;  ///< how often versions were told for each time that a node learned one, minus 1; at
-                          ///< least 0: nodes also learn what they write themselves
-  std::vector<Duration> latencies;  ///< of committed and lost versions, ascending; lost: kNever
+  std::uint64_t overtaken = 0;  ///< Committed versions of which some nodes hold only newer values.
+  double coverage = 0;     ///< The mean of `share_holding` over the settled versions, or 1 if there is none.
+  double per_version = 0;  ///< Messages sent per published version, or 0 if there is none.
+  /// Redundant sends per delivery: how often versions were sent for each time that a node learned one, minus
+  /// 1. It is clamped to 0, since a node learns its own writes without a message.
+  double redundancy = 0;
+  /// The latencies of the committed and the lost versions, ascending. A lost version has `kNever`.
+  std::vector<Duration> latencies;
 
-  /// The times that the late ones among the lost versions took, ascending. kNever: the time is not known.
+  /// The latencies of the lost versions that are only late (see `is_late`), ascending. `kNever` if one is
+  /// unknown.
   std::vector<Duration> late;
 };
 
 Summary summarize(const Outcome& outcome);
 
-/// The version's `coverage`. For a record without it, the share of the required nodes that held the version
-/// when it settled.
+/// Returns the version's `coverage`. For a record without that field, returns the fraction of the required
+/// nodes that held the version when it settled.
 double share_holding(const VersionRecord& version);
 
 /// Whether every node got the version, but only after its deadline.
 bool is_late(const VersionRecord& version);
 
-/// The place of a quantile among so many `values`, from 1 on. There must be a value.
+/// Returns the rank, from 1, of the quantile `share` among `values` sorted values. `values` must not be 0.
 std::size_t nearest_rank(std::size_t values, double share);
 
-/// Nearest rank: the smallest value that at least `share` (0..1) of the values do not exceed; 0: the least.
-/// `ascending` must not be empty.
+/// Returns the nearest-rank quantile: the smallest value that at least the fraction `share` (0..1) of the
+/// values do not exceed. For 0, that is the minimum. `ascending` must not be empty.
 Duration quantile(const std::vector<Duration>& ascending, double share);
 
-/// The quantile of a summary's latencies; nothing if it falls on a lost version, or if no version has
-/// settled.
+/// Returns a quantile of the latencies, or nothing if it falls on a lost version or no version has settled.
 std::optional<Duration> latency(const Summary& summary, double share);
 
-/// Whether a quantile that has no latency falls on a late write. Those rank before the writes that never
-/// came.
+/// Whether the quantile falls on a version that reached all nodes, but after its deadline. Such late versions
+/// rank after the committed ones, and before those that never arrived.
 bool falls_on_late_write(const Summary& summary, double share);
 
-/// The quantile as it was measured, also beyond the deadline. Nothing if it has no known time.
+/// Like `latency`, but also returns the latency of a late version. Returns nothing if the time is not known.
 std::optional<Duration> measured_latency(const Summary& summary, double share);
 
 /// Appends the next run of the same scenario under another seed: sums counts, messages and hits, joins

@@ -1,6 +1,6 @@
 #pragma once
 
-// What a run showed of the user's own program, and what a search learns from it.
+// The results that only a run of the user's program has, including what a search learns from the run.
 
 #include <cstdint>
 #include <map>
@@ -25,66 +25,81 @@ struct RunLog;
 
 /// The metrics that Maelstrom prints, computed by its rules. Merged runs keep the worst latencies.
 struct MaelstromMetrics {
-  std::uint64_t operations = 0;  ///< the writes and reads of clients, with their last reads
-  std::uint64_t answered = 0;    ///< operations that succeeded
-  std::uint64_t messages = 0;    ///< between nodes, and to and from services
-  std::uint64_t stable = 0;      ///< values that all reads show from some time on; a counter has none
-  std::uint64_t stale = 0;       ///< stable values that a read missed after they were acknowledged
-  std::uint64_t lost = 0;        ///< acknowledged values that a last read missed
-  Duration median = 0;           ///< from a write to the last read that missed its value
+  std::uint64_t operations = 0;  ///< The writes and reads of clients, including their final reads.
+  std::uint64_t answered = 0;    ///< The operations that succeeded.
+  std::uint64_t messages = 0;    ///< The messages between nodes, and to and from services.
+  /// The values that all reads show from some time on. A counter workload has none.
+  std::uint64_t stable = 0;
+  std::uint64_t stale = 0;  ///< The stable values that some read missed after they were acknowledged.
+  std::uint64_t lost = 0;   ///< The acknowledged values that a final read missed.
+  /// This field and the next three are quantiles of the time from a write to the last read that missed its
+  /// value.
+  Duration median = 0;
   Duration p95 = 0;
   Duration p99 = 0;
   Duration max = 0;
 };
 
-/// A wait beyond the quiet time, for what time may mend.
+/// An extension of the recovery period, to find out whether a failure is only slow recovery.
 struct ExtendedWait {
-  Duration recovery_period = 0;  ///< how long the cluster had in all
-  Duration too_short = 0;        ///< the longest time after which it still failed
-  bool has_progress = false;     ///< more time mended something
-  bool is_progressing = false;   ///< the last extension did
+  Duration recovery_period = 0;  ///< The total time that the cluster was given.
+  Duration too_short = 0;        ///< The longest recovery period after which the cluster still failed.
+  bool has_progress = false;     ///< Whether any extension has reduced the number of violations.
+  bool is_progressing = false;   ///< Whether the last extension has reduced it.
 };
 
-/// How a run waited for its cluster.
+/// How long a run waited for its cluster to recover. scenario/run_limits.hpp has the rules of waiting.
 struct RecoveryWaits {
-  /// How long a failure lasted at most that time then mended, by the stem of its signature.
+  /// For each failure from which the cluster later recovered: the longest time that it lasted. The keys are
+  /// from `checks::stem_of`.
   std::map<std::string, Duration> recovered_after = {};
 
-  std::optional<ExtendedWait> needed = {};     ///< the longest that ended with a cluster that was right
-  std::optional<ExtendedWait> outlasted = {};  ///< one that ended with a failure
-  Duration of_controls = 0;      ///< The longest quiet time that a control run needed, if it waited longer.
-  bool has_settled = false;      ///< in the end, for as long as a short ending needs
-  bool is_short = false;         ///< the run had a short ending
-  bool has_short_round = false;  ///< A round has not awaited a failure that the search knows.
+  /// The longest extended wait after which the cluster was correct.
+  std::optional<ExtendedWait> needed = {};
+  std::optional<ExtendedWait> outlasted = {};  ///< An extended wait after which the cluster still failed.
+  Duration of_controls = 0;  ///< The longest extended recovery period that a control run needed, or 0.
+  /// Whether the cluster was correct at the end for long enough to allow an early end.
+  bool has_settled = false;
+  bool is_short = false;  ///< Whether the run ended early: see `scenario::RunEnding`.
+  /// Whether a round ended without waiting for recovery from a failure that the search already knows.
+  bool has_short_round = false;
 };
 
-/// Says why a run with `cut_short` has no verdict.
+/// The explanation for why a run with `ProgramResult::cut_short` has no verdict.
 inline constexpr const char* kCutShort =
     R"(a run reached its limit on work; "budget" in [clients] raises it)";
 
-/// What a run showed of the user's own program, if nodes run it.
+/// The results of one run of the user's program, or of several merged runs.
 struct ProgramResult {
-  std::vector<Finding> findings = {};     ///< by run
-  std::vector<StatsByMetric> stats = {};  ///< by run; checks declare what their names mean
+  std::vector<Finding> findings = {};     ///< In the order of the runs.
+  std::vector<StatsByMetric> stats = {};  ///< By run. The checks define the names of the metrics.
 
-  std::uint64_t unanswered = 0;  ///< versions that no node acknowledged: nobody judges them
-  bool busy = false;             ///< nodes were still reading at the end: missing versions may be in flight
-  std::string repeats = {};      ///< whether a second run was the same, as a sentence; empty: there was none
-  std::uint64_t missing =
-      0;                   ///< versions that last reads lack; for counters, by how much their sums are wrong
-  bool cut_short = false;  ///< the budget of work ended a run, so its versions are not judged
-  std::uint64_t work = 0;  ///< steps: a node woke, wrote a line or 1000 bytes, or polled in a loop
-  std::uint64_t service_messages = 0;  ///< to and from services; `Outcome::messages` does not count them
-  Duration precision = 0;              ///< the most by which a latency may be too long
+  /// The number of versions that no node acknowledged. They are not evaluated.
+  std::uint64_t unanswered = 0;
+  /// Whether nodes were still reading messages at the end, so that missing versions may be in flight.
+  bool busy = false;
+  /// A phrase that says whether a second run with the same seed was identical. Empty if there was no second
+  /// run.
+  std::string repeats = {};
+  /// The number of versions that final reads are missing. For counters: by how much their sums are wrong.
+  std::uint64_t missing = 0;
+  bool cut_short = false;  ///< Whether a run used up its work budget, so that its versions are not evaluated.
+  /// The work done. One unit: a node woke, wrote a line or 1000 bytes, or polled in a loop.
+  std::uint64_t work = 0;
+  /// The messages to and from Maelstrom services. `Outcome::messages` does not count them.
+  std::uint64_t service_messages = 0;
+  /// The most by which a measured latency may be too long, since nodes are only read from time to time.
+  Duration precision = 0;
   MaelstromMetrics maelstrom = {};
 
-  /// Why some run did not judge a metric, by its name.
+  /// By the name of a metric: why some run did not evaluate it.
   std::map<std::string, std::string, std::less<>> unevaluated = {};
 
-  /// Why nothing in any run could have raised a metric, by its name.
+  /// By the name of a metric: why it does not apply, so that no run could have raised it.
   std::map<std::string, std::string, std::less<>> inapplicable = {};
 
-  /// Tells in words what gave a metric its value in one run. It is no mistake. Stores do not keep it.
+  /// A description of what gave a metric its value in one run. Unlike a finding, it is not a violation. Not
+  /// stored.
   struct WorstCase {
     std::string metric;
     std::string text;
@@ -92,88 +107,100 @@ struct ProgramResult {
   };
   std::vector<WorstCase> worst_cases = {};
 
-  /// What a container did until the end of a run.
+  /// What a container did during a run.
   struct Service {
-    bool has_finished = false;  ///< It has exited with 0.
+    bool has_finished = false;  ///< Whether the container has exited with status 0.
     bool has_crashed = false;
-    std::set<NodeId> senders = {};  ///< These nodes have sent it a packet.
-    std::string program = {};       ///< Its process with sockets was started by this name, cut to 15 bytes.
+    std::set<NodeId> senders = {};  ///< The nodes that have sent the container a packet.
+    /// The name of the container's main process, which the kernel cuts to 15 bytes.
+    std::string program = {};
     std::set<std::uint16_t> tcp = {};
     std::set<std::uint16_t> udp = {};
-    std::map<std::string, std::string> answers =
-        {};  ///< It has the first answer with which each invariant held.
+    /// By invariant: the container's first response with which that invariant held.
+    std::map<std::string, std::string> answers = {};
   };
 
-  /// What servers did on the network. Stores do not keep it.
+  /// What servers did on the network. Not stored.
   struct Traffic {
-    std::set<std::uint16_t> udp = {};  ///< the ports on which they listen in the end
+    /// `udp` and `tcp` are the ports on which the servers listen at the end.
+    std::set<std::uint16_t> udp = {};
     std::set<std::uint16_t> tcp = {};
-    std::optional<NodeId> most_named = {};  ///< whose name the others looked up most; nothing: none did
-    std::vector<NodeId> seeds =
-        {};  ///< in a run without faults: those that the commands or files of others name
-    std::vector<Service> services = {};  ///< It has one for each node if some run in images.
+    /// The node whose name was looked up most often in DNS. Unset if no name was.
+    std::optional<NodeId> most_named = {};
+    /// The nodes that the commands or files of other nodes refer to. Only set in a fault-free run.
+    std::vector<NodeId> seeds = {};
+    /// One entry for each node if some nodes run in container images, and otherwise empty.
+    std::vector<Service> services = {};
   } traffic = {};
 
-  std::set<SanitizerBuild> builds = {};  ///< of the programs that got ready. Stores do not keep them
+  /// The sanitizer builds among the programs that became ready. Not stored.
+  std::set<SanitizerBuild> builds = {};
 
-  /// The longest run of plain words in each line that servers logged. Stores do not keep them.
+  /// The longest sequence of plain words in each line that servers logged: see `checks::phrase_of`. Not
+  /// stored.
   std::set<std::string> phrases = {};
 
-  /// How many steps of the scenario did not meet a working cluster, since nodes had crashed or the run had
-  /// failed before.
+  /// How many steps of the scenario were not tested on a working cluster, because nodes had crashed or the
+  /// run had already failed.
   std::size_t unevaluated_steps = 0;
 
-  /// A mistake of the description that has kept a check from judging the end of a run, such as the error of a
-  /// jq filter. It is empty if there is none.
+  /// An error in the description that kept a check from evaluating the end of a run, such as a failing jq
+  /// filter. Empty if there is none.
   std::string description_error = {};
 
-  /// When Hearsay ended all faults for good, in the first run.
+  /// When Hearsay ended all faults permanently. Merged results have the time of the first run.
   Tick healed = kNever;
 
-  /// So many nodes have crashed that no cluster was left to judge.
+  /// Whether so many nodes have crashed that no cluster was left to evaluate.
   bool too_many_nodes_crashed = false;
 
-  /// The files of some node have changed while clients wrote. Stores do not keep it.
+  /// Whether the files of some node changed while clients were writing. Not stored.
   bool has_changed_files = false;
 
-  /// A restart has lost writes, and the nodes neither load nor sync a file. Stores do not keep it.
+  /// Whether the program seems to keep its data only in memory: a restart has lost writes, and the nodes
+  /// neither load nor sync a file. Not stored.
   bool seems_in_memory = false;
 
-  /// It counts this run, and all further runs that its result has needed. Stores do not keep it.
+  /// The cost of this run and of all its follow-up runs. Not stored.
   SearchEffort effort = {};
 
-  // What a search learns from a run: see scenario::RunLimits. Stores do not keep it.
+  // The next three fields are what a search learns from a run, to set the `scenario::RunLimits` of later
+  // runs. They are not stored.
   RecoveryWaits waits = {};
-  std::set<std::string> confirmed_causes = {};  ///< Control runs have upheld these excuses and causes.
-  std::set<std::string> concluded = {};         ///< the findings of a full ending
+  /// The tolerances and attributions that control runs have confirmed, mostly as `checks::control_key_for`
+  /// names them.
+  std::set<std::string> confirmed_causes = {};
+  /// The findings of a run that did not end early, as `checks::control_key_for` names them.
+  std::set<std::string> concluded = {};
 
-  /// The assertions that should hold some time, by message: whether they did. Stores do not keep them.
+  /// The program's assertions that should hold at least once, by message: whether each did. Not stored.
   std::map<std::string, bool> sometimes = {};
-  std::shared_ptr<const RunLog> run_log = {};  ///< only if the run was asked for it; of the first run
+  std::shared_ptr<const RunLog> run_log = {};  ///< The log of the first run. Null unless a log was requested.
 
-  /// It says why the run did not judge a bound, such as `the time of the action "sync"`. The reason is empty
-  /// if it did.
+  /// For each bound, such as `the time of the action "sync"`: why the run did not evaluate it. The reason is
+  /// empty if it did.
   std::map<std::string, std::string> bounds = {};
 
-  /// Whether each request of the operator ever succeeded in the first run, by key. One that failed only
-  /// during faults is missing. It also has `delete` if that succeeded. Stores do not keep them.
+  /// By key: whether each request of the operator ever succeeded in the first run. A request that failed only
+  /// during faults is left out. `delete` is included if it succeeded. Not stored.
   std::map<std::string, bool> requests = {};
 
-  /// The findings of a metric; with "", the plain warnings.
+  /// Returns the findings of a metric. With an empty name, returns the plain warnings.
   std::vector<Finding> findings_of(std::string_view metric) const;
   std::uint64_t count_of(std::string_view metric_name) const;
 
-  /// Returns the worst case of a metric in a run, or else its first finding there. It may be empty.
+  /// Returns the text of a metric's worst case in a run, or else of its first finding there, or else "".
   std::string worst_case_of(std::string_view metric, std::size_t run) const;
 
-  /// A metric of all runs together. Nothing if some run lacks it.
+  /// Returns the statistics of a metric over all runs, or nothing if some run does not have it.
   std::optional<MetricStats> stats_of(std::string_view metric_name) const;
 
-  /// For a single run: adds a finding to a metric, or gives the statistics of a metric to fill.
+  /// Only for the result of a single run: `add` adds a finding to a metric, and `measure` returns the
+  /// metric's statistics for the caller to update.
   void add(std::string_view metric_name, Finding finding);
   MetricStats& measure(std::string_view metric_name);
 
-  /// Says why the run cannot judge a metric. The first reason stays.
+  /// Records why the run cannot evaluate a metric. Only the first reason is kept.
   void cannot_evaluate(std::string_view metric_name, std::string why) {
     unevaluated.emplace(metric_name, std::move(why));
   }

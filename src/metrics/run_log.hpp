@@ -1,6 +1,7 @@
 #pragma once
 
-// All that the programs of one run said and logged. Times are those of the run; before time 0, nodes start.
+// The detailed log of one run of programs: all messages, log lines, requests and faults. Times are scenario
+// times. They are negative while the nodes first start.
 
 #include <cstddef>
 #include <cstdint>
@@ -16,32 +17,34 @@
 
 namespace hearsay::metrics {
 
-/// What the program of a node uses at some time, with all its processes.
+/// A sample of the resources that the program of a node uses, summed over all its processes.
 struct ResourceUsage {
   Tick at;
   NodeId node;
   std::uint64_t sockets = 0;
-  std::uint64_t files = 0;  ///< other open descriptors
+  std::uint64_t files = 0;  ///< The open descriptors that are not sockets.
   std::uint64_t threads = 0;
-  std::uint64_t memory = 0;   ///< bytes that no file backs. Only this differs between two runs of a seed
-  std::uint64_t packets = 0;  ///< that it sent since the last such record
-  std::uint64_t largest = 0;  ///< the bytes of the largest of these
+  /// The bytes of anonymous memory. This is the only field that can differ between two runs of a seed.
+  std::uint64_t memory = 0;
+  std::uint64_t packets = 0;  ///< The packets that the node has sent since the previous sample.
+  std::uint64_t largest = 0;  ///< The size of the largest of those packets, in bytes.
 };
 
 struct RunLog {
-  /// A message of Maelstrom's protocol, a datagram, an HTTP request or response, or another packet of TCP
-  /// that has bytes, or that opens, closes or resets a connection.
+  /// A message of Maelstrom's protocol, a datagram, an HTTP request or response, or another TCP packet that
+  /// has a payload or that opens, closes or resets a connection.
   struct Message {
-    std::string from;  ///< "n0", the client "c5", or a service such as "lin-kv"
+    std::string from;  ///< A node such as "n0", a client such as "c5", or a service such as "lin-kv".
     std::string to;
     Tick sent = 0;
     Tick ended = kNever;
     enum class End { under_way, delivered, dropped, failed } end = End::under_way;
-    FaultId fault = kNoFault;            ///< that dropped, cut or corrupted it
-    bool is_copy = false;                ///< a fault made it
-    std::string type = {};               ///< "gossip", "UDP 7946", "PUT /gossip"
-    std::string body = {};               ///< JSON, or for servers any bytes
-    std::vector<Version> versions = {};  ///< that it seems to tell; only a hint
+    FaultId fault = kNoFault;  ///< The fault that dropped, cut or corrupted the message.
+    bool is_copy = false;      ///< Whether a fault made this message as a copy.
+    std::string type = {};     ///< For example, "gossip", "UDP 7946" or "PUT /gossip".
+    std::string body = {};     ///< JSON, or arbitrary bytes for servers.
+    /// The versions that the message seems to carry. This is only a hint.
+    std::vector<Version> versions = {};
     Connection connection = {};
 
     const char* end_in_words() const;
@@ -55,15 +58,15 @@ struct RunLog {
     std::string text;
   };
 
-  /// A request of Hearsay to a server that has ended. Writes are left out.
+  /// A finished request from Hearsay to a server. Writes are not logged here.
   struct Request {
     Tick at;
     NodeId node;
-    std::string key;  ///< "members", "join", or the name of an action
-    std::string
-        operation;        ///< the request itself, if Hearsay made it as an operator; empty: it is a question
-    std::string answer;   ///< its first kMaxResponse bytes
-    std::string failure;  ///< empty: it succeeded
+    std::string key;  ///< "members", "join", or the name of an action.
+    /// The text of the request, if Hearsay made it as an operator. Empty for a query.
+    std::string operation;
+    std::string answer;   ///< The first `kMaxResponse` bytes of the response.
+    std::string failure;  ///< Why the request failed. Empty if it succeeded.
   };
   static constexpr std::size_t kMaxResponse = 4'096;
 
@@ -71,12 +74,12 @@ struct RunLog {
   struct Change {
     Tick at;
     NodeId node;
-    std::string words;  ///< "is asked to leave"
+    std::string words;  ///< For example, "is asked to leave".
     FaultId by;
-    bool is_leave;  ///< from now on, others may believe the node gone
+    bool is_leave;  ///< Whether the node leaves, so that others may see it as gone from now on.
   };
 
-  /// The program of a node runs from `starts` until `ends`.
+  /// One incarnation of a node: its program runs from `starts` until `ends`.
   struct ProcessRun {
     NodeId node;
     Tick starts;
@@ -84,15 +87,16 @@ struct RunLog {
     Tick ends = kNever;
   };
 
-  /// A fault has opened, or a round has planned it.
+  /// One opening of a fault, at the time that the run has given it.
   struct Step {
     FaultId fault;
     Tick at;
-    std::map<std::size_t, std::vector<NodeId>> chosen =
-        {};  ///< by roles; the keys are places among its selectors
+    /// The nodes that were chosen by role. The keys are indices into `scenario::selectors_in` of the fault.
+    std::map<std::size_t, std::vector<NodeId>> chosen = {};
   };
 
-  /// How a server was started. Its folder has its name.
+  /// The command and the files with which a server was started. Node names such as "n0" replace the temporary
+  /// paths of the data directories.
   struct Start {
     NodeId node;
     std::string command = {};
@@ -101,28 +105,32 @@ struct RunLog {
     friend bool operator==(const Start&, const Start&) = default;
   };
 
-  /// Messages, lines, requests and packets each stop when they need more memory than this.
+  /// The memory limit for each of messages, lines, requests and packets. Beyond it, they are no longer
+  /// recorded, and `is_complete` is false.
   static constexpr std::size_t kMaxBytes = std::size_t{128} << 20;
 
-  std::vector<Message> messages = {};  ///< in the order in which they left; their numbers count from 1
-  std::vector<Line> lines = {};        ///< in order of time
-  std::vector<Request> requests = {};  ///< in the order in which they ended
+  std::vector<Message> messages = {};  ///< In the order of sending. Their numbers count from 1.
+  std::vector<Line> lines = {};        ///< In order of time.
+  std::vector<Request> requests = {};  ///< In the order in which they ended.
   std::vector<Change> changes = {};
-  std::vector<ProcessRun> processes = {};  ///< These are in the order of their starts.
+  std::vector<ProcessRun> processes = {};  ///< In the order of their starts.
   std::vector<Step> steps = {};
   Schedule schedule = {};
-  std::vector<Start> starts = {};  ///< each different one once
+  std::vector<Start> starts = {};  ///< Without duplicates.
   std::vector<ResourceUsage> usage = {};
-  std::map<NodeId, std::vector<std::string>> stacks =
-      {};                                    ///< of nodes that run, but no longer answer in the end
-  std::map<NodeId, std::string> files = {};  ///< a line for each that the node has on its disk in the end
-  std::string history = {};                  ///< as lines of JSON
-  std::string pcap = {};                     ///< of servers: all packets between machines, as a file
+  /// The stack traces of the nodes that are still running at the end, but no longer respond.
+  std::map<NodeId, std::vector<std::string>> stacks = {};
+  /// By node: a listing of the files on its disk at the end, one line each.
+  std::map<NodeId, std::string> files = {};
+  std::string history = {};  ///< The history of the run, as lines of JSON.
+  std::string pcap = {};     ///< For servers: all packets between machines, in the pcap file format.
   bool is_complete = true;
-  /// The bodies of messages are any bytes, not JSON, and those of clients are left out.
+  /// Whether `messages` are packets of servers. Their bodies are then arbitrary bytes, not JSON, and the
+  /// messages of clients are left out.
   bool has_packets = false;
 
-  /// The messages that open, close or reset a connection, except those of short exchanges.
+  /// Returns the messages that open, close or reset a connection, except for connections that served only one
+  /// short exchange.
   std::vector<const Message*> connection_events() const;
 };
 
