@@ -10,7 +10,7 @@ namespace {
 /// the results depend on the processor.
 using Doubles = boost::math::policies::policy<boost::math::policies::promote_double<false>>;
 
-/// Parameters of the beta law are counts here.
+/// Converts a count to a shape parameter of the beta distribution.
 double shape(std::uint64_t count) { return static_cast<double>(count); }
 
 }  // namespace

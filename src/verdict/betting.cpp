@@ -7,13 +7,15 @@
 namespace hearsay::verdict {
 namespace {
 
+/// One betting strategy of the mixture that betting.hpp describes.
 struct Stake {
-  double share;   ///< of the capital, at each bet
-  double weight;  ///< the part of the initial capital with this stake
+  double share;   ///< The fraction of the strategy's capital that it bets on each value.
+  double weight;  ///< The fraction of the initial capital that follows this strategy.
 };
 
-// Small stakes win if the expectation is just above the bound. Large ones win if the values are far above it
-// or vary little. A factor of two between them loses at most a fifth of the growth.
+// The stakes below 1. Small stakes grow fastest if the true mean is just above the bound, and large ones if
+// the values are far above the bound or vary little. Spacing the stakes by a factor of two loses at most a
+// fifth of the growth rate of the best stake.
 constexpr std::array kCautious = {1.0 / 4096, 1.0 / 2048, 1.0 / 1024, 1.0 / 512, 1.0 / 256, 1.0 / 128,
                                   1.0 / 64,   1.0 / 32,   1.0 / 16,   1.0 / 8,   1.0 / 4,   1.0 / 2,
                                   3.0 / 4,    7.0 / 8,    15.0 / 16,  31.0 / 32, 63.0 / 64};
@@ -45,7 +47,7 @@ double BettedMean::mean() const {
   return std::min(1.0, sum / static_cast<double>(count_));
 }
 
-/// The logarithm of the capital after all values.
+/// Returns the logarithm of the capital after betting on all values that the true mean exceeds `bound`.
 double BettedMean::evidence_above(double bound) const {
   std::array<double, kStakes.size()> logs{};
   for (std::size_t i = 0; i < kStakes.size(); ++i) {
@@ -67,7 +69,7 @@ bool BettedMean::shows_below(double bound, double error) const {
   return mirrored().shows_above(1 - bound, error);
 }
 
-/// The greatest bound for which `shows_above` is true, to within 1e-9.
+/// Returns the lower confidence limit: the greatest bound for which `shows_above` is true, to within 1e-9.
 double BettedMean::low(double error) const {
   double shown = 0;
   double not_shown = mean();

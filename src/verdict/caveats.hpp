@@ -1,4 +1,4 @@
-// What a verdict on containers does not cover.
+// Caveats: sentences that are shown next to a verdict on containers, and say what the verdict does not cover.
 #pragma once
 
 #include <optional>
@@ -10,11 +10,13 @@
 
 namespace hearsay::verdict {
 
-/// Returns those that also hold with other faults and writes.
+/// Returns the caveats that follow from the description of the nodes, and so apply to any faults and
+/// workload.
 std::vector<std::string> caveats_of_nodes(const scenario::Scenario& scenario);
 
-/// Containers do not pass unless some request checks them. For a known server, that must be one for members
-/// or data. Returns what to add, if anything is missing.
+/// A scenario with containers can pass only if some request checks them. For a known server, that must be a
+/// request for members or data. If there is no such request, returns a message that says what to add to the
+/// description.
 std::optional<std::string> why_nothing_is_checked(const scenario::Scenario& scenario);
 
 }  // namespace hearsay::verdict

@@ -10,7 +10,7 @@
 namespace hearsay::verdict {
 namespace {
 
-/// The time limit, as explanations say it.
+/// Returns the time limit of `goal` as a phrase, such as " within 2s", or "" if there is no limit.
 std::string in_time(const RateGoal& goal) {
   if (goal.within == kNever - 1) return "";
   return goal.less_than ? " in less than " + format_duration(goal.within + 1)
@@ -49,7 +49,7 @@ bool RateGoal::is_shown_high(const CommitRate& rate, double error) const {
 }
 
 bool RateGoal::looks_high(const CommitRate& rate) const {
-  constexpr double kRounding = 1e-12;  // 999 of 1000 must equal 99.9%.
+  constexpr double kRounding = 1e-12;  // Tolerance, so that 999 of 1000 compares equal to 99.9%.
   const double excess = rate.value().value_or(bound) - bound;
   return excess > (excludes_bound ? kRounding : -kRounding);
 }
@@ -61,8 +61,8 @@ RateGoal goal_of(const Condition& condition) {
             .bound = condition.bound,
             .excludes_bound =
                 condition.comparison == CompareOp::above || condition.comparison == CompareOp::at_most};
-  // pNN <= T: at least NN % commit within T; pNN > T is its opposite.
-  // pNN < T: at least NN % commit in less than T; pNN >= T is its opposite.
+  // "pNN <= T" means that at least NN% of the versions commit within T, and "pNN > T" is its negation. "pNN <
+  // T" means that at least NN% commit in less than T, and "pNN >= T" is its negation.
   const bool less_than =
       condition.comparison == CompareOp::below || condition.comparison == CompareOp::at_least;
   const auto span = static_cast<Duration>(condition.bound);

@@ -1,7 +1,7 @@
 #pragma once
 
-// Turns a condition on a rate into a time limit for commits, and a bound on how many versions commit within
-// it.
+// Evaluates expectations on rates. Conditions on the commit rate and on latency percentiles are both reduced
+// to one form, `RateGoal`: a time limit, and a bound on the share of versions that commit within that limit.
 
 #include <string>
 
@@ -11,54 +11,61 @@
 
 namespace hearsay::verdict {
 
-/// The probability that a rate below its bound passes.
+/// The highest probability that an expectation passes although the true rate violates its bound.
 inline constexpr double kWrongPass = 1.0 / 20;
 
-/// What a condition on a rate demands: at least, or at most, a share of versions commits within a time.
+/// A condition on a rate, in normal form: at least (or at most) the share `bound` of all versions must commit
+/// within the time `within`. The default for `within` means any finite time.
 struct RateGoal {
   Duration within = kNever - 1;
-  bool at_least = true;  ///< the rate must be at least `bound`; else at most
+  bool at_least = true;  ///< Whether `bound` is a lower bound on the rate.
   double bound = 0;
-  bool less_than = false;       ///< explanations say "in less than" `within` + 1 us
-  bool excludes_bound = false;  ///< a rate that equals `bound` is on its low side
-  bool is_measured = false;     ///< the observed rate decides, without statistics
+  /// Whether the user's time limit is strict. Explanations then say "in less than" `within` + 1 us.
+  bool less_than = false;
+  bool excludes_bound = false;  ///< Whether a rate equal to `bound` counts as below it.
+  bool is_measured = false;     ///< Whether the observed rate decides, without a statistical test.
 
-  /// Whether `rate` shows that the true rate is on the high side of `bound`. A yes is wrong with probability
-  /// at most `error`.
+  /// Whether the sample `rate` shows that the true rate is on the high side of `bound`. The probability of a
+  /// false positive is at most `error`.
   bool is_shown_high(const CommitRate& rate, double error) const;
 
-  /// Whether the observed rate is on that side.
+  /// Whether the observed rate is on the high side of `bound`, without a statistical test.
   bool looks_high(const CommitRate& rate) const;
 };
 
-/// `condition` must be on a rate.
+/// Converts `condition`, which must be on a rate, to its normal form.
 RateGoal goal_of(const Condition& condition);
 
+/// The measurements that decide one condition on a rate.
 struct RateEvidence {
-  CommitRate rate;      ///< as it was seen
-  CommitRate at_worst;  ///< the rate if everything in doubt (uncertainty.hpp) went badly
-  CommitRate at_best;   ///< the rate if it went well
+  CommitRate rate;      ///< The observed rate.
+  CommitRate at_worst;  ///< The rate in the worst case of an uncertain outcome (uncertainty.hpp).
+  CommitRate at_best;   ///< The rate in the best case.
   RateGoal goal;
 };
 
-/// `condition` must be on a rate.
+/// Collects the evidence for `condition`, which must be on a rate, from `outcome`.
 RateEvidence demand(const Condition& condition, const metrics::Outcome& outcome);
 
-/// A good rate fails with probability at most `wrong_fail`, a bad one passes with probability at most
-/// kWrongPass. Inconclusive if the doubts decide it.
+/// Tests a rate against its bound. A true rate that meets the bound fails with probability at most
+/// `wrong_fail`, and one that violates it passes with probability at most `kWrongPass`. The verdict is
+/// inconclusive if the sample is too small, or if the best case and the worst case disagree.
 Verdict evaluate(const RateEvidence& demand, double wrong_fail);
 
-/// How many runs in all would decide it, if further runs are like these `runs`. 0: no number would.
+/// Estimates the total number of runs that would give a verdict, assuming that further runs resemble the
+/// `runs` made so far. Returns 0 if a million runs would not suffice.
 std::uint64_t runs_to_decide(const RateEvidence& demand, double wrong_fail, std::uint32_t runs);
 
-/// The one-sided interval with which a rate passes. Two such limits of 95 % make an interval of 90 %.
+/// Returns the one-sided 95% confidence interval on which a pass rests. Its limit is one end of the two-sided
+/// 90% interval.
 Interval interval_of_pass(const CommitRate& rate, bool is_lower_bound);
 
-/// One sentence that explains the verdict. If that is inconclusive, it says what would decide it.
+/// Returns one sentence that explains `verdict`. For an inconclusive verdict, it also says what would decide
+/// it.
 std::string explain(const RateEvidence& demand, double wrong_fail, const scenario::Scenario& scenario,
                     const metrics::Outcome& outcome, Verdict verdict);
 
-/// The same outcome if all of its versions had committed at once.
+/// Returns a copy of `outcome` in which every version commits at the instant of its publication.
 metrics::Outcome with_all_committed(metrics::Outcome outcome);
 
 }  // namespace hearsay::verdict

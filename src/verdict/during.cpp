@@ -47,7 +47,7 @@ std::optional<std::string> not_of_a_phase(const Condition& condition) {
 
 PhaseOutcome part_during(const std::string& name, const scenario::Scenario& scenario,
                          const Outcome& outcome) {
-  std::vector<scenario::Window> windows;  // by run
+  std::vector<scenario::Window> windows;  // The phase's window in each run, which may depend on the seed.
   scenario::Scenario of_run = scenario;
   for (std::uint32_t run = 0; run < outcome.runs; ++run) {
     scenario::set_seed(of_run, outcome.seed + run);

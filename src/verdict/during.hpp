@@ -1,7 +1,7 @@
 #pragma once
 
-// The part of an outcome that belongs to one phase: the versions published in it, and the messages sent in
-// it.
+// Supports expectations with the key `during`, which apply to one phase of a scenario: to the versions
+// published and the messages sent in that phase.
 
 #include <optional>
 #include <string>
@@ -12,18 +12,21 @@
 
 namespace hearsay::verdict {
 
-/// Whether the condition is on a count of messages. A phase has such counts even if no version was published
-/// in it.
+/// Whether `condition` is on a count of messages. A phase has such counts even if no version was published in
+/// it.
 bool counts_messages(const Condition& condition);
 
-/// Why `condition` cannot be judged for a phase. Nothing if it can.
+/// Returns an error message if the metric of `condition` is not measured per phase, and so cannot be used
+/// with `during`.
 std::optional<std::string> not_of_a_phase(const Condition& condition);
 
 /// The part of an outcome that belongs to a phase.
 struct PhaseOutcome {
-  metrics::Outcome outcome;  ///< the versions published in the phase, and its messages; only sent, dropped,
-                             ///< duplicated and delayed are known by phase
-  metrics::Summary summary;  ///< the summary of those versions, with all of their messages
+  /// The versions published and the messages sent in the phase. Of the message counts, only `sent`,
+  /// `dropped`, `duplicated` and `delayed` are measured per phase.
+  metrics::Outcome outcome;
+  /// The summary of the phase's versions. It counts all messages that carry them, even after the phase.
+  metrics::Summary summary;
 };
 
 /// Returns the part of `outcome` that belongs to the phase `name`.

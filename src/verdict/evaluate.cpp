@@ -60,7 +60,8 @@ void evaluate_rate(const Scenario& scenario, const Condition& condition, const O
   evaluated.why += explain(demanded, wrong_fail, scenario, outcome, evaluated.verdict);
 }
 
-/// Says how much a pass has tolerated or has not checked.
+/// Adds to the explanation of a passed expectation how much was tolerated or not checked, and sets `has_gaps`
+/// if anything was.
 void add_gaps(const Condition& condition, const metrics::ProgramResult& run_result,
               ExpectationResult& evaluated) {
   const bool counts_findings = condition.spec != nullptr && condition.spec->counts_findings();
@@ -116,7 +117,8 @@ std::string interruption(const Summary& summary) {
                      summary.published);
 }
 
-/// The checks also judge writes that the rates leave out.
+/// Whether some writes are excluded from the commit rate, but the checks for missing or diverged data still
+/// ran. Such an outcome has checked something, even if it has no versions.
 bool has_checked_uncounted_writes(const Outcome& outcome) {
   return outcome.programs && checks::gaps_of(checks::kCommits, *outcome.programs).has_any() &&
          (outcome.programs->stats_of(checks::kMissing) || outcome.programs->stats_of(checks::kDiverged));
@@ -191,14 +193,15 @@ ScenarioResult evaluate(const Scenario& scenario, const Outcome& outcome, std::s
     evaluation.reasons.push_back(
         fmt::format("not everything was checked: the cluster could not go on, and {} came after that",
                     format_count(outcome.programs->unevaluated_steps, "step")));
-  // A scenario that was never shrunk has faults that its bug does not need.
+  // `others_warn` marks a failing scenario that was saved without shrinking. It has faults that its bug does
+  // not need, so it is not required that all of them hit.
   if (!do_others_warn)
     add_faults_without_hit(scenario, outcome, evaluation);
   else if (worst(evaluation) == Verdict::pass && has_lost_a_node(scenario, outcome))
     evaluation.reasons.emplace_back(
         "another crash or hang has ended a node, so it may hide the bug of this test");
   evaluation.bugs = faults_off_their_chance(outcome);
-  // A reason, such as an interruption, already says why nothing was seen.
+  // If there is a reason, such as an interruption, it already explains why metrics were not observed.
   if (evaluation.reasons.empty()) evaluation.unevaluated = unevaluated_in(scenario, evaluation);
   evaluation.verdict = worst(evaluation);
   return evaluation;
@@ -209,7 +212,8 @@ std::uint64_t runs_for_verdict(const Scenario& scenario, const Outcome& outcome,
   const ScenarioResult evaluation = evaluate(scenario, outcome, rates);
   if (max <= outcome.runs || evaluation.verdict != Verdict::inconclusive || !evaluation.reasons.empty())
     return 0;
-  // An estimate is a multiple of the runs so far.
+  // Estimates are rounded up to a multiple of the runs so far, so accept one that exceeds `max` by less than
+  // that.
   const auto fits = [&](std::uint64_t runs) { return runs > 0 && runs < max + outcome.runs; };
   bool may_pass = true;
   std::uint64_t to_pass = 0;
@@ -224,7 +228,7 @@ std::uint64_t runs_for_verdict(const Scenario& scenario, const Outcome& outcome,
     std::uint64_t runs = evaluation.expectations[i].runs_to_decide;
     const RateEvidence seen = demand(each.condition, part);
     if (fits(runs) && seen.goal.looks_high(seen.rate) != seen.goal.at_least) return std::min(runs, max);
-    // The runs so far may have been unlucky.
+    // The runs so far may have been unlucky, so also estimate the runs needed if every version committed.
     if (!fits(runs) && !part.versions.empty())
       runs = runs_to_decide(demand(each.condition, with_all_committed(part)),
                             kWrongFail / static_cast<double>(rates), outcome.runs);
@@ -234,7 +238,8 @@ std::uint64_t runs_for_verdict(const Scenario& scenario, const Outcome& outcome,
   return may_pass && to_pass > 0 ? std::clamp<std::uint64_t>(to_pass, outcome.runs + 1, max) : 0;
 }
 
-/// A bound on the commits within a time also bounds all commits from below, but not from above.
+/// A passed lower bound on the commits within a time limit is also a lower bound on the overall commit rate.
+/// An upper bound carries over only if it has no time limit.
 ShownInterval interval_of_commit_rate(const Scenario& scenario, const Outcome& outcome,
                                       const ScenarioResult& evaluation) {
   bool has_lower = false;

@@ -1,6 +1,7 @@
 #pragma once
 
-// Reasons why a result cannot pass, whatever its expectations say.
+// Checks that the faults really acted as configured. If they did not, a result cannot pass, even if all of
+// its expectations hold.
 
 #include <string>
 #include <vector>
@@ -11,12 +12,14 @@
 
 namespace hearsay::verdict {
 
-/// Adds a reason for each fault that never hit, unless it is off or optional.
+/// Adds an inconclusive reason to `evaluation` for each fault that never hit, unless the fault is off or
+/// optional. If there is no such fault, but the faults affected no write of a program, adds a reason for
+/// that.
 void add_faults_without_hit(const scenario::Scenario& scenario, const metrics::Outcome& outcome,
                             ScenarioResult& evaluation);
 
-/// One sentence for each fault with independent draws whose number of hits cannot be chance: it has a
-/// probability below 10^-9. Only a bug explains that.
+/// A self-check of Hearsay. Returns one sentence for each fault with independent random draws whose number of
+/// hits contradicts its configured probability (p < 10^-9). Only a bug in Hearsay explains that.
 std::vector<std::string> faults_off_their_chance(const metrics::Outcome& outcome);
 
 }  // namespace hearsay::verdict

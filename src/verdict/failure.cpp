@@ -26,7 +26,8 @@ bool is_about_loss(const Condition& condition) {
              : condition.metric == MetricId::commit_rate && !condition.within && !wants_few;
 }
 
-/// A check of programs may know why a version is lost.
+/// Returns a finding that describes the first lost version. Prefers a finding of a check, which may say why
+/// the version was lost.
 metrics::Finding first_loss(const metrics::Outcome& outcome) {
   if (outcome.programs)
     for (const metrics::Finding& finding : checks::violations_in(*outcome.programs))
@@ -96,7 +97,8 @@ std::vector<Failure> failures_in(const ScenarioResult& evaluation, const scenari
   return all;
 }
 
-/// A bound on lost versions adds nothing to a finding that tells of one.
+/// A failed bound on lost versions is omitted if a check already has a finding about a loss, since both
+/// describe the same bug.
 std::vector<Failure> bugs_among(const std::vector<Failure>& failures, const scenario::Scenario& scenario,
                                 const metrics::Outcome& outcome) {
   const checks::EvaluatedFindings evaluated_findings = checks::evaluate(scenario, outcome);

@@ -1,6 +1,7 @@
 #pragma once
 
-// What `try`, `shrink` and `explain` take for a failure: the same as `run`.
+// Extracts the failures from an evaluated result. `try`, `shrink` and `explain` use these functions, so that
+// they agree with `run` on what a failure is.
 
 #include <string>
 #include <vector>
@@ -12,50 +13,55 @@
 
 namespace hearsay::verdict {
 
-/// An expectation that a run broke, and what went wrong.
+/// An expectation that a run violated, with the finding that explains the violation.
 struct Failure {
   scenario::Expectation expectation;
-  const checks::MetricSpec* spec = nullptr;  ///< that the expectation is about; null: it is about none
-  bool is_loss = false;                      ///< it is about versions that did not arrive
-  std::string why = {};                      ///< as the judgement says
+  /// The check's metric that the expectation bounds; null for other metrics.
+  const checks::MetricSpec* spec = nullptr;
+  bool is_loss = false;  ///< Whether the expectation is about lost versions.
+  std::string why = {};  ///< The explanation from `ExpectationResult::why`.
 
-  /// The first finding that the expectation counts, or the worst case of its metric. It may have no text.
+  /// The first finding that the expectation counts, or the worst case of its metric. The finding's text may
+  /// be empty.
   metrics::Finding finding = {};
 
-  std::string entry = {};  ///< the signature of the entry of [[known]] that accepts it; empty: it is new
+  /// The signature of the `[[known]]` entry that accepts the failure; empty for a new failure.
+  std::string entry = {};
 
   bool is_new() const { return entry.empty(); }
   bool warns() const { return expectation.severity == scenario::Severity::warn; }
 
   bool is_hang() const;
 
-  /// Whether more time might mend it.
+  /// Whether the cluster might recover from the failure in a longer recovery period.
   bool may_recover() const { return spec != nullptr && spec->may_recover; }
 
-  /// Whether the finding is a mistake by itself, and not only a metric beyond a bound.
+  /// Whether `finding` is a violation in itself, such as a crash, rather than a measurement that exceeds a
+  /// bound.
   bool is_violation() const;
 
-  /// Names the bug: see checks/evaluation/signature.hpp. A metric beyond its bound has the expectation as its
-  /// name.
+  /// Returns the name of the bug: see checks/evaluation/signature.hpp. If a measurement merely exceeds its
+  /// bound, the name is the text of the expectation.
   std::string signature() const;
 
-  /// One sentence, without a full stop.
+  /// Describes the failure in one sentence, without a full stop.
   std::string text() const;
 };
 
-/// The failures in a judgement, the gravest first. Those that only warn come last.
+/// Returns one `Failure` for each failed expectation of `evaluation`, the most severe first. Expectations
+/// that only warn come last.
 std::vector<Failure> failures_in(const ScenarioResult& evaluation, const scenario::Scenario& scenario,
                                  const metrics::Outcome& outcome);
 
-/// The bugs that these failures show, once for each signature. New ones come first, and the gravest of them
-/// first of all. What only warns, or follows from another failure, is left out.
+/// Returns the distinct bugs behind `failures`, one for each signature. New bugs come before known ones, and
+/// each group is ordered by severity. Warnings, and failures that follow from another failure, are omitted.
 std::vector<Failure> bugs_among(const std::vector<Failure>& failures, const scenario::Scenario& scenario,
                                 const metrics::Outcome& outcome);
 
-/// Judges the outcome, and returns its bugs.
+/// Evaluates `outcome`, and returns its distinct bugs, as `bugs_among` does.
 std::vector<Failure> bugs_of(const scenario::Scenario& scenario, const metrics::Outcome& outcome);
 
-/// Judges the outcome, and returns its failures.
+/// Evaluates `outcome`, and returns its failures, as `failures_in` does.
 std::vector<Failure> failures_of(const scenario::Scenario& scenario, const metrics::Outcome& outcome);
 
 /// Returns the failure or the warning with this signature, if the outcome has one.

@@ -1,6 +1,10 @@
 #pragma once
 
-// Confidence limits on a rate. They are exact for every n and every true rate.
+// Exact (Clopper-Pearson) confidence limits on a probability, from k successes in n independent trials. They
+// hold for every n and every true probability. The functions require 0 <= k <= n and 0 < confidence < 1.
+//
+// Source: C. J. Clopper, E. S. Pearson, "The use of confidence or fiducial limits illustrated in the case of
+// the binomial", Biometrika 26 (1934), 404-413.
 
 #include <cstdint>
 
@@ -11,21 +15,19 @@ struct Interval {
   double high;
 };
 
-/// Limits on a chance, from k successes in n independent trials, 0 <= k <= n; 0 < confidence < 1.
-/// Source: C. J. Clopper, E. S. Pearson, "The use of confidence or fiducial limits illustrated in the case of
-/// the binomial", Biometrika 26 (1934), 404-413.
-///
-/// One-sided lower limit: it exceeds the true chance with probability at most 1 - confidence. n = 0 gives 0.
+/// Returns the one-sided lower limit, which exceeds the true probability in at most 1 - `confidence` of all
+/// samples. Returns 0 for n = 0.
 double lower_limit(std::uint64_t k, std::uint64_t n, double confidence);
 
-/// One-sided upper limit; n = 0 gives 1.
+/// Returns the one-sided upper limit, or 1 for n = 0.
 double upper_limit(std::uint64_t k, std::uint64_t n, double confidence);
 
-/// Both limits, each at (1 + confidence) / 2.
+/// Returns the two-sided interval. Each of its limits has the one-sided confidence (1 + `confidence`) / 2.
 Interval two_sided(std::uint64_t k, std::uint64_t n, double confidence);
 
-/// The two-sided p-value of k successes in n trials of this chance: twice the smaller of P(at most k) and
-/// P(at least k), and at most 1. Exact: sums of the binomial distribution, by the incomplete beta function.
+/// Returns the two-sided p-value of k successes in n trials with success probability `chance`: twice the
+/// smaller of P(at most k) and P(at least k), capped at 1. The binomial tails come from the incomplete beta
+/// function, not from a normal approximation.
 double two_sided_chance(std::uint64_t k, std::uint64_t n, double chance);
 
 }  // namespace hearsay::verdict

@@ -34,7 +34,8 @@ using scenario::Scenario;
 
 constexpr double kNotSeen = std::numeric_limits<double>::quiet_NaN();
 
-/// The observed metric in the unit of the JSON.
+/// Converts an observed value to its unit in the JSON report, where times are in milliseconds. Returns
+/// nothing for an infinite time.
 std::optional<double> shown(const Condition& condition, double observed) {
   if (!condition.is_time()) return observed;
   return std::isinf(observed) ? std::nullopt : std::optional(observed / kMillisecond);
@@ -56,7 +57,8 @@ std::string in_words(const Condition& condition, double observed, const Outcome&
   return fmt::format("{:.15g}", observed);
 }
 
-/// Whether the rest of an interrupted run could still make a failing fact hold.
+/// Whether a value that violates `condition` in an interrupted run might have come to satisfy it, had the run
+/// continued.
 bool may_turn(const Condition& condition, double observed) {
   const Monotonicity monotonicity = monotonicity_of(condition);
   if (monotonicity == Monotonicity::free) return true;
@@ -95,7 +97,8 @@ std::string why_unobserved(const Condition& condition, const Outcome& outcome) {
                      outcome.runs);
 }
 
-/// The verdict on one run. If there is doubt, the true metric lies between `value.min` and `value.max`.
+/// Returns the verdict on one run, whose true value lies between `value.min` and `value.max`. The verdict is
+/// inconclusive unless it is the same throughout that range.
 Verdict evaluate(const Condition& condition, const RunValue& value) {
   if (std::isnan(value.min) || std::isnan(value.max)) return Verdict::inconclusive;
   const bool min = condition.holds(value.min);
@@ -105,7 +108,7 @@ Verdict evaluate(const Condition& condition, const RunValue& value) {
   return min ? Verdict::pass : Verdict::fail;
 }
 
-/// The worst of the runs.
+/// The run with the worst value for one expectation.
 struct Worst {
   Verdict verdict = Verdict::pass;
   std::size_t run = 0;
@@ -141,10 +144,11 @@ bool is_optional(const Scenario& scenario, std::size_t expectation) {
   return scenario.expectations[expectation].source == Expectation::Source::optional;
 }
 
-/// False for rows of the first stores, which have only the metrics of the merged runs.
+/// Whether `outcome` has the values of its individual runs. Rows from the first store schema have only the
+/// merged metrics.
 bool knows_each_run(const Outcome& outcome) { return outcome.runs == 1 || !outcome.run_values.empty(); }
 
-/// What each run shows of one expectation.
+/// Returns the value of one expectation's metric in each run.
 std::vector<RunValue> by_run(const Scenario& scenario, std::size_t expectation, const Outcome& outcome) {
   const std::vector<RunValue> values =
       outcome.run_values.empty() ? run_values_of(scenario, outcome) : outcome.run_values;
@@ -154,7 +158,7 @@ std::vector<RunValue> by_run(const Scenario& scenario, std::size_t expectation, 
   return runs;
 }
 
-/// Whether the worst value is a time whose measurement was interrupted, so that the true one is longer.
+/// Whether the worst value is a censored time: its measurement ended early, so the true time is longer.
 bool is_censored(const Condition& condition, const Worst& worst, const Outcome& outcome) {
   if (condition.spec == nullptr || !outcome.programs || worst.run >= outcome.programs->stats.size())
     return false;
@@ -176,7 +180,8 @@ std::string seen(const Condition& condition, const Worst& worst, const Outcome& 
                      in_words(condition, greatest, outcome));
 }
 
-/// A bound on `lost` may hold although the result has more lost versions. This says why they do not count.
+/// A bound on `lost` applies to each run, and possibly to one phase only, so it can hold although the total
+/// of lost versions exceeds it. Returns a clause that explains this, or "" if the total also meets the bound.
 std::string other_lost_versions(const Condition& condition, const Outcome& outcome,
                                 const std::string& during) {
   const std::uint64_t lost = metrics::summarize(outcome).lost;
@@ -189,8 +194,9 @@ std::string other_lost_versions(const Condition& condition, const Outcome& outco
   return total + "the bound is for each run alone";
 }
 
-/// The metric of a run, or of one phase of it. Nothing if the condition wants few messages and no node
-/// learned anything.
+/// Returns the value of the expectation's metric in one run, or in the phase that `during` names. Returns
+/// nothing if the metric was not observed. That includes an upper bound on messages when no node learned any
+/// version, so that a cluster cannot pass by doing nothing.
 std::optional<double> observed(const Scenario& scenario, const Expectation& expectation,
                                const Outcome& outcome) {
   const Condition& condition = expectation.condition;
@@ -203,7 +209,7 @@ std::optional<double> observed(const Scenario& scenario, const Expectation& expe
   return observed_value(condition, part.outcome, part.summary);
 }
 
-/// "node 3 lacks", or "nodes 3, 7 and 12 more lack".
+/// Returns the start of a sentence about nodes that are missing a value, such as "node 3 lacks".
 std::string describe_missing_nodes(const std::vector<NodeId>& nodes) {
   constexpr std::size_t kMax = 5;
   if (nodes.size() == 1) return fmt::format("node {} lacks", nodes[0]);
@@ -213,12 +219,13 @@ std::string describe_missing_nodes(const std::vector<NodeId>& nodes) {
                      more == 0 ? "" : fmt::format(" and {} more", more));
 }
 
-/// Says in which keys nodes differ at the end of a run. Names only the first few keys.
+/// Describes the keys whose values differ between nodes at the end of a run. `keys` is their number, and only
+/// the first few are named.
 std::string apart(const Outcome& outcome, std::size_t run, double keys) {
   constexpr int kMaxKeys = 3;
   if (keys == 0) return "all live nodes serve the same values";
   std::string text = fmt::format("live nodes differ in {} key{}", keys, keys == 1 ? "" : "s");
-  if (outcome.programs) return text;  // a finding says more
+  if (outcome.programs) return text;  // The check's finding has the details.
   int shown = 0;
   for (const metrics::DivergentKey& apart : outcome.served->apart)
     if (apart.run == run && ++shown <= kMaxKeys)
@@ -228,28 +235,29 @@ std::string apart(const Outcome& outcome, std::size_t run, double keys) {
   return text;
 }
 
-/// What programs did wrong in one run.
+/// A description of the findings that made one run violate a condition.
 struct RunExplanation {
   std::string text;
-  std::size_t findings = 0;  ///< how many it covers
+  std::size_t findings = 0;  ///< The number of findings that `text` covers.
   bool names_write = false;
 };
 
-/// The first thing that programs did wrong, for a condition on programs. Of crashes, lines and the like, it
-/// also tells a few with other signatures.
+/// Describes the first finding in `run` that `condition` counts. For metrics that waiting cannot improve,
+/// such as crashes and forbidden log lines, also describes up to three findings with other signatures.
 RunExplanation explanation_of(const Condition& condition, const Outcome& outcome, std::size_t run) {
   if (condition.metric == MetricId::signature && outcome.programs)
     if (const metrics::Finding* const own =
             checks::finding_with(condition.field, outcome.programs->findings, run))
       return {own->text, 1};
-  if (condition.spec == nullptr || !outcome.programs) return {};  // early stores did not keep them
+  // Rows from early store schemas have no findings.
+  if (condition.spec == nullptr || !outcome.programs) return {};
   const std::size_t max = condition.spec->may_recover ? 1 : 4;
   std::set<std::string> signatures;
   RunExplanation explanation;
   for (const metrics::Finding& finding : outcome.programs->findings) {
     if (finding.run != run || finding.metric != condition.spec->name) continue;
     if (!explanation.text.empty() && finding.part_of && finding.part_of->first == finding.metric) {
-      ++explanation.findings;  // Its cause came before it.
+      ++explanation.findings;  // The finding accompanies an earlier one, so it gets no text.
     } else if (signatures.size() < max && signatures.insert(checks::signature_of(finding)).second) {
       explanation.text += (explanation.text.empty() ? "" : ". Besides, ") + finding.text;
       explanation.names_write |= finding.version > 0 && finding.mark != checks::kMarkOfSums;
@@ -260,8 +268,8 @@ RunExplanation explanation_of(const Condition& condition, const Outcome& outcome
                                   : explanation;
 }
 
-/// Joins the value that fails a condition with its story. A count says what it counts. It is left out if it
-/// only counts the findings that follow.
+/// Joins the description of a violating value (`seen`) with the findings that explain it. For a count, the
+/// result says what was counted. The count is omitted if the text lists all counted findings anyway.
 std::string with_explanation(const Condition& condition, double value, const std::string& seen,
                              const RunExplanation& explanation) {
   if (explanation.text.empty()) return seen;
@@ -273,7 +281,8 @@ std::string with_explanation(const Condition& condition, double value, const std
     return fmt::format("{} is {:.15g}: {}", metric->name, value, explanation.text);
   const auto count = static_cast<std::uint64_t>(value);
   const bool lists_all = count <= explanation.findings;
-  // For a counter, the metrics of lost writes may count nodes, or adds that count twice.
+  // In a counter workload, the metrics of lost writes may count nodes or duplicated additions. Their usual
+  // wording, `breach`, fits only if a finding names a write.
   const bool has_words = !metric->breach.empty() && (explanation.names_write || !metric->is_loss);
   if (!has_words && lists_all && condition.bound == 0) return explanation.text;
   return (has_words ? fmt::format("{} {}", metric->breach, format_count(count, metric->item))
@@ -281,7 +290,8 @@ std::string with_explanation(const Condition& condition, double value, const std
          (lists_all ? ". " + capitalized(explanation.text) : ". For example, " + explanation.text);
 }
 
-/// Returns "" if a count of 0 shows that a check has held.
+/// Explains why a count of 0 is no evidence that the check held: the check does not apply, or its violations
+/// were tolerated. Returns nothing if the 0 is real evidence.
 std::optional<std::string> why_zero_says_nothing(const checks::MetricSpec& metric,
                                                  const metrics::ProgramResult& run_result) {
   if (const auto why = run_result.inapplicable.find(metric.name); why != run_result.inapplicable.end())
@@ -396,7 +406,7 @@ void evaluate_per_run_bound(const Scenario& scenario, std::size_t expectation, c
   if (condition.metric == MetricId::lost && evaluated.verdict == Verdict::pass)
     evaluated.why += other_lost_versions(condition, outcome, evaluated.during);
   if (worst.verdict != Verdict::fail || !outcome.interrupted || !may_turn(condition, value)) return;
-  // Only the last run was interrupted.
+  // Only the last run was interrupted, so a failure in an earlier run stands.
   if (worst_of(condition, std::span(runs).first(runs.size() - 1)).verdict == Verdict::fail) return;
   evaluated.verdict = Verdict::inconclusive;
   evaluated.why += " so far";

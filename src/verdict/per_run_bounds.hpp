@@ -1,6 +1,7 @@
 #pragma once
 
-// Judges expectations that are not on rates. Each run is judged, and the worst one counts.
+// Evaluates the expectations that are not on rates. They need no statistics: the bound is applied to each run
+// separately, and the worst run decides.
 
 #include <cstddef>
 #include <optional>
@@ -12,17 +13,17 @@
 
 namespace hearsay::verdict {
 
-/// Why a run of `outcome` has no version to judge.
+/// Explains why some run of `outcome` has no version to evaluate.
 std::string why_no_version(const metrics::Outcome& outcome);
 
 std::string nothing_during(const std::string& phase);
 
-/// Returns the run that the verdict on an expectation tells of. Returns nothing for a rate, or if the outcome
-/// has no facts of single runs.
+/// Returns the index of the run that decides the verdict on the expectation with index `expectation`. Returns
+/// nothing for a rate, or if `outcome` comes from an old store without per-run values.
 std::optional<std::size_t> worst_run(const scenario::Scenario& scenario, std::size_t expectation,
                                      const metrics::Outcome& outcome);
 
-/// Judges an expectation that is not on a rate, and fills in `evaluated`.
+/// Evaluates the expectation with index `expectation`, which must not be on a rate, and fills in `evaluated`.
 void evaluate_per_run_bound(const scenario::Scenario& scenario, std::size_t expectation,
                             const metrics::Outcome& outcome, ExpectationResult& evaluated);
 

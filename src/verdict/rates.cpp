@@ -25,7 +25,7 @@ CommitRate::CommitRate(const metrics::Outcome& outcome, Duration within)
       continue;
     }
     ++runs.at(version.run).versions;
-    // A time beyond the deadline takes in the late versions.
+    // If the time limit lies beyond the deadline, a late version also counts when it met the time limit.
     const bool is_late_but_within =
         within < kNever - 1 && version.arrived != kNever && version.arrived - version.published <= within;
     if (version.latency() <= within || is_late_but_within) ++runs[version.run].committed;
@@ -50,8 +50,9 @@ Interval CommitRate::interval(double confidence) const {
   return {two_sided(committed_, all, confidence).low, two_sided(committed_ + open_, all, confidence).high};
 }
 
-/// A bet is on the mean of the shares of the runs. If runs differ in their number of versions, the share of
-/// all versions may lie on the other side of the bound. Then nothing is shown.
+/// The sequential test is on the unweighted mean of the runs' shares. If runs differ in their number of
+/// versions, the overall share may lie on the other side of the bound. The result is then false, so that it
+/// cannot contradict the reported rate.
 bool CommitRate::shows_at_least(double bound, double error) const {
   if (versions_ == 0 || bound <= 0 || bound >= 1) return versions_ > 0 && bound <= 0;
   return bets_ ? value() > bound && shares_.shows_above(bound, error)

@@ -1,13 +1,16 @@
-// A regression test is a scenario that expects a signature to be `absent`. It passes beside the bugs in
-// [[known]].
+// A regression test is a scenario that expects one signature to be `absent`. It passes even if the bugs in
+// `[[known]]` occur.
 #pragma once
 
 #include "verdict/verdict.hpp"
 
 namespace hearsay::verdict {
 
-/// Turns each expectation that only known failures break into a warning. If they have left no run that could
-/// show the test's own bug, this adds a reason for an inconclusive verdict. Returns whether some run could.
+/// Downgrades each expectation that fails only because of known failures to a warning. Known failures can
+/// also end a run before the test's bug could occur. If they ended all runs, or all runs with the longest
+/// faults, this adds an inconclusive reason.
+///
+/// Returns true if there is no new failure, and some run could have shown the test's bug.
 bool accept_known_failures(const scenario::Scenario& scenario, const metrics::Outcome& outcome,
                            ScenarioResult& evaluation);
 

@@ -29,15 +29,16 @@ double observed_latency(const std::string& which, const Summary& summary) {
   return or_infinite(metrics::measured_latency(summary, which == "min" ? 0 : 1).value_or(kNever));
 }
 
-/// Infinite if any run never recovered. Else nothing if some run ended before its faults healed.
+/// Returns the longest recovery time, which is infinite if any run never recovered. Otherwise, returns
+/// nothing if some run ended before its faults healed.
 std::optional<double> observed_recovery(const Outcome& outcome) {
   HEARSAY_CHECK(outcome.recovery, "recovery was to be judged and not measured");
   if (outcome.recovery->unhealed > 0 && outcome.recovery->longest != kNever) return {};
   return or_infinite(outcome.recovery->longest);
 }
 
-/// A time that was broken off shows only that the cluster needs longer. So it can fail a bound, but not pass
-/// one.
+/// Returns the value of a check's metric. A censored time, whose measurement ended early, is only a lower
+/// bound. So without a complete measurement, it is returned only if it already exceeds the condition's bound.
 std::optional<double> observed_metric(const Condition& condition, const Outcome& outcome) {
   const std::optional<metrics::MetricStats> stats =
       outcome.programs ? outcome.programs->stats_of(condition.spec->name) : std::nullopt;

@@ -34,7 +34,7 @@ void lose(VersionRecord& version) {
   version.deliveries = std::min<std::uint64_t>(version.deliveries, version.sure);
 }
 
-/// An upper bound on the messages that foreign clients caused by helping to spread versions.
+/// Returns an upper bound on the messages that external clients caused by delivering versions to nodes.
 std::uint64_t helped(const Outcome& outcome) {
   if (outcome.delivered_externally == 0) return 0;
   std::uint64_t max = 0;
@@ -43,7 +43,8 @@ std::uint64_t helped(const Outcome& outcome) {
                    std::ranges::count_if(outcome.versions, &VersionRecord::is_outcome_uncertain));
 }
 
-/// Subtracts `messages` from the messages of the versions, in order. It does not matter of which versions.
+/// Subtracts a total of `messages` from the `sent` counts of the versions, starting with the first. Only the
+/// sum of the counts matters.
 void untell(std::vector<VersionRecord>& versions, std::uint64_t messages) {
   for (VersionRecord& version : versions) {
     const std::uint64_t fewer = std::min(messages, version.sent);
@@ -52,8 +53,8 @@ void untell(std::vector<VersionRecord>& versions, std::uint64_t messages) {
   }
 }
 
-/// Applies `sent` to all counts of messages sent or arrived, and `hit` to all counts of messages that faults
-/// hit.
+/// Applies the function `sent` to each count of sent or arrived messages, and the function `hit` to each
+/// count of messages that faults hit.
 template <typename Change>
 void change_counts(Outcome& outcome, Change sent, Change hit) {
   for (const auto count : {&MessageCounts::delivered, &MessageCounts::failed, &MessageCounts::in_flight})
@@ -73,13 +74,13 @@ void change_counts(Outcome& outcome, Change sent, Change hit) {
   }
 }
 
-/// Sets the recovery time if foreign clients may have changed it. They may have helped, or published versions
-/// that never reached all nodes.
+/// Sets the recovery time to `after` if external clients may have changed it. They may have shortened it by
+/// delivering versions, or lengthened it by publishing versions that never reached all nodes.
 void recover(Outcome& outcome, Duration after) {
   if (outcome.recovery && interference(outcome)) outcome.recovery->longest = after;
 }
 
-/// Names the key that keeps reads so far apart.
+/// Suggests the setting that would make reads more frequent, and so measure latencies more precisely.
 std::string how_to_read_finer(const scenario::Scenario& scenario, Duration precision) {
   if (!scenario.clients.timed) return "set timed = true in [clients]";
   const Duration finer = std::max<Duration>(precision / 10, 1);
@@ -95,7 +96,8 @@ bool is_outcome_uncertain(const Outcome& outcome) {
   return outcome.lag || outcome.interrupted || (outcome.programs && outcome.programs->precision > 0);
 }
 
-/// If some versions may have spread further, assumes that all nodes served the same values.
+/// Applies the best case to the values that nodes served: subtracts the measurement error from the staleness.
+/// If some versions may have spread further than observed, also assumes that all nodes converged.
 void converge(Outcome& outcome) {
   if (!outcome.served) return;
   metrics::ServedValues& served = *outcome.served;
@@ -110,7 +112,8 @@ void converge(Outcome& outcome) {
   if (!is_sure) served.apart.clear();
 }
 
-/// If programs had no time to read all messages, assumes that they hold all versions.
+/// Applies the best case to programs that still had unread messages when the run ended: assumes that no write
+/// is missing.
 void take_in(Outcome& outcome) {
   if (!outcome.programs || !outcome.programs->busy) return;
   for (metrics::StatsByMetric& run : outcome.programs->stats)
@@ -153,7 +156,8 @@ Outcome at_worst(const Outcome& outcome) {
     else if (version.end == VersionEnd::committed)
       version.committed = std::max(version.committed, version.latest);
   }
-  // If every fault hit something, a count of 0 means that no fault does such a thing.
+  // Normally, a count of 0 stays 0, since it means that no fault has that effect. That inference is invalid
+  // if some message fault never hit.
   const bool may_do_more = std::ranges::any_of(
       outcome.faults, [](const FaultHits& fault) { return fault.hit == 0 && !fault.off && !fault.on_nodes; });
   const std::uint64_t more = helped(outcome) + outcome.near_windows.sent;

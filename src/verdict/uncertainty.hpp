@@ -1,7 +1,8 @@
 #pragma once
 
-// An inexact time, a foreign client or an interruption can change the outcome of a run. Then an outcome is
-// judged twice: as the best that it may have been, and as the worst. A verdict is sure if both are the same.
+// Inexact timing, an external client or an interruption can make the outcome of a run uncertain. An uncertain
+// outcome is evaluated twice, in its best case and in its worst case. The verdict is inconclusive unless both
+// agree.
 
 #include <optional>
 #include <string>
@@ -11,23 +12,26 @@
 
 namespace hearsay::verdict {
 
-/// Whether the outcome may have been different.
+/// Whether `outcome` is uncertain: it was measured in real time, was interrupted, or has latencies of limited
+/// precision.
 bool is_outcome_uncertain(const metrics::Outcome& outcome);
 
-/// The best case: each doubtful version committed as early as possible, with the fewest messages.
+/// Returns the best case: each uncertain version commits as early as possible, with the fewest messages.
 metrics::Outcome at_best(const metrics::Outcome& outcome);
 
-/// The worst case: each doubtful version is lost, with the most messages.
+/// Returns the worst case: each uncertain version is lost or commits as late as possible, with the most
+/// messages.
 metrics::Outcome at_worst(const metrics::Outcome& outcome);
 
-/// What foreign clients did that may have changed the outcome, if anything.
+/// Describes what external clients did that may have changed the outcome, if anything.
 std::optional<std::string> interference(const metrics::Outcome& outcome);
 
-/// Why the verdict is unsure: the end of an explanation.
+/// Explains why the best and the worst case differ, and suggests what to change. The text is the last clause
+/// of an explanation.
 std::string why_unsure(const scenario::Scenario& scenario, const metrics::Outcome& outcome);
 
-/// Whether the machine was so late that the latencies of a run in real time may be its own. That is never so
-/// if the clock has waited for it.
+/// Whether the machine lagged so much in a real-time run that the latencies may measure the machine rather
+/// than the protocol. Always false if the scenario clock pauses while the machine lags (`Outcome::clock`).
 bool has_lagged(const metrics::Outcome& outcome);
 
 }  // namespace hearsay::verdict

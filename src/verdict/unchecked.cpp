@@ -17,7 +17,8 @@ constexpr double kMaxCheckedUdpLoss = 0.6;
 constexpr Duration kMaxCheckedLatency = 100 * kMillisecond;
 constexpr std::uint64_t kMaxCheckedSize = 400;
 
-/// The share of the messages of "udp" or "tcp" that get lost if all faults that drop are at their worst.
+/// Returns the share of messages over `protocol` ("udp" or "tcp") that is lost if all faults that drop
+/// uniformly are active at their highest probability.
 double worst_loss(const scenario::Scenario& scenario, std::string_view protocol) {
   double arrives = 1;
   for (const scenario::Fault& fault : scenario.faults) {
@@ -25,10 +26,10 @@ double worst_loss(const scenario::Scenario& scenario, std::string_view protocol)
     arrives *=
         1 - (fault.ramp ? std::max(fault.ramp->from, fault.ramp->to) : fault.traits().probability.value());
   }
-  return 1 - arrives - 1e-9;  // rounding must not move a loss over its bound
+  return 1 - arrives - 1e-9;  // Rounding errors must not push the loss over a limit.
 }
 
-/// Whether a partition has two sides, and cuts both directions.
+/// Whether a partition splits all nodes into exactly two sides, and cuts both directions.
 bool is_plain_partition(const scenario::Fault& fault, NodeId nodes) {
   const auto named = [](const scenario::Selector& side) {
     NodeId count = side.count;
@@ -43,7 +44,7 @@ bool is_plain_partition(const scenario::Fault& fault, NodeId nodes) {
 
 bool has_slow_links(const scenario::NetworkConfig& network) {
   const auto is_slow = [](const DurationModel& latency) {
-    return RandomDuration(latency).of(std::uint32_t{1} << 31) > kMaxCheckedLatency;  // the median
+    return RandomDuration(latency).of(std::uint32_t{1} << 31) > kMaxCheckedLatency;  // The median latency.
   };
   return (network.latency && is_slow(*network.latency)) ||
          std::ranges::any_of(network.groups, is_slow, &scenario::LatencyGroup::latency);

@@ -1,7 +1,8 @@
 #pragma once
 
-// Where the model of Serf has been compared with the real program, and where it has not.
-// docs/contributing/studies.md has the comparison.
+// The built-in protocol `memberlist` is a model of Serf. This file reports when a scenario leaves the range
+// in which the model was validated against the real program. docs/contributing/studies.md describes the
+// validation.
 
 #include <string>
 #include <vector>
@@ -10,15 +11,16 @@
 
 namespace hearsay::verdict {
 
-/// Why results of a model may not hold for the program that it stands for.
+/// The reasons why simulated results may not hold for the real program that the model imitates.
 struct SimulationCaveats {
-  std::vector<std::string> reasons = {};  ///< each once; empty: there is no such reason
-  std::string command = {};               ///< tests the real program
+  std::vector<std::string> reasons = {};  ///< Without duplicates; empty if the model is validated.
+  std::string command = {};               ///< The command that tests the real program.
 
-  /// Adds what is outside of the comparison in this scenario. Only the protocol `memberlist` has any.
+  /// Adds a reason for each setting of `scenario` that is outside the validated range. Does nothing unless
+  /// the protocol is `memberlist`.
   void add(const scenario::Scenario& scenario);
 
-  /// The reasons and the command, in two sentences. Empty if there is no reason.
+  /// Returns the reasons and the command in two sentences, or "" if there is no reason.
   std::string text() const;
 };
 

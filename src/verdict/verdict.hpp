@@ -1,6 +1,7 @@
 #pragma once
 
-// Judges what was measured: pass, fail or inconclusive.
+// Evaluates a measured outcome against the expectations of its scenario. The verdict is pass, fail or
+// inconclusive. README.md has an overview of the module.
 
 #include <cstdint>
 #include <map>
@@ -16,10 +17,10 @@
 
 namespace hearsay::verdict {
 
-/// In order of rank: the worst of several verdicts is the smallest.
+/// The values are ordered from worst to best, so `std::min` combines verdicts.
 enum class Verdict { fail, inconclusive, pass };
 
-/// The one of three words that belongs to the verdict.
+/// Returns `pass`, `fail` or `inconclusive`, whichever matches `verdict`.
 inline std::string_view word_for(Verdict verdict, std::string_view pass, std::string_view fail,
                                  std::string_view inconclusive) {
   return verdict == Verdict::pass ? pass : verdict == Verdict::fail ? fail : inconclusive;
@@ -31,79 +32,94 @@ using scenario::CompareOp;
 using scenario::Condition;
 using scenario::MetricId;
 
-/// One expectation, judged.
+/// The evaluation of one expectation.
 struct ExpectationResult {
+  /// The text of the expectation, such as "commit_rate >= 99%".
   std::string that;
-  std::optional<double> observed;  ///< in the unit of the JSON (rates 0..1, latencies in ms); nothing if not
-                                   ///< observed, or infinite
-  std::optional<Interval> interval;  ///< of commit_rate. For a pass, it is the one-sided one that decided
+  /// The observed value, in the unit of the JSON report (rates from 0 to 1, latencies in ms). Empty if the
+  /// metric was not observed, or is infinite.
+  std::optional<double> observed;
+  /// The confidence interval, for `commit_rate` only. For a pass, it is the one-sided interval that decided.
+  std::optional<Interval> interval;
   Verdict verdict = Verdict::inconclusive;
-  std::string why;          ///< one sentence for people; if inconclusive, it says what would decide it
-  std::string during = {};  ///< the phase it is about; empty: all of the run
-  scenario::Severity severity = scenario::Severity::fail;  ///< a warning does not affect the verdict
-  bool is_waived = false;            ///< it was not judged, but nobody asked for it, so it lets the run pass
-  std::string obstacle = {};         ///< Why no run showed the metric. It is empty if one did.
-  std::uint64_t runs_to_decide = 0;  ///< About so many runs in all would decide a rate. 0: no number would.
-  bool is_infinite = false;          ///< `observed` is missing because it is infinite.
-  bool has_gaps = false;  ///< It passes, but something was tolerated or not checked. `why` says how much.
-  bool is_unobserved = false;  ///< Not one of the runs showed the metric.
+  /// A one-sentence explanation for the user. If the verdict is inconclusive, it says what would decide it.
+  std::string why;
+  std::string during = {};  ///< The phase to which the expectation applies; empty for the whole run.
+  /// With `warn`, the expectation does not affect the scenario's verdict.
+  scenario::Severity severity = scenario::Severity::fail;
+  /// Whether the expectation passes without evidence: it is optional and its metric was not observed, its
+  /// check does not apply, or its violations were tolerated.
+  bool is_waived = false;
+  std::string obstacle = {};  ///< Why the metric was not observed; empty if it was.
+  /// For an inconclusive rate, the estimated total of runs that would decide it; 0 if no number would.
+  std::uint64_t runs_to_decide = 0;
+  bool is_infinite = false;  ///< Whether `observed` is empty because the value is infinite.
+  /// Whether the expectation passes although something was tolerated or not checked. `why` says how much.
+  bool has_gaps = false;
+  bool is_unobserved = false;  ///< Whether none of the runs observed the metric.
 };
 
-/// The verdict on one result.
+/// The evaluation of one scenario's outcome, over all of its runs.
 struct ScenarioResult {
   Verdict verdict = Verdict::pass;
   std::vector<ExpectationResult> expectations;
-  std::vector<std::string> reasons;  ///< why the verdict is at best inconclusive, whatever the expectations
-                                     ///< say: an interruption, no version to judge, faults without a hit
-  std::vector<std::string> bugs;     ///< findings that only a bug in Hearsay explains; then the verdict is at
-                                     ///< best inconclusive, and the exit code says "bug"
-  std::map<std::size_t, std::string>
-      missed_faults;  ///< For each reason about a fault without a hit, its name.
+  /// The reasons why the verdict is at best inconclusive, even if all expectations hold: for example an
+  /// interruption, no version to evaluate, or a fault that never hit.
+  std::vector<std::string> reasons;
+  /// Observations that only a bug in Hearsay explains. They make the verdict at best inconclusive, and the
+  /// exit code 70.
+  std::vector<std::string> bugs;
+  /// The names of the faults that never hit, by the index of their entry in `reasons`.
+  std::map<std::size_t, std::string> missed_faults;
 
-  /// A sentence for each written expectation that may fail the result, and that no run has judged. A
-  /// comparison passes an undecided expectation, but not these.
+  /// One sentence for each expectation that the user requested, that has the severity `fail`, and whose
+  /// metric no run observed. `check` and `compare` accept other inconclusive expectations, but not these.
   std::vector<std::string> unevaluated = {};
 };
 
-/// The probability that a command fails although all rates are good.
+/// The highest probability that a command fails although all true rates meet their bounds. It is divided
+/// evenly among the command's expectations on rates (a Bonferroni correction).
 inline constexpr double kWrongFail = 1.0 / 1'000;
 
-/// How many of the expectations are on rates, and need statistics.
+/// Returns the number of expectations that need a statistical test: those on rates, unless `run.bounds` is
+/// "measured".
 std::size_t count_rates(const scenario::Scenario& scenario);
 
-/// Whether `outcome` decides every expectation of `scenario` on a rate: pass or fail. `rates`: how many rates
-/// the command judges in all.
+/// Whether every expectation of `scenario` on a rate has the verdict pass or fail. `rates` is as for
+/// `evaluate`.
 bool rates_decided(const scenario::Scenario& scenario, const metrics::Outcome& outcome, std::size_t rates);
 
-/// Returns about how many runs in all would give `outcome` a verdict: a failure of one rate, or a pass of
-/// all. Returns 0 if it has a verdict, or if `max` runs would not give it one.
+/// Estimates the total number of runs that would give `outcome` a verdict, either because one rate fails or
+/// because all pass. Returns 0 if it already has a verdict, or if `max` runs would not give it one.
 std::uint64_t runs_for_verdict(const scenario::Scenario& scenario, const metrics::Outcome& outcome,
                                std::size_t rates, std::uint64_t max);
 
-/// The confidence interval that a result shows for its commit rate.
+/// The confidence interval that reports show for a commit rate.
 struct ShownInterval {
   Interval limits;
   double confidence;
   bool is_one_sided = false;
 };
 
-/// If a bound on a rate has passed, this is the interval that proves it. Otherwise it is a two-sided one.
+/// Returns the interval to report for the commit rate. If a bound on a rate has passed, this is the interval
+/// on which the pass rests. Otherwise it is the two-sided interval at `kConfidence`.
 ShownInterval interval_of_commit_rate(const scenario::Scenario& scenario, const metrics::Outcome& outcome,
                                       const ScenarioResult& evaluation);
 
-/// What one run shows for each expectation that is not on a rate. Call it for each run before runs are
-/// merged.
+/// Returns the value of each expectation's metric in one run, with NaN for rates and unobserved metrics. Call
+/// this for each run before merging runs, since a merged outcome has only totals.
 std::vector<metrics::RunValue> run_values_of(const scenario::Scenario& scenario, const metrics::Outcome& run);
 
-/// For each run, 1 if the expectation held, else 0. Nothing if the expectation is on a rate, or if the
-/// outcome has no facts of single runs. `min` is the lowest verdict that counts as held.
+/// Returns, for each run, 1 if the expectation with index `expectation` held, else 0. `min` is the worst
+/// verdict that counts as held. Returns nothing if the expectation is on a rate, or if `outcome` comes from
+/// an old store without per-run values.
 std::optional<std::vector<std::uint64_t>> runs_that_hold(const scenario::Scenario& scenario,
                                                          std::size_t expectation,
                                                          const metrics::Outcome& outcome,
                                                          Verdict min = Verdict::pass);
 
-/// Judges `outcome` by the expectations of `scenario` and its faults' evidence. `rates`: how many rates the
-/// command judges in all.
+/// Evaluates `outcome` against the expectations of `scenario`, and checks that its faults hit. `rates` is the
+/// number of expectations on rates in the whole command, which share the error probability `kWrongFail`.
 ScenarioResult evaluate(const scenario::Scenario& scenario, const metrics::Outcome& outcome,
                         std::size_t rates = 1);
 

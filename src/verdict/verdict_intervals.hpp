@@ -1,6 +1,7 @@
 #pragma once
 
-// Where a condition holds along a row of places, and where it fails.
+// Groups the verdicts along an ordered series of parameter values, such as rising loss rates, into intervals
+// that pass or fail. `hearsay limit` uses them to locate the value at which the verdict changes.
 
 #include <cstddef>
 #include <vector>
@@ -9,8 +10,8 @@
 
 namespace hearsay::verdict {
 
-/// A range of places that all pass, or all fail; some of them may be inconclusive. `first` and `last` are
-/// indexes.
+/// A maximal range of the series with one verdict, pass or fail. Inconclusive values inside the range do not
+/// split it. `first` and `last` are inclusive indexes.
 struct VerdictInterval {
   Verdict verdict;
   std::size_t first;
@@ -18,8 +19,10 @@ struct VerdictInterval {
 };
 
 struct Stretches {
-  std::vector<VerdictInterval> all = {};  ///< alternately pass and fail
-  std::vector<std::size_t> unknown = {};  ///< inconclusive places, except between exactly two stretches
+  std::vector<VerdictInterval> all = {};  ///< The intervals in order, so pass and fail alternate.
+  /// The indexes of the inconclusive values. If there are exactly two intervals, the values between them are
+  /// omitted, since an inconclusive verdict is expected near the boundary.
+  std::vector<std::size_t> unknown = {};
 };
 
 Stretches verdict_intervals(const std::vector<Verdict>& places);
