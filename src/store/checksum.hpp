@@ -12,8 +12,8 @@ struct XXH3_state_s;
 
 namespace hearsay::store {
 
-/// A checksum over fields in the order in which they are added: SQLite has no checksums, and would not notice
-/// a number that changed on the disk.
+/// A checksum over a sequence of fields. The store needs it because SQLite has no checksums, and would not
+/// notice a number that was corrupted on disk.
 class Checksum {
  public:
   Checksum();
@@ -33,7 +33,7 @@ class Checksum {
     if (value) (*this)(*value);
   }
 
-  /// XXH3 of 128 bits, as 32 hexadecimal digits.
+  /// Returns the 128-bit XXH3 hash as 32 hexadecimal digits.
   std::string text() const;
 
  private:
@@ -46,7 +46,7 @@ class Checksum {
   std::unique_ptr<XXH3_state_s, Free> state_;
 };
 
-/// The checksum of all results of a row that this schema holds.
+/// Returns the checksum of a row's results, over the fields that `schema` stores.
 std::string checksum_of(const Totals& totals, const metrics::Outcome& outcome,
                         Schema schema = Schema::present);
 

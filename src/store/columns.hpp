@@ -1,7 +1,8 @@
 #pragma once
 
-// The columns of each table of results, in the order of the schema. Writing, reading and checking use the
-// same list. `each` is called with every field; a `const` record is only read.
+// Maps the columns of each results table to the fields of a struct. `each_column` calls the visitor `each`
+// with every field, in the column order of the schema. Writing, reading and checksumming all use these lists,
+// with the visitors in fields.hpp and checksum.hpp.
 
 #include <concepts>
 #include <cstdint>
@@ -15,7 +16,8 @@
 
 namespace hearsay::store {
 
-/// The released schemas, by their `user_version`. Hearsay reads all of them, and writes the present one.
+/// The released schemas, with their SQLite `user_version` as the value. Hearsay reads all of them, and writes
+/// only `present`.
 enum class Schema {
   first = 1,
   second = 4,
@@ -27,9 +29,9 @@ enum class Schema {
   present = 10
 };
 
-/// What measured a row.
+/// The release of Hearsay, and the method of measurement (metrics/method.hpp), that produced a row.
 struct Origin {
-  std::string program = {};  ///< with its version
+  std::string program = {};  ///< The name and version of Hearsay.
   int method = metrics::kMethod;
 
   friend bool operator==(const Origin&, const Origin&) = default;
@@ -38,7 +40,7 @@ struct Origin {
 template <typename T, typename Record>
 concept Of = std::same_as<std::remove_const_t<T>, Record>;
 
-/// A time that is stored as NULL if it is kNever.
+/// Wraps a time field whose value `kNever` is stored as NULL.
 template <typename Time>
 struct OrNever {
   Time& time;
@@ -52,7 +54,7 @@ void for_all(Each& each, Fields&&... fields) {
   (each(std::forward<Fields>(fields)), ...);
 }
 
-/// The results of a row that are not lists: a record of `results`.
+/// A record of the table `results`: the scalar results of one row of a sweep.
 struct Totals {
   std::optional<double> theory = {};
   std::string world = {};
@@ -73,8 +75,9 @@ struct Totals {
   std::string program = {};
   int method = 0;
   bool has_programs = false;
-  metrics::ProgramResult programs = {};     ///< its `findings` and `stats` have tables of their own
-  std::optional<std::string> details = {};  ///< See details.hpp. A row of an earlier schema has none.
+  metrics::ProgramResult programs = {};  ///< Its `findings` and `stats` are stored in separate tables.
+  /// The JSON that details.hpp describes; empty for rows from before schema 8.
+  std::optional<std::string> details = {};
 };
 
 template <Of<Totals> Record, typename Each>
@@ -103,7 +106,8 @@ void each_column(Record& totals, Each&& each, Schema schema = Schema::present) {
   if (schema > Schema::fifth) each(totals.details);
 }
 
-/// A record of `versions`. A finished row has no open versions: a version that did not commit is lost.
+/// Visits a record of the table `versions`. `end` is not stored: a finished row has no open versions, so a
+/// version that did not commit is lost.
 template <Of<metrics::VersionRecord> Record, typename Each>
 void each_column(Record& version, Each&& each, Schema schema = Schema::present) {
   for_all(each, version.run, version.version, version.published, OrNever{version.committed}, version.required,
@@ -113,13 +117,13 @@ void each_column(Record& version, Each&& each, Schema schema = Schema::present) 
   if (schema >= Schema::third) each(version.coverage);
 }
 
-/// How many messages a fault took: a record of `taken`.
+/// Visits a record of the table `taken`: how many messages with a lost version one fault dropped.
 template <Of<metrics::DroppedMessages> Record, typename Each>
 void each_column(Record& taken, Each&& each) {
   for_all(each, taken.fault, taken.messages);
 }
 
-/// A record of `faults`.
+/// Visits a record of the table `faults`.
 template <Of<metrics::FaultHits> Record, typename Each>
 void each_column(Record& fault, Each&& each, Schema schema = Schema::present) {
   for_all(each, fault.name, fault.kind, fault.eligible, fault.hit, fault.on_nodes, fault.off, fault.opened,
@@ -128,26 +132,26 @@ void each_column(Record& fault, Each&& each, Schema schema = Schema::present) {
     for_all(each, fault.units.datagrams, fault.units.packets, fault.units.requests, fault.units.responses);
 }
 
-/// A record of `facts`.
+/// Visits a record of the table `facts`.
 template <Of<metrics::RunValue> Record, typename Each>
 void each_column(Record& fact, Each&& each) {
   for_all(each, fact.min, fact.max, fact.seen);
 }
 
-/// A record of `phases`.
+/// Visits a record of the table `phases`.
 template <Of<metrics::PhaseMessages> Record, typename Each>
 void each_column(Record& phase, Each&& each) {
   for_all(each, phase.name, phase.sent, phase.dropped, phase.duplicated, phase.delayed);
 }
 
-/// A record of `figures`.
+/// Visits a record of the table `figures`.
 template <Of<metrics::MetricStats> Record, typename Each>
 void each_column(Record& stats, Each&& each) {
   for_all(each, stats.count, stats.sum, OrNever{stats.min}, OrNever{stats.max}, stats.censored,
           stats.max_censored);
 }
 
-/// A record of `findings`.
+/// Visits a record of the table `findings`.
 template <Of<metrics::Finding> Record, typename Each>
 void each_column(Record& finding, Each&& each, Schema schema = Schema::present) {
   if (schema > Schema::fourth) each(finding.metric);
@@ -155,7 +159,7 @@ void each_column(Record& finding, Each&& each, Schema schema = Schema::present) 
           finding.node, OrNever{finding.at});
 }
 
-/// A record of `apart`.
+/// Visits a record of the table `apart`.
 template <Of<metrics::DivergentKey> Record, typename Each>
 void each_column(Record& apart, Each&& each) {
   for_all(each, apart.run, apart.key, apart.since, apart.newest);

@@ -10,7 +10,7 @@ constexpr auto detail(const char* key, Value Struct::* member) {
   return record::Field{key, member, record::kAnyNumber}.optional();
 }
 
-/// Completes each record from the list with this key, if there is one.
+/// Reads the JSON array `details[key]`, if it exists, into the existing elements of `records`, by position.
 template <typename Record>
 void read_each(const record::Json& details, const char* key, std::vector<Record>& records) {
   std::size_t index = 0;
@@ -150,7 +150,7 @@ struct Declared<metrics::Outcome> {
 
 namespace hearsay::store {
 
-/// Only few versions have details, so each of those has its index.
+/// Few versions have details, so only those versions are written, each with its index.
 std::string write_details(const StoredRow& measured) {
   const metrics::Outcome& outcome = measured.outcome;
   record::Json all = record::written(outcome);

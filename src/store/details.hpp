@@ -1,7 +1,7 @@
 #pragma once
 
-// The column `details` of a row. It is JSON, and has all that a verdict reads and that has no column of its
-// own. Each key is optional, so a new field needs no new schema. It has no logs.
+// The column `details` of the table `results`. It is JSON, and holds every field that evaluation needs but
+// that has no column. Each key is optional, so adding a field needs no new schema. Logs are not stored.
 
 #include <string>
 
@@ -11,7 +11,8 @@ namespace hearsay::store {
 
 std::string write_details(const StoredRow& measured);
 
-/// Completes what the other columns have given. Returns false if the text does not fit them.
+/// Adds the fields in the JSON `text` to `measured`, which must already hold the other columns. Returns false
+/// if the JSON is malformed or inconsistent with those columns.
 bool read_details(const std::string& text, StoredRow& measured);
 
 }  // namespace hearsay::store

@@ -1,6 +1,7 @@
 #pragma once
 
-// Schemas 5 and 6 had one list for each sort of finding, and columns for the metrics of membership.
+// Conversions for stores of schemas 5 and 6 (`Schema::third` and `Schema::fourth`). They kept findings in one
+// named list per category, and schema 6 had a table for the membership metrics.
 
 #include <cstdint>
 #include <span>
@@ -13,14 +14,15 @@
 
 namespace hearsay::store {
 
-/// The names of the lists of a schema, in the order of its checksum.
+/// Returns the names of the lists of findings in `schema`, in the order in which its checksum covers them.
 std::span<const std::string_view> lists_of(Schema schema);
 
-/// The list that has a finding; and the reverse, the metric of a finding in a list.
+/// `list_of` returns the name of the list to which a finding belongs. `metric_in` is its inverse, and returns
+/// the metric of a finding in `list`.
 std::string_view list_of(const metrics::Finding& finding);
 std::string metric_in(std::string_view list, const metrics::Finding& finding);
 
-/// A record of the table `members` of schema 6. It lacks the sums of times.
+/// A record of the table `members` of schema 6. That table does not store `MetricStats::sum`.
 struct Members {
   metrics::MetricStats detection = {};
   metrics::MetricStats merge = {};
@@ -36,11 +38,11 @@ void each_column(Record& members, Each&& each) {
   for_all(each, members.false_deaths, members.watched);
 }
 
-/// Gives the programs of an outcome their metrics, from its findings and from one of `members` for each run.
-/// `members` may be empty.
+/// Reconstructs the per-run metrics in `outcome.programs` from the outcome's findings and from `members`,
+/// which has one element per run or is empty.
 void add_metrics(const std::vector<Members>& members, metrics::Outcome& outcome);
 
-/// The reverse, for the checksum.
+/// Converts the per-run metrics back to records of `members`, to verify the checksum of an old row.
 std::vector<Members> members_in(const metrics::ProgramResult& programs);
 
 }  // namespace hearsay::store

@@ -1,6 +1,7 @@
 #pragma once
 
-// What is done with each field of a record: bound to a statement, read from a row, or added to a checksum.
+// Visitors for `each_column` (columns.hpp) that bind the fields of a record to an SQL statement, or read them
+// from a result row.
 
 #include <concepts>
 #include <limits>

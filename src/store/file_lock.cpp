@@ -18,7 +18,8 @@
 namespace hearsay::store {
 namespace {
 
-// The bytes that SQLite locks: of the file itself, and of its "-shm" for the one who writes.
+// The offsets of the bytes that SQLite locks. The first three are in the database file. The last is in its
+// "-shm" file, and is locked by the writer in WAL mode.
 constexpr off_t kPendingByte = 0x40000000;
 constexpr off_t kReservedByte = kPendingByte + 1;
 constexpr off_t kLastLockByte = kPendingByte + 511;
@@ -34,12 +35,15 @@ std::string name_of(pid_t process) {
   return name.empty() ? fmt::format("process {}", process) : fmt::format("process {} ({})", process, name);
 }
 
-/// Which other process has a lock of this kind on any of these bytes of a file, by the system's list of
-/// locks, "1: POSIX  ADVISORY  WRITE 1234 08:01:5678 0 EOF"; 0: nobody, as far as can be told.
+/// Returns another process that holds a lock of type `kind` on any byte from `first` to `last` of `file`, or
+/// 0 if none is found. Parses /proc/locks, whose lines look like "1: POSIX  ADVISORY  WRITE 1234 08:01:5678 0
+/// EOF".
 pid_t locked_by(const struct stat& file, std::string_view kind, off_t first, off_t last) {
   const std::string inode = fmt::format(":{}", file.st_ino);
   const std::string exact = fmt::format("{:02x}:{:02x}", major(file.st_dev), minor(file.st_dev)) + inode;
-  pid_t likely = 0;  // where stat has another name for the device than the list, as that of Btrfs
+  // A match by inode alone. On some file systems, such as Btrfs, `stat` and /proc/locks report different
+  // device numbers.
+  pid_t likely = 0;
   std::ifstream locks("/proc/locks");
   for (std::string line; std::getline(locks, line);) {
     std::istringstream words(line);
@@ -66,7 +70,7 @@ pid_t locked_by(const struct stat& file, std::string_view kind, off_t first, off
 
 }  // namespace
 
-// This must not open the file: closing it again would drop all record locks of this process on it.
+// This function must not open the file: closing it again would drop this process's record locks on it.
 std::string holder_of(const std::string& path) {
   const auto holder = [](const std::string& file, off_t first, off_t last) {
     struct stat status = {};
@@ -77,7 +81,8 @@ std::string holder_of(const std::string& path) {
   return name_of(holder(path, kPendingByte, kLastLockByte));
 }
 
-// SQLite may drop all record locks of its process on the file, so this lock is of the other sort, flock.
+// Uses `flock` rather than a POSIX record lock, because SQLite may drop all of this process's record locks on
+// the file.
 FileLock::FileLock(const std::string& path)
     : path_(path),
       descriptor_(open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC | O_NOCTTY | O_NONBLOCK, 0666)) {

@@ -62,7 +62,7 @@ void PartFile::keep(std::size_t row, const StoredRow& measured, const BuildFiles
   const Clock::time_point begin = Clock::now();
   if (begin < next_save_) return;
   save();
-  const Clock::duration took = Clock::now() - begin;  // saving gets a fiftieth of the time at most
+  const Clock::duration took = Clock::now() - begin;  // Spend at most a fiftieth of the time on saving.
   next_save_ = begin + std::max<Clock::duration>(std::chrono::seconds(1), 50 * took);
 }
 

@@ -1,6 +1,7 @@
 #pragma once
 
-// The part of a sweep that one shard measures: docs/rules/formats.md.
+// A part is the store that one shard of a sweep writes. `hearsay merge` combines the parts. See
+// docs/nights.md.
 
 #include <chrono>
 #include <cstddef>
@@ -13,34 +14,35 @@
 
 namespace hearsay::store {
 
-/// What makes a store a part. It stands in the last line of the stored scenario.
+/// Identifies a store as a part. The mark is stored as a comment in the last line of the plan's scenario.
 struct PartMark {
   Shard shard;
-  std::string maker;  ///< the release of Hearsay, in one line
+  std::string maker;  ///< The release of Hearsay that wrote the part, without line breaks.
 };
 
 SweepPlan with_mark(SweepPlan whole, const PartMark& mark);
 
-/// Removes the mark from `plan`, and returns it. Nothing: the plan is not that of a part.
+/// Removes the mark from `plan` and returns it. Returns nothing if the plan has no mark.
 std::optional<PartMark> take_mark(SweepPlan& plan);
 
-/// Copies the finished rows of `shard` that `to` lacks, and returns their number. Both stores must have the
-/// same rows. Nobody else may fill `to` meanwhile.
+/// Copies the finished rows of `shard` that are missing in `to`, and returns their number. Both stores must
+/// have the same rows in their plans. Nothing else may write to `to` meanwhile.
 std::size_t copy_rows(Store& from, Store& to, Shard shard = {});
 
-/// A part that is being filled. It lives in memory, and from time to time replaces its file as a whole. So
-/// the file needs neither WAL nor locks, and several processes may fill the same part.
+/// A part that is being written. Its store is in memory, and periodically replaces the file atomically. So
+/// the file needs neither a write-ahead log nor locks, and several processes may work on the same part.
 class PartFile {
  public:
-  /// `plan` has its mark. Begins with the rows of the file, if there is one. Throws as a Store does.
+  /// Starts with the rows in the file at `path`, if it exists. `plan` must already have its `PartMark`.
+  /// Throws as the constructor of `Store` does.
   PartFile(std::string path, const SweepPlan& plan, const BuildCheck& check = {});
 
   Store& store() { return store_; }
 
-  /// Keeps a row, and saves if the last save was a while ago. Safe to call from several threads at once.
+  /// Stores a row, and saves the file unless it was saved recently. Thread-safe.
   void keep(std::size_t row, const StoredRow& measured, const BuildFiles& build = {});
 
-  /// Writes the file, also with the rows that another process has saved there. Throws CannotRun.
+  /// Writes the file, after merging in any rows that another process has saved there. Throws `CannotRun`.
   void save();
 
  private:

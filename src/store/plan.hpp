@@ -12,46 +12,47 @@
 
 namespace hearsay::store {
 
-/// "gossip.fanout=3, fault.loss.probability=10%"
+/// Formats the settings of a row, for example as "gossip.fanout=3, fault.loss.probability=10%".
 std::string to_string(const Settings& settings);
 
 /// What a sweep measures: everything that its results depend on.
 struct SweepPlan {
-  std::string program;         ///< the program that started the sweep, with its version
-  std::string command;         ///< the command that started the sweep; only for show
-  std::string file;            ///< the scenario, as the user named it; only for show
-  std::string scenario;        ///< all of it, with the settings in force, as TOML
-  std::uint32_t repeat = 1;    ///< how many runs each row has
-  std::vector<Settings> rows;  ///< in their order; no two alike
+  std::string program;         ///< The name and version of the Hearsay that started the sweep.
+  std::string command;         ///< The command line of the sweep; for display only.
+  std::string file;            ///< The scenario's name as the user gave it; for display only.
+  std::string scenario;        ///< The complete scenario as TOML, with overrides applied.
+  std::uint32_t repeat = 1;    ///< The number of runs per row.
+  std::vector<Settings> rows;  ///< The settings of each row, in order and without duplicates.
 
-  /// The files that the finished rows have used. Built-in nodes have no build, and neither have the stores of
-  /// 0.13 and earlier. In the file, it ends the scenario.
+  /// The files of the user's program that the finished rows used. Empty for built-in nodes, and for stores of
+  /// release 0.13 and earlier. The store keeps the list as comments at the end of the scenario.
   std::optional<BuildFiles> build = {};
 };
 
 /// A plan, as read from a file.
 struct StoredPlan {
   SweepPlan plan;
-  std::vector<std::int64_t> numbers;  ///< the numbers of its rows in all other tables
+  std::vector<std::int64_t> numbers;  ///< The database key (`cell`) of each row of `plan`.
 };
 
-/// Reads the plan of a store. Throws InputError if the plan makes no sense.
+/// Reads the plan of a store. Throws `InputError` if the plan is damaged.
 StoredPlan read_plan(Database& database, Schema schema);
 
-/// Writes all of the plan but its rows. Call this within a transaction.
+/// Writes the plan, except for its rows. Call this within a transaction.
 void write_plan(Database& database, const SweepPlan& plan);
 
-/// Writes the fields that are only for display. Call this within a transaction.
+/// Updates the display fields `command` and `file`. Call this within a transaction.
 void write_names(Database& database, const SweepPlan& plan);
 
-/// Writes the build. Call this within a transaction.
+/// Updates the stored list of build files, and the plan's checksum. Call this within a transaction.
 void write_build(Database& database, const SweepPlan& plan);
 
-/// Replaces the rows of `stored` by those of `plan`. Rows that are in both keep their numbers. Call this
-/// within a transaction.
+/// Replaces the rows of `stored` with those of `plan`. Rows that are in both keep their database keys, and so
+/// their results. Call this within a transaction.
 void write_rows(Database& database, const SweepPlan& plan, const StoredPlan& stored);
 
-/// Why a sweep with the plan `asked` cannot fill a store with the plan `stored`; nothing: it can.
+/// Explains why a sweep with the plan `asked` cannot resume a store with the plan `stored`. Returns nothing
+/// if it can.
 std::optional<std::string> difference(const SweepPlan& stored, const SweepPlan& asked);
 
 }  // namespace hearsay::store

@@ -28,7 +28,7 @@ using metrics::VersionRecord;
 Digest digest_of(const std::string& text) {
   constexpr std::size_t kHalf = 16;
   Digest digest;
-  if (text.size() != 2 * kHalf) return digest;  // the checksum will tell
+  if (text.size() != 2 * kHalf) return digest;  // The row's checksum will detect the damage.
   const char* const begin = text.data();
   std::from_chars(begin, begin + kHalf, digest.high, 16);
   std::from_chars(begin + kHalf, begin + 2 * kHalf, digest.low, 16);
@@ -84,7 +84,7 @@ StoredRow measured_of(const Totals& totals) {
   return measured;
 }
 
-/// "INSERT INTO versions VALUES (?,?,…)", of so many columns.
+/// Prepares "INSERT INTO table VALUES (?,?,...)" with `columns` parameters.
 Statement insertion(Database& database, std::string_view table, std::size_t columns) {
   std::string marks = "?";
   for (std::size_t i = 1; i < columns; ++i) marks += ",?";
@@ -99,7 +99,8 @@ std::size_t columns_of() {
   return count;
 }
 
-/// Writes records to a table. The key of a record is the row, and what else tells the records apart.
+/// Inserts records into one table. `Key` lists the types of the leading columns that are not fields of
+/// `Record`, starting with the number of the sweep's row.
 template <typename Record, typename... Key>
 class Writer {
  public:
@@ -128,7 +129,7 @@ void write_versions(Database& database, std::int64_t row, const Outcome& outcome
   }
 }
 
-/// Writes records whose key is their place in a list.
+/// Writes the records in `all`, each keyed by `row` and its index.
 template <typename Record>
 void write_list(Database& database, std::string_view table, std::int64_t row,
                 const std::vector<Record>& all) {
@@ -136,7 +137,7 @@ void write_list(Database& database, std::string_view table, std::int64_t row,
   for (std::size_t i = 0; i < all.size(); ++i) writer.write(all[i], row, i);
 }
 
-/// Writes the list of numbers that each of these records has.
+/// Writes the member `list` of each record in `all`, with one table record per number.
 template <typename Record, typename Number>
 void write_numbers(Database& database, std::string_view table, std::int64_t row,
                    const std::vector<Record>& all, std::vector<Number> Record::* list) {
@@ -161,7 +162,7 @@ Statement records_of(Database& database, std::string_view table, std::int64_t ro
   return records;
 }
 
-/// Reads the current record, after the columns of its key.
+/// Reads the current record of `found`, skipping its first `key_columns` columns.
 template <typename Record, typename... More>
 Record record_at(Statement& found, int key_columns, More... more) {
   for (int i = 0; i < key_columns; ++i) found.skip();
@@ -193,7 +194,7 @@ void read_taken(Database& database, std::int64_t row, Outcome& outcome) {
   }
 }
 
-/// Reads what `write_list` wrote. The column `place` has the places in the list.
+/// Reads what `write_list` wrote. `location` names the column that holds the list index.
 template <typename Record, typename... More>
 std::vector<Record> read_list(Database& database, std::string_view table, std::int64_t row,
                               std::string_view location, More... more) {

@@ -10,23 +10,26 @@
 
 namespace hearsay::store {
 
-/// The results of a finished row.
+/// The results of one finished row of a sweep.
 struct StoredRow {
-  metrics::Outcome outcome;           ///< of runs that all ended by themselves
-  std::optional<double> theory = {};  ///< the exact chance that a version commits, where it is known
+  metrics::Outcome outcome;           ///< The merged runs, none of which was interrupted.
+  std::optional<double> theory = {};  ///< The exact probability that a version commits, if known.
   Origin origin = {};
-  std::vector<std::string> caveats = {};  ///< Those of the scenario. Its text does not have them.
-  bool has_details = true;  ///< Rows from before schema 8 lack signatures, and why checks were skipped.
+  /// The scenario's `caveats`, which are stored here because its TOML text does not include them.
+  std::vector<std::string> caveats = {};
+  /// False for rows from before schema 8, which have neither signatures nor the reasons why checks were
+  /// skipped.
+  bool has_details = true;
 };
 
 /// Writes the results of a row. Call this within a transaction.
 void write_row(Database& database, std::int64_t row, const StoredRow& measured);
 
-/// Reads the results of a row. Throws InputError if they are not as they were written. The rows of earlier
-/// schemas do not name their program, so they get `started_by`.
+/// Reads the results of a row. Throws `InputError` if they are damaged. Early schemas do not record which
+/// release measured a row, so `started_by`, the release that started the sweep, is used instead.
 StoredRow read_row(Database& database, std::int64_t row, Schema schema, const std::string& started_by);
 
-/// What measured a finished row.
+/// Returns the release and the method that measured a finished row. `started_by` is as for `read_row`.
 Origin read_origin(Database& database, std::int64_t row, Schema schema, const std::string& started_by);
 
 }  // namespace hearsay::store

@@ -10,13 +10,14 @@
 namespace hearsay::store {
 namespace {
 
-constexpr std::int64_t kApplicationId = 0x48525359;  // "HRSY"
+constexpr std::int64_t kApplicationId = 0x48525359;  // "HRSY" in ASCII.
 constexpr auto kSchemaVersion = static_cast<std::int64_t>(Schema::present);
 
-// As SQLite keeps them, to be compared with what a file has.
+// The table definitions, spelled exactly as SQLite stores them, so that they can be compared with those of a
+// file. In these comments, a "row" is one combination of settings in the sweep, and a "record" is an SQL row.
 constexpr std::string_view kTables[] = {
-    // One record is the whole sweep. `command` is the command that continues the sweep. `scenario` is the
-    // complete scenario, as TOML. `repeat` is the number of runs per row.
+    // A single record describes the whole sweep. `command` is the command that resumes the sweep. `scenario`
+    // is the complete scenario, as TOML. `repeat` is the number of runs per row.
     R"(CREATE TABLE sweep (
   only INTEGER PRIMARY KEY CHECK (only = 1),
   program TEXT NOT NULL,
@@ -26,13 +27,13 @@ constexpr std::string_view kTables[] = {
   repeat INTEGER NOT NULL CHECK (repeat >= 1),
   checksum TEXT NOT NULL CHECK (length(checksum) = 32)
 ) STRICT)",
-    // One record is a row, whether it has been measured or not. `cell` stays the same when you add rows to
-    // the sweep. `place` is the position of the row.
+    // One record per row of the sweep, measured or not. `cell` is the row's key, which stays the same when
+    // rows are added to the sweep. `place` is the position of the row.
     R"(CREATE TABLE cells (
   cell INTEGER PRIMARY KEY,
   place INTEGER NOT NULL UNIQUE CHECK (place >= 0)
 ) STRICT)",
-    // One record is one setting of a row, as in `--set`.
+    // One record per setting of a row, as in `--set`.
     R"(CREATE TABLE settings (
   cell INTEGER NOT NULL REFERENCES cells,
   position INTEGER NOT NULL CHECK (position >= 0),
@@ -40,10 +41,10 @@ constexpr std::string_view kTables[] = {
   value TEXT NOT NULL,
   PRIMARY KEY (cell, position)
 ) STRICT, WITHOUT ROWID)",
-    // One record is a finished row, with its runs merged. `theory` is the exact probability of a commit. If
-    // `by_run` is set, the statistics count runs instead of versions. `method` names the rules of
-    // measurement. The columns `stable_…_us` describe the worst run. `details` is JSON with all
-    // else that a verdict reads.
+    // One record per finished row, with its runs merged. `theory` is the exact probability of a commit. If
+    // `by_run` is set, the statistics count runs instead of versions. `method` is the version of the
+    // measurement method. The columns `stable_…_us` describe the worst run. `details` is JSON with everything
+    // else that evaluation needs.
     R"(CREATE TABLE results (
   cell INTEGER PRIMARY KEY REFERENCES cells,
   checksum TEXT NOT NULL CHECK (length(checksum) = 32),
@@ -101,10 +102,10 @@ constexpr std::string_view kTables[] = {
   stable_max_us INTEGER NOT NULL CHECK (stable_max_us >= 0),
   details TEXT
 ) STRICT)",
-    // One record is one version of one run. `committed_us` is `NULL` if the version was lost. `holding` is
-    // how many of the `required` nodes had the version when it was committed or lost. `coverage` is the share
-    // of nodes that had it at the end. `earliest_us`, `latest_us` and `unsure` bound the commit if times are
-    // inexact, or external clients interfered.
+    // One record per version of each run. `committed_us` is `NULL` if the version was lost. `holding` is how
+    // many of the `required` nodes had the version when it was committed or lost. `coverage` is the share of
+    // nodes that had it at the end. `earliest_us`, `latest_us` and `unsure` bound the commit time if timing
+    // is inexact, or external clients interfered.
     R"(CREATE TABLE versions (
   cell INTEGER NOT NULL REFERENCES results,
   run INTEGER NOT NULL CHECK (run >= 0),
@@ -125,7 +126,8 @@ constexpr std::string_view kTables[] = {
   coverage REAL CHECK (coverage BETWEEN 0 AND 1),
   PRIMARY KEY (cell, run, version)
 ) STRICT, WITHOUT ROWID)",
-    // One record is the messages that carried a lost version to nodes that lack it, and that a fault dropped.
+    // One record per lost version and fault: the number of messages that the fault dropped on their way to
+    // nodes that were missing the version.
     R"(CREATE TABLE taken (
   cell INTEGER NOT NULL,
   run INTEGER NOT NULL,
@@ -135,8 +137,8 @@ constexpr std::string_view kTables[] = {
   PRIMARY KEY (cell, run, version, fault),
   FOREIGN KEY (cell, run, version) REFERENCES versions
 ) STRICT, WITHOUT ROWID)",
-    // One record is the counts of one fault. `fault` is the position of the fault in the scenario. `eligible`
-    // counts what the fault could have hit, and `hit` counts what it did hit.
+    // One record per fault. `fault` is the position of the fault in the scenario. `eligible` counts what the
+    // fault could have hit, and `hit` counts what it did hit.
     R"(CREATE TABLE faults (
   cell INTEGER NOT NULL REFERENCES results,
   fault INTEGER NOT NULL CHECK (fault >= 0),
@@ -158,7 +160,7 @@ constexpr std::string_view kTables[] = {
   responses INTEGER NOT NULL CHECK (responses >= 0),
   PRIMARY KEY (cell, fault)
 ) STRICT, WITHOUT ROWID)",
-    // One record is one of the first thousand instants at which a fault acted on nodes.
+    // One record for each of the first thousand instants at which a fault acted on nodes.
     R"(CREATE TABLE fault_times (
   cell INTEGER NOT NULL,
   fault INTEGER NOT NULL,
@@ -167,8 +169,8 @@ constexpr std::string_view kTables[] = {
   PRIMARY KEY (cell, fault, place),
   FOREIGN KEY (cell, fault) REFERENCES faults
 ) STRICT, WITHOUT ROWID)",
-    // One record is the value that an expectation checks, in one run. `least` and `greatest` differ if the
-    // value is not exact.
+    // One record per run and expectation: the value of the expectation's metric. `least` and `greatest`
+    // differ if the value is uncertain.
     R"(CREATE TABLE facts (
   cell INTEGER NOT NULL REFERENCES results,
   place INTEGER NOT NULL CHECK (place >= 0),
@@ -177,7 +179,7 @@ constexpr std::string_view kTables[] = {
   seen REAL,
   PRIMARY KEY (cell, place)
 ) STRICT, WITHOUT ROWID)",
-    // One record is the messages of a phase that an expectation names.
+    // One record per phase that an expectation names, with its message counts.
     R"(CREATE TABLE phases (
   cell INTEGER NOT NULL REFERENCES results,
   place INTEGER NOT NULL CHECK (place >= 0),
@@ -188,9 +190,8 @@ constexpr std::string_view kTables[] = {
   delayed INTEGER NOT NULL CHECK (delayed >= 0),
   PRIMARY KEY (cell, place)
 ) STRICT, WITHOUT ROWID)",
-    // One record is something that a program did wrong. `figure` names the metric, and is empty for a
-    // warning. If the finding concerns no version, `version` is 0. If it concerns no node, `node` is
-    // 4294967295.
+    // One record per finding about a program. `figure` names the metric, and is empty for a warning. If the
+    // finding concerns no version, `version` is 0. If it concerns no node, `node` is 4294967295.
     R"(CREATE TABLE findings (
   cell INTEGER NOT NULL REFERENCES results,
   place INTEGER NOT NULL CHECK (place >= 0),
@@ -204,7 +205,7 @@ constexpr std::string_view kTables[] = {
   at_us INTEGER,
   PRIMARY KEY (cell, place)
 ) STRICT, WITHOUT ROWID)",
-    // One record is a key for which nodes serve different values at the end.
+    // One record per key for which nodes serve different values at the end of a run.
     R"(CREATE TABLE apart (
   cell INTEGER NOT NULL REFERENCES results,
   apart INTEGER NOT NULL CHECK (apart >= 0),
@@ -214,7 +215,7 @@ constexpr std::string_view kTables[] = {
   newest INTEGER NOT NULL,
   PRIMARY KEY (cell, apart)
 ) STRICT, WITHOUT ROWID)",
-    // One record is a node that lacks the newest value of such a key.
+    // One record per node that is missing the newest value of a key in `apart`.
     R"(CREATE TABLE behind (
   cell INTEGER NOT NULL,
   apart INTEGER NOT NULL,
@@ -223,8 +224,8 @@ constexpr std::string_view kTables[] = {
   PRIMARY KEY (cell, apart, place),
   FOREIGN KEY (cell, apart) REFERENCES apart
 ) STRICT, WITHOUT ROWID)",
-    // One record is one metric of a check, in one run. `count` is the number of complete measurements.
-    // `censored` is the number of measurements that were interrupted.
+    // One record per run and metric of a check. `count` is the number of complete measurements. `censored` is
+    // the number of measurements that ended early.
     R"(CREATE TABLE figures (
   cell INTEGER NOT NULL REFERENCES results,
   run INTEGER NOT NULL CHECK (run >= 0),
@@ -239,7 +240,8 @@ constexpr std::string_view kTables[] = {
 ) STRICT, WITHOUT ROWID)",
 };
 
-/// The names of the tables of an earlier schema. The checksums of its rows vouch for the columns.
+/// Returns the table names of an earlier schema. Its columns are not compared, since wrong columns would fail
+/// the row checksums.
 std::vector<std::string> earlier_tables(Schema schema) {
   std::vector<std::string> names = {"sweep", "cells",  "settings",    "results", "versions",
                                     "taken", "faults", "fault_times", "facts",   "phases"};
@@ -250,7 +252,8 @@ std::vector<std::string> earlier_tables(Schema schema) {
   return names;
 }
 
-/// Without what SQLite makes by itself: indexes of keys, statistics.
+/// Returns `column` of `sqlite_schema` for each object in the database, except for SQLite's internal indexes
+/// and statistics.
 std::vector<std::string> tables_in(Database& database, std::string_view column) {
   std::vector<std::string> tables;
   Statement rows = database.prepare(fmt::format(

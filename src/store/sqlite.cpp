@@ -16,7 +16,7 @@ namespace {
 
 constexpr int kBasicCode = 0xFF;
 
-/// `path` as the path of a URI.
+/// Percent-encodes the characters of `path` that are special in a URI.
 std::string escaped_path(std::string_view path) {
   std::string text;
   for (const char letter : path)
@@ -28,7 +28,8 @@ std::string escaped_path(std::string_view path) {
 
 std::string uri(const std::string& path, Database::Access access) {
   if (access == Database::Access::memory) return ":memory:";
-  // After these prefixes, no path can be taken for an authority, nor for a special name.
+  // The prefixes keep SQLite from reading the path as a URI authority, or as a special name such as
+  // ":memory:".
   const std::string rooted = path.starts_with('/') ? "//" + path : "./" + path;
   return "file:" + escaped_path(rooted) + (access == Database::Access::immutable ? "?immutable=1" : "");
 }
@@ -41,7 +42,8 @@ void Database::Close::operator()(sqlite3* database) const {
 }
 
 void Statement::GiveBack::operator()(sqlite3_stmt* statement) const {
-  sqlite3_reset(statement);  // repeats the error of the last step, which has been told
+  // Ignore the result: it repeats the last step's error, which has already been thrown.
+  sqlite3_reset(statement);
   sqlite3_clear_bindings(statement);
   if (!database->idle_.emplace(sqlite3_sql(statement), statement).second) sqlite3_finalize(statement);
 }
@@ -182,7 +184,7 @@ Transaction::~Transaction() {
   try {
     database_.run("ROLLBACK");
   } catch (const std::exception&) {
-    return;  // a full disk has undone it already
+    return;  // SQLite has already rolled back, as it does when the disk is full.
   }
 }
 

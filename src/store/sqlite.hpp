@@ -1,6 +1,7 @@
 #pragma once
 
-// The only code that uses SQLite. Files and statements close by themselves. SQLite's errors become our own.
+// An RAII wrapper around SQLite, and the only code that calls it. SQLite's error codes become Hearsay's
+// exceptions.
 
 #include <cstdint>
 #include <functional>
@@ -17,22 +18,22 @@ namespace hearsay::store {
 
 class Statement;
 
-/// An open SQLite file. One thread at a time.
+/// A connection to an SQLite file. Not thread-safe.
 class Database {
  public:
   enum class Access {
-    write,      ///< reads and writes; the file must be there
-    read,       ///< only reads; other processes may write meanwhile
-    immutable,  ///< only reads; nobody may write meanwhile; needs no other file beside it
-    memory,     ///< an empty database in memory; the path only names it in errors
+    write,      ///< Read and write. The file must exist.
+    read,       ///< Read only. Other processes may write concurrently.
+    immutable,  ///< Read only, without locks or auxiliary files. No process may write concurrently.
+    memory,     ///< An empty in-memory database. The path is used only in error messages.
   };
 
-  /// Opens a file. Until `opened` is called, this and all other functions throw InputError if the file is not
-  /// an SQLite file, is damaged or may not be used, and CannotRun if it is locked or the disk is full.
+  /// Opens a file. Until `opened` is called, all functions throw `InputError` if the file is not an SQLite
+  /// file, is damaged or is inaccessible, and `CannotRun` if it is locked or the disk is full.
   Database(const std::string& path, Access access);
 
-  /// From now on, no error is the user's fault: all are CannotRun. Only a damaged file is still an
-  /// InputError.
+  /// Marks the end of opening. Later errors are not caused by a bad argument of the user, so they throw
+  /// `CannotRun`. Only a damaged file still throws `InputError`.
   void opened();
 
   /// Sets how long to wait if another process has locked the file.
@@ -43,22 +44,22 @@ class Database {
 
   Statement prepare(std::string_view sql);
 
-  /// The first column of the first row.
+  /// Run a query, and return the first column of its first row.
   std::int64_t number(std::string_view sql);
   std::string text(std::string_view sql);
 
-  /// Replaces all of this database by a copy of another one.
+  /// Replaces the contents of this database with a copy of `from`.
   void copy(Database& from);
 
-  /// All of the database, as the bytes of its file.
+  /// Serializes the database to the bytes of an SQLite file.
   std::string bytes();
 
   const std::string& path() const { return path_; }
 
-  /// Throws an InputError that says `why` the file is not used.
+  /// Throws an `InputError` with the file's path and `why`.
   [[noreturn]] void refuse(const std::string& why) const;
 
-  /// Throws the exception for `code`, the last error of SQLite.
+  /// Throws the exception that corresponds to `code`, which must be SQLite's latest error.
   [[noreturn]] void fail(int code) const;
 
  private:
@@ -69,27 +70,29 @@ class Database {
 
   std::string path_;
   std::unique_ptr<sqlite3, Close> handle_;
-  std::map<std::string, sqlite3_stmt*, std::less<>> idle_;  // reusable statements, by their SQL
+  // A cache of prepared statements that are not in use, by their SQL.
+  std::map<std::string, sqlite3_stmt*, std::less<>> idle_;
   bool opening_ = true;
 };
 
-/// A statement with parameters, which can be used many times. The database compiles each text only once, and
-/// must outlive its statements. Errors are as those of the database.
+/// A reusable prepared statement. Its destructor returns it to the cache of its `Database`, which must
+/// outlive it. Errors are thrown as `Database` describes.
 class Statement {
  public:
   /// Binds the next parameter.
   void bind(std::int64_t value);
   void bind(double value);
-  void bind(std::string_view value);  ///< must live as long as the statement uses it
+  void bind(std::string_view value);  ///< Does not copy: `value` must outlive the statement's execution.
   void bind_null();
 
-  /// Goes to the next row; false: there is none.
+  /// Advances to the next row. Returns false if there is none.
   bool next();
 
   /// Executes a statement that returns no rows, and resets it.
   void execute();
 
-  /// These read the next column of the current row.
+  /// These functions read the current row from left to right. All but `next_is_null` advance to the next
+  /// column.
   bool next_is_null() const;
   void skip() { ++column_; }
   std::int64_t take_number();
@@ -112,10 +115,10 @@ class Statement {
   int column_ = 0;
 };
 
-/// A transaction that is undone unless it is committed.
+/// A transaction that is rolled back on destruction unless it was committed.
 class Transaction {
  public:
-  /// Locks the database for writing: from now on, nobody else can write.
+  /// Begins the transaction, and takes the write lock immediately.
   explicit Transaction(Database& database) : database_(database) { database_.run("BEGIN IMMEDIATE"); }
   ~Transaction();
   Transaction(const Transaction&) = delete;

@@ -21,17 +21,20 @@ namespace {
 namespace fs = std::filesystem;
 using Access = Database::Access;
 
-constexpr int kBusyTimeoutMs = 500;          // milliseconds; others lock a store for moments only
-constexpr int kSweepBusyTimeoutMs = 10'000;  // which has more to lose
+constexpr int kBusyTimeoutMs = 500;  // Short, since other processes lock a store only briefly.
+// Longer once a sweep is running, since giving up would lose its work.
+constexpr int kSweepBusyTimeoutMs = 10'000;
 
-/// SQLite keeps the log beside the file itself, not beside a link to it.
+/// Whether the store has a write-ahead log. Resolves symbolic links, since SQLite keeps the log next to the
+/// real file.
 bool has_log(const std::string& path) {
   std::error_code error;
   return fs::exists(fs::canonical(path, error) += "-wal", error);
 }
 
-/// How to open a store that is only read. A file in WAL mode needs other files beside it, unless nobody can
-/// be writing. If the store may be written, it is opened for writing: this removes the other files again.
+/// Chooses the access mode for a store that is only read. SQLite needs auxiliary files next to a database in
+/// WAL mode, unless it is opened as immutable, which is safe only if there is no log. A writable store is
+/// opened for writing, since only then does SQLite remove the auxiliary files on closing.
 Access access_to_read(const std::string& path) {
   std::error_code error;
   if (const std::optional<std::string> why = why_not_readable(path)) throw InputError(path + ": " + *why);
@@ -40,7 +43,8 @@ Access access_to_read(const std::string& path) {
   return has_log(path) ? Access::read : Access::immutable;
 }
 
-/// A store with a log is no part, and the log has its newest rows.
+/// Chooses immutable access unless the store has a write-ahead log. A store with a log is not the part of a
+/// shard, and immutable access would miss the newest rows, which are in the log.
 Access access_without_locks(const std::string& path) {
   const Access usual = access_to_read(path);
   return has_log(path) ? usual : Access::immutable;
@@ -50,8 +54,9 @@ void use_wal(Database& database) {
   if (database.text("PRAGMA journal_mode = WAL") != "wal")
     throw CannotRun(database.path() +
                     ": SQLite's WAL mode does not work on this file system; put the store on a local disk");
-  // A crash leaves no half transaction. After a power failure, the last rows may be lost, and are repeated.
-  // Those who run rows do not wait for the disk often: pages move from the log to the store 32 MB at a time.
+  // With these settings, a crash never leaves a partial transaction. A power failure may lose the last rows,
+  // which are then measured again. Checkpoints happen only every 32 MB, so that worker threads rarely wait
+  // for the disk.
   database.run("PRAGMA synchronous = NORMAL; PRAGMA wal_autocheckpoint = 8192");
 }
 
@@ -101,7 +106,8 @@ std::string Store::bytes() {
 
 void Store::begin_to_read() {
   database_.set_busy_timeout(kBusyTimeoutMs);
-  database_.run("PRAGMA query_only = ON; BEGIN");  // all that is read is of one instant
+  // One transaction, so that all reads see the same snapshot.
+  database_.run("PRAGMA query_only = ON; BEGIN");
   if (is_empty(database_)) throw InputError(database_.path() + ": is empty: no sweep has begun in it");
   schema_ = check_schema(database_);
   read();
@@ -120,7 +126,8 @@ void Store::resume(SweepPlan plan, const BuildCheck& check) {
   Transaction transaction(database_);
   StoredPlan stored = read_plan(database_, schema_);
   const bool has_same_rows = stored.plan.rows == plan.rows;
-  for (Settings& row : stored.plan.rows) row = scenario::concealed_row(row);  // It may spell out a secret.
+  // The stored row may contain an unmasked secret.
+  for (Settings& row : stored.plan.rows) row = scenario::concealed_row(row);
   if (plan.build && !stored.plan.build && stored.plan.program != plan.program)
     throw InputError(fmt::format(
         "{}: another release of Hearsay measured it, and did not record the files of the program; "
@@ -132,7 +139,8 @@ void Store::resume(SweepPlan plan, const BuildCheck& check) {
                     "sweep started with",
                     database_.path(), *why));
   if (check && stored.plan.build) check(*stored.plan.build);
-  // The file keeps these three, and its checksum covers them. The new scenario may spell a secret otherwise.
+  // Keep the stored values of these three fields, which the plan's checksum covers. The new scenario may
+  // differ from the stored one in how it writes a secret.
   plan.program = stored.plan.program;
   plan.scenario = stored.plan.scenario;
   plan.build = stored.plan.build;
@@ -141,7 +149,9 @@ void Store::resume(SweepPlan plan, const BuildCheck& check) {
   transaction.commit();
 }
 
-/// The parts of a sweep may be of an earlier release. Their program has then measured all rows alike.
+/// Throws `InputError` if the store has an old schema, or has rows that were measured by another method. Rows
+/// from the release `plan.program` are exempt: when the parts of an earlier release are merged, all rows have
+/// that release's method.
 void Store::refuse_other_method(const SweepPlan& plan) {
   read();
   const auto is_other = [&](const Origin& origin) {

@@ -1,6 +1,7 @@
 #pragma once
 
-// What a sweep has measured so far, in a file that outlives it: docs/rules/formats.md.
+// A store is the file in which `hearsay sweep` saves its results, so that a sweep can be resumed and reported
+// on later. See docs/rules/formats.md.
 
 #include <cstddef>
 #include <cstdint>
@@ -18,36 +19,41 @@
 
 namespace hearsay::store {
 
-/// Sees the build of a store before the store changes, and refuses it by throwing.
+/// A callback that receives the build files recorded in a store before the store is resumed. It throws to
+/// reject them.
 using BuildCheck = std::function<void(const BuildFiles&)>;
 
-/// An SQLite file in WAL mode. A row is written in one transaction: it is stored completely or not at all,
-/// even if the process dies or the disk is full. A store is safe to use from several threads at once.
+/// The results of a sweep, in an SQLite file in WAL mode. Each row of the sweep is written in one
+/// transaction, so it is stored completely or not at all, even if the process dies or the disk is full.
+/// Thread-safe.
 class Store {
  public:
-  /// Opens a store to fill it. Creates the store if there is no file at `path`, or an empty one. A store that
-  /// exists must have the same plan, but `plan` may have more rows. Then the store gets the new rows and
-  /// their order. It also gets the new names of the scenario and the command. Nobody else can fill the store
-  /// meanwhile. Another program may have started the sweep.
+  /// Opens a store for writing, and locks out other writers. Creates the store if the file at `path` is
+  /// missing or empty. An existing store must have the same plan, except that `plan` may have more rows. The
+  /// store then adopts the rows, their order, and the display fields of `plan`. A different release of
+  /// Hearsay may have started the sweep.
   ///
-  /// Throws InputError if the file is not a store, is damaged, cannot be written, has another plan, or
-  /// was measured by another method. Throws CannotRun if another process fills or locks the file.
+  /// Throws `InputError` if the file is not a store, is damaged, cannot be written, has another plan, or was
+  /// measured by another method. Throws `CannotRun` if another process is writing to the file or has locked
+  /// it.
   Store(const std::string& path, const SweepPlan& plan, const BuildCheck& check = {});
 
-  /// Opens a store to read it, as it is at this instant. Another process may fill it meanwhile, and the file
-  /// need not be writable. It keeps its schema. Throws as above, and also if there is no file.
+  /// Opens a read-only snapshot of a store. Another process may write to the file meanwhile, and the file
+  /// need not be writable. An old schema is not upgraded. Throws like the first constructor, and also if the
+  /// file does not exist.
   explicit Store(const std::string& path);
 
   struct InMemory {};
   struct WithoutLocks {};
 
-  /// Opens a copy of a store to fill it, as above. The file does not change, and need not exist.
+  /// Like the first constructor, but works on an in-memory copy. The file is not changed, and need not exist.
   Store(const std::string& path, const SweepPlan& plan, InMemory, const BuildCheck& check = {});
 
-  /// Opens a store to read it, as above. Others may replace the file meanwhile, but must not write to it.
+  /// Opens a store for reading, without taking locks. Other processes may replace the file meanwhile, but
+  /// must not modify it in place.
   Store(const std::string& path, WithoutLocks);
 
-  /// All of a store in memory, as the bytes of its file.
+  /// Serializes an in-memory store to the bytes of its file.
   std::string bytes();
 
   const SweepPlan& plan() const { return plan_; }
@@ -56,15 +62,15 @@ class Store {
   bool has(std::size_t row) const;
   std::size_t finished() const;
 
-  /// What measured each finished row.
+  /// Returns the release and the method that measured each finished row.
   std::vector<Origin> origins();
 
-  /// Stores the results of a row that is not finished yet, and adds the files of its `build`. Throws
-  /// CannotRun, also if that is another build, or InputError if the file turns out to be damaged. Then the
-  /// store is unchanged.
+  /// Stores the results of a row that is not finished yet, and adds the files in `build` to the plan. Throws
+  /// `CannotRun` if writing fails or a file of the build has changed, and `InputError` if the store turns out
+  /// to be damaged. In both cases the store is unchanged.
   void keep(std::size_t row, const StoredRow& measured, const BuildFiles& build = {});
 
-  /// The results of finished rows, in the order given. Throws InputError if they are damaged.
+  /// Returns the results of finished rows, in the order given. Throws `InputError` if they are damaged.
   std::vector<StoredRow> load(std::span<const std::size_t> rows);
 
  private:
@@ -74,12 +80,12 @@ class Store {
   void begin_to_read();
   void read();
 
-  std::optional<FileLock> file_lock_;  // declared first, so that it outlives all that opens the file
+  std::optional<FileLock> file_lock_;  // Declared first, so that it outlives `database_`.
   Database database_;
   Schema schema_ = Schema::present;
   SweepPlan plan_;
-  std::vector<std::int64_t> numbers_;  // of the rows in the file
-  mutable std::mutex mutex_;           // of the database and of what is finished
+  std::vector<std::int64_t> numbers_;  // The database key (`cell`) of each row.
+  mutable std::mutex mutex_;           // Guards `database_` and `finished_`.
   std::vector<bool> finished_;
 };
 

@@ -1,13 +1,13 @@
 #pragma once
 
-// Reads the results in a block of "hearsay/baseline/1".
+// Reads the results in a block of the schema "hearsay/baseline/1". The block has two sets of runs: `first`,
+// with seeds from `seed` upwards, and `fresh`, with as many seeds from 2^32 upwards. Each set has these keys:
 //
-//   first, fresh  the runs from `seed` up, and as many from 2^32 up; each has the following
-//   committed     for each version, by run, whether it committed: how many in a row did, how many then did
-//                 not, and so on
-//   within        the same for each time limit of an expectation
-//   sent, learned a number for each run
-//   totals        the sums of these lines
+//  - `committed`: whether each version of each run committed, as alternating lengths: how many in a row did,
+//    how many then did not, and so on.
+//  - `within`: the same for each time limit of an expectation.
+//  - `sent`, `learned`: one number for each run.
+//  - `totals`: the sums of the lines above.
 
 #include <cstdint>
 #include <nlohmann/json_fwd.hpp>
@@ -16,9 +16,10 @@
 
 namespace hearsay::baseline {
 
-/// Fills `samples` from `sample`, the object `first`. `samples` knows its versions. The schema has no nodes
-/// reached, no latencies, and no expectations. `numbers_left` counts down the numbers that the file may hold.
-/// Throws DamagedRecord if a line is malformed, or does not match its total.
+/// Fills `samples` from `sample`, which is the JSON object `first`. `samples.versions` must already be set.
+/// This schema records no nodes reached, latencies or expectations. `numbers_left` is what remains of
+/// `kMaxNumbers`, and is decreased. Throws `DamagedRecord` if a line is malformed or does not match its
+/// total.
 void read_first_schema(const nlohmann::json& sample, std::uint64_t runs, std::uint64_t& numbers_left,
                        regression::Samples& samples);
 

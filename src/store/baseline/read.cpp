@@ -25,7 +25,7 @@ using record::allow_only, record::field_in, record::for_each_member, record::rea
 
 constexpr int kDeepest = 16;
 
-/// The place of the `byte`-th character of a text, counted from 1.
+/// Returns the line and column of the byte with the 1-based position `byte` in `text`.
 Location location(std::string_view text, const std::string& file, std::size_t byte) {
   const std::string_view before = text.substr(0, std::min(text.size(), byte == 0 ? 0 : byte - 1));
   const auto lines = std::count(before.begin(), before.end(), '\n');
@@ -35,7 +35,8 @@ Location location(std::string_view text, const std::string& file, std::size_t by
   return {file, static_cast<unsigned>(lines + 1), static_cast<unsigned>(column + 1)};
 }
 
-/// The library's words, without its own place and number, and with little of the text that it quotes.
+/// Returns the JSON library's error message without its prefix (the error number and the position). The input
+/// that the message quotes is shortened.
 std::string reason(const Json::parse_error& error) {
   std::string_view what = error.what();
   const std::size_t colon = what.find(": ");
@@ -45,8 +46,8 @@ std::string reason(const Json::parse_error& error) {
 }
 
 Json parse_json(std::string_view text, const std::string& file) {
-  std::vector<std::set<std::string>> keys;  // of the objects that are open
-  // Checks the JSON while it is parsed: duplicate keys and nesting.
+  std::vector<std::set<std::string>> keys;  // The keys seen so far in each open object.
+  // A parser callback that rejects duplicate keys and deep nesting.
   const auto see = [&](int depth, Json::parse_event_t event, Json& parsed) {
     if (depth > kDeepest) throw InputError(file + ": is not a baseline: values are nested too deep");
     if (event == Json::parse_event_t::object_start) keys.emplace_back();
@@ -83,8 +84,12 @@ int schema_of(const Json& object) {
                                    kSchemaPrefix, kNewestSchema, quote(shortened(schema))));
 }
 
-/// Simulated built-in nodes are measured alike since schema 3. In those schemas, the keys of a preset also
-/// name its protocol, unless the preset still meant the protocol swim.
+/// Decides whether a block of an earlier schema is still comparable, and otherwise keeps its JSON in
+/// `as_read`. Only blocks of simulated built-in nodes from schema 3 onwards are comparable.
+///
+/// In earlier schemas, a block with a preset (`gossip.like`) also has the key `gossip.protocol`, which is
+/// dropped here. If that key is missing, the preset still selected the protocol `swim`, so the block is not
+/// comparable.
 void note_earlier_schema(const Json& object, int schema, BaselineEntry& entry) {
   const bool is_simulated =
       entry.world != "live" && !object.contains("time") && !object.contains("acknowledged");
@@ -97,7 +102,8 @@ void note_earlier_schema(const Json& object, int schema, BaselineEntry& entry) {
   entry.as_read = block.dump();
 }
 
-/// Reads rows of one number a run. `left` counts down the numbers that the file may hold.
+/// Reads the rows of a block, each of which has one number per run. `left` is what remains of `kMaxNumbers`,
+/// and is decreased.
 void read_rows(const Json& object, std::uint64_t runs, std::uint64_t& left, regression::Samples& samples) {
   const auto row = [&](const Json& line, bool may_have_gaps = false) {
     if (runs > left)

@@ -12,14 +12,14 @@
 namespace hearsay::baseline {
 namespace {
 
-/// Parses one line.
+/// A cursor for parsing one encoded row.
 class Line {
  public:
   explicit Line(std::string_view text) : rest_(text) {}
 
   bool at_end() const { return rest_.empty(); }
 
-  /// The number that comes next, decimal without leading zeros.
+  /// Consumes a decimal number without leading zeros. Returns nothing if there is none.
   std::optional<std::uint64_t> number() {
     std::uint64_t value = 0;
     const auto [end, error] = std::from_chars(rest_.data(), rest_.data() + rest_.size(), value);
@@ -35,7 +35,7 @@ class Line {
     return true;
   }
 
-  /// The one space before another number, or the end.
+  /// Consumes the single space between two numbers. Returns true if there was one, or if the line has ended.
   bool parted() { return at_end() || (take(' ') && !at_end()); }
 
  private:
@@ -80,7 +80,7 @@ std::optional<std::vector<std::uint64_t>> decoded(std::string_view text, std::ui
 std::optional<std::vector<std::uint64_t>> decoded_flags(std::string_view text, std::uint64_t runs,
                                                         std::uint64_t versions) {
   std::vector<std::uint64_t> commits(runs);
-  std::uint64_t at = 0;  // versions so far
+  std::uint64_t at = 0;  // The number of versions decoded so far.
   Line line(text);
   for (bool committed = true; !line.at_end(); committed = !committed) {
     const std::optional<std::uint64_t> length = line.number();

@@ -1,6 +1,6 @@
 #pragma once
 
-// A number for each run, as one short line.
+// The run-length encoding of a baseline's rows. A row is one line with a number for each run.
 
 #include <cstdint>
 #include <optional>
@@ -12,20 +12,22 @@
 
 namespace hearsay::baseline {
 
-/// Writes the numbers in one line. A number that repeats is written once, with a count: "3*751 748".
+/// Encodes `values` as one line. A repeated number is written once, after its count: "3*751 748". If
+/// `may_have_gaps`, `regression::kNotEvaluated` is written as "-".
 std::string coded(const std::vector<std::uint64_t>& values, bool may_have_gaps = false);
 
-/// Reads exactly `count` numbers from such a line. Returns nothing if the line has any other form.
-/// If it `may_have_gaps`, "-" stands for regression::kNotJudged.
+/// Decodes a line that `coded` wrote. Returns nothing if the line is malformed, or does not have exactly
+/// `count` numbers.
 std::optional<std::vector<std::uint64_t>> decoded(std::string_view line, std::uint64_t count,
                                                   bool may_have_gaps = false);
 
-/// Reads a line of schema 1: how many versions in a row committed, how many then did not, and so on. Returns
-/// the commits of each run, or nothing unless the line has exactly `runs` times `versions` versions.
+/// Decodes a line of schema 1: how many versions in a row committed, how many then did not, and so on.
+/// Returns the number of commits in each run, or nothing unless the line covers exactly `runs` * `versions`
+/// versions.
 std::optional<std::vector<std::uint64_t>> decoded_flags(std::string_view line, std::uint64_t runs,
                                                         std::uint64_t versions);
 
-/// The sum of all numbers.
+/// Returns the sum of all numbers in `samples`, which serves as the checksum of a block.
 std::uint64_t sum_of(const regression::Samples& samples);
 
 }  // namespace hearsay::baseline

@@ -30,7 +30,7 @@ Json object(const BaselineEntry& entry) {
   for (const auto& [time, row] : samples.within) within[format_duration(time)] = coded(row);
   Json expected = Json::object();
   for (const auto& [that, row] : samples.held_bounds) expected[that] = coded(row);
-  Json all = {{"about", regression::summary_of(samples)},  // The keys are sorted, so this one comes first.
+  Json all = {{"about", regression::summary_of(samples)},  // Named so that it sorts first.
               {"program", entry.program},
               {"world", entry.world},
               {"commit", entry.commit},

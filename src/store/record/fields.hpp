@@ -1,7 +1,7 @@
 #pragma once
 
-// Writes a struct as JSON and reads it again, from one list of its fields. Reading says where a file is
-// damaged.
+// Converts structs to and from JSON, driven by one list of fields per struct (`Declared`). Read errors carry
+// the JSON path of the bad value.
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -27,13 +27,14 @@ namespace hearsay::record {
 
 using Json = nlohmann::json;
 
-/// No sum of the counts in a file overflows if none is greater than this.
+/// The default limit on a number that is read. It is low enough that sums of a file's counts cannot overflow.
 inline constexpr std::uint64_t kMaxCount = 100'000'000'000'000;
 
-/// A field with this limit takes each value of its type, also a negative one.
+/// As the limit of a field, allows every value of the field's type, including negative ones.
 inline constexpr std::uint64_t kAnyNumber = std::numeric_limits<std::uint64_t>::max();
 
-/// Says what is wrong with a value, and which keys lead to it.
+/// The exception for a bad value in a JSON file. `path` holds the keys that lead to the value, such as
+/// "/parts/0/shard".
 struct DamagedRecord : std::runtime_error {
   explicit DamagedRecord(const std::string& why, std::string keys = "")
       : std::runtime_error(why), path(std::move(keys)) {}
@@ -42,19 +43,22 @@ struct DamagedRecord : std::runtime_error {
   std::string path_and_cause() const { return path + (path.empty() ? "" : ": ") + what(); }
 };
 
+/// Maps a JSON key to a member of a struct. `max` is the greatest number that reading accepts.
 template <typename Struct, typename Value>
 struct Field {
   const char* key;
   Value Struct::* member;
   std::uint64_t max = kMaxCount;
-  bool may_be_absent = false;  ///< An older schema lacks the key, and the member keeps its default.
+  /// Whether the key is optional, for older schemas. If it is missing, the member keeps its value.
+  bool may_be_absent = false;
 
   constexpr Field optional() const { return {key, member, max, true}; }
 };
 template <typename Struct, typename Value, typename... Max>
 Field(const char*, Value Struct::*, Max...) -> Field<Struct, Value>;
 
-/// Each struct of a file defines its fields here, and each enum its words.
+/// Specialized for each serialized type: `kFields` lists the fields of a struct, and `kWords` the names of an
+/// enum's values.
 template <typename Type>
 struct Declared;
 
@@ -67,10 +71,11 @@ Enum enum_named(std::string_view word) {
   return static_cast<Enum>(found - words.begin());
 }
 
-/// An item is written as its kind, a blank and its name.
+/// Convert a `CoverageItem` to and from its JSON form: its category, a space, and its name.
 std::string key_of(const CoverageItem& item);
 CoverageItem item_named(std::string_view key);
 
+/// Converts `value` to JSON. `value_in` is the inverse.
 template <typename Value>
 Json written(const Value& value) {
   Json json;
@@ -101,7 +106,7 @@ inline void expect(bool is_so, const Json& json, std::string_view wanted) {
         "{} is {}", json.is_number() ? json.dump() : fmt::format("this {}", json.type_name()), wanted));
 }
 
-/// Calls `act`, and adds the key to the path of its damage.
+/// Calls `act`. If that throws `DamagedRecord`, prepends `key` to the exception's path.
 template <typename Key, typename Act>
 auto within(const Key& key, Act act) try {
   return act();
@@ -114,7 +119,7 @@ auto within(const Key& key, Act act) try {
   throw DamagedRecord(why, fmt::format("/{}", key));
 }
 
-/// Returns what `read` makes of the value with this key.
+/// Returns `read(object[key])`. Throws `DamagedRecord` if the key is missing.
 template <typename Read>
 auto read_at(const Json& object, std::string_view key, Read read) {
   expect(object.is_object(), object, "no object");
@@ -123,7 +128,7 @@ auto read_at(const Json& object, std::string_view key, Read read) {
   return within(key, [&] { return read(*found); });
 }
 
-/// Calls `act` for each value of the list with this key.
+/// Calls `act` for each element of the array `object[key]`.
 template <typename Act>
 void for_each_in(const Json& object, const char* key, Act act) {
   read_at(object, key, [&](const Json& list) {
@@ -132,7 +137,7 @@ void for_each_in(const Json& object, const char* key, Act act) {
   });
 }
 
-/// Calls `act` with each key of the object, and its value.
+/// Calls `act` with each key of `object` and its value.
 template <typename Act>
 void for_each_member(const Json& object, Act act) {
   expect(object.is_object(), object, "no object");
@@ -160,7 +165,7 @@ inline Duration duration_in(std::string_view text) {
 template <typename Value>
 Value field_in(const Json& object, std::string_view key, std::uint64_t max = kMaxCount);
 
-/// Reads the declared fields of a struct. Its other members stay as they are. Throws DamagedRecord.
+/// Reads the declared fields of a struct, and leaves its other members unchanged. Throws `DamagedRecord`.
 template <typename Struct>
 void read_fields(const Json& json, Struct& value) {
   const auto read = [&]<typename Member>(const Field<Struct, Member>& field) {
@@ -170,7 +175,7 @@ void read_fields(const Json& json, Struct& value) {
   std::apply([&](const auto&... field) { (read(field), ...); }, Declared<Struct>::kFields);
 }
 
-/// Throws DamagedRecord unless the JSON is such a value.
+/// Converts `json` to a `Value`. Throws `DamagedRecord` if it has the wrong type or is out of range.
 template <typename Value>
 Value value_in(const Json& json, std::uint64_t max = kMaxCount) {
   Value value = {};

@@ -120,7 +120,7 @@ struct Declared<SearchIdentity> {
       Field{"maker", &SearchIdentity::maker}, Field{"shards", &SearchIdentity::shards, kMaxShards}};
 };
 
-/// The identity and the parts stand beside these.
+/// `identity` and `parts` are not listed here: `object_of` and `record_in` handle them.
 template <>
 struct Declared<SearchRecord> {
   static constexpr std::tuple kFields = {
@@ -134,7 +134,7 @@ namespace {
 constexpr std::string_view kSchemaOfSearch = "hearsay/search/5";
 constexpr std::string_view kSchemaOfNights = "hearsay/nights/3";
 
-/// Names of files and lines of logs may have invalid UTF-8, which is replaced.
+/// Serializes `json`, replacing invalid UTF-8, which file names and log lines may contain.
 std::string dumped(const Json& json, int indent) {
   return json.dump(indent, ' ', false, Json::error_handler_t::replace);
 }
@@ -236,7 +236,7 @@ std::string to_json(const SearchRecord& record) {
   return dumped(json, 2) + '\n';
 }
 
-/// Each night has a line of its own, so that a diff stays short.
+/// Writes each night on one line, so that diffs stay short.
 std::string to_json(const Nights& nights) {
   std::vector<std::string> lines;
   for (const Night& night : nights.all) {

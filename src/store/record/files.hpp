@@ -1,7 +1,8 @@
 #pragma once
 
-// The files that hold records: the part of a search, and a file of nights. See docs/rules/formats.md.
-// files.cpp maps each key of a record to a field, which record.hpp explains.
+// Reads and writes the files that hold search records: a part (the results of one shard), and a file of
+// nights (nights.hpp). See docs/rules/formats.md. files.cpp maps each JSON key to a field, and record.hpp
+// explains the fields.
 
 #include <nlohmann/json_fwd.hpp>
 
@@ -12,16 +13,17 @@
 
 namespace hearsay::record {
 
-/// What `try --json` writes has this object under the key "record".
+/// Returns the record as a JSON object. `try --json` embeds it under the key "record".
 nlohmann::json object_of(const SearchRecord& record);
 
 std::string to_json(const SearchRecord& record);
 std::string to_json(const Nights& nights);
 
-/// Reads a part of any release, or what `try --json` wrote. Throws InputError, which calls the text `file`.
+/// Parses a part from any release, or the output of `try --json`. Throws `InputError`, whose message uses the
+/// name `file`.
 SearchRecord parse_record(const std::string& json, const std::string& file);
 
-/// Reads a file of nights of any release. Throws InputError, which calls the text `file`.
+/// Parses a file of nights from any release. Throws `InputError`, whose message uses the name `file`.
 Nights parse_nights(const std::string& json, const std::string& file);
 
 }  // namespace hearsay::record

@@ -20,7 +20,8 @@
 namespace hearsay::record {
 namespace {
 
-/// Returns whether both may be saves of the same part. A finished part finds nothing more.
+/// Whether two records could be snapshots of the same execution of a shard. Two finished snapshots must be
+/// equal. Otherwise, the later one must have all signatures of the earlier, unfinished one.
 bool may_be_one_part(const ShardRecord& one, const ShardRecord& other) {
   if (one.is_finished && other.is_finished)
     return std::tie(one.all_runs, one.found) == std::tie(other.all_runs, other.found);
@@ -40,7 +41,8 @@ bool is_same_night(const Night& one, const Night& other) {
          });
 }
 
-/// A night of release 0.6 has only the sum of its shards. Returns whether these old parts have made it.
+/// Whether `night` already contains the sharded search `search`, where both come from release 0.6. That
+/// release stored a night as the sum of its shards, so the comparison is with that sum.
 bool is_in_old_night(const SearchRecord& search, const SearchRecord& night) {
   SearchRecord sum = {search.identity};
   sum.identity.shards = 1;
@@ -52,7 +54,7 @@ bool is_in_old_night(const SearchRecord& search, const SearchRecord& night) {
   return may_be_one_part(night.parts.at(1), sum.parts[1]);
 }
 
-/// A night, with the sums that all signatures need.
+/// A night with its totals, which are computed once and used for all signatures.
 struct Counted {
   std::size_t index;
   const SearchRecord* record;
@@ -66,7 +68,7 @@ struct Counted {
   }
 };
 
-/// Sums the sightings of a signature as a failure, a known failure and a warning.
+/// Sums the occurrences of a signature as a failure, a known failure and a warning.
 Occurrences occurrences_of(const std::string& signature, const RunCounts& counts) {
   Occurrences all = {.runs = 0, .drawn_before = std::numeric_limits<std::uint64_t>::max()};
   for (const CoverageItem::Category category :
@@ -79,8 +81,9 @@ Occurrences occurrences_of(const std::string& signature, const RunCounts& counts
   return all;
 }
 
-/// Whether another failure may have ended the runs that would have shown a signature: in a test that showed
-/// it, that failure is new, or has grown by at least half of the signature's share.
+/// Whether another failure may have ended the runs that would have shown `signature`. `then` and `now` are
+/// the counts of one test in an earlier and a later night. The answer is yes if the signature occurred then,
+/// and some failure is new, or its share of runs has grown by at least half of the signature's earlier share.
 bool may_hide(const std::string& signature, const RunCounts& then, const RunCounts& now) {
   const auto share_of = [](const std::string& name, const RunCounts& counts) {
     return static_cast<double>(occurrences_of(name, counts).runs) /
@@ -101,18 +104,25 @@ bool may_hide(const std::string& signature, const Counted& then, const Counted& 
          });
 }
 
-/// What the later nights say about a signature that they have not shown.
+/// The evidence that a signature is gone, from the nights after its last occurrence.
 struct Absence {
-  std::uint64_t runs = 0;  ///< This many could have shown it.
-  double chance = 1;       ///< If nothing has changed, none of them shows it with at most this probability.
+  std::uint64_t runs = 0;  ///< The number of later runs that could have shown the signature.
+  /// The p-value: an upper bound on the probability that none of those runs shows the bug if it still exists.
+  double chance = 1;
 };
 
-/// Only runs of a test that has shown the signature count, under the conditions under which it last came, and
-/// only if its check judged them. Later runs of a search draw longer faults, so those before its earliest
-/// sighting do not count. A seed always draws the same runs, so each seed counts once, and not at all if it
-/// missed the signature before. If nothing had changed, each run would be as likely as any other to show it.
-/// So chance alone puts all sightings among the earlier runs with the probability (earlier runs / all runs) ^
-/// sightings.
+/// Adds the evidence from one test to `absence`. `last` is the index of the last night with the signature.
+///
+/// If the bug still existed, each run would be equally likely to show it. So the probability that all
+/// occurrences fall among the earlier runs is (earlier runs / all runs) ^ occurrences. A later run counts
+/// only if it could have shown the bug:
+///
+///  - It belongs to a test that has shown the signature, has the same `conditions` as night `last`, and was
+///    evaluated by the check that found the bug.
+///  - It is not earlier in its search than the earliest occurrence, since a search begins with shorter
+///    faults.
+///  - It does not repeat another run. A seed always generates the same runs, so each seed counts once, and
+///    runs of a seed that missed the signature before do not count.
 void weigh(const Reproducer& bug, const std::string& test, std::span<const Counted> nights, std::size_t last,
            Absence& absence) {
   struct OfSeed {
@@ -120,7 +130,8 @@ void weigh(const Reproducer& bug, const std::string& test, std::span<const Count
   };
   std::map<std::uint64_t, OfSeed> seeds;
   bool has_come = false;
-  // The build that first showed the signature had the bug in its earlier nights, too.
+  // Nights before the first occurrence count only if they have the same build, which must have had the bug
+  // already.
   const auto first = std::ranges::find_if(nights, [&](const Counted& night) {
     return &night == &nights[last] || occurrences_of(bug.signature, night.total).runs > 0;
   });
@@ -155,7 +166,7 @@ void weigh(const Reproducer& bug, const std::string& test, std::span<const Count
                              static_cast<double>(all.sightings));
 }
 
-/// It also sets `may_be_hidden` of the trend.
+/// Describes the evidence that a signature that is no longer seen is gone. Also sets `trend.may_be_hidden`.
 std::string text_of_absence(Trend& trend, std::span<const Counted> nights, std::size_t last) {
   constexpr double kUnlikely = 0.05;
   const SearchRecord& then = *nights[last].record;
@@ -196,7 +207,8 @@ std::vector<Trend> trends_in(std::span<const Counted> nights) {
   std::map<std::string, Seen> by_signature;
   for (std::size_t i = 0; i < nights.size(); ++i)
     for (const auto& [item, occurrences] : nights[i].total.bugs) {
-      // An earlier night may spell out a secret that is masked in this one.
+      // An earlier night may have the same signature with a secret unmasked. Continue that trend under the
+      // masked name.
       const auto unmasked = std::ranges::find_if(by_signature, [&](const auto& each) {
         return scenario::is_masked_form(item.name, each.first) &&
                occurrences_of(each.first, nights[i].total).runs == 0;
@@ -211,7 +223,8 @@ std::vector<Trend> trends_in(std::span<const Counted> nights) {
         trend.first_run =
             nights[i].runs_before + nights[i].record->first_run(item, nights[i].generated, nights[i].total);
       trend.count += occurrences.runs;
-      if (!is_first && last == i) continue;  // The gravest standing of a night comes first.
+      // A night counts once, with its most severe category, which sorts first.
+      if (!is_first && last == i) continue;
       ++trend.nights;
       last = i;
       trend.category = item.of;
@@ -246,7 +259,8 @@ std::vector<Trend> trends_in(std::span<const Counted> nights) {
   return trends;
 }
 
-/// A seed always draws the same runs, so a night adds only what no earlier night with its seed has passed.
+/// Computes `NightHistory::runs_without_news`. A seed always generates the same runs, so a night adds only
+/// the passed runs beyond those of earlier nights with the same seed.
 std::uint64_t runs_without_news(std::span<const Counted> nights, const std::vector<Trend>& trends) {
   const std::uint64_t newest = trends.empty() ? 0 : std::ranges::max(trends, {}, &Trend::first_run).first_run;
   std::map<std::uint64_t, std::uint64_t> passed;

@@ -1,6 +1,8 @@
 #pragma once
 
-// A file of nights keeps the records of many searches, with any seeds and builds. See docs/nights.md.
+// The history of nightly searches. A night is the record of one search, with all of its shards. A file of
+// nights holds many of them, with any seeds and builds, and shows which bugs are new, recurring or gone. See
+// docs/nights.md.
 
 #include <cstdint>
 #include <map>
@@ -13,62 +15,70 @@ namespace hearsay::record {
 
 struct Night {
   SearchRecord record = {};
-  std::int64_t date =
-      0;  ///< Its newest part was written this many seconds after 1970 began. It is only shown.
-  std::string label = {};  ///< It is the user's own, such as a commit.
+  /// When the night's newest part was written, as Unix time. For display only.
+  std::int64_t date = 0;
+  std::string label = {};  ///< The user's `--label`, such as a commit hash.
 };
 
 struct Nights {
   std::vector<Night> all = {};
 
-  /// Joins the record with the night of its search, or begins a new night. Returns the index of that night.
+  /// Merges `night` into the existing night of the same search, or appends it. Returns its index in `all`.
   std::size_t add(Night night);
 
-  /// Drops the sentences and examples of finished nights that later nights have made useless. Their facts
-  /// stay.
+  /// Keeps the file small: drops the texts and goals of finished nights other than the latest of each
+  /// history, and the reproducers that a later night supersedes. The counts are kept.
   void forget_details();
 };
 
-/// What the nights of a history say of a signature.
+/// How one signature has occurred over the nights of a `NightHistory`.
 struct Trend {
   enum class Status : std::uint8_t { fresh, seen_again, not_seen };
 
   Status is = Status::fresh;
-  CoverageItem::Category category =
-      CoverageItem::Category::failure;  ///< It is that of the last night that had the signature.
-  Reproducer reproducer = {};           ///< Only the last night keeps its folders.
-  std::string key = {};                 ///< It tells the signature from all others in the file.
-  std::uint64_t count = 0;              ///< This many runs showed it.
-  std::uint64_t nights = 0;             ///< It came in this many nights.
-  std::uint64_t first_night = 0;        ///< The first night of the file has the number 1.
+  /// The signature's category in the last night that had it.
+  CoverageItem::Category category = CoverageItem::Category::failure;
+  /// The latest reproducer. Its `directory` is cleared unless the signature occurred in the latest night.
+  Reproducer reproducer = {};
+  /// A key that is unique in the file: the signature, followed by the name of the history if another history
+  /// had the signature first.
+  std::string key = {};
+  std::uint64_t count = 0;   ///< The number of runs that showed the signature.
+  std::uint64_t nights = 0;  ///< The number of nights that showed the signature.
+  /// The first and the last night with the signature, counted from 1 in the file.
+  std::uint64_t first_night = 0;
   std::uint64_t last_night = 0;
-  std::uint64_t first_run = 0;  ///< It counts the runs of all nights of the history.
-  std::uint64_t runs = 0;       ///< The nights from the first to the last one had this many.
+  /// The number of the first run with the signature, counted over all nights of the history.
+  std::uint64_t first_run = 0;
+  std::uint64_t runs = 0;  ///< The number of runs in the nights from `first_night` to `last_night`.
+  /// The number of runs after `last_night`.
   std::uint64_t runs_since = 0;
   std::string text = {};
-  bool may_be_hidden =
-      false;  ///< It was not seen, but another failure has ended runs that might have shown it.
+  /// Whether another failure has ended later runs that might have shown the signature. Only for `not_seen`.
+  bool may_be_hidden = false;
 
   /// Returns "new", "seen again" or "not seen".
   std::string_view word() const;
 };
 
-/// The nights of one description or program.
+/// The nights that tested the same description or program.
 struct NightHistory {
   std::string name = {};
-  std::vector<std::size_t> nights = {};  ///< These are indexes of the file.
-  std::vector<Trend> trends = {};        ///< The new ones come first, and those that were not seen come last.
+  std::vector<std::size_t> nights = {};  ///< Indexes into `Nights::all`.
+  std::vector<Trend> trends = {};        ///< Ordered by status: new, seen again, not seen.
   std::uint64_t runs = 0;
   std::map<CoverageItem, std::uint64_t> counts = {};
 
-  /// This many different runs of the last description have passed since the last new signature came.
+  /// The number of distinct runs that have passed since the last new signature appeared. Only nights with the
+  /// same `conditions` as the latest night count.
   std::uint64_t runs_without_news = 0;
 };
 
-/// Returns the name of the history of a command: the names of its files, without their folders.
+/// Returns the name of the history to which a search of `program` belongs: the file names in that command,
+/// without their directories.
 std::string history_of(const std::string& program);
 
-/// The history of the last night comes first.
+/// Groups the nights into histories, with the most recently extended history first.
 std::vector<NightHistory> histories_of(const Nights& nights);
 
 }  // namespace hearsay::record

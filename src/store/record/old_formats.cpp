@@ -11,7 +11,8 @@ namespace {
 using Counts = std::map<std::string, std::uint64_t>;
 using Texts = std::vector<std::string>;
 
-/// Later schemas added keys, so a key may be missing or null.
+/// Reads `object[key]`, or returns `otherwise` if the key is missing or null, as it may be in the oldest
+/// schemas.
 template <typename Value = std::string>
 Value optional_in(const Json& object, const char* key, const Value& otherwise = {}) {
   return object.contains(key) && !object[key].is_null() ? field_in<Value>(object, key) : otherwise;
@@ -24,7 +25,7 @@ void add_tested(const Json& json, RunCounts& counts) {
     for (const auto& [name, count] : field_in<Counts>(json, key)) counts.counts[{of, name}] = count;
 }
 
-/// Reads the result of one shard into a record of its own.
+/// Converts the old-format result of one shard, and adds it to a record that holds no other shard.
 class OldResult {
  public:
   OldResult(SearchRecord& record, std::uint32_t shard)
@@ -66,7 +67,7 @@ class OldResult {
     });
   }
 
-  /// The failures are in the order of the file.
+  /// The failures that `read` found, in the order of the file.
   std::vector<CoverageItem> failures;
 
  private:
@@ -95,7 +96,8 @@ class OldResult {
     add_bug(failures.back(), optional_in<std::uint64_t>(json, "count", 1), reproducer);
   }
 
-  /// The first schema has one failure, and no signatures in its rows.
+  /// Reads one entry of "rows", the result of a test. In the first schema, rows have no signatures, and a
+  /// failed row refers to the file's only failure.
   void read_row(const Json& row) {
     const auto result = field_in<std::string>(row, "result");
     const auto text = field_in<std::string>(row, "text");
@@ -129,7 +131,7 @@ class OldResult {
     if (counts_.bugs[item].text.empty()) counts_.bugs[item].text = text;
     if (name == kGenerated) return;
 
-    // The test only shows the signature. The generated runs count it.
+    // Record the signature for the test with 0 runs, since the generated runs already count its occurrences.
     TestRecord& test =
         record_.tests
             .try_emplace(name, TestRecord{.end = TestRecord::End::flawed, .place = record_.tests.size()})
@@ -196,7 +198,7 @@ SearchRecord old_search_in(const Json& json, int schema) {
   return all;
 }
 
-/// The file has one example of each signature. The last night that had the signature gets it.
+/// The old file has one reproducer per signature. It is assigned to the last night that had the signature.
 Nights old_nights_in(const Json& json) {
   std::map<std::string, std::pair<CoverageItem::Category, Reproducer>> signatures;
   for_each_in(json, "signatures", [&](const Json& each) {

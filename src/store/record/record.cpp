@@ -19,7 +19,7 @@ using Combine = std::uint64_t (*)(std::uint64_t own, std::uint64_t other);
 std::uint64_t sum_of(std::uint64_t own, std::uint64_t other) { return own + other; }
 std::uint64_t greater_of(std::uint64_t own, std::uint64_t other) { return std::max(own, other); }
 
-/// Gives `own` the values that only `other` has, and calls `both` for each key that both have.
+/// Merges the map `other` into `own`. For a key that is in both, calls `both` with the two values.
 template <typename Map, typename Both>
 void unite(Map& own, const Map& other, Both both) {
   for (const auto& [key, value] : other)
@@ -72,7 +72,8 @@ void join_part(ShardRecord& own, const ShardRecord& other) {
   unite(own.found, other.found, raise<std::uint64_t>);
 }
 
-/// A run that was shrunk explains most. A fixed test explains more than a generated run.
+/// Keeps the more informative reproducer. Above all, that is one with a timeline, which shrunk runs have. A
+/// fixed test is preferred to a generated run.
 void join_reproducer(Reproducer& own, const Reproducer& other) {
   const auto rank_of = [](const Reproducer& each) {
     return std::tuple(each.timeline.empty(), each.same_as.empty(), each.test == kGenerated,
@@ -81,7 +82,8 @@ void join_reproducer(Reproducer& own, const Reproducer& other) {
   if (rank_of(other) < rank_of(own)) own = other;
 }
 
-/// Release 0.10 also saved references in the place of some plain settings.
+/// Compares two option strings, ignoring differences in how secrets are written. Release 0.10 also saved some
+/// ordinary settings as references to secrets.
 bool are_same_options(const std::string& one, const std::string& other) {
   return std::ranges::equal(scenario::printed_words(one), scenario::printed_words(other),
                             scenario::differ_only_in_secrets, &scenario::PrintedWord::text,
@@ -102,7 +104,8 @@ std::optional<std::string> SearchIdentity::difference(const SearchIdentity& othe
   return std::nullopt;
 }
 
-/// The names do not count, since the folder of a program may change from night to night.
+/// The checksum covers only the files' contents, since the program's directory may change from night to
+/// night.
 std::string SearchIdentity::maker_and_build() const {
   if (build.empty()) return maker;
   const std::string hashes =
@@ -127,7 +130,7 @@ RunCounts SearchRecord::generated() const {
   return all;
 }
 
-/// Shards run side by side, so a generated run of one shard stands for as many runs as there are shards.
+/// Shards run in parallel, so run n of one shard corresponds to about run n * shards of the whole search.
 std::uint64_t SearchRecord::first_run(const CoverageItem& bug, const RunCounts& generated,
                                       const RunCounts& total) const {
   const std::uint64_t at = total.bugs.at(bug).at;

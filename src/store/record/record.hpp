@@ -1,14 +1,15 @@
 #pragma once
 
-// The record of a search: what its runs have shown, as facts. It holds no conclusion; summary.hpp draws them.
+// The record of a search (`hearsay try`): counts of what its runs tested and found. The record holds no
+// conclusions, such as the verdict. summary.hpp derives those.
 //
-// A search has fixed tests and generated runs. Every shard repeats the fixed tests, so the record keeps them
-// by name, and each counts once. Every shard has generated runs of its own, so the record keeps those by
-// shard. A search on one machine is the only shard of one.
+// A search consists of fixed tests and generated runs. Every shard repeats the fixed tests, so the record
+// stores them by name, and each counts once. Every shard has different generated runs, so the record stores
+// those by shard, as its "part". An unsharded search is shard 1 of 1.
 //
-// Facts combine in two ways. `add` sums the facts of different runs. `join` takes two accounts of the same
-// runs, such as an earlier and a later save of a shard, and keeps the greater of each count. So records join
-// in any order, and a second join changes nothing. Sentences only travel along: no fact is read from them.
+// Records combine in two ways. `add` sums the counts of different runs. `join` merges two records that may
+// cover the same runs, such as an earlier and a later save of a shard, and keeps the greater of each count.
+// So `join` is commutative and idempotent. Texts are only carried along for display, and are never parsed.
 
 #include <compare>
 #include <cstdint>
@@ -24,39 +25,43 @@
 
 namespace hearsay::record {
 
-/// The generated runs have this name among the tests.
+/// The test name under which the generated runs are listed.
 inline constexpr std::string_view kGenerated = "search";
 inline constexpr std::string_view kOutOfTime = "not tested: the time of --for ran out";
 
-/// It names the candidates of the minimizer that fail in another way. They are no test of their own.
+/// The test name for failures that were found while shrinking another failure. It does not count as a test in
+/// the totals.
 inline constexpr std::string_view kShrinking = "shrinking";
 
-/// The signatures of a failure and of a warning whose cluster did not start.
+/// The signatures for a cluster that did not start: a failure in a fixed test, and a warning in a generated
+/// run.
 inline constexpr std::string_view kNoCluster = "no-cluster";
 inline constexpr std::string_view kCannotRun = "cannot-run";
 
-/// The name of a feature begins with this if the search cannot pass unless some run has tested it.
+/// The name prefix of a required feature: the search is inconclusive unless some run has tested it.
 inline constexpr std::string_view kPromise = "promise: ";
 
-/// Something that runs can show or test.
+/// Something that a search counts runs for: a bug that runs showed, or a fault, check or feature that they
+/// tested.
 struct CoverageItem {
   enum class Category : std::uint8_t {
-    failure,        ///< The name is a signature.
-    known_failure,  ///< The name is a signature that an entry of [[known]] accepts.
-    warning,        ///< The name is a signature.
+    failure,        ///< `name` is the signature of a new failure.
+    known_failure,  ///< `name` is a signature that a `[[known]]` entry accepts.
+    warning,        ///< `name` is the signature of a warning.
     fault,
     action,
     check,
     role,
     knob,
-    feature,    ///< It is any other thing that a search may leave untested.
-    entry,      ///< It is an entry of [[known]].
-    assertion,  ///< It is an assertion that should hold in some run.
-    survived,   ///< It is a kind of fault that hit in a run without a new failure.
-    pair,       ///< The name is the number of a pair of steps.
-    evidence,   ///< Only parts of 0.13 and earlier have this: a further example of a signature, with other
-                ///< kinds of step.
-    caveat,     ///< The name is a sentence that stands beside the verdict.
+    feature,    ///< Anything else that a search may leave untested.
+    entry,      ///< An entry of `[[known]]`.
+    assertion,  ///< A "sometimes" assertion, which should hold in at least one run.
+    survived,   ///< A kind of fault that hit in a run without a new failure.
+    pair,       ///< A pair of step kinds that both took effect in one run. `name` is the pair's index.
+    /// A further reproducer of a signature, with other kinds of step. Only files of release 0.13 and earlier
+    /// have these.
+    evidence,
+    caveat,  ///< `name` is a sentence that is shown next to the verdict.
   };
 
   Category of = Category::failure;
@@ -65,19 +70,22 @@ struct CoverageItem {
   friend auto operator<=>(const CoverageItem&, const CoverageItem&) = default;
 };
 
-/// How often and when some runs showed a signature.
+/// How often a set of runs showed one signature, and when it first did.
 struct Occurrences {
   std::uint64_t runs = 1;
-  std::uint64_t at = 0;      ///< The shard had made this many runs when it first came.
-  std::uint64_t place = 0;   ///< It orders the signatures of that run. The gravest has 0.
-  bool is_headline = false;  ///< It is the result of a fixed test, which shows it even if it has come before.
+  std::uint64_t at = 0;     ///< The 1-based number of the first run with the signature, within its shard.
+  std::uint64_t place = 0;  ///< The rank among the signatures of that run; 0 is the most severe.
+  /// Whether the signature is the result of a fixed test, whose line then shows it even if an earlier run had
+  /// it.
+  bool is_headline = false;
   std::string text = {};
-  std::uint64_t drawn_before =
-      0;                   ///< All shards together had drawn this many runs before the first one with it.
-  std::string brief = {};  ///< The terminal shows this for a new failure, since its timeline tells the rest.
+  /// The number of runs that all shards together generated before the first run with the signature.
+  std::uint64_t drawn_before = 0;
+  /// A short form of `text` for the terminal, where the timeline of a new failure gives the details.
+  std::string brief = {};
 };
 
-/// How far the generated runs went that passed.
+/// The extent of the generated runs that passed: how large the clusters and how long the faults were.
 struct SearchReach {
   std::uint64_t min_nodes = 0;
   std::uint64_t max_nodes = 0;
@@ -86,123 +94,133 @@ struct SearchReach {
   std::uint64_t steps_that_hit = 0;
   std::uint64_t runs_with_losses = 0;
   Duration longest_fault = 0;
-  Duration agreed_after = 0;  ///< The slowest cluster still failed after this time.
+  /// The slowest cluster to recover was still incorrect this long after its faults, and was correct after
+  /// `agreed_within`.
+  Duration agreed_after = 0;
   Duration agreed_within = 0;
-  std::map<std::string, Duration> longest_waits = {};  ///< The key says what the nodes waited for.
+  /// The maximum of each time metric of the checks, keyed by the phrase that describes it in the summary.
+  std::map<std::string, Duration> longest_waits = {};
 };
 
-/// The facts of one run, or of many.
+/// The counts of one run, or their sums over many runs.
 struct RunCounts {
   std::uint64_t runs = 0;
-  std::uint64_t passed = 0;       ///< These judged a living cluster to the end, and had no new failure.
-  std::uint64_t clean = 0;        ///< These passed, and had no known failure either.
-  std::uint64_t unevaluated = 0;  ///< These generated runs should have judged a cluster, and did not.
+  std::uint64_t passed = 0;  ///< Runs that evaluated a working cluster to the end, and had no new failure.
+  std::uint64_t clean = 0;   ///< Passed runs that had no known failure either.
+  std::uint64_t unevaluated = 0;  ///< Generated runs that ended without evaluating the cluster.
   std::map<CoverageItem, Occurrences> bugs = {};
-  std::map<CoverageItem, std::uint64_t> counts =
-      {};  ///< It says how many runs really tested or met each item.
+  /// The number of runs that actually tested or satisfied each item.
+  std::map<CoverageItem, std::uint64_t> counts = {};
   std::optional<SearchReach> reach = {};
-  std::uint64_t fallen = 0;  ///< In these runs, crashes left no cluster to judge.
+  std::uint64_t fallen = 0;  ///< Runs in which so many nodes crashed that no cluster was left to evaluate.
 };
 
-/// A fixed test.
+/// The result of one fixed test.
 struct TestRecord {
-  /// If two shards differ, the later value counts.
+  /// How the test ended. If two shards disagree, the value that is declared later wins.
   enum class End : std::uint8_t {
     not_run,
-    untested,   ///< It does not apply, or had nothing to break. That leaves the verdict alone.
-    undecided,  ///< It should have come to a verdict, and did not.
+    /// The test does not apply, or its faults had nothing to hit. This does not affect the verdict.
+    untested,
+    undecided,  ///< The test should have reached a verdict, but did not.
     passed,
-    flawed,  ///< Its bugs are its result.
+    flawed,  ///< The test found failures or warnings, which are in `counts.bugs`.
   };
 
   End end = End::not_run;
   std::string text = {};
-  std::string brief = {};                  ///< It says in one short line what held.
-  std::set<CoverageItem> stands_for = {};  ///< If other runs have met all of these, it may stay undecided.
-  std::uint64_t at = 0;                    ///< The shard had made this many runs when the test ended.
-  std::uint64_t place = 0;                 ///< It is the place of the test in the plan.
+  std::string brief = {};  ///< One short line that says what held.
+  /// The items that the test is meant to cover. If other runs have covered all of them, the search can pass
+  /// even if this test is undecided.
+  std::set<CoverageItem> stands_for = {};
+  std::uint64_t at = 0;     ///< The number of runs that the shard had made when the test ended.
+  std::uint64_t place = 0;  ///< The position of the test in the search's plan.
   RunCounts counts = {};
 };
 
-/// Something that the search should test or meet. If no run does, the summary lists it as not tested.
+/// Something that the search should test. If no run does, the summary lists it as not tested.
 struct SearchGoal {
   std::string what = {};
-  std::string needs = {};  ///< It says what would test it. It is empty if nobody need test it.
+  std::string needs = {};  ///< What it would take to test the goal; empty if the goal is optional.
   std::uint64_t place = 0;
 
-  /// A part of release 0.6 or earlier only says that it lacked this. Its count is that of the parts that say
-  /// so.
+  /// Whether the goal comes from a part of release 0.6 or earlier, which lists only what it did not test. The
+  /// item's count is then the number of parts that did not test it.
   bool is_claim = false;
 };
 
-/// The run that explains a signature.
+/// The example run that is reported for a signature, with what is needed to reproduce it.
 struct Reproducer {
-  /// The order of warnings.
+  /// The sort order of warnings, the most urgent first.
   enum class Urgency : std::uint8_t {
-    broken,  ///< A bound is missed, or an invariant is broken.
+    broken,  ///< A bound or an invariant is violated.
     usual,
-    expected,  ///< Its fault explains it, or the description allows it.
+    expected,  ///< The injected fault explains the warning, or the description allows it.
   };
 
   std::string signature = {};
-  std::string kind = {};  ///< It is the name of the kind of finding, or empty.
-  std::string test = {};  ///< It is the name of the test that showed it.
+  std::string kind = {};  ///< The name of the `FindingKind`, or empty.
+  std::string test = {};  ///< The name of the test that showed the signature.
   std::string text = {};
+  /// The reason given in the `[[known]]` entry that accepts the failure; empty for a new failure.
   std::string why_known = {};
   std::vector<std::string> thresholds = {};
   std::vector<std::string> timeline = {};
-  std::vector<std::string> log = {};  ///< It is the end of the log of a node that crashed.
-  std::string directory = {};         ///< It is empty if no folder was written.
-  std::string repeat = {};            ///< It is a command.
-  std::string scenario = {};          ///< It is TOML.
+  std::vector<std::string> log = {};  ///< The end of the log of a node that crashed.
+  std::string directory = {};         ///< The directory with the failure's files; empty if none was written.
+  std::string repeat = {};            ///< The command that reproduces the run.
+  std::string scenario = {};          ///< The run's scenario, as TOML.
   std::uint64_t shard = 1;
-  std::string check = {};   ///< It names the check that found the failure. It may be empty.
-  bool may_shrink = false;  ///< The minimizer has not come to its end, so a smaller run may fail, too.
-  std::string same_as =
-      {};  ///< The signature of the failure of which this is a further symptom. It may be empty.
+  std::string check = {};   ///< The name of the check that found the failure, or empty.
+  bool may_shrink = false;  ///< Whether shrinking is unfinished, so that a smaller run may also fail.
+  /// If this failure is a further symptom of another failure, the signature of that one; otherwise empty.
+  std::string same_as = {};
   Urgency urgency = Urgency::usual;
-  bool names_a_symptom = false;  ///< Other bugs may have the same signature.
+  /// Whether the signature names only a symptom, so that different bugs may share it.
+  bool names_a_symptom = false;
 };
 
-/// What one shard has done besides the fixed tests.
+/// The progress and the generated runs of one shard. Fixed tests are in `SearchRecord::tests`.
 struct ShardRecord {
   bool is_finished = false;
-  bool has_stopped = false;  ///< It has left out runs because of a failure.
-  std::uint64_t rounds = 0;  ///< It has drawn this many runs. The next start goes on after them.
-  std::uint64_t work = 0;    ///< Those runs have used this much of its budget.
-  Duration spent = 0;        ///< It is the time by the wall clock, or 0 if that is not known.
+  bool has_stopped = false;  ///< Whether the shard ended early because of a failure.
+  std::uint64_t rounds = 0;  ///< The number of runs generated so far. A restarted shard resumes after them.
+  std::uint64_t work = 0;    ///< The part of the work budget that the generated runs have used.
+  Duration spent = 0;        ///< The wall-clock time spent, or 0 if it is unknown.
   RunCounts generated = {};
 
-  /// These count the runs of the shard with its fixed tests, and those with each signature. They tell a copy
-  /// of a finished part from a second search with the same identity.
+  /// The number of the shard's runs, including fixed tests, and the number of runs with each signature. They
+  /// serve as a fingerprint that distinguishes a copy of a finished part from a second search with the same
+  /// identity.
   std::uint64_t all_runs = 0;
   std::map<std::string, std::uint64_t> found = {};
 };
 
-/// Parts belong to one search if they have the same identity.
+/// Identifies a search. Parts belong to the same search if their identities match.
 struct SearchIdentity {
   std::string program = {};
-  std::string options = {};  ///< These are the options of `try`, as text.
+  std::string options = {};  ///< The command-line options of `try`, as text.
   std::uint64_t seed = 1;
-  std::string maker = {};  ///< It names the release of Hearsay, and the description.
+  std::string maker = {};  ///< Identifies the release of Hearsay and the description.
   std::uint32_t shards = 1;
-  BuildFiles build = {};  ///< It has the files that the runs have used. In a file, it ends the maker.
+  /// The files of the user's program that the runs used. In JSON, the list is appended to `maker`.
+  BuildFiles build = {};
 
-  /// Returns the maker, with a checksum of the build.
+  /// Returns `maker`, followed by a checksum of the build.
   std::string maker_and_build() const;
 
-  /// Returns how `other` differs, or nothing if it is the same search.
+  /// Describes how `other` differs from this identity, or returns nothing if it is the same search.
   std::optional<std::string> difference(const SearchIdentity& other) const;
 };
 
 struct SearchRecord {
   SearchIdentity identity = {};
 
-  /// It is a checksum of all that decides what a run can show, except the seed and the build of the program.
-  /// It is empty if that is not known.
+  /// A checksum of everything that determines what a run can show, except for the seed and the build of the
+  /// program. Empty if unknown.
   std::string conditions = {};
 
-  std::map<std::string, TestRecord> tests = {};  ///< It also has those that never ran.
+  std::map<std::string, TestRecord> tests = {};  ///< By name, including tests that never ran.
   std::map<std::uint32_t, ShardRecord> parts = {};
   std::map<CoverageItem, SearchGoal> wanted = {};
   std::map<CoverageItem, Reproducer> examples = {};
@@ -213,19 +231,21 @@ struct SearchRecord {
   /// Returns the shards that have not finished.
   std::vector<std::uint32_t> missing() const;
 
-  /// Returns the sum of the generated runs of all shards.
+  /// Returns the summed counts of the generated runs of all shards.
   RunCounts generated() const;
 
-  /// Returns the sum of all runs.
+  /// Returns the summed counts of all runs, including fixed tests.
   RunCounts total() const;
 
-  /// Returns the run in which a bug first showed, among those of all shards. The counts are those above.
+  /// Estimates the number of the first run that showed `bug`, counted over all shards. Pass the results of
+  /// `generated()` and `total()`, which are parameters so that callers compute them only once.
   std::uint64_t first_run(const CoverageItem& bug, const RunCounts& generated, const RunCounts& total) const;
 
-  /// Gives a failure another signature. If the record has that, too, it keeps the example of that one.
+  /// Changes the signature of a failure. If the record already has the signature `to`, the counts are added,
+  /// and the reproducer of `to` is kept.
   void rename_failure(const std::string& from, const std::string& to);
 
-  /// Sets `all_runs` and `found` of the only part.
+  /// Recomputes `all_runs` and `found` of the part. The record must have exactly one part.
   void count_own_runs();
 };
 
@@ -233,7 +253,7 @@ void add(RunCounts& own, const RunCounts& other);
 void join(TestRecord& own, const TestRecord& other);
 void join(SearchGoal& own, const SearchGoal& other);
 
-/// Both must have the same identity.
+/// Merges `other` into `own`. Both records must have the same identity.
 void join(SearchRecord& own, const SearchRecord& other);
 
 }  // namespace hearsay::record

@@ -43,6 +43,7 @@ std::string text_of_reach(const SearchReach& reach) {
   return text;
 }
 
+/// Builds the `Summary` of a record.
 class Conclusions {
  public:
   Conclusions(const SearchRecord& record, SummaryScope scope) : record_(record), scope_(scope) {
@@ -81,7 +82,7 @@ class Conclusions {
   }
   void add_line(TestSummary line) { summary_.lines.push_back(std::move(line)); }
 
-  /// Shards run side by side, so the run of one shard stands for as many runs as there are shards.
+  /// Fills `summary_.bugs`, in order of first occurrence.
   void list_bugs() {
     std::multimap<std::pair<std::uint64_t, std::uint64_t>, Bug> sorted;
     for (const auto& [item, occurrences] : total_.bugs) {
@@ -95,8 +96,8 @@ class Conclusions {
       sorted.emplace(std::pair(occurrences.at, occurrences.place), std::move(bug));
     }
     summary_.bugs = values_of(std::move(sorted));
-    // Shards may disagree on which symptom leads. Only an earlier, distinct failure can stand for another
-    // one.
+    // Shards may disagree on which of two symptoms is the primary one. To avoid cycles, keep `same_as` only
+    // if it names an earlier, distinct failure.
     std::set<std::string> distinct;
     for (Bug& bug : summary_.bugs) {
       if (!distinct.contains(bug.reproducer.same_as)) bug.reproducer.same_as.clear();
@@ -132,8 +133,8 @@ class Conclusions {
     }
   }
 
-  /// Lists the tests that never ran, and those that have no verdict. If known crashes have left no cluster to
-  /// judge after any fault, the tests with such crashes have none.
+  /// Adds a line for each test that never ran, and collects the tests without a verdict. If known crashes
+  /// kept the search from evaluating any fault, the tests with those crashes count as undecided.
   void list_open_tests() {
     const bool has_evaluated_nothing =
         summary_.first_new() == nullptr &&
@@ -159,7 +160,8 @@ class Conclusions {
     }
   }
 
-  /// That no run showed an entry, met an assertion or tested a promise is known only after all runs.
+  /// Compares the search's goals with what the runs tested. Unused `[[known]]` entries, assertions that never
+  /// held, and untested required features are reported only after all runs have finished.
   void list_wanted() {
     std::multimap<std::uint64_t, std::pair<CoverageItem, SearchGoal>> by_place;
     for (const auto& each : record_.wanted) by_place.emplace(each.second.place, each);
@@ -270,7 +272,8 @@ std::map<std::string, std::uint64_t> counts_of(const std::map<CoverageItem, std:
   return by_name;
 }
 
-/// A signature has a line where it came first, and in each fixed test whose result it is.
+/// A signature gets a line in the test that first showed it, and in each fixed test that has it as its
+/// result.
 std::vector<TestSummary> lines_of_runs(const SearchRecord& record) {
   const RunCounts total = record.total();
   std::multimap<std::tuple<std::uint64_t, std::uint64_t, std::uint64_t>, TestSummary> sorted;

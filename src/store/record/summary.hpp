@@ -1,7 +1,7 @@
 #pragma once
 
-// The conclusions from the record of a search. The terminal, JSON, JUnit, Markdown and the page only show
-// them.
+// Derives the conclusions of a search from its record: the verdict, the bugs, and what was not tested. The
+// terminal, JSON, JUnit, Markdown and HTML reports only display this summary.
 
 #include <cstdint>
 #include <map>
@@ -14,11 +14,12 @@
 
 namespace hearsay::record {
 
-/// These are the signatures of warnings about a whole search.
+/// The signatures of two warnings about a whole search: a `[[known]]` entry matched no run, and a "sometimes"
+/// assertion held in no run.
 inline constexpr std::string_view kUnusedEntry = "unused-entry";
 inline constexpr std::string_view kNeverHeld = "never-held";
 
-/// One result of a test. A test with several signatures has several lines.
+/// One line in the list of test results. A test with several signatures has several lines.
 struct TestSummary {
   enum class End : std::uint8_t { passed, failed, untested, warning, not_run };
 
@@ -26,7 +27,8 @@ struct TestSummary {
   std::string test = {};
   std::string text = {};
   std::string signature = {};
-  std::string brief = {};  ///< The terminal shows this, unless it is empty for a failure.
+  /// A short form of `text` for the terminal. If it is empty for a failure, the terminal shows `text`.
+  std::string brief = {};
 };
 
 /// A failure, a known failure or a warning.
@@ -35,10 +37,11 @@ struct Bug {
   Reproducer reproducer = {};
   std::uint64_t runs = 1;
   std::uint64_t first_run = 0;
-  std::vector<Reproducer> more_evidence = {};  ///< Other kinds of step lead to the same signature.
+  /// Runs in which other kinds of step led to the same signature.
+  std::vector<Reproducer> more_evidence = {};
 
   bool is_new() const { return category == CoverageItem::Category::failure; }
-  /// Whether it counts as one new failure, and not as a further symptom of another one.
+  /// Whether the bug is a new failure, and not a further symptom of another one.
   bool is_distinct() const { return is_new() && reproducer.same_as.empty(); }
   bool warns() const { return category == CoverageItem::Category::warning; }
 };
@@ -50,7 +53,7 @@ struct Gap {
   std::string needs;
 };
 
-/// Each test counts once, with its worst result.
+/// The number of tests with each result. A test counts once, with its worst result.
 struct TestCounts {
   std::uint64_t failed = 0;
   std::uint64_t warned = 0;
@@ -63,33 +66,36 @@ struct Summary {
   verdict::Verdict verdict = verdict::Verdict::pass;
   std::uint64_t runs = 0;
   std::vector<TestSummary> lines = {};
-  std::vector<Bug> bugs = {};  ///< They are in the order in which they came.
+  std::vector<Bug> bugs = {};  ///< In order of first occurrence.
   std::map<CoverageItem, std::uint64_t> counts = {};
 
-  bool has_stopped = false;              ///< A failure ended the search, so nobody asks what it tested.
-  std::vector<std::string> checks = {};  ///< These have judged some run. The gravest comes first.
+  bool has_stopped = false;  ///< Whether a failure ended the search early. Reports then omit its coverage.
+  std::vector<std::string> checks = {};  ///< The checks that evaluated some run, the most severe first.
   std::vector<Gap> gaps = {};
-  std::vector<std::string> undecided = {};  ///< These tests keep the search from passing.
-  std::string unfinished =
-      {};                   ///< It says what has not come to its end, such as "part 2 of 4". It may be empty.
+  /// The tests without a verdict, which make the search inconclusive.
+  std::vector<std::string> undecided = {};
+  /// What is unfinished, such as "part 2 of 4"; empty if the search is complete.
+  std::string unfinished = {};
   std::uint64_t pairs = 0;  ///< The number of pairs of steps that the search could test.
   std::uint64_t tested_pairs = 0;
   std::vector<std::string> caveats = {};
   TestCounts tests = {};
 
-  /// Returns null if there is none.
+  /// Return the first new failure, and the warning with `signature`. Both return null if there is none.
   const Bug* first_new() const;
   const Bug* warning(std::string_view signature) const;
 };
 
-/// Returns how many runs tested each item of one kind, by its name.
+/// Returns the counts of the items in the category `of`, by name.
 std::map<std::string, std::uint64_t> counts_of(const std::map<CoverageItem, std::uint64_t>& counts,
                                                CoverageItem::Category of);
 
-/// Returns the lines of single runs, in the order of those runs. Later runs only add to them.
+/// Returns the result lines that belong to individual runs, in run order. Later runs only append to the list,
+/// so it can be printed incrementally.
 std::vector<TestSummary> lines_of_runs(const SearchRecord& record);
 
-/// A summary of `own_part` does not miss the other shards.
+/// With `own_part`, the summary covers one shard, and the absence of the other shards does not make it
+/// inconclusive.
 enum class SummaryScope : std::uint8_t { whole_search, own_part };
 
 Summary summarize(const SearchRecord& record, SummaryScope scope = SummaryScope::whole_search);
