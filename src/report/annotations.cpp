@@ -10,8 +10,8 @@ namespace {
 
 using End = TestCase::End;
 
-/// As the runner reads it back: what ends a line, and the sign that escapes; of a property what ends that,
-/// too.
+/// Percent-encodes the characters in `special`, as GitHub Actions workflow commands require. A message must
+/// encode line breaks and "%", and a property also its delimiters.
 std::string escaped(std::string_view text, std::string_view special) {
   std::string out;
   for (const char letter : printable(text, "\r\n")) {

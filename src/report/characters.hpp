@@ -7,8 +7,8 @@
 
 namespace hearsay::report {
 
-/// How many columns `text` takes. Chinese, Japanese and Korean characters and most emoji take two. Combining
-/// accents and colour codes take none.
+/// Returns the number of terminal columns that `text` takes. Chinese, Japanese and Korean characters and most
+/// emoji take two. Combining accents and colour codes take none.
 std::size_t width(std::string_view text);
 
 }  // namespace hearsay::report

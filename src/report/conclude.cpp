@@ -1,4 +1,4 @@
-// The conclusion of each command that runs scenarios.
+// Builds the `Conclusion` of `run`, `check`, `compare`, `sweep` and `limit`.
 
 #include <fmt/format.h>
 
@@ -52,7 +52,7 @@ class Concluding {
   bool has_bug_ = false;
 };
 
-/// Says how much a pass could see.
+/// Adds a note to a pass that says how rare a regression could have gone undetected.
 void add_reach_of_pass(double visible_share, Conclusion& conclusion) {
   if (conclusion.verdict == Verdict::pass && visible_share > 0)
     conclusion.notes.push_back(
@@ -61,7 +61,8 @@ void add_reach_of_pass(double visible_share, Conclusion& conclusion) {
                      std::ceil(100 * visible_share))});
 }
 
-/// A gate watches servers for longer, but a store may have been filled without one.
+/// Whether the runs of servers were too short to measure the traffic after the load. A gated comparison makes
+/// its runs long enough, but rows from a store may have been measured without `--gate`.
 bool has_no_traffic_after_load(const Result& result) {
   if (!result.outcome.programs || !result.scenario.programs.server ||
       result.scenario.clients.recovery_period.value_or(kNever) / 2 >= checks::kTimeAfterLoad)
@@ -71,7 +72,8 @@ bool has_no_traffic_after_load(const Result& result) {
   return time && time->max < checks::kTimeAfterLoad;
 }
 
-/// Gives the gravest failure of a row the command that repeats it: its worst run, or all runs for a rate.
+/// Attaches a reproducing command to the row's most severe failure note. The command repeats the worst run,
+/// or all runs if the expectation is on a rate.
 void add_command(const VariantResult& row, Notes& notes) {
   const auto most_severe = std::ranges::min_element(notes, {}, [](const Note& note) {
     return std::tuple(note.command.empty(), note.level, note.metrics.empty(), -note.priority);
@@ -89,7 +91,8 @@ void add_command(const VariantResult& row, Notes& notes) {
   }
 }
 
-/// Rows are meant to differ. So without a gate, only a new failure makes a worse row worth a note.
+/// Returns the notes on one row. Rows are expected to differ, so without a gate, a worse row gets a note on
+/// its changes only if it has a new failure.
 Notes notes_of_row(const VariantResult& row, bool has_gate) {
   Notes notes;
   std::vector<regression::Change> changes =
@@ -121,7 +124,7 @@ Conclusion conclude(const Results& results) {
   Concluding all;
   for (const Result& result : results.results) {
     Notes notes = notes_of(result);
-    for (Note& note : notes) note.topic.clear();  // Scenarios are unrelated, so each keeps its own text.
+    for (Note& note : notes) note.topic.clear();  // Scenarios are unrelated, so merge only identical notes.
     all.add(result.scenario.file, result, result.evaluation.verdict, std::move(notes));
   }
   const bool is_single = !results.several && results.results.size() == 1;

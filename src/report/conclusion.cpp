@@ -35,7 +35,8 @@ Notes Conclusion::notes_on(std::size_t part) const {
 Notes merge_notes(const std::vector<NotedPart>& parts, Notes whole) {
   Notes all;
   std::map<std::pair<Level, std::string>, std::size_t> indices;
-  std::map<std::size_t, std::set<std::size_t>> similar;  // by note: the parts that have another text
+  // For each note in `all`: the parts with the same topic but a different text.
+  std::map<std::size_t, std::set<std::size_t>> similar;
   for (std::size_t part = 0; part < parts.size(); ++part)
     for (const Note& note : parts[part].notes) {
       const auto [place, is_new] =

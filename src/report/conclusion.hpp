@@ -1,7 +1,8 @@
 #pragma once
 
-// What a command concludes from its results. It concludes once, before it writes anything. The exit code
-// comes from that value, and each format for people shows its notes.
+// What a command concludes from its results: a verdict, a summary and a list of notes. A command builds its
+// `Conclusion` once, before it writes any output. The exit code and the notes in every format come from that
+// value, so they cannot disagree.
 
 #include <cstdint>
 #include <optional>
@@ -13,23 +14,28 @@
 
 namespace hearsay::report {
 
+/// The severity of a note, from most to least severe.
 enum class Level : std::uint8_t { failure, inconclusive, warning, not_checked };
 
+/// One failure, inconclusive reason, warning or coverage gap, as shown to the user.
 struct Note {
   Level level = Level::failure;
   std::string text = {};
-  std::string subject = {};  ///< The scenarios, rows or test. Empty: the whole command.
-  std::string command = {};  ///< Reproduces it. It may be empty.
-  /// Notes with the same topic merge even if their texts differ. Empty: only equal texts merge.
+  std::string subject = {};  ///< The scenarios, rows or test concerned; empty for the whole command.
+  std::string command = {};  ///< A command that reproduces the problem, or empty.
+  /// The key by which `merge_notes` merges notes with different texts. If it is empty, only equal texts
+  /// merge.
   std::string topic = {};
   int priority = 0;  ///< Within a level, higher values come first.
-  /// It is the result of an expectation, a compared metric or a test, which has its own line and test case.
+  /// Whether the note repeats the result of an expectation, a compared metric or a test. That result already
+  /// has a line in the terminal and a JUnit test case, so formats may skip the note.
   bool has_case = false;
-  std::set<std::size_t> parts = {};  ///< The indices of its scenarios or rows. Empty: the whole command.
-  std::vector<std::string> metrics =
-      {};                    ///< A comparison knows its expectation and its signatures by these subjects.
-  bool is_in_table = false;  ///< The table of changes says the same.
-  bool is_old = false;       ///< The baseline had this failure, too.
+  /// The indices of the scenarios or rows concerned; empty for the whole command.
+  std::set<std::size_t> parts = {};
+  /// The `regression::Change::name` values that the note is about: its expectation and its signatures.
+  std::vector<std::string> metrics = {};
+  bool is_in_table = false;  ///< Whether the table of changes already shows this information.
+  bool is_old = false;       ///< Whether the baseline had the same failure.
 
   /// Returns "subject: text".
   std::string sentence() const;
@@ -40,12 +46,13 @@ struct Note {
 using Notes = std::vector<Note>;
 
 struct Conclusion {
-  std::optional<verdict::Verdict> verdict = {};  ///< Only a command that gates has one.
-  std::string counts = {};                       ///< "1 of 3 scenarios failed"
-  Notes notes = {};                              ///< The worst comes first.
-  bool has_bug = false;                          ///< A result shows a bug in Hearsay.
+  std::optional<verdict::Verdict> verdict = {};  ///< Empty for a command that does not pass or fail.
+  std::string counts = {};                       ///< A summary, such as "1 of 3 scenarios failed".
+  Notes notes = {};                              ///< The most severe first.
+  bool has_bug = false;                          ///< Whether a result revealed a bug in Hearsay.
 
-  /// Returns the notes that concern one scenario or row. Those that concern only this one lose their subject.
+  /// Returns the notes that concern the scenario or row with index `part`, or the whole command. The subject
+  /// is cleared in notes that concern only this part.
   Notes notes_on(std::size_t part) const;
 
   friend bool operator==(const Conclusion&, const Conclusion&) = default;
@@ -57,8 +64,8 @@ struct NotedPart {
   Notes notes;
 };
 
-/// Returns the notes of all parts and of the `whole` command, worst first. Like notes of several parts become
-/// one. A note of `whole` without a text is left out.
+/// Returns the notes of all `parts` and of the `whole` command, the most severe first. Notes with the same
+/// level and the same topic or text merge into one. Notes in `whole` that have no text are dropped.
 Notes merge_notes(const std::vector<NotedPart>& parts, Notes whole = {});
 
 }  // namespace hearsay::report

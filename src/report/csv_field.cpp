@@ -23,7 +23,7 @@ bool would_be_run(std::string_view text) {
 
 std::string csv_field(std::string_view text) {
   std::string field = (would_be_run(text) ? "'" : "") + printable(text);
-  // In many languages, spreadsheets split lines at semicolons.
+  // Also quote semicolons, which spreadsheets use as the separator in many locales.
   if (field.find_first_of(",;\"") == std::string::npos) return field;
   std::string quoted = "\"";
   for (const char letter : field) quoted.append(letter == '"' ? 2 : 1, letter);

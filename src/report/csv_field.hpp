@@ -5,8 +5,8 @@
 
 namespace hearsay::report {
 
-/// `text` as one field of a CSV line (RFC 4180). Control characters are escaped. Text that a spreadsheet
-/// would take for a formula, or GitHub for a command, gets a leading apostrophe. Numbers stay as they are.
+/// Formats `text` as one CSV field (RFC 4180), with control characters escaped. Text that a spreadsheet would
+/// run as a formula, or GitHub Actions as a command, gets a leading apostrophe. Numbers are unchanged.
 std::string csv_field(std::string_view text);
 
 }  // namespace hearsay::report

@@ -14,7 +14,7 @@ namespace {
 
 using End = TestCase::End;
 
-/// Makes names unique.
+/// Makes names unique by appending " (2)", " (3)" and so on to duplicates.
 class Names {
  public:
   std::string unlike(const std::string& name) {
@@ -45,7 +45,8 @@ void add_properties(pugi::xml_node node, const TestSuite& suite) {
   }
 }
 
-/// GitLab shows the text of these elements and not their attributes, Jenkins both.
+/// Adds the element for the test's result. The details go into its text, since GitLab ignores its attributes.
+/// Jenkins shows both.
 void add_end(pugi::xml_node node, const TestCase& test) {
   if (test.end == End::pass || test.end == End::warned) return add_text(node, "system-out", test.details);
   pugi::xml_node end = node.append_child(test.end == End::fail    ? "failure"
@@ -62,8 +63,8 @@ std::string count(const TestSuite& suite, End end) {
 
 std::string seconds(double value) { return fmt::format("{:.3f}", value); }
 
-/// Some systems add up the cases, and others read the suite. So if the cases share their runs, the first one
-/// gets the time of the whole suite.
+/// Adds the suite's test cases. Some CI systems sum the times of the cases, and others read the time of the
+/// suite. So if the cases have no individual times, the first one gets the time of the whole suite.
 void add_cases(pugi::xml_node node, const TestSuite& suite) {
   Names names;
   const bool has_own_times =
@@ -79,7 +80,8 @@ void add_cases(pugi::xml_node node, const TestSuite& suite) {
   }
 }
 
-/// GitLab reads nothing outside of test cases.
+/// Appends the notes that have no test case to the details of the `first` case, since GitLab shows nothing
+/// outside of test cases.
 void add_notes(const Notes& notes, TestCase& first) {
   for (const Note& note : notes)
     if (!note.has_case && !first.details.contains(note.text))

@@ -1,7 +1,7 @@
 #pragma once
 
-// The parts that the terminal output of `run`, `try`, `check` and `compare` shares. Each has one heading,
-// its results, the next commands, the counts, and the verdict, in this order.
+// Building blocks for the terminal output of `run`, `try`, `check` and `compare`. Each command prints a
+// heading, its results, suggested next commands, the counts, and the verdict, in this order.
 
 #include <optional>
 #include <string>
@@ -16,22 +16,24 @@ namespace hearsay::report {
 std::string marked_line(verdict::Verdict verdict, std::string_view mark, std::string_view text,
                         const TextStyle& style);
 
-/// Returns a line with a label and something to copy, such as a command. It is empty if `text` is.
+/// Returns a line with a label and text to copy, such as a command. Returns "" if `text` is empty.
 std::string next_step(std::string_view label, std::string_view text, const TextStyle& style);
 
-/// Returns the next step that leads to the folder of a run. It is empty if `directory` is.
+/// Returns a `next_step` line that points to the report in a run's output directory. Returns "" if
+/// `directory` is empty.
 std::string report_in(const std::string& directory);
 
-/// Returns a wrapped remark that stands below a next step.
+/// Returns a wrapped remark, indented to go below a `next_step` line.
 std::string remark_on_step(std::string_view text, const TextStyle& style);
 
-/// Returns a sentence with counts. Only a terminal gets the wall time, so that piped output is reproducible.
+/// Returns the summary `counts` as a sentence. The wall time `spent` is added only on a terminal, so that
+/// piped output is reproducible.
 std::string line_of_counts(std::string_view counts, std::optional<Duration> spent, const TextStyle& style);
 
-/// Returns "verdict: pass". Scripts look for these words.
+/// Returns a line such as "verdict: pass". Scripts rely on this wording.
 std::string line_of_verdict(verdict::Verdict verdict, const TextStyle& style);
 
-/// Returns "my.toml: seed 1, 12 nodes (built-in, simulated), 50 versions".
+/// Returns a heading such as "my.toml: seed 1, 12 nodes (built-in, simulated), 50 versions".
 std::string heading_of(const scenario::Scenario& scenario);
 
 /// Returns "version" for built-in nodes, and "write" for programs.

@@ -38,8 +38,8 @@ std::vector<std::string> sentences_of(const LossLegend& legend) {
   return all;
 }
 
-/// Whether a fault spares some links or times, or drops only responses. Its probability then says more than
-/// the loss of all traffic.
+/// Whether a fault is limited to some links or times, or drops only responses. The overall measured loss then
+/// understates its effect, so the legend describes the fault.
 bool is_aimed(const Fault& fault, const scenario::Scenario& scenario) {
   const scenario::Selector any;
   return fault.from != any || fault.to != any || fault.opened_by != any || fault.port != 0 ||
@@ -58,8 +58,8 @@ void add_aimed_faults(const scenario::Scenario& last, const std::vector<std::str
     }
 }
 
-/// Adds what there is to say about the dropping faults of one row. `origin` names its file, if rows differ in
-/// that.
+/// Adds the notes on one row's faults that affect the measured loss. `origin` is a suffix such as " of wifi"
+/// if the rows have different scenarios, and otherwise empty.
 void add_dropping_faults(const scenario::Scenario& scenario, const std::string& origin,
                          const std::vector<std::string>& keys, bool drops_requests, LossLegend& legend) {
   const bool adds_loss = std::ranges::contains(keys, "fault.loss.probability");
@@ -108,11 +108,14 @@ metrics::Losses losses_of(const Result& result) {
   return metrics::losses_of(result.outcome, result.scenario.programs.server.has_value());
 }
 
-/// Each fault sees only what the earlier ones have left, so the shares that survive them multiply.
-/// If a drop lasts for only a part of the run and overlaps a partition, their order changes the result.
+/// Estimates the loss that the dropping faults alone would have caused. Each fault sees only the traffic that
+/// earlier faults let through, so their survival rates multiply, and partitions are left out of the product.
+/// The estimate depends on the order of the faults if a drop lasts for only part of the run and overlaps a
+/// partition.
 metrics::Losses losses_without_cuts(const scenario::Scenario& scenario, const metrics::Outcome& outcome) {
   metrics::Losses losses = metrics::losses_of(outcome, scenario.programs.server.has_value());
-  metrics::Loss& loss = losses.begin()->second;  // A partition drops no whole requests.
+  // The first unit is messages or packets. A partition drops no whole requests.
+  metrics::Loss& loss = losses.begin()->second;
   std::vector<std::pair<bool, double>> steps;
   double cut = 0;
   double other_hits = 0;

@@ -16,10 +16,10 @@ std::string markdown_text(std::string_view text) {
   return escaped;
 }
 
-// The fence must be longer than any in the text.
 std::string markdown_code(std::string_view text) { return markdown_block(printable(text) + '\n'); }
 
 std::string markdown_block(std::string_view lines) {
+  // The fence must be longer than any run of backticks in the text.
   std::string fence = "```";
   while (lines.contains(fence)) fence += '`';
   return fmt::format("\n{}\n{}{}\n", fence, lines, fence);

@@ -1,6 +1,6 @@
 #pragma once
 
-// Markdown, as GitHub and GitLab read it.
+// Helpers that write Markdown for GitHub and GitLab.
 
 #include <string>
 #include <string_view>
@@ -13,16 +13,17 @@ namespace hearsay::report {
 /// Escapes `text`, so that Markdown shows it unchanged. Invalid UTF-8 becomes U+FFFD.
 std::string markdown_text(std::string_view text);
 
-/// `text` as a block of code of one line, after an empty line.
+/// Returns `text` as a one-line fenced code block, preceded by an empty line.
 std::string markdown_code(std::string_view text);
 
-/// The same for whole lines, which must be printable.
+/// Returns `lines` as a fenced code block, preceded by an empty line. `lines` must be printable and end with
+/// a newline.
 std::string markdown_block(std::string_view lines);
 
-/// A line of a table; the cells are escaped.
+/// Returns one row of a table, with its cells escaped.
 std::string markdown_line(const std::vector<std::string>& cells);
 
-/// The line below a table's headings.
+/// Returns the separator row below a table's headings.
 std::string markdown_rule(const std::vector<Align>& aligns);
 
 }  // namespace hearsay::report

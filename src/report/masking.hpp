@@ -5,8 +5,8 @@
 
 namespace hearsay::report {
 
-/// Masks the registered secrets in a finished file, and keeps it valid. `format` is the name of a format or
-/// the extension of a file.
+/// Masks the registered secrets in the finished `text` of an output file, without breaking its syntax.
+/// `format` is the name of the format, or the file's extension.
 std::string masked_file(std::string_view format, std::string text);
 
 }  // namespace hearsay::report

@@ -1,6 +1,6 @@
 #pragma once
 
-// Metrics that all formats share.
+// Computes and formats the metric values that all output formats share.
 
 #include <cstdint>
 #include <optional>
@@ -17,23 +17,26 @@ namespace hearsay::report {
 using metrics::kLatencyQuantiles;
 using verdict::kConfidence;
 
-/// The share of eligible messages that a fault hit. Nothing if none was eligible.
+/// Returns the share of eligible messages that a fault hit, or nothing if none was eligible.
 std::optional<double> hit_rate(const metrics::FaultHits& fault);
 
-/// The exact interval of the hit rate. Only for faults with independent draws.
+/// Returns the exact confidence interval of `hit_rate`, or nothing unless the fault's random draws are
+/// independent.
 std::optional<verdict::Interval> hit_interval(const metrics::FaultHits& fault);
 
 std::string_view to_string(metrics::VersionEnd end);
 std::string_view to_string(metrics::SamplingUnit unit);
 
-/// A share as a cell of a table: "-" where there is none.
+/// Formats a share for a table, with "-" for a missing value.
 std::string share_cell(std::optional<double> share);
 
-/// A quantile as a cell of a table: "lost" if it falls on a version that has not arrived, and "-" if none
-/// has settled. It is ">30s" for a late version whose time is not known.
+/// Formats the latency quantile `share` for a table. The result is "lost" if the quantile falls on a version
+/// that never arrived, and "-" if no version has settled. For a late version whose time is unknown, it is the
+/// deadline with a prefix: ">30s".
 std::string latency_cell(const metrics::Summary& summary, double share, Duration deadline);
 
-/// "19/20", and how many never entered the cluster, if any did not.
+/// Returns a count such as "19/20", followed by the number of versions that reached no node, if there are
+/// any.
 std::string committed_cell(std::uint64_t committed, std::uint64_t versions, std::uint64_t never_entered);
 
 }  // namespace hearsay::report

@@ -1,4 +1,5 @@
-// What the pages without a script share.
+// Helpers for the static HTML pages, which have no JavaScript: the index of a suite, charts, and search
+// reports.
 #pragma once
 
 #include <string>
@@ -6,11 +7,12 @@
 
 namespace hearsay::report {
 
-/// Returns the start of a page, up to its title.
+/// Returns the start of a page, with its style sheet. The caller continues with the <title> element.
 std::string_view head_of_plain_page();
 
-/// A link to a file of a folder, from the page. No name can make it anything but a path. It is empty if there
-/// is no such file.
+/// Returns an HTML link to `file` in `directory`, relative to the file `page`, or "" if the file does not
+/// exist. The address is percent-encoded and starts with "./", so no file name can turn it into another kind
+/// of URL.
 std::string link_to(const std::string& directory, const char* file, const std::string& page);
 
 }  // namespace hearsay::report

@@ -1,5 +1,7 @@
 #pragma once
 
+// The JSON building blocks that the formats of all commands share.
+
 #include <nlohmann/json.hpp>
 
 #include "metrics/loss.hpp"
@@ -10,12 +12,12 @@ namespace hearsay::report {
 
 using Json = nlohmann::ordered_json;
 
-/// The JSON object of one result, as documented for users.
+/// Returns the JSON object of one result, as docs/rules/formats.md describes it.
 Json result_object(const Result& result);
 
 Json maelstrom_object(const metrics::MaelstromMetrics& metrics);
 
-/// An array of what `make` returns for each of `all`.
+/// Returns a JSON array of `make(each)` for each element of `all`.
 template <typename All, typename Make>
 Json array_of(const All& all, Make make) {
   Json array = Json::array();
@@ -23,23 +25,24 @@ Json array_of(const All& all, Make make) {
   return array;
 }
 
-/// The JSON as indented text. File names may have invalid UTF-8, which is replaced: that is better than no
-/// result.
+/// Returns `json` as indented text. Invalid UTF-8, which file names may contain, is replaced, since an
+/// exception would lose the whole result.
 std::string json_text(const Json& json);
 
-/// The key "programs" of a result.
+/// Returns the value of the key "programs" in a result object.
 Json programs_object(const metrics::ProgramResult& programs, const scenario::Scenario& scenario);
 
-/// Has a key for each unit of loss. It is null if the nodes have no such traffic.
+/// Returns an object with a key for each unit of loss. A value is null if the nodes have no traffic of that
+/// unit.
 Json losses_object(const metrics::Losses& losses);
 
-/// Has the status and the reason of each metric.
+/// Returns the compared metrics, each with its values, status and reason.
 Json metrics_array(const std::vector<regression::Change>& changes);
 
-/// Has the notes that concern one scenario or row.
+/// Returns the notes that concern the scenario or row with index `part`.
 Json notes_array(const Conclusion& conclusion, std::size_t part);
 
-/// Appends an object to the array for each scenario that could not run.
+/// Appends an error object to `array` for each scenario that could not run.
 Json with_errors(Json array, const std::vector<MissingResult>& missing);
 
 }  // namespace hearsay::report

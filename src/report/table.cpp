@@ -16,7 +16,7 @@
 namespace hearsay::report {
 namespace {
 
-constexpr std::size_t kWideEnough = 25;  // for any metric, and for a name in several lines
+constexpr std::size_t kWideEnough = 25;  // Enough for any metric value, or for a wrapped name.
 
 std::string padded(const std::string& cell, std::size_t to, Align align) {
   const std::string space(to - width(cell), ' ');
@@ -28,21 +28,23 @@ std::size_t bytes_of_character(std::string_view text) {
   return character ? character->bytes : 1;
 }
 
-/// Whether a word begins at `at`: after a space, or with a sign that is a word by itself, as in Chinese.
+/// Whether a line may break before `at`: at a space, or at a double-width character, since Chinese and
+/// Japanese have no spaces.
 bool begins_word(std::string_view text, std::size_t at) {
   const std::string_view rest = text.substr(at);
   return at > 0 && (rest[0] == ' ' || width(rest.substr(0, bytes_of_character(rest))) == 2);
 }
 
-/// Whether a part of a name begins at `at`, as in gossip.fanout and loss-of-power; a number has none.
+/// Whether a new component of a name begins at `at`, as in "gossip.fanout" or "loss-of-power". A component
+/// starts with a letter, so numbers are never split.
 bool begins_part(std::string_view text, std::size_t at) {
   constexpr std::string_view kBetween = "-_./";
   const bool letter = (text[at] >= 'a' && text[at] <= 'z') || (text[at] >= 'A' && text[at] <= 'Z');
   return at > 0 && letter && kBetween.contains(text[at - 1]);
 }
 
-/// The longest beginning of `text` that fits into `space` columns. It ends after a whole word, unless the
-/// first word is too long.
+/// Returns the longest prefix of `text` that fits into `space` columns. It ends after a whole word, unless
+/// the first word is too long.
 std::string_view first_line(std::string_view text, std::size_t space) {
   std::size_t words = 0;
   std::size_t parts = 0;
@@ -58,7 +60,7 @@ std::string_view first_line(std::string_view text, std::size_t space) {
   return text;
 }
 
-/// `cell` in lines of at most `space` columns, each in the colour of the cell.
+/// Wraps `cell` into lines of at most `space` columns, and repeats the cell's colour on each line.
 std::vector<std::string> broken(std::string_view cell, std::size_t space) {
   if (width(cell) <= space) return {std::string(cell)};
   constexpr std::string_view kPlain = "\x1b[0m";
@@ -74,7 +76,7 @@ std::vector<std::string> broken(std::string_view cell, std::size_t space) {
   return lines;
 }
 
-/// With `has_parts`, each part of a name counts as a word.
+/// Returns the width of the widest word. With `has_parts`, names are also split as `begins_part` defines.
 std::size_t widest_word(std::string_view text, bool has_parts = false) {
   std::size_t widest = 0;
   for (std::size_t begin = 0, end = 1; end <= text.size(); ++end)
@@ -85,7 +87,7 @@ std::size_t widest_word(std::string_view text, bool has_parts = false) {
   return widest;
 }
 
-/// The width of a line whose cells have these widths, each cut to its `max`.
+/// Returns the total width of a line whose columns have these `widths`, each capped at its entry in `max`.
 std::size_t taken(const std::vector<std::size_t>& widths, const std::vector<std::size_t>& max) {
   std::size_t sum = 0;
   for (std::size_t i = 0; i < widths.size(); ++i)
@@ -95,8 +97,8 @@ std::size_t taken(const std::vector<std::size_t>& widths, const std::vector<std:
 
 }  // namespace
 
-/// Values are aligned to the right. Only a long one wraps, between its words. Elsewhere a long word may
-/// break.
+/// Returns the width below which a column must not shrink. Right-aligned columns hold values, which wrap only
+/// if they are long, and only between words. In left-aligned columns, a long word may be split.
 std::size_t Table::min_width(std::size_t column) const {
   std::size_t min = std::min(widest_word(columns_[column].header, true), kWideEnough);
   for (const auto& row : rows_) {
@@ -108,7 +110,7 @@ std::size_t Table::min_width(std::size_t column) const {
   return min;
 }
 
-/// How wide each column is; 0: it is left out.
+/// Returns the width of each column when the table is fitted into `space`. A dropped column has the width 0.
 std::vector<std::size_t> Table::widths_within(std::size_t space) const {
   std::vector<std::size_t> widths = this->widths();
   const auto rank = [&](std::size_t column) { return widths[column] > 0 ? columns_[column].rank : 0; };
@@ -148,7 +150,7 @@ std::string Table::text(std::string_view indent, std::size_t width) const {
   return text;
 }
 
-/// One row of the table, in as many lines as its longest cell needs.
+/// Formats one row of the table, in as many lines as its longest cell needs.
 std::string Table::lines(const std::vector<std::string>& cells, std::string_view indent,
                          const std::vector<std::size_t>& widths) const {
   std::vector<std::vector<std::string>> parts(cells.size());

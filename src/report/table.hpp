@@ -1,6 +1,6 @@
 #pragma once
 
-// Text in aligned columns, with colours.
+// Text layout for the terminal: tables, word wrapping and colours.
 
 #include <cstddef>
 #include <set>
@@ -15,30 +15,33 @@ namespace hearsay::report {
 
 enum class Align { left, right };
 
-/// Rows of cells under their headers; two spaces between columns, none at the end of a line.
+/// A table that adapts to the terminal's width. Columns are two spaces apart, and lines have no trailing
+/// spaces.
 class Table {
  public:
   struct Column {
     std::string header;
     Align align;
-    int rank = 0;  ///< if there is no room, columns of the highest rank are left out first; 0: never
+    /// If the table is too wide, the columns with the highest rank are dropped first. Rank 0 is never
+    /// dropped.
+    int rank = 0;
   };
 
   explicit Table(std::vector<Column> columns) : columns_(std::move(columns)) {}
 
-  /// One cell a column.
+  /// Adds a row, with one cell per column.
   void add(std::vector<std::string> cells) { rows_.push_back(std::move(cells)); }
 
-  /// The table as text. Each line begins with `indent`. If `width` is too small, columns are left out by
-  /// rank; then long cells are wrapped. No value is cut in two, even if a line then gets too long. There is
-  /// no header line if all headers are empty.
+  /// Returns the table as text, with `indent` before each line. If `width` is too small, columns are first
+  /// dropped by rank, and then long cells are wrapped. A value is never split, even if its line then exceeds
+  /// `width`. The header line is omitted if all headers are empty.
   std::string text(std::string_view indent, std::size_t width) const;
 
-  /// Returns the indices of the columns that `text` shows.
+  /// Returns the indices of the columns that `text` shows at this `width`.
   std::set<std::size_t> columns_within(std::size_t width) const;
 
-  /// The table in Markdown for GitHub and GitLab, with escaped cells. It has `only` these columns, or else
-  /// all.
+  /// Returns the table in Markdown, with escaped cells. `only` selects columns by index; if it is empty, all
+  /// are included.
   std::string markdown(const std::set<std::size_t>& only = {}) const;
 
  private:
@@ -53,15 +56,16 @@ class Table {
   std::vector<std::vector<std::string>> rows_;
 };
 
-/// `word` in the colour of `verdict`, if colours are on.
+/// Returns `word` in the colour of `verdict`, if colours are enabled.
 std::string coloured(verdict::Verdict verdict, std::string_view word, const TextStyle& style);
 
 /// Wraps `text` into lines of at most `width` columns. Lines after the first begin with `indent` spaces.
 /// Words are not split.
 std::string wrapped(std::string_view text, std::size_t indent, std::size_t width);
 
-/// A line with a command of the shell after `lead`. A terminal would break a long one inside a word, so there
-/// it goes on after a backslash. A log keeps it whole, for scripts.
+/// Returns `lead` followed by a shell command. On a terminal, a long command is wrapped between words with
+/// backslashes, since the terminal would break it inside a word. Piped output keeps it on one line, for
+/// scripts.
 std::string line_of_command(std::string_view lead, std::string_view command, const TextStyle& style);
 
 }  // namespace hearsay::report

@@ -43,12 +43,12 @@ std::vector<std::pair<std::string, std::string>> properties(const Result& result
   return all;
 }
 
-/// Where expectation `i` is written.
+/// Returns the position of expectation `i` in the scenario file.
 Location place(const scenario::Scenario& scenario, std::size_t i) {
   return i < scenario.expectations.size() ? scenario.expectations[i].where : Location{.file = scenario.file};
 }
 
-/// The test case of an expectation. It fails if the expectation fails, and is an error if that is
+/// Returns the test case of an expectation. The case fails if the expectation fails, and is an error if it is
 /// inconclusive. If the expectation is only a warning, the case is never worse than `warned`. A check that
 /// does not apply is skipped.
 TestCase test_case(const verdict::ExpectationResult& evaluated, const Location& where,
@@ -63,8 +63,8 @@ TestCase test_case(const verdict::ExpectationResult& evaluated, const Location& 
   return shown;
 }
 
-/// The test case for everything else that decides a verdict: faults that never hit, a late machine, an
-/// interruption, a bug. Every suite has one, so no suite is empty.
+/// Returns the test case for everything apart from expectations that affects the verdict, such as faults that
+/// never hit, an interruption, or a bug in Hearsay. Every suite has this case, so no suite is empty.
 TestCase evidence_case(const verdict::ScenarioResult& evaluation, const Location& where,
                        const std::string& command) {
   TestCase shown = {.name = "evidence", .where = where};

@@ -1,6 +1,7 @@
 #pragma once
 
-// Results as CI systems expect them: suites of test cases.
+// Converts results to suites of test cases, the form that CI systems expect, and writes them as JUnit XML or
+// as GitHub annotations.
 
 #include <optional>
 #include <string>
@@ -18,61 +19,66 @@ namespace hearsay::report {
 struct TestCase {
   enum class End {
     pass,
-    warned,  ///< it passes with a warning
+    warned,  ///< Passed, with a warning.
     fail,
-    error,    ///< it is not known whether it passes
-    skipped,  ///< it was not tried
+    error,    ///< Inconclusive, or could not run.
+    skipped,  ///< Not run, or not applicable.
   };
 
   std::string name;
   End end = End::pass;
-  std::string type = {};     ///< why it did not pass: "fail", "inconclusive", "bug", …; empty if it passed
-  std::string message = {};  ///< why, in one line
-  std::string details = {};  ///< whole lines; also set if it passes
-  Location where = {};       ///< its place in the scenario, if known
-  std::optional<double> seconds = {};  ///< Its own wall time. Cases that share their runs have none.
+  std::string type = {};  ///< The kind of problem, such as "fail", "inconclusive" or "bug"; empty for a pass.
+  std::string message = {};            ///< A one-line explanation.
+  std::string details = {};            ///< The full explanation, as complete lines. Also set for a pass.
+  Location where = {};                 ///< The position in the scenario file, if known.
+  std::optional<double> seconds = {};  ///< The wall time; empty for cases that share their runs.
 };
 
 struct TestSuite {
   std::string name;
-  std::string file;                    ///< the scenario's
+  std::string file;                    ///< The scenario's file.
   std::optional<double> seconds = {};  ///< The wall time, if it is known.
   std::vector<std::pair<std::string, std::string>> properties = {};
   std::vector<TestCase> cases = {};
-  std::string out = {};  ///< the result as text for people
+  std::string out = {};  ///< The result as terminal text, for <system-out>.
 };
 
-/// The suite of a result: its evidence and its expectations. The verdict `fail` becomes a failure, and
-/// `inconclusive` becomes an error.
+/// Returns the suite of a result: the case "evidence", and one case per expectation. The verdict `fail`
+/// becomes a failure, and `inconclusive` becomes an error.
 TestSuite test_suite(const Result& result);
 
-/// The suite of a scenario without a result. Its case is an error, or `skipped` if the scenario was not run.
+/// Returns the suite of a scenario without a result. Its only case is an error, or `skipped` if the scenario
+/// was not run.
 TestSuite test_suite(const MissingResult& missing);
 
 std::vector<TestSuite> test_suites(const Results& results);
 std::vector<TestSuite> test_suites(const ComparisonResult& comparison);
 std::vector<TestSuite> test_suites(const CheckResults& checks);
 
-/// JUnit XML by the schema of Jenkins (junit-10.xsd); GitLab reads a part of it. CI systems identify a case
-/// by the names of suite and case. So the second case of the same name gets " (2)". The output of each suite
-/// begins with its notes, and its first case has those that have no case of their own.
+/// Returns JUnit XML in the schema of Jenkins (junit-10.xsd), a subset of which GitLab reads. CI systems
+/// identify a case by its name and that of its suite, so duplicate names get a suffix such as " (2)". Each
+/// suite's output begins with its notes. Notes that have no test case are also added to the suite's first
+/// case.
 std::string junit_xml(std::vector<TestSuite> suites, const Conclusion& conclusion);
 
-/// Workflow commands for GitHub Actions, one line for each case that did not pass and was not skipped. GitHub
-/// shows them at their places in the scenario. The other notes share one line for each level.
+/// Returns workflow commands for GitHub Actions, with one line for each case that neither passed nor was
+/// skipped. GitHub shows them at their positions in the scenario file. The remaining notes share one line per
+/// level.
 std::string annotations(const std::vector<TestSuite>& suites, const Conclusion& conclusion);
 
-/// Annotations as a format. They go to the terminal, so no table of formats has them.
+/// The annotations as a `FormatOf`. They go to standard output rather than to a file, so they are in no table
+/// of formats.
 template <typename Subject>
 inline constexpr FormatOf<Subject> kAnnotations = {
     "annotations", "", [](const Subject& subject, const WriteContext& context) {
       return annotations(test_suites(subject), context.conclusion);
     }};
 
-/// The same for bad input. Errors in a scenario have a place, errors of usage do not.
+/// Returns error annotations for invalid input. Errors in a scenario have a position, and errors in options
+/// do not.
 std::string annotations(const InputError& error);
 
-/// The same for a text without a place.
+/// Returns an error annotation without a position.
 std::string annotation(std::string_view what);
 
 }  // namespace hearsay::report

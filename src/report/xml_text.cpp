@@ -6,7 +6,8 @@ namespace hearsay::report {
 
 std::string xml_text(std::string_view text) {
   std::string out = printable(text, "\t\n\r");
-  for (const std::string_view forbidden : {"\xEF\xBF\xBE", "\xEF\xBF\xBF"})  // U+FFFE, U+FFFF
+  // The noncharacters U+FFFE and U+FFFF.
+  for (const std::string_view forbidden : {"\xEF\xBF\xBE", "\xEF\xBF\xBF"})
     for (std::size_t at = out.find(forbidden); at != std::string::npos; at = out.find(forbidden, at))
       out.replace(at, forbidden.size(), "\uFFFD");
   return out;

@@ -9,7 +9,7 @@ namespace hearsay::report {
 /// as \u001b. Invalid UTF-8 becomes U+FFFD. Markup is not escaped.
 std::string xml_text(std::string_view text);
 
-/// The same with markup escaped, for the text of an element of SVG or HTML.
+/// Like `xml_text`, but also escapes markup, for the text of an SVG or HTML element.
 std::string markup(std::string_view text);
 
 }  // namespace hearsay::report

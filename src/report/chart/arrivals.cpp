@@ -18,6 +18,7 @@ double share_of(std::size_t writes, const Curve& curve) {
   return static_cast<double>(writes) / static_cast<double>(curve.writes);
 }
 
+/// Draws one `ArrivalPanel`. Its logarithmic time axis covers the data of all arrival panels of the chart.
 class ArrivalPainter {
  public:
   ArrivalPainter(const Chart& chart, const ArrivalPanel& panel, double width)
@@ -25,7 +26,7 @@ class ArrivalPainter {
     for (const ArrivalPanel& each : chart.arrivals) {
       for (const DashedLine& line : each.lines) cover(line.value);
       for (const Curve& curve : each.curves) {
-        const auto first = std::ranges::upper_bound(curve.times, 0);  // A logarithm has no place for 0.
+        const auto first = std::ranges::upper_bound(curve.times, 0);  // A logarithmic axis cannot show 0.
         if (first == curve.times.end()) continue;
         cover(static_cast<double>(*first));
         cover(static_cast<double>(curve.times.back()));
@@ -55,7 +56,8 @@ class ArrivalPainter {
  private:
   static constexpr double kLeft = 48;
   static constexpr double kToLabel = 16;
-  static constexpr double kToTicks = kLineHeight + 5;  // Their labels stand below that of 0%.
+  // The offset of the time labels, which must clear the label "0%".
+  static constexpr double kToTicks = kLineHeight + 5;
 
   void cover(double time) {
     min_ = std::min(min_, std::max(time, 1.0));
@@ -91,7 +93,7 @@ class ArrivalPainter {
     drawing_.add_text(kLeft, bottom_ + kToTicks + kLineHeight, "time since the write, logarithmic");
   }
 
-  /// The curve has at most one step for each unit of its width.
+  /// Draws one curve as a step function, with at most one step per pixel to keep the SVG small.
   void draw_curve(std::size_t index) {
     const Curve& curve = panel_.curves[index];
     const auto column = [&](std::size_t write) {
@@ -126,7 +128,8 @@ class ArrivalPainter {
     return label;
   }
 
-  /// A label stands at the end of its curve, or as near to it as the others let it.
+  /// Draws each label next to the end of its curve, shifted as needed to avoid overlaps. `height_of_rest` is
+  /// the total height of the labels not yet drawn.
   void draw_labels(double height_of_rest) {
     const auto end_of = [this](std::size_t curve) {
       return y_of(share_of(panel_.curves[curve].times.size(), panel_.curves[curve]));

@@ -18,7 +18,7 @@ void add_part(Drawing& drawing, std::size_t part, double x, double y, double len
                              x, y, length, kColoursOfParts.at(part));
 }
 
-/// Names the parts that some bar has.
+/// Draws the legend, omitting the segments that no bar has.
 void add_legend(Drawing& drawing, const BarPanel& panel) {
   double x = drawing.width;
   for (std::size_t part = 0; part < panel.legend.size(); ++part) {
@@ -37,7 +37,8 @@ void add_legend(Drawing& drawing, const BarPanel& panel) {
   }
 }
 
-/// Draws a dot for each run, and an arrowhead for a lower bound. An endless time runs out of the panel.
+/// Draws a dot for each measured time, and an arrowhead for each lower bound. An infinite time is an arrow to
+/// the edge of the panel.
 void add_times(Drawing& drawing, const RunTimes& times, double scale, double y) {
   const auto add_line = [&](std::string_view css_class, double from, double to) {
     drawing.svg +=
@@ -65,7 +66,8 @@ void add_times(Drawing& drawing, const RunTimes& times, double scale, double y) 
     drawing.svg += fmt::format("<circle cx=\"{}\" cy=\"{:.1f}\" r=\"4.5\" fill=\"#4d7ea8\"/>\n", x, y);
 }
 
-/// Returns the length of one unit. Times leave room for the marks of those that are longer.
+/// Returns the pixels per unit of value. A panel of times leaves room on the right for the arrows of lower
+/// bounds and infinite times.
 double scale_of(const BarPanel& panel, double width) {
   double max = panel.max;
   double room = width;

@@ -1,6 +1,8 @@
 #pragma once
 
-// A picture for a talk or a report. Each comparison has the same panels, in the same order.
+// The chart that `--svg` and `--html` write for a comparison or a limit search. `chart_of` builds the plain
+// data in `Chart`, and `to_svg` and `to_html` draw it. Every comparison has the same panels, in the same
+// order.
 
 #include <cstdint>
 #include <string>
@@ -12,7 +14,7 @@
 
 namespace hearsay::report {
 
-/// A bound or a deadline.
+/// A vertical marker for a bound or a deadline.
 struct DashedLine {
   double value;
   std::string label;
@@ -20,16 +22,17 @@ struct DashedLine {
   friend bool operator==(const DashedLine&, const DashedLine&) = default;
 };
 
-/// The share of the attempted writes that have reached all nodes, against the time since the write.
+/// A plot of the cumulative distribution of commit latency: the share of attempted writes that have reached
+/// all nodes, against the time since the write. It has one curve per row of the comparison.
 struct ArrivalPanel {
   struct Curve {
     std::string name;
-    std::vector<Duration> times;          ///< One for each write that arrived, in ascending order.
-    std::uint64_t writes;                 ///< It counts all that were attempted.
-    std::size_t in_time = 0;              ///< The first so many have met their deadline.
-    std::vector<std::string> facts = {};  ///< These short lines stand below the name.
+    std::vector<Duration> times;          ///< The latency of each write that reached all nodes, ascending.
+    std::uint64_t writes;                 ///< The number of attempted writes.
+    std::size_t in_time = 0;              ///< The number of leading `times` that met the deadline.
+    std::vector<std::string> facts = {};  ///< Short lines of text below the curve's name.
 
-    /// Returns the time by which this share of all writes has arrived, or kNever.
+    /// Returns the time by which the fraction `share` of all writes has arrived, or `kNever`.
     Duration time_of(double share) const;
   };
 
@@ -38,34 +41,34 @@ struct ArrivalPanel {
   std::vector<DashedLine> lines = {};
 };
 
-/// The curves have a point at each of these shares.
+/// The quantiles that are marked with a dot on each curve.
 inline constexpr double kSharesWithPoint[] = {0.5, 0.9, 0.99, 1};
 
-/// A time in each run of a row.
+/// The values of one time metric in the runs of one row, in microseconds.
 struct RunTimes {
   std::vector<double> measured = {};
-  std::vector<double> lower_bounds = {};  ///< The measurement was broken off after these times.
-  std::uint64_t never = 0;                ///< In so many runs, the wait did not end.
+  std::vector<double> lower_bounds = {};  ///< The censored times, whose measurement ended early.
+  std::uint64_t never = 0;                ///< The number of runs in which the time was infinite.
 
   bool empty() const { return measured.empty() && lower_bounds.empty() && never == 0; }
 };
 
-/// One bar for each row, or one mark for each of its runs.
+/// A horizontal bar chart with one entry per row: a stacked bar of `parts`, or one mark per run for `times`.
 struct BarPanel {
   struct Bar {
     std::string name;
     std::vector<double> parts;
     std::string text;
     RunTimes times = {};
-    std::string alert = {};  ///< It says why the row does not pass.
+    std::string alert = {};  ///< Why the row does not pass; empty if it does.
 
     bool has_value() const { return !parts.empty() || !times.empty(); }
   };
 
   std::string title;
   std::string caption = {};
-  std::vector<std::string> legend = {};  ///< It names the parts, if a bar has several.
-  double max = 0;                        ///< The axis reaches at least this value.
+  std::vector<std::string> legend = {};  ///< The names of the segments in `Bar::parts`, if there are several.
+  double max = 0;                        ///< The axis extends at least to this value.
   std::vector<Bar> bars = {};
   std::vector<DashedLine> lines = {};
 };
@@ -73,22 +76,23 @@ struct BarPanel {
 struct Chart {
   std::string title;
   std::string subtitle;
-  std::string of_arrivals = {};             ///< This sentence says what the curves show.
-  std::vector<ArrivalPanel> arrivals = {};  ///< These small multiples share their axes.
+  std::string of_arrivals = {};             ///< The caption of the arrival panels.
+  std::vector<ArrivalPanel> arrivals = {};  ///< All arrival panels use the same axes.
   std::vector<BarPanel> panels = {};
-  std::vector<std::string> warnings = {};  ///< They concern no bar, such as a row without a result.
+  /// Warnings that belong to no bar, such as a row without a result.
+  std::vector<std::string> warnings = {};
 };
 
-/// Returns "Program: serf." An empty name stands for the built-in nodes.
+/// Returns a sentence such as "Program: serf." An empty name means the built-in nodes.
 std::string sentence_on_programs(std::vector<std::string> names);
 
 Chart chart_of(const ComparisonResult& comparison);
 Chart chart_of(const LimitResult& limit);
 
-/// The picture is light, or dark in a browser with a dark theme.
+/// Returns the chart as SVG. Its colours follow the browser's light or dark theme.
 std::string to_svg(const Chart& chart);
 
-/// A page with the picture, laid out for the width of the screen, and with the values of its points.
+/// Returns an HTML page with the chart, in a wide and a narrow layout, and tables of the marked quantiles.
 std::string to_html(const Chart& chart);
 
 }  // namespace hearsay::report

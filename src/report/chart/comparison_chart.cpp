@@ -23,7 +23,8 @@
 namespace hearsay::report {
 namespace {
 
-/// What became of the writes of a row. A planned write of which the runs know nothing counts as unchecked.
+/// The writes of one row, counted by outcome. A write that was planned, but that the runs did not record,
+/// counts as unchecked.
 struct Fates {
   explicit Fates(const Result& result)
       : summary(metrics::summarize(result.outcome)),
@@ -35,7 +36,7 @@ struct Fates {
                      result.outcome.programs ? result.scenario.publish.versions * result.outcome.runs : 0)),
         unchecked(all - summary.committed - summary.lost - unacknowledged) {}
 
-  /// Whether the commit rate is a share of all these writes.
+  /// Whether the commit rate covers all writes, so that none is unchecked or unacknowledged.
   bool are_all_rated() const { return unchecked + unacknowledged == 0; }
 
   double share(std::uint64_t writes) const { return static_cast<double>(writes) / static_cast<double>(all); }
@@ -74,7 +75,7 @@ RunTimes times_of(const checks::MetricSpec& metric, const metrics::Outcome& outc
   return times;
 }
 
-/// Returns "3.1s to 7.9s; never in 1 of 4 runs".
+/// Returns a summary such as "3.1s to 7.9s in 3 of 4 runs; never in 1 of 4 runs".
 std::string times_in_words(const RunTimes& times, std::uint32_t runs) {
   const auto words = [](double time) { return rounded_duration(static_cast<Duration>(time)); };
   std::vector<std::string> parts;
@@ -121,14 +122,14 @@ class ChartMaker {
   }
 
  private:
-  /// Adds a panel with one bar for each row, which `fill` completes.
+  /// Adds a panel with one bar per row, and calls `fill(row, bar)` to set each bar's values.
   BarPanel& add_panel(BarPanel panel, const auto& fill) {
     for (std::size_t row = 0; row < rows_.size(); ++row)
       fill(row, panel.bars.emplace_back(BarPanel::Bar{names_[row].whole(), {}, "not measured"}));
     return chart_.panels.emplace_back(std::move(panel));
   }
 
-  /// Returns "serf, 5 nodes: packet loss".
+  /// Returns the subject and what varies, such as "serf, 5 nodes: packet loss".
   std::string title() const {
     const Result& first = rows_.front().result;
     std::vector<std::string> subject;
@@ -147,7 +148,7 @@ class ChartMaker {
                        fmt::join(varied, ", "));
   }
 
-  /// Says what was run, and which faults have acted.
+  /// Returns sentences that name the programs, the number of runs, and the faults that hit.
   std::string subtitle() const {
     const auto [min, max] = std::ranges::minmax(
         rows_ | std::views::transform([](const auto& row) { return row.result.outcome.runs; }));
@@ -173,7 +174,8 @@ class ChartMaker {
                                                 : "");
   }
 
-  /// Adds a line for each bound of the row to which `value_of` gives a value.
+  /// Adds a dashed line for each of the row's stated bounds. `value_of` maps a condition to its position in
+  /// the panel, or to nothing if it does not belong there.
   static void add_bounds(const VariantResult& row, std::vector<DashedLine>& lines, const auto& value_of) {
     for (const scenario::Expectation& each : row.result.scenario.expectations)
       if (const std::optional<double> value = value_of(each.condition);
@@ -186,7 +188,7 @@ class ChartMaker {
     ArrivalPanel::Curve curve = {names_[row].mark + names_[row].own, fates.summary.latencies, fates.all};
     curve.times.resize(fates.summary.committed);
     std::ranges::remove_copy(fates.summary.late, std::back_inserter(curve.times),
-                             kNever);  // Some have no time.
+                             kNever);  // `kNever` marks a late write whose time is unknown.
     std::ranges::sort(curve.times);
     curve.in_time = fates.summary.committed;
     curve.facts = {rounded_share(fates.share(curve.in_time)) + " in time"};
@@ -317,7 +319,8 @@ class ChartMaker {
     if (!panel.title.empty()) chart_.panels.push_back(std::move(panel));
   }
 
-  /// Adds the time of each run, or the mean count of a run.
+  /// Adds a panel for a check's metric, if any row has it. The panel shows a time for each run, or a count as
+  /// the mean per run.
   void add_metric(const checks::MetricSpec& metric) {
     const bool is_time = metric.unit == checks::MetricSpec::Unit::time;
     BarPanel& panel =

@@ -12,38 +12,41 @@ namespace hearsay::report {
 
 inline constexpr double kLineHeight = 19;
 
-/// Returns a colour that is legible on a light and on a dark ground.
+/// Returns the colour of the curve `index`. Each colour is legible on light and dark backgrounds.
 std::string_view colour_of(std::size_t index);
 
-/// Breaks a text into lines that fit `room`, also in a wide font. `size` is that of the font.
+/// Wraps `text` into lines of at most `room` pixels at the font size `size`. The viewer chooses the font, so
+/// the width is a generous estimate.
 std::vector<std::string> lines_within(const std::string& text, double room, double size = 15);
 
-/// A bold letter is as wide as a plain one of this size.
+/// The font size to assume when wrapping bold names, whose letters are wider than regular ones.
 inline constexpr double kSizeOfName = 17;
 
+/// An SVG fragment of a fixed width that grows downwards.
 struct Drawing {
   double width;
   double height = 0;
   std::string svg = {};
 
-  /// `attributes` is markup.
+  /// Adds one line of text at (`x`, `y`). `text` is escaped, and `attributes` is inserted as raw markup.
   void add_text(double x, double y, std::string_view text, std::string_view attributes = "");
 
-  /// Adds lines of text at the bottom.
+  /// Adds wrapped text at the bottom.
   void add_paragraph(const std::string& text, std::string_view attributes = "", double size = 15);
 
-  /// These two add bold lines.
+  /// Add wrapped bold text at the bottom.
   void add_title(const std::string& text);
   void add_name(const std::string& text, std::string_view attributes = "");
 
-  /// Says what the dashed lines below are. No label stands among the lines, so none is crossed.
+  /// Adds a paragraph that names the dashed lines from left to right. Labels inside the plot could be crossed
+  /// by other lines.
   void add_labels(std::vector<DashedLine> lines);
 
-  /// Puts another drawing there, and grows to hold it.
+  /// Embeds `other` at (`x`, `y`), and increases `height` to contain it.
   void add_drawing(const Drawing& other, double x, double y);
 };
 
-/// The axis of time has room for all panels of the chart.
+/// Draws `panel`, with a time axis that covers all arrival panels of `chart`.
 Drawing draw_arrivals(const Chart& chart, const ArrivalPanel& panel, double width);
 
 Drawing draw_bars(const BarPanel& panel, double width);

@@ -1,4 +1,4 @@
-// Lays the panels of a chart out, for a file or a page.
+// Lays out the panels of a chart, as an SVG file or an HTML page.
 
 #include <fmt/format.h>
 
@@ -16,7 +16,7 @@ namespace {
 constexpr double kWidePicture = 1140;
 constexpr double kNarrowPicture = 340;
 
-// Image viewers and converters know no CSS variables, so each rule has its colours.
+// Image viewers and converters do not support CSS variables, so each rule has literal colours.
 constexpr std::string_view kStyle = R"(<style>
   .chart text { fill: #4b5361; font-size: 15px; }
   .chart .headline, .chart .title, .chart .name { fill: #151922; font-weight: 600; }
@@ -41,7 +41,8 @@ constexpr std::string_view kStyle = R"(<style>
 </style>
 )";
 
-/// Adds `count` drawings at the bottom. If there is room for two columns, each goes into the shorter one.
+/// Adds `count` drawings at the bottom, each made by `draw(index, width)`. If there is room for two columns,
+/// each drawing goes into the shorter column.
 void add_columns(Drawing& picture, std::size_t count, const auto& draw) {
   constexpr double kGap = 40;
   const bool is_split = count > 1 && picture.width > kNarrowPicture;

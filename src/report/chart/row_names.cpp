@@ -19,7 +19,8 @@
 namespace hearsay::report {
 namespace {
 
-/// Returns the key that tells the curves of a panel apart. It is empty if no key has several values.
+/// Returns the key that varies between the curves of one panel: a loss if one varies, otherwise the key with
+/// the most values. Returns "" if no key varies.
 std::string key_of_curves(const ComparisonResult& comparison) {
   std::map<std::string, std::set<std::string>> values;
   for (const VariantResult& row : comparison.rows)
@@ -31,7 +32,7 @@ std::string key_of_curves(const ComparisonResult& comparison) {
   return best == values.end() ? "" : best->first;
 }
 
-/// Adds the mark of a row that fails, or that lacks the evidence for a pass.
+/// Sets `name.mark` and `name.why` if the row fails or is inconclusive.
 void add_mark(const ComparisonResult& comparison, const VariantResult& row, RowName& name) {
   const verdict::ScenarioResult& evaluation = row.result.evaluation;
   std::vector<std::string> failures;

@@ -1,7 +1,7 @@
 #pragma once
 
-// Names the rows of a chart, and marks those that do not pass. People share a chart without its scenario, so
-// a name has the measured loss if that differs from the one that was set.
+// Names the rows of a chart, and marks those that do not pass. A chart is often shared without its scenario,
+// so a name includes the measured loss if that differs from the configured loss.
 
 #include <string>
 #include <vector>
@@ -10,16 +10,18 @@
 
 namespace hearsay::report {
 
-/// Returns "loss 20%", "loss 60% (68.0% of packets in all)" or "gossip.fanout 3". `units` is empty unless the
-/// key sets a loss.
+/// Returns a name such as "loss 20%", "loss 60% (measured: 68.0% of packets)" or "gossip.fanout 3". `units`
+/// must be empty unless the setting is a loss probability.
 std::string name_of_setting(const Setting& setting, const metrics::Losses& losses,
                             const std::vector<LossName>& units);
 
 struct RowName {
-  std::string mark;   ///< "✗ ", "? " or ""
-  std::string why;    ///< It gives the reason for the mark.
-  std::string group;  ///< The rows of a group differ only in the loss, or else in the key with most values.
-  std::string own;    ///< It tells the row from the others of its group.
+  std::string mark;  ///< "✗ " for a failure, "? " if inconclusive, else empty.
+  std::string why;   ///< The reason for `mark`.
+  /// The settings that the row shares with the other curves of its panel. Those rows differ only in the loss,
+  /// or if the loss does not vary, in the key with the most values.
+  std::string group;
+  std::string own;  ///< The setting that distinguishes the row within its group.
 
   std::string whole() const { return mark + group + (group.empty() ? "" : ", ") + own; }
 };

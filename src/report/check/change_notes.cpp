@@ -23,7 +23,7 @@ bool has_sentence(const Change& change) {
   return change.kind == regression::Kind::signature && change.status >= Status::undecided;
 }
 
-/// Tells what happened in the worst run of a failure that is new, or more frequent.
+/// Adds a note with the finding from the worst run of a signature that is new or has become more frequent.
 void add_sentence(const Change& change, const metrics::Outcome& outcome, Notes& notes) {
   if (!outcome.programs) return;
   for (const metrics::Finding& finding : outcome.programs->findings)
@@ -43,15 +43,16 @@ bool was_in_baseline(const Change& change) {
          (change.spec != nullptr || change.now >= change.before - regression::kShareThatMatters);
 }
 
-/// Only a change fails a check, so an expectation that fails is a warning.
+/// Adapts a note on the new runs to `check`, and adds it to `notes` unless it is redundant. Only a change
+/// fails `check`, so a failed expectation becomes a warning.
 void add_note_of_runs(Note note, const CheckResult& check, bool is_update, Notes& notes) {
   std::vector<Change> own;
   std::ranges::copy_if(check.changes, std::back_inserter(own), [&](const Change& each) {
     return (each.kind == regression::Kind::signature || each.kind == regression::Kind::bound) &&
            std::ranges::contains(note.metrics, each.name);
   });
-  if (note.level == Level::inconclusive || std::ranges::any_of(own, has_sentence))
-    return;  // Other notes have these.
+  // `check.reasons` or `add_sentence` already gives this information.
+  if (note.level == Level::inconclusive || std::ranges::any_of(own, has_sentence)) return;
   if (is_update && note.level == Level::not_checked) return;
   if (note.has_case && note.level == Level::not_checked && !note.topic.empty())
     note.text += ". Use `hearsay run` to decide that; check only compares";
@@ -89,7 +90,7 @@ void add_changes(const std::vector<regression::Change>& changes, std::string_vie
   for (const regression::Change& change : changes)
     if (change.name != worst->name && (worst->is_worse() ? change.is_worse() : change.is_undecided()))
       texts.push_back(change_text(change));
-  constexpr std::size_t kMaxNamed = 3;  // One cause often moves all metrics of traffic.
+  constexpr std::size_t kMaxNamed = 3;  // A single cause often changes all traffic metrics.
   if (const std::size_t all = texts.size(); all > kMaxNamed + 1) {
     texts.resize(kMaxNamed);
     texts.push_back(fmt::format("and {} more metrics, which --details shows", all - kMaxNamed));

@@ -1,6 +1,6 @@
 #pragma once
 
-// The notes on a result that is compared with another one.
+// Builds the notes for a result that is compared with a baseline or a reference row.
 
 #include <string>
 #include <string_view>
@@ -10,11 +10,14 @@
 
 namespace hearsay::report {
 
-/// An undecided expectation is only a gap. One that no run has judged also gets a note from the caller.
+/// Returns the notes of `result`, with inconclusive expectations downgraded to `Level::not_checked`, since
+/// they do not block a comparison. The caller adds an inconclusive note for each expectation that no run
+/// evaluated.
 Notes notes_of_compared(const Result& result);
 
-/// Tells what is excused or not compared. One more note has all that is worse than `other`, or else all that
-/// may be. `show` runs a seed.
+/// Adds notes on the metrics that are tolerated or not compared. Also adds one note that lists all worse
+/// metrics, or if there are none, all undecided ones. `other` names the other side of the comparison, and
+/// `show` is the command that runs the scenario once, without `--seed`.
 void add_changes(const std::vector<regression::Change>& changes, std::string_view other,
                  const std::string& show, Notes& notes);
 

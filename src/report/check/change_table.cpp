@@ -22,7 +22,8 @@ using regression::Status;
 
 bool is_signature(const Change& change) { return change.kind == regression::Kind::signature; }
 
-/// A fall of traffic in a scenario that has regressed may be the cause, so it is no gain.
+/// Whether the row shows reduced traffic in a scenario that regressed. The missing traffic may have caused
+/// the regression, so it is not shown as an improvement.
 bool is_clue(const ChangeRow& row) {
   const auto has_regressed = [](const CheckResult* check) {
     return check->verdict == verdict::Verdict::fail;
@@ -37,14 +38,15 @@ verdict::Verdict colour_of(const ChangeRow& row) {
                                                                : verdict::Verdict::inconclusive;
 }
 
-/// Both tables mark a row alike.
+/// Returns the coloured status mark of a row.
 std::string mark_of(const ChangeRow& row, const TextStyle& style) {
   constexpr std::array kMarks = {" ", "✓", "!", "–", "?", "✗"};
   return coloured(colour_of(row),
                   is_clue(row) ? "!" : kMarks.at(static_cast<std::size_t>(row.change->status)), style);
 }
 
-/// A note names all that is not compared. The table adds the values of what has grown.
+/// Whether a change appears in the table without `--details`. Metrics that are not compared are listed in a
+/// note, so they get a row only if they grew noticeably.
 bool is_worth_a_row(const Change& change, const CheckResult& check) {
   if (change.status == Status::not_compared)
     return (change.reason == Reason::crashes || change.reason == Reason::other_load) &&
@@ -52,8 +54,8 @@ bool is_worth_a_row(const Change& change, const CheckResult& check) {
   return change.status != Status::same && !is_restated(change, check.changes);
 }
 
-/// Smaller values come first. A time says more about its cause than the traffic does, and a count of a check
-/// more than a latency.
+/// Returns the sort key of a row; smaller keys come first. Among rows of equal status, the metrics that say
+/// most about the cause come first: times before traffic, and the counts of checks before latencies.
 auto place_of(const ChangeRow& row) {
   constexpr std::array kByKind = {2, 4, 3, 1, 1, 6, 0};
   const Change& change = *row.change;
@@ -67,8 +69,9 @@ auto place_of(const ChangeRow& row) {
       is_new && change.spec != nullptr ? -change.spec->priority : 0);
 }
 
-/// A consequence needs no statistics, so it may end the runs while the failure behind it is still undecided.
-/// That failure then comes first. A figure that is undecided may be just another consequence.
+/// Moves the likely cause to the top if the first row is only a consequence (a metric that is no longer
+/// measured). A consequence needs no statistics, so it can end the runs while the failure behind it is still
+/// undecided. Only failures are moved up, since an undecided time or count may be just another consequence.
 void begin_with_harm(std::vector<ChangeRow>& rows) {
   if (rows.empty() || !rows.front().change->is_consequence()) return;
   const auto harm = std::ranges::find_if(rows, [](const ChangeRow& row) {
@@ -108,7 +111,7 @@ std::string name_cell(const Change& change, bool has_key) {
   return plain_name(change, has_key) + (shows_tail(change) ? ", runs " + range_of_tail(change) : "");
 }
 
-/// Returns the text, or its beginning and "…" in so many columns.
+/// Truncates `text` to `columns` terminal columns, ending it with "…" if it was too long.
 std::string cut_to(std::string text, std::size_t columns) {
   if (width(text) <= columns) return text;
   while (width(text) >= columns) {
@@ -140,7 +143,7 @@ std::string status_cell(const ChangeRow& row) {
       return "tolerated: " + explanation_of(change);
     case Status::better:
       if (is_clue(row)) return "less, which may be the cause";
-      // A new failure may hide an old one.
+      // Do not claim "fixed" if there is a new failure, which may hide the old one.
       return !is_signature(change) || change.now > 0 ? "better"
              : std::ranges::any_of(row.check->changes,
                                    [](const Change& each) { return is_signature(each) && each.is_worse(); })
@@ -173,8 +176,8 @@ std::string metric_cell(const ChangeRow& row, bool has_key) {
          (row.more_traffic == 0 ? "" : " and " + format_count(row.more_traffic, "similar metric"));
 }
 
-/// One cause moves all metrics of traffic. So the one that has moved most stands for the others of its
-/// status.
+/// Folds the traffic rows with `status` into the one that changed most, since a single cause usually changes
+/// all traffic metrics.
 void fold_traffic(Status status, std::vector<ChangeRow>& rows) {
   const auto size = [status](const ChangeRow& row) {
     return row.change->is_traffic() && row.change->status == status ? relative_size(*row.change) : -1;
@@ -253,7 +256,7 @@ std::string red_table(const std::vector<ChangeRow>& rows, const TextStyle& style
     }
     return sum;
   };
-  // The names of scenarios are cut first, and then those of metrics.
+  // To fit the width, truncate the names of scenarios first, and then those of metrics.
   const std::size_t for_scenario = style.width - std::min(style.width, width_without(kScenarioColumn));
   for (std::size_t i = 0; i < rows.size(); ++i) {
     const std::string more = rows[i].others.empty() ? "" : fmt::format(" +{} more", rows[i].others.size());

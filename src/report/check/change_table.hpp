@@ -1,6 +1,6 @@
 #pragma once
 
-// The one table of `check`: what has changed in all scenarios.
+// The table that `check` prints, with the changed metrics of all scenarios.
 
 #include <vector>
 
@@ -9,25 +9,29 @@
 
 namespace hearsay::report {
 
-/// One metric. It has the values of the scenario in which it has changed most.
+/// One metric in the table. `check` and `change` refer to the scenario in which it changed most.
 struct ChangeRow {
   const CheckResult* check;
   const regression::Change* change;
-  std::vector<const CheckResult*> others = {};  ///< It has the same status in these, for the same reason.
-  std::size_t more_traffic = 0;                 ///< It also stands for so many other metrics of traffic.
+  /// Further scenarios in which the metric has the same status and reason.
+  std::vector<const CheckResult*> others = {};
+  std::size_t more_traffic = 0;  ///< The number of other traffic metrics that are folded into this row.
 };
 
-/// New failures come first. With details, each metric of each scenario has a row of its own.
+/// Returns the rows of the table, with new failures first. With `has_details`, every metric of every scenario
+/// gets a row, and no rows are merged.
 std::vector<ChangeRow> change_rows(const CheckResults& checks, bool has_details);
 
-/// Keeps the rows that explain a red result: the first one, what is worse, a fixed failure, and a fall of
-/// traffic in a scenario that has regressed.
+/// Keeps only the rows that explain a failed check: the first row, worse metrics, fixed failures, and reduced
+/// traffic in a scenario that regressed. If traffic got worse, improvements are kept too, since they may be a
+/// trade-off.
 std::vector<ChangeRow> red_rows(std::vector<ChangeRow> rows);
 
-/// Returns the text of these rows, with one line for each.
+/// Formats the result of `red_rows` with exactly one line per row, truncating names as needed.
 std::string red_table(const std::vector<ChangeRow>& rows, const TextStyle& style);
 
-/// A `brief` table counts the other scenarios of a row, and does not name them.
+/// Builds the full table. With `is_brief`, a row gives only the number of its other scenarios, instead of
+/// their names.
 Table change_table(const std::vector<ChangeRow>& rows, const TextStyle& style, bool is_brief);
 
 }  // namespace hearsay::report

@@ -23,7 +23,8 @@ using regression::Reason;
 using regression::Status;
 using MetricKind = regression::Kind;
 
-/// The names of a metric that no check measures.
+/// The names of a core metric, which has no `MetricSpec`: in expectations (`key`), in JUnit (`name`), and for
+/// display (`plain`).
 struct MetricName {
   std::string_view key;
   std::string_view name;
@@ -51,7 +52,7 @@ std::string plain_subject(const std::string& subject) {
   return metric->counts_findings() ? subject + " per run" : std::string(metric->plain);
 }
 
-/// Returns the name in JSON, and the explanation.
+/// Returns the name of a reason in JSON, and its explanation for users.
 std::pair<std::string_view, std::string_view> words_of_reason(Reason reason) {
   switch (reason) {
     case Reason::bound_holds:
@@ -110,7 +111,8 @@ std::pair<std::string_view, std::string_view> words_of_reason(Reason reason) {
   return {"no_evidence", "the runs show no change beyond the margin"};
 }
 
-/// Returns what the baseline met, and the worst run does not. It is empty if the scenario says that already.
+/// Returns an expectation that the baseline met and the worst new run violates. Returns "" if there is none,
+/// or if the scenario already has it.
 std::string expectation_of_baseline(const Change& change) {
   const checks::MetricSpec* const metric = change.spec;
   if (change.reason == Reason::storm || change.kind == MetricKind::bound) return "";
@@ -258,7 +260,7 @@ bool is_restated(const Change& change, const std::vector<Change>& all) {
       (change.kind == MetricKind::bound && change.name != metric->expectation()))
     return false;
   return std::ranges::any_of(all, [&](const Change& other) {
-    // A fixed signature has no finding that could name its check.
+    // A fixed signature has no finding, so its `spec` is unknown. Match it with any count of findings.
     const bool is_fix =
         change.status == Status::better && other.kind == MetricKind::signature && metric->counts_findings();
     const bool says_more = other.kind == MetricKind::signature ||

@@ -1,6 +1,6 @@
 #pragma once
 
-// The words for one compared metric.
+// Formats a `regression::Change`, the comparison of one metric, as text.
 
 #include <string>
 #include <string_view>
@@ -10,55 +10,60 @@
 
 namespace hearsay::report {
 
-/// Returns "commit rate" or "messages a run". CI systems know the cases of JUnit by it, so it never changes.
+/// Returns the metric's stable name, such as "commit rate" or "messages a run". It must never change, since
+/// CI systems identify JUnit test cases by it.
 std::string name(const regression::Change& change);
 
-/// Returns the name that people see: "failure detection time (detection)".
+/// Returns the metric's display name, such as "failure detection time (detection)". `has_key` adds the part
+/// in parentheses.
 std::string plain_name(const regression::Change& change, bool has_key = true);
 
-/// Returns "99.8%", "200ms", "never" or "-" for `before` or `now` of a change.
+/// Formats a value of the change's metric, such as "99.8%", "200ms", "never", or "-" for NaN.
 std::string format_value(const regression::Change& change, double value);
 
-/// Returns the new value. A lower bound has ">" before it.
+/// Formats `change.now`, with a leading ">" if it is only a lower bound.
 std::string format_new_value(const regression::Change& change);
 
-/// Whether a metric has changed, but its two figures read alike. Its tail then stands for them, if it has
-/// one.
+/// Whether the metric has changed although its old and new values look the same when formatted.
 bool has_equal_figures(const regression::Change& change);
 
-/// Whether the tail stands for the figures.
+/// Whether to show `change.tail`, the share of runs above a threshold, instead of old and new values that
+/// look the same.
 bool shows_tail(const regression::Change& change);
 
-/// Returns "late or lost" or "7s or more".
+/// Describes the threshold of `change.tail`, such as "late or lost" or "7s or more".
 std::string range_of_tail(const regression::Change& change);
 
-/// Returns the command that shows the worst run of a change. `show` runs its scenario once. If it can, the
-/// command expects what the baseline met, so that the run fails and tells why.
+/// Returns the command that reproduces the worst run of a change. `show` is the command that runs the
+/// scenario once. Where possible, the result adds an expectation that the baseline met, so that the run fails
+/// and explains why.
 std::string command_for(const regression::Change& change, const std::string& show);
 
-/// Returns "-0.77 pt", "+66%" or "40×". It is empty if the two values have no such difference.
+/// Returns the size of a change, such as "-0.77 pt", "+66%" or "40×". Returns "" if a value is missing,
+/// infinite or a lower bound, or if the ratio is too large to be useful.
 std::string size_of(const regression::Change& change);
 
-/// Returns "commit rate: 99.8% before, 97.1% now".
+/// Describes a change in one clause, such as "commit rate fell from 99.8% to 97.1%".
 std::string change_text(const regression::Change& change);
 
-/// Returns "same", "not compared" and so on.
+/// Returns the name of a status in JSON and tables, such as "same" or "not compared".
 std::string_view to_string(regression::Status status);
 
 /// Returns the name of a reason in JSON.
 std::string_view to_string(regression::Reason reason);
 
-/// Returns the reason as a clause: "a crash changes all times and all traffic".
+/// Returns the change's reason as a clause, such as "nodes take longer to start".
 std::string explanation_of(const regression::Change& change);
 
-/// Returns "The worst runs have the seeds 7, 12, 30".
+/// Returns a sentence such as "The worst runs have the seeds 7, 12, 30".
 std::string worst_runs(const regression::Change& change);
 
-/// Whether another change says the same, and more exactly. A signature does so for the count of its check,
-/// and each of them for the expectation that this count is 0.
+/// Whether `change` is redundant because another change in `all` says the same more precisely. A signature
+/// makes the count of its check redundant. A signature or a count makes the expectation "count == 0"
+/// redundant.
 bool is_restated(const regression::Change& change, const std::vector<regression::Change>& all);
 
-/// Returns one sentence for each reason why metrics are `status`. It names these metrics.
+/// Lists the metrics that have `status`, in one sentence per reason.
 std::vector<std::string> sentences_on(regression::Status status,
                                       const std::vector<regression::Change>& changes);
 

@@ -8,7 +8,8 @@ namespace {
 
 using regression::Change;
 
-/// Times are in milliseconds. It is null if a side has no value, or an infinite one.
+/// Converts a value of the change's metric to JSON. Times are in milliseconds, and a missing or infinite
+/// value is null.
 Json value(const Change& change, double value) {
   if (std::isnan(value)) return nullptr;
   if (change.kind != regression::Kind::latency && change.kind != regression::Kind::time) return value;

@@ -26,7 +26,8 @@ TestCase subject_case(const CheckResult& check, const regression::Change& change
 std::vector<TestSuite> test_suites(const CheckResults& checks) {
   std::vector<TestSuite> suites;
   for (const CheckResult& check : checks.all) {
-    Result result = check.result;  // it was compared with another one, so its expectations have no cases
+    // The test cases of `check` are compared metrics, so remove the expectations from this copy.
+    Result result = check.result;
     result.evaluation.verdict = check.verdict;
     result.evaluation.expectations.clear();
     result.evaluation.reasons = check.reasons;

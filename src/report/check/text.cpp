@@ -31,7 +31,7 @@ std::string legend_of(const CheckResults& checks, const TextStyle& style) {
   return '\n' + wrapped(kLegend, 0, style.width) + '\n' + (has_servers ? legend_of_servers() : "");
 }
 
-/// Returns what a reader must know beside the table, such as the keys that have changed.
+/// Returns the remarks that give context for the table, such as the scenario keys that have changed.
 Notes remarks_on(const CheckResults& checks) {
   std::vector<NotedPart> parts;
   for (const CheckResult& check : checks.all) {
@@ -50,7 +50,7 @@ Notes remarks_on(const CheckResults& checks) {
       all.push_back({.text = "the baseline's latency percentiles come from all of its runs; the verdict "
                              "compares the same seeds"});
   }
-  // A red result shows only the first remarks, so those of the scenarios that do not pass come first.
+  // The output of a failed check shows only the first remarks, so put those of failed scenarios first.
   std::ranges::stable_partition(parts, [&checks](const NotedPart& part) {
     return std::ranges::any_of(checks.all, [&part](const CheckResult& check) {
       return check.verdict == Verdict::fail && check.result.scenario.name == part.name;
@@ -59,7 +59,7 @@ Notes remarks_on(const CheckResults& checks) {
   return merge_notes(parts);
 }
 
-/// Tells of the scenarios that pass without a row. It is empty if there is none.
+/// Returns a sentence on the scenarios that passed and have no row in the table, or "" if there are none.
 std::string sentence_on_unchanged(const CheckResults& checks) {
   std::set<const CheckResult*> shown;
   for (const ChangeRow& row : change_rows(checks, false)) {
@@ -79,7 +79,8 @@ std::string sentence_on_unchanged(const CheckResults& checks) {
                      format_count(runs, "run"));
 }
 
-/// The first row of the table gives the run to look at.
+/// Returns the suggested commands. If the first row is worse or undecided, the first command reproduces its
+/// worst run.
 std::vector<NextStep> steps_of(const CheckResults& checks, const std::vector<ChangeRow>& rows) {
   std::vector<NextStep> steps = checks.steps;
   if (!rows.empty() && rows.front().change->status >= regression::Status::undecided)
@@ -95,7 +96,8 @@ Notes notes_beside_table(const Conclusion& conclusion) {
 
 std::ptrdiff_t lines_in(const std::string& text) { return std::ranges::count(text, '\n'); }
 
-/// Shows as many of the first items as fit into so many lines, but at least one, and counts the rest.
+/// Formats as many leading `items` with `show` as fit into `lines` lines, but at least one. A last line
+/// counts the omitted items.
 template <typename Item>
 std::string within_lines(std::vector<Item> items, std::ptrdiff_t lines, std::string_view noun,
                          const auto& show) {
@@ -111,11 +113,13 @@ std::string within_lines(std::vector<Item> items, std::ptrdiff_t lines, std::str
   }
 }
 
+/// Whether the check has failed because some metric got worse.
 bool is_red(const CheckResults& checks, const std::vector<ChangeRow>& rows) {
   return !checks.is_update && std::ranges::any_of(rows, &Change::is_worse, &ChangeRow::change);
 }
 
-/// A fall of traffic beside a worse metric may show the mechanism that is gone.
+/// Returns the headline of a failed check. If some traffic fell in the same scenario, the headline mentions
+/// it, since it may point to a mechanism that has stopped working.
 std::string first_sentence(const CheckResults& checks, const std::vector<ChangeRow>& rows) {
   const CheckResult& check = *rows.front().check;
   const std::string text = change_of_most_scenarios(checks) + what_went_wrong(check, *rows.front().change);
@@ -149,7 +153,7 @@ std::string line_on_unchanged(const CheckResults& checks, const TextStyle& style
   return rest.empty() ? "" : marked_line(Verdict::pass, "✓", rest, style);
 }
 
-/// Counts what a red result leaves out. It is empty if that is nothing.
+/// Returns a line that counts what the short output of a failed check omits, or "" if it omits nothing.
 std::string line_on_the_rest(const std::vector<ChangeRow>& rows, const Notes& notes, const TextStyle& style) {
   std::vector<std::string> parts;
   if (const auto undecided =
@@ -163,7 +167,8 @@ std::string line_on_the_rest(const std::vector<ChangeRow>& rows, const Notes& no
                      fmt::format("--details shows {}", fmt::join(parts, ", and ")), style);
 }
 
-/// It fits on a screen, with the heading and the verdict of the command.
+/// Returns the short output of a failed check. It fits on one screen, together with the command's heading and
+/// verdict.
 std::string red_text(const CheckResults& checks, const std::vector<ChangeRow>& rows,
                      const WriteContext& context) {
   constexpr std::ptrdiff_t kScreen = 34;
@@ -173,7 +178,8 @@ std::string red_text(const CheckResults& checks, const std::vector<ChangeRow>& r
                        [&](const std::vector<ChangeRow>& some) { return red_table(some, style); });
   Notes notes = notes_beside_table(context.conclusion);
   text += line_on_the_rest(rows, notes, style) + line_on_unchanged(checks, style);
-  // The counts at the end have the scenarios that are not finished.
+  // Drop the notes that are covered elsewhere: old failures, unfinished scenarios (in the final counts), and
+  // the failure in the headline.
   std::erase_if(notes, [&](const Note& note) {
     return note.is_old || (note.level == Level::inconclusive && note.priority == 0) ||
            (note.level <= Level::inconclusive && note.topic == rows.front().change->name);

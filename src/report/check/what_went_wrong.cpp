@@ -27,7 +27,8 @@ std::uint64_t runs_with(double share, std::size_t runs) {
   return static_cast<std::uint64_t>(std::llround(share * static_cast<double>(runs)));
 }
 
-/// A run that was cut short may have recovered later.
+/// Returns a parenthesis that counts the runs with this signature whose recovery period was shortened, since
+/// those might have recovered later. Returns "" if there are none.
 std::string shortened_runs_in_words(const CheckResult& check, const Change& change) {
   const std::optional<metrics::ProgramResult>& run_result = check.result.outcome.programs;
   if (!run_result) return "";
@@ -67,7 +68,7 @@ std::string growth_in_words(const Change& change) {
                      change.is_lower_bound ? "more than " : "", format_value(change, change.now));
 }
 
-/// A lost version comes before a slow one.
+/// Describes the slowest version of `run`. A lost version counts as the slowest.
 std::string slowest_version_in(const metrics::Outcome& outcome, std::size_t run) {
   const metrics::VersionRecord* slowest = nullptr;
   for (const metrics::VersionRecord& each : outcome.versions)
@@ -84,7 +85,7 @@ std::string slowest_version_in(const metrics::Outcome& outcome, std::size_t run)
                      max->messages);
 }
 
-/// Returns "" if the run has nothing to add.
+/// Describes what happened in the worst run of a change, or returns "" if there are no details.
 std::string worst_case_in_words(const CheckResult& check, const Change& change) {
   const metrics::Outcome& outcome = check.result.outcome;
   const std::size_t run = change.seeds.front() - outcome.seed;
@@ -114,12 +115,13 @@ std::string storm_in_words(const CheckResult& check, const Change& storm) {
   const auto sent = std::ranges::find(check.changes, regression::Kind::messages, &Change::kind);
   if (sent == check.changes.end()) return text;
   text += fmt::format(". The busiest run of the baseline sent {}", rounded_number(sent->before));
-  // A storm before time 0 is in no part of the traffic.
+  // Mention the traffic part only if it shows the storm. A storm before time 0 belongs to no part.
   const bool shows_storm = sent->part && !(sent->part->now < 2 * sent->part->before);
   return shows_storm ? text + sentence_on_traffic(*sent, check.result.scenario) : text;
 }
 
-/// The figure of a change is that of many runs. The story is that of one.
+/// Returns the words that connect the change's value, which summarizes many runs, to the details of its worst
+/// run.
 std::string lead_to_worst_run(const Change& change) {
   if (change.kind == regression::Kind::signature || change.reason == Reason::new_expectation ||
       change.reason == Reason::no_longer_measured)

@@ -1,6 +1,6 @@
 #pragma once
 
-// The sentence with which a red `check` begins.
+// Builds the headline with which the output of a failed `check` begins.
 
 #include <string>
 
@@ -8,17 +8,19 @@
 
 namespace hearsay::report {
 
-/// Says what has got worse, what the baseline did, and what happened in the worst run.
+/// Describes what got worse, how the baseline behaved, and what happened in the worst run.
 std::string what_went_wrong(const CheckResult& check, const regression::Change& change);
 
-/// Returns "TCP port 7946 after the faults went from 3 to 0 packets a second", or "" if no part has moved.
+/// Describes the part of the traffic that changed most, such as "after the faults, traffic on TCP port 7946
+/// fell from 3 to 0 packets a second". Returns "" if no part changed.
 std::string moved_traffic_in_words(const regression::Change& change, const scenario::Scenario& scenario);
 
-/// The same as a further sentence, which begins with the full stop of the one before.
+/// Returns `moved_traffic_in_words` as a sentence to append. It begins with ". ", which ends the previous
+/// sentence.
 std::string sentence_on_traffic(const regression::Change& change, const scenario::Scenario& scenario);
 
-/// Returns a sentence and a blank if some metric has grown in most scenarios, or else "". Of several such
-/// metrics, it names the one that has grown most.
+/// If some metric has grown in most scenarios, returns a sentence on it with a trailing space, and otherwise
+/// "". If several metrics have, it names the one that has grown most.
 std::string change_of_most_scenarios(const CheckResults& checks);
 
 }  // namespace hearsay::report

@@ -88,7 +88,8 @@ std::vector<BoundedMetric> bounded_metrics(const ComparisonResult& comparison) {
       });
       if (metric == all.end()) metric = all.insert(metric, {name, expectation.during, expectation.condition});
       metric->values.resize(comparison.rows.size());
-      // Bounds from above and from below have different worst runs. A missed bound shows its own.
+      // An upper and a lower bound on one metric have different worst runs. Prefer the value of a failed
+      // bound.
       if (!metric->values[row] || result.evaluation.expectations[i].verdict == verdict::Verdict::fail)
         metric->values[row] = evaluated_value(result, i);
     }

@@ -1,6 +1,7 @@
 #pragma once
 
-// The metrics that the scenarios of a comparison bound. Tables and charts always show them.
+// The metrics on which the scenarios of a comparison have expectations. Tables and charts always show these
+// metrics.
 
 #include <optional>
 #include <string>
@@ -12,29 +13,33 @@
 namespace hearsay::report {
 
 struct BoundedMetric {
-  std::string name;  ///< It is as in expectations: "commit_latency.p99".
+  std::string name;  ///< As written in expectations, such as "commit_latency.p99".
   std::string during;
-  scenario::Condition condition;  ///< That of the first bound.
-  /// One for each row, in the unit of the bounds. It is infinite if too many versions were lost.
+  scenario::Condition condition;  ///< The condition of the first expectation on the metric.
+  /// The observed value in each row, in the unit of the bound. A latency is infinite if too many versions
+  /// were lost.
   std::vector<std::optional<double>> values = {};
 
-  /// Whether the value is the one that a table of all runs shows anyway. Other values are the worst run's.
+  /// Whether the metric's ordinary column, if the table has one, already shows the evaluated value. That
+  /// holds for rates and times without `during`. Other bounds are evaluated on the worst run or on one phase,
+  /// so they need an extra column.
   bool is_plain() const;
 
-  /// Returns "p99", "commit rate within 5s" or "lost (worst run)".
+  /// Returns the column heading, such as "p99", "commit rate within 5s" or "lost (worst run)".
   std::string heading() const;
 
-  /// Returns "204ms", "99.5%" or "3".
+  /// Formats a value of the metric, such as "204ms", "99.5%" or "3".
   std::string format(double value) const;
 };
 
-/// Whether the user wrote this expectation, and it can fail a run.
+/// Whether the user wrote this expectation, and it is a bound on a metric that can fail a run.
 bool is_stated_bound(const scenario::Expectation& expectation);
 
-/// Returns each metric once, in the order of the expectations.
+/// Returns each bounded metric once, in the order of the expectations.
 std::vector<BoundedMetric> bounded_metrics(const ComparisonResult& comparison);
 
-/// Returns the value that was judged, in the unit of the bound. Returns nothing if no run has shown it.
+/// Returns the observed value for the expectation with index `expectation`, in the unit of its bound. Returns
+/// nothing if no run observed the metric.
 std::optional<double> evaluated_value(const Result& result, std::size_t expectation);
 
 }  // namespace hearsay::report

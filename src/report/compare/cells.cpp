@@ -54,7 +54,6 @@ std::string per_run(std::uint64_t count, const VariantResult& row) {
   return rounded_number(static_cast<double>(count) / row.result.outcome.runs);
 }
 
-/// Shows one digit more than a rate of a thousand versions needs.
 std::string interval_cell(const verdict::Interval& interval) {
   const std::string low = short_share(interval.low);
   return low.substr(0, low.find('%')) + ".." + short_share(interval.high);
@@ -150,9 +149,9 @@ std::string_view to_string(RelativeResult::Status is) {
   return "undecided";
 }
 
-// Source: R. G. Newcombe, "Interval estimation for the difference between independent proportions",
-// Statistics in Medicine 17 (1998), 873-890. The distances from each rate to its limits are squared and
-// added.
+// The fallback is Newcombe's method, which adds in quadrature the distances from each rate to its confidence
+// limits. Source: R. G. Newcombe, "Interval estimation for the difference between independent proportions",
+// Statistics in Medicine 17 (1998), 873-890.
 verdict::Interval difference_limits(const ComparisonResult& comparison, const VariantResult& row) {
   const regression::Change& commits = row.relative->changes.front();
   if (commits.statistics.interval) return *commits.statistics.interval;

@@ -1,6 +1,6 @@
 #pragma once
 
-// Names and values of the rows of a comparison, which all formats share.
+// Names and values for the rows of a comparison, shared by all output formats.
 
 #include <optional>
 #include <set>
@@ -12,65 +12,68 @@
 
 namespace hearsay::report {
 
-/// A shorter name for a key: "bad wifi" for "fault.bad wifi.probability".
+/// Shortens a key for display: "fault.bad wifi.probability" becomes "bad wifi".
 std::string short_key(const std::string& key);
 
-/// "a loss of 42%", "gossip.fanout = 4".
+/// Returns a setting as a phrase, such as "a loss of 42%" or "gossip.fanout = 4".
 std::string named(const std::string& key, const std::string& value);
 
-/// The number in "30%", "200ms" or "4". Nothing if the value is not a number.
+/// Parses a value such as "30%" (0.3), "200ms" (in microseconds) or "4". Returns nothing if it is not
+/// numeric.
 std::optional<double> number_of(const std::string& value);
 
-/// The name of the row's scenario; its file if another file has a scenario of the same name.
+/// Returns the name of the row's scenario, or its file if another file has a scenario of the same name.
 std::string scenario_of(const ComparisonResult& comparison, const VariantResult& row);
 
-/// The runs in which an expectation fails. Warnings and expectations on rates do not count.
+/// Returns the indices of the runs in which an expectation fails. Warnings and expectations on rates do not
+/// count.
 std::set<std::size_t> failing_runs(const Result& result);
 bool has_failing_runs(const ComparisonResult& comparison);
 
-/// Explains the columns that need it, one sentence per line.
+/// Returns the legend that explains "better" and "worse", and with `intervals` also the confidence intervals.
 std::string legend(bool intervals = true);
 
-/// What the legend of a comparison or a check adds for servers.
+/// Returns the addition to the legend of a comparison or a check if the nodes are servers.
 std::string legend_of_servers();
 
-/// Names the rows in which the machine lagged. It is empty if there is none.
+/// Returns a warning that names the rows in which the machine lagged, or "" if there are none.
 std::string note_on_lag(const ComparisonResult& comparison);
 
-/// Whether the loss and other settings vary.
+/// Whether the comparison varies both the loss and some other setting.
 bool is_grid_of_losses(const ComparisonResult& comparison);
 
-/// Whether any row has versions.
+/// Whether the table needs the columns on versions. They are omitted only if no row publishes any, and there
+/// are metrics of checks to show instead.
 bool has_versions(const ComparisonResult& comparison);
 
-/// The metrics of checks that some row has, and that tables show.
+/// Returns the metrics of checks that have a table label, and that some row has measured.
 std::vector<const checks::MetricSpec*> metrics_in(const ComparisonResult& comparison);
 
-/// Returns the longest time of all runs, or the mean count of a run.
+/// Formats a check's metric for one row: the longest time of all runs, or for most counts the mean per run.
 std::string metric_cell(const checks::MetricSpec& metric, const VariantResult& row);
 
 std::string per_run(std::uint64_t count, const VariantResult& row);
 
-/// Returns "99.91..99.98%".
+/// Formats an interval, such as "99.91..99.98%".
 std::string interval_cell(const verdict::Interval& interval);
 
-/// Whether the metric is empty or zero in each row.
+/// Whether the metric is missing or zero in every row.
 bool is_blank(const checks::MetricSpec& metric, const ComparisonResult& comparison);
 
-/// Returns the share of its writes that a program acknowledged. It is empty for other nodes, or without
-/// writes.
+/// Returns the share of the planned writes that a program acknowledged. Returns nothing for built-in nodes,
+/// for a run that was cut short, or if there are no writes.
 std::optional<double> share_acknowledged(const VariantResult& row);
 
-/// Whether that share differs clearly among the rows.
+/// Whether `share_acknowledged` differs between rows by at least 10 percentage points.
 bool differ_in_writes(const ComparisonResult& comparison);
 
-/// Returns "3.5×".
+/// Formats a ratio, such as "3.5×".
 std::string ratio_in_words(double ratio);
 
-/// Nothing if the row lacks the metric.
+/// Returns the statistics of a check's metric in `row`, or nothing if the row did not measure it.
 std::optional<metrics::MetricStats> stats_of(const checks::MetricSpec& metric, const VariantResult& row);
 
-/// How the commit rate of a row differs from that of the reference; null: that is not known.
+/// Returns the change in commit rate from the reference to `row`, or null if it is unknown.
 const regression::Change* commits_of(const VariantResult& row);
 
 }  // namespace hearsay::report

@@ -22,13 +22,13 @@
 namespace hearsay::report {
 namespace {
 
-/// Costs that differ by less than this factor are equal.
+/// Costs that differ by less than this factor count as equal.
 constexpr double kEqualCost = 1.01;
 
-/// With fewer runs, a bound that each run must meet is only likely met.
+/// A bound that applies to each run counts as met only after this many runs, and before that as likely met.
 constexpr std::uint64_t kRunsToMeet = 20;
 
-/// A setting that takes less than this share of another one's writes does not compete.
+/// A setting does not compete if it accepts less than this share of the writes that another setting accepts.
 constexpr double kSameWork = 0.9;
 
 bool has_bound_on_runs(const Result& result) {
@@ -69,7 +69,8 @@ std::vector<Setting> values_of_row(const VariantResult& row, bool are_settings) 
   return values;
 }
 
-/// Files compete with each other only under the same conditions.
+/// Whether two rows compete, which requires the same conditions. For rows from different files, the
+/// conditions in the scenarios themselves must also match.
 bool are_rivals(const VariantResult& one, const VariantResult& other) {
   const scenario::Scenario& first = one.result.scenario;
   const scenario::Scenario& second = other.result.scenario;
@@ -85,7 +86,8 @@ class Chooser {
     for (std::size_t row = 0; row < rows_.size(); ++row) {
       choice_.rows.push_back({fit_of(rows_[row].result)});
       costs_.push_back(cost_of(rows_[row]));
-      if (build_in(rows_[row].settings) == kOldBuild) continue;  // Nobody will deploy it.
+      // The old build is not a candidate for deployment.
+      if (build_in(rows_[row].settings) == kOldBuild) continue;
       auto group = std::ranges::find_if(
           groups_, [&](const Rivals& each) { return are_rivals(rows_[each.front()], rows_[row]); });
       (group == groups_.end() ? groups_.emplace_back() : *group).push_back(row);
@@ -108,7 +110,8 @@ class Chooser {
                                  values_of_row(rows_[row], true)));
   }
 
-  /// Returns the rows with this fit that cost least, the cheapest first. Costs in two units have no order.
+  /// Returns those of `rows` with the fit `wanted` whose cost is within `kEqualCost` of the lowest, cheapest
+  /// first. Returns none if the costs have different units.
   Rivals cheapest_with(BoundsFit wanted, Rivals rows) const {
     std::erase_if(rows, [&](std::size_t row) { return !costs_[row]; });
     if (std::ranges::any_of(rows,
@@ -122,7 +125,7 @@ class Chooser {
     return rows;
   }
 
-  /// Returns "fanout=3, with 303 messages per version".
+  /// Describes the equally cheap rows `equals`, such as "fanout=3, with 303 messages per version".
   std::string with_cost(const Rivals& equals) const {
     const RowCost& cost = costs_[equals.front()].value();
     std::vector<std::string> others;
@@ -140,7 +143,8 @@ class Chooser {
                      : fmt::format("To prove that, give --repeat {} or more.", runs);
   }
 
-  /// No number of runs proves a bound that each run must meet.
+  /// Returns a sentence on how many runs tested the row's per-run bounds, since no number of runs can prove
+  /// such a bound. Returns "" if the row has none.
   std::string runs_behind(std::size_t row) const {
     const Result& result = rows_[row].result;
     return has_bound_on_runs(result) ? fmt::format(" Its bounds on single runs were tested in {}.",
@@ -164,7 +168,8 @@ class Chooser {
                                       : fmt::format("{} {}.", text, capitalized(evaluation.reasons.front()));
   }
 
-  /// Takes out the rows that meet the bounds only for a part of the work, and says so.
+  /// Removes the rows that meet the bounds but accepted clearly fewer writes than another row, and adds a
+  /// sentence on each.
   void keep_same_work(Rivals& group, const std::string& location) {
     const auto writes = [this](std::size_t row) { return writes_per_run(rows_[row].result.outcome); };
     const std::size_t busiest = std::ranges::max(group, {}, writes);
@@ -200,7 +205,8 @@ class Chooser {
     choice_.sentences.push_back(std::move(text));
   }
 
-  /// Returns the condition along which a setting may cease to meet the bounds: the loss, or the only one.
+  /// Returns the varied condition that measures how harsh a row's environment is: the loss, or the only
+  /// condition. Its value must be numeric.
   std::optional<Setting> main_condition(std::size_t row) const {
     const std::vector<Setting> conditions = values_of_row(rows_[row], false);
     for (const Setting& each : conditions)
@@ -215,7 +221,8 @@ class Chooser {
     return condition ? number_of(condition->value).value() : 0;
   }
 
-  /// `rows` differ only in their main condition.
+  /// Describes the values of the main condition at which one setting meets the bounds. `rows` must differ
+  /// only in that condition.
   std::string reach_of(Rivals rows) const {
     std::ranges::stable_sort(rows, {}, [this](std::size_t row) { return harshness_of(row); });
     const auto meets = [this](std::size_t row) { return fit(row) >= BoundsFit::likely_met; };

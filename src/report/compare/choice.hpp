@@ -1,9 +1,9 @@
 #pragma once
 
-// Answers "which setting?": which rows of a comparison meet their bounds, and which of those costs least.
+// Recommends a setting: finds the rows of a comparison that meet their bounds, and the cheapest among them.
 //
-// A key is either a setting, which the user chooses, or a condition, such as the loss. Only rows with the
-// same conditions compete.
+// Each varied key is either a setting of the program, which the user can choose, or a condition of the
+// environment, such as the loss. Only rows with the same conditions compete with each other.
 
 #include <cstdint>
 #include <optional>
@@ -15,39 +15,43 @@
 
 namespace hearsay::report {
 
-/// Whether a row meets all bounds. "Likely" means that the measured values say so, but do not prove it.
+/// Whether a row meets all of its bounds, from worst to best. "Likely" means that the measured values point
+/// that way, but there are too few runs to be sure.
 enum class BoundsFit : std::uint8_t { missed, likely_missed, unknown, likely_met, met };
 
 std::string_view to_string(BoundsFit fit);
 
 struct RowChoice {
   BoundsFit fit = BoundsFit::unknown;
-  bool is_cheapest = false;  ///< No row with the same conditions and as good a fit costs clearly less.
+  /// Whether this row is recommended. It meets the bounds, and no competing row with as good a fit costs
+  /// clearly less.
+  bool is_cheapest = false;
 };
 
 struct Choice {
-  std::vector<RowChoice> rows = {};         ///< It is empty if no scenario states a bound.
-  std::vector<std::string> sentences = {};  ///< They name the cheapest setting.
-  std::vector<std::string> reaches =
-      {};  ///< One for each setting: under which conditions it meets the bounds.
+  std::vector<RowChoice> rows = {};  ///< One per row; empty if no scenario states a bound.
+  /// Sentences that name the cheapest setting for each set of conditions.
+  std::vector<std::string> sentences = {};
+  /// One sentence per setting, on the conditions under which it meets the bounds.
+  std::vector<std::string> reaches = {};
 };
 
 Choice choice_of(const ComparisonResult& comparison);
 
-/// What a row costs. For servers, it is the bytes until the writes are delivered, per acknowledged write. If
-/// the row lacks that count, it is the bytes under load of a run. For other nodes, it is the messages per
-/// version.
+/// The traffic cost of a row. For servers, it is the bytes sent until the writes were delivered, per
+/// acknowledged write. If that was not measured, it is the bytes per run under load. For other nodes, it is
+/// the messages per version.
 struct RowCost {
   double amount;
   std::string_view unit;
 };
 
-/// Returns nothing if the row has neither.
+/// Returns the cost of `row`, or nothing if none of those measures is available.
 std::optional<RowCost> cost_of(const VariantResult& row);
 
 inline constexpr std::string_view kBytesPerWrite = "bytes per write";
 
-/// The metric that has the cost of servers without writes.
+/// The name of the metric that gives the cost of servers in a scenario without writes.
 inline constexpr std::string_view kCostOfServers = "bytes";
 
 }  // namespace hearsay::report

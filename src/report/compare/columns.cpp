@@ -20,12 +20,13 @@
 namespace hearsay::report {
 namespace {
 
-/// Never "-0.0".
+/// Formats a difference of two shares in percentage points. Adding 0.0 avoids the output "-0.0".
 std::string points(double difference) {
   return fmt::format("{:+.1f}", std::round(1'000 * difference) / 10 + 0.0);
 }
 
-/// The comparison counts unchecked writes, too. Its difference is then not that of the commit rates.
+/// Formats the difference in commit rate from the reference. Returns "-" if either row has unchecked writes:
+/// the statistical comparison counts those, so its difference would not match the commit rates in the table.
 std::string difference_cell(const ComparisonResult& comparison, const VariantResult& row) {
   if (row.reference) return "reference";
   const VariantResult* const reference = reference_for(comparison, row);
@@ -51,7 +52,7 @@ std::string short_name_of(const std::string& metric) {
   return printable(metric.starts_with("commit_latency.") ? metric.substr(metric.find('.') + 1) : metric);
 }
 
-/// "worse: p50"
+/// Summarizes how a row compares with the reference, such as "worse: p50".
 std::string remark(const std::optional<RelativeResult>& relative) {
   if (!relative) return "";
   if (relative->is == RelativeResult::Status::alike) return relative->looks_worse() ? "looks worse" : "";
@@ -75,7 +76,8 @@ std::string heading_of_metric(const checks::MetricSpec& metric) {
                      is_greatest ? " (max)" : "");
 }
 
-/// Returns the time of a metric, or the median latency if that is null. It is 0 if it is unknown or infinite.
+/// Returns the row's longest time for `metric`, or its median latency if `metric` is null. Returns 0 if the
+/// time is unknown or infinite.
 Duration time_in(const VariantResult& row, const checks::MetricSpec* metric) {
   if (metric == nullptr)
     return metrics::measured_latency(metrics::summarize(row.result.outcome), 0.5).value_or(0);
@@ -180,7 +182,8 @@ class ColumnList {
         [&](const VariantResult& row) { return difference_cell(comparison_, row); });
   }
 
-  /// The cost takes the place of the bytes of a run.
+  /// Adds the column "bytes/write" if some row has that cost, and demotes the column of bytes per run to the
+  /// details.
   void add_bytes_per_write() {
     const auto bytes = std::ranges::find(all_, kCostOfServers, &ComparisonColumn::metric);
     const auto cell_of = [](const VariantResult& row) {
@@ -194,7 +197,8 @@ class ColumnList {
     add({"bytes/write", Align::right}, cell_of);
   }
 
-  /// Compares the median latency of the two builds. Without writes, the first time of the servers does.
+  /// Adds a column with the speed ratio between the new and the old build. It uses the median latency, or
+  /// without writes the first time metric that the checks measured.
   void add_ratio() {
     const std::vector<const checks::MetricSpec*> all = metrics_in(comparison_);
     const auto time = std::ranges::find_if(all, [this](const checks::MetricSpec* each) {
@@ -230,13 +234,14 @@ class ColumnList {
         metric.is_plain() ? metric.name : "");
   }
 
-  /// A metric without a column of its own gets the values that were compared.
+  /// Ensures that the table shows a metric that made a row better or worse. If the metric has no column, adds
+  /// one with the compared values.
   void show_deciding(const std::string& metric) {
     const auto compared = std::ranges::find_if(
         comparison_.rows, [&](const VariantResult& row) { return change_in(row, metric) != nullptr; });
     if (keep(metric) || compared == comparison_.rows.end()) return;
     const regression::Change& first = *change_in(*compared, metric);
-    // The column "passing runs" and those of the bounds have these.
+    // The column "passing runs" and the columns of bounded metrics already cover these kinds.
     if (first.kind == regression::Kind::signature ||
         (first.kind == regression::Kind::bound && !metric.starts_with(kRateWithin)))
       return;
@@ -254,7 +259,7 @@ class ColumnList {
   std::vector<ComparisonColumn> take() && { return std::move(all_); }
 
  private:
-  /// Returns whether the metric has a column.
+  /// Marks the column of `metric` as never to be dropped. Returns false if there is no such column.
   bool keep(const std::string& metric) {
     const auto found = std::ranges::find(all_, metric, &ComparisonColumn::metric);
     if (found != all_.end()) found->head.rank = 0;

@@ -1,6 +1,6 @@
 #pragma once
 
-// The columns of a comparison, which text and Markdown share.
+// The columns of a comparison's table, shared by the text and Markdown formats.
 
 #include <string>
 #include <vector>
@@ -13,16 +13,16 @@ namespace hearsay::report {
 
 struct ComparisonColumn {
   Table::Column head;
-  std::vector<std::string> cells = {};  ///< one for each row
-  std::string metric = {};              ///< It is as in expectations, or empty.
+  std::vector<std::string> cells = {};  ///< One for each row.
+  std::string metric = {};              ///< The metric's name as in expectations, or empty.
 };
 
-/// Markdown has the columns from this rank on only with --details.
+/// Markdown shows columns with at least this `Table::Column::rank` only with `--details`.
 inline constexpr int kRankOfDetails = 6;
 
-/// No width leaves out the commit rate, the median latency, the cost, a bounded metric, or a metric that has
-/// decided a row. Without writes, the time of detection stays, too. The last column compares the rows with
-/// the reference.
+/// Returns all columns, each with a rank that decides when a narrow table drops it. These are never dropped:
+/// the commit rate, the median latency, the cost, bounded metrics, metrics that made a row better or worse,
+/// and without writes the failure detection time. The last column compares each row with the reference.
 std::vector<ComparisonColumn> columns_of(const ComparisonResult& comparison, const LossLegend& loss,
                                          const Choice& choice);
 

@@ -1,6 +1,7 @@
 #pragma once
 
-// The result of `hearsay limit`: where a condition ceases to hold as one key changes. And its formats.
+// The result of `hearsay limit`, and its output formats. That command varies one key to find the value at
+// which a condition stops holding.
 
 #include <cstdint>
 #include <optional>
@@ -15,32 +16,32 @@
 
 namespace hearsay::report {
 
-/// One value that was tried.
+/// The results at one value of the key.
 struct LimitRow {
   std::string value;
   std::uint64_t runs = 0;
-  std::uint64_t versions = 0;   ///< versions that settled
-  std::uint64_t committed = 0;  ///< versions that committed within the condition's time limit
-  verdict::Verdict verdict = verdict::Verdict::inconclusive;  ///< pass: the condition holds there
-  std::uint64_t never_entered = 0;                            ///< versions that no node learned
-  bool sure = true;                                           ///< false: the verdict is only likely
+  std::uint64_t versions = 0;   ///< The versions that were committed or lost.
+  std::uint64_t committed = 0;  ///< The versions that committed within the condition's time limit.
+  verdict::Verdict verdict = verdict::Verdict::inconclusive;  ///< `pass` if the condition holds.
+  std::uint64_t never_entered = 0;                            ///< The versions that no node learned.
+  bool sure = true;                                           ///< False if the verdict is only likely.
 
-  // Only if the condition is about single runs:
-  std::uint64_t held = 0;  ///< in how many of them
-  Duration watched = 0;    ///< how long faults could act in all of them
+  // These two fields are set only if the condition applies to single runs.
+  std::uint64_t held = 0;  ///< The number of runs in which the condition held.
+  Duration watched = 0;    ///< The time during which faults could act, summed over the runs.
 
-  metrics::Losses losses = {};  ///< Without partitions.
+  metrics::Losses losses = {};  ///< The measured loss, excluding partitions.
   metrics::Losses total_losses = {};
   Notes notes = {};
   std::set<std::string> faults_that_hit = {};
   Duration clock_wait = 0;
 };
 
-/// The same search with a greater fanout.
+/// A repetition of the search with the fanout increased by one.
 struct NextFanout {
   std::uint64_t fanout = 0;
   std::vector<LimitRow> rows = {};
-  double messages = 0;  ///< messages a version, as a multiple of those with the present fanout
+  double messages = 0;  ///< The messages per version, relative to those with the original fanout.
 };
 
 struct LimitResult {
@@ -50,58 +51,64 @@ struct LimitResult {
   std::uint64_t seed = 0;
   std::uint32_t nodes = 0;
   std::string key;
-  std::string until;                     ///< the condition
-  std::vector<std::string> beside = {};  ///< faults that stay as they are, and have hit
-  std::vector<LimitRow> rows = {};       ///< in the order of their values
+  std::string until;                     ///< The condition, as text.
+  std::vector<std::string> beside = {};  ///< The faults that were not varied, and that hit.
+  std::vector<LimitRow> rows = {};       ///< Sorted by value.
   std::optional<NextFanout> next = {};
   bool interrupted = false;
-  bool coupled = false;        ///< versions share messages, but the search counted them as independent
-  std::string unchecked = {};  ///< why the answer of a model may not hold for the real program
-  bool of_runs = false;        ///< the condition is about single runs: it holds at a value if it held in each
-  bool varies_loss = false;    ///< `key` is the probability of a fault that drops.
+  /// Whether versions share messages, although the search treated them as independent samples.
+  bool coupled = false;
+  std::string unchecked = {};  ///< Why the simulated result may not hold for the real program, or empty.
+  /// Whether the condition applies to single runs rather than to a rate. It then holds at a value if it held
+  /// in every run.
+  bool of_runs = false;
+  bool varies_loss = false;  ///< Whether `key` is the probability of a fault that drops traffic.
   LossLegend loss = {};
-  std::optional<verdict::RateGoal> goal = {};  ///< What a condition on a rate demands.
+  std::optional<verdict::RateGoal> goal = {};  ///< The normal form of the condition, if it is on a rate.
   bool of_programs = false;
-  std::string program = {};  ///< The short name of what the nodes run. It is empty for built-in nodes.
+  std::string program = {};  ///< The short name of the nodes' program; empty for built-in nodes.
 };
 
-/// Returns "within 150ms", if only the commits within a time count. Otherwise it is empty.
+/// Returns the condition's time limit as a phrase, such as "within 150ms", or "" if it has none.
 std::string time_limit_of(const LimitResult& limit);
 
 Conclusion conclude(const LimitResult& limit);
 
 verdict::Stretches verdict_intervals(const std::vector<LimitRow>& rows);
 
-/// The two values between which a condition breaks. The true breaking point lies there in 19 of 20 searches.
+/// The two adjacent values between which the condition stops holding. The true breaking point lies between
+/// them with 95% confidence.
 struct BreakingPoint {
   std::string holds;
   std::string fails;
 };
 
-/// Nothing if the condition holds everywhere, fails everywhere, or changes more than once.
+/// Returns the breaking point, or nothing if the condition holds everywhere, fails everywhere, or changes
+/// more than once.
 std::optional<BreakingPoint> breaking(const std::vector<LimitRow>& rows);
 
-/// The answer in a sentence or two.
+/// Returns a few sentences on where the condition holds and where it fails.
 std::string answer(const LimitResult& limit);
 
-/// What a greater fanout would gain and cost, in a sentence. Empty if none was tried.
+/// Returns a sentence on what a greater fanout would gain and cost, or "" if none was tried.
 std::string describe_next_fanout(const LimitResult& limit);
 
-/// One line for each row, then the answer in a sentence, and the notes.
+/// Returns the terminal output: a table of the rows, then the text of `answer`, and the notes.
 std::string to_text(const LimitResult& limit, const WriteContext& context);
 
-/// One object: schema "hearsay/limit/1", scenario, file, world, seed, key, until, confidence, at, holds,
-/// fails (null: there is no single breaking point; at is the same as holds), steady, interrupted,
-/// next_fanout, and "places", the rows, with value, runs, versions, committed, verdict and sure
-/// (false: the verdict is only likely). For a condition on single runs, confidence is null, and rows have
-/// held and watched_ms. Each row has its measured_loss, and other_dropping_faults names the faults that do
-/// not vary.
+/// Returns one JSON object with the schema "hearsay/limit/1". Its less obvious keys are:
+///
+///  - `holds`, `fails`: the breaking point, or null if there is no single one. `at` equals `holds`.
+///  - `steady`: whether the verdict changes at most once.
+///  - `places`: the rows. `held` and `watched_ms` are null unless the condition applies to single runs.
+///  - `confidence`: null if the condition applies to single runs.
+///  - `other_dropping_faults`: the faults that drop traffic but were not varied.
 std::string to_json(const LimitResult& limit);
 
 /// A format that `hearsay limit --NAME FILE` writes.
 using LimitFormat = FormatOf<LimitResult>;
 
-/// json, svg and html, in this order.
+/// Returns the formats json, svg and html, in this order.
 const std::vector<LimitFormat>& limit_formats();
 
 }  // namespace hearsay::report

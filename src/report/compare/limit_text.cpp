@@ -33,7 +33,8 @@ std::string rate(const LimitRow& row) {
   return rounded_share(share);
 }
 
-/// " (measured: 57.5% of messages)". Empty if the value of the row already tells its loss.
+/// Returns the measured loss as a suffix, such as " (measured: 57.5% of messages)". Returns "" if it is close
+/// to the row's configured value.
 std::string measured_beside(const LimitResult& limit, const LimitRow& row) {
   const double set = number_of(row.value).value_or(0);
   const auto is_as_set = [&](const LossName& name) {
@@ -61,7 +62,8 @@ std::vector<std::string> limit_cells(const LimitResult& limit, const LimitRow& r
   return all;
 }
 
-/// "up to a loss of 41%", "from 3s to 5s", "from 7s on". The key is named only the first time.
+/// Describes an interval of values, such as "up to a loss of 41%", "from 3s to 5s" or "from 7s on". The key
+/// is named only if `first_time` is set.
 std::string where(const LimitResult& limit, const std::vector<LimitRow>& rows,
                   const verdict::VerdictInterval& interval, bool first_time) {
   const auto value = [&](std::size_t i, bool with_key) {
@@ -74,7 +76,7 @@ std::string where(const LimitResult& limit, const std::vector<LimitRow>& rows,
   return "from " + from + " to " + value(interval.last, false);
 }
 
-/// "holds up to a loss of 41%, and fails from 44% on".
+/// Describes the verdicts over all values, such as "holds up to a loss of 41%, and fails from 44% on".
 std::string course(const LimitResult& limit, const std::vector<LimitRow>& rows) {
   const std::vector<verdict::VerdictInterval> all = verdict_intervals(rows).all;
   if (all.empty())
@@ -92,7 +94,7 @@ std::string course(const LimitResult& limit, const std::vector<LimitRow>& rows) 
   return text;
 }
 
-/// "Among 50 nodes, with the fault "wifi", ".
+/// Returns the start of the answer, which names what stayed fixed: `Among 50 nodes, with the fault "wifi", `.
 std::string circumstances(const LimitResult& limit) {
   std::string text =
       limit.key == "cluster.nodes" ? "" : fmt::format("Among {}, ", format_count(limit.nodes, "node"));
@@ -102,7 +104,8 @@ std::string circumstances(const LimitResult& limit) {
   return text;
 }
 
-/// No number of runs shows that something never happens. So this says how long nothing did.
+/// Returns the remarks for a condition on single runs. No number of runs proves that it never fails, so they
+/// say for how many runs and how long it held.
 std::string remarks_on_runs(const LimitResult& limit) {
   std::string text =
       verdict_intervals(limit.rows).all.size() > 2 ? " There is no single breaking point." : "";
@@ -126,7 +129,7 @@ std::string table_of_runs(const LimitResult& limit, const TextStyle& style) {
   return table.text("", style.width);
 }
 
-/// What else a reader must know about the table.
+/// Returns the sentences that qualify the answer, for example on inconclusive values.
 std::string remarks(const LimitResult& limit) {
   if (limit.of_runs) return remarks_on_runs(limit);
   const auto [all, unknown] = verdict_intervals(limit.rows);
@@ -153,7 +156,7 @@ std::string remarks(const LimitResult& limit) {
   return text;
 }
 
-/// Whether the condition holds no further with the next fanout.
+/// Whether the greater fanout fails to move the breaking point to a harsher value.
 bool next_fanout_is_no_better(const LimitResult& limit) {
   const auto now = breaking(limit.rows);
   const auto next = breaking(limit.next->rows);

@@ -30,7 +30,8 @@ bool fails_the_gate(const verdict::ExpectationResult& evaluated) {
   return evaluated.verdict == verdict::Verdict::fail && evaluated.severity == scenario::Severity::fail;
 }
 
-/// The case of an inconclusive expectation only warns. If no run has judged it, a reason stops the gate.
+/// Returns the test suite of one row. Inconclusive expectations, and all expectations of the old build, only
+/// warn. An expectation that no run evaluated instead becomes an inconclusive reason, which blocks the gate.
 TestSuite suite_of_row(const VariantResult& row, const ComparisonResult& comparison) {
   Result result = row.result;
   result.evaluation.verdict = verdict_on(row);

@@ -25,7 +25,8 @@ namespace {
 
 constexpr std::size_t kPlotSteps = 24;
 
-/// A row's rate on a scale from 0 to 100 %, with its interval and what theory predicts.
+/// Draws a row's commit rate (●) on a text scale from 0 to 100%, with its confidence interval (─) and the
+/// theoretical value (○).
 std::string plot(const VariantResult& row, std::size_t steps) {
   const auto step_of = [steps](double share) {
     return static_cast<std::size_t>(std::lround(share * static_cast<double>(steps)));
@@ -84,7 +85,7 @@ std::vector<std::string> sentences_of(const Choice& choice) {
   return all;
 }
 
-/// Says what the commit rate counts. It is empty if there is none.
+/// Returns the legend's definition of the commit rate, or "" if the table has no such column.
 std::string legend_of_rate(const ComparisonResult& comparison) {
   if (comparison.rows.empty() || !has_versions(comparison)) return "";
   std::set<Duration> deadlines;

@@ -1,13 +1,17 @@
-// The entries of the message diagram: arrows, lines of logs, and notes.
+// Draws the entries of the message diagram: arrows for messages, log lines, and notes.
 
 import { colourOf, colours, drawMark, lookOf, strokeLine, write } from './canvas.js';
 import { LEGIBLE, ROW, travels } from './rows.js';
 import { gist, shortened } from './text.js';
 import { briefOf, isLost } from './traffic.js';
 
-const CLOSEST = 1.3; // where entries stand closer, only some are drawn
+const CLOSEST = 1.3; // Pixels. Entries that are closer together are sampled.
 
-/** How far a message gets that does not arrive. A partition stops it at the wall. @param {Run} run @param {Entry} message */
+/**
+ * The share of its path that an undelivered message's arrow covers. If a partition dropped the message, the
+ * arrow ends at the partition's line.
+ * @param {Run} run @param {Entry} message
+ */
 function shareOfWay({ faults }, { from, to, fault }) {
   const own = faults[fault]?.sides?.flat().find((side) => side.includes(from));
   const steps = Math.abs(to - from);
@@ -16,7 +20,10 @@ function shareOfWay({ faults }, { from, to, fault }) {
   return 0.72;
 }
 
-/** Where an entry begins and ends on the canvas. @param {Sheet} sheet @param {Entry} entry */
+/**
+ * The start and end of an entry on the canvas, as [x0, y0, x1, y1].
+ * @param {Sheet} sheet @param {Entry} entry
+ */
 export function courseOf({ x, top, left, journal }, entry) {
   const [x0, y0] = [entry.from < 0 ? left : x(entry.from), entry.y - top];
   if (entry.kind !== 'message') return [x0, y0, x0, y0];
@@ -27,7 +34,7 @@ export function courseOf({ x, top, left, journal }, entry) {
 }
 
 /**
- * The entries that are drawn. Of those that stand too close, it takes an even sample.
+ * The entries to draw: those in view, thinned out evenly where they are too close together.
  * @param {Sheet} sheet @param {Entry[]} entries
  */
 export function visibleOf({ top, height }, entries) {
@@ -79,7 +86,7 @@ function drawArrow({ pen, journal }, message, [x0, y0, x1, y1], head) {
   pen.fill();
 }
 
-/** Writes a label if the entry has room for one. @param {Sheet} sheet @param {Entry} entry */
+/** Draws the label of an entry, if there is room for it. @param {Sheet} sheet @param {Entry} entry */
 export function drawLabel(sheet, entry) {
   if (entry.room < LEGIBLE && entry !== sheet.chosen) return;
   const [x0, y0, x1] = courseOf(sheet, entry);
@@ -99,7 +106,10 @@ export function drawLabel(sheet, entry) {
   writeParts(sheet, parts, x0 + way * 9, y0 - 9, way);
 }
 
-/** The text stands right of all arrows. A narrow page has no room for it. @param {Sheet} sheet @param {Entry} line @param {number} y */
+/**
+ * Draws a log line in the column to the right of all arrows. A narrow page has no such column.
+ * @param {Sheet} sheet @param {Entry} line @param {number} y
+ */
 function drawLogText(sheet, { from, body }, y) {
   const { logs, width, journal } = sheet;
   if (logs === width) return;
@@ -112,7 +122,8 @@ function drawLogText(sheet, { from, body }, y) {
 }
 
 /**
- * Writes texts in a row, to the right of x or to its left. They move or are cut to stay among the lines of nodes.
+ * Draws several texts in one row: right of `x` if `way` is 1, left of it if -1, centred if 0. They are
+ * shifted or truncated to stay within the area of the nodes' lifelines.
  * @param {Sheet} sheet @param {Wording} parts @param {number} x @param {number} y @param {number} way
  */
 export function writeParts({ pen, left, logs: width }, parts, x, y, way) {
@@ -138,7 +149,10 @@ export function writeParts({ pen, left, logs: width }, parts, x, y, way) {
   }
 }
 
-/** The entry at this place of the canvas: near its arrow, or on its label. @param {Sheet} sheet @param {Entry[]} visible @param {number} x @param {number} y */
+/**
+ * Hit test: the entry whose arrow or label is nearest to this point of the canvas, or null.
+ * @param {Sheet} sheet @param {Entry[]} visible @param {number} x @param {number} y
+ */
 export function entryAt(sheet, visible, x, y) {
   let [nearest, least] = [/** @type {Entry | null} */ (null), 20];
   for (const entry of visible) {

@@ -1,6 +1,7 @@
 #pragma once
 
-// The page itself. The build makes these texts from page.html, page.css and the modules beside them.
+// The source of the interactive page. CMake generates these definitions from page.html, page.css and the
+// JavaScript modules in this directory.
 
 #include <string>
 #include <string_view>
@@ -10,7 +11,8 @@ namespace hearsay::page {
 extern const std::string_view kPage;
 extern const std::string_view kStyle;
 
-/// All modules, joined. They are separate strings because some compilers limit the length of one.
+/// Returns all JavaScript modules, concatenated. They are embedded as separate literals because some
+/// compilers limit the length of a string literal.
 std::string script();
 
 }  // namespace hearsay::page

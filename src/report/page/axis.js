@@ -1,13 +1,13 @@
-// An axis of time that folds quiet stretches, so that the seconds in which things happen get the room.
+// A time axis that collapses long idle periods into narrow "folds", to leave more room for the events.
 
 import { colours, strokeLine, write } from './canvas.js';
 import { stepOf } from './climb.js';
 import { axisTime } from './text.js';
 
-const FOLDED = 46; // pixels
-const SHORTEST_FOLD = 5000; // ms
+const FOLDED = 46; // The width of a fold, in pixels.
+const SHORTEST_FOLD = 5000; // In ms.
 
-/** When something happens in a run, in ms. @param {Run} run */
+/** The times of all notable events of a run, in ms. @param {Run} run */
 export function momentsOf({ faults, outages, lives, traffic }) {
   const windows = faults.flatMap((fault) => fault.windows.flat().map((us) => (us ?? 0) / 1000));
   const rows = [...(traffic?.changes ?? []), ...(traffic?.beliefs ?? [])].map(([us]) => us / 1000);
@@ -22,7 +22,8 @@ export function momentsOf({ faults, outages, lives, traffic }) {
 }
 
 /**
- * The stretches to fold, in order. A gap is folded if it is four times as long as any other one that is not.
+ * The idle intervals to fold, sorted by time. A gap between events is folded if it is at least four times as
+ * long as every gap that stays unfolded.
  * @param {number[]} moments @param {number} from @param {number} to @returns {number[][]}
  */
 export function quietIn(moments, from, to) {
@@ -42,8 +43,10 @@ export function quietIn(moments, from, to) {
 }
 
 /**
- * Places the times from `from` to `to` between `left` and `width`.
- * @param {number[][]} folds @param {{ from: number, to: number, left: number, width: number }} room @returns {TimeAxis}
+ * Builds an axis that maps the times from `from` to `to` onto the pixels from `left` to `width`.
+ * @param {number[][]} folds
+ * @param {{ from: number, to: number, left: number, width: number }} room
+ * @returns {TimeAxis}
  */
 export function foldedAxis(folds, { from, to, left, width }) {
   const shown = folds.reduce((sum, [begin, end]) => sum - (end - begin), to - from);
@@ -64,7 +67,7 @@ export function foldedAxis(folds, { from, to, left, width }) {
 }
 
 /**
- * Writes the times at the height `y`, and hatches each fold from `top` to `bottom`.
+ * Draws the time labels at the height `y`, and shades each fold from `top` to `bottom`.
  * @param {CanvasRenderingContext2D} pen @param {TimeAxis} axis @param {number} y @param {number[]} ends
  */
 export function drawTimeAxis(pen, { from, to, width, folds, shown, x }, y, [top, bottom]) {
@@ -87,8 +90,11 @@ export function drawTimeAxis(pen, { from, to, width, folds, shown, x }, y, [top,
 }
 
 /**
- * Marks the moment at which a finding shows.
- * @param {CanvasRenderingContext2D} pen @param {TimeAxis} axis @param {Finding | undefined} finding @param {number[]} ends
+ * Draws a vertical marker at the time at which a finding becomes visible.
+ * @param {CanvasRenderingContext2D} pen
+ * @param {TimeAxis} axis
+ * @param {Finding | undefined} finding
+ * @param {number[]} ends
  */
 export function drawShowing(pen, { x, width }, finding, [top, bottom]) {
   if (finding?.shows_us === undefined) return;

@@ -1,5 +1,5 @@
-// Who believes what over time. Each node has a block: the truth about it on top, and below that a stripe for
-// what each other node believes. Only wrong beliefs have a strong colour.
+// The "members" view, which plots membership views over time. Each node has a block, with its true state on
+// top, and below that one stripe for each other node's view of it. Only wrong views have a strong colour.
 
 import { colours, paperOf, strokeLine, write } from './canvas.js';
 import { drawShowing, drawTimeAxis, foldedAxis, momentsOf, quietIn } from './axis.js';
@@ -8,11 +8,11 @@ import { drawLane, LANE, lanesOf } from './lanes.js';
 import { BELIEFS, wrongAt } from './spells.js';
 import { counted, instant } from './text.js';
 
-const NAMES = 74; // the room at the left
+const NAMES = 74; // The width of the labels on the left, in pixels.
 const TRUTH = 12;
 const BETWEEN = 12;
-const ABOVE = 26; // for the axis
-const MOST_WRONG = 12; // sentences
+const ABOVE = 26; // The height of the time axis, in pixels.
+const MOST_WRONG = 12; // The maximum number of sentences on wrong views.
 const MOST_CHANGES = 5;
 
 /** The height of one stripe, and of a node's block. @param {number} nodes */
@@ -32,7 +32,7 @@ function axisOfBeliefs(run) {
   });
 }
 
-/** The time at this place of the canvas. @param {Run} run @param {number} x */
+/** The time in µs at the horizontal position `x` of the canvas. @param {Run} run @param {number} x */
 export const timeOfBeliefs = (run, x) => axisOfBeliefs(run).time(x) * 1000;
 
 /** @param {Run} run @param {Spell[][][]} spells @param {number} time @param {Finding} [finding] */
@@ -86,13 +86,16 @@ function drawBlock({ pen, run, scale: { x, to } }, row, about, top) {
     });
 }
 
-/** A wedge above the truth. @param {CanvasRenderingContext2D} pen @param {number} x @param {number} top */
+/**
+ * Draws a triangle above a node's true state, to mark a step that acted on the node.
+ * @param {CanvasRenderingContext2D} pen @param {number} x @param {number} top
+ */
 function drawChange(pen, x, top) {
   pen.fillStyle = colours.fg;
   pen.fill(new Path2D(`M${x} ${top - 1} l-4 -7 h8 z`));
 }
 
-/** The latest changes until a time, in sentences. @param {Run} run @param {number} time */
+/** Sentences on the latest steps that acted on nodes before `time`. @param {Run} run @param {number} time */
 const changesUntil = (run, time) =>
   (run.traffic?.changes ?? [])
     .filter(([at]) => at <= time)

@@ -1,6 +1,6 @@
-// Colours and marks, the same on canvases and in text.
+// Drawing helpers, and the colours and fault symbols that canvases and text share.
 
-/** Each fault has a colour and a shape. A shape is a list of lines, in a square from -1 to 1. */
+/** The symbols of faults. Each is a list of polylines, in a square from about -1 to 1. */
 const SHAPES = [
   [
     [
@@ -70,9 +70,9 @@ const COLOURS = [
 
 /** The colours of the theme, by name. @type {Record<string, string>} */
 export const colours = {};
-/** How full a column is, from nobody to everybody. @type {string[]} */
+/** Fill colours for a version's column, from no node reached to all nodes reached. @type {string[]} */
 export const shades = [];
-/** The same for a lost version. @type {string[]} */
+/** Like `shades`, for a lost version. @type {string[]} */
 export const greys = [];
 export const SHADES = 32;
 let font = 'sans-serif';
@@ -98,8 +98,8 @@ function mixed(from, to, share) {
 }
 
 /**
- * The number of the colour and shape of a fault. Fault -1 means "the receiver was down". It looks like the
- * first fault that takes nodes down.
+ * The index of a fault's colour and symbol, called its "look". The fault -1 means that the receiver was down,
+ * and has the look of the first fault that takes nodes down.
  * @param {Run} run
  * @param {number} fault
  */
@@ -131,7 +131,7 @@ export function drawMark(pen, look, x, y, size) {
   pen.stroke();
 }
 
-/** The mark of a fault, for use in text. @param {number} look */
+/** The symbol of a fault as an SVG element, for use in text. @param {number} look */
 export function markElement(look) {
   const svg = document.createElementNS('http://www.w3.org/2000/svg', 'svg');
   const path = document.createElementNS('http://www.w3.org/2000/svg', 'path');
@@ -204,7 +204,7 @@ export function circle(pen, x, y, radius) {
   pen.arc(x, y, radius, 0, 2 * Math.PI);
 }
 
-/** A picture that is drawn once and shown in many frames, until its key changes. */
+/** An offscreen canvas that caches a drawing across frames, until its cache key changes. */
 export class Picture {
   canvas = document.createElement('canvas');
   key = '';

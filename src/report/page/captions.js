@@ -1,4 +1,4 @@
-// The words beside the message diagram: the steps of the story, and all about the chosen entry.
+// The panel next to the message diagram: the timeline of a finding, and the details of the selected entry.
 
 import { lookOf, markElement } from './canvas.js';
 import { chooseEntry, desk } from './desk.js';
@@ -7,7 +7,7 @@ import { digits, gist, instant, shortened } from './text.js';
 import { bodyOf, isLost } from './traffic.js';
 import { faultName } from './words.js';
 
-const MOST_SHOWN = 20_000; // bytes of a body
+const MOST_SHOWN = 20_000; // The maximum number of bytes shown of a message body.
 
 export function showCaptions() {
   const { chosen, plot } = desk;
@@ -21,10 +21,10 @@ export function showCaptions() {
   refill(byId('marks'), ...marksOf(desk));
 }
 
-/** Within an instant. @param {Entry} entry */
+/** The sort key for entries with the same time. @param {Entry} entry */
 const placeOf = ({ kind, number, is_effect }) => (is_effect ? 2 ** 41 : kind === 'line' ? 2 ** 40 : number);
 
-/** "#7 gossip, n0 → n1". @param {Entry} entry */
+/** A name such as "#7 gossip, n0 → n1". @param {Entry} entry */
 function nameOf({ kind, number, type, from, to, body, copy }) {
   const { names } = desk.journal;
   if (kind === 'message')
@@ -50,7 +50,10 @@ function stepItem(entry, place) {
   return make('li', {}, make('button', properties, make('time', {}, instant(entry.at)), said));
 }
 
-/** What became of a message. @param {Entry} message @returns {(Node | string)[]} */
+/**
+ * A sentence on whether a message was delivered, dropped or failed.
+ * @param {Entry} message @returns {(Node | string)[]}
+ */
 function fateOf({ at, ended, end, fault, copy }) {
   const { run } = desk.journal;
   const sent = `${copy ? 'A copy, sent' : 'Sent'} at ${instant(at)}, `;
@@ -92,7 +95,7 @@ function detailOf(entry) {
   ];
 }
 
-/** What the marks of the diagram mean. @param {Desk} shown */
+/** The legend of the diagram. @param {Desk} shown */
 function marksOf({ journal: { run, sent, logged, whole }, life }) {
   const faults = [...new Set(sent.filter(isLost).map(({ fault }) => fault))].sort((a, b) => a - b);
   return [

@@ -1,5 +1,5 @@
-// The climb: nodes in the order in which they heard, over the time since the version was published. The dots
-// form the curve, the lines between them show who told whom, and each mark above is a dropped message.
+// The "climb": a plot of how many nodes have a version, against the time since its publication. Each dot is a
+// delivery, a line connects it to its sender, and each symbol above the curve is a dropped message.
 
 import { circle, colours, drawMark, lookOf, paperOf, Picture, strokeLine, write } from './canvas.js';
 import { drawServed } from './keys.js';
@@ -14,7 +14,7 @@ const RIGHT = 8;
 
 const behind = new Picture();
 const whole = new Picture();
-/** Where moments are on the canvas. */
+/** The position of the time axis on the canvas, in pixels. */
 const axis = { left: 44, width: 1 };
 
 /** @param {HTMLCanvasElement} canvas */
@@ -40,7 +40,7 @@ export function drawClimb(canvas) {
   drawChosenRow(frame, life, pointed >= 0 ? pointed : chosen);
 }
 
-/** The moment at this place of the canvas. @param {number} x */
+/** The time since publication, in ms, at the horizontal position `x` of the canvas. @param {number} x */
 export const momentAt = (x) => ((x - axis.left) / axis.width) * stage.window;
 
 /** @param {Paper} paper @returns {Frame} */
@@ -61,7 +61,10 @@ function frameOf({ pen, width, height }) {
   };
 }
 
-/** Axes, and the median and the middle 80 % of committed versions. @param {Frame} frame */
+/**
+ * Draws the background: the axes, and the median and middle 80% of the committed versions.
+ * @param {Frame} frame
+ */
 function drawBehind({ pen, left, width, height, x, y }) {
   const { run, life, window } = stage;
   const nodes = life?.learned.length ?? 1;
@@ -86,7 +89,7 @@ function drawBehind({ pen, left, width, height, x, y }) {
 }
 
 /**
- * The smallest round step that divides a stretch into at most `most` parts.
+ * The smallest round tick step that divides the length `stretch` into at most `most` parts.
  * @param {number} stretch
  * @param {number} most
  */
@@ -149,7 +152,10 @@ function drawLife({ pen, x, y }, life) {
   else drawDots({ pen, x, y }, life);
 }
 
-/** Who told whom. @param {Pick<Frame, 'pen' | 'x' | 'y'>} frame @param {Life} life */
+/**
+ * Draws a line from each node's dot to the dot of its sender.
+ * @param {Pick<Frame, 'pen' | 'x' | 'y'>} frame @param {Life} life
+ */
 function drawBranches({ pen, x, y }, life) {
   pen.globalAlpha = 0.4;
   pen.lineWidth = 1;
@@ -166,7 +172,7 @@ function drawBranches({ pen, x, y }, life) {
 }
 
 /**
- * A node that was wiped and heard again has a second, open dot.
+ * Draws a dot for each delivery. A node that was wiped and relearned the version gets a second, hollow dot.
  * @param {Pick<Frame, 'pen' | 'x' | 'y'>} frame
  * @param {Life} life
  */
@@ -188,11 +194,14 @@ function drawDots({ pen, x, y }, life) {
     }
 }
 
-/** What became of the version. @param {Frame} frame @param {Life} life @param {number} moment */
+/**
+ * Labels the outcome of the version: its commit latency, or the nodes that it missed.
+ * @param {Frame} frame @param {Life} life @param {number} moment
+ */
 function drawEnd({ pen, width, x, y }, life, moment) {
   const bold = { colour: colours.fg, size: 13, weight: 600 };
   if (moment >= life.committed) {
-    const at = Math.max(150, x(life.committed)); // beside the title of the axis
+    const at = Math.max(150, x(life.committed)); // Keep clear of the axis title.
     const align = at > width - 150 ? 'right' : 'left';
     write(pen, `${everyone(life)}, ${duration(life.committed)}`, Math.min(at, width - RIGHT), TOP - 13, {
       ...bold,
@@ -212,7 +221,7 @@ function drawEnd({ pen, width, x, y }, life, moment) {
   }
 }
 
-/** "node 4", "nodes 4 and 7", "25". @param {Life} life */
+/** Names or counts the nodes that missed the version: "node 4", "nodes 4 and 7", "25". @param {Life} life */
 function whoLacks({ missing, missed }) {
   if (missed > 3 || missed !== missing.length) return digits(missed);
   return `${missed === 1 ? 'node' : 'nodes'} ${listed(missing.map((node) => [String(node)])).join('')}`;

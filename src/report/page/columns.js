@@ -1,5 +1,6 @@
-// A column for each version, on the time axis of the faults. Its height is the time to commit. Its filled
-// part is the share of nodes that know the version. Lost versions are grey, framed, numbered and of full height.
+// The column chart: one column per version, on the same time axis as the faults. A column's height is the
+// commit latency, and its shading shows the share of nodes reached over time. Lost versions are grey, framed,
+// numbered and of full height.
 
 import { drawTimeAxis, foldedAxis, momentsOf, quietIn } from './axis.js';
 import { colourOf, colours, greys, paperOf, Picture, SHADES, shades, strokeLine, write } from './canvas.js';
@@ -8,7 +9,7 @@ import { drawLane, lanesOf, LANE, stretchOf } from './lanes.js';
 import { stage } from './stage.js';
 import { axisTime } from './text.js';
 
-const TOP_ROOM = 20; // for the numbers of lost versions
+const TOP_ROOM = 20; // The margin for the numbers of lost versions, in pixels.
 const AXIS = 34;
 const START = 56;
 const THINNEST = 4;
@@ -36,10 +37,10 @@ export function drawColumns(canvas, now) {
     drawPointer(paper.pen, shown.x + scale.column / 2, scale.base);
 }
 
-/** The version whose column is here, or the one before. @param {number} x */
+/** The version of the last column that starts at or before `x`. @param {number} x */
 export const lifeAt = (x) => (drawn.findLast((column) => column.x <= x) ?? drawn[0])?.life;
 
-/** When versions were published: the beginning and the length, in ms. @param {Run} run */
+/** The start and the length of the period in which versions were published, in ms. @param {Run} run */
 function publishingOf({ lives, interval_us }) {
   const [first, last] = [lives[0]?.published ?? 0, lives.at(-1)?.published ?? 0];
   const from = first < (last - first) / 5 ? 0 : first;
@@ -86,7 +87,7 @@ function drawAll({ pen, width, height }, scale) {
 }
 
 /**
- * If there are more versions than places, each place shows its worst version.
+ * Positions the columns. If several versions fall on one position, only the worst is drawn.
  * @param {Run} run
  * @param {Scale} scale
  */

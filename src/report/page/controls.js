@@ -1,4 +1,4 @@
-// The controls of a running cluster: faults, nodes and versions.
+// The controls of a live cluster, which change faults, stop nodes and publish versions.
 
 import { byId, make, refill } from './dom.js';
 import { freeName, halves, showForm } from './form.js';
@@ -9,12 +9,12 @@ import { chooseNode, stage } from './stage.js';
 import { capital } from './text.js';
 import { faultName } from './words.js';
 
-const AT_REST = 600; // in ms: a slider has come to rest
+const AT_REST = 600; // The debounce delay of a slider, in ms.
 
-let inHand = ''; // what the rows of faults were made from
-let ofNode = ''; // the same for the buttons of the node
+let inHand = ''; // The state from which the fault controls were last built.
+let ofNode = ''; // The state from which the node's buttons were last built.
 
-/** A slider has moved to this probability, and the cluster has not taken it yet. @type {Map<string, string>} */
+/** The slider values that the cluster has not yet accepted, by fault name. @type {Map<string, string>} */
 const wanted = new Map();
 
 export function showControls() {
@@ -33,7 +33,7 @@ export function showControls() {
 function showRules(run) {
   const rules = run.faults.filter((fault) => fault.in_force);
   const state = JSON.stringify(rules.map(({ name, parameters }) => [name, parameters]));
-  // A slider that is replaced loses the drag or the key that it is taking.
+  // Do not rebuild a slider that is in use, since that would interrupt the drag or the key press.
   if (state === inHand || wanted.size > 0 || byId('faults').matches(':active')) return;
   inHand = state;
   const cut = rules.some((fault) => fault.kind === 'partition') ? [] : [cutRow(run)];
@@ -69,7 +69,7 @@ function ruleRow(run, fault) {
   return make('div', { class: 'control' }, name, output, end, slider, ...about);
 }
 
-/** While nothing drops messages, the slider adds such a fault. @param {Run} run */
+/** The slider shown while no fault drops messages. Moving it adds a `drop` fault. @param {Run} run */
 function lossRow(run) {
   const name = freeName(run, 'loss');
   let isAdded = false;
@@ -88,7 +88,7 @@ function lossRow(run) {
 }
 
 /**
- * Sends the value at which a slider comes to rest. If the cluster refuses it, the slider goes back.
+ * Sends a slider's value once it has stopped changing. If the cluster rejects the value, resets the slider.
  * @param {string} name @param {string} probability @param {(probability: string) => Promise<boolean>} set
  */
 async function sendAtRest(name, probability, set) {
@@ -122,7 +122,7 @@ function chanceSlider(place, name, percent, set) {
   return [output, slider];
 }
 
-/** "30%" or 0.3 → 30. @param {string} share */
+/** Converts "30%" or "0.3" to 30. @param {string} share */
 const percentOf = (share) => Number((parseFloat(share) * (share.endsWith('%') ? 1 : 100)).toFixed(1));
 
 /** @param {string} id @param {string} text @param {() => void} act @param {string} [label] */
@@ -145,7 +145,10 @@ function cutRow(run) {
 
 const nodeField = () => /** @type {HTMLInputElement} */ (byId('node'));
 
-/** Replaces the buttons only if they differ, since a click on a replaced button is lost. @param {Run} run */
+/**
+ * Updates the selected node's buttons, but only on a change, since replacing a button loses a click on it.
+ * @param {Run} run
+ */
 function showNode(run) {
   const node = stage.chosen;
   const state = nodesOff(run, END).get(node);
@@ -169,14 +172,14 @@ function chooseTyped(typed) {
   chooseNode(typed !== '' && Number.isInteger(node) && node >= 0 && node < stage.run.nodes ? node : -1);
 }
 
-/** The controls that are always there. */
+/** Sets up the permanent controls, which do not depend on the current faults. */
 export async function listenToControls() {
   if (!stage.run.live || !stage.run.controls) return;
   byId('publish').onclick = () => ask('POST', '/publish');
   nodeField().max = String(stage.run.nodes - 1);
   nodeField().oninput = () => chooseTyped(nodeField().value);
   byId('save').onclick = async (event) => {
-    event.preventDefault(); // a browser does not say why a download fails
+    event.preventDefault(); // Try the request first, since browsers do not say why a download failed.
     if (await ask('GET', '/scenario')) make('a', { href: '/scenario', download: 'scenario.toml' }).click();
   };
   /** @type {Kind[]} */

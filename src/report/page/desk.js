@@ -1,11 +1,12 @@
-// What the message diagram shows now: which story, which entries, how large, and which one is chosen.
+// The state of the message diagram (the "desk"): its finding, filter, zoom level and selected entry. A
+// "strong" entry is emphasized and gets a full row, and the other entries are drawn faintly.
 
 import { byId, canvasById } from './dom.js';
 import { drawDiagram, HEAD } from './diagram.js';
 import { plotOf } from './plot.js';
 import { pointsBefore, pointsOf, ROW, rowsOf } from './rows.js';
 
-export const LOGS = 'log lines'; // in the place of a type
+export const LOGS = 'log lines'; // A pseudo message type in the filter, which selects log lines.
 const NO_FILTER = { node: -1, type: '', text: '', bytes: '' };
 
 /** @type {Desk} */
@@ -31,12 +32,12 @@ export function redraw() {
   isDue = true;
   requestAnimationFrame(() => {
     isDue = false;
-    if (!byId('scroller').clientWidth) return; // another view is shown
+    if (!byId('scroller').clientWidth) return; // Another view is active.
     desk.drawn = drawDiagram(canvasById('diagram'), desk, byId('scroller').scrollTop);
   });
 }
 
-/** Opens the story of a finding; without one, the whole run from its time 0. @param {Finding} [finding] */
+/** Shows the timeline of a finding, or without one the whole run from time 0. @param {Finding} [finding] */
 export function showFinding(finding) {
   const plot = finding ? plotOf(desk.journal, finding) : null;
   const life = desk.journal.run.lives.find(({ id }) => id === finding?.version);
@@ -47,7 +48,7 @@ export function showFinding(finding) {
   if (desk.chosen) reveal(desk.chosen);
 }
 
-/** Makes the messages with a version strong. @param {Life} [life] none: all messages are strong */
+/** Emphasizes the messages that carry a version. @param {Life} [life] if omitted, all messages */
 export function follow(life) {
   Object.assign(desk, { finding: undefined, plot: null, life, zoom: 1, chosen: null });
   gather();
@@ -79,7 +80,10 @@ function passes({ kind, from, to, type, body }) {
   return (!filter.type || filter.type === type) && body.includes(filter.bytes);
 }
 
-/** Which entries are strong. What a type or a text selects is always strong. @returns {(entry: Entry) => boolean} */
+/**
+ * A predicate for the entries to emphasize. With a filter on type or text, that is every match.
+ * @returns {(entry: Entry) => boolean}
+ */
 function strength() {
   const { plot, life, filter, journal } = desk;
   if (filter.type || filter.text) return () => true;
@@ -110,14 +114,17 @@ export function arrange() {
   redraw();
 }
 
-/** The first point below this height of the view. @param {number} down */
+/** The first point at least `down` pixels below the top of the view. @param {number} down */
 export function pointInView(down) {
   const { points } = desk.rows;
   const place = byId('scroller').scrollTop + down;
   return points[pointsBefore(points, ({ y }) => y >= place)] ?? points.at(-1);
 }
 
-/** What is at this height of the canvas stays there; by default, the chosen entry. @param {number} factor @param {number} [y] */
+/**
+ * Zooms around the height `y` of the canvas, or by default around the selected entry.
+ * @param {number} factor @param {number} [y]
+ */
 export function zoomBy(factor, y) {
   const scroller = byId('scroller');
   const chosen = (desk.chosen?.y ?? -1) - scroller.scrollTop;
@@ -152,7 +159,10 @@ export function chooseEntry(entry) {
   desk.onChange();
 }
 
-/** Chooses the next entry, or the one before. @param {number} by @param {boolean} strongOnly */
+/**
+ * Selects the next entry if `by` is 1, or the previous one if it is -1.
+ * @param {number} by @param {boolean} strongOnly
+ */
 export function stepEntry(by, strongOnly) {
   const { points } = desk.rows;
   const own = points.findIndex(({ entry }) => entry === desk.chosen);

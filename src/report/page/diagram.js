@@ -1,13 +1,14 @@
-// The message diagram: a line for each node, time downwards, and the bands of faults behind the arrows.
+// Draws the message diagram, a sequence diagram with one lifeline per node and time running downwards.
+// Coloured bands behind the arrows show when faults were active.
 
 import { drawEntry, drawLabel, visibleOf, writeParts } from './arrows.js';
 import { circle, colourOf, colours, paperOf, strokeLine, write } from './canvas.js';
 import { pointsBefore, yOfTime } from './rows.js';
 import { digits, duration, instant, shortened } from './text.js';
 
-export const HEAD = 40; // the names of the nodes stay at the top
-const GUTTER = 66; // for times
-const WIDE = 640; // a narrower canvas has no column for logs
+export const HEAD = 40; // The height of the fixed header with the nodes' names, in pixels.
+const GUTTER = 66; // The width of the column of times.
+const WIDE = 640; // The minimum canvas width for a column of log lines.
 
 /** @param {HTMLCanvasElement} canvas @param {Desk} desk @param {number} scrolled */
 export function drawDiagram(canvas, desk, scrolled) {
@@ -58,7 +59,10 @@ function drawBand(sheet, rows, { from, to, node, look, what, sides }) {
   if (sides) drawWalls(sheet, sides, y0, y1);
 }
 
-/** A wall between neighbours that a partition keeps apart. @param {Sheet} sheet @param {number[][][]} sides @param {number} y0 @param {number} y1 */
+/**
+ * Draws a dotted line between adjacent nodes that a partition separates.
+ * @param {Sheet} sheet @param {number[][][]} sides @param {number} y0 @param {number} y1
+ */
 function drawWalls({ pen, x, journal }, sides, y0, y1) {
   pen.lineWidth = 2;
   pen.setLineDash([2, 6]);
@@ -71,7 +75,10 @@ function drawWalls({ pen, x, journal }, sides, y0, y1) {
   pen.setLineDash([]);
 }
 
-/** A line is blue while its node is known to hold the version that is followed. @param {Sheet} sheet @param {Desk} desk */
+/**
+ * Draws the lifelines. A lifeline is blue while its node is known to hold the selected version.
+ * @param {Sheet} sheet @param {Desk} desk
+ */
 function drawLifelines({ pen, height, top, journal, x, xOfLane }, { rows, life, finding }) {
   pen.strokeStyle = colours.line;
   pen.lineWidth = 2;
@@ -117,7 +124,10 @@ function drawFolds(sheet, { folds }) {
 const sortOfTime = ({ strong, room }, arrives) =>
   !strong || room < 14 ? 'faint' : arrives ? 'arrived' : 'sent';
 
-/** The times of strong rows first, then of others where there is room. @param {Sheet} sheet @param {Rows} rows */
+/**
+ * Labels rows with their times. Emphasized rows have priority, and others get a label if there is room.
+ * @param {Sheet} sheet @param {Rows} rows
+ */
 function drawTimes({ pen, top, height, chosen }, { points }) {
   const [first, last] = [top, top + height + 20].map((edge) => pointsBefore(points, ({ y }) => y >= edge));
   /** @type {number[]} */
@@ -137,7 +147,7 @@ function drawTimes({ pen, top, height, chosen }, { points }) {
     }
 }
 
-/** A tint on the row of the chosen entry. @param {Sheet} sheet @param {Entry} entry */
+/** Highlights the row of the selected entry. @param {Sheet} sheet @param {Entry} entry */
 function drawChoice({ pen, top, width }, entry) {
   pen.globalAlpha = 0.1;
   pen.fillStyle = colours.ink;
@@ -146,14 +156,20 @@ function drawChoice({ pen, top, width }, entry) {
   pen.globalAlpha = 1;
 }
 
-/** Ends the line of a node that lacks the version. @param {Sheet} sheet @param {Desk} desk */
+/**
+ * Labels the end of the lifeline of the node that is missing the finding's version.
+ * @param {Sheet} sheet @param {Desk} desk
+ */
 function drawLack(sheet, { finding, rows }) {
   if (finding?.figure !== 'missing' || !finding.version) return;
   const y = rows.height - 18 - sheet.top;
   writeParts(sheet, [[` lacks version ${finding.version} `, colours.fg, 650]], sheet.x(finding.node), y, 0);
 }
 
-/** The node of the finding has a dark name. @param {Sheet} sheet @param {Desk} desk */
+/**
+ * Draws the header with the nodes' names, and highlights the node of the finding.
+ * @param {Sheet} sheet @param {Desk} desk
+ */
 function drawNames({ pen, width, logs, journal, xOfLane, apart }, { finding }) {
   pen.fillStyle = colours.bg;
   pen.fillRect(0, 0, width, HEAD - 6);

@@ -1,4 +1,4 @@
-// The disc: how a version spreads from node to node.
+// The "disc": an animation of how a version spreads from node to node, with the nodes arranged in a circle.
 
 import { circle, colourOf, colours, paperOf, strokeLine, write } from './canvas.js';
 import { lookServed } from './keys.js';
@@ -7,11 +7,11 @@ import { areApart, bordersOf } from './places.js';
 import { isOpen, knows, nodesOff } from './recording.js';
 import { isCalm, stage, timeShown } from './stage.js';
 
-const GAP = 16; // between the halves of a cut cluster
+const GAP = 16; // How far the sides of a partition move outwards, in pixels.
 
 /** @type {{ x: number[], y: number[], dot: number }} */
 let shown = { x: [], y: [], dot: 0 };
-let opened = 0; // how far the cut is open, from 0 to 1
+let opened = 0; // The progress of that animation, from 0 to 1.
 
 /** @param {HTMLCanvasElement} canvas @param {number} now */
 export function drawDisc(canvas, now) {
@@ -45,7 +45,7 @@ function viewOf({ pen, width, height }) {
   return { pen, run, life, moment, places, radius, dot, x: [], y: [], centre, flight, crowd: isCrowd(life) };
 }
 
-/** The node at this place of the canvas, or -1. @param {number} x @param {number} y */
+/** The node at this point of the canvas, or -1. @param {number} x @param {number} y */
 export function nodeAt(x, y) {
   let nearest = -1;
   let distance = Math.max(shown.dot + 4, 8);
@@ -56,7 +56,7 @@ export function nodeAt(x, y) {
   return nearest;
 }
 
-/** The borders between sectors that are cut now, as angles. @param {View} view */
+/** The angles of the borders between sectors that a partition currently separates. @param {View} view */
 function openCuts({ run, life, moment, places }) {
   const { sectors } = places;
   const open = run.faults.filter((fault) => fault.sides && isOpen(fault, timeShown(life, moment)));
@@ -127,7 +127,7 @@ function drawNodes(view) {
 /**
  * @param {View} view
  * @param {number} node
- * @param {{ colour: string, since: number }} look no colour: the node knows nothing
+ * @param {{ colour: string, since: number }} look an empty colour: the node has no version
  */
 function drawNode({ pen, life, moment, x, y, dot, crowd, flight }, node, { colour, since }) {
   const fresh = stage.playing && !isCalm() ? Math.max(0, 1 - (moment - since) / (flight * 0.8)) : 0;
@@ -160,7 +160,11 @@ function drawOff({ pen, x, y, dot, crowd }, node, state) {
   }
 }
 
-/** The initiator in the middle, unless nodes write; and the ring, which closes at the commit. @param {View} view */
+/**
+ * Draws the initiator in the centre, unless nodes write the versions, and the outer ring that marks the
+ * commit.
+ * @param {View} view
+ */
 function drawCentre({ pen, run, life, moment, centre: [x, y], radius, dot, flight }) {
   const size = Math.min(6, dot * 0.8);
   pen.fillStyle = colours.bg;
@@ -184,7 +188,8 @@ function drawCentre({ pen, run, life, moment, centre: [x, y], radius, dot, fligh
 }
 
 /**
- * A ring around the chosen node; in a crowd also around the few that never heard, with their numbers.
+ * Draws a ring around the selected node. In a large cluster without a selection, rings and numbers the nodes
+ * that missed the version, if there are only a few.
  * @param {View} view
  * @param {number} chosen
  */

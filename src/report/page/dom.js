@@ -1,4 +1,4 @@
-// Makes elements without markup, so that data is always shown as text.
+// DOM helpers. They never parse HTML, so that recorded data cannot inject markup.
 
 /** @param {string} id */
 export function byId(id) {
@@ -11,7 +11,8 @@ export function byId(id) {
 export const canvasById = (id) => /** @type {HTMLCanvasElement} */ (byId(id));
 
 /**
- * Makes an element. Properties that begin with "on" are listeners; the others are attributes, false for none.
+ * Creates an element. Function-valued properties, such as `onclick`, become event listeners. The others
+ * become attributes, and false omits one.
  * @template {keyof HTMLElementTagNameMap} Tag
  * @param {Tag} tag
  * @param {Record<string, string | number | boolean | ((event: any) => void)>} properties

@@ -12,7 +12,8 @@ using metrics::VersionRecord;
 
 namespace {
 
-/// Null until a version is committed or lost. A quantile that falls on a lost version is null.
+/// Returns the latency quantiles as a JSON object, or null until a version is committed or lost. A quantile
+/// that falls on a lost version is null.
 Json quantiles_in_us(const metrics::CommitLatencies* latencies) {
   Json all;
   if (latencies == nullptr || latencies->committed() + latencies->lost() == 0) return all;
@@ -63,14 +64,15 @@ bool Feed::has_news(const VersionRecord& record, bool settled, Tick now) {
   return decided_.contains(order);
 }
 
-/// Of the older events, only those stay that say why a node is still off.
+/// Keeps about the newest `kMax` events. An older event is kept only if it explains why a node is still down
+/// or paused.
 bool Feed::have_nodes_news() {
   constexpr std::size_t kMax = 500;
   using Type = NodeEvent::Type;
   const std::vector<NodeEvent> news = recorder_.take_node_events();
   if (news.empty()) return false;
   node_events_.append_range(news);
-  std::set<std::pair<NodeId, bool>> has_later;  // a node, and whether that is about a pause
+  std::set<std::pair<NodeId, bool>> has_later;  // (node, is a pause or resume) pairs that have a newer event.
   std::vector<NodeEvent> kept;
   for (auto event = node_events_.rbegin(); event != node_events_.rend(); ++event) {
     const bool is_last =
@@ -78,7 +80,8 @@ bool Feed::have_nodes_news() {
         has_later.emplace(event->node, event->what == Type::paused || event->what == Type::resumed).second;
     if (kept.size() < kMax || (is_last && (event->what == Type::down || event->what == Type::paused)))
       kept.push_back(*event);
-    if (kept.size() == kMax && event->what == Type::wiped) kept.pop_back();  // It needs the event before it.
+    // A `wiped` event is meaningless without the event before it, which the limit would drop.
+    if (kept.size() == kMax && event->what == Type::wiped) kept.pop_back();
   }
   node_events_.assign(kept.rbegin(), kept.rend());
   return true;
@@ -86,10 +89,11 @@ bool Feed::have_nodes_news() {
 
 std::string Feed::node_events() const { return text_of(report::array_of(node_events_, node_event_row)); }
 
-/// What nodes learn is sent at most once a second, so that a page with many nodes costs little.
+/// Implements `has_news` for a version with entries. Further deliveries are sent at most once a second, which
+/// limits the cost with many nodes.
 bool Feed::writes_have_news(const VersionRecord& record, Tick now) {
   const auto spread = recorder_.spreads().find(record.version);
-  if (spread == recorder_.spreads().end()) return false;  // it was removed to make room for newer ones
+  if (spread == recorder_.spreads().end()) return false;  // Already evicted by `forget_written`.
   const std::uint64_t learned = spread->second.learned;
   const auto same = [&](const Written& written) { return written.record.version == record.version; };
   const auto known = std::ranges::find_if(written_, same);
@@ -104,8 +108,8 @@ bool Feed::writes_have_news(const VersionRecord& record, Tick now) {
   return true;
 }
 
-/// Forgets the oldest version whose keys were all overwritten by newer versions. Nodes may serve the other
-/// versions for ever. If there is no such version, forgets the oldest one.
+/// Evicts the oldest version whose keys have all been overwritten by newer versions, since nodes may serve
+/// any other version indefinitely. If there is no such version, evicts the oldest one.
 void Feed::forget_written() {
   const auto newer = [this](const Write& write, const Entry& entry) {
     return std::ranges::any_of(written_, [&](const Written& other) {
@@ -129,7 +133,8 @@ std::string Feed::version(const VersionRecord& record) const {
   return text_of(version_object(record, spread, {kTick}));
 }
 
-/// Stays with one version, so that the page can watch it spread, and then takes the one that came last.
+/// Chooses the open version to include in the status. Keeps the same version for a while, so that the page
+/// can show it spreading, and then switches to the newest one.
 const VersionSpread* Feed::watch(Tick now) {
   constexpr Duration kLongestWatch = 6 * kSecond;
   const VersionSpread* last = nullptr;
@@ -137,7 +142,8 @@ const VersionSpread* Feed::watch(Tick now) {
     const bool is_sent =
         decided_.contains({spread.published, version}) ||
         std::ranges::contains(written_, version, [](const Written& each) { return each.record.version; });
-    if (is_sent || spread.version == 0) continue;  // shares have no time of publishing
+    // In a huge cluster, spreads are aggregated, and have no version number or time of publication.
+    if (is_sent || spread.version == 0) continue;
     if (version == watched_ && now - spread.published <= kLongestWatch) return &spread;
     if (last == nullptr || spread.published >= last->published) last = &spread;
   }

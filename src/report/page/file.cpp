@@ -12,7 +12,7 @@ namespace hearsay::page {
 namespace {
 
 std::string deflated(const std::string& text) {
-  constexpr std::size_t kLong = 4'000'000;  // the best compression would take seconds
+  constexpr std::size_t kLong = 4'000'000;  // Above this size, the best compression takes seconds.
   constexpr int kQuickLevel = 3;
   const int level = text.size() > kLong ? kQuickLevel : Z_BEST_COMPRESSION;
   uLongf size = compressBound(text.size());
@@ -33,7 +33,7 @@ std::string base64(std::string_view bytes) {
   return text;
 }
 
-/// `text` with the first `what` replaced, which must be there.
+/// Returns `text` with the first occurrence of `what`, which must exist, replaced by `by`.
 std::string replaced(std::string text, std::string_view what, const std::string& by) {
   const std::size_t at = text.find(what);
   HEARSAY_CHECK(at != std::string::npos, "the page has its place for " + std::string(what));

@@ -4,7 +4,8 @@
 
 namespace hearsay::page {
 
-/// The page with a recording in it, as one file that works without other files or a network.
+/// Returns the interactive page as one self-contained HTML file, with the JSON `recording` compressed and
+/// embedded.
 std::string file_with(const std::string& recording);
 
 }  // namespace hearsay::page

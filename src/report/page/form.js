@@ -1,11 +1,11 @@
-// The form that adds a fault: a field for each parameter of its kind.
+// The form that adds a fault to a live cluster, with one field for each parameter of the fault's kind.
 
 import { byId, make, refill } from './dom.js';
 import { ask } from './live.js';
 import { stage } from './stage.js';
 
 /**
- * The first values of the required fields, ready to be tried.
+ * Initial values for required fields, so that the form can be submitted as it is.
  * @type {Record<string, (nodes: number) => string>}
  */
 const SUGGESTED = {
@@ -20,7 +20,7 @@ const SUGGESTED = {
 };
 
 /**
- * These kinds need some of their optional fields.
+ * These kinds accept alternative sets of parameters. The form fills in one valid set.
  * @type {Record<string, string[]>}
  */
 const ONE_WAY = {
@@ -30,10 +30,13 @@ const ONE_WAY = {
   throttle: ['rate'],
 };
 
-/** The two sides of a cut, as scenarios write them. @param {number} nodes */
+/** The two halves of the cluster, as the node ranges of a partition. @param {number} nodes */
 export const halves = (nodes) => [`0..${(nodes >> 1) - 1}`, `${nodes >> 1}..${nodes - 1}`];
 
-/** "split", or "split 2" if there was one. @param {Run} run @param {string} wanted */
+/**
+ * An unused fault name: `wanted`, or else `wanted` with a number, such as "split 2".
+ * @param {Run} run @param {string} wanted
+ */
 export function freeName({ faults }, wanted) {
   const taken = new Set(faults.map((fault) => fault.name));
   let name = wanted;
@@ -93,7 +96,10 @@ async function submit(event, kind) {
   if (await ask('POST', '/faults', { kind: kind.name, ...Object.fromEntries(given) })) closeForm();
 }
 
-/** Reads numbers and lists as JSON. All else is text: 30%, 100ms, 0..9. @param {string} written */
+/**
+ * Parses numbers and lists as JSON. Anything else, such as 30%, 100ms or 0..9, stays a string.
+ * @param {string} written
+ */
 function valueOf(written) {
   try {
     return JSON.parse(written);

@@ -1,4 +1,4 @@
-// Pointer, keys and buttons.
+// Pointer, keyboard and button input for the "versions" view.
 
 import { readTheme } from './canvas.js';
 import { momentAt } from './climb.js';
@@ -73,7 +73,8 @@ function point(node) {
 }
 
 /**
- * Arrow keys change the version; on the climb they change the moment, on the disc the node.
+ * Keyboard shortcuts. The arrow keys change the version, or the time if the climb plot has the focus, or the
+ * node if the disc has it.
  * @type {Record<string, (shift: boolean, on: string) => void>}
  */
 const KEYS = {

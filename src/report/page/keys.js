@@ -1,4 +1,5 @@
-// Keys and their values. Of all values of a key that a node holds, it serves the one that was written last.
+// Shows the values of one key over time, for versions that carry key-value entries. A node serves the value
+// with the newest timestamp among those that it holds.
 
 import { colourOf, colours, strokeLine, write } from './canvas.js';
 import { stretchOf } from './lanes.js';
@@ -7,7 +8,7 @@ import { stage } from './stage.js';
 import { digits, shortened } from './text.js';
 
 const VALUE_COLOURS = 7;
-const SHORTEST = 10_000; // the fewest ms of a live run that are shown for a key
+const SHORTEST = 10_000; // The minimum time span shown for a key in a live run, in ms.
 
 /** The keys that were written, by name. @param {Run} run */
 export function keysOf({ lives, weight }) {
@@ -15,7 +16,10 @@ export function keysOf({ lives, weight }) {
   return [...keys].sort((a, b) => a.localeCompare(b, 'en', { numeric: true }));
 }
 
-/** The place of the oldest version that is not needed: newer ones wrote all of its keys. @param {Run} run */
+/**
+ * The index of the version to evict: the oldest whose keys were all overwritten, or else 0.
+ * @param {Run} run
+ */
 export function leastWanted({ lives }) {
   /** @type {Map<string, Life>} */
   const newest = new Map();
@@ -29,8 +33,8 @@ export function leastWanted({ lives }) {
 }
 
 /**
- * The life of a key, in the same form as that of a version. It lasts as long as the run, or as the visible
- * part of a live run.
+ * Wraps the history of a key in a `Life`, so that the views of a version can display it. It spans the whole
+ * run, or the visible part of a live run.
  * @param {Run} run
  * @param {string} key
  * @returns {Life}
@@ -54,8 +58,8 @@ export function lifeOfKey(run, key) {
 }
 
 /**
- * The writes of a key. The one that wins against all others comes last. In a live run, values keep their
- * colours when the oldest ones are forgotten.
+ * The writes of a key, sorted by timestamp, so the winner comes last. In a live run, values keep their
+ * colours when old versions are evicted.
  * @param {Run} run
  * @param {string} key
  */
@@ -115,8 +119,7 @@ export const servedAt = ({ served }, node, time) =>
   /** @type {Serving} */ (served[node].findLast(({ at }) => at <= time));
 
 /**
- * The colour of the value that a node serves, and since when, in the life of the key. Without a value there
- * is no colour.
+ * The colour of the value that a node serves (empty if none), and since when. Null unless `life` is a key's.
  * @param {Life} life
  * @param {number} node
  * @param {number} moment
@@ -128,7 +131,7 @@ export function lookServed({ history, published }, node, moment) {
 }
 
 /**
- * For each write, how many of these nodes served it or a later one: the times of changes, and the counts.
+ * For each write, a step function (times and counts) of how many of `nodes` served it or a newer write.
  * @param {KeyHistory} history
  * @param {number[]} nodes
  */
@@ -153,8 +156,8 @@ function risesOf({ writes, served }, nodes) {
 const heightAt = (rise, time) => rise?.counts[countUntil(rise.times, time) - 1] ?? 0;
 
 /**
- * How many nodes serve which value, over time. The newest value grows from below. Nodes that a partition
- * separates are shown in separate parts, as in the disc.
+ * Draws a stacked plot of how many nodes serve each value over time, with the newest value at the bottom.
+ * Each side of a partition gets a separate stack.
  * @param {Frame} frame
  * @param {Life} life
  */
@@ -175,7 +178,7 @@ export function drawServed(frame, { history, published }) {
 }
 
 /**
- * Draws a line between nodes that a partition separates, in its colour, while it is open.
+ * Draws the line between two sides' stacks, in a partition's colour while that partition is active.
  * @param {Frame} frame
  * @param {number} y
  * @param {number} published
@@ -228,7 +231,7 @@ function drawRise({ pen, left, x, y }, { times, counts }, colour, published, bel
 function labelValue({ pen, left, x, y }, value, rise, above, published, below) {
   const text = value === null ? 'deleted' : shortened(value, 12);
   const [step, per] = [4, (x(stage.window) - left) / stage.window];
-  const least = 15 / (y(0) - y(1)); // how many nodes are as high as a line of text
+  const least = 15 / (y(0) - y(1)); // The number of nodes as tall as a line of text.
   let best = { length: 0, end: 0 };
   let length = 0;
   for (let across = 0; across <= stage.window * per; across += step) {
@@ -244,8 +247,8 @@ function labelValue({ pen, left, x, y }, value, rise, above, published, below) {
 }
 
 /**
- * What nodes serve at a moment, with the newest value first, and since when there was a newer one. Those that
- * are down or paused serve nothing.
+ * Groups the running nodes by the value that they serve at `moment`, newest first. `since` is the time from
+ * which the group's value was outdated.
  * @param {Run} run
  * @param {Life} life
  * @param {number} moment
@@ -267,7 +270,10 @@ export function groupsAt(run, { history, published }, moment) {
   return [...groups.values()].sort((a, b) => b.write - a.write);
 }
 
-/** "serves 17", or "serve 17". @param {KeyHistory} history @param {number} place @param {boolean} many */
+/**
+ * A phrase such as "serves 17", or "serve 17" if `many`.
+ * @param {KeyHistory} history @param {number} place @param {boolean} many
+ */
 export function serves({ key, writes }, place, many) {
   const value = writes[place]?.value;
   if (value === null) return `${many ? 'know' : 'knows'} that ${shortened(key, 24)} is deleted`;

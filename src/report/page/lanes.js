@@ -1,4 +1,4 @@
-// Below the columns: when each fault was open.
+// Lanes: one horizontal line per fault on a time axis, which shows when the fault was active.
 
 import { colourOf, drawMark, lookOf, strokeLine, write } from './canvas.js';
 import { shortened } from './text.js';
@@ -6,7 +6,7 @@ import { shortened } from './text.js';
 export const LANE = 20;
 
 /**
- * A lane for each fault, and one for nodes that somebody stopped by hand.
+ * A lane for each fault, and one for nodes that the user of a live cluster stopped manually.
  * @param {Run} run
  * @returns {Lane[]}
  */
@@ -33,8 +33,8 @@ const covers = ({ windows }, time) =>
   windows.some(([from, to]) => from / 1000 <= time && time <= (to ?? Infinity) / 1000);
 
 /**
- * How many ms are shown: the whole run, or the last part of a live run. That part is long enough to show lost
- * versions, which are known only after the deadline.
+ * The time span to show, in ms: the whole run, or the latest part of a live run. That part is long enough to
+ * include lost versions, which are known only after their deadline.
  * @param {Run} run
  */
 export function stretchOf({ live, interval_us, deadline_us, duration_us }) {
@@ -42,7 +42,7 @@ export function stretchOf({ live, interval_us, deadline_us, duration_us }) {
 }
 
 /**
- * The windows of a fault. If it takes nodes down, it lasts until they are back.
+ * The intervals in which a fault was active. A fault that takes nodes down lasts until they are back.
  * @param {Fault} fault
  * @param {Outage[]} outages
  * @returns {Lane['windows']}
@@ -54,7 +54,8 @@ function windowsOf(fault, outages) {
 }
 
 /**
- * The moments at which a fault changed programs, each with the outage that it began. Null: it changed none.
+ * The times at which a fault acted on the nodes of a program, each extended by the outage that it started.
+ * Null if it acted on none.
  * @param {Run} run
  * @param {number} look
  */
@@ -67,7 +68,10 @@ function changesOf({ traffic, outages }, look) {
   return own.length ? merged(spans) : null;
 }
 
-/** When at least one node was off. @param {{ from: number, to: number }[]} outages @returns {Lane['windows']} */
+/**
+ * Merges overlapping intervals, which must be sorted by their start.
+ * @param {{ from: number, to: number }[]} outages @returns {Lane['windows']}
+ */
 function merged(outages) {
   /** @type {Lane['windows']} */
   const windows = [];
@@ -80,7 +84,7 @@ function merged(outages) {
 }
 
 /**
- * A line while the fault is open, with its name where it begins.
+ * Draws a lane: a line over each active interval, labelled with the fault's name at the first one.
  * @param {CanvasRenderingContext2D} pen
  * @param {{ from: number, to: number, width: number, x: (time: number) => number }} scale
  * @param {Lane} lane

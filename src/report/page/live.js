@@ -1,4 +1,4 @@
-// The link to a running cluster: receives its events, and asks it for changes.
+// The connection to a live cluster: receives its server-sent events, and sends it control requests.
 
 import { byId } from './dom.js';
 import { leastWanted, lifeOfKey } from './keys.js';
@@ -6,8 +6,8 @@ import { addVersion, END, lifeOf, nodesOff, outagesOf, runOf } from './recording
 import { headline, latencySentence } from './sentences.js';
 import { changed, showLife, stage } from './stage.js';
 
-const MOST_LIVES = 200; // older versions are forgotten
-let heard = 0; // when the last status came
+const MOST_LIVES = 200; // The number of versions to keep.
+let heard = 0; // The `performance.now()` of the last status event.
 
 const recording = async () => (await fetch('/recording')).json();
 
@@ -30,24 +30,24 @@ export async function connect() {
   return run;
 }
 
-/** Takes the versions that were told while nobody listened. @param {Run} run */
+/** Fetches the versions and node events that were missed while disconnected. @param {Run} run */
 async function catchUp(run) {
-  const before = run.duration_us; // a newer status may come while the recording is on its way
+  const before = run.duration_us; // Read it now, since a newer status may arrive during the fetch.
   const now = await recording().catch(() => null);
-  if (!now) return; // the connection is lost again
-  if (now.duration_us < before) return location.reload(); // another run answers at this address
+  if (!now) return; // The connection was lost again.
+  if (now.duration_us < before) return location.reload(); // A new run has taken over this address.
   noteNodes(run, now.node_events);
   for (const version of now.versions) take(run, version);
   renew();
 }
 
-/** The time of the run in ms. It goes on between two statuses, but not for long without one. */
+/** The current time of the run in ms, extrapolated from the last status by at most one second. */
 export function liveNow() {
   return stage.run.duration_us / 1000 + Math.min(1000, performance.now() - heard);
 }
 
 /**
- * A version comes again when more nodes know it, or after a broken connection.
+ * Adds or replaces a version. A version is sent again when it reaches more nodes, or after a reconnect.
  * @param {Run} run
  * @param {Version} version
  */
@@ -59,7 +59,7 @@ function take(run, version) {
   run.longest = Math.max(...run.lives.map(({ span }) => span));
 }
 
-/** The version on stage may have changed, or what nodes serve of the key there. */
+/** Refreshes the displayed version or key after new data has arrived. */
 function renew() {
   const { life, run, moment, playing } = stage;
   const same = run.lives.find(({ id }) => id === life?.id);
@@ -76,14 +76,14 @@ function update(run, status) {
   run.backlog = status.backlog;
   run.commit_latency_us = status.commit_latency_us;
   run.open = status.open ? lifeOf(run, status.open) : undefined;
-  // A huge cluster records no events of nodes.
+  // A huge cluster records no node events, so take the outages from the status.
   if (run.weight > 1)
     run.outages = status.down.map((node) => ({ node, from: 0, to: Infinity, state: 'down' }));
   heard = performance.now();
   if (stateOf(run) !== before) renew();
 }
 
-/** The state that the texts depend on. @param {Run} run */
+/** A fingerprint of the state that the page's texts depend on. @param {Run} run */
 const stateOf = (run) =>
   JSON.stringify([
     [...nodesOff(run, END)],
@@ -100,7 +100,7 @@ function noteNodes(run, events) {
 }
 
 /**
- * Asks the cluster for a change, and shows why it refuses.
+ * Sends a control request to the cluster, and returns whether it succeeded. Displays the error if not.
  * @param {string} method
  * @param {string} path
  * @param {object} [body]

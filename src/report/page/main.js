@@ -1,4 +1,5 @@
-// Brings the parts together: a report shows the recording that it carries, a live page asks for one.
+// The entry point and the animation loop. A saved report shows its embedded recording, and a live page
+// fetches one from the cluster.
 
 import { readTheme } from './canvas.js';
 import { drawClimb } from './climb.js';
@@ -18,8 +19,8 @@ import { isCalm, isPresent, onChange, pace, showLife, stage, timeShown } from '.
 import { showView, startViews } from './views.js';
 import { showHeading, showLegend, showStory } from './words.js';
 
-let before = 0; // when the last frame was drawn
-let complete = 0; // when the last frame with all pictures was drawn
+let before = 0; // The time of the last frame.
+let complete = 0; // The time of the last frame that redrew all canvases.
 let said = '';
 
 function showWords() {
@@ -47,7 +48,7 @@ function showWords() {
   byId('columns').style.height = `${heightOf(run)}px`;
 }
 
-/** What the pictures show, for those who do not see them. */
+/** Updates the caption and the ARIA values that describe the canvases to screen readers. */
 function say() {
   const { run, life, moment, chosen } = stage;
   if (!life) return;
@@ -101,7 +102,10 @@ function advance(passed) {
   showWords();
 }
 
-/** What moves slowly in a live run is drawn less often: the cluster needs the processor more. @param {number} now */
+/**
+ * Draws one frame. A live page redraws less often, to leave the processor to the cluster.
+ * @param {number} now
+ */
 function frame(now) {
   requestAnimationFrame(frame);
   const { run } = stage;
@@ -123,7 +127,8 @@ const isCutShort = ({ fates, missing }) =>
   fates.some(([end, counts]) => end === 'under_way' && missing.every((node) => counts[node] > 0));
 
 /**
- * The most interesting version: in a live run the newest, else a lost one that entered, else the slowest.
+ * The version to show first: the newest in a live run, else preferably a lost one that reached some node,
+ * else the slowest.
  * @param {Run} run
  */
 function mostTelling({ lives, live }) {
@@ -138,7 +143,10 @@ function mostTelling({ lives, live }) {
   );
 }
 
-/** #v=16&at=1.2&node=4 opens a moment; at is in seconds, or "end". #key=key1 opens a key. */
+/**
+ * Applies the URL fragment. #v=16&at=1.2&node=4 selects a version, a time (in seconds, or "end") and a node.
+ * #key=key1 selects a key.
+ */
 function openPlace() {
   const { run } = stage;
   const place = new URLSearchParams(location.hash.slice(1));

@@ -1,4 +1,4 @@
-// Messages in the disc: who told whom, news on its way, and news that was dropped.
+// Draws the messages in the disc (disc.js): completed deliveries, messages in flight, and dropped messages.
 
 import { circle, colours, drawMark, lookOf, strokeLine } from './canvas.js';
 
@@ -8,7 +8,7 @@ import { circle, colours, drawMark, lookOf, strokeLine } from './canvas.js';
  */
 export const isCrowd = (life) => life.learned.length > 300;
 
-/** Who told whom, faintly. @param {View} view */
+/** Draws the delivery tree so far: a faint line from each node's sender to the node. @param {View} view */
 export function drawTree({ pen, life, moment, x, y }) {
   pen.strokeStyle = colours.ink;
   pen.lineWidth = 1;
@@ -25,7 +25,7 @@ export function drawTree({ pen, life, moment, x, y }) {
 const between = ([x, y], [toX, toY], share) => [x + (toX - x) * share, y + (toY - y) * share];
 
 /**
- * A message that has gone a share of its way, with a tail.
+ * Draws a message that has travelled the fraction `share` of its path, as a dot with a tail.
  * @param {View} view
  * @param {Point[]} way
  * @param {number} share
@@ -43,8 +43,8 @@ function drawMessage({ pen, crowd }, [from, to], share, colour = colours.ink) {
 }
 
 /**
- * Dropped messages end at the cut, or at the door of their receiver, and leave a mark that fades. Beside a
- * node that never hears, marks stay.
+ * Draws dropped messages, and returns the symbols that they leave. A message ends at a partition's border, or
+ * just before its receiver (the "door"). Its symbol fades, unless the receiver never gets the version.
  * @param {View} view
  */
 export function drawLosses(view) {
@@ -53,7 +53,7 @@ export function drawLosses(view) {
   const marks = [];
   for (const loss of life.losses) {
     if (loss.at > moment) break;
-    const age = (moment - loss.at) / flight; // at 1, the message has come to its end
+    const age = (moment - loss.at) / flight; // At 1, the message has reached the end of its path.
     const stays = life.learned[loss.to] === Infinity && !crowd;
     if (age > 2.4 && !stays) continue;
     const look = lookOf(run, loss.fault);
@@ -73,7 +73,7 @@ export function drawLosses(view) {
 }
 
 /**
- * Where a message leaves the sector of its sender, as a share of its way.
+ * The fraction of its path at which a message leaves its sender's sector.
  * @param {View} view
  * @param {number} from
  * @param {Point} to
@@ -91,8 +91,8 @@ function cutBetween({ x, y, centre: [cx, cy], places }, from, [toX, toY]) {
 }
 
 /**
- * News on its way. Short flights are shown longer than they are, but begin only when the sender knows the
- * version.
+ * Draws the messages in flight that deliver the version. Short flights are lengthened to be visible, but
+ * never start before the sender has the version.
  * @param {View} view
  */
 export function drawNews(view) {
@@ -114,7 +114,10 @@ export function drawNews(view) {
   }
 }
 
-/** News of a key: each message has the colour of the value that its receiver serves from then on. @param {View} view */
+/**
+ * Like `drawNews`, for a key. Each message has the colour of the value that its receiver will serve.
+ * @param {View} view
+ */
 export function drawNewValues(view) {
   const { life, moment, x, y, flight } = view;
   const { writes, served } = life.history ?? { writes: [], served: [] };

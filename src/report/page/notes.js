@@ -1,4 +1,4 @@
-// The failures, warnings and gaps of a run. The worst one is always visible.
+// The collapsible list of a run's failures, warnings and coverage gaps. Its summary shows the worst one.
 
 import { byId, make, refill } from './dom.js';
 

@@ -35,7 +35,7 @@ Json gossip_object(const scenario::GossipConfig& gossip) {
   return {{"protocol", gossip.protocol}, {"parameters", std::move(parameters)}};
 }
 
-/// What a scenario says of a fault, in its own words.
+/// Returns the parameters of a fault, as the scenario file writes them.
 Json parameters_of(const scenario::Fault& fault) {
   Json parameters = Json::object();
   for (const scenario::Member& member : fault.written.members) {
@@ -46,7 +46,8 @@ Json parameters_of(const scenario::Fault& fault) {
   return parameters;
 }
 
-/// The last windows of a fault that opened until `end`. A window that is still open has null as its end.
+/// Returns the latest windows of a fault that opened by the time `end`, as [begin, end] pairs. The end of a
+/// window that is still open is null.
 Json windows_of(const scenario::Fault& fault, Tick end, Tick removed) {
   constexpr std::uint64_t kMax = 1'000;
   const faults::Window window(fault.window);
@@ -67,7 +68,8 @@ bool may_be_open(const scenario::Fault& fault, Tick now) {
   return window.opening(now) || window.change_after(now) != kNever;
 }
 
-/// The entries of a version and its timestamp by the writer's clock. The newest timestamp wins.
+/// Returns the entries that a version writes, and its timestamp by the writer's clock. The newest timestamp
+/// wins a conflict.
 Json write_object(const Write* write) {
   if (write == nullptr) return nullptr;
   Json entries = Json::object();
@@ -75,7 +77,8 @@ Json write_object(const Write* write) {
   return {{"time", write->stamp.time}, {"count", write->stamp.count}, {"entries", std::move(entries)}};
 }
 
-/// Two letters for each node pack better than numbers. The first two stand for the initiator.
+/// Appends `node` as two base-40 characters, which compress better than JSON numbers. "00" is the initiator.
+/// `nodesOf` in recording.js decodes them.
 void add_node(std::string& letters, NodeId node) {
   constexpr std::int64_t kLetters = 40;
   static_assert('0' + Recorder::kMaxNodes / kLetters <= '~');
@@ -84,8 +87,8 @@ void add_node(std::string& letters, NodeId node) {
   letters += static_cast<char>('0' + number % kLetters);
 }
 
-/// Dropped messages in four columns: when each was dropped, its sender, its receiver, and the fault that
-/// dropped it. For messages that are not shown, `unshown` has their number for each fault and receiver.
+/// Adds the version's dropped messages as four parallel arrays: time, sender, receiver and fault. Only every
+/// `every`-th message of each fault is listed. `unshown` counts the others, by fault and receiver.
 template <typename Ticks>
 void add_losses(Json& version, const VersionSpread& spread, std::uint64_t every, Ticks ticks) {
   std::vector<VersionSpread::Loss> losses = spread.losses;
@@ -99,7 +102,7 @@ void add_losses(Json& version, const VersionSpread& spread, std::uint64_t every,
   std::string senders;
   std::string receivers;
   for (const auto& [at, from, to, fate] : losses) {
-    if (--left[fate] % every != 0) {  // the last one is always shown
+    if (--left[fate] % every != 0) {  // Counting down ensures that each fault's last drop is shown.
       unshown[fate].resize(spread.deliveries.size());
       ++unshown[fate][to];
       continue;
@@ -114,7 +117,8 @@ void add_losses(Json& version, const VersionSpread& spread, std::uint64_t every,
   for (const auto& [fate, counts] : unshown) version["unshown"].push_back({fate - 1, counts});
 }
 
-/// What became of the messages to each node that lacks the version, or lacked it at the deadline.
+/// Returns the counts of messages by fate and receiver. Only receivers that did not hold the version at its
+/// deadline are counted.
 Json fates_of(const VersionSpread& spread) {
   constexpr std::array kNames = {"arrived", "dropped", "refused", "rejected", "under_way"};
   Json all = Json::array();
@@ -174,7 +178,7 @@ Json version_object(const metrics::VersionRecord& record, const VersionSpread& s
   std::string from;
   for (const auto& [at, left, sent_by] : spread.deliveries) {
     learned.push_back(at == kNever ? -1 : ticks(at));
-    if (spread.sent == 0) continue;  // the entries are shares
+    if (spread.sent == 0) continue;  // A huge cluster records no individual messages.
     flight.push_back(at == kNever ? 0 : (at - left) / scale.tick);
     add_node(from, sent_by);
   }

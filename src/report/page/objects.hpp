@@ -1,6 +1,6 @@
 #pragma once
 
-// The JSON that the recording of a run and the feed of a running cluster share.
+// The JSON objects that both the recording of a finished run and the feed of a live cluster contain.
 
 #include <nlohmann/json.hpp>
 
@@ -18,11 +18,11 @@ using Json = nlohmann::ordered_json;
 
 /// How much detail is left out to keep the recording small.
 struct Scale {
-  Tick tick;                ///< times are written as multiples of this
-  std::uint64_t every = 1;  ///< only each `every`-th message that a fault dropped is shown
+  Tick tick;                ///< The unit of a version's times in the JSON, in microseconds.
+  std::uint64_t every = 1;  ///< The sampling step for dropped messages: 1 shows all, n every n-th.
 };
 
-/// What all recordings begin with.
+/// Returns the keys that every recording has, such as the scenario's name, seed and number of nodes.
 Json about(const scenario::Scenario& scenario, const std::string& world, Tick now, Tick tick);
 
 Json fault_objects(const std::vector<ShownFault>& faults, const std::vector<metrics::FaultHits>& hits,

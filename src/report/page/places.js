@@ -1,13 +1,13 @@
-// Where nodes stand in the disc. Who heard first stands in the middle, so that spreading looks like ink.
-// Nodes that a partition keeps apart stand in sectors of their own. In a running cluster, nodes keep their
-// places instead: they stand in the order of their numbers, clockwise.
+// Lays out the nodes in the disc. Nodes that received the version earlier are closer to the centre, so that
+// it spreads outwards. Each side of a partition gets a separate sector. In a live cluster, nodes have fixed
+// positions instead, clockwise by number.
 
 import { isOpen } from './recording.js';
 
 const MOST_SECTORS = 8;
 
 /**
- * Partitions that are open while the version is on its way.
+ * The partitions that are active while the version spreads.
  * @param {Run} run
  * @param {Life} life
  */
@@ -17,7 +17,7 @@ export function partitionsOf(run, life) {
 }
 
 /**
- * The sides on which a node is, for all pairs, as one string. Nodes with the same string are never separated.
+ * Encodes a node's side in each partition pair as one string. Nodes with equal strings are never separated.
  * @param {number} node
  * @param {Set<number>[][]} pairs
  */
@@ -66,7 +66,11 @@ export function placesOf(run, life) {
   return places;
 }
 
-/** Rings have an even size where they can, so that a cut in halves passes no node. @param {Places} places @param {number} nodes @param {number} rings */
+/**
+ * Assigns the fixed positions for a live cluster. Rings have an even size where possible, so that the line of
+ * a partition into halves crosses no node.
+ * @param {Places} places @param {number} nodes @param {number} rings
+ */
 function seatForGood({ x, y, sectors, sector }, nodes, rings) {
   /** @type {{ turn: number, far: number }[]} */
   const seats = [];
@@ -85,7 +89,7 @@ function seatForGood({ x, y, sectors, sector }, nodes, rings) {
 }
 
 /**
- * Where nodes keep their places: the angles between neighbours in number that a partition keeps apart.
+ * For the fixed layout: the angles between consecutively numbered nodes that `partition` separates.
  * @param {Places} places @param {Fault} partition
  */
 export function bordersOf({ x, y }, partition) {
@@ -99,7 +103,7 @@ export function bordersOf({ x, y }, partition) {
 }
 
 /**
- * The number of nodes in ring k is proportional to k, so that all nodes have the same room.
+ * Places a sector's nodes on rings. The size of ring k is proportional to k, so all nodes get equal room.
  * @param {Places} places
  * @param {Sector} sector
  * @param {number} rings
@@ -120,13 +124,17 @@ function fill({ x, y }, { from, to, nodes }, rings) {
   }
 }
 
-/** The seats of a ring, in an order that leaves no side empty for long. @param {number} size */
+/**
+ * The positions on a ring, in a golden-ratio order, so that every prefix is spread evenly.
+ * @param {number} size
+ */
 function scattered(size) {
   return [...Array(size).keys()].sort((a, b) => ((a * 0.618034) % 1) - ((b * 0.618034) % 1));
 }
 
 /**
- * Dropped messages end at the door of their receiver, side by side: at the angle `door`.
+ * Sets each dropped message's `door`: the angle around the receiver at which the message ends. The angles
+ * point to the senders, and are then pushed apart so that the symbols do not overlap.
  * @param {Places} places
  * @param {number} node
  * @param {Loss[]} losses

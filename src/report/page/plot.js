@@ -1,13 +1,14 @@
-// The story of a finding: the few messages that matter, and the one to look at first. It knows no protocol,
-// only the finding's node, version and time, and who sent what to whom.
+// Builds the timeline of a finding (a `Plot`): the few relevant messages, each with a caption, and the
+// "suspect" to look at first. The heuristics know no protocol. They use only the finding's node, version and
+// time, and who sent what to whom.
 
 import { entryOf, isClient, isLost } from './traffic.js';
 import { counted, instant } from './text.js';
 
-const MOST_EDGES = 4; // of faults, in a story
-const MOST_CONNECTIONS = 8; // their events
+const MOST_EDGES = 4; // The maximum number of fault starts and ends in a timeline.
+const MOST_CONNECTIONS = 8; // The maximum number of connection events in a timeline.
 
-/** The finding that the page opens at. @param {Journal} journal */
+/** The finding to show when the page opens. @param {Journal} journal */
 export function gravest({ findings, run }) {
   const failed = run.expectations.filter(({ verdict }) => verdict === 'fail');
   return (
@@ -32,7 +33,10 @@ export function plotOf(journal, finding) {
   return plot;
 }
 
-/** Adds a step, unless the story has that entry. @param {Plot} plot @param {Entry | undefined} entry @param {string} why */
+/**
+ * Adds `entry` to the timeline with the caption `why`, unless it already has a caption.
+ * @param {Plot} plot @param {Entry | undefined} entry @param {string} why
+ */
 function tell({ steps }, entry, why) {
   if (entry && !steps.get(entry)) steps.set(entry, why);
 }
@@ -48,13 +52,17 @@ const arrivals = (messages) =>
   messages.filter(({ end }) => end === 'delivered').sort((a, b) => a.ended - b.ended);
 /** @param {Entry} a @param {Entry} b */
 const areAlike = (a, b) => a.from === b.from && a.to === b.to && a.type === b.type;
-/** Messages that no client sent or got. @param {Journal} journal */
+/** The messages that neither come from nor go to a client. @param {Journal} journal */
 const innerOf = ({ sent, names }) => {
   const outside = names.map(isClient);
   return sent.filter(({ from, to }) => !outside[from] && !outside[to]);
 };
 
-/** No later message can matter. @param {Journal} journal @param {Plot} plot @param {number} version @param {[number, number][]} ends */
+/**
+ * The timeline for a version whose copies were all destroyed by kills. The suspect is the last of those
+ * kills, since no later message can matter.
+ * @param {Journal} journal @param {Plot} plot @param {number} version @param {[number, number][]} ends
+ */
 function plotLastCopy({ edges }, plot, version, ends) {
   const [node, at] = ends.reduce((one, other) => (other[1] > one[1] ? other : one));
   const down =
@@ -63,7 +71,10 @@ function plotLastCopy({ edges }, plot, version, ends) {
   suspect(plot, down, `n${node} has version ${version}. After this, no node shows it.`);
 }
 
-/** Why a node lacks a version. @param {Journal} journal @param {Plot} plot @param {Finding} finding @param {Life} life */
+/**
+ * The timeline for a node that is missing a version.
+ * @param {Journal} journal @param {Plot} plot @param {Finding} finding @param {Life} life
+ */
 function plotLack(journal, plot, { node, version, ends_us = [] }, life) {
   const write = writeOf(journal, life);
   tell(plot, write, write.kind === 'note' ? '' : `A client writes version ${version}.`);
@@ -83,7 +94,10 @@ function plotLack(journal, plot, { node, version, ends_us = [] }, life) {
   if (answer && answer.at >= write.at) tell(plot, answer, `The last answer of n${node} to a client.`);
 }
 
-/** The request that wrote a version. For servers it is only a note. @param {Journal} journal @param {Life} life */
+/**
+ * The client request that wrote a version. For servers, a synthetic note stands in for it.
+ * @param {Journal} journal @param {Life} life
+ */
 function writeOf({ sent, names, servers }, life) {
   const at = Math.round(life.published * 1000);
   /** @param {Entry} message */
@@ -94,7 +108,8 @@ function writeOf({ sent, names, servers }, life) {
 }
 
 /**
- * A message with the version came. Either something that followed was lost for good, or the node ignored it.
+ * The timeline if a message with the version did arrive. Either a follow-up message was lost and never
+ * retried, or the node ignored the version.
  * @param {Plot} plot @param {Entry[]} since @param {Entry[]} tries @param {Entry} came
  */
 function plotInVain(plot, since, tries, came) {
@@ -132,7 +147,8 @@ function plotAllLost(plot, since, lost, which) {
 }
 
 /**
- * Nobody sent the version to the node. A message of that node that crossed the write may be why.
+ * The timeline if no message to the node carried the version. A possible cause is a message from that node
+ * that was in flight during the write.
  * @param {Plot} plot @param {Entry[]} inner
  * @param {{ write: Entry, carriers: Entry[], node: number, version: number }} known
  */
@@ -150,7 +166,8 @@ function plotNeverSent(plot, inner, { write, carriers, node, version }) {
 }
 
 /**
- * Nobody can tell which messages carry the version. The story is then when the node lost messages.
+ * The timeline if it is unknown which messages carry the version. It shows when messages to the node were
+ * lost.
  * @param {Plot} plot @param {Entry[]} since @param {Entry} write @param {number} node
  */
 function plotUnreadable(plot, since, write, node) {
@@ -168,7 +185,8 @@ function plotUnreadable(plot, since, write, node) {
 }
 
 /**
- * Something stayed wrong until the wait was over. Its cause lies among the faults, long before it shows.
+ * The timeline for an error that lasted until the recovery period ended. The cause lies at the time of the
+ * faults, long before the finding, so the timeline starts there.
  * @param {Journal} journal @param {Plot} plot @param {Finding} finding
  */
 function plotLasting(journal, plot, { node, shows_us = 0 }) {
@@ -198,7 +216,10 @@ function plotLasting(journal, plot, { node, shows_us = 0 }) {
   tellMoment(journal, plot, { at: shows_us, node, isOwnFault: false });
 }
 
-/** What a node got, lost and logged before a moment. @param {Journal} journal @param {Plot} plot @param {Finding} finding */
+/**
+ * The default timeline: what the node received, lost and logged just before the finding.
+ * @param {Journal} journal @param {Plot} plot @param {Finding} finding
+ */
 function plotMoment(journal, plot, { node, at_us, story, is_mistake, quoted }) {
   const isOwnFault = is_mistake && story === 'moment';
   const at = at_us ?? journal.run.duration_us;
@@ -223,7 +244,12 @@ function plotMoment(journal, plot, { node, at_us, story, is_mistake, quoted }) {
   if (at_us !== null) tellMoment(journal, plot, { at, node, isOwnFault });
 }
 
-/** A node that crashes has a note already. @param {Journal} journal @param {Plot} plot @param {{ at: number, node: number, isOwnFault: boolean }} moment */
+/**
+ * Adds a note at the time of the finding. For a crash, reuses the note on the node going down.
+ * @param {Journal} journal
+ * @param {Plot} plot
+ * @param {{ at: number, node: number, isOwnFault: boolean }} moment
+ */
 function tellMoment({ edges }, plot, { at, node, isOwnFault }) {
   const down = isOwnFault ? edges.find((edge) => edge.at === at && edge.from === node) : undefined;
   const note = down ?? entryOf({ at, from: node, to: node, body: 'the finding shows' });

@@ -1,15 +1,15 @@
-// The present of a running cluster: a recent version spreads at its true speed.
+// Follows a live cluster: shows a recent version spreading at its real speed.
 
 import { lifeOf } from './recording.js';
 import { showLife, stage } from './stage.js';
 
-const BEHIND = 300; // in ms: a status takes that long to say what happened
-const RESTS = 800; // after its last news
-const STAYS = 1900; // a version is on stage at least that long
+const BEHIND = 300; // The display delay in ms, which gives status events time to arrive.
+const RESTS = 800; // How long a version stays displayed after its last event, in ms.
+const STAYS = 1900; // The minimum time for which a version is displayed, in ms.
 
-let since = -Infinity; // when the version came on stage
+let since = -Infinity; // When the current version was first displayed.
 
-/** Stands for the version while there is none. @param {Run} run */
+/** An empty placeholder to display until the first version arrives. @param {Run} run */
 function noVersion(run) {
   const learned = Array(Math.round(run.nodes / run.weight)).fill(-1);
   const times = { published_us: 0, committed_us: null };
@@ -18,7 +18,7 @@ function noVersion(run) {
   return lifeOf(run, { ...times, ...counts, ...none, learned, end: 'open', losses: [[], '', '', []] });
 }
 
-/** Brings the newest version on stage, or what is new of the one that is there. @param {number} now ms of the run */
+/** Switches to the newest version, or advances the displayed one. @param {number} now ms of the run */
 export function keepUp(now) {
   const { run, life } = stage;
   const known = [

@@ -1,4 +1,4 @@
-// How to make the run again: the program, its commands, the steps, and the command of Hearsay.
+// The instructions for reproducing a run: the nodes' commands, the steps, and the Hearsay command.
 
 import { byId, make, refill } from './dom.js';
 import { counted, duration } from './text.js';

@@ -15,13 +15,14 @@ metrics::EventSink* Recorder::events() {
   return nodes_ <= kMaxNodes ? this : its_sink_;
 }
 
-/// If there are many nodes, a share has learned a version when its last node has.
+/// Records deliveries in a cluster above `kMaxNodes`. A group of nodes counts as having learned a version
+/// when its last node has.
 void Recorder::learned(Version version, Tick at, NodeId holders, bool commits) {
   observer_.learned(version, at, holders, commits);
   if (nodes_ <= kMaxNodes) return;
   if (holders == 1) spreads_[version].deliveries.resize(kShares);
   const auto found = spreads_.find(version);
-  if (found == spreads_.end()) return;  // nodes that were wiped learn a version that was taken already
+  if (found == spreads_.end()) return;  // A wiped node has relearned a version that `take` already removed.
   VersionSpread& spread = found->second;
   const std::uint64_t shares = std::uint64_t{holders} * kShares / nodes_;
   if (shares > 0 && spread.deliveries[shares - 1].at == kNever) spread.deliveries[shares - 1].at = at;
@@ -92,7 +93,8 @@ void Recorder::note(const Event& event, Version version) {
   }
 }
 
-/// A message that no fault drops is under way, unless it ends before the deadline.
+/// Updates the counts in `spread.fates`. A message that no fault drops counts as in flight (`under_way`),
+/// until it is delivered or fails before the deadline.
 void Recorder::note_fate(const Event& event, VersionSpread& spread) const {
   using End = VersionSpread::Fate::End;
   if (event.to >= nodes_) return;
@@ -102,7 +104,8 @@ void Recorder::note_fate(const Event& event, VersionSpread& spread) const {
   if (event.kind == Event::Kind::send)
     ++count(event.fault == kNoFault ? End::under_way : End::dropped, event.fault);
   if (event.kind != Event::Kind::deliver && event.kind != Event::Kind::fail) return;
-  // Over sockets, a message may arrive with a version that it did not leave with.
+  // Over real sockets, a message may arrive with a version that it did not carry when it was sent, so the
+  // in-flight count can be 0.
   if (event.at > spread.published + deadline_ || count(End::under_way) == 0) return;
   --count(End::under_way);
   ++count(event.kind == Event::Kind::fail   ? End::refused
@@ -110,7 +113,8 @@ void Recorder::note_fate(const Event& event, VersionSpread& spread) const {
                                             : End::arrived);
 }
 
-/// A new incarnation means that the node was wiped.
+/// Records that a node went up or down. A changed incarnation number means that the node was also wiped, and
+/// so lost its versions.
 void Recorder::note_node(const Event& event) {
   using Type = NodeEvent::Type;
   const bool wiped = std::exchange(incarnations_[event.to], event.incarnation) != event.incarnation;

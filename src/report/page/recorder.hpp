@@ -21,20 +21,20 @@ namespace hearsay::page {
 /// How one version spread. Times count from the start of the run.
 struct VersionSpread {
   struct VersionDelivery {
-    Tick at = kNever;  ///< kNever: the node never learned the version
-    Tick left = 0;     ///< when the message that told it was sent
+    Tick at = kNever;  ///< When the node learned the version; `kNever` if it never did.
+    Tick left = 0;     ///< When the delivering message was sent.
     NodeId from = kInitiator;
   };
-  /// A dropped or failed message to a node that lacked the version.
+  /// A dropped or failed message to a node that did not have the version yet.
   struct Loss {
     Tick at;
     NodeId from;
     NodeId to;
-    FaultId
-        dropped_by;  ///< the fault that dropped it; kNoFault: its receiver was down, or its connection broke
+    /// The fault that dropped the message; `kNoFault` if its receiver was down or its connection broke.
+    FaultId dropped_by;
   };
 
-  /// What became of a message by the deadline.
+  /// The state of a message at the version's deadline.
   struct Fate {
     enum class End : std::uint8_t { arrived, dropped, refused, rejected, under_way } end;
     FaultId dropped_by = kNoFault;
@@ -44,15 +44,18 @@ struct VersionSpread {
 
   Version version = 0;
   Tick published = 0;
-  std::uint64_t sent = 0;                        ///< messages that tell it
-  std::vector<VersionDelivery> deliveries = {};  ///< by node, the first time; or by share of the nodes
-  std::vector<std::pair<NodeId, Tick>> again =
-      {};                     ///< nodes that forgot the version and learned it once more: the last 10,000
-  std::uint64_t learned = 0;  ///< how often a node learned it, for the first time or again
+  std::uint64_t sent = 0;  ///< The number of messages that carried the version.
+  /// The first delivery to each node. Above `Recorder::kMaxNodes` nodes, each element stands for one of
+  /// `Recorder::kShares` equal groups of nodes, in order of delivery.
+  std::vector<VersionDelivery> deliveries = {};
+  /// The latest 10,000 repeated deliveries, to nodes that had lost the version when they were wiped.
+  std::vector<std::pair<NodeId, Tick>> again = {};
+  std::uint64_t learned = 0;  ///< The number of deliveries, including repeated ones.
   std::vector<Loss> losses = {};
-  std::map<Fate, std::vector<std::uint32_t>> fates = {};  ///< how many messages to each node ended so
-  std::vector<bool> has_in_time = {};  ///< by node: it holds the version, or held it at the deadline
-  std::set<NodeId> late = {};          ///< the other nodes that learned it after the deadline
+  std::map<Fate, std::vector<std::uint32_t>> fates = {};  ///< Message counts, by fate and receiver.
+  /// By node: whether it held the version at the deadline, or holds it now if the deadline is still ahead.
+  std::vector<bool> has_in_time = {};
+  std::set<NodeId> late = {};  ///< The nodes that missed the deadline, but learned the version later.
 };
 
 struct NodeEvent {
@@ -61,7 +64,7 @@ struct NodeEvent {
   NodeId node;
 };
 
-/// A server changed its mind about another one.
+/// A change in the membership view of the server `node`: it now sees the peer `about` as alive or dead.
 struct ViewChange {
   Tick at;
   NodeId node;
@@ -69,15 +72,15 @@ struct ViewChange {
   bool is_alive;
 };
 
-/// An observer that passes everything on to another observer. It asks for all events of a run, unless the run
-/// has more than kMaxNodes nodes. Then each entry of `deliveries` stands for a share of the nodes, and has no
-/// sender.
+/// An observer that records a run for the page, and forwards every call to another observer. It subscribes to
+/// all events, unless the run has more than `kMaxNodes` nodes. Then it records only when each further 1 /
+/// `kShares` of the nodes had learned a version, without senders.
 class Recorder final : public engine::Observer, private metrics::EventSink {
  public:
   static constexpr NodeId kMaxNodes = 3'000;
   static constexpr NodeId kShares = 1'000;
 
-  /// `observer` must outlive it.
+  /// `observer` must outlive the recorder.
   Recorder(engine::Observer& observer, const scenario::Scenario& scenario)
       : observer_(observer), nodes_(scenario.cluster.nodes), deadline_(scenario.publish.deadline) {}
 
@@ -85,10 +88,11 @@ class Recorder final : public engine::Observer, private metrics::EventSink {
   const std::vector<NodeEvent>& node_events() const { return node_events_; }
   const std::vector<ViewChange>& view_changes() const { return view_changes_; }
 
-  /// Returns how a version spread, and forgets it. So memory stays bounded in a cluster that runs for ever.
+  /// Removes and returns the spread of a version. This keeps memory bounded in a cluster that runs
+  /// indefinitely.
   VersionSpread take(Version version);
 
-  /// The same for the events of nodes.
+  /// Removes and returns the events of nodes.
   std::vector<NodeEvent> take_node_events() { return std::exchange(node_events_, {}); }
 
   void ready(const std::vector<std::uint16_t>& ports) override { observer_.ready(ports); }
@@ -110,10 +114,11 @@ class Recorder final : public engine::Observer, private metrics::EventSink {
   void note_node(const metrics::Event& event);
 
   engine::Observer& observer_;
-  metrics::EventSink* its_sink_ = nullptr;  // the sink of the other observer; null: it has none
+  metrics::EventSink* its_sink_ = nullptr;  // The event sink of `observer_`, or null.
   NodeId nodes_;
   Duration deadline_;
-  std::deque<std::pair<Tick, Version>> deadlines_;  // of the last versions, in the order of publishing
+  // The deadlines of recent versions, in order of publication.
+  std::deque<std::pair<Tick, Version>> deadlines_;
   std::map<Version, VersionSpread> spreads_;
   std::vector<NodeEvent> node_events_;
   std::vector<ViewChange> view_changes_;

@@ -19,8 +19,8 @@ using metrics::VersionRecord;
 /// With more nodes than this, the recording has less detail, so that it stays small.
 constexpr NodeId kFew = 300;
 
-/// Returns when the programs of nodes ended and started. A node is up while its program runs, also before it
-/// is ready.
+/// Returns the up and down events of nodes that run programs. A node counts as up while its process runs,
+/// even before it is ready.
 std::vector<NodeEvent> node_events_in(const metrics::RunLog& run_log, NodeId nodes) {
   std::vector<NodeEvent> events;
   std::vector<bool> runs_at_first(nodes);
@@ -39,11 +39,11 @@ std::vector<NodeEvent> node_events_in(const metrics::RunLog& run_log, NodeId nod
   return events;
 }
 
-/// With many nodes, the longest spread of a version is 1,000 ticks. And then a version shows, on average, at
-/// most half as many dropped messages as there are nodes.
+/// Chooses the level of detail. Above `kFew` nodes, times are rounded so that the slowest version spans 1,000
+/// ticks, and dropped messages are sampled down to at most nodes / 2 per version on average.
 Scale scale_of(const Outcome& run, const Recorder& recorder) {
   const bool few = run.nodes <= kFew;
-  if (few && run.programs) return {1};  // the diagram needs exact times
+  if (few && run.programs) return {1};  // The message diagram needs exact times.
   Tick longest = 1;
   for (const VersionRecord& version : run.versions)
     if (version.last_learned != kNever) longest = std::max(longest, version.last_learned - version.published);
@@ -62,7 +62,8 @@ Json version_objects(const Outcome& run, const Recorder& recorder, const Scale& 
   });
 }
 
-/// Null if no version is committed or lost. A quantile that falls on a lost version is null.
+/// Returns the latency quantiles as a JSON object, or null if no version is committed or lost. A quantile
+/// that falls on a lost version is null.
 Json latency_object(const metrics::Summary& summary) {
   Json all;
   if (summary.latencies.empty()) return all;
@@ -88,7 +89,8 @@ Json suggestion_object(const Suggestion& suggestion) {
           {"messages", suggestion.messages}};
 }
 
-/// Rounds and cues move the faults of programs, so the run log has their windows.
+/// For a run of programs, replaces the faults' windows with those from the run log, since rounds and triggers
+/// shift faults from their configured times. Also adds "recipe", the instructions for reproducing the run.
 void add_steps(Json& recording, const report::Result& evaluated, const Outcome& run) {
   const metrics::RunLog& run_log = *run.programs.value().run_log;
   for (Json& fault : recording["faults"]) fault["windows"] = Json::array();
@@ -142,9 +144,10 @@ std::string recording_of(const report::Result& evaluated, const Outcome& run, co
   recording["traffic"] = nullptr;
   if (run_log != nullptr) add_steps(recording, evaluated, run);
   recording["versions"] = version_objects(run, recorder, scale);
-  // This is large, so it comes last: an object copies its values when it grows.
+  // Add the largest value last, since `ordered_json` copies its values when an object grows.
   recording["traffic"] = traffic_of(scenario, run, recorder);
-  return report::masked_file("json", text_of(recording));  // Once it is packed, no mask can reach it.
+  // Mask secrets now, since that is impossible after compression.
+  return report::masked_file("json", text_of(recording));
 }
 
 }  // namespace hearsay::page

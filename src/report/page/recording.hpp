@@ -1,6 +1,7 @@
 #pragma once
 
-// The JSON that the page shows. tests/page/types.d.ts explains each key.
+// Builds the recording of a finished run: the JSON that the page displays. tests/page/types.d.ts explains
+// each key.
 
 #include <optional>
 #include <string>
@@ -12,24 +13,24 @@
 
 namespace hearsay::page {
 
-/// What changes if the same run is repeated with one thing changed.
+/// The effect of repeating the same run with one change, such as a removed fault or a greater fanout.
 struct Suggestion {
-  std::string with;                 ///< `without "bad wifi"`, "fanout 4"
-  std::vector<Version> saves = {};  ///< lost before, and committed now
-  std::vector<Version> loses = {};  ///< committed before, and lost now
-  double messages = 1;              ///< messages sent, as a multiple of those before
-  std::optional<double> usual =
-      {};  ///< the share of versions that commit with this change under other seeds, if known
-  std::vector<std::string> without = {};  ///< the names of the faults that the change leaves out
+  std::string with;                 ///< The change, such as `without "bad wifi"` or "fanout 4".
+  std::vector<Version> saves = {};  ///< The versions that were lost, and commit with the change.
+  std::vector<Version> loses = {};  ///< The versions that committed, and are lost with the change.
+  double messages = 1;              ///< The messages sent, relative to the original run.
+  /// The commit rate with this change under other seeds, if known.
+  std::optional<double> usual = {};
+  std::vector<std::string> without = {};  ///< The names of the faults that the change removes.
 };
 
 struct SuggestionSet {
   std::vector<Suggestion> all = {};
-  std::string left_out = {};  ///< It says what was too much work to try. It may be empty.
+  std::string left_out = {};  ///< A sentence on the changes that were too expensive to try, or empty.
 };
 
-/// The recording of one finished run. `evaluated` has the verdict and the latency to show, which may be of
-/// more runs.
+/// Returns the recording of the finished `run`. `evaluated` supplies the verdict and the latency to show,
+/// which may cover more runs than this one.
 std::string recording_of(const report::Result& evaluated, const metrics::Outcome& run,
                          const Recorder& recorder, const SuggestionSet& suggestions);
 

@@ -1,11 +1,12 @@
-// From a recording to a run that can be shown: times in ms, nodes in the order in which they heard.
+// Decodes a recording (the JSON from Hearsay) into a `Run` for display. Each version becomes a `Life`, with
+// its times in ms and its nodes sorted by delivery time.
 
 import { pointsBefore } from './rows.js';
 
-/** Later than all that happened, and sooner than never. */
+/** A time after every event, but before Infinity, which means never. */
 export const END = Number.MAX_VALUE;
 
-/** The recording that a report carries. A live page has none. @returns {Promise<Recording | null>} */
+/** The recording embedded in a saved report, or null on a live page. @returns {Promise<Recording | null>} */
 export async function embeddedRecording() {
   const packed = document.getElementById('recording')?.textContent;
   if (!packed) return null;
@@ -29,7 +30,7 @@ export function runOf(recording, live) {
 }
 
 /**
- * Lost versions are reported late, so they are inserted among the others.
+ * Inserts a version into `run.lives` by time of publication, since lost versions are reported late.
  * @param {Run} run
  * @param {Version} version
  */
@@ -43,7 +44,7 @@ export function addVersion(run, version) {
 
 /** @param {Run} run @param {Version} version @returns {Life} */
 export function lifeOf(run, version) {
-  // The division comes last, so that a tick and the commit of the same instant are equal.
+  // Divide last, so that a tick and a commit at the same instant round to equal values.
   const ms = (/** @type {number} */ ticks) => (ticks * run.tick_us) / 1000;
   const { published_us: published, committed_us: committed } = version;
   const from = nodesOf(version.from);
@@ -69,7 +70,10 @@ export function lifeOf(run, version) {
   return withHolders(run, version, life);
 }
 
-/** Adds who has heard of a version, and who has not. @param {Run} run @param {Version} version @param {Life} life */
+/**
+ * Completes `life` with the nodes that received, lost or missed the version.
+ * @param {Run} run @param {Version} version @param {Life} life
+ */
 function withHolders(run, version, life) {
   life.forgot = forgettingOf(run, life);
   life.missing = missingOf(run, life);
@@ -80,12 +84,12 @@ function withHolders(run, version, life) {
   return life;
 }
 
-/** A version stays open after its commit while nodes still forward it. @param {Life} life */
+/** Whether a version has committed. It may still be "open" while nodes forward it. @param {Life} life */
 export const isCommitted = (life) =>
   life.end === 'committed' || (life.end === 'open' && life.committed < Infinity);
 
 /**
- * Who heard first, second, … and when. Times are rounded, so a node that nobody told comes first among equals.
+ * Sorts the nodes by delivery time. Times are rounded, so in a tie a node without a sending node comes first.
  * @param {number[]} learned
  * @param {number[]} from
  */
@@ -99,7 +103,7 @@ function orderOf(learned, from) {
   return { learned, order, rank, times, reached: countUntil(times, END) };
 }
 
-/** A node is two letters. The first two stand for the initiator, -1. @param {string} letters */
+/** Decodes node numbers of two base-40 characters each. "00" is the initiator, -1. @param {string} letters */
 function nodesOf(letters) {
   const digit = (/** @type {number} */ at) => letters.charCodeAt(at) - 48;
   return Array.from({ length: letters.length / 2 }, (_, i) => digit(2 * i) * 40 + digit(2 * i + 1) - 1);
@@ -119,7 +123,7 @@ function againOf({ again }, ms) {
   return all;
 }
 
-/** Until the commit, or until the last news, or the last loss of news. @param {Life} life */
+/** The time until the commit, or without one until the last delivery, drop or wipe. @param {Life} life */
 function spanOf(life) {
   if (life.committed < Infinity) return Math.max(1, life.committed);
   const heard = life.reached ? life.times[life.reached - 1] : 0;
@@ -128,7 +132,7 @@ function spanOf(life) {
 }
 
 /**
- * When nodes lost their memory of the version, and when they heard again.
+ * For each wiped node, the intervals from losing the version to receiving it again.
  * @param {Run} run
  * @param {Life} life
  */
@@ -152,7 +156,10 @@ function missingOf(run, life) {
   return required(run, life, life.order).filter((node) => !knows(life, node, END));
 }
 
-/** Those of the nodes that had to hold the version at its deadline. @param {Run} run @param {Life} life @param {number[]} nodes */
+/**
+ * Those of `nodes` that were required to hold the version at its deadline.
+ * @param {Run} run @param {Life} life @param {number[]} nodes
+ */
 function required(run, life, nodes) {
   const off = run.commit === 'alive' ? nodesOff(run, life.published + run.deadline_us / 1000) : new Map();
   return nodes.filter((node) => off.get(node) !== 'down');
@@ -175,12 +182,16 @@ export function knowing(life, time) {
   return count;
 }
 
-/** How many of these ascending times are over. @param {number[]} ascending @param {number} time */
+/**
+ * How many of the ascending times are at or before `time`.
+ * @param {number[]} ascending @param {number} time
+ */
 export const countUntil = (ascending, time) => pointsBefore(ascending, (at) => at > time);
 
 /**
- * When nodes were down or paused. A "wiped" event alone means that a node went down, or came back, without its
- * memory. Beside another event of the same instant, it only means that the node holds nothing.
+ * The intervals in which nodes were down or paused. A "wiped" event alone means that a node went down, or
+ * came back, without its state. After another event at the same instant, it only means that the state was
+ * lost.
  * @param {Recording['node_events']} events
  * @returns {Outage[]}
  */
@@ -201,7 +212,7 @@ export function outagesOf(events) {
     if (outage) outages.push(outage);
     last.set(node, { at, outage });
   }
-  return [...pausesOf(events), ...outages]; // for a node that is both, the last one counts
+  return [...pausesOf(events), ...outages]; // For a node that is both, the later entry (down) wins.
 }
 
 /** @param {Recording['node_events']} events @returns {Outage[]} */
@@ -216,7 +227,10 @@ function pausesOf(events) {
   return pauses;
 }
 
-/** Nodes that were off at this time of the run, in ms. @param {Run} run @param {number} time */
+/**
+ * The nodes that were down or paused at this time of the run, in ms.
+ * @param {Run} run @param {number} time
+ */
 export function nodesOff(run, time) {
   return new Map(
     run.outages.filter(({ from, to }) => from <= time && time < to).map(({ node, state }) => [node, state]),
@@ -235,8 +249,8 @@ export function isOpen(fault, from, to = from) {
 }
 
 /**
- * When the first, the second, … node hears: the fastest tenth, the middle and the slowest tenth of committed
- * versions.
+ * Three typical spread curves: the 10th, 50th and 90th percentile, over recent committed versions, of the
+ * time until the n-th node had a version.
  * @param {Run} run
  * @returns {number[][]}
  */

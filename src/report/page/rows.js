@@ -1,23 +1,26 @@
-// How far down each entry of the diagram stands. The order is that of time, but the distances are not: a
-// strong entry has a row of its own, and the faint ones between two strong ones share some room.
+// The vertical layout of the message diagram. Entries are in time order, but not to scale: an emphasized
+// ("strong") entry gets a full row, and the faint entries between two strong ones share a small space.
 
 export const ROW = 24;
-export const LEGIBLE = 15; // the least room for a label
-const ARRIVAL = 0.45; // of a row
-const FAINT = 3; // the most pixels for a faint entry, before any zoom
+export const LEGIBLE = 15; // The minimum row height for a label, in pixels.
+const ARRIVAL = 0.45; // The height of a message's arrival, as a fraction of a row.
+const FAINT = 3; // The maximum height of a faint entry before zooming, in pixels.
 const FOLD = 30;
-const QUIET = 1_000_000; // a longer time without entries is folded
-const PAUSE_US = 20_000; // a longer one gets a little room
+const QUIET = 1_000_000; // A gap of at least this many µs is drawn as a fold: "3 s later".
+const PAUSE_US = 20_000; // A gap of at least this length gets a little extra space.
 const MARGIN = 18;
-const TALLEST = 15e6; // browsers scroll no further
+const TALLEST = 15e6; // The maximum height that browsers can scroll, in pixels.
 
-/** Whether a message ends on a row of its own. @param {Entry} entry */
+/** Whether a message arrives later than it was sent, and so needs a second row. @param {Entry} entry */
 export const travels = ({ at, ended, end }) => ended > at && end !== 'dropped' && ended < Infinity;
 
-/** At one instant, faults come first, then what arrives, then what is sent, then what is logged, then effects. */
+/** The order within one instant: notes on faults, arrivals (1), sends, log lines, and then effects (4). */
 const RANKS = { note: 0, message: 2, line: 3 };
 
-/** Departures and arrivals, in order. @param {Entry[]} entries @returns {Point[]} */
+/**
+ * The departures and arrivals of all entries, in display order.
+ * @param {Entry[]} entries @returns {Point[]}
+ */
 export function pointsOf(entries) {
   /** @type {Point[]} */
   const points = [];
@@ -35,7 +38,7 @@ export function pointsOf(entries) {
 }
 
 /**
- * Gives each point and entry its place. At zoom 1, a short story fills `height`.
+ * Assigns a vertical position to each point and entry. At zoom 1, a short timeline is stretched to `height`.
  * @param {Point[]} points @param {number} zoom @param {number} height @returns {Rows}
  */
 export function rowsOf(points, zoom, height) {
@@ -62,7 +65,10 @@ function placeAll(points, zoom, height, spare) {
   return rows;
 }
 
-/** The sizes of the stretches of faint points, by their first point; and the rows of the others. @param {Point[]} points */
+/**
+ * The length of each sequence of faint points, by its first index, and the number of rows for strong points.
+ * @param {Point[]} points
+ */
 function stretchesOf(points) {
   /** @type {Map<number, number>} */
   const stretches = new Map();
@@ -76,7 +82,10 @@ function stretchesOf(points) {
   return { stretches, strong };
 }
 
-/** Places `size` points, each with this room. @param {Rows} rows @param {number} first @param {number} size @param {number} room */
+/**
+ * Positions `size` consecutive points, each `room` pixels high.
+ * @param {Rows} rows @param {number} first @param {number} size @param {number} room
+ */
 function placeRun(rows, first, size, room) {
   const { points, folds } = rows;
   const top = rows.height;
@@ -101,7 +110,10 @@ function placeRun(rows, first, size, room) {
   folds.push({ y: (top + rows.height) / 2, lasts, messages });
 }
 
-/** How many points come before the first one that passes the test. @template T @param {T[]} points @param {(point: T) => boolean} passes */
+/**
+ * Binary search: the index of the first point for which `passes` is true.
+ * @template T @param {T[]} points @param {(point: T) => boolean} passes
+ */
 export function pointsBefore(points, passes) {
   let [low, high] = [0, points.length];
   while (low < high) {
@@ -112,7 +124,10 @@ export function pointsBefore(points, passes) {
   return low;
 }
 
-/** The place of a time: at its first point, or between its neighbours. @param {Rows} rows @param {number} time */
+/**
+ * The vertical position of a time: that of its first point, or halfway between its neighbours.
+ * @param {Rows} rows @param {number} time
+ */
 export function yOfTime({ points, height }, time) {
   const i = pointsBefore(points, ({ at }) => at >= time);
   if (i === points.length) return height;

@@ -1,11 +1,11 @@
-// How a run went, in sentences made from its data.
+// Generates the sentences that summarize a run.
 
 import { servedSentence } from './keys.js';
 import { END, isCommitted, isOpen, knowing, knows, nodesOff } from './recording.js';
 import { axisTime, capital, counted, digits, duration, inWords, spaced, times } from './text.js';
 
 /**
- * Who a version must reach.
+ * A phrase for the nodes that a version must reach to commit.
  * @param {Run} run
  */
 export function audience(run) {
@@ -14,18 +14,25 @@ export function audience(run) {
   return run.nodes === 2 ? 'both nodes' : `all ${digits(run.nodes)} nodes`;
 }
 
-/** Who holds a committed version. @param {Life} life */
+/** A phrase for the nodes that hold a committed version. @param {Life} life */
 export function everyone(life) {
   if (knowing(life, life.committed) === life.times.length) return 'everyone';
   return life.overtaken ? 'all that had nothing newer' : 'all that were up';
 }
 
-/** What is wrong with the nodes that should hold the version in the end, but do not. @param {Life} life */
+/**
+ * A phrase for the nodes that miss a version: they never received it, or lost it again.
+ * @param {Life} life
+ */
 export function absence({ missing, learned }) {
   return missing.some((node) => learned[node] < Infinity) ? 'without it' : 'never heard';
 }
 
-/** The cut that a running cluster has now, or nothing. Its versions show it only after their deadline. @param {Run} run */
+/**
+ * A sentence on a live cluster's active partition, or "". The headline needs it because lost versions appear
+ * only after their deadline.
+ * @param {Run} run
+ */
 function cutSentence({ live, faults, duration_us }) {
   const open = faults.filter((fault) => live && isOpen(fault, duration_us / 1000));
   const pair = open.flatMap(({ sides }) => sides ?? []).find((sides) => sides.every((side) => side.length));
@@ -34,7 +41,7 @@ function cutSentence({ live, faults, duration_us }) {
   return `${capital(counted(few, 'node'))} ${few === 1 ? 'is' : 'are'} cut off from ${inWords(many)}`;
 }
 
-/** The versions that wait for nodes which are down or paused, or nothing. @param {Run} run */
+/** A sentence on the versions that wait for down or paused nodes, or "". @param {Run} run */
 function stuckSentence(run) {
   const { stuck = 0, awaited = [] } = run.backlog ?? {};
   if (!stuck) return '';
@@ -45,13 +52,17 @@ function stuckSentence(run) {
   return `${capital(counted(stuck, 'version'))} ${stuck === 1 ? 'waits' : 'wait'} for ${who} ${states}`;
 }
 
-/** What holds up a running cluster now, or nothing. @param {Run} run */
+/** A sentence on what currently blocks a live cluster, or "". @param {Run} run */
 const obstacleSentence = (run) => cutSentence(run) || stuckSentence(run);
 
 /** @param {Run} run */
 export const headline = (run) => obstacleSentence(run) || versionsSentence(run) + backlog(run);
 
-/** Versions that neither commit nor reach their deadline would leave an old success in the headline. @param {Run} run */
+/**
+ * A suffix that counts the pending versions, if there are many. Without it, the headline of a stalled cluster
+ * would report only earlier successes.
+ * @param {Run} run
+ */
 function backlog({ backlog: waiting, lives }) {
   return lives.length && waiting && waiting.versions > 3
     ? `; ${inWords(waiting.versions)} are on the way`
@@ -89,7 +100,7 @@ function headlineOfOne(run, life) {
 const everyTime = (interval) => `Every ${interval === '1s' ? 'second' : spaced(interval)}`;
 
 /**
- * What nodes do, by protocol.
+ * A description of each built-in protocol.
  * @type {Record<string, (parameters: any, others: string, every: string) => string>}
  */
 const GOSSIP = {
@@ -129,7 +140,7 @@ export function gossipSentence({ protocol, parameters }) {
   return GOSSIP[protocol]?.(parameters, others, every) ?? `Nodes gossip by the protocol “${protocol}”.`;
 }
 
-/** What the judge says, or nothing if nobody judges. @param {Run} run */
+/** A sentence on the verdict, or "" if the run has none or has no expectations. @param {Run} run */
 export function verdictSentence({ verdict, expectations, reasons }) {
   if (!verdict || (verdict === 'pass' && !expectations.length)) return '';
   const unmet = expectations.find((expectation) => expectation.verdict !== 'pass');
@@ -174,7 +185,7 @@ export function latencySentence({ commit_latency_us: quantiles, live, runs = 1 }
 
 /** @param {Run} run */
 export function summary(run) {
-  const gossip = run.gossip && gossipSentence(run.gossip); // only the user's program knows how it gossips
+  const gossip = run.gossip && gossipSentence(run.gossip); // Null for a user's program.
   const reads =
     run.traffic && 'A version counts for a node from when a read shows it there, up to its deadline.';
   const versions = obstacleSentence(run) && `${versionsSentence(run)}.`;
@@ -183,7 +194,10 @@ export function summary(run) {
   return `${latencySentence(run)}\n${about.filter(Boolean).join(' ')}`.trim();
 }
 
-/** Says what the pictures show at this moment. @param {Run} run @param {Life} life @param {number} moment */
+/**
+ * The caption for the displayed version or key at `moment`.
+ * @param {Run} run @param {Life} life @param {number} moment
+ */
 export function momentSentence(run, life, moment) {
   if (life.history) {
     const ago = moment < life.span ? `${axisTime(life.span - moment, 1000)} ago` : 'Now';
@@ -207,7 +221,7 @@ export function momentSentence(run, life, moment) {
   return `${duration(moment)}: ${digits(know)} of ${digits(run.nodes)} know`;
 }
 
-/** What became of a version, for screen readers. @param {Run} run @param {Life} life */
+/** The outcome of a version, for screen readers. @param {Run} run @param {Life} life */
 export function fate(run, life) {
   const reached = `reached ${digits(life.heard)} of ${digits(run.nodes)} nodes`;
   if (isCommitted(life)) return `version ${life.id}, committed after ${duration(life.committed)}`;
@@ -216,7 +230,8 @@ export function fate(run, life) {
 }
 
 /**
- * The present of a running cluster. Nodes that are down do not count as knowing.
+ * The caption for the current state of a live cluster. Nodes that are down do not count as having the
+ * version.
  * @param {Run} run @param {Life} life @param {number} moment @param {number} age of the version, in ms
  */
 export function presentSentence(run, life, moment, age) {
@@ -230,14 +245,14 @@ export function presentSentence(run, life, moment, age) {
     : `Version ${life.id}, ${Math.round(age / 1000)} s old, reached ${know}`;
 }
 
-/** The target and the values of a fault, in the words of a scenario. @param {Fault} fault */
+/** The target and the parameters of a fault, in the syntax of a scenario. @param {Fault} fault */
 export function keysSentence({ parameters }) {
   const keys = Object.entries(parameters).filter(([key]) => key !== 'at' && key !== 'probability');
   const isAimed = ['nodes', 'between', 'from', 'to'].some((key) => key in parameters);
   return [...(isAimed ? [] : ['all nodes']), ...keys.map(([key, value]) => `${key} = ${value}`)].join(', ');
 }
 
-/** Whether a fault has begun, and which nodes it has hit. @param {Fault} fault */
+/** A phrase on when a fault started or will start, and which nodes it has hit. @param {Fault} fault */
 export function progressSentence({ windows, next_us: next, lasts, victims }) {
   const at = (/** @type {number} */ us) => duration(us / 1000);
   const [opened, closed] = windows.at(-1) ?? [];
@@ -249,7 +264,10 @@ export function progressSentence({ windows, next_us: next, lasts, victims }) {
   return `${time}${again}${nodes && `; hit ${victims.length === 1 ? 'node' : 'nodes'} ${nodes}`}`;
 }
 
-/** The disc in words. @param {Run} run @param {Life} life @param {string} sentence @param {number} time of the run */
+/**
+ * Describes the disc for screen readers.
+ * @param {Run} run @param {Life} life @param {string} sentence @param {number} time of the run
+ */
 export function discInWords(run, life, sentence, time) {
   const off = [...nodesOff(run, time).keys()];
   const cut = run.faults.some((fault) => fault.sides && isOpen(fault, time)) ? ' The cluster is cut.' : '';

@@ -4,7 +4,8 @@
 
 namespace hearsay::page {
 
-/// A fault that the page shows. It keeps its place in the list after it is removed.
+/// A fault in the page's list. A fault that is removed from a live cluster stays in the list, so that indices
+/// remain stable. `removed` is the time of its removal, or `kNever`.
 struct ShownFault {
   scenario::Fault fault;
   Tick removed = kNever;

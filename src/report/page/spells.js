@@ -1,8 +1,9 @@
-// Whom servers believed alive, held against the truth.
+// Compares the servers' membership views with the truth. A "spell" is an interval in which one node's view of
+// another node stays the same.
 
 import { someNodes } from './traffic.js';
 
-/** The states of a belief: their colours and words. */
+/** The colour and the legend text for each state of a membership view. */
 export const BELIEFS = /** @type {const} */ ({
   alive: ['wash', 'correctly alive'],
   dead: ['mid', 'correctly dead'],
@@ -11,8 +12,8 @@ export const BELIEFS = /** @type {const} */ ({
 });
 
 /**
- * What each node believed of each other one, by [about][node], as spells in µs. A node that is down believes
- * nothing, and what it believes afterwards is unknown until a read shows it.
+ * The spells of each node's view of each peer, indexed by [about][node], with times in µs. A node that is
+ * down has no view, and after its restart its view is unknown until a read shows it.
  * @param {Run} run @param {NonNullable<Traffic['beliefs']>} beliefs @returns {Spell[][][]}
  */
 export function spellsOf(run, beliefs) {
@@ -43,7 +44,8 @@ export function spellsOf(run, beliefs) {
 }
 
 /**
- * The beliefs, and with -1 for "about" when nodes go down, start and get ready, in order.
+ * All view changes, merged in time order with events for nodes going down, starting and becoming ready. Those
+ * events have -1 as `about`.
  * @param {Run} run @param {NonNullable<Traffic['beliefs']>} beliefs
  */
 function eventsOf({ outages, traffic }, beliefs) {
@@ -58,7 +60,10 @@ function eventsOf({ outages, traffic }, beliefs) {
 const stateOfBelief = (believedAlive, isUp) =>
   believedAlive ? (isUp ? 'alive' : 'missed') : isUp ? 'buried' : 'dead';
 
-/** What is wrong at a time, in sentences. @param {Spell[][][]} spells @param {number} time */
+/**
+ * Sentences on the membership views that are wrong at `time`.
+ * @param {Spell[][][]} spells @param {number} time
+ */
 export function wrongAt(spells, time) {
   /** @type {Map<string, { who: string, what: string, about: number[] }>} */
   const cases = new Map();
@@ -79,7 +84,7 @@ export function wrongAt(spells, time) {
 }
 
 /**
- * Nobody is wrong who believes a node gone that is not yet ready.
+ * Whether a node has started but is not yet ready. It is then not an error to see it as dead.
  * @param {Run} run @param {number} node @param {number} now
  */
 function isStarting({ traffic }, node, now) {
@@ -87,7 +92,7 @@ function isStarting({ traffic }, node, now) {
 }
 
 /**
- * Nobody is wrong who believes a node gone that was asked to leave.
+ * Whether a node was asked to leave and is still running. It is then not an error to see it as dead.
  * @param {Run} run @param {number} node @param {number} now
  */
 function isLeaving({ traffic, outages }, node, now) {

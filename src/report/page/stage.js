@@ -1,4 +1,4 @@
-// What is on stage: one version, at one moment of its life.
+// The state of the "versions" view (the "stage"): the displayed version or key, and the playback position.
 
 import { placesOf } from './places.js';
 import { END, typicalOf } from './recording.js';
@@ -7,18 +7,18 @@ export const stage = {
   run: /** @type {Run} */ (/** @type {unknown} */ (null)),
   view: /** @type {ViewName} */ ('versions'),
   life: /** @type {Life | null} */ (null),
-  moment: 0, // ms since the version was published
+  moment: 0, // The playback position, in ms since the version was published.
   playing: false,
   speed: 1,
-  chosen: -1, // the node that the words are about
-  pointed: -1, // the node under the pointer
-  following: true, // live: the page shows the present, and not the replay of a version
+  chosen: -1, // The selected node, or -1.
+  pointed: -1, // The node under the pointer, or -1.
+  following: true, // Whether a live page shows the present rather than a replay.
   places: /** @type {Places | null} */ (null),
-  before: /** @type {Places | null} */ (null), // nodes move from here
-  moved: -Infinity, // when they began to
+  before: /** @type {Places | null} */ (null), // The previous layout, for the transition.
+  moved: -Infinity, // When the transition began.
   typical: /** @type {number[][]} */ ([]),
-  window: 1, // how many ms of a life are shown
-  awake: 0, // until then something may move
+  window: 1, // The length of the time axis, in ms.
+  awake: 0, // Redraw until this `performance.now()`, since an animation may be running.
 };
 
 export const isCalm = () => matchMedia('(prefers-reduced-motion: reduce)').matches;
@@ -31,19 +31,19 @@ export const timeShown = (life, moment) => (isPresent() ? END : life.published +
 
 /** @type {(() => void)[]} */
 const listeners = [];
-/** @param {() => void} listener called when another version, node or state is on stage */
+/** @param {() => void} listener called when the displayed version, node or state changes */
 export const onChange = (listener) => listeners.push(listener);
 export function changed() {
   wake();
   for (const listener of listeners) listener();
 }
 
-/** The pictures are drawn anew for a while. */
+/** Keeps redrawing the canvases for a short time. */
 export function wake() {
   stage.awake = performance.now() + 2500;
 }
 
-/** Brings a version on stage. @param {Life} life @param {number} moment */
+/** Displays a version or key at the playback position `moment`. @param {Life} life @param {number} moment */
 export function showLife(life, moment) {
   stage.before = stage.life && !isCalm() && !stage.run.live ? stage.places : null;
   stage.moved = performance.now();
@@ -57,8 +57,8 @@ export function showLife(life, moment) {
 }
 
 /**
- * The time that is shown. It is the same for all versions, except for the slowest: their end would be cut
- * off.
+ * The length of the time axis, in ms. All versions share one scale, except for the slowest, which would not
+ * fit.
  * @param {Run} run
  * @param {Life} life
  */
@@ -68,7 +68,10 @@ function windowOf(run, life) {
   return Math.max(life.span, spans[Math.floor(0.95 * (spans.length - 1))] ?? 1000) * 1.08;
 }
 
-/** The next version, or the next lost one. @param {number} by @param {boolean} lostOnly */
+/**
+ * Selects the next (`by` = 1) or previous (-1) version, or only a lost one.
+ * @param {number} by @param {boolean} lostOnly
+ */
 export function step(by, lostOnly) {
   const { run, life, playing } = stage;
   const lives = run.lives.filter((other) => !lostOnly || other.end === 'lost' || other === life);
@@ -76,13 +79,16 @@ export function step(by, lostOnly) {
   if (next) choose(next, playing ? 0 : Infinity);
 }
 
-/** As `showLife`, for a version that somebody asked for. @param {Life} life @param {number} [moment] */
+/**
+ * Like `showLife`, for a version that the user selected. Stops following a live cluster.
+ * @param {Life} life @param {number} [moment]
+ */
 export function choose(life, moment = Infinity) {
   stage.following = false;
   showLife(life, moment);
 }
 
-/** Leaves a replay or a key. */
+/** Returns a live page from a replay or a key to the present. */
 export function backToNow() {
   if (!stage.run.live) return;
   stage.following = true;
@@ -96,7 +102,7 @@ export function chooseNode(node) {
   changed();
 }
 
-/** Stops at a moment. @param {number} moment */
+/** Pauses playback at `moment`. @param {number} moment */
 export function scrub(moment) {
   const wasPlaying = stage.playing || isPresent();
   stage.following = false;
@@ -114,5 +120,5 @@ export function play() {
   changed();
 }
 
-/** How many ms of the life pass in one ms. A whole life takes seven seconds. */
+/** The playback rate, in ms of the run per real ms. At speed 1, the whole time axis takes seven seconds. */
 export const pace = () => (stage.window / 7000) * stage.speed;

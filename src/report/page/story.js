@@ -1,5 +1,6 @@
-// Tells what happened to a version or a node. Counts come from the recording, and causes from its remedies.
-// The text contains faults as objects, to be shown in colour.
+// Generates the explanation (a `Story`) of what happened to a version or a node. Counts come from the
+// recording, and causes from its `remedies`: reruns with one change. The text contains fault objects, which
+// are displayed in their colours.
 
 import { END, isCommitted, knowing, knows, nodesOff } from './recording.js';
 import { absence, everyone } from './sentences.js';
@@ -18,7 +19,10 @@ export function storyOf(run, life, node) {
   return { ...story, text: [...wroteWhat(run, life), ...story.text, ...more] };
 }
 
-/** The faults without which the same run does not lose the version. @param {Run} run @param {Life} life @returns {Part[]} */
+/**
+ * A sentence on the faults whose removal makes the version commit in a rerun.
+ * @param {Run} run @param {Life} life @returns {Part[]}
+ */
 function causes({ remedies, faults }, life) {
   const saving = remedies.filter(({ without, saves }) => without.length && saves.includes(life.id));
   const parts = saving.flatMap(({ without }, i) => [
@@ -28,7 +32,7 @@ function causes({ remedies, faults }, life) {
   return parts.length ? [...parts, ', the same run does not lose it.'] : [];
 }
 
-/** "Node 7 set key1 to “6”. ". @param {Run} run @param {Life} life @returns {Part[]} */
+/** A sentence such as "Node 7 set key1 to “6”. ". @param {Run} run @param {Life} life @returns {Part[]} */
 function wroteWhat({ weight }, { write, order, heard }) {
   if (!write || !heard) return [];
   const did = Object.entries(write.entries).map(([key, value]) => [
@@ -105,7 +109,10 @@ function storyOfLoss(run, life) {
   return { title, text: run.weight > 1 ? [] : whatCameTo(run, life, life.missing), way: -1 };
 }
 
-/** The nodes that a story about missing nodes would leave out. @param {Run} run @param {Life} life */
+/**
+ * A sentence on the nodes that got the version late, if other nodes missed it entirely.
+ * @param {Run} run @param {Life} life
+ */
 function alsoLate(run, { missed, late }) {
   if (!missed || !late.length) return [];
   return [` ${capital(named(run, late))} ${run.traffic ? 'showed' : 'received'} it after the deadline.`];
@@ -149,14 +156,16 @@ function named({ weight }, nodes, count = nodes.length) {
 }
 
 /**
- * All messages to nodes that did not have the version in time, and the state of these nodes.
+ * Describes the messages sent to nodes that did not have the version in time, and whether those nodes were
+ * down or paused.
  * @param {Run} run @param {Life} life @param {number[]} nodes @returns {Part[]}
  */
 function whatCameTo(run, life, nodes) {
   const fates = countsOf(life.fates, nodes);
   const [sent, them] = [sumOf(fates), nodes.length === 1 ? 'it' : 'them'];
   const were = `${capital(counted(sent, 'message'))} ${sent === 1 ? 'was' : 'were'} sent to ${them}`;
-  const none = run.traffic ? [] : [`No message was sent to ${them}.`]; // Those of programs may hide a version.
+  // For a program, do not claim that nothing was sent: its messages may carry a version unrecognized.
+  const none = run.traffic ? [] : [`No message was sent to ${them}.`];
   const messages = sent ? [`${were}: `, ...fatesInWords(run, life, fates, nodes.length === 1), '.'] : none;
   return [...messages, offSentence(run, life, nodes, 'down'), offSentence(run, life, nodes, 'paused')];
 }
@@ -172,7 +181,10 @@ function offSentence(run, life, nodes, state) {
   return ` ${who} ${count === 1 ? 'was' : 'were'} ${state} to the end.`;
 }
 
-/** The messages that would have told a node sooner. @param {Run} run @param {Life} life @param {number} node @returns {Part[]} */
+/**
+ * Describes the lost messages that would have delivered the version to `node` earlier.
+ * @param {Run} run @param {Life} life @param {number} node @returns {Part[]}
+ */
 function lostBefore(run, life, node) {
   const faults = countsOf(life.unshown, [node]);
   for (const { to, fault } of life.losses) if (to === node) faults.set(fault, (faults.get(fault) ?? 0) + 1);
@@ -182,7 +194,10 @@ function lostBefore(run, life, node) {
   return [earlier, ...fatesInWords(run, life, fates, true), '.'];
 }
 
-/** How many messages to these nodes had each fate. @param {Fates} fates @param {number[]} nodes */
+/**
+ * The number of messages to `nodes` with each fate, such as dropped or arrived.
+ * @param {Fates} fates @param {number[]} nodes
+ */
 function countsOf(fates, nodes) {
   const all = fates.map(
     ([fate, counts]) => /** @type {const} */ ([fate, nodes.reduce((sum, node) => sum + counts[node], 0)]),
@@ -194,7 +209,7 @@ function countsOf(fates, nodes) {
 const sumOf = (fates) => [...fates.values()].reduce((sum, count) => sum + count, 0);
 
 /**
- * The most frequent fate comes first: "bad wifi dropped six and two missed the deadline".
+ * Lists the fates of messages, the most frequent first: "bad wifi dropped six and two missed the deadline".
  * @param {Run} run @param {Life} life @param {Map<Fate, number>} fates
  * @param {boolean} toOne whether all went to one node
  * @returns {Part[]}
@@ -220,7 +235,7 @@ function fatesInWords(run, life, fates, toOne = false) {
 /** @param {number} count */
 const allOf = (count) => ['none', 'it', 'both'][count] ?? `all ${inWords(count)}`;
 
-/** The path from the initiator to this node. @param {Life} life @param {number} node */
+/** The nodes on the delivery path from the initiator to `node`. @param {Life} life @param {number} node */
 export function wayTo(life, node) {
   /** @type {number[]} */
   const way = [];

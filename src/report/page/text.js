@@ -1,4 +1,4 @@
-// Numbers and lists as people write them.
+// Formats numbers, times and lists for display.
 
 const SMALL = [
   'no',
@@ -44,24 +44,30 @@ export function capital(text) {
   return text.charAt(0).toUpperCase() + text.slice(1);
 }
 
-/** With useful precision: "38 ms", "1.32 s", "12.4 s". @param {number} ms */
+/** Formats a duration with about three digits: "38 ms", "1.32 s", "12.4 s". @param {number} ms */
 export function duration(ms) {
   if (ms < 999.5) return `${Math.round(ms)} ms`;
   return `${(ms / 1000).toFixed(ms < 9950 ? 2 : 1)} s`;
 }
 
-/** A mark of an axis: "50 ms", "0.5 s", "2 s". @param {number} ms @param {number} step from mark to mark */
+/**
+ * Formats a tick label: "50 ms", "0.5 s", "2 s".
+ * @param {number} ms @param {number} step from mark to mark
+ */
 export function axisTime(ms, step) {
   return step < 100 ? `${ms} ms` : `${Number((ms / 1000).toFixed(1))} s`;
 }
 
-/** "200ms", as scenarios write it → "200 ms". @param {string | number} written */
+/**
+ * Inserts a space before the unit of a scenario's duration: "200ms" → "200 ms".
+ * @param {string | number} written
+ */
 export function spaced(written) {
   return String(written).replace(/^([\d.]+)([a-z]+)$/, '$1 $2');
 }
 
 /**
- * "a", "a and b", "a, b and c": as parts, since some of them have a colour.
+ * Joins items as in "a, b and c". Returns parts rather than a string, since faults are shown in colour.
  * @param {Part[][]} items
  * @returns {Part[]}
  */
@@ -74,7 +80,7 @@ export function shortened(text, most) {
   return text.length > most ? `${text.slice(0, most - 1)}…` : text;
 }
 
-/** A line of a log from where it says something: after its time. @param {string} line */
+/** Strips the leading timestamp from a log line. @param {string} line */
 export function gist(line) {
   return line.replace(/^(?:(?![a-z]{5}).){0,40}?\d\d:\d\d:\d\d[\d.,Z+:"\]-]*\s+(?=\S)/, '');
 }

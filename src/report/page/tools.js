@@ -1,4 +1,4 @@
-// Pointer, touch, keys and filters of the message diagram.
+// Pointer, touch and keyboard input for the message diagram, and its filter fields.
 
 import { entryAt } from './arrows.js';
 import { arrange, chooseEntry, desk, filterBy, follow, LOGS, redraw, showFinding } from './desk.js';
@@ -27,7 +27,10 @@ export function listenToTools() {
   listenToFilters(desk.journal);
 }
 
-/** The wheel with Ctrl, as touchpads send it, and two fingers. @param {HTMLElement} canvas */
+/**
+ * Zooms on Ctrl+wheel, which is how touchpads report a pinch, and on a two-finger pinch.
+ * @param {HTMLElement} canvas
+ */
 function listenToZoom(canvas) {
   /** @param {WheelEvent} event */
   const wheel = (event) => {
@@ -82,7 +85,7 @@ function listenToFilters({ findings, names, types, logged, run }) {
   byId('following').hidden = !run.lives.length;
 }
 
-/** The fields say what the diagram shows. */
+/** Updates the filter fields from the diagram's state. */
 export function showTools() {
   const { finding, filter, life, journal } = desk;
   fieldById('finding').value = finding ? String(journal.findings.indexOf(finding)) : '';

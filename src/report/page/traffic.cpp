@@ -26,7 +26,7 @@ namespace {
 
 using metrics::RunLog;
 
-/// Gives each word a number, in the order in which they come.
+/// Interns strings: numbers each distinct string in order of first use.
 class Numbering {
  public:
   std::size_t operator()(const std::string& word) {
@@ -42,7 +42,8 @@ class Numbering {
   std::vector<std::string> words_;
 };
 
-/// The greatest length at which to cut these texts, so that they fit into kMaxBodyBytes.
+/// Returns the greatest length at which the member `text` of all `items` can be truncated so that the total
+/// fits into `kMaxBodyBytes`.
 template <typename Item>
 std::size_t length_that_fits(const std::vector<Item>& items, std::string Item::* text) {
   std::vector<std::size_t> sizes;
@@ -95,7 +96,7 @@ Json line_rows(const std::vector<RunLog::Line>& lines) {
   return rows;
 }
 
-/// The gravest come first, and at most twenty of each metric.
+/// Returns the findings as JSON, the most severe first, with at most twenty for each metric.
 Json finding_objects(const metrics::ProgramResult& found, Tick end) {
   constexpr std::size_t kMax = 20;
   constexpr std::array kTimelines = {"version", "moment", "members", "usage"};
@@ -124,7 +125,8 @@ Json finding_objects(const metrics::ProgramResult& found, Tick end) {
   return all;
 }
 
-/// Which nodes each fault paused, slowed or skewed in its first thousand windows.
+/// Returns a row [begin, end, node, fault] for each interval in which a fault paused, slowed, stalled or
+/// skewed a node. Covers the first thousand windows of each fault.
 Json hold_rows(const scenario::Scenario& scenario, const metrics::Outcome& run) {
   constexpr std::uint64_t kMax = 1'000;
   Json rows = Json::array();
@@ -190,8 +192,8 @@ Json traffic_of(const scenario::Scenario& scenario, const metrics::Outcome& run,
     for (const auto& [at, node, about, is_alive] : recorder.view_changes())
       traffic["beliefs"].push_back({at, node, about, is_alive ? 1 : 0});
   add_messages(traffic, run_log, run.nodes);
-  traffic["lines"] =
-      line_rows(run_log.lines);  // This comes last, since an object copies its values when it grows.
+  // Add this last, since `ordered_json` copies its values when an object grows.
+  traffic["lines"] = line_rows(run_log.lines);
   return traffic;
 }
 

@@ -1,6 +1,7 @@
 #pragma once
 
-// What the message diagram shows of a run of programs. tests/page/types.d.ts explains each key.
+// The part of a recording that only runs of programs have: messages, log lines, findings, membership views
+// and resource usage. tests/page/types.d.ts explains each key.
 
 #include <cstddef>
 #include <nlohmann/json_fwd.hpp>
@@ -11,17 +12,17 @@
 
 namespace hearsay::page {
 
-/// If all bodies together have more bytes, the page has only the beginning of the longest ones. The same
-/// holds for the lines of logs.
+/// The limit on the total size of message bodies in a recording. Above it, the longest bodies are truncated.
+/// The same limit applies separately to log lines.
 inline constexpr std::size_t kMaxBodyBytes = std::size_t{16} << 20;
 
-/// Null if the run has no run log.
+/// Returns the value of the recording's key "traffic", or null if `run` has no run log.
 nlohmann::ordered_json traffic_of(const scenario::Scenario& scenario, const metrics::Outcome& run,
                                   const Recorder& recorder);
 
-/// Returns one character for each byte, since JSON cannot hold other bytes than UTF-8. The bytes below 0x20
-/// become U+0100 to U+011F: JSON would escape each of them, which is slow and takes six bytes. A line
-/// feed stays.
+/// Maps each byte to one Unicode character, since JSON strings cannot hold arbitrary bytes. Bytes below 0x20,
+/// except the line feed, become U+0100 to U+011F, because escaping them in JSON is slow and takes six bytes
+/// each.
 std::string as_characters(std::string_view bytes);
 
 }  // namespace hearsay::page

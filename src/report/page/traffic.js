@@ -1,10 +1,11 @@
-// From the traffic of a recording to the entries of the message diagram. Times are microseconds of the run.
+// Decodes a recording's `traffic` into a `Journal`, which holds the entries of the message diagram: messages,
+// log lines and notes. Times are in µs since the start of the run.
 
 import { lookOf } from './canvas.js';
 import { counted, shortened } from './text.js';
 
 const ENDS = /** @type {const} */ (['under way', 'delivered', 'dropped', 'failed']);
-const MOST_BRIEF = 200; // characters of a body that its label looks at
+const MOST_BRIEF = 200; // The number of characters of a body that its label is made from.
 
 /** @param {Run} run @param {Traffic} traffic @returns {Journal} */
 export function journalOf(run, traffic) {
@@ -27,7 +28,11 @@ export function journalOf(run, traffic) {
   };
 }
 
-/** Clients share one line. Among servers, they are the commands that write and read. @param {string} name */
+/**
+ * Whether a sender or receiver is a client. All clients share one lifeline. In a run of servers, the clients
+ * are the commands that write and read.
+ * @param {string} name
+ */
 export const isClient = (name) => name === 'program' || /^c\d+$/.test(name);
 
 /** @param {Partial<Entry> & { at: number }} given @returns {Entry} */
@@ -54,7 +59,7 @@ export function entryOf(given) {
   };
 }
 
-/** The recording has U+0100 to U+011F in the place of control bytes. @param {string} recorded */
+/** Restores the control bytes that the recording encodes as U+0100 to U+011F. @param {string} recorded */
 function bytesIn(recorded) {
   return recorded.replace(/[\u0100-\u011f]/g, (letter) => String.fromCharCode(letter.charCodeAt(0) - 0x100));
 }
@@ -70,7 +75,10 @@ function messagesOf({ messages, types }) {
   });
 }
 
-/** When faults were open, and when nodes were down or held. @param {Run} run @param {Traffic} traffic */
+/**
+ * The intervals in which faults were active, and in which nodes were down, paused, slowed or skewed.
+ * @param {Run} run @param {Traffic} traffic
+ */
 function bandsOf(run, { holds }) {
   /** @type {Band[]} */
   const bands = holds.map(([from, to, node, look]) => ({
@@ -105,10 +113,14 @@ const EDGE_WORDS = {
   skew: ['gets a wrong clock', 'gets the right clock'],
 };
 
-/** A node that takes so many µs to get ready gets a note when it is. */
+/** A node that takes at least this many µs to start gets a note when it is ready. */
 const SLOW_START = 1_000_000;
 
-/** A change says more than that its node goes down. @param {Run} run @param {Traffic} traffic @param {Band[]} bands */
+/**
+ * The notes on steps, on the ends of bands, and on slow starts. A step's note replaces the generic note that
+ * its node went down or came up.
+ * @param {Run} run @param {Traffic} traffic @param {Band[]} bands
+ */
 function notesOf(run, { changes, late, starts = [] }, bands) {
   const fault = lookOf(run, -1);
   const told = new Set([...changes, ...late.map((node) => [0, node])].map(([at, node]) => `${at} ${node}`));
@@ -144,7 +156,7 @@ export const someNodes = (nodes) =>
 export const isLost = ({ end }) => end === 'dropped' || end === 'failed';
 
 /**
- * The bytes of a body as text, or null if they are none.
+ * Decodes a body as UTF-8 text, or returns null if it is binary.
  * @param {string} body a character for each byte
  * @param {boolean} isCut A body that was cut may end within a character.
  */
@@ -158,7 +170,10 @@ function textIn(body, isCut) {
   }
 }
 
-/** The body for reading: text, or a hex dump. JSON stays as it was sent, with all digits. @param {Entry} entry */
+/**
+ * A body as text or as a hex dump. JSON is not parsed, so that large numbers keep all digits.
+ * @param {Entry} entry
+ */
 export function bodyOf({ kind, body, size }) {
   const text = kind === 'message' ? textIn(body, body.length < size) : body;
   if (text !== null) return text;
@@ -168,7 +183,10 @@ export function bodyOf({ kind, body, size }) {
   return rows.map((row) => `${hex(row).padEnd(23)}  ${row.replace(/[^ -~]/g, '·')}`).join('\n');
 }
 
-/** What a label says of a body: `data: [0], seq: 1`, or its size. @param {Journal} journal @param {Entry} message */
+/**
+ * The summary of a body for its label: `data: [0], seq: 1`, or for servers its size.
+ * @param {Journal} journal @param {Entry} message
+ */
 export function briefOf({ servers }, { body, size }) {
   if (servers) return size ? `${size} B` : '';
   return (textIn(body.slice(0, MOST_BRIEF), true) ?? '')

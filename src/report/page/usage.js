@@ -1,16 +1,16 @@
-// What servers send and use over time, below the faults. Each chart has a line for each node.
+// The "usage" view: charts of the servers' traffic and resources over time, with one line per node.
 
 import { colours, paperOf, strokeLine, write } from './canvas.js';
 import { drawShowing, drawTimeAxis, foldedAxis, momentsOf, quietIn } from './axis.js';
 import { byId, canvasById, make, refill } from './dom.js';
 import { drawLane, LANE, lanesOf } from './lanes.js';
 
-const AMOUNTS = 74; // the room at the left
+const AMOUNTS = 74; // The width of the labels on the left, in pixels.
 const CHART = 88;
 const MOST_LANES = 6;
-const MOST_LISTED = 12; // nodes in the table
+const MOST_LISTED = 12; // The maximum number of nodes that get a button.
 
-/** In the order of a row of usage, after its time and its node. */
+/** The resources, in the order of the columns of `traffic.usage` after the time and the node. */
 const RESOURCES = [
   { name: 'Packets per second', unit: 1 },
   { name: 'Largest packet, bytes', unit: 1 },
@@ -24,7 +24,7 @@ const RESOURCES = [
 const amountText = (amount) => String(amount < 100 ? Number(amount.toPrecision(2)) : Math.round(amount));
 
 /**
- * For each resource and node: times in ms, and amounts. A node that is down uses nothing.
+ * For each resource and node, a series of [time in ms, amount]. A node that is down uses 0.
  * @param {Run} run
  */
 function seriesOf({ nodes, traffic, outages }) {
@@ -40,7 +40,7 @@ function seriesOf({ nodes, traffic, outages }) {
 }
 
 /**
- * @param {Run} run @param {number} chosen the node whose lines are strong @param {(node: number) => void} choose
+ * @param {Run} run @param {number} chosen the node whose lines are bold @param {(node: number) => void} choose
  * @param {Finding} [finding]
  */
 export function showUsage(run, chosen, choose, finding) {
@@ -51,7 +51,8 @@ export function showUsage(run, chosen, choose, finding) {
   canvas.style.height = `${top + RESOURCES.length * CHART}px`;
   const { pen, width, height } = paperOf(canvas);
   const to = Math.max(1, run.duration_us / 1000);
-  const grows = run.traffic?.findings.some(({ story }) => story === 'usage'); // in the quiet time, too
+  // Do not fold idle periods if a finding is about resource usage, since a leak also grows during them.
+  const grows = run.traffic?.findings.some(({ story }) => story === 'usage');
   const axis = foldedAxis(grows ? [] : quietIn(momentsOf(run), 0, to), { from: 0, to, left: AMOUNTS, width });
   lanes.forEach((lane, row) => drawLane(pen, axis, lane, 34 + row * LANE));
 

@@ -1,4 +1,4 @@
-// A run of programs has up to four views: its messages, its members, its versions, and what its nodes use.
+// Switches between the views of a run of programs: messages, members, versions and resource usage.
 
 import { showBeliefs, timeOfBeliefs } from './beliefs.js';
 import { showCaptions } from './captions.js';
@@ -39,7 +39,7 @@ export function startViews(run, traffic) {
   turnTo('messages');
   listenToTools();
   desk.finding = finding;
-  showView(); // the heading decides how much room the diagram has
+  showView(); // The heading must be set first, since it determines the diagram's height.
   showFinding(finding);
   if (traffic.beliefs) startMembers(run, traffic.beliefs, finding);
   if (traffic.beliefs && (finding ? finding.story === 'members' : !run.lives.length)) turnTo('members');
@@ -49,7 +49,7 @@ export function startViews(run, traffic) {
   addEventListener('hashchange', openView);
 }
 
-/** #view=members opens a view, #m=7 a message, and #v=16 a version. */
+/** Applies the URL fragment: #view=members opens a view, #m=7 a message, and #v=16 a version. */
 function openView() {
   const place = new URLSearchParams(location.hash.slice(1));
   const message = desk.journal.sent[Number(place.get('m')) - 1];
@@ -97,7 +97,7 @@ function turnTo(view) {
   changed();
 }
 
-/** The tabs, and the heading and picture of a view other than that of versions. */
+/** Draws the tabs, and the heading and content of any view except "versions". */
 export function showView() {
   const { run, view } = stage;
   if (!run.traffic) return;

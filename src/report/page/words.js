@@ -1,4 +1,4 @@
-// All texts of the page: how the run went, why versions were lost, and what would have saved them.
+// Renders the page's text into the DOM: the heading, the legend, and the explanation of a version or key.
 
 import { lookOf, markElement } from './canvas.js';
 import { byId, make, refill } from './dom.js';
@@ -8,11 +8,11 @@ import { choose, chooseNode, showLife, stage } from './stage.js';
 import { storyOf, wayTo } from './story.js';
 import { capital, counted, digits, duration, shortened } from './text.js';
 
-const MOST_NUMBERS = 8; // of lost versions, above the page
+const MOST_NUMBERS = 8; // The maximum number of buttons for lost versions.
 const MOST_KEYS = 8;
-const MOST_NAMES = 8; // of nodes that serve one value
-const MOST_STEPS = 10; // of what a node served
-const MOST_COLUMNS = 6; // of lost versions, in the table of remedies
+const MOST_NAMES = 8; // The maximum number of nodes to name for one value.
+const MOST_STEPS = 10; // The maximum length of the list of values that a node served.
+const MOST_COLUMNS = 6; // The maximum number of lost versions in the table of suggestions.
 
 export function showHeading() {
   const { run } = stage;
@@ -23,7 +23,8 @@ export function showHeading() {
   byId('headline').textContent = headline(run);
   showVerdict(verdictSentence(run));
   byId('summary').textContent = summary(run);
-  if (!byId('lost').matches(':active')) refill(byId('lost'), ...lostNumbers(run)); // keeps a click alive
+  // Replacing a button while it is pressed would lose the click.
+  if (!byId('lost').matches(':active')) refill(byId('lost'), ...lostNumbers(run));
   refill(byId('keys'), ...keyNames(run));
 }
 
@@ -67,7 +68,7 @@ function keyNames(run) {
   return keys.length ? [make('span', {}, 'Key'), ...buttons, ...ofAll(keys, seen)] : [];
 }
 
-/** Brings a key on stage. @param {string} key */
+/** Displays a key. @param {string} key */
 function chooseKey(key) {
   stage.playing ||= stage.run.live;
   showLife(lifeOfKey(stage.run, key), stage.playing ? 0 : Infinity);
@@ -81,7 +82,7 @@ const pick = (id, label, text, pressed, onclick) =>
 const ofAll = (all, seen) => (all.length > seen.length ? [make('span', {}, `of ${digits(all.length)}`)] : []);
 
 /**
- * At most `most` items of a list, around this place.
+ * At most `most` consecutive items of `list`, centred on the index `place`.
  * @template T
  * @param {T[]} list
  * @param {number} place
@@ -92,7 +93,7 @@ function around(list, place, most) {
   return list.slice(start, start + most);
 }
 
-/** What the marks in the pictures mean. */
+/** Updates the legend of the canvases. */
 export function showLegend() {
   const { run } = stage;
   if (stage.life?.history)
@@ -119,7 +120,7 @@ export function showLegend() {
   refill(byId('legend'), ...(takers.length ? [make('span', {}, news), ...takers] : []), ...typical);
 }
 
-/** Shows what happened to the version on stage or to the chosen node. */
+/** Shows the explanation for the displayed version, or for the selected node. */
 export function showStory() {
   const { run, life, chosen } = stage;
   if (!life || (!life.id && !life.history)) return refill(byId('story'));
@@ -154,7 +155,10 @@ function wayList(life, node, title) {
   return [make('h3', {}, title), make('ol', { class: 'way' }, ...(life.write ? [] : [initiator]), ...steps)];
 }
 
-/** The same run again, with one thing changed. @param {Run} run @param {Life} life */
+/**
+ * The table of suggestions: which lost versions each rerun with one change would have saved.
+ * @param {Run} run @param {Life} life
+ */
 function remedyTable(run, life) {
   const lost = run.lives.filter((other) => other.end === 'lost').map((other) => other.id);
   const seen = around(lost, lost.indexOf(life.id), MOST_COLUMNS);
@@ -186,7 +190,10 @@ const plain = (change) => change.replace(/^\w+\.(?=\w+ = )/, '').replaceAll('"',
 const outcome = (saved) =>
   make('i', { class: saved ? 'full dot' : 'dot', role: 'img', 'aria-label': saved ? 'saved' : 'still lost' });
 
-/** 1.2 → "+20%"; nothing for less than 5 %. @param {number} messages */
+/**
+ * Formats a ratio of message counts: 1.2 → "+20%". Returns "" for a change below 5%.
+ * @param {number} messages
+ */
 function cost(messages) {
   const percent = Math.round((messages - 1) * 100);
   return Math.abs(percent) < 5 ? '' : `${percent > 0 ? '+' : '−'}${Math.abs(percent)}%`;
@@ -194,7 +201,7 @@ function cost(messages) {
 
 /** @typedef {KeyHistory['writes'][0] | undefined} Written */
 
-/** A value and its colour. @param {Written} written */
+/** A coloured dot and the text of a written value. @param {Written} written */
 const valueParts = (written) => [
   make('i', { class: written ? `full dot value-${written.look}` : 'dot' }),
   written ? shortened(written.value ?? 'deleted', 16) : 'nothing',
@@ -208,7 +215,10 @@ function showServed(life) {
     : servedTable(life);
 }
 
-/** What nodes serve of the key on stage, and which of them lag behind. @param {Life} life */
+/**
+ * A table of the values that nodes serve for the displayed key, and which nodes lag behind.
+ * @param {Life} life
+ */
 function servedTable(life) {
   const groups = groupsAt(stage.run, life, stage.moment);
   const rows = groups.map(({ write, nodes, since }, place) => {
@@ -228,7 +238,7 @@ function servedTable(life) {
 }
 
 /**
- * What one node served of a key, up to this time of the run.
+ * The list of values that one node served for a key, up to `time`.
  * @param {KeyHistory} history
  * @param {number} node
  * @param {number} time

@@ -1,3 +1,6 @@
+// Tables that show what each fault did, and how often it hit. This is the evidence that a result was really
+// tested under its faults.
+
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -31,7 +34,7 @@ std::string interval_of(const FaultHits& fault) {
   return interval ? short_share(interval->low) + ".." + short_share(interval->high) : "";
 }
 
-/// When a fault on nodes acted. For several runs, only how often.
+/// Lists the first times at which a fault acted on nodes. For several runs, gives only their number.
 std::string times(const FaultHits& fault, std::uint32_t runs) {
   constexpr std::size_t kMaxShown = 3;
   if (fault.instants == 0) return "";
@@ -44,7 +47,8 @@ std::string times(const FaultHits& fault, std::uint32_t runs) {
   return text;
 }
 
-/// What the fault hit, if nodes are servers.
+/// Counts the datagrams, packets, requests and responses that a fault hit. Empty unless the nodes are
+/// servers.
 std::string units_hit(const metrics::HitUnits& units) {
   std::vector<std::string> parts;
   for (const auto& [count, unit] :
@@ -59,7 +63,7 @@ std::string remark(const FaultHits& fault, std::uint32_t runs) {
   return fault.opened ? times(fault, runs) + units_hit(fault.units) : "never started";
 }
 
-/// "It hit 4591 of 15168 messages (30.27%).", or "It hit once, at 1s."
+/// Returns a sentence such as "It hit 4591 of 15168 messages (30.27%)." or "It hit once, at 1s."
 std::string hits_in_words(const FaultHits& fault, std::uint32_t runs) {
   if (fault.off) return "It is switched off.";
   if (!fault.opened) return "It never started.";
@@ -75,7 +79,8 @@ std::string hits_in_words(const FaultHits& fault, std::uint32_t runs) {
   return fmt::format("It hit {} of {} ({}).", fault.hit, format_count(fault.eligible, "message"), share);
 }
 
-/// Names the nodes that a random fault has really hit in the only run.
+/// Describes a fault in a result with a single run. If the fault chooses nodes at random, names the nodes
+/// that it actually hit.
 std::string description_of_run(scenario::Fault rule, const FaultHits& fault, const Result& result) {
   constexpr std::size_t kMaxVictims = 20;
   const auto description = [&] { return faults::description_of(rule, result.scenario, true); };
@@ -114,7 +119,8 @@ bool is_on_fragments(const FaultHits& fault, const scenario::Scenario& scenario)
   return rule != scenario.faults.end() && faults::TrafficFilter(*rule).takes_fragments();
 }
 
-/// The description tells the whole course of a fault. This says if the only run has cut it short.
+/// Returns a sentence if the result's only run ended a fault early, and otherwise "". The fault's description
+/// alone would suggest that it ran its full course.
 std::string early_end(const FaultHits& fault, const Result& result) {
   const auto rule = std::ranges::find(result.scenario.faults, fault.name, &scenario::Fault::name);
   if (rule == result.scenario.faults.end() || !fault.opened || fault.off || result.outcome.runs > 1 ||
@@ -137,8 +143,8 @@ std::string early_end(const FaultHits& fault, const Result& result) {
 
 }  // namespace
 
-/// "matched" counts what a fault could have hit. "observed" is the percentage that it did hit, with its 95 %
-/// "interval". "expected" is the configured probability.
+/// The column "matched" counts what a fault could have hit. "observed" is the percentage that it did hit,
+/// with its 95% confidence "interval". "expected" is the configured probability.
 Table faults_of(const metrics::Outcome& outcome) {
   Table table({{"fault", Align::left},
                {"kind", Align::left, 4},
@@ -161,7 +167,7 @@ std::string description_of(const FaultHits& fault, const Result& result) {
   if (rule == result.scenario.faults.end()) return "";
   const std::string text = result.outcome.runs == 1 ? description_of_run(*rule, fault, result)
                                                     : description_of_runs(*rule, result);
-  return masked_report(text);  // A table may wrap it.
+  return masked_report(text);  // Mask secrets now, since a table may wrap the text and split a secret.
 }
 
 Table faults_with_hits(const Result& result, std::size_t max) {

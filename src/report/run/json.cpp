@@ -225,7 +225,8 @@ std::string to_json(const std::vector<Result>& results, bool several,
                     const std::vector<MissingResult>& missing) {
   Json all = with_errors(array_of(results, result_object), missing);
   if (several || results.size() != 1) return json_text(all);
-  if (all.size() > 1) all[0]["error"] = all[1]["error"];  // A later run could not start.
+  // The scenario has a result and an error if a later run could not start.
+  if (all.size() > 1) all[0]["error"] = all[1]["error"];
   return json_text(all[0]);
 }
 

@@ -83,7 +83,8 @@ std::string latencies(const Summary& summary, Duration deadline) {
   return text;
 }
 
-/// "▁▂▄▆███ half of the nodes after 82ms, typically": a column for each part of the time.
+/// Draws the spread of a typical version as a sparkline over time, such as "▁▂▄▆███ half of the nodes after
+/// 82ms, typically".
 std::string curve(const std::vector<Duration>& spread) {
   constexpr std::array<std::string_view, 8> kLevels = {"▁", "▂", "▃", "▄", "▅", "▆", "▇", "█"};
   constexpr Duration kColumns = 16;
@@ -120,7 +121,7 @@ std::string further_messages(const Result& result, const Summary& summary, bool 
   if (summary.published > 0)
     parts.push_back(
         fmt::format("{} per {}", rounded_number(summary.per_version), noun_for_versions(result.scenario)));
-  // Nobody knows for sure which versions the message of a program tells.
+  // Redundancy is unknown for programs, since Hearsay cannot be sure which versions their messages carry.
   if (!outcome.programs && has_details)
     parts.push_back(fmt::format("redundancy {} (redundant copies for each useful one)",
                                 rounded_number(summary.redundancy)));
@@ -135,7 +136,7 @@ std::string further_messages(const Result& result, const Summary& summary, bool 
   return fmt::format("{}", fmt::join(parts, ", "));
 }
 
-/// Only staleness can last to the end.
+/// Formats the quantiles of machine lag or staleness. Only staleness can be `kNever`.
 std::string lag(const metrics::DurationQuantiles& lag) {
   const auto shown = [](Duration span) {
     return span == kNever ? std::string("unbounded") : rounded_duration(span);
@@ -175,7 +176,7 @@ std::string precision(const Outcome& outcome) {
   return "; " + error_of_polling(rounded_up);
 }
 
-/// "5.1s..7.5s (measured after 20 deaths)".
+/// Formats a time metric of a check, such as "5.1s..7.5s (measured after 20 deaths)".
 std::string times(const checks::MetricSpec& metric, const metrics::MetricStats& all,
                   const scenario::Scenario& scenario) {
   const auto shown = [](Duration time) {
@@ -203,7 +204,8 @@ std::string_view over_runs(checks::MetricSpec::Total total) {
                                 : " (worst run)";
 }
 
-/// Traffic, and a count of 0, are details. An expectation on such a metric shows its value anyway.
+/// Adds a row for each metric of the checks. Traffic metrics and counts of 0 appear only with `has_details`.
+/// If such a metric has an expectation, the expectation's line shows the value.
 void add_checks(const metrics::ProgramResult& programs, const scenario::Scenario& scenario, bool has_details,
                 Table& table) {
   if (scenario::form_of_read(scenario) == "wire")

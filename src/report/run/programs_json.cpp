@@ -1,4 +1,4 @@
-// What a result says of programs, as JSON.
+// The JSON for the part of a result that only programs have: findings and the metrics of checks.
 
 #include <optional>
 #include <string>
@@ -26,7 +26,7 @@ Json all_findings(const metrics::ProgramResult& programs) {
   return all;
 }
 
-/// A time that never ended has no number.
+/// Returns the JSON of a time metric. An infinite time is null, and sets "never".
 Json times_object(const metrics::MetricStats& times) {
   const auto time = [&](Duration span) {
     return times.count == 0 || span == kNever ? Json() : Json(milliseconds(span));
@@ -39,7 +39,8 @@ Json times_object(const metrics::MetricStats& times) {
           {"longest_broken_off_ms", times.censored == 0 ? Json() : Json(milliseconds(times.max_censored))}};
 }
 
-/// A metric of a check that applies is null if some run did not judge it.
+/// Returns the metrics of all checks that apply to the scenario. A metric is null if some run did not
+/// evaluate it.
 Json all_metrics(const metrics::ProgramResult& programs, const scenario::Scenario& scenario) {
   Json all = Json::object();
   for (const checks::Kind& kind : checks::kinds())

@@ -1,4 +1,5 @@
-// Collects the failures, reasons, warnings and gaps of one result. No other code does that.
+// Collects the failures, inconclusive reasons, warnings and coverage gaps of one result. All formats get
+// their notes from here, so this is the place to add one.
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -20,7 +21,8 @@
 namespace hearsay::report {
 namespace {
 
-/// Different bugs may break the same expectation, and their notes must not merge.
+/// Returns the signatures of the findings that `metric` counts. They become part of a note's topic, so that
+/// the notes of different bugs that violate the same expectation do not merge.
 std::vector<std::string> signatures_of(const scenario::MetricSpec* metric, const metrics::Outcome& outcome) {
   std::set<std::string> all;
   if (metric != nullptr && outcome.programs)
@@ -80,7 +82,8 @@ void add_notes_of_programs(const metrics::Outcome& outcome, Notes& all) {
     if (!why.empty()) all.push_back({Level::not_checked, fmt::format("no verdict on {}: {}", bound, why)});
 }
 
-/// False positives are expected under faults, but not before any, and not long after the last one.
+/// Warns if a live node was declared dead before any fault began, or long after the last one ended. Such
+/// false positives are expected only under faults.
 void add_false_deaths_without_faults(const Result& result, Notes& all) {
   if (!result.outcome.programs || expectation_on(checks::kFalseDeaths, result.scenario) != nullptr) return;
   for (const metrics::Finding& death : result.outcome.programs->findings_of(checks::kFalseDeaths))

@@ -34,18 +34,18 @@ std::string reach(const Outcome& outcome, const VersionRecord& version) {
   return fmt::format("reached {} of {} nodes", version.holding, version.required);
 }
 
-/// The number of nodes that lack the version, and were down while it spread.
+/// Returns the number of nodes that are missing the version and were down while it spread.
 std::uint32_t absent(const VersionRecord& version) { return version.down + version.returned; }
 
-/// If a node is back and has refused no message, the faults that dropped messages explain more than its
-/// outage.
+/// Whether the version was lost only because nodes were down. That is not assumed if a node came back, no
+/// message failed, and faults dropped messages, since the drops are then the likelier cause.
 bool missed_only_down_nodes(const Outcome& outcome, const VersionRecord& version) {
   if (version.returned > 0 && version.refused == 0 && !version.dropped.empty()) return false;
   return version.end == metrics::VersionEnd::lost && absent(version) > 0 &&
          absent(version) == version.required - version.holding && !wiped_out(outcome, version);
 }
 
-/// "node 2", "nodes 1 and 2", or "9 nodes (1, 2, 3, 4, 5, 6, …)".
+/// Names the nodes that `absent` counts: "node 2", "nodes 1 and 2", or "9 nodes (1, 2, 3, 4, 5, 6, …)".
 std::string down_nodes_of(const VersionRecord& version) {
   if (version.down_nodes.size() == absent(version)) return nodes_in_words(version.down_nodes);
   return format_count(absent(version), "node") +
@@ -64,7 +64,8 @@ std::string absence_in_words(const Outcome& outcome, const VersionRecord& versio
 
 std::string noun_of(const Outcome& outcome) { return outcome.programs ? "write" : "version"; }
 
-/// "version 8", "23 versions (8 to 30)", or "46 versions" if they do not follow each other in one run.
+/// Returns "version 8", "23 versions (8 to 30)", or just "46 versions" unless they are consecutive in a
+/// single run.
 std::string versions_in_words(const Outcome& outcome, const std::vector<const VersionRecord*>& all) {
   const Version first = all.front()->version;
   const Version last = all.back()->version;
@@ -97,7 +98,7 @@ std::string lost_version(const Outcome& outcome, const VersionRecord& version) {
 
 }  // namespace
 
-/// A warning does not fail, whatever it finds.
+/// A failed expectation with the severity `warn` gets "!" instead of "✗".
 std::string mark_of(const verdict::ExpectationResult& evaluated, const TextStyle& style) {
   if (evaluated.is_waived) return "–";
   if (evaluated.has_gaps) return coloured(evaluated.verdict, "(✓)", style);
@@ -119,7 +120,8 @@ const scenario::MetricSpec* metric_of(const Result& result, std::size_t expectat
   return expectation < all.size() && result.outcome.programs ? all[expectation].condition.spec : nullptr;
 }
 
-/// The name of a metric that counts findings says what holds if there are none.
+/// For a metric that counts findings, `plain` names the property that holds if the count is 0. So it fits
+/// only a bound that allows 0 but not 1.
 std::string_view plain_name_of(const Result& result, std::size_t expectation) {
   const scenario::MetricSpec* const metric = metric_of(result, expectation);
   if (metric == nullptr) return "";

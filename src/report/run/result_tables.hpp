@@ -1,6 +1,6 @@
 #pragma once
 
-// The tables of results, which text and Markdown share.
+// The tables and sentences on a result that the text and Markdown formats share.
 
 #include <cstdint>
 #include <string>
@@ -12,48 +12,54 @@
 
 namespace hearsay::report {
 
-/// Has one line for each scenario. It shows the file of a scenario whose name another one has, too.
+/// Returns a table with one line per scenario. Scenarios with the same name are shown by their files.
 Table summary_of(const std::vector<Result>& results, const std::vector<MissingResult>& missing,
                  const TextStyle& style);
 
-/// One line per fault: its evidence.
+/// Returns a table with the hit counts and hit rate of each fault.
 Table faults_of(const metrics::Outcome& outcome);
 
-/// Says how a fault was understood. Empty if the scenario lacks it: a client has added it to a live cluster.
+/// Describes what a fault does, so that users can see how Hearsay interpreted it. Returns "" if the fault is
+/// not in the scenario, because a client added it to a live cluster.
 std::string description_of(const metrics::FaultHits& fault, const Result& result);
 
-/// For each fault: how it was understood, and what it hit.
+/// Returns a table with the description and the hits of each of the first `max` faults.
 Table faults_with_hits(const Result& result, std::size_t max = SIZE_MAX);
 
-/// One line per metric. Without details, it leaves out the rare ones that decide nothing.
+/// Returns a table with one line per metric. Without `has_details`, it omits minor metrics that do not affect
+/// the verdict.
 Table metrics_of(const Result& result, bool has_details);
 
-/// One line per expectation: a mark, its plain name, the expectation, why.
+/// Returns a table with one line per expectation: its mark, its name and text, and the explanation.
 Table expectations_of(const Result& result);
 
 /// Returns the metric of a check that the expectation with this index is about, or null.
 const scenario::MetricSpec* metric_of(const Result& result, std::size_t expectation);
 
-/// Returns what such an expectation means, in plain words. It is empty if the expectation says that itself.
+/// Returns a descriptive name for an expectation on a check's metric, such as "membership converges". Returns
+/// "" for other expectations, or if the name would not fit the bound.
 std::string_view plain_name_of(const Result& result, std::size_t expectation);
 
 std::string mark_of(const verdict::ExpectationResult& evaluated, const TextStyle& style);
 
-/// An expectation with its phase, and with a mark if it is only a warning.
+/// Returns the text of an expectation with its phase, and with "(warn)" if it only warns.
 std::string in_full(const verdict::ExpectationResult& evaluated);
 
-/// How many acknowledged writes the rates leave out, for example since a fault excuses their loss.
+/// Returns the number of acknowledged writes that the commit rate excludes, for example because their loss is
+/// tolerated under a fault.
 std::uint64_t unchecked_writes(const metrics::Outcome& outcome);
 
-/// Sentences on the versions that missed only nodes that were down. They name these nodes.
+/// Returns sentences on the versions that reached all nodes except some that were down. The sentences name
+/// those nodes.
 std::vector<std::string> lost_to_down_nodes(const metrics::Outcome& outcome);
 std::uint64_t count_lost_to_down_nodes(const metrics::Outcome& outcome);
 
-/// Says which restarted nodes lack how many versions at the end. Empty for programs, whose checks tell that.
+/// Describes how many versions each restarted node is still missing at the end. Returns "" for programs,
+/// whose checks report that.
 std::string describe_missing_after_restart(const metrics::Outcome& outcome);
 
-/// Those sentences, and one on each other lost version: how far it got, and which faults dropped the messages
-/// to nodes that lack it. If there are many, the last sentence says how many more there are.
+/// Returns the sentences of the two functions above, and one for each other lost version: how many nodes it
+/// reached, and which faults dropped its messages. If there are many, a last sentence counts the rest.
 std::vector<std::string> lost_versions(const metrics::Outcome& outcome);
 
 }  // namespace hearsay::report

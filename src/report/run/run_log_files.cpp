@@ -10,7 +10,8 @@
 namespace hearsay::report {
 namespace {
 
-/// Adds "hex" to the object at the end of `json`. The library would check each digit for escapes.
+/// Appends the member "hex" to the object at the end of `json`. This bypasses the JSON library, which would
+/// needlessly check each digit for escaping.
 void add_hex_member(std::string_view bytes, std::string& json) {
   constexpr std::string_view kDigits = "0123456789abcdef";
   json.back() = ',';

@@ -25,7 +25,8 @@ namespace {
 using metrics::Outcome;
 using verdict::Verdict;
 
-/// The initiator is a client. A partition that does not name it lets new versions reach both sides.
+/// Whether `fault` is a partition that leaves the initiator connected to both sides. The initiator is a
+/// client, so unless the partition names it, new versions still reach both sides.
 bool spares_initiator(const scenario::Fault& fault, const scenario::Scenario& scenario) {
   if (fault.effect != scenario::Effect::separates || faults::cuts_without_splitting(fault, scenario))
     return false;
@@ -37,7 +38,7 @@ bool spares_initiator(const scenario::Fault& fault, const scenario::Scenario& sc
   });
 }
 
-/// A failure must fit on one screen.
+/// Whether to shorten the output. A failure should fit on one screen, unless the user asked for details.
 bool is_brief(const Result& result, const TextStyle& style) {
   return result.evaluation.verdict == Verdict::fail && !style.has_details;
 }
@@ -67,7 +68,8 @@ std::string faults_in(const Result& result, const TextStyle& style) {
   return text;
 }
 
-/// Lists lost versions. For programs, the expectations already tell those that a running node lacks.
+/// Lists the lost versions. For programs, lists only those that missed nodes that were down, since the
+/// expectations already report the others.
 std::string lost(const Outcome& outcome, const TextStyle& style) {
   std::string text;
   for (const std::string& sentence : outcome.programs ? lost_to_down_nodes(outcome) : lost_versions(outcome))
@@ -81,7 +83,8 @@ std::string repeats(const Outcome& outcome, const TextStyle& style) {
                      wrapped(printable("The run " + outcome.programs->repeats + '.'), 0, style.width));
 }
 
-/// The log of a crash says more than a hint does.
+/// Returns the most useful log excerpt among the findings. The log of a crash is preferred to lines that are
+/// only a hint.
 std::string what_the_program_said(const Result& result, const TextStyle& style) {
   if (!result.outcome.programs) return "";
   std::vector<metrics::Finding> failures = checks::evaluate(result.scenario, result.outcome).failures();
@@ -95,7 +98,7 @@ std::string what_the_program_said(const Result& result, const TextStyle& style) 
                     result.outcome.runs > 1 ? std::optional(result.outcome.seed + best->run) : std::nullopt);
 }
 
-/// An expectation that only counts findings needs no value while it holds.
+/// Whether an expectation passed with no findings and no gaps, so that its line needs no explanation.
 bool is_plain_pass(const Result& result, std::size_t index) {
   const verdict::ExpectationResult& evaluated = result.evaluation.expectations[index];
   const checks::MetricSpec* const metric = metric_of(result, index);
@@ -103,8 +106,8 @@ bool is_plain_pass(const Result& result, std::size_t index) {
          evaluated.observed == 0 && !evaluated.has_gaps;
 }
 
-/// Each line has a mark, a plain name, the expectation, and what was measured. A long text gets lines of its
-/// own.
+/// Returns one line per expectation, with its mark, its descriptive name, its text, and the explanation. A
+/// long explanation goes on separate lines.
 std::string expectations(const Result& result, const TextStyle& style) {
   const std::vector<verdict::ExpectationResult>& all = result.evaluation.expectations;
   std::vector<std::size_t> listed;
@@ -126,7 +129,7 @@ std::string expectations(const Result& result, const TextStyle& style) {
   for (const std::size_t i : listed) {
     const std::string head = head_of(i);
     const std::string why = is_plain_pass(result, i) ? "" : all[i].why;
-    const std::string_view margin = all[i].has_gaps ? " " : "  ";  // Its mark is wider.
+    const std::string_view margin = all[i].has_gaps ? " " : "  ";  // The mark "(✓)" is two columns wider.
     text += fmt::format("{0}{1}{0}{2}", margin, mark_of(all[i], style), wrapped(head, 5, style.width));
     if (!why.empty())
       text += 5 + width_of_heads + 2 + width(why) <= style.width
@@ -165,7 +168,7 @@ std::string end_of_log(const metrics::Finding& failure, bool is_complete, std::o
                                                    failure.metric == checks::kReports ? "has" : "ends")
                                      : failure.heading_of_log,
                                  seed ? fmt::format(" (seed {})", *seed) : "");
-  // A detector's report needs all its stacks.
+  // Never shorten a sanitizer's or race detector's report, which needs all of its stack traces.
   for (const std::string& line : is_complete || failure.metric == checks::kReports
                                      ? failure.log
                                      : checks::gist_of(failure.log, !failure.heading_of_log.empty()))

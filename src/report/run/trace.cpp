@@ -82,8 +82,8 @@ void TraceWriter::reached(Tick now) {
   reached_ = now;
   if (events_.size() < enough_) return;
   write_before(now);
-  // Events of the current time must stay, and there may be very many. So the next try comes when there are
-  // twice as many.
+  // Events of the current time must stay buffered, and there may be very many. Double the threshold, so that
+  // they are not scanned again and again.
   enough_ = std::max(kEnough, 2 * events_.size());
 }
 
@@ -157,7 +157,7 @@ void TraceWriter::append(const Event& event) {
   text_.append(std::string_view("}\n"));
 }
 
-/// A message may tell no version, or several.
+/// Appends "version", or the array "versions" if the message carries none or several.
 void TraceWriter::append_versions(const Event& event) {
   if (event.version != 0 && event.more.empty()) {
     add(text_, FMT_COMPILE(R"(,"version":{})"), event.version);

@@ -1,4 +1,4 @@
-// The conclusion of `try`, `test` and the merge of a search.
+// Builds the `Conclusion` of a search, for `try`, `test` and `merge`.
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -26,7 +26,7 @@ std::string sentence_of_verdict(const record::Summary& summary) {
                      open.empty() ? "" : ", but not everything was tested: ", fmt::join(open, ", "));
 }
 
-/// Gaps that need the same thing share a note.
+/// Adds notes on what the search did not test. Gaps with the same `needs` share one note.
 void add_gaps(const record::Summary& summary, Notes& notes) {
   std::map<std::string, std::size_t> indices;
   for (const record::Gap& gap : summary.gaps)
@@ -36,7 +36,8 @@ void add_gaps(const record::Summary& summary, Notes& notes) {
       notes[place->second].subject += "; " + gap.what;
 }
 
-/// Tests that were skipped for the same reason share a note.
+/// Adds a note for each test result that is not a pass. Tests that were skipped for the same reason share one
+/// note.
 void add_tests(const record::Summary& summary, Notes& notes) {
   std::map<std::string, std::size_t> indices;
   for (const record::TestSummary& line : summary.lines) {

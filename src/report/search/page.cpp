@@ -1,4 +1,4 @@
-// The page of one search, or of many nights.
+// The static HTML report on one search, or on a history of nightly searches.
 
 #include <fmt/chrono.h>
 #include <fmt/format.h>
@@ -20,7 +20,8 @@
 namespace hearsay::report {
 namespace {
 
-/// A record names the check that found a bug, but not its metric.
+/// Names the properties that the check `subject` guards. If there are several, lists them all, since a record
+/// names the check that found a bug but not the metric.
 std::string properties_of(const std::string& subject) {
   std::vector<std::string_view> all;
   for (const checks::Kind& kind : checks::kinds())
@@ -29,7 +30,7 @@ std::string properties_of(const std::string& subject) {
   return all.size() < 2 ? property_of(subject) : fmt::format("one of: {}", fmt::join(all, "; "));
 }
 
-/// Writes the part of the page for one history.
+/// Writes the section of the page for one `NightHistory`.
 class PageOfHistory {
  public:
   PageOfHistory(const record::Nights& nights, const record::NightHistory& history, const std::string& path)
@@ -51,7 +52,7 @@ class PageOfHistory {
                                               format_count(history_.nights.size(), "night"))
                                 : "",
                     last_.unfinished.empty() ? "" : ". The search is not finished");
-    Notes notes = conclusion_.notes;  // The table of signatures and the gaps follow.
+    Notes notes = conclusion_.notes;  // Omit the notes that the tables of signatures and gaps show below.
     std::erase_if(notes, [](const Note& note) {
       return note.level == Level::not_checked || (note.has_case && note.level != Level::inconclusive);
     });
@@ -65,13 +66,14 @@ class PageOfHistory {
   }
 
  private:
-  /// Only the history of the last night has ids, so that each is unique.
+  /// Returns an HTML id attribute. Only the history with the latest night gets ids, so that they are unique
+  /// in the page.
   std::string id(const char* name) const {
     return history_.nights.back() + 1 == nights_.all.size() ? fmt::format(" id=\"{}\"", name) : "";
   }
 
-  /// Says whether more time would find more. By the rule of three, n runs without a new signature leave room
-  /// for one that comes in 3 of n runs.
+  /// Returns a paragraph on whether a longer search would find more. By the statistical rule of three, n runs
+  /// without a new signature rule out, with 95% confidence, a bug that occurs in more than 3 of n runs.
   std::string outlook() const {
     constexpr std::uint64_t kManyRuns = 1'000;
     if (last_.has_stopped)
@@ -80,7 +82,7 @@ class PageOfHistory {
     const std::uint64_t newest =
         trends_.empty() ? 0 : std::ranges::max(trends_, {}, &record::Trend::first_run).first_run;
     const std::uint64_t since = history_.runs_without_news;
-    Duration spent = 0;  // Shards run side by side.
+    Duration spent = 0;  // Shards run in parallel, so take the longest time.
     for (const auto& [shard, part] : record_.parts) spent = std::max(spent, part.spent);
     const std::uint64_t of_hour =
         spent < kSecond ? 0 : last_.runs * 3'600 / static_cast<std::uint64_t>(spent / kSecond);
@@ -98,7 +100,7 @@ class PageOfHistory {
     return of_hour == 0 ? text : text + fmt::format(" Another hour would make about {} runs.", of_hour);
   }
 
-  /// Draws how many signatures had come after each run.
+  /// Returns an SVG plot of the number of distinct signatures against the number of runs.
   std::string discoveries() const {
     std::vector<record::Trend> trends = trends_;
     std::ranges::sort(trends, {}, &record::Trend::first_run);
@@ -158,8 +160,9 @@ class PageOfHistory {
     return html + "</table>\n";
   }
 
-  /// Some runs of a search may have tolerated a finding, so no property gets a tick. A failure that an old
-  /// release has recorded names no check.
+  /// Returns the CSS class and the text for a check's result. No check is shown as passed, since some runs
+  /// may have tolerated a finding. If an old release recorded a failure without its check, the text is only
+  /// "checked".
   std::pair<const char*, const char*> class_and_result_of(const std::string& check) const {
     const auto has = [&](bool is_new, const std::string& of) {
       return std::ranges::any_of(last_.bugs, [&](const record::Bug& bug) {

@@ -96,7 +96,8 @@ Json line_object(const record::TestSummary& line, const record::Summary& summary
           {"repeat", text_or_null(warning == nullptr ? "" : warning->reproducer.repeat)}};
 }
 
-/// A test counts once. So its warnings join its case, which keeps the graver end.
+/// Adds a test case. A warning is merged with the other case of the same test, so that the test counts once,
+/// with the more severe result.
 void add_case(TestCase added, std::vector<TestCase>& cases) {
   const auto same = std::ranges::find(cases, added.name, &TestCase::name);
   if (same == cases.end() || (same->end != TestCase::End::warned && added.end != TestCase::End::warned))
@@ -125,8 +126,8 @@ std::string to_json(const SearchResult& result) {
     if (!bug.warns()) failures.push_back(failure_object(bug));
     if (result.record) first_runs.emplace(bug.reproducer.signature, bug.first_run);
   }
-  std::optional<record::SearchRecord> timeless =
-      result.record;  // The same search always gives the same JSON.
+  // Clear the wall times, so that the same search always gives the same JSON.
+  std::optional<record::SearchRecord> timeless = result.record;
   if (timeless)
     for (auto& [shard, part] : timeless->parts) part.spent = 0;
   Json purposes;
@@ -185,11 +186,12 @@ std::vector<TestSuite> test_suites(const SearchResult& result) {
   TestSuite suite = {.name = fmt::format("{} {}", result.command(), summary.identity.program),
                      .file = "",
                      .properties = {{"seed", std::to_string(summary.identity.seed)}}};
-  std::map<std::string, std::string> details;  // The first line with a signature gets them.
+  // By signature. Only the first case with a signature gets its details.
+  std::map<std::string, std::string> details;
   for (const record::Bug& bug : summary.bugs)
     if (bug.is_new()) details[bug.reproducer.signature] = about_failure(bug.reproducer);
   std::map<std::string, int> names;
-  std::map<std::string, Duration> spent = result.spent;  // The first line of a test gets its time.
+  std::map<std::string, Duration> spent = result.spent;  // Only the first case of a test gets its time.
   for (const record::TestSummary& line : summary.lines) {
     TestCase each = {
         .name = line.test.empty() ? "warning" : line.test, .message = line.text, .details = line.text + '\n'};
@@ -199,7 +201,8 @@ std::vector<TestSuite> test_suites(const SearchResult& result) {
     }
     if (line.end == LineEnd::warning) each.end = TestCase::End::warned;
     if (line.end == LineEnd::untested || line.end == LineEnd::not_run) {
-      const bool is_about_the_search =  // It was interrupted, or parts are missing.
+      // Whether the line reports an interruption or missing shards, rather than one fixed test.
+      const bool is_about_the_search =
           !result.record || (line.end == LineEnd::untested &&
                              (line.test == record::kGenerated || !result.record->tests.contains(line.test)));
       const bool decides = summary.verdict == verdict::Verdict::inconclusive &&

@@ -1,6 +1,6 @@
 #pragma once
 
-// Shows the result of `hearsay try` or `hearsay test` in the terminal, and for CI systems and scripts.
+// The result of `hearsay try` or `hearsay test`, and its output formats.
 
 #include <functional>
 #include <map>
@@ -20,42 +20,48 @@ using LineEnd = record::TestSummary::End;
 
 struct SearchResult {
   record::Summary summary = {};
-  std::optional<record::SearchRecord> record = {};  ///< Only `try` has one.
-  std::vector<record::Trend> trends = {};           ///< They come from a file of nights.
-  std::optional<metrics::MaelstromMetrics> maelstrom_metrics =
-      {};                                      ///< They are those of the last seed of `test`.
-  metrics::SearchEffort effort = {};           ///< It counts the runs that this command of `try` has made.
-  std::map<std::string, Duration> spent = {};  ///< The wall time of each test that this command has run.
+  std::optional<record::SearchRecord> record = {};  ///< Set only for `try`.
+  std::vector<record::Trend> trends = {};           ///< Set only with a file of nights.
+  /// For `test`: the metrics of the last seed.
+  std::optional<metrics::MaelstromMetrics> maelstrom_metrics = {};
+  metrics::SearchEffort effort = {};           ///< The runs and work that this invocation of `try` spent.
+  std::map<std::string, Duration> spent = {};  ///< The wall time of each test that this invocation ran.
 
   const char* command() const { return record ? "try" : "test"; }
 };
 
 Conclusion conclude(const record::Summary& summary);
 
-/// Returns lines for the terminal. A pass has one line, and all tests that did not run share one.
+/// Formats test results for the terminal. A passed test takes one line, and all tests that did not run share
+/// one line.
 std::string text_of_lines(const std::vector<record::TestSummary>& lines, const TextStyle& style,
                           bool has_signatures = false);
 
-/// Returns the timeline and the thresholds of a failure that was examined. It is empty if it has none.
+/// Returns the timeline of a shrunk failure, and the thresholds at which it occurs. Returns "" if it has
+/// neither.
 std::string text_of_failure(const record::Reproducer& failure, const TextStyle& style);
 
-/// What only the command that has made a search knows.
+/// Details for the last lines of the output that are not in the record, so that only the command that ran the
+/// search can supply them.
 struct SearchEnding {
-  std::string repeat = {};  ///< This command makes the same runs. It may be empty.
+  std::string repeat = {};  ///< The command that repeats the search, or empty.
 
-  /// Returns the command that makes a regression test of a failure, or an empty text.
+  /// Returns the command that saves a failure as a regression test, or "".
   std::function<std::string(const record::Reproducer&)> keep = {};
 
-  std::optional<Duration> spent = {};  ///< The wall time.
-  bool has_images = false;             ///< A saved failure pins them.
+  std::optional<Duration> spent = {};  ///< The wall time of the search.
+  /// Whether the nodes run container images. A saved failure pins them, so testing a fix needs an extra
+  /// option.
+  bool has_images = false;
 };
 
-/// The last lines of a search: what it tested, each signature with the next commands, the counts, and the
-/// verdict.
+/// Returns the last lines of a search's output: what it tested, each signature with suggested commands, the
+/// counts, and the verdict.
 std::string summary_of(const record::Summary& summary, const TextStyle& style,
                        const SearchEnding& ending = {});
 
-/// Returns the usual words for a test whose name an outsider would not know, or an empty text.
+/// Returns a standard term for a test whose name is not self-explanatory, such as "no faults" for `calm`.
+/// Returns "" for other tests.
 std::string_view plain_name_of_test(std::string_view test);
 
 /// Returns the property that the check with this subject guards, such as "membership converges".
@@ -70,16 +76,18 @@ std::string to_text(const std::vector<record::NightHistory>& histories, std::siz
 std::string to_json(const SearchResult& result);
 std::string to_markdown(const SearchResult& result, const WriteContext& context);
 
-/// One case for each line. A test without a result is an error only if it makes the verdict inconclusive.
+/// Returns one suite, with a case for each line of the summary. A test without a result is an error if it
+/// makes the verdict inconclusive, and is otherwise skipped.
 std::vector<TestSuite> test_suites(const SearchResult& result);
 
-/// Returns a page of HTML that needs no other file, and no script. `path` is the file of the page.
+/// Returns a self-contained HTML page without scripts. Its links are relative to `path`, the page's own file.
 std::string to_html(const record::Nights& nights, const std::vector<record::NightHistory>& histories,
                     const std::string& path);
 
 using SearchFormat = FormatOf<SearchResult>;
 
-/// json, junit, markdown and html, in this order. The last one needs a record.
+/// Returns the formats json, junit, markdown and html, in this order. The format html needs
+/// `SearchResult::record`.
 const std::vector<SearchFormat>& search_formats();
 
 }  // namespace hearsay::report

@@ -1,4 +1,4 @@
-// What `try` and `merge` print of a search.
+// The terminal output of `try` and `merge` for a search.
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -58,7 +58,8 @@ std::string text_of_gaps(const Conclusion& conclusion, std::size_t width) {
   return text.empty() ? "" : "Not tested:\n" + text;
 }
 
-/// A signature is never cut or wrapped, since users copy it.
+/// Returns a failure's signature, followed by the commands to reproduce it and to save it as a test. The
+/// signature is never truncated or wrapped, since users copy it.
 std::string steps_for_failure(const record::Bug& bug, const record::Summary& summary, const TextStyle& style,
                               const SearchEnding& ending) {
   const auto signature_of = [](std::string_view label, const record::Reproducer& reproducer) {
@@ -93,7 +94,7 @@ std::string steps_for_failure(const record::Bug& bug, const record::Summary& sum
   return text;
 }
 
-/// Lists the signatures that are wanted, each with the command that shows it.
+/// Lists the signatures of the bugs that `is_wanted` selects, each with its reproducing command.
 std::string list_of_signatures(std::string_view heading, std::vector<record::Bug> bugs,
                                const TextStyle& style,
                                const std::function<bool(const record::Bug&)>& is_wanted) {
@@ -104,7 +105,8 @@ std::string list_of_signatures(std::string_view heading, std::vector<record::Bug
     const bool is_expected = bug.warns() && bug.reproducer.urgency == record::Reproducer::Urgency::expected;
     const std::string& signature = bug.reproducer.signature;
     text += "  " + printable(signature);
-    if (signature != record::kUnusedEntry && signature != record::kNeverHeld)  // No run has shown those.
+    // These two warnings are about the whole search, so they have no count of runs.
+    if (signature != record::kUnusedEntry && signature != record::kNeverHeld)
       text += fmt::format("  ({}{})", format_count(bug.runs, "run"),
                           is_expected ? "; its fault or the description allows it" : "");
     text += '\n';
@@ -130,7 +132,7 @@ std::string steps_for_bugs(const record::Summary& summary, const TextStyle& styl
   return text;
 }
 
-/// "Tests: 1 failed, 1 passed, 27 skipped."
+/// Returns a line such as "Tests: 1 failed, 1 passed, 27 skipped."
 std::string counts_of_tests(const record::Summary& summary) {
   const record::TestCounts& tests = summary.tests;
   std::vector<std::string> parts;
@@ -171,7 +173,7 @@ std::string_view word_of(record::CoverageItem::Category category) {
 std::string text_of_lines(const std::vector<record::TestSummary>& lines, const TextStyle& style,
                           bool has_signatures) {
   std::string text;
-  std::map<std::string, std::vector<std::string>> left_out;  // by the label of their line
+  std::map<std::string, std::vector<std::string>> left_out;  // The tests that did not run, grouped by reason.
   for (const record::TestSummary& line : lines) {
     if (line.end == LineEnd::not_run || line.text == record::kOutOfTime)
       left_out[line.end == LineEnd::not_run ? "not run" : "out of time"].push_back(line.test);
