@@ -15,7 +15,8 @@ std::string node_range(NodeId first, NodeId last) {
   return first + 1 == last ? fmt::format("[{}, {}]", first, last) : fmt::format("\"{}..{}\"", first, last);
 }
 
-/// The deadline leaves time for four full exchanges. No fault kills a node that writes.
+/// Returns the TOML of the fault-free file. Its deadline leaves time for four full state exchanges. If there
+/// are writers, they are the first half of the nodes, which no fault of the suite kills.
 std::string fault_free_keys(const scenario::Scenario& scenario, Duration round) {
   const Duration exchange = scenario.gossip.has("exchange") ? scenario.gossip.get<Duration>("exchange") : 0;
   const std::string writers =
@@ -34,7 +35,8 @@ std::string fault_free_keys(const scenario::Scenario& scenario, Duration round) 
 
 std::vector<SuiteFile> builtin_suite(const scenario::Scenario& scenario) {
   const NodeId nodes = scenario.cluster.nodes;
-  // The times fit a protocol that pushes a version for five rounds.
+  // The suite's times assume that a version is pushed for five rounds, so `round` grows if it is pushed for
+  // more.
   const std::uint64_t pushes =
       scenario.gossip.has("rounds") ? scenario.gossip.get<std::uint64_t>("rounds") : 0;
   const Duration round = scenario.gossip.get<Duration>("interval") *

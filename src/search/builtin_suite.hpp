@@ -1,6 +1,6 @@
 #pragma once
 
-// The standard suite for built-in nodes. The folder scenarios/resilience is this suite for 12 nodes.
+// The standard suite for built-in nodes. The directory scenarios/resilience is this suite for 12 nodes.
 
 #include <string>
 #include <vector>
@@ -9,18 +9,18 @@
 
 namespace hearsay::search {
 
-/// The other files of the suite extend this one.
+/// The fault-free scenario, which the other files of the suite extend.
 inline constexpr const char* kFaultFreeFile = "calm.toml";
 
 struct SuiteFile {
   std::string name;
-  std::string purpose;       ///< It is the comment at the top of the file.
-  std::string keys;          ///< TOML, without `extends`
-  std::string why_not = {};  ///< Why the file does not fit this cluster. It is empty if it does.
+  std::string purpose;       ///< The comment at the top of the file.
+  std::string keys;          ///< The file's TOML, without `extends`.
+  std::string why_not = {};  ///< Why the file does not suit this cluster. Empty if it does.
 };
 
-/// Fits the faults to the nodes of `scenario`, and their times to its gossip interval. The first file is
-/// kFaultFreeFile, which is to extend `scenario`.
+/// Returns the suite's files, with faults that fit the nodes of `scenario`, and times scaled to its gossip
+/// interval. The first file is `kFaultFreeFile`, which must extend `scenario`.
 std::vector<SuiteFile> builtin_suite(const scenario::Scenario& scenario);
 
 }  // namespace hearsay::search

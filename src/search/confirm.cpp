@@ -19,12 +19,13 @@ bool has_lasting_failure(const TestResult& result) {
                              [](const verdict::Failure& bug) { return bug.is_new() && !bug.may_recover(); });
 }
 
-/// Returns the longer wait that a run has made by itself.
+/// Returns the extended wait that a run has made on its own, if any.
 std::optional<metrics::ExtendedWait> overtime_in(const TestResult& result) {
   return result.missing() == 0 ? result.run_result().waits.needed : result.run_result().waits.outlasted;
 }
 
-/// Plain `run` has no patience, so the row gets the longest wait of its rounds and of its control runs.
+/// Sets the test's recovery period to the longest that its rounds or control runs needed. Plain `hearsay run`
+/// does not extend its waits, and could not reproduce the result otherwise.
 void apply_needed_recovery_period(Confirmation& run) {
   const metrics::RecoveryWaits& waits = run.result.run_result().waits;
   const Duration needed = std::max({run.waited ? run.waited->recovery_period : 0,
@@ -42,7 +43,7 @@ std::optional<Confirmation> Confirmer::confirm(const Test& test, TestResult firs
   if (const metrics::RecoveryWaits& waits = result->run_result().waits;
       (waits.is_short || waits.has_short_round) && has_news(*result)) {
     std::optional<TestResult> full = run(test, follow_ups::full_ending(scenario_for(test)));
-    // Full waits shift the later rounds. A crash that they then miss has still happened.
+    // Full waits shift the later rounds, so the repeated run may miss a crash. That crash still counts.
     if (waits.has_short_round && has_lasting_failure(*result) && full && !has_news(*full)) {
       std::erase_if(result->bugs, [](const verdict::Failure& bug) { return bug.may_recover(); });
     } else {
@@ -70,18 +71,19 @@ std::optional<Confirmation> Confirmer::confirm(const Test& test, TestResult firs
 Confirmation::End Confirmer::end_of(const Confirmation& run) const {
   using End = Confirmation::End;
   if (!run.result.fails()) return End::passes;
-  if (run.result.missing() == 0 || run.result.outcome.lag)
-    return End::fails;  // Real time has no longer wait.
+  // A permanent failure needs no longer wait, and a run in real time gets none.
+  if (run.result.missing() == 0 || run.result.outcome.lag) return End::fails;
   if (run.waited && !run.waited->is_progressing && !runner_.interrupted()) return End::fails;
   if (has_lasting_failure(run.result)) return End::not_awaited;
   if (run.waited && run.waited->has_progress) return End::still_recovering;
-  // A wait that costs too much fails a fixed test, and leaves any other run without a verdict.
+  // If the longer wait was too expensive, a fixed test fails, and any other run gets no verdict.
   return run.test.is_fixed() ? End::fails : End::not_awaited;
 }
 
 // ---- Runs.
 
-/// A read may repair a Maelstrom program. So it has no patience, and its longer waits are further runs.
+/// Only servers extend their wait within a run. A read may itself repair a Maelstrom program, so its longer
+/// waits are separate runs.
 scenario::RunLimits Confirmer::limits_for(const Test& test, std::optional<RunEnding> early) const {
   const bool is_server = program_.server().has_value();
   scenario::RunLimits limits = {.name = !test.is_fixed()          ? "generated"
@@ -123,6 +125,7 @@ std::optional<Confirmation> Confirmer::test(const Test& test, std::optional<RunE
 
 // ---- Hangs.
 
+/// Reruns each unconfirmed hang with the full timeout, and returns whether all of them recur.
 bool Confirmer::are_hangs_true(const Test& test, const scenario::Scenario& scenario,
                                const TestResult& result) {
   for (const verdict::Failure& bug : result.bugs) {
@@ -154,7 +157,7 @@ bool Confirmer::needs_longer_wait(const Confirmation& run) const {
          (keeps_going_ || !has_lasting_failure(run.result)) && (run.test.is_fixed() || has_news(run.result));
 }
 
-/// Runs the row again with the quiet times of checks::WaitExtension.
+/// Runs the test again with the growing recovery periods that `checks::WaitExtension` chooses.
 void Confirmer::wait_longer(Confirmation& confirmed) {
   runner::ProgressLine line(listener_);
   line.say(confirmed.test.name + ": waiting longer");
@@ -182,7 +185,7 @@ void Confirmer::wait_longer(Confirmation& confirmed) {
   }
   if (!confirmed.waited || confirmed.result.fails()) return;
 
-  // It finds the time that the cluster needs, within a factor of two.
+  // The cluster has recovered. Find the time that it needs, within a factor of two.
   for (metrics::ExtendedWait& waited = *confirmed.waited; 2 * waited.too_short < waited.recovery_period;) {
     const Duration recovery_period = 2 * waited.too_short;
     const std::optional<TestResult> result = run_with(recovery_period);
@@ -203,7 +206,7 @@ void Confirmer::learn(const TestResult& result) {
   learned_.concluded.insert_range(run_result.concluded);
 }
 
-/// Later runs then wait longer before they fail.
+/// Records that the program needed this long to recover, so that later runs wait longer before they fail.
 void Confirmer::learn_slowness(Duration needed) {
   raise_recovery_period(needed);
   learned_.longest_wait = std::max(learned_.longest_wait, needed);
@@ -213,7 +216,8 @@ void Confirmer::remember(const verdict::Failure& bug) {
   const std::string stem = checks::stem_of(bug.finding);
   seen_.emplace(bug.signature(), bug.is_new());
   learned_.seen.try_emplace(bug.signature(), to_show(stem));
-  if (bug.finding.exit) learned_.seen.try_emplace(stem, 0);  // until its stack is known
+  // A crash has only the stem of its signature until a follow-up run takes its stack.
+  if (bug.finding.exit) learned_.seen.try_emplace(stem, 0);
 }
 
 void Confirmer::remember_kinds(const std::string& signature) {
@@ -236,7 +240,7 @@ bool Confirmer::has_seen(const verdict::Failure& bug, const TestResult& result) 
          (bug.is_new() && signature_of(bug, result) != bug.signature());
 }
 
-/// How long a failure with this stem of a signature must last to count again.
+/// Returns how long a failure with this signature stem must persist to count again.
 Duration Confirmer::to_show(const std::string& stem) const {
   return recovered_after_.contains(stem) ? triage::to_show_again(recovered_after_.at(stem))
                                          : triage::kToShowAgain;

@@ -1,18 +1,19 @@
 #pragma once
 
-// The one place that decides whether the result of a run of `try` is true.
+// The only place that decides whether the result of a run of `try` is genuine.
 //
-// A run of a search may end early: see scenario/run_limits.hpp. `confirm` takes that back, always in this
-// order:
+// To save time, a run of a search may take shortcuts, such as ending early (see scenario/run_limits.hpp).
+// `Confirmer::confirm` rules out that a shortcut caused a failure, always in this order:
 //
-// 1. A new failure after a short ending or a short round runs again with full waits.
-// 2. A new hang runs again with the full bound for its node. If the node only computes long, the run is made
-//    again, and no later run has the short bound.
-// 3. A new failure that time may mend gets a longer wait, unless the run has had that.
-// 4. The search learns from the result.
+// 1. A new failure after a shortened ending or round is run again with full waits.
+// 2. A new hang is run again with the full hang timeout for its node. If the node was merely computing for
+//    long, the run is repeated, and no later run uses the short timeout.
+// 3. A new failure from which the cluster may still recover gets a longer recovery period, unless the run has
+//    already had one.
+// 4. The result updates the limits of later runs.
 //
-// Fixed tests, generated runs and the other failures of the minimizer all come here. The record takes a run
-// only as a `Confirmation`, so the saved scenario is the one that was judged.
+// Fixed tests, generated runs, and other failures found while shrinking all pass through here. A run is
+// recorded only as a `Confirmation`, so the saved scenario is the one that was evaluated.
 
 #include <map>
 #include <optional>
@@ -26,69 +27,75 @@
 
 namespace hearsay::search {
 
+/// The final result of a test, after any repeated runs.
 struct Confirmation {
   enum class End : std::uint8_t {
-    passes,  ///< It has no new failure, maybe only after a longer wait.
+    passes,  ///< There is no new failure, possibly only after a longer wait.
     fails,
-    still_recovering,  ///< The longer wait has mended something, and has ended before the cluster was right.
-    not_awaited,  ///< Time may mend a failure, but a longer wait was too costly, or would have shown no news.
+    /// The cluster made progress during the longer wait, but had not recovered by its end.
+    still_recovering,
+    /// The cluster might still recover, but a longer wait was too expensive, or could have revealed nothing
+    /// new.
+    not_awaited,
   };
 
   End end;
-  Test test;          ///< This row reproduces the result under plain `run`.
-  TestResult result;  ///< It comes from the run that decided.
+  Test test;          ///< The test, adjusted so that plain `hearsay run` reproduces the result.
+  TestResult result;  ///< The result of the deciding run.
+  /// The result before any longer wait.
   TestResult before_wait;
-  std::optional<metrics::ExtendedWait> waited = {};  ///< It is empty if there was no longer wait.
+  std::optional<metrics::ExtendedWait> waited = {};  ///< Empty if there was no longer wait.
 };
 
 class Confirmer {
  public:
-  /// All references must outlive this object. Unless the search `keeps_going`, a run that has a lasting
-  /// failure awaits no other one.
+  /// All references must outlive this object. Unless `keeps_going` is set, a run with a permanent failure,
+  /// such as a crash, gets no longer wait for its other failures.
   Confirmer(runner::Runner& runner, const ProgramUnderTest& program, runner::Listener& listener,
             bool keeps_going)
       : runner_(runner), program_(program), listener_(listener), keeps_going_(keeps_going) {}
 
-  /// Returns the limits that a run of this row gets now. With an `early` ending, it also ends at a failure.
+  /// Returns the limits for a run of this test, given what has been learned so far. If `early` is set, the
+  /// run has that ending, and also ends at its first failure.
   scenario::RunLimits limits_for(const Test& test, std::optional<scenario::RunEnding> early = {}) const;
 
   scenario::Scenario scenario_for(const Test& test, std::optional<scenario::RunEnding> early = {}) const;
 
-  /// `first` is the result of `scenario_for(test, early)`. Returns nothing if a run that had to replace it
-  /// could not start, or was interrupted.
+  /// Confirms `first`, the result of running `scenario_for(test, early)`. Returns nothing if a run that had
+  /// to replace it could not start, or was interrupted.
   std::optional<Confirmation> confirm(const Test& test, TestResult first,
                                       std::optional<scenario::RunEnding> early = {});
 
-  /// Runs a scenario of this row now, and confirms nothing. Returns nothing if it could not run, or was
+  /// Runs a scenario of this test, without confirming the result. Returns nothing if it could not run, or was
   /// interrupted.
   std::optional<TestResult> run(const Test& test, scenario::Scenario scenario);
 
-  /// Does both.
+  /// Runs a test, and confirms its result.
   std::optional<Confirmation> test(const Test& test, std::optional<scenario::RunEnding> early = {});
 
-  /// Why the last run could not start. It is empty if that run did start.
+  /// Why the latest run could not start. Empty if it did start.
   const std::string& last_refusal() const { return last_refusal_; }
 
   // ---- What the search has learned.
 
-  /// Notes that the search has recorded this bug. It needs no further confirmation.
+  /// Notes that the search has recorded this bug, so that it needs no further confirmation.
   void remember(const verdict::Failure& bug);
 
-  /// Notes the kinds of fault of a symptom that it remembers. From now on, that is news in a run that lacks
-  /// one.
+  /// Narrows a remembered symptom to `signature`, which names the kinds of fault that it needs. From now on,
+  /// the same symptom in a run without all those kinds counts as a different bug.
   void remember_kinds(const std::string& signature);
 
   /// Returns the signature under which the search counts a bug of this result.
   std::string signature_of(const verdict::Failure& bug, const TestResult& result) const;
   bool has_seen(const verdict::Failure& bug, const TestResult& result) const;
 
-  /// The longest quiet time that the program has needed.
+  /// Returns the longest recovery period that the program has needed.
   Duration recovery_period() const { return recovery_period_; }
   void raise_recovery_period(Duration recovery_period) {
     recovery_period_ = std::max(recovery_period_, recovery_period);
   }
 
-  /// Returns what the minimizer may assume for a failure with this finding.
+  /// Returns what shrinking may assume for a failure with this finding.
   triage::ShrinkHints hints_for(const metrics::Finding& finding) const;
 
  private:
@@ -108,14 +115,16 @@ class Confirmer {
   bool keeps_going_;
 
   std::string last_refusal_;
-  scenario::RunLimits learned_;                  // It has only what earlier runs have shown.
-  std::set<std::pair<std::string, bool>> seen_;  // Each has a signature, and whether it is new.
-  std::vector<std::string> with_kinds_;          // These signatures of new failures have kinds of fault.
-  std::set<std::string> true_hangs_;  // The hangs with these signatures have outlasted the full bound.
-  std::map<std::string, Duration> recovered_after_;  // See metrics::Waits.
+  scenario::RunLimits learned_;  // Only the fields that are learned from earlier runs are set.
+  // The recorded bugs: each signature, and whether it is new (not `[[known]]`).
+  std::set<std::pair<std::string, bool>> seen_;
+  std::vector<std::string> with_kinds_;  // The signatures of new failures that name their kinds of fault.
+  std::set<std::string> true_hangs_;     // The signatures of the hangs that have outlasted the full timeout.
+  // By signature stem: the longest time that a cluster took to recover from that finding.
+  std::map<std::string, Duration> recovered_after_;
   Duration recovery_period_ = std::max(
       kDefaultRecoveryPeriod, program_.server() ? 0 : program_.file.clients.recovery_period.value_or(0));
-  bool computes_long_ = false;  // A node has outlasted the short bound of a hang, but not the full one.
+  bool computes_long_ = false;  // Whether a node has exceeded the short hang timeout, but not the full one.
 };
 
 }  // namespace hearsay::search

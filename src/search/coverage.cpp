@@ -27,7 +27,8 @@ using Category = record::CoverageItem::Category;
 constexpr const char* kMoreRuns = "more --runs";
 constexpr const char* kMarathon = "a partition of 20 minutes";
 
-// A summary lists the features first, and then these.
+// Sort keys for "Not tested": features come first, then unused actions, roles, knobs and faults, and then
+// checks.
 constexpr std::uint64_t kPlaceOfUnused = 1'000;
 constexpr std::uint64_t kPlaceOfChecks = 1'000'000;
 
@@ -35,7 +36,7 @@ std::string text_of(const testgen::Knob& knob, const scenario::Node& choice) {
   return fmt::format("{} = {}", knob.name, scenario::describe(choice));
 }
 
-/// Wants each action, role and knob of the description.
+/// Adds a goal for each action, role and knob value of the description.
 void want_choices_of(const ProgramUnderTest& program, Recorder& recorder) {
   const bool draws_actions = !std::ranges::contains(program.file.search.without, "action");
   for (const scenario::Server* server : scenario::servers_in(program.file.programs)) {
@@ -68,7 +69,8 @@ void want_bounds_of(const ProgramUnderTest& program, Recorder& recorder) {
                         {name_of(name), "a run that checks it on a stable cluster", kPlaceOfUnused});
 }
 
-/// A check of the state of a cluster has judged nothing if most nodes had crashed.
+/// Counts the checks that the run evaluated, and adds a goal for each that applies. A check of the cluster's
+/// state does not count if most nodes had crashed.
 void note_checks(const TestResult& result, const ProgramUnderTest& program, Recorder& recorder) {
   const metrics::ProgramResult& run_result = result.run_result();
   for (const checks::Kind& kind : checks::kinds()) {
@@ -90,6 +92,7 @@ void note_checks(const TestResult& result, const ProgramUnderTest& program, Reco
   }
 }
 
+/// Records a mandatory goal: the search cannot pass unless some run has tested it.
 void note_promise(const std::string& what, bool is_tested, const std::string& needs, Recorder& recorder) {
   const record::CoverageItem promise = {Category::feature, std::string(record::kPromise) + what};
   if (is_tested)
@@ -98,8 +101,9 @@ void note_promise(const std::string& what, bool is_tested, const std::string& ne
     recorder.want(promise, {what, needs, kPlaceOfChecks});
 }
 
-/// Some run must evaluate each expectation that the user has asked for, unless it only warns. A few chosen
-/// tests may not have the fault that a written one is about.
+/// Requires that some run evaluates each expectation that the user asked for, unless it only warns. Those
+/// written in the description are exempt if `--only` excludes the search, since the chosen tests may not have
+/// the fault that they concern.
 void note_expectations(const TestResult& result, const TryPlan& plan, Recorder& recorder) {
   for (const auto& [own, evaluated] :
        std::views::zip(result.scenario.expectations, result.evaluation.expectations))
@@ -112,8 +116,9 @@ void note_expectations(const TestResult& result, const TryPlan& plan, Recorder& 
                    R"(a run that can check it, or severity = "warn"; here )" + evaluated.obstacle, recorder);
 }
 
-/// A request that has failed must succeed in some run. A join and a setup also run while the cluster forms,
-/// which the result does not list. So their failures count only if a step has needed them.
+/// Requires that a request which has failed succeeds in some run. `join` and `setup` also run while the
+/// cluster forms, and the result does not list those successes. So their failures count only if a step needed
+/// them.
 void note_requests(const TestResult& result, Recorder& recorder) {
   const auto note = [&recorder](const std::string& key, bool has_succeeded) {
     note_promise(quote(key), has_succeeded,
@@ -125,7 +130,8 @@ void note_requests(const TestResult& result, Recorder& recorder) {
   for (const auto& [key, why] : checks::broken_requests(result.run_result())) note(key, false);
 }
 
-/// Faults that drop messages stand for each other, unless the planned one has sides.
+/// The coverage item for any fault that drops messages. Any such fault can substitute for a random drop, but
+/// not for a partition.
 const record::CoverageItem kAnyDrop = {Category::survived, "any that drops"};
 
 bool drops_messages(const std::string& kind) {
@@ -149,7 +155,8 @@ void want_features_of(const ProgramUnderTest& program, const std::set<SanitizerB
   const scenario::Server server = program.server().value_or(scenario::Server());
   const scenario::SearchConfig& search = program.file.search;
   std::uint64_t index = 0;
-  // Stored parts know a feature by its name, which is `what` unless it is given.
+  // Saved shard results identify a feature by its name. That is `what`, unless `name` preserves an older
+  // wording.
   const auto add = [&](bool is_open, const std::string& what, const std::string& suggestion,
                        const char* name = nullptr) {
     if (is_open)

@@ -1,6 +1,7 @@
 #pragma once
 
-// Says what a search should test, and what each run has really tested. The difference is "Not tested".
+// Records what a search should test (its goals), and what each run has really tested. The summary lists the
+// difference under "Not tested".
 
 #include <set>
 
@@ -10,25 +11,28 @@
 
 namespace hearsay::search {
 
+/// Adds a goal for each `[[known]]` entry, so that an entry which no run matches is reported.
 void want_entries_of(const ProgramUnderTest& program, Recorder& recorder);
 
-/// Wants what the description has, and names what it, the options or the build leave out.
+/// Adds goals for the features of the description, and for what the description, the options or the build
+/// leave untested.
 void want_features_of(const ProgramUnderTest& program, const std::set<SanitizerBuild>& builds, bool searches,
                       Recorder& recorder);
 
 void want_faults_of(const testgen::FaultCatalog& catalog, Recorder& recorder);
 
-/// Counts the present run, and its checks that judged. Its faults count only if it judged a cluster after
-/// them.
+/// Counts the current run, and the checks that it evaluated. Its faults count as tested only if the cluster
+/// was evaluated after them.
 void note_coverage(const Test& test, const TestResult& result, const TryPlan& plan, Recorder& recorder);
 
-/// Returns the name under which the runs of the check of a failure are counted. It may be empty.
+/// Returns the coverage name of the check that produced a finding, or "" if it has none.
 std::string check_of(const metrics::Finding& finding);
 
-/// Notes the faults of a run that passed.
+/// Records the kinds of fault that hit in a run without a new failure.
 void note_survival(const TestResult& result, record::RunCounts& counts);
 
-/// Returns what other runs must have survived so that this row may stay without a verdict.
+/// Returns the faults that other runs must have survived for this test to be allowed to stay without a
+/// verdict.
 std::set<record::CoverageItem> faults_to_survive(const Test& test);
 
 record::SearchReach reach_of(const Confirmation& run);

@@ -21,7 +21,7 @@ namespace {
 
 using testgen::Threshold;
 
-/// Unless the search keeps going, it ends once shrinking has taken this work.
+/// Without `--keep-going`, the search ends once shrinking has used this much work in total.
 constexpr std::uint64_t kToExamineAll = 4 * kToExamine;
 
 std::string length_in_words(const Threshold& threshold, const testgen::TestCase& test) {
@@ -34,7 +34,8 @@ std::string length_in_words(const Threshold& threshold, const testgen::TestCase&
                      threshold.is_least ? "" : "; less may be enough: no shorter one was seen to pass");
 }
 
-/// Says "survives" only of a run that passed. Empty if there is nothing to say.
+/// Describes a threshold, or returns "" if there is nothing to say. It says "survives" only of a value that
+/// was seen to pass.
 std::string in_words(const Threshold& threshold, const testgen::TestCase& test, bool has_faults) {
   if (threshold.of == Threshold::Category::length) return length_in_words(threshold, test);
   if (!threshold.passes) return "";
@@ -73,13 +74,14 @@ std::vector<std::string> thresholds_in_words(const triage::ShrinkResult& found,
   return lines;
 }
 
-/// `beyond` is what the failing steps do that Maelstrom would not.
+/// Says whether Maelstrom itself could find the failure. `beyond` is what the failing steps do that Maelstrom
+/// would not.
 std::string against_maelstrom(const std::string& beyond) {
   return beyond.empty() ? "Maelstrom's own faults can cause this" : "Maelstrom may not find this: " + beyond;
 }
 
-/// If the smallest run of one signature shows another, that begins from there. Another fixed test keeps its
-/// own run, since it may show another bug.
+/// Lets each unexamined failure that the smallest run of `shrunk` also shows start its shrinking from that
+/// run. A failure from another fixed test keeps its own run, since it may be a different bug.
 void share_smallest_run(Tester& tester, const Counterexample& shrunk) {
   const triage::ShrinkResult& smallest = shrunk.smallest.value();
   for (Counterexample& other : tester.trial.failures) {
@@ -94,8 +96,8 @@ void share_smallest_run(Tester& tester, const Counterexample& shrunk) {
   }
 }
 
-/// Whether a program may fail this candidate by design: it has fewer nodes than the program may need, or too
-/// few are left of them.
+/// Whether a correct program may fail this candidate: the original test only warns, or the candidate has
+/// fewer nodes than the program may need, either from the start or after its deaths and wipes.
 bool may_be_too_small(const testgen::TestCase& candidate, const Test& failed,
                       const ProgramUnderTest& program) {
   constexpr NodeId kMinServers = 3;
@@ -105,8 +107,9 @@ bool may_be_too_small(const testgen::TestCase& candidate, const Test& failed,
                                   std::ranges::any_of(candidate.steps, destroys)));
 }
 
-/// Runs a candidate as a test of its own, and notes the failures that it still shows.
-/// The smallest run has had a full ending and the longer wait, so it need not run again.
+/// Runs a shrinking candidate that showed another failure as a separate test, and records the failures that
+/// are confirmed. If the smallest run shows that failure, and already had a full ending and the longer wait,
+/// its outcome is reused.
 void test_other_failure(Tester& tester, const triage::OtherFailure& other, const Counterexample& shrunk) {
   const Test& failed = shrunk.test;
   const bool has_run = shrunk.waited && shows(shrunk, other.signature);
@@ -151,7 +154,8 @@ void test_other_failure(Tester& tester, const triage::OtherFailure& other, const
 
 }  // namespace
 
-/// The budget of a run keeps nodes that never rest from taking all the work.
+/// Each candidate gets a work limit, so that nodes which send without end cannot use up the whole shrinking
+/// budget.
 void examine(runner::Runner& runner, const ProgramUnderTest& program, Counterexample& failure,
              record::Reproducer& reproducer, TryListener& listener, std::uint64_t work,
              const triage::ShrinkHints& hints) {
@@ -159,7 +163,9 @@ void examine(runner::Runner& runner, const ProgramUnderTest& program, Counterexa
   const std::uint64_t kept_for_report = work / 8;
   Test test = failure.test;
   test.test.recovery_period = test.recovery_period();
-  if (failure.waited && !program.server()) test.test.is_timed = false;  // else only the timed run may fail
+  // A Maelstrom failure that outlasted the longer wait needs no latency reads. Any other may occur only with
+  // them.
+  if (failure.waited && !program.server()) test.test.is_timed = false;
   test.test.budget = 2 * failure.work + kWorkToWaitAgain;
   listener.shrinks(0);
   if (failure.can_shrink)
@@ -189,7 +195,8 @@ void examine(runner::Runner& runner, const ProgramUnderTest& program, Counterexa
       reproducer.thresholds.push_back(against_maelstrom(program.profile().beyond(failure.smallest->steps)));
     reproducer.timeline = failure.smallest->timeline;
     reproducer.scenario = failure.smallest->toml;
-    if (failure.finding.has_untested_attribution) {  // The smallest run has tested it.
+    // Take the cause from the smallest run, which has tested it.
+    if (failure.finding.has_untested_attribution) {
       reproducer.text = failure.smallest->failure.text();
       reproducer.kind = failure.smallest->failure.finding.kind.name;
     }
@@ -209,7 +216,8 @@ Counterexample* next_to_examine(Tester& tester) {
   return nullptr;
 }
 
-/// `test_other_failure` may add failures to the list, which moves its entries. So it gets copies.
+/// `test_other_failure` may append to the list of failures, which invalidates `failure`. It therefore gets a
+/// copy.
 bool examine_next_failure(Tester& tester) {
   Counterexample* const failure = next_to_examine(tester);
   if (failure == nullptr) return false;
@@ -222,7 +230,7 @@ bool examine_next_failure(Tester& tester) {
   tester.work_of_shrinking += failure->notes.work;
   tester.is_of_no_use |= tester.work_of_shrinking >= kToExamineAll;
   if (failure->is_examined) {
-    failure->mildest.reset();  // Its steps have changed.
+    failure->mildest.reset();  // Shrinking has changed the failure's steps.
     find_mildest_kinds(tester, *failure);
     if (!join_earlier_failure(tester, *failure))
       tester.listener.examined(*failure, name_failure(tester, *failure));

@@ -1,16 +1,17 @@
 #pragma once
 
-// What `hearsay try` does after a failure: it shrinks the run, and confirms other failures that it meets on
-// the way.
+// What `hearsay try` does after a failure: it shrinks the run, and confirms other failures that it finds
+// while shrinking.
 
 #include "search/tester.hpp"
 
 namespace hearsay::search {
 
-/// Returns the next new failure to examine, or null. Once the search must stop, only the first one counts.
+/// Returns the next new failure to examine, or null. Once the search must stop, only the first new failure is
+/// examined.
 Counterexample* next_to_examine(Tester& tester);
 
-/// Examines that failure. Returns false if there is none.
+/// Shrinks and names the failure that `next_to_examine` returns. Returns false if there is none.
 bool examine_next_failure(Tester& tester);
 
 }  // namespace hearsay::search

@@ -33,7 +33,8 @@ namespace {
 
 using TestEnd = record::TestRecord::End;
 
-/// Returns why a test of actions has judged none of their bounds. Returns nothing if it has judged one.
+/// For a test of operator actions, returns why none of their time bounds was evaluated. Returns nothing if
+/// one was.
 std::optional<std::string> why_no_bound(const Test& test, const TestResult& result) {
   const auto is_late_overlap = [](const metrics::Finding& each) {
     return each.kind.name == checks::kLateOverlap;
@@ -51,7 +52,7 @@ std::optional<std::string> why_no_bound(const Test& test, const TestResult& resu
   return why;
 }
 
-/// That of the first version that a run has lost, though that is no failure.
+/// Returns the signature of the first lost write in a run in which such a loss is not a failure.
 std::string signature_of_loss(const TestResult& result) {
   return checks::signature_of(
       *std::ranges::find_if(result.run_result().findings, [](const metrics::Finding& each) {
@@ -60,8 +61,9 @@ std::string signature_of_loss(const TestResult& result) {
       }));
 }
 
-/// Only the new node may give up its join. A panic is a usual way to do so, and in C++ it aborts. No program
-/// gives up by another fatal signal, or by a hang.
+/// Whether the run's bugs could all come from the joiner deliberately giving up its join. Only the joiner may
+/// exit. A panic is a common way to give up, and in C++ it aborts. Any other fatal signal, and a hang, is a
+/// real bug.
 bool may_have_given_up(const Test& test, const TestResult& failed) {
   const scenario::Selector* const joiner = test.test.steps.back().traits().nodes;
   return joiner != nullptr && std::ranges::all_of(failed.bugs, [joiner](const verdict::Failure& bug) {
@@ -76,7 +78,8 @@ bool may_have_given_up(const Test& test, const TestResult& failed) {
 std::optional<std::vector<Test>> FixedTests::begin() {
   const runner::Stopwatch stopwatch;
   constexpr std::uint64_t kWorkOfNode = 100'000;
-  ProgramUnderTest seen = program_;  // The first run may add rows for the names that nodes use.
+  // The fault-free run reveals which node names the program uses, and this may add tests.
+  ProgramUnderTest seen = program_;
   seen.most_named.reset();
   seen.seeds.clear();
   std::vector<Test> tests = fixed_tests(seen, tester_.plan.seed);
@@ -112,7 +115,8 @@ std::optional<std::vector<Test>> FixedTests::begin() {
       if (test.test.has(scenario::Effect::settles)) test.why_not = "its rounds take too long in real time";
     } else if (!program_.server()) {
       test.test.recovery_period = tester_.confirmer.recovery_period();
-      if (test.test.latency == testgen::kFastLinks) test.test.is_timed = false;  // timing takes a second run
+      // Measuring latency would take a second run.
+      if (test.test.latency == testgen::kFastLinks) test.test.is_timed = false;
     }
   }
   for (const Test& test : tests)
@@ -125,14 +129,16 @@ std::optional<std::vector<Test>> FixedTests::begin() {
   return tests;
 }
 
-/// A poll shows a change half a period late, on average.
+/// Records the failure detection time of this run, minus the average delay of polling, which is half a poll
+/// period.
 void FixedTests::note_detection(const TestResult& result) {
   death_.reset();
   if (const std::optional<Duration> time = result.longest(checks::kDetection))
     tester_.detection = std::max(*time - scenario::period_of_members(program_.file) / 2, *time / 2);
 }
 
-/// Half of that time after the death, the node has been silent for a while, but is not yet believed dead.
+/// The last step comes half the detection time after the death. The node has then been silent for a while,
+/// but is not yet reported dead.
 void FixedTests::aim(std::span<Test> tests) {
   for (Test& test : tests) {
     if (!test.races_detection || tester_.has_stopped_here()) continue;
@@ -158,7 +164,8 @@ void FixedTests::plan(const std::vector<Test>& tests) {
     if (!tester_.plan.has(name)) recorder_.leave_out(name);
 }
 
-/// Users may also choose the tests that only the standard suite has.
+/// Adds the tests named in `--only` that only the standard suite has. Throws `InputError` for an unknown
+/// name.
 void FixedTests::add_chosen(std::vector<Test>& tests, const ProgramUnderTest& seen) const {
   for (const std::string& name : tester_.plan.only)
     if (name != kSearch && !std::ranges::contains(tests, name, &Test::name)) test_named(name, seen, 1);
@@ -176,19 +183,20 @@ void FixedTests::check_pair(std::vector<Test>& tests, const Test& fault_free_tes
   }
 }
 
-/// Takes out the first row, which has run, and those that the plan leaves out.
+/// Removes the first test, which has already run, and those that `--only` excludes.
 void FixedTests::keep_chosen(std::vector<Test>& tests) const {
   tests.erase(tests.begin());
   std::erase_if(tests, [this](const Test& test) { return !tester_.plan.has(test.name); });
 }
 
-/// A test that the user has chosen must come to a verdict.
+/// Records a test's result. With `--only`, a test without a verdict makes the command inconclusive.
 void FixedTests::end(const std::string& name, record::TestRecord test) {
   if (!tester_.plan.only.empty() && test.end == TestEnd::untested) test.end = TestEnd::undecided;
   recorder_.end_test(name, std::move(test));
 }
 
-/// Returns nothing if the other rows are not worth a run.
+/// Runs and evaluates the fault-free test, and stores its measurements in `tester_`. Returns nothing if the
+/// other tests are not worth running.
 std::optional<metrics::Outcome> FixedTests::run_fault_free(const Test& entry) {
   runner::ProgressLine line(tester_.listener);
   line.say("trying " + entry.name);
@@ -217,7 +225,8 @@ std::optional<metrics::Outcome> FixedTests::run_fault_free(const Test& entry) {
     give_up(entry, outcome);
     return {};
   }
-  // This test runs even if --only leaves it out, since it measures the program. Only a bug then counts.
+  // This test runs even if `--only` excludes it, since it measures the program. It then counts only if it
+  // finds a bug.
   if (!tester_.plan.has(entry.name) && fault_free.bugs.empty()) {
     recorder_.leave_uncounted(entry.name);
     return outcome;
@@ -232,7 +241,8 @@ std::optional<metrics::Outcome> FixedTests::run_fault_free(const Test& entry) {
   return outcome;
 }
 
-/// Nodes that work without end even without faults would use up the budget of every run.
+/// Records that the fault-free run used up its work limit. Nodes that do so without faults would do it in
+/// every run.
 void FixedTests::give_up(const Test& fault_free, const metrics::Outcome& outcome) {
   recorder_.end_test(
       fault_free.name,
@@ -242,8 +252,9 @@ void FixedTests::give_up(const Test& fault_free, const metrics::Outcome& outcome
                    outcome.messages.sent, format_duration(outcome.duration / kMillisecond * kMillisecond))});
 }
 
-/// In virtual time the first row of a Maelstrom program had two runs. A run takes less than its size says
-/// if the start is dear.
+/// Warns the user if the remaining tests will take long. The estimate is an upper bound: in virtual time, the
+/// fault-free test of a Maelstrom program took two runs, and an expensive startup does not grow with a test's
+/// size.
 void FixedTests::report_time_estimate(Duration fault_free, std::uint64_t fault_free_size,
                                       const std::vector<Test>& tests) {
   constexpr double kLong = 40;
@@ -277,18 +288,21 @@ void FixedTests::take(const Test& test, runner::Runs run) {
   }
 }
 
-/// A program with a fixed list of peers is correct, though no stranger can join it.
+/// Whether a failed join test passes if all nodes know all peers from the start. A program with a fixed peer
+/// list is correct, although no unlisted node can join it.
 bool FixedTests::passes_if_listed(const Test& test) {
   if (!test.has_late_nodes() || !scenario::knows_only_listed_peers(program_.file.programs)) return false;
   Test listed = test;
   std::ranges::find(listed.test.steps, scenario::Effect::joins, &testgen::TestStep::effect)
       ->set("peers", "all");
   const std::optional<Confirmation> run = tester_.confirmer.test(listed);
-  if (!run || run->result.outcome.duration == 0) return true;  // it does not even start without all of them
+  // The program does not even start unless all its listed peers are up.
+  if (!run || run->result.outcome.duration == 0) return true;
   return !run->result.fails();
 }
 
-/// Two releases that run alone, but form no cluster together, fail. Every other refusal ends the trial.
+/// Handles a test that could not run. If two releases each run alone, but form no cluster together, that is a
+/// failure. Any other error is rethrown, and ends the command.
 void FixedTests::evaluate_refused(const Test& test, const std::exception_ptr& thrown) {
   try {
     std::rethrow_exception(thrown);
@@ -298,7 +312,8 @@ void FixedTests::evaluate_refused(const Test& test, const std::exception_ptr& th
     if (alone != kEachPasses) throw;
     std::string_view why = error.what();
     why = why.substr(0, why.find('\n'));
-    if (why.ends_with(':')) why = why.substr(0, why.rfind(';'));  // That clause led to the other lines.
+    // The last clause introduced the lines that were cut off.
+    if (why.ends_with(':')) why = why.substr(0, why.rfind(';'));
     tester_.note_failure(
         {.test = test,
          .bug = {record::CoverageItem::Category::failure, std::string(record::kNoCluster)},
@@ -318,7 +333,8 @@ record::TestRecord FixedTests::evaluate(Confirmation run) {
   if (!run.result.fails()) slow_membership_.inspect(run);
   const std::optional<std::string> why_not =
       run.test.is_pair && run.result.fails() ? why_no_pair(run, tester_) : std::nullopt;
-  if (tester_.runner.interrupted()) return {};  // more time might have mended it
+  // Record no result: with more time, the cluster might have recovered.
+  if (tester_.runner.interrupted()) return {};
   if (why_not) return {TestEnd::untested, "does not apply: " + *why_not};
   const Test& entry = run.test;
   const TestResult& last = run.result;
@@ -349,20 +365,23 @@ record::TestRecord FixedTests::evaluate(Confirmation run) {
   } else {
     tester_.note_bugs(run);
   }
-  if (!entry.is_pair) tester_.warn(run);  // Two nodes may still call the others of a fixed list.
-  // Other runs can make up for a run that was cut short, but not for one that may have shown a bug.
+  // Warnings from two nodes are ignored, since the nodes may still call the absent peers of a fixed list.
+  if (!entry.is_pair) tester_.warn(run);
+  // Other runs with the same faults can make up for a run that was cut short, but not for one that may have
+  // shown a bug.
   if (test.end == TestEnd::undecided && last.run_result().description_error.empty())
     test.stands_for = faults_to_survive(entry);
   return test;
 }
 
-/// A row whose fault has nothing to break is no pass, but it leaves the verdict alone.
+/// Returns the record of a test without a new failure. A test whose fault had nothing to hit is `untested`:
+/// not a pass, but without effect on the verdict.
 record::TestRecord FixedTests::evaluate_passed(const Confirmation& run) {
   const Test& test = run.test;
   const TestResult& result = run.result;
   const bool is_late = run.waited.has_value();
   const std::vector<metrics::FaultHits>& faults = result.outcome.faults;
-  // A join always happens, so it shows nothing of the fault beside it.
+  // A join always counts as a hit, so it is no evidence that the test's other fault hit.
   const bool has_hit = std::ranges::any_of(faults, [&faults](const metrics::FaultHits& fault) {
     return fault.hit > 0 &&
            (faults.size() != 2 || faults::kind_named(fault.kind).known.effect != scenario::Effect::joins);

@@ -1,6 +1,6 @@
 #pragma once
 
-// Judges the fixed rows of `hearsay try`, and gives each its line.
+// Prepares and evaluates the fixed (not generated) tests of `hearsay try`, and records the result of each.
 
 #include <exception>
 #include <optional>
@@ -17,18 +17,19 @@ class FixedTests {
  public:
   explicit FixedTests(Tester& tester) : tester_(tester), trial_(tester.trial), program_(tester.program) {}
 
-  /// Runs the row without faults. Returns the others that apply; nothing if they are not worth a run.
+  /// Runs the fault-free test, and returns the other tests that apply. Returns nothing if they are not worth
+  /// running, as after a failure without faults.
   std::optional<std::vector<Test>> begin();
 
-  /// Judges the run of a row. If it could not run, throws what it threw, unless the program has failed
-  /// already.
+  /// Evaluates the run of a test. If the test could not run, rethrows its exception, unless the program has
+  /// already failed or the test has late nodes.
   void take(const Test& test, runner::Runs run);
 
-  /// Gives each test that races the detection of a death its moment. It measures that time, unless a test
-  /// has.
+  /// Times the last step of each test with `races_detection`, so that it comes before the death is detected.
+  /// First measures the detection time, if no test has done so.
   void aim(std::span<Test> tests);
 
-  /// The steps of the rows so far.
+  /// Returns the work of the fixed tests so far.
   std::uint64_t work() const { return work_; }
 
  private:
@@ -54,8 +55,8 @@ class FixedTests {
   Recorder& recorder_ = tester_.recorder;
   SlowMembership slow_membership_{tester_};
   std::uint64_t work_ = 0;
-  std::optional<Test> death_;  // This test measures the detection, and has not run yet.
-  bool is_slow_ = false;       // Even without faults, the nodes agree only after a longer wait.
+  std::optional<Test> death_;  // The test that measures the failure detection time, until it has run.
+  bool is_slow_ = false;       // Whether the nodes converge only after a longer wait, even without faults.
 };
 
 }  // namespace hearsay::search

@@ -17,13 +17,14 @@
 namespace hearsay::search {
 namespace {
 
-/// `program` has the values of this run, since a bound may follow a knob.
+/// Lengthens the test's recovery period to cover the description's time bounds. `program` must have this
+/// run's knob values, since a bound may depend on a knob.
 void wait_for_bounds(Test& test, scenario::Scenario program) {
   program.faults.assign(test.test.steps.begin(), test.test.steps.end());
   test.test.recovery_period = scenario::recovery_period_for_bounds(program, test.recovery_period());
 }
 
-/// Returns why the description leaves a fixed row out, or nothing if it does not.
+/// Returns why the description rules out a fixed test, or nothing if it does not.
 std::optional<std::string> why_left_out(const Test& test, const scenario::Scenario& file) {
   if (const std::optional<std::string> group = testgen::lost_group(file.programs, test.test))
     return fmt::format("the last node of {} would die, and others name that group in \"after\"",
@@ -69,8 +70,8 @@ std::vector<Test> standard_tests(const ProgramUnderTest& program, std::uint64_t 
   return tests_without(UsedBy::of_try, program, seed);
 }
 
-/// If a lost version is no failure, it only makes a run wait. A few runs still write, since that may crash a
-/// node.
+/// If a lost write is not a failure, writes only make runs wait longer. One run in four then still writes,
+/// since a write may crash a node.
 testgen::FaultCatalog catalog_of(const ProgramUnderTest& program, const testgen::FaultFreeTraffic& traffic) {
   const bool needs_writes = program.promises_delivery() || !program.has_members();
   testgen::FaultCatalog catalog = {
@@ -105,7 +106,7 @@ Test generated_test(const ProgramUnderTest& program, const testgen::FaultCatalog
   return test;
 }
 
-/// The made-up programs have all that some test needs.
+/// Builds the tests of made-up programs that together have every feature which some test needs.
 std::vector<ListedTest> listed_tests() {
   ProgramUnderTest maelstrom = {.command = "new", .workload = "broadcast", .crash = true, .from = "old"};
   ProgramUnderTest server = maelstrom;

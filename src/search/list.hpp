@@ -1,6 +1,6 @@
 #pragma once
 
-// The tests of the table that fit one program, and the generated runs.
+// Builds the tests for one program: the fixed tests that apply to it, and the generated runs.
 
 #include <string>
 #include <string_view>
@@ -12,35 +12,37 @@
 
 namespace hearsay::search {
 
-/// From the easiest to the hardest. The first has no fault.
+/// Returns the fixed tests of `try`, in the order in which they run. The first has no faults.
 std::vector<Test> fixed_tests(const ProgramUnderTest& program, std::uint64_t seed);
 
-/// The tests of the standard suite, before their times are fitted to the program.
+/// Returns the tests of the standard suite, before their times are fitted to the program.
 std::vector<Test> standard_tests(const ProgramUnderTest& program, std::uint64_t seed);
 
-/// What the search may draw. Without `traffic`, no step aims at a protocol or a port.
+/// Returns the catalog of steps that the search may generate. Without `traffic`, no step targets a single
+/// protocol or port.
 testgen::FaultCatalog catalog_of(const ProgramUnderTest& program,
                                  const testgen::FaultFreeTraffic& traffic = {});
 
-/// The run of the search with this seed.
+/// Returns the generated test with this seed.
 Test generated_test(const ProgramUnderTest& program, const testgen::FaultCatalog& catalog,
                     std::uint64_t seed);
 
-/// A test, and what it does to each kind of program. A text is empty if that kind lacks the test.
+/// A test's name, and its description for each kind of program. A description is empty if the test does not
+/// exist for that kind.
 struct ListedTest {
   std::string name;
   std::string for_servers = {};
   std::string for_maelstrom = {};
 };
 
-/// Returns all tests of the table.
+/// Returns all tests in suite/table.cpp, for `hearsay list tests`.
 std::vector<ListedTest> listed_tests();
 
-/// The test of this name, or a run of the search. Throws InputError if the program has no such test. If only
-/// the standard suite has it, its times are not yet fitted to the program.
+/// Returns the test with this name, or a generated run for `kSearch`. Throws `InputError` if the program has
+/// no such test. If only the standard suite has the test, its times are not yet fitted to the program.
 Test test_named(std::string_view name, ProgramUnderTest program, std::uint64_t seed);
 
-/// Returns the row with this name. Throws InputError if there is none.
+/// Returns the test with this name. Throws `InputError` if there is none.
 Test test_among(const std::vector<Test>& tests, std::string_view name);
 
 }  // namespace hearsay::search

@@ -10,15 +10,17 @@
 namespace hearsay::search {
 namespace {
 
-/// Whether each server sends less than a packet a second.
+/// Whether the nodes send less than one message a second: each of them for servers, and all together
+/// otherwise.
 bool is_quiet(const TestResult& result) {
   const NodeId senders = result.scenario.programs.server ? result.outcome.nodes : 1;
   return result.outcome.messages.sent <
          senders * static_cast<std::uint64_t>(result.outcome.duration / kSecond);
 }
 
-/// Whether the faults hit nothing, although the nodes send messages, or are servers whose next ones may come
-/// later. The extra rows are long, and their faults may repeat: they cannot be aimed.
+/// Whether the faults hit nothing although a longer one might: the nodes do send messages, or are servers
+/// that may send later. Tests with `is_extra` are excluded, since they are long already and their faults may
+/// repeat.
 bool misses(const Test& test, const TestResult& result) {
   const std::vector<metrics::FaultHits>& faults = result.outcome.faults;
   return !test.is_extra && !test.test.steps.empty() && result.is_evaluated() &&
@@ -26,8 +28,8 @@ bool misses(const Test& test, const TestResult& result) {
          std::ranges::none_of(faults, [](const metrics::FaultHits& fault) { return fault.hit > 0; });
 }
 
-/// Whether the row shows nothing, only because the server takes longer to miss a node than the fault lasts.
-/// A quick restart among writes is meant to go unnoticed.
+/// Whether the fault went unnoticed only because it is shorter than the server's failure detection time. A
+/// quick restart during writes does not count, since it is meant to go unnoticed.
 bool is_too_short(const Test& test, const TestResult& result) {
   constexpr Duration kQuick = 10 * kSecond;
   return !test.is_extra && test.test.steps.size() == 1 && test.test.steps[0].length() &&
@@ -35,8 +37,8 @@ bool is_too_short(const Test& test, const TestResult& result) {
          goes_unnoticed(test, result);
 }
 
-/// A server that pings every few minutes needs several such rounds. Its idle time is cheap, unless it is
-/// polled.
+/// Returns the longest fault that the work budget allows. A server that pings every few minutes needs a fault
+/// that spans several pings. Its idle time is cheap to simulate, unless it is polled.
 Duration affordable_wait(const Tester& tester) {
   constexpr std::uint64_t kWorkOfWait = 30'000;
   if (!tester.program.server()) return 0;
@@ -45,8 +47,8 @@ Duration affordable_wait(const Tester& tester) {
 
 }  // namespace
 
-/// Most busy nodes that have not used a protocol never will. So only a cheap wait for it is worth a run, and
-/// only in the whole cluster.
+/// If a busy program has not used the protocol that a fault targets, it probably never will. The test is then
+/// repeated only if a long wait is cheap. Two-node tests are never repeated.
 bool needs_longer_fault(const Confirmation& run, const Tester& tester) {
   if (run.test.is_pair) return false;
   const bool is_worth_a_run =

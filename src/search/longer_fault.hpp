@@ -1,7 +1,7 @@
 #pragma once
 
-// Fits a test that showed nothing to the pace of the program. One that rarely talks needs faults that last
-// until it does, and one with long timeouts until they expire.
+// Repeats a test whose fault had no effect, with a longer fault. A program that rarely sends needs a fault
+// that lasts until it does, and one with long timeouts needs a fault that lasts until they expire.
 
 #include <optional>
 
@@ -11,7 +11,8 @@ namespace hearsay::search {
 
 bool needs_longer_fault(const Confirmation& run, const Tester& tester);
 
-/// Returns nothing if the run has no result.
+/// Repeats the test of `first` with longer faults. Returns nothing if that run could not start, or was
+/// interrupted.
 std::optional<Confirmation> run_with_longer_fault(const Confirmation& first, Tester& tester);
 
 }  // namespace hearsay::search

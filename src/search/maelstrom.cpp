@@ -60,8 +60,8 @@ for = "{}"
 
 Duration whole_milliseconds(double seconds) { return std::llround(seconds * 1000) * kMillisecond; }
 
-/// Even without latency, a message of Maelstrom goes through pipes and queues. Without that time, no two
-/// requests would ever overlap.
+/// A latency of 0 becomes a small one, since Maelstrom's messages still pass through pipes and queues.
+/// Without that delay, no two requests would ever overlap.
 std::string latency_in_toml(const MaelstromTest& test) {
   if (test.latency == 0) return "\"100us..1ms\"";
   if (test.distribution == "uniform") return fmt::format("\"0ms..{}ms\"", 2 * test.latency);
@@ -70,14 +70,15 @@ std::string latency_in_toml(const MaelstromTest& test) {
   return fmt::format("\"{}ms\"", test.latency);
 }
 
-/// Maelstrom writes as often as it reads. For a counter that only grows, it leaves out the negative half of
-/// the adds.
+/// Maelstrom writes as often as it reads. For a grow-only counter it omits the negative half of the
+/// additions, which leaves a third.
 double share_of_writes(const workload::Kind& kind) {
   return kind.deltas && kind.deltas->min >= 0 ? 1. / 3 : 1. / 2;
 }
 
-/// Work takes no virtual time, so nodes that send ever more would never reach the end of the test. The budget
-/// is about what a machine does in real time, and enough for 25 nodes that all tell each value to all.
+/// Returns the run's work limit. Computation takes no virtual time, so nodes that send ever more would never
+/// reach the end of the test. The limit is about what a machine does in real time, and enough for 25 nodes
+/// that each send every value to all others.
 std::int64_t work_allowed(const MaelstromTest& test) {
   return std::llround(20'000 * (test.seconds + 10) + 1'000 * test.rate * test.seconds);
 }
@@ -86,7 +87,7 @@ std::string pair_in_toml(std::span<const NodeId> one, std::span<const NodeId> ot
   return fmt::format("[[{}], [{}]]", fmt::join(one, ", "), fmt::join(other, ", "));
 }
 
-/// Each node reaches only the majority around it.
+/// Returns the cuts of a ring partition, in which each node reaches only the majority of nodes nearest to it.
 std::string ring_of(const std::vector<NodeId>& nodes) {
   const std::size_t reach = (nodes.size() / 2 + 1) / 2;
   std::vector<std::string> pairs;
@@ -99,7 +100,7 @@ std::string ring_of(const std::vector<NodeId>& nodes) {
   return fmt::format("[{}]", fmt::join(pairs, ", "));
 }
 
-/// Draws one of the four shapes that Maelstrom has. With fewer than four nodes, all leave one node alone.
+/// Draws one of Maelstrom's four partition shapes. With fewer than four nodes, every shape isolates one node.
 Partition shaped(Tick at, Duration lasts, NodeId count, const RandomKey& key) {
   std::vector<NodeId> nodes(count);
   std::iota(nodes.begin(), nodes.end(), 0);
@@ -114,7 +115,8 @@ Partition shaped(Tick at, Duration lasts, NodeId count, const RandomKey& key) {
 
 }  // namespace
 
-/// The first partition begins at once. Each lasts, and each pause between two, up to twice the interval.
+/// The first partition begins at time 0. Each partition, and each pause between two, lasts up to twice
+/// `nemesis_interval`.
 std::vector<Partition> partitions_of(const MaelstromTest& test) {
   std::vector<Partition> all;
   const Tick end = whole_milliseconds(test.seconds);

@@ -1,6 +1,7 @@
 #pragma once
 
-// A test as Maelstrom runs it: the scenario for its options, and its verdict.
+// Emulates a test of Maelstrom (Jepsen's workbench): builds the scenario for its options, and gives its
+// verdict.
 
 #include <cstdint>
 #include <string>
@@ -12,40 +13,42 @@
 
 namespace hearsay::search {
 
-/// The defaults are those of Maelstrom.
+/// The options of a test, with Maelstrom's defaults.
 struct MaelstromTest {
   std::string command = {};
-  std::string workload = {};  ///< one of workload::kinds()
+  std::string workload = {};  ///< A name from `workload::kinds()`.
   NodeId nodes = 5;
   std::uint32_t clients = 5;
   double seconds = 60;
-  double rate = 5;                        ///< of writes and reads together, in a second
-  std::uint32_t latency = 0;              ///< the mean, in milliseconds
-  std::string distribution = "constant";  ///< or "uniform", or "exponential"
+  double rate = 5;                        ///< Writes and reads together, per second.
+  std::uint32_t latency = 0;              ///< The mean latency, in milliseconds.
+  std::string distribution = "constant";  ///< Or "uniform", or "exponential".
   std::string topology = "grid";
   bool partitions = false;
-  double nemesis_interval = 10;  ///< the mean length of a partition, and of a pause between two, in seconds
-  double availability = 0;       ///< the share of operations that must succeed
+  /// The mean length of a partition, and of the pause between two, in seconds.
+  double nemesis_interval = 10;
+  double availability = 0;  ///< The share of operations that must succeed.
   std::uint64_t seed = 1;
 };
 
 struct Partition {
   Tick at;
   Duration lasts;
-  std::string shape;    ///< in words: "one node alone"
-  std::string between;  ///< in TOML
+  std::string shape;    ///< A description, such as "one node alone".
+  std::string between;  ///< The value of the key `between`, in TOML.
 };
 
-/// Drawn from the seed. Throws InputError if a scenario cannot have so many.
+/// Returns the test's partitions, drawn from its seed. Throws `InputError` if there are too many for a
+/// scenario.
 std::vector<Partition> partitions_of(const MaelstromTest& test);
 
-/// In TOML. Throws InputError.
+/// Returns the test's scenario as TOML. Throws `InputError` if the options are out of range.
 std::string scenario_of(const MaelstromTest& test);
 
-/// The share of operations that succeeded.
+/// Returns the share of operations that succeeded.
 double ok_fraction(const metrics::MaelstromMetrics& metrics);
 
-/// Why the result is not valid. Empty if it is valid.
+/// Returns the findings that make the result invalid in Maelstrom's sense. Empty if it is valid.
 std::vector<metrics::Finding> objections(const MaelstromTest& test, const metrics::ProgramResult& run_result);
 
 }  // namespace hearsay::search

@@ -11,7 +11,7 @@ MessagePace::MessagePace(const scenario::Scenario& scenario, const metrics::Outc
   if (!scenario::makes_messages(scenario) || fault_free.versions.empty()) return;
   const auto made = static_cast<std::uint64_t>(fault_free.versions.back().version);
   period_ = scenario::time_between_messages(made, fault_free.versions.back().published);
-  if (made < scenario.publish.versions) max_ = made;  // It makes no more.
+  if (made < scenario.publish.versions) max_ = made;  // The program generates only this many writes.
   Tick before = 0;
   for (const metrics::VersionRecord& each : fault_free.versions)
     longest_pause_ = std::max(longest_pause_, each.published - std::exchange(before, each.published));
@@ -33,7 +33,7 @@ testgen::TestCase& MessagePace::lengthen_faults(testgen::TestCase& test) const {
   return test;
 }
 
-/// All nodes may make a message at once, so each gets one more.
+/// Adds one write per node, since all nodes may generate one at the same time.
 void MessagePace::fit(testgen::TestCase& test) const {
   if (period_ == 0 || test.versions == 0) return;
   const Duration span = test.writes_end();

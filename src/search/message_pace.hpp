@@ -1,7 +1,7 @@
 #pragma once
 
-// A program that makes its own messages has its own pace. So a test must count as many of them as come while
-// its faults act.
+// Adapts tests to a program that generates its own writes, instead of taking them from clients. Such a
+// program sets the pace, so a test must track as many writes as it generates while the faults are active.
 
 #include <cstdint>
 
@@ -12,19 +12,20 @@ namespace hearsay::search {
 
 class MessagePace {
  public:
-  /// It changes no test.
+  /// Creates an object that changes no test.
   MessagePace() = default;
 
-  /// Measures the pace in a run without faults, if the program makes its own messages.
+  /// Measures the pace in a fault-free run, if the program generates its own writes.
   MessagePace(const scenario::Scenario& scenario, const metrics::Outcome& fault_free);
 
-  /// Lets each partition and each drop outlast the longest pause between two messages. Returns the test.
+  /// Makes each partition and drop outlast the longest pause between two writes. Returns `test`.
   testgen::TestCase& lengthen_faults(testgen::TestCase& test) const;
 
-  /// Sets the number of writes, so that they span the time for which the test has planned them.
+  /// Sets the number of writes so that, at the program's pace, they span the time that the test has planned
+  /// for them.
   void fit(testgen::TestCase& test) const;
 
-  /// Returns the least length of a fault that is sure to meet a write.
+  /// Returns the minimum length of a fault that is sure to overlap a write.
   Duration shortest_fault(const testgen::TestCase& test) const;
 
  private:

@@ -14,8 +14,9 @@ namespace {
 
 enum class Milder : std::uint8_t { partition, kill };
 
-/// Returns the step that takes the same nodes away for the same time. A partition stands for no death. It
-/// loses the writes that a pause only holds back, so it stands for that only in a split.
+/// Returns a milder step that makes the same nodes unavailable for the same time, or `step` itself if there
+/// is none. A partition cannot replace a permanent death. It replaces a pause only if the symptom is a split
+/// of the membership, since it loses the writes that a pause merely delays.
 testgen::TestStep milder_step(const testgen::TestStep& step, Milder milder, bool is_split) {
   const scenario::Table table = step.table();
   if (table.find("nodes") == nullptr) return step;
@@ -52,7 +53,7 @@ checks::FaultKinds mildest_kinds(Tester& tester, Test test, const metrics::Findi
           shows_symptom(tester, other, symptom))
         test = std::move(other);
     } catch (const InputError&) {
-      continue;  // That kind cannot aim at those nodes.
+      continue;  // The milder kind of fault does not accept the step's node selector.
     }
   checks::FaultKinds kinds;
   for (const testgen::TestStep& step : test.test.steps)

@@ -1,15 +1,15 @@
 #pragma once
 
-// A bug that loses a write after one dropped message also loses it while a node is down. So two failures with
-// other faults may still be one bug. This finds out what a failure needs of its faults.
+// Finds the weakest faults that a failure needs. A bug that loses a write after one dropped message also
+// loses it while a node is down, so two failures with different faults may still be one bug.
 
 #include "search/tester.hpp"
 
 namespace hearsay::search {
 
-/// Returns the mildest kinds of fault with which `test` still shows the symptom. It cuts off the nodes that
-/// the test ends or pauses, and else kills those that it stops or switches off. That takes up to two runs.
-/// All ways to lose messages count as one kind.
+/// Returns the mildest kinds of fault with which `test` still shows the symptom. It first tries a partition
+/// in place of each outage or pause, and then a plain kill in place of each stop or power loss. That takes up
+/// to two runs. All faults that lose messages count as one kind.
 checks::FaultKinds mildest_kinds(Tester& tester, Test test, const metrics::Finding& symptom);
 
 }  // namespace hearsay::search

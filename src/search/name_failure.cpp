@@ -10,14 +10,16 @@
 namespace hearsay::search {
 namespace {
 
-/// Returns the steps that the failure is known to need. It is null if a drawn run may have many more.
+/// Returns a test case with the steps that the failure is known to need. Returns null for a generated run
+/// that is not fully shrunk, which may have many unnecessary steps.
 const testgen::TestCase* needed_steps(const Counterexample& failure) {
   if (failure.smallest && (!failure.smallest->may_shrink || failure.test.is_fixed()))
     return &failure.smallest->test;
   return failure.test.is_fixed() || failure.test.name == kShrinking ? &failure.test.test : nullptr;
 }
 
-/// Gives a symptom the kinds of fault that it needs, and leaves those out of later runs. Returns its example.
+/// Adds the kinds of fault in `needed` to a signature that names only a symptom, and excludes the failure's
+/// combination of kinds from later runs. Returns the failure's reproducer.
 record::Reproducer& note_kinds(Tester& tester, Counterexample& failure, const testgen::TestCase* needed) {
   const checks::FaultKinds kinds = checks::kinds_in((needed != nullptr  ? *needed
                                                      : failure.smallest ? failure.smallest->test

@@ -1,20 +1,20 @@
 #pragma once
 
-// Decides which bug a failure is: one of its own, or a further symptom of an earlier one. Either way, its
-// signature gets its kinds of fault, and later runs leave those out.
+// Decides whether a failure is a separate bug, or a further symptom of an earlier one. Either way, the kinds
+// of fault that it needs are added to its signature, and later runs avoid that combination.
 
 #include "search/tester.hpp"
 
 namespace hearsay::search {
 
-/// Finds the mildest kinds of fault of this failure and of the earlier ones, if there is a symptom to
-/// compare.
+/// Sets `Counterexample::mildest` for this failure and the earlier ones, if there is an earlier symptom to
+/// compare it with.
 void find_mildest_kinds(Tester& tester, Counterexample& failure);
 
-/// If an earlier failure stands for this one, this notes that, and returns true.
+/// If `failure` is a further symptom of an earlier failure, records that, and returns true.
 bool join_earlier_failure(Tester& tester, Counterexample& failure);
 
-/// Notes a failure as a bug of its own, and returns its example.
+/// Records a failure as a separate bug, and returns its reproducer.
 record::Reproducer& name_failure(Tester& tester, Counterexample& failure);
 
 }  // namespace hearsay::search

@@ -12,10 +12,11 @@ checks::FaultKinds kinds_of_step(const Counterexample& failure) {
   return checks::kinds_in((failure.smallest ? failure.smallest->test : failure.test.test).steps);
 }
 
-/// A run that is not fully shrunk may still have the steps of several bugs.
+/// Whether shrinking stopped early. The run may then still have the steps of several bugs.
 bool may_shrink(const Counterexample& failure) { return failure.smallest && failure.smallest->may_shrink; }
 
-/// The first side of a split has the node that is missed, and the second has those that miss it.
+/// Whether two findings describe the same split from opposite sides. In a split, the first side has the node
+/// that is reported dead or unknown, and the second has the nodes that report it so.
 bool are_two_sides(const metrics::Finding& one, const metrics::Finding& other) {
   const auto misses = [](const metrics::Finding& by, const metrics::Finding& of) {
     return std::ranges::contains(of.scope.sides.back(), by.scope.sides.front().front());

@@ -1,25 +1,25 @@
 // One bug often shows several symptoms, and one symptom may have several bugs. These rules say which failures
-// of a search share a folder. A signature with evidence of its own, such as the frame of a crash, never
-// shares one.
+// of a search count as one bug, and so share an output directory. A signature that identifies a cause, such
+// as the stack frame of a crash, is never merged with another.
 #pragma once
 
 #include "search/try.hpp"
 
 namespace hearsay::search {
 
-/// Whether running nodes miss each other.
+/// Whether the finding is a split: running nodes do not see each other as alive.
 bool is_split(const metrics::Finding& finding);
 
-/// Whether two findings have the same signature, or both are splits. The mark of a split only tells its
-/// fault.
+/// Whether two findings have the same signature, or both are splits. The signatures of splits differ only by
+/// the fault that caused them.
 bool looks_alike(const metrics::Finding& one, const metrics::Finding& other);
 
-/// Whether `other` is a further symptom of `shrunk`: the other side of its split, a symptom that shrinks
+/// Whether `other` is a further symptom of `shrunk`: the other side of the same split, a symptom that shrinks
 /// to the same run, or the same symptom with the same mildest faults. If `other` is not shrunk yet, the
-/// candidates of `shrunk` must show that.
+/// smallest run of `shrunk` must show it, and no candidate may have shown it alone.
 bool is_symptom_of(const Counterexample& other, const Counterexample& shrunk);
 
-/// Whether the smallest run of a failure has this signature.
+/// Whether the smallest run of `shrunk` shows this signature.
 bool shows(const Counterexample& shrunk, const std::string& signature);
 
 }  // namespace hearsay::search

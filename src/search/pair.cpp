@@ -10,7 +10,8 @@
 namespace hearsay::search {
 namespace {
 
-/// What two nodes do teaches the search nothing, so the run has a confirmer of its own.
+/// Runs the test, and returns why it does not pass, if it does not. It uses a separate `Confirmer`, since
+/// what two nodes do must not affect the limits of later runs.
 std::optional<std::string> trouble_in(const Test& test, const Tester& tester) {
   Confirmer confirmer(tester.runner, tester.program, runner::nobody(), false);
   const std::optional<Confirmation> run = confirmer.test(test);
@@ -32,7 +33,7 @@ std::optional<std::string> why_no_pair(Test test, const Tester& tester) {
   std::optional<std::string> trouble;
   try {
     trouble = trouble_in(test, tester);
-  } catch (const InputError& error) {  // The description names a third node.
+  } catch (const InputError& error) {  // The description refers to a third node.
     trouble = error.what();
   }
   if (!trouble) return std::nullopt;

@@ -1,6 +1,7 @@
 #pragma once
 
-// A program may need more than two nodes. So a test on two nodes counts only if they pass without faults.
+// Checks that a program works with only two nodes. It may need more by design, so a two-node test counts only
+// if two nodes pass without faults.
 
 #include <optional>
 #include <string>
@@ -9,10 +10,10 @@
 
 namespace hearsay::search {
 
-/// Runs this test on two nodes, without its faults. Returns why they do not pass, or nothing if they do.
+/// Runs this test on two nodes, without its faults. Returns why that does not pass, or nothing if it does.
 std::optional<std::string> why_no_pair(Test test, const Tester& tester);
 
-/// The same for a run that has failed. The run without faults lasts until that failure.
+/// The same check after a two-node test has failed. The fault-free run lasts until the time of that failure.
 std::optional<std::string> why_no_pair(const Confirmation& failed, const Tester& tester);
 
 }  // namespace hearsay::search

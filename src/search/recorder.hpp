@@ -1,7 +1,7 @@
 #pragma once
 
-// Collects the facts of the run that is being judged, and adds them to the record as a whole. So a part that
-// is saved at any moment has no half of a run, and a shard that goes on counts no run twice.
+// Collects the facts of the run that is being evaluated, and adds them to the search record atomically. So a
+// shard's record can be saved at any moment without a partial run, and a resumed shard counts no run twice.
 
 #include <cstdint>
 #include <string>
@@ -14,7 +14,7 @@ namespace hearsay::search {
 
 class Recorder {
  public:
-  /// All arguments must outlive it.
+  /// All referenced arguments must outlive this object.
   Recorder(record::SearchRecord& record, std::uint32_t shard, runner::Runner& runner, TryListener& listener);
 
   const record::ShardRecord& part() const { return part_; }
@@ -24,42 +24,44 @@ class Recorder {
     return !bugs_.empty() && bugs_.begin()->of == record::CoverageItem::Category::failure;
   }
 
-  /// Returns null if there is none.
+  /// Returns the reproducer of a bug, or null if there is none.
   record::Reproducer* reproducer_of(const record::CoverageItem& bug);
 
-  /// Notes the tests that should run, in their order.
+  /// Records the tests that should run, in their order.
   void plan(const std::vector<std::string>& tests);
 
-  /// Notes that the user has not chosen a planned test.
+  /// Records that `--only` excludes a planned test.
   void leave_out(const std::string& test);
 
-  /// Notes that a test has run, although the plan leaves it out.
+  /// Records that a test which `--only` excludes has run only to measure the program.
   void leave_uncounted(const std::string& test);
 
-  /// Notes that the time has ended before the fixed tests that have no result yet.
+  /// Records that the time ran out for the fixed tests that have no result yet.
   void leave_rest_untested();
 
-  /// Notes that a test has no verdict, unless it finds a bug.
+  /// Records that a test has no verdict. A bug that the test finds overrides this.
   void leave_undecided(const std::string& test, const std::string& why);
 
   void want(const record::CoverageItem& item, const record::SearchGoal& wanted);
   void set_conditions(const std::string& conditions) { record_.conditions = conditions; }
   void set_pairs(std::uint64_t pairs) { record_.pairs = pairs; }
 
-  /// Returns the facts of the present run.
+  /// Returns the facts of the current run.
   record::RunCounts& facts() { return counts_; }
 
-  /// Notes that the present run shows a signature.
+  /// Records that the current run shows a signature.
   void see(const record::CoverageItem& bug, const std::string& text, bool is_headline,
            const std::string& brief = "");
 
-  /// Gives a signature its example. If it had one, the place to look stays the same.
+  /// Sets the reproducer of a signature. If it replaces one, it keeps the output directory and the command to
+  /// repeat it.
   void explain(const record::CoverageItem& bug, const Test& entry, record::Reproducer reproducer);
 
-  /// Gives a failure of earlier runs another signature.
+  /// Changes the signature of a failure that is already recorded.
   void rename(const std::string& from, const std::string& to);
 
-  // After an interruption, these two drop the run, unless it has shown a new failure.
+  // `end_test` and `end_generated_run` commit the current run. After an interruption they discard it, unless
+  // it has shown a new failure.
   void end_test(const std::string& name, record::TestRecord test);
   void end_generated_run(std::uint64_t rounds, std::uint64_t work);
 
@@ -74,7 +76,7 @@ class Recorder {
   record::ShardRecord& part_;
   runner::Runner& runner_;
   TryListener& listener_;
-  std::set<record::CoverageItem> bugs_;  // The record has these.
+  std::set<record::CoverageItem> bugs_;  // The signatures that the record already has.
   record::RunCounts counts_;
 };
 

@@ -17,14 +17,15 @@ std::string command_key(const std::string& command) { return "command = " + scen
 
 bool installs(const testgen::TestStep& step) { return step.traits().command != nullptr; }
 
-/// The first `count` nodes begin with the old release.
+/// Makes the first `count` nodes start with the old release.
 void begin_old(testgen::TestCase& test, NodeId count, const ProgramUnderTest& program) {
   const scenario::Table group =
       scenario::parse_toml(fmt::format("nodes = \"0..{}\"\n{}", count - 1, command_key(program.from)), "");
   if (count > 0) test.set("nodes", "group", scenario::Array{{{}, group}});
 }
 
-/// Each node has an equal share of `length`, and is down for a fifth of it.
+/// Adds a rolling upgrade, or a rollback if `back` is set. Each node has an equal share of `length`, and is
+/// down for a fifth of that share.
 void roll(testgen::TestCase& test, const ProgramUnderTest& program, bool back, Duration at, Duration length,
           bool is_graceful) {
   const Duration fifth = std::max<Duration>(length / test.nodes / 5 / kMillisecond, 1) * kMillisecond;
@@ -36,7 +37,7 @@ void roll(testgen::TestCase& test, const ProgramUnderTest& program, bool back, D
   test.steps.back().set_length(fifth).set("gap", 4 * fifth);
 }
 
-/// Clients write during the whole upgrade.
+/// Returns a test with a rolling upgrade or rollback, throughout which clients write.
 Test rolling(const char* name, const char* about, testgen::TestCase test, const ProgramUnderTest& program,
              bool back, bool is_graceful) {
   const Duration turn = program.profile().scale().turn;
@@ -86,12 +87,13 @@ void mix_releases(Test& entry, const ProgramUnderTest& program) {
 std::string how_each_does_alone(runner::Runner& runner, const ProgramUnderTest& program, const Test& failed) {
   const auto does = [&](const std::string& command) -> std::string {
     Test alone = failed;
-    // The command of [nodes] stays, since values that only it uses would be errors without it.
+    // The old release runs as a group of all nodes. Replacing the command in `[nodes]` would make the values
+    // that only that command uses invalid.
     alone.test.erase("nodes", "group");
     if (command != program.command) begin_old(alone.test, alone.test.nodes, program);
     for (testgen::TestStep& step : alone.test.steps)
       if (installs(step)) step.set("command", command);
-    // What the search has learned of the mixed cluster does not apply.
+    // Use a fresh `Confirmer`, since what the search has learned about the mixed cluster does not apply.
     const std::optional<Confirmation> run = Confirmer(runner, program, runner::nobody(), false).test(alone);
     if (run && run->result.fails()) return "fails";
     return run && run->result.is_evaluated() ? "passes" : "has no verdict";

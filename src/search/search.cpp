@@ -17,12 +17,12 @@
 namespace hearsay::search {
 namespace {
 
-/// The budgets of single runs grow after each so many runs.
+/// The work limits of single runs grow after every `kRunsToGrow` runs.
 constexpr std::uint64_t kRunsToGrow = 10;
 
 bool has_not_formed(const TestResult& result) { return result.fails() && result.outcome.duration == 0; }
 
-/// Whether the test has this knob, and has not pinned it.
+/// Whether the test has this knob, and has not pinned it to a value.
 bool is_open(const testgen::Knob& knob, const testgen::TestCase& test) {
   return test.choice_of(knob) == nullptr && std::ranges::any_of(test.knobs(), [&](const testgen::Knob& own) {
            return own.name == knob.name && own.group == knob.group;
@@ -39,7 +39,7 @@ Search::Search(Tester& tester)
   want_faults_of(catalog_, tester_.recorder);
 }
 
-// ---- How long it goes on.
+// ---- The budget.
 
 std::uint64_t Search::usual_work() const { return tester_.program.profile().work; }
 
@@ -53,7 +53,8 @@ void Search::go_on_after_rows(std::uint64_t work_of_rows) {
 
 bool Search::has_done_enough() const { return work_ >= enough_work_; }
 
-/// A verdict needs all fixed rows. So until those are done, the search only takes turns in the first third.
+/// A verdict needs all fixed tests. So until those are done, the search may use only the first third of the
+/// time.
 bool Search::is_out_of_time() { return tester_.runner.share_of_time() * (are_rows_done_ ? 1 : 3) >= 1; }
 
 bool Search::should_continue() {
@@ -76,13 +77,14 @@ double Search::share_done(std::uint64_t work_of_rows, double share_of_rows) cons
 
 bool Search::skips() { return is_suspended_ || has_done_enough() || is_out_of_time(); }
 
-// ---- It draws runs.
+// ---- Generating runs.
 
 std::vector<Turn> Search::draw(std::size_t max) {
   std::vector<Turn> turns;
   is_suspended_ = false;
   if (max == 0 || !should_continue()) return turns;
-  constexpr std::uint64_t kMaxSkipped = 1'000;  // All runs may have the faults of a failure.
+  // Bounds the loop, since every run may have a combination of faults that an earlier failure excludes.
+  constexpr std::uint64_t kMaxSkipped = 1'000;
   const std::uint64_t end =
       rounds_done_ + std::min<std::uint64_t>(max_rounds_ - rounds_done_, max + kMaxSkipped);
   for (std::uint64_t round = rounds_done_; turns.size() < max && round < end; ++round)
@@ -92,7 +94,8 @@ std::vector<Turn> Search::draw(std::size_t max) {
   return turns;
 }
 
-/// The first runs only look for failures: a new warning takes the whole quiet time, and often a second run.
+/// The first runs end early even with a new warning, and look only for failures: a new warning costs the
+/// whole recovery period, and often a second run.
 std::optional<scenario::RunEnding> Turn::ending() const {
   constexpr std::uint64_t kFirstRuns = 16;
   if (!round) return {};
@@ -100,8 +103,9 @@ std::optional<scenario::RunEnding> Turn::ending() const {
   return round >= kFirstRuns ? scenario::RunEnding::brief_unless_news : scenario::RunEnding::brief;
 }
 
-/// A program that works a lot even without faults gets a greater budget. But an ordinary run, even one with a
-/// storm, may at first take only as much as the whole usual search.
+/// Returns the generated test with this index, with its work limit. A program that works a lot even without
+/// faults gets a higher limit. But at first an ordinary run, even with a traffic storm, may cost no more than
+/// the whole default search.
 Test Search::row_of(std::uint64_t round) const {
   Test test = generated_test(tester_.program, catalog_,
                              testgen::seed_of_run(plan_.seed, plan_.shard.value_or(Shard{}).piece(round)));
@@ -118,16 +122,17 @@ Test Search::row_of(std::uint64_t round) const {
   return test;
 }
 
-/// A very long run may take a quarter of the usual work, and more as the search goes on.
+/// Whether the budget allows this test. A very long one may cost a quarter of the default search's work, and
+/// more as the search continues.
 bool Search::is_affordable(const Test& test, std::uint64_t round) const {
   return !test.is_extra ||
          tester_.work_of_second * test.size() / kUsualNodes <= usual_work() / 4 * (1 + round / kRunsToGrow);
 }
 
-// ---- It judges them.
+// ---- Evaluating runs.
 
-/// If a run changes how the next ones are made, those are drawn again. A run that an interruption has left
-/// without a verdict is made again when a shard goes on.
+/// If a result changes how the next runs are generated, the remaining ones are discarded and generated again.
+/// A run that was interrupted before its verdict is repeated when the shard resumes.
 void Search::take(const Turn& turn, runner::Runs run) {
   const bool has_ended = run.thrown || (run.outcome && !run.outcome->interrupted);
   if (!has_ended || has_done_enough()) is_suspended_ = true;
@@ -145,7 +150,8 @@ void Search::take(const Turn& turn, runner::Runs run) {
   tester_.recorder.end_generated_run(rounds_done_, work_);
 }
 
-/// Nothing if the run does not count. Without its late nodes, a cluster may not form.
+/// Returns the confirmed result of a generated run, or nothing if the run does not count. For example, a
+/// correct cluster may fail to form while some of its nodes have yet to join.
 std::optional<Confirmation> Search::result_of(const Turn& turn, runner::Runs run) {
   const Test& test = turn.test;
   try {
@@ -170,8 +176,8 @@ std::optional<Confirmation> Search::result_of(const Turn& turn, runner::Runs run
   return {};
 }
 
-/// Repeats the test without faults, with the nodes and the knobs of a run that did not start. If that does
-/// not start either, the search cannot test such a cluster, and has no verdict.
+/// Whether a cluster with the size and knob values of `refused`, which did not start, starts without faults.
+/// If not, the search cannot test such a cluster, and is marked as having no verdict.
 bool Search::can_start(const Test& refused) {
   Test fault_free_test = fixed_tests(tester_.program, plan_.seed).front();
   std::vector<std::string> changes;
@@ -205,8 +211,8 @@ bool Search::can_start(const Test& refused) {
   return starts_[cluster] = starts;
 }
 
-/// A run that shows only known failures has passed, if they have left a cluster to judge. A run without a
-/// verdict and without a bug does not count.
+/// Records a generated run. One with only known failures has passed, provided that enough nodes were left to
+/// evaluate. One with neither a verdict nor a bug adds no coverage.
 void Search::note(const Confirmation& run) {
   const Test& test = run.test;
   const TestResult& result = run.result;

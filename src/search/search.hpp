@@ -1,6 +1,6 @@
 #pragma once
 
-// The search of `hearsay try`: it draws runs and judges them, until its budget is spent.
+// The random search of `hearsay try`: it generates and evaluates runs until its budget is spent.
 
 #include <atomic>
 #include <cstdint>
@@ -15,34 +15,36 @@
 
 namespace hearsay::search {
 
-/// A row that waits for its run.
+/// A test that is queued to run.
 struct Turn {
   Test test;
-  std::optional<std::uint64_t> round = {};  ///< of the search; nothing: it is a fixed row
+  /// The index of a generated run in this shard. Empty for a fixed test.
+  std::optional<std::uint64_t> round = {};
 
-  /// How a run of the search may end early. A fixed row never does.
+  /// Returns how a generated run may end early. Empty for a fixed test, which never does.
   std::optional<scenario::RunEnding> ending() const;
 };
 
 class Search {
  public:
-  /// What the fixed rows have shown until now decides the catalog.
+  /// Builds the fault catalog from what the fixed tests have measured so far.
   explicit Search(Tester& tester);
 
-  /// Until now, the search has ended with its least work. From now on, it also gets what the fixed rows have
-  /// left of the usual work, or what --for and --runs ask for.
+  /// Raises the budget once all fixed tests are done. Until then it is `TestProfile::work`. From now on it is
+  /// what the fixed tests have left of `TestProfile::work_with_rows`, if that is more, or what `--for` and
+  /// `--runs` ask for.
   void go_on_after_rows(std::uint64_t work_of_rows);
 
   bool should_continue();
 
-  /// About how much of the whole trial is done, if this share of the fixed rows is.
+  /// Estimates the completed share of the whole command, given the work and the completed share of the fixed
+  /// tests.
   double share_done(std::uint64_t work_of_rows, double share_of_rows) const;
 
-  /// Draws at most so many of the next runs. Give their results to `take`, in their order, before you call
-  /// this again.
+  /// Generates up to `max` further runs. Pass their results to `take`, in order, before calling this again.
   std::vector<Turn> draw(std::size_t max);
 
-  /// Whether the drawn runs that are left are no longer needed. Runs call this from their threads.
+  /// Whether the remaining generated runs are no longer needed. Called from worker threads.
   bool skips();
 
   void take(const Turn& turn, runner::Runs run);
@@ -64,10 +66,11 @@ class Search {
   std::uint64_t max_rounds_ = plan_.rounds.value_or(std::numeric_limits<std::uint64_t>::max());
 
   std::atomic<bool> are_rows_done_ = false;
-  std::map<std::string, bool> starts_;  // whether a cluster starts without faults, by its nodes and knobs
+  // Whether a cluster starts without faults, cached by its size and knob values.
+  std::map<std::string, bool> starts_;
   std::uint64_t rounds_done_ = tester_.recorder.part().rounds;
   std::atomic<std::uint64_t> work_ = tester_.recorder.part().work;
-  std::atomic<bool> is_suspended_ = false;  // the drawn runs that are left do not count
+  std::atomic<bool> is_suspended_ = false;  // Whether to discard the remaining runs of the latest `draw`.
   std::uint64_t enough_work_ = usual_work();
 };
 

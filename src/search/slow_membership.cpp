@@ -14,7 +14,8 @@
 namespace hearsay::search {
 namespace {
 
-/// With a bound, the saved scenario shows the bug, and `keep` can guard it.
+/// Returns `run` with the expectation `that`, so that its saved scenario fails, and `hearsay keep` can make a
+/// regression test of it.
 Confirmation with_bound(Confirmation run, const std::string& that) {
   run.test.test.expectations = {scenario::expectation_that(that, {}, {}, checks::metric_specs())};
   return run;
@@ -25,7 +26,8 @@ std::vector<Duration> detections_in(const TestResult& result, Tick /*from*/) {
   return time ? std::vector{*time} : std::vector<Duration>();
 }
 
-/// A write that never arrives is the matter of other checks.
+/// Returns the latencies of the writes published since `from`. A write that never arrives is left to other
+/// checks.
 std::vector<Duration> deliveries_in(const TestResult& result, Tick from) {
   std::vector<Duration> times;
   for (const metrics::VersionRecord& write : result.outcome.versions)
@@ -34,17 +36,18 @@ std::vector<Duration> deliveries_in(const TestResult& result, Tick from) {
   return times;
 }
 
-/// Something that a healed fault may leave slow.
+/// A time that may stay slow after a fault has healed.
 struct Speed {
   std::string_view name;
-  std::string_view metric;  // for a bound
+  std::string_view metric;  // The metric for the bound in the saved scenario.
   std::string_view words;
-  Duration slack;  // Short times vary by more than any factor.
+  Duration slack;  // An absolute allowance, since short times vary by large factors.
   std::vector<Duration> (*times_in)(const TestResult& result, Tick from);
 
   Duration allowed(Duration usual) const { return (3 * usual + slack) / kSecond * kSecond; }
 
-  /// The damage may be that of one node, and so of few writes.
+  /// Uses the p90 instead of the median, since the slowdown may affect only one node, and so only a few
+  /// writes.
   Duration p90_in(const TestResult& result, Tick from) const {
     std::vector<Duration> times = times_in(result, from);
     std::ranges::sort(times);
@@ -56,7 +59,7 @@ constexpr auto kSpeeds = std::to_array<Speed>(
     {{"detection", checks::kDetection, "the nodes noticed its death only after", 10 * kSecond, detections_in},
      {"delivery", "commit_latency.p99", "one write in ten still took at least", 2 * kSecond, deliveries_in}});
 
-/// Moves the last step, and spreads the writes until then.
+/// Returns `test` with its last step, a death, moved to `at`, and its writes spread until then.
 Test with_death_at(Test test, Tick at, const MessagePace& pace) {
   test.test.steps.back().set_at(at);
   test.test.length = at;
@@ -91,7 +94,8 @@ void SlowMembership::note_dead_machine(const Confirmation& run) {
   for (const Speed& speed : kSpeeds) usual_[speed.name] = speed.p90_in(run.result, 0);
 }
 
-/// TCP gives up on a dead machine after about 15 minutes, which hides a failure detector that does not work.
+/// Warns if a dead machine is detected only after many minutes. TCP gives up on it after about 15 minutes,
+/// which can hide a failure detector that does not work.
 void SlowMembership::warn_of_slow_detection(const Confirmation& run) {
   const Duration time = detection_.value_or(0);
   const Duration allowed = std::max(5 * kMinute, tester_.program.recovery_period());
@@ -109,7 +113,8 @@ std::optional<Confirmation> SlowMembership::run_test(Test test) {
   return tester_.confirmer.test(test);
 }
 
-/// The kernel of a frozen node still accepts connections. A few seconds may be chance.
+/// Warns if a frozen node goes unnoticed far longer than a dead machine. That can happen because its kernel
+/// still accepts connections. A delay of a few seconds may be chance, and is ignored.
 void SlowMembership::compare_with_dead_machine(const Confirmation& frozen) {
   const Duration unnoticed = frozen.result.longest(checks::kUnnoticedPause).value_or(0);
   if (unnoticed < kUsualDetection) return;
@@ -122,8 +127,9 @@ void SlowMembership::compare_with_dead_machine(const Confirmation& frozen) {
                            rounded_duration(unnoticed), rounded_duration(*detection_)));
 }
 
-/// A counter that restarts at zero needs the old uptime to catch up. A detector that is slower than that
-/// hides it.
+/// Tests whether rejoining takes longer after a longer uptime. A heartbeat counter that restarts at zero
+/// needs the old uptime to catch up. The longer run is made if the rejoin was slow, or if failure detection
+/// is too slow to reveal that.
 void SlowMembership::try_longer_uptime(Confirmation& restart) {
   const Duration uptime = restart.test.test.steps.front().at();
   const Duration first = restart.result.longest(checks::kMerge).value_or(0);
@@ -132,7 +138,7 @@ void SlowMembership::try_longer_uptime(Confirmation& restart) {
   Test test = restart.test;
   test.about = "The last node is killed after ten minutes, and restarts.";
   test.test.steps.front().set_at(longer);
-  // The convergence time shows only what the others have noticed.
+  // The metric `merge` covers only outages that the peers notice, so make this one outlast the detection.
   if (detection_ >= uptime / 2)
     test.test.steps.front().set_length(2 * detection_.value_or(0) / kSecond * kSecond);
   test.test.length = test.test.steps_end();
@@ -155,10 +161,12 @@ void SlowMembership::try_longer_uptime(Confirmation& restart) {
                              rounded_duration(longer)));
 }
 
-/// The dead machine of a fresh cluster only raises a suspicion, so most programs need no further run. A node
-/// may rightly back off for a while, so a second run gives it ten minutes. That run is held against two
-/// without the healed faults. They lie half of the slow time apart, so a timer that explains that time makes
-/// one of them wait at least half as long.
+/// Warns if detection or delivery stays slow after a fault has healed.
+///
+/// Times are first compared with the test `dead machine`. That only raises a suspicion, and spares most
+/// programs further runs. A correct node may back off for a while, so a second run gives it ten minutes. That
+/// run is compared with two control runs without the healed faults. Their deaths are half of the slow time
+/// apart, so if a periodic timer explains that time, one of them is at least half as slow.
 void SlowMembership::check_for_damage(Confirmation& healed) {
   constexpr Duration kTimeToStabilize = 10 * kMinute;
   const std::vector<testgen::TestStep>& steps = healed.test.test.steps;
@@ -168,7 +176,7 @@ void SlowMembership::check_for_damage(Confirmation& healed) {
     return time > speed.allowed(usual_[speed.name]) &&
            (own == nullptr || !own->condition.holds(static_cast<double>(time)));
   };
-  // Only a few writes come after the faults, so any of them is a reason to look.
+  // Only a few writes come after the faults, so a single slow one justifies the second run.
   const auto is_suspect = [&](const Speed& speed) {
     return std::ranges::any_of(speed.times_in(healed.result, end_of_faults + 2 * kSecond),
                                [&](Duration time) { return is_slow(speed, time); });

@@ -1,6 +1,6 @@
 #pragma once
 
-// Warnings that need two runs: the cluster ends up right in both, but far later in one of them.
+// Warnings that compare two runs: the cluster becomes correct in both, but far later in one of them.
 
 #include <map>
 #include <optional>
@@ -15,11 +15,11 @@ class SlowMembership {
  public:
   explicit SlowMembership(Tester& tester) : tester_(tester) {}
 
-  /// Takes all tests, also those that the user has not chosen.
+  /// Finds the reference test, `dead machine`. `tests` must include those that `--only` excludes.
   void plan(const std::vector<Test>& tests);
 
-  /// Looks at a fixed test that has passed. If that is suspicious, it makes the second run. If that one
-  /// fails, it takes the place of `run`.
+  /// Inspects a fixed test that has passed, and makes a second run if its times are suspicious. If that run
+  /// fails, it replaces `run`.
   void inspect(Confirmation& run);
 
  private:
@@ -31,9 +31,9 @@ class SlowMembership {
   std::optional<Confirmation> run_test(Test test);
 
   Tester& tester_;
-  std::optional<Test> dead_machine_;            // It has not run yet.
-  std::optional<Duration> detection_;           // of a dead machine
-  std::map<std::string_view, Duration> usual_;  // how quick that run was, by what was timed
+  std::optional<Test> dead_machine_;            // The reference test, until it has run.
+  std::optional<Duration> detection_;           // The time to detect a dead machine.
+  std::map<std::string_view, Duration> usual_;  // The p90 times in the reference test, by `Speed::name`.
 };
 
 }  // namespace hearsay::search

@@ -48,9 +48,9 @@ void spread_writes(testgen::TestCase& test) {
                              std::min(end, kMillisecond));
 }
 
-/// Lets each run draw when a fault begins, and for how long it lasts. A fixed length would lock to the timers
-/// of the program. A fault of the network may begin earlier, and one of a node later, so a cut that surrounds
-/// a start still does. No fault gets shorter than `min`.
+/// Lets each run draw the start and the length of each fault, since fixed times would lock to the phase of
+/// the program's timers. A network fault may begin earlier and a node fault later, so a partition that
+/// surrounds a restart still does. No fault becomes shorter than `min`.
 void draw_phases(Test& entry, Duration min) {
   constexpr Duration kUnit = 10 * kMillisecond;
   testgen::TestCase& test = entry.test;
@@ -77,7 +77,7 @@ void draw_phases(Test& entry, Duration min) {
 
 class SuiteFitter {
  public:
-  /// Only tests that get many runs should have `random_phases`.
+  /// `random_phases` randomizes the times of faults, which suits only tests that get many runs.
   SuiteFitter(runner::Runner& runner, const ProgramUnderTest& program, runner::Listener& listener,
               bool random_phases)
       : random_phases_(random_phases),
@@ -86,7 +86,7 @@ class SuiteFitter {
         plan_(listener, kParts),
         confirmer_(runner, program, listener, false) {}
 
-  /// No name stands for all tests.
+  /// Fits the tests named in `only`, or all tests if it is empty.
   StandardSuite fit(std::uint64_t seed, const std::vector<std::string>& only, const TakeFitted& take) && {
     std::vector<Test> entries = standard_tests(program_, seed);
     for (const std::string& name : only) test_among(entries, name);
@@ -107,7 +107,8 @@ class SuiteFitter {
     const MessagePace pace(scenario_of(fault_free, program_), undisturbed);
     if (program_.server() && !undisturbed.lag && !program_.file.run.age) measure_timers(fault_free);
     for (Test& entry : entries) {
-      entry.test.expectations.clear();  // `check` compares the traffic itself.
+      // `check` compares the traffic itself, and needs no expectation on it.
+      entry.test.expectations.clear();
       entry.test.rest.table_at("clients").erase("watch");
       entry.test.deadline = deadline;
       if (suite_.oldest) entry.test.set_text("run", "age", "0s.." + format_duration(*suite_.oldest));
@@ -118,7 +119,8 @@ class SuiteFitter {
     std::vector<std::uint64_t> sizes;
     std::ranges::transform(entries, std::back_inserter(sizes), &Test::size);
     for (Test& entry : entries) {
-      // A few large scenarios would otherwise take a quarter of each passing check.
+      // A large scenario gets half the first runs. A few of them would otherwise take a quarter of each
+      // passing check.
       const bool is_large = program_.server() && entry.size() > 2 * upper_median(sizes);
       if (program_.server()) fit_to_server(entry);
       pace.lengthen_faults(entry.test);
@@ -170,7 +172,7 @@ class SuiteFitter {
       suite_.oldest = period_of_timers(run.programs->run_log->messages);
   }
 
-  /// Takes the median of a few runs.
+  /// Measures the failure detection time, as the median of a few runs.
   void measure_detection(Test entry) {
     entry.test.length.reset();
     std::vector<Duration> times;
@@ -185,7 +187,8 @@ class SuiteFitter {
     if (!times.empty()) suite_.detection = upper_median(times);
   }
 
-  /// A quick detector shortens only what it must not notice. The server's other timers may still be slow.
+  /// Scales a test's times to the server's failure detection time. A fast detector shortens only the faults
+  /// that it must not notice, since the server's other timers may still be slow.
   void fit_to_server(Test& entry) const {
     const Duration detection = suite_.detection.value_or(kUsualDetection);
     const double factor = static_cast<double>(detection) / kUsualDetection;
@@ -193,7 +196,8 @@ class SuiteFitter {
     entry.test.recovery_period = std::max(entry.recovery_period(), 3 * detection / kSecond * kSecond);
   }
 
-  /// Of many runs, a few recover late. A longer recovery period for them is free if the usual run ends early.
+  /// Runs a test once, to see whether it applies. If it passes and ends early, its recovery period is
+  /// quadrupled: among many runs a few recover late, and the longer period costs the others nothing.
   void try_out(StandardTest& test) {
     Test& entry = test.test;
     const std::optional<Confirmation> made = run(entry);

@@ -1,10 +1,10 @@
 #pragma once
 
-// The standard suite for `check`: tests of `try`, with times that fit one program.
+// The standard suite for `check`: tests of `try`, with times that are fitted to one program.
 //
-// Most tests name their mechanism in their text. Of the others, `dead machine` needs failure detection, and
-// `partition` reconnection. `missed death`, `late join` and `old values` need full exchanges. `seed crash`
-// needs saved state.
+// Each test depends on one mechanism of the program, which its description usually names. Of the others,
+// `dead machine` needs failure detection, and `partition` needs reconnection. `missed death`, `late join` and
+// `old values` need full state exchanges. `seed crash` needs saved state.
 
 #include <functional>
 #include <optional>
@@ -17,32 +17,32 @@
 namespace hearsay::search {
 
 struct StandardTest {
-  Test test;                               ///< With `why_not`, the suite leaves it out.
-  std::vector<std::string> failures = {};  ///< The signatures with which it fails today.
-  std::string error = {};                  ///< Why its cluster could not run. It may have several lines.
+  Test test;                               ///< If its `why_not` is set, the suite omits it.
+  std::vector<std::string> failures = {};  ///< The signatures with which the test currently fails.
+  std::string error = {};  ///< Why the test's cluster could not run, possibly in several lines.
 };
 
 struct StandardSuite {
-  std::optional<Duration> detection = {};  ///< The nodes need so long to detect a dead machine.
-  std::optional<Duration> oldest = {};     ///< Runs begin at ages of the cluster up to this one.
+  std::optional<Duration> detection = {};  ///< The time that the nodes need to detect a dead machine.
+  std::optional<Duration> oldest = {};     ///< The maximum age (uptime) of the cluster at which a run begins.
   std::vector<StandardTest> tests = {};
 };
 
-/// Gets each test that applies as soon as it fits the program. The suite will have at most so many `tests`.
+/// Receives each applicable test as soon as it is fitted. `tests` is an upper bound on the size of the suite.
 using TakeFitted = std::function<void(const Test& test, std::size_t tests)>;
 
-/// Measures the program, and runs each test once. Throws CannotRun if it forms no cluster. After an
-/// interruption, the result is not whole.
+/// Measures the program, fits the tests to it, and runs each once. Throws `CannotRun` if it forms no cluster.
+/// After an interruption, the result is incomplete.
 StandardSuite standard_suite(runner::Runner& runner, const ProgramUnderTest& program, std::uint64_t seed,
                              runner::Listener& listener, const TakeFitted& take);
 
-/// Returns those of the named tests that only the standard suite has, as it has them. Each name must be
-/// that of a test.
+/// Returns those of the named tests that only the standard suite has, fitted to the program. Each name must
+/// be that of a test.
 std::vector<Test> chosen_standard_tests(runner::Runner& runner, const ProgramUnderTest& program,
                                         std::uint64_t seed, std::vector<std::string> names,
                                         runner::Listener& listener);
 
-/// Returns one test as the standard suite has it. Throws InputError if it does not apply to the program.
+/// Returns one test of the standard suite, fitted to the program. Throws `InputError` if it does not apply.
 Test standard_test(runner::Runner& runner, const ProgramUnderTest& program, std::uint64_t seed,
                    std::string_view name, runner::Listener& listener);
 

@@ -7,7 +7,7 @@
 namespace hearsay::search {
 namespace {
 
-/// Lets each request wait at least 10 s. Returns the old periods of those that were faster.
+/// Raises each poll interval to at least 10 s. Returns the old intervals of the requests that it changed.
 std::map<std::string, Duration> poll_less(scenario::ProgramConfig& programs) {
   std::map<std::string, Duration> periods;
   const auto slow_down = [&](const std::string& key, scenario::RequestSpec& request) {
@@ -27,7 +27,8 @@ std::map<std::string, Duration> poll_less(scenario::ProgramConfig& programs) {
   return periods;
 }
 
-/// It compares the steps of work, so that the advice is the same on a busy machine.
+/// Returns the short poll intervals, if raising them saves more than half of the run's `work`. It compares
+/// work instead of processor time, so that the advice is the same on a busy machine.
 std::map<std::string, Duration> costly_polls(runner::Runner& runner, scenario::Scenario scenario,
                                              std::uint64_t work) try {
   std::map<std::string, Duration> periods = poll_less(scenario.programs);

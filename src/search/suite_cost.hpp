@@ -1,6 +1,6 @@
 #pragma once
 
-// Measures what `check` will cost for a suite.
+// Estimates what `check` will cost for a suite.
 
 #include <map>
 #include <string>
@@ -16,22 +16,23 @@ struct SuiteCost {
     Duration time = 0;  ///< The processor time of Hearsay and the nodes.
   };
 
-  Runs check = {};  ///< Those of the newer build, if nothing looks worse.
+  Runs check = {};  ///< The runs of the newer build, if nothing looks worse.
   Runs older = {};  ///< The first runs of the older build.
-  std::map<std::string, Duration> costly_polls =
-      {};  ///< The periods of the requests, if those are most of the work.
+  /// The poll interval of each request, by its key, if polling is most of the work. Otherwise empty.
+  std::map<std::string, Duration> costly_polls = {};
 };
 
 class SuiteCostMeter {
  public:
   explicit SuiteCostMeter(runner::Runner& runner) : runner_(runner) {}
 
-  /// Runs a scenario once. It runs the first one again, with less polling.
+  /// Runs a scenario once, and records its cost. The first scenario is also run with less polling.
   void measure(scenario::Scenario scenario);
 
   std::size_t measured() const { return samples_.size(); }
 
-  /// Returns the cost of a suite with so many scenarios. Those that are not measured count as average ones.
+  /// Returns the cost of a suite with this number of scenarios. Those that were not measured are estimated
+  /// from those that were.
   SuiteCost cost_of(std::size_t scenarios) const;
 
  private:

@@ -24,7 +24,8 @@ namespace {
 
 std::string format_rounded(Duration time) { return format_duration(rounded_up(time)); }
 
-/// "failure detected in 6s", or "2 false positives". Empty if the run does not show the metric.
+/// Returns a phrase such as "failure detected in 6s" or "2 false positives". Empty if the run has no value
+/// for the metric.
 std::string of_metric(const checks::MetricSpec& metric, const Test& test,
                       const metrics::ProgramResult& run_result) {
   const std::optional<metrics::MetricStats> stats = run_result.stats_of(metric.name);
@@ -41,7 +42,8 @@ std::string of_metric(const checks::MetricSpec& metric, const Test& test,
                            format_rounded(value));
 }
 
-/// It is empty unless the run has timed its writes, and half of them came after their deadline.
+/// Returns a phrase if the run measured latency and at least half of its writes missed their deadline, and
+/// otherwise "".
 std::string of_late_median(const Test& test, const TestResult& result) {
   const metrics::Summary summary = metrics::summarize(result.outcome);
   return test.test.is_timed && result.scenario.programs.durable && !summary.latencies.empty() &&
@@ -95,7 +97,7 @@ bool goes_unnoticed(const Test& test, const TestResult& result) {
            step.effect == faults::Effect::separates;
   };
   const std::optional<metrics::MetricStats> deaths = result.run_result().stats_of(checks::kDeaths);
-  // No list of members can show the death of a node that is no member, such as the primary of Sentinels.
+  // A membership view cannot show the death of a non-member, such as the primary that Redis Sentinels watch.
   const auto may_hit_a_member = [&result](const metrics::FaultHits& fault) {
     return fault.victims.empty() || std::ranges::any_of(fault.victims, [&result](NodeId node) {
              return scenario::server_of(result.scenario.programs, node).is_member;
@@ -205,8 +207,9 @@ std::string why_untested(const verdict::ScenarioResult& evaluation) {
 }
 
 std::string waste_in(const Test& fault_free, const metrics::Outcome& outcome) {
-  const std::uint64_t many = std::max<std::uint64_t>(
-      200, 10ULL * fault_free.test.nodes * (fault_free.test.nodes - 1));  // ten on each link
+  // Ten messages per write on each link.
+  const std::uint64_t many =
+      std::max<std::uint64_t>(200, 10ULL * fault_free.test.nodes * (fault_free.test.nodes - 1));
   const std::uint64_t each = outcome.messages.sent / std::max<std::size_t>(outcome.versions.size(), 1);
   if (each < many) return "";
   return fmt::format("the nodes sent {} messages per write. Do they forward writes that they already know?",

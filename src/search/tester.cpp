@@ -20,7 +20,8 @@ namespace hearsay::search {
 
 namespace {
 
-/// A fixed row explains more than a drawn run, and shrinks sooner.
+/// Whether `test` is the better reproducer. A fixed test is easier to understand than a generated run, and
+/// shrinks faster.
 bool is_simpler(const Test& test, const Test& other) { return test.is_fixed() && !other.is_fixed(); }
 
 record::Reproducer::Urgency urgency_of(const metrics::Finding* finding, const ProgramUnderTest& program) {
@@ -31,7 +32,8 @@ record::Reproducer::Urgency urgency_of(const metrics::Finding* finding, const Pr
   return expects_only_a_warning(program, finding->metric) ? Urgency::expected : Urgency::usual;
 }
 
-/// Says how the entry of a known failure could accept less. It is empty if it cannot.
+/// Returns advice on how to narrow the `[[known]]` entry that accepts a failure, or "" if it cannot be
+/// narrowed.
 std::string advice_on_entry(const verdict::Failure& bug, const Test& test) {
   const std::string own = bug.signature();
   const std::string_view lead = ". Its entry may also accept other bugs";
@@ -58,7 +60,7 @@ bool Tester::leaves_out(const Test& test) const {
 
 std::uint64_t Tester::budget_by_time(const Test& test) const {
   constexpr std::uint64_t kWorkToStart = 100'000;
-  constexpr std::uint64_t kWorkOfWrite = 200;  // steps for each version and node
+  constexpr std::uint64_t kWorkOfWrite = 200;  // The work allowed for each write and node.
   const Duration rounds =
       1 + std::ranges::count(test.test.steps, scenario::Effect::settles, &testgen::TestStep::effect);
   const Duration time = test.busy_until() + kUsualDeadline + rounds * test.recovery_period();
@@ -82,7 +84,7 @@ void Tester::warn(const std::string& signature, const Confirmation& run, const s
   recorder.see(warning, text, is_headline, brief);
 }
 
-/// A fixed row itself tells of lost versions.
+/// Skips lost writes in a fixed test, whose result line reports them already.
 void Tester::warn(const Confirmation& run) {
   for (const verdict::Failure& failure : run.result.failures)
     if (failure.warns() && (!failure.is_loss || !run.test.is_fixed()))
@@ -99,7 +101,7 @@ void Tester::note_rare_lines(const Test& test, const TestResult& result) {
       lines.push_back(phrase);
 }
 
-/// The runs that examine a failure keep the short quiet time, unless the program has shown that it is slow.
+/// Shrinking uses the original, short recovery period, unless the program has shown that it recovers slowly.
 Counterexample Tester::counterexample_of(const verdict::Failure& bug, const Confirmation& run) const {
   const Test& test = run.test;
   Counterexample failure = {.test = test,
@@ -121,7 +123,7 @@ Counterexample Tester::counterexample_of(const verdict::Failure& bug, const Conf
 
   if (std::ranges::contains(demands_of(program, !test.test.steps.empty()), bug.spec))
     failure.test.test.expectations.push_back(bug.expectation);
-  // Each smaller run with this flood would cost as much.
+  // Do not shrink an expensive flood, since each smaller run that reproduces it would cost as much.
   failure.can_shrink = !checks::is_flood(bug.finding) || failure.work * kMinCandidates <= kToExamine;
   if (failure.can_shrink) failure.test.test.budget.reset();
   return failure;
@@ -158,7 +160,7 @@ void Tester::note_failure(Counterexample failure, record::Reproducer reproducer,
     *earlier = std::move(failure);
 }
 
-/// With two releases, the first failure says how each does alone.
+/// With two releases, the text of the first failure also says how each release does alone.
 bool Tester::note_bugs(const Confirmation& run) {
   const Test& test = run.test;
   std::vector<verdict::Failure> bugs = run.result.bugs;

@@ -1,6 +1,7 @@
 #pragma once
 
-// What the steps of `hearsay try` share: what they know of the program, and how they tell it.
+// The state that the phases of `hearsay try` share: what is known about the program, and the functions that
+// record bugs and warnings.
 
 #include <set>
 #include <string>
@@ -23,17 +24,21 @@ struct Tester {
   const ProgramUnderTest& program = plan.program;
 
   Confirmer confirmer{runner, program, listener, plan.keeps_going};
-  std::uint64_t fault_free_work = 0;              ///< of the run without faults
-  std::uint64_t work_of_second = 0;               ///< in that run
-  testgen::FaultFreeTraffic traffic = {};         ///< in that run
-  MessagePace pace = {};                          ///< in that run
-  std::set<std::string> fault_free_phrases = {};  ///< of its logs
+  std::uint64_t fault_free_work = 0;       ///< The work of the fault-free run.
+  std::uint64_t work_of_second = 0;        ///< The work per virtual second in the fault-free run.
+  testgen::FaultFreeTraffic traffic = {};  ///< The traffic of the fault-free run.
+  MessagePace pace = {};                   ///< The pace of the program's own writes in the fault-free run.
+  /// The phrases that the nodes logged in the fault-free run.
+  std::set<std::string> fault_free_phrases = {};
   testgen::RareLines rare_lines = {};
-  std::optional<Duration> detection = {};  ///< The nodes have needed about so long to detect a kill.
+  std::optional<Duration> detection = {};  ///< The measured time that the nodes need to detect a killed node.
   std::uint64_t work_of_shrinking = 0;
   std::uint64_t runs_noted = 0;
-  std::vector<checks::FaultKinds> left_out = {};  ///< No later run has all kinds of one of these.
-  bool is_of_no_use = false;  ///< Further runs would only fail alike, or take too long beside a failure.
+  /// The kinds of fault that each failure needs. No later run has all kinds of any one entry.
+  std::vector<checks::FaultKinds> left_out = {};
+  /// Whether further runs are pointless: they would fail in the same way, or take too long given that a
+  /// failure is known.
+  bool is_of_no_use = false;
 
   bool has_its_warning() const {
     return !plan.warning.empty() && recorder.has({record::CoverageItem::Category::warning, plan.warning});
@@ -42,31 +47,35 @@ struct Tester {
     return plan.warning.empty() ? !plan.keeps_going && is_of_no_use : has_its_warning();
   }
 
-  /// Whether a run of this process is the reason to stop, and not one of an earlier start.
+  /// Whether the search must stop because of a run of this process, not one from before the shard was
+  /// resumed.
   bool has_stopped_here() { return must_stop() && (has_its_warning() || trial.first_new() != nullptr); }
 
-  /// Whether a test has the kinds of fault that a failure needs.
+  /// Whether to skip a test, because it has all kinds of fault that an earlier failure needs.
   bool leaves_out(const Test& test) const;
 
-  /// For programs that never rest. Only a storm takes ten times the work of the run without faults.
+  /// Returns a work limit for a test of servers, in proportion to its length. It allows ten times the
+  /// fault-free rate of work, which only a traffic storm exceeds.
   std::uint64_t budget_by_time(const Test& test) const;
 
-  /// Notes a warning of the present run. Its row shows it only the first time, unless it `is_headline`.
+  /// Records a warning of the current run. The output shows it only at its first occurrence, unless
+  /// `is_headline` is set.
   void warn(const std::string& signature, const Confirmation& run, const std::string& text,
             bool is_headline = false, const std::string& brief = "");
 
-  /// Notes the warnings of a run.
+  /// Records all warnings of a run.
   void warn(const Confirmation& run);
 
-  /// Notes the lines that a row with one fault has logged, and the run without faults has not.
+  /// Records the log phrases that an early test with one fault has produced, and the fault-free run has not.
   void note_rare_lines(const Test& test, const TestResult& result);
 
-  /// Notes the bugs of a run. A fixed row shows at least one, even if all have come before. Those
-  /// that time may mend count only if they are known, have come before, or have outlasted the wait. Returns
-  /// whether one that counts is new.
+  /// Records the bugs of a run. A fixed test reports at least one, even if all were seen before. A bug from
+  /// which the cluster may still recover counts only if it is known, was seen before, or has outlasted the
+  /// longer wait. Returns whether a bug that counts is new.
   bool note_bugs(const Confirmation& run);
 
-  /// Notes a failure of the present run. The first or the simplest run with a signature explains it.
+  /// Records a failure of the current run. The first run with a signature becomes its reproducer, and a fixed
+  /// test can replace a generated run.
   void note_failure(Counterexample failure, record::Reproducer reproducer, bool is_headline,
                     const std::string& brief = "");
 

@@ -16,11 +16,12 @@ Duration period_of_timers(const std::vector<metrics::RunLog::Message>& sent) {
     }
   const auto is_level = [](const std::vector<std::size_t>& by_second, std::ptrdiff_t window) {
     std::vector<std::size_t> sums;
-    // The first window has the greetings.
+    // Skip the first 30 s, which have the startup traffic.
     for (auto from = by_second.begin() + kStep; by_second.end() - from >= window; ++from)
       sums.push_back(std::reduce(from, from + window));
     std::ranges::sort(sums);
-    const std::size_t edge = sums.size() / 10;  // A timer that drifts misses a few windows.
+    // Ignore the extreme tenths, since a drifting timer misses a few windows.
+    const std::size_t edge = sums.size() / 10;
     return 5 * sums[edge] >= 4 * sums[sums.size() - 1 - edge];
   };
   std::ptrdiff_t period = kStep;

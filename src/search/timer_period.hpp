@@ -6,11 +6,11 @@
 
 namespace hearsay::search {
 
-/// An idle cluster is watched for so long.
+/// How long an idle cluster is observed to find the period of its timers.
 inline constexpr Duration kTimeToSeeTimers = 4 * kMinute;
 
-/// Returns a multiple of 30 s, up to two minutes, that covers the slowest timer which the packets show. Any
-/// window of that length has about as many packets and bytes as any other.
+/// Returns a multiple of 30 s, up to two minutes, that covers the slowest timer visible in the packets. All
+/// windows of that length have about the same numbers of packets and bytes.
 Duration period_of_timers(const std::vector<metrics::RunLog::Message>& sent);
 
 }  // namespace hearsay::search

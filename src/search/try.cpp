@@ -17,7 +17,7 @@ LocalSearchState try_program(runner::Runner& runner, const TryPlan& plan, record
   LocalSearchState trial;
   runner::CountingRunner counting(runner, trial.effort);
   Tester tester = {counting, plan, listener, recorder, trial};
-  for (const record::CoverageItem& bug : recorder.bugs())  // of an earlier start
+  for (const record::CoverageItem& bug : recorder.bugs())  // The bugs that a resumed shard had found before.
     if (bug.of == record::CoverageItem::Category::failure && !checks::kinds_named_by(bug.name).empty()) {
       tester.confirmer.remember_kinds(bug.name);
       if (!plan.keeps_going) tester.left_out.push_back(checks::kinds_named_by(bug.name));

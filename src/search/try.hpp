@@ -1,6 +1,7 @@
 #pragma once
 
-// Which faults a user's program survives.
+// The entry point of `hearsay try`, which finds out which faults a user's program survives. See README.md for
+// an overview.
 
 #include <algorithm>
 #include <map>
@@ -25,114 +26,124 @@ struct TryPlan {
   ProgramUnderTest program;
   std::uint64_t seed = 1;
 
-  // With neither of these, the search does the usual amount of work for the kind of program.
-  bool is_by_clock = false;                  ///< The search goes on until the time of the runner is over.
-  std::optional<std::uint64_t> rounds = {};  ///< the most runs of the search
+  // If neither of the next two is set, the search does the default amount of work for the kind of program.
+  bool is_by_clock = false;  ///< Whether the search continues until the runner's time limit (`--for`).
+  std::optional<std::uint64_t> rounds = {};  ///< The maximum number of generated runs (`--runs`).
 
-  bool keeps_going = false;  ///< Otherwise, later runs lack the kinds of fault that a failure needs.
+  bool keeps_going = false;  ///< If false, later runs avoid the kinds of fault that an earlier failure needs.
 
-  /// The search makes only the runs of this shard. Without virtual time, it then throws CannotRun.
+  /// If set, the search makes only this shard's runs. It then throws `CannotRun` if the program has no
+  /// virtual time.
   std::optional<Shard> shard = {};
-  /// The signature of a warning. The trial then passes over failures, and ends as soon as that has come.
+  /// If not empty, the signature of a warning to find. The command then does not stop at failures, and ends
+  /// as soon as that warning occurs.
   std::string warning = {};
-  std::string conditions = {};         ///< See record::SearchRecord.
-  std::vector<std::string> only = {};  ///< If it is not empty, only the tests with these names run.
+  std::string conditions = {};         ///< See `record::SearchRecord::conditions`.
+  std::vector<std::string> only = {};  ///< If not empty, only the tests with these names run.
 
   bool has(std::string_view test) const { return only.empty() || std::ranges::contains(only, test); }
 };
 
-/// What it takes to examine the first run with a signature. The record has its example.
+/// The first run with a signature, and the state of shrinking it. Its saved form is a `record::Reproducer`.
 struct Counterexample {
-  Test test;  ///< as it ran, but without a budget, unless it has a flood that is too dear to shrink
-  record::CoverageItem bug = {};        ///< Once it is examined, a symptom also has its kinds of fault.
-  bool names_a_symptom = false;         ///< so other bugs may have its signature
-  std::optional<Duration> waited = {};  ///< the longest quiet time after which it was still there
-  std::uint64_t work = 0;               ///< of the run that failed
-  std::shared_ptr<const metrics::Outcome> outcome = {};  ///< of that run, until the failure is examined
-  std::string original = {};                             ///< The scenario of the run that failed.
+  /// The test as it ran. Its work limit is removed, unless it has a flood that is too expensive to shrink.
+  Test test;
+  /// The signature. Once examined, a symptom's signature also names its kinds of fault.
+  record::CoverageItem bug = {};
+  bool names_a_symptom = false;  ///< Whether the signature names only a symptom, which other bugs may share.
+  std::optional<Duration> waited = {};  ///< The longest recovery period that the failure has outlasted.
+  std::uint64_t work = 0;               ///< The work of the failing run.
+  /// The outcome of the failing run, until the failure is examined.
+  std::shared_ptr<const metrics::Outcome> outcome = {};
+  std::string original = {};  ///< The scenario of the failing run, as TOML.
   bool can_shrink = true;
-  bool has_run = true;  ///< false: the cluster did not form, so the scenario throws CannotRun
+  bool has_run = true;  ///< False if the cluster did not form, so that the scenario throws `CannotRun`.
 
   bool is_examined = false;
   std::optional<triage::ShrinkResult> smallest = {};
   triage::ShrinkNotes notes = {};
-  std::uint64_t work_left = 0;  ///< What shrinking has left of its budget for the report.
+  std::uint64_t work_left = 0;  ///< The part of the shrinking budget that remains for the report.
   metrics::Finding finding = {};
-  std::uint64_t run = 0;                           ///< The failures of one run have the same number.
-  std::optional<checks::FaultKinds> mildest = {};  ///< See mildest_faults.hpp.
-  bool is_joined = false;                          ///< An earlier failure stands for this one.
+  std::uint64_t run = 0;  ///< An id that the failures of one run share.
+  /// The mildest kinds of fault that show it. See mildest_faults.hpp.
+  std::optional<checks::FaultKinds> mildest = {};
+  bool is_joined = false;  ///< Whether it is a further symptom of an earlier failure.
 
-  /// Returns the signature that a single run has.
+  /// Returns the signature without its kinds of fault, as a single run reports it.
   std::string symptom() const {
     return names_a_symptom ? std::string(checks::without_kinds(bug.name)) : bug.name;
   }
   bool is_new() const { return bug.of == record::CoverageItem::Category::failure; }
 };
 
-/// Hears of each change of the record.
+/// Receives each change of the search record, and progress reports.
 class TryListener : public runner::Listener {
  public:
-  /// A run of this row shows a signature for the first time. The listener may say in its example where to
-  /// look.
+  /// A run of the given test has shown a signature for the first time. The listener may set the output
+  /// directory and the command in the reproducer.
   virtual void found(const record::CoverageItem& /*bug*/, const Test& /*row*/,
                      record::Reproducer& /*example*/) {}
 
-  /// The record has one more run. It `has_news` if a test has ended, a signature has come, or the search is
-  /// over.
+  /// A run was added to the record. `has_news` is true if a fixed test has ended, a new signature has
+  /// appeared, or the search is over.
   virtual void recorded(bool /*has_news*/) {}
 
-  /// Runs the smallest scenario of a failure. An override may record that run. `examined` comes next.
+  /// Runs the smallest scenario of a failure. An override may record that run. `examined` is called next.
   virtual metrics::Outcome run_smallest(const scenario::Scenario& scenario, engine::Observer& observer) {
     return runner::run_in_its_world(scenario, observer);
   }
 
-  /// Shrinking has ended. After an interruption, the smallest run so far is played while the result lives.
+  /// Shrinking has ended. While the returned guard lives, the runner ignores an interruption, so that the
+  /// smallest scenario so far can still run.
   virtual std::shared_ptr<void> undisturbed() { return nullptr; }
 
-  /// A new failure has got its thresholds and its smallest run, as far as there are any.
+  /// A new failure has been shrunk, and has its thresholds and its smallest run, if any were found.
   virtual void examined(const Counterexample& /*failure*/, record::Reproducer& /*example*/) {}
 
-  /// The signature of this example has got its kinds of fault.
+  /// The kinds of fault were added to this reproducer's signature.
   virtual void renamed(record::Reproducer& /*example*/) {}
 
-  /// A signature has turned out to be a further symptom of a failure that was examined.
+  /// A signature has turned out to be a further symptom of an examined failure.
   virtual void joined(record::Reproducer& /*symptom*/, const record::Reproducer& /*failure*/) {}
 
-  /// The program is slow. A sentence says what the other runs will cost.
+  /// The program is slow. The argument is a sentence on what the remaining runs will cost.
   virtual void takes_long(const std::string& /*sentence*/) {}
 
-  /// This share of the planned work is done.
+  /// Reports the completed share of the planned work.
   virtual void advanced(double /*share*/) {}
 
-  /// About this share of the shrinking of one failure is done. `examined` ends that.
+  /// Reports the approximate completed share of shrinking one failure, until `examined` is called.
   virtual void shrinks(double /*share*/) {}
 };
 
-/// What this process knows besides the record.
+/// What this process knows about the search, beyond the saved record.
 struct LocalSearchState {
-  bool has_virtual_time = false;               ///< else each run takes seconds, and there is no search
-  std::vector<Counterexample> failures = {};   ///< in the order in which they came
-  metrics::SearchEffort effort = {};           ///< It counts the runs whose results were used.
+  /// If false, each run takes seconds of real time, and no runs are generated.
+  bool has_virtual_time = false;
+  std::vector<Counterexample> failures = {};   ///< In the order of their discovery.
+  metrics::SearchEffort effort = {};           ///< Counts the runs whose results were used.
   std::map<std::string, Duration> spent = {};  ///< The wall time of each test, by its name.
 
-  /// The first failure that [[known]] does not accept; null: there is none.
+  /// Returns the first failure that `[[known]]` does not accept, or null.
   Counterexample* first_new();
 };
 
-/// Runs the program on each fixed row, and searches in between, until the budget is spent, or a new failure
-/// needs no fault. It adds each run to the record as a whole, or not at all. The record may have the part of
-/// this shard from an earlier start, and no other part. Throws what the run of a fixed row threw, and
-/// InputError if `only` names no test of this program.
+/// Runs the fixed tests, interleaved with generated runs, until the budget is spent or a failure makes
+/// further runs pointless. Each run is added to `record` completely or not at all. `record` may hold this
+/// shard's results from an earlier start, but no other shard's. Rethrows the exception of a fixed test's run,
+/// and throws `InputError` if `plan.only` names a test that this program does not have.
 LocalSearchState try_program(runner::Runner& runner, const TryPlan& plan, record::SearchRecord& record,
                              TryListener& listener);
 
-inline constexpr std::uint64_t kToExamine = 400'000;  // The steps of work to shrink and explain one failure.
+// The work budget for shrinking and explaining one failure.
+inline constexpr std::uint64_t kToExamine = 400'000;
 
-/// Shrinking tries so many candidates, whatever they cost. Saving a large run costs even more.
+/// The minimum number of candidates that shrinking tries, whatever they cost. Saving a large unshrunk run
+/// would cost even more.
 inline constexpr std::uint32_t kMinCandidates = 40;
 
-/// Finds how much a failure takes, and its smallest run. It adds them to the example.
-/// Without `work`, it only finds the timeline of the run as it is.
+/// Finds a failure's thresholds and its smallest run, and adds them to `reproducer`. If the budget `work` is
+/// 0, it only produces the timeline of the unshrunk run.
 void examine(runner::Runner& runner, const ProgramUnderTest& program, Counterexample& failure,
              record::Reproducer& reproducer, TryListener& listener, std::uint64_t work,
              const triage::ShrinkHints& hints = {});

@@ -46,9 +46,9 @@ class Turns final : private runner::RunWatcher {
   }
 
  private:
-  /// The dearer a run of the program is, the fewer generated runs keep a simple test waiting. A search that
-  /// keeps going makes all runs anyway, so the simple tests come before the long wait for any generated
-  /// failure.
+  /// Returns how many generated runs precede each fixed test: the more expensive a run, the fewer. With
+  /// `--keep-going` there are none. All runs are made anyway then, and the simple tests should not wait while
+  /// a generated failure is confirmed.
   std::size_t runs_before_row() const {
     constexpr std::uint64_t kMax = 5;
     if (tester_.plan.keeps_going) return 0;
@@ -56,7 +56,7 @@ class Turns final : private runner::RunWatcher {
                               std::max<std::uint64_t>(tester_.fault_free_work, 1));
   }
 
-  /// Runs these rows, and so many runs of the search before each.
+  /// Runs these fixed tests, with `before_each` generated runs before each.
   void run_rows(std::span<const Test> tests, std::size_t before_each = 0) {
     const std::vector<Turn> drawn = search_ ? search_->draw(before_each * tests.size()) : std::vector<Turn>();
     std::vector<Turn> turns;
@@ -73,8 +73,8 @@ class Turns final : private runner::RunWatcher {
     while (search_ && search_->should_continue()) run_all(search_->draw(kAtATime));
   }
 
-  /// The smallest run of a failure decides its signature, or the runs after it. Any other failure waits while
-  /// shrinking has had more work than the tests.
+  /// Whether to shrink a failure now. That cannot wait if its smallest run decides its signature, or which
+  /// later runs are skipped. Any other failure waits while shrinking has used more work than the tests.
   bool is_time_to_shrink() {
     const auto is_missing_kinds = [](const Counterexample& each) {
       return each.is_new() && each.names_a_symptom && !each.is_examined;
@@ -95,9 +95,10 @@ class Turns final : private runner::RunWatcher {
     }
   }
 
-  /// A turn is judged and told as soon as it and those before it have ended. Meanwhile the next ones run.
-  /// Those begin anew if a result changes their limits, so nothing depends on how many run at once. Returns
-  /// how many were judged.
+  /// Runs `turns_` in parallel, and evaluates and reports each as soon as it and all earlier ones have ended.
+  /// Stops early to shrink a failure, or if a result changes the limits of the next run. The caller then
+  /// restarts the remaining runs, so results do not depend on the number of workers. Returns how many turns
+  /// were evaluated.
   std::size_t run_until_a_pause() {
     has_failed_ = tester_.must_stop();
     std::vector<scenario::Scenario> scenarios;
@@ -145,7 +146,8 @@ class Turns final : private runner::RunWatcher {
     return evaluated.has_new_failure() ? checks::without_attribution(evaluated.failures().front()) : "";
   }
 
-  /// A failure must not vanish because the time has ended before its run or its confirmation.
+  /// Marks a test as undecided if its run has failed, but `--for` ran out before the failure was confirmed.
+  /// The failure would otherwise go unreported.
   void note_unconfirmed(const Turn& turn, const std::string& failure) {
     if (!failure.empty() && tester_.runner.is_out_of_time() && !tester_.recorder.has_new_failure())
       tester_.recorder.leave_undecided(
@@ -166,7 +168,7 @@ class Turns final : private runner::RunWatcher {
     turn.round ? line.say(announced_) : line.say_now(announced_);
   }
 
-  /// A run that takes long shows how far it has come.
+  /// Shows the progress within a run that takes long.
   void progress(const engine::Progress& progress) override {
     if (since_announced_.passed() >= 2 * kSecond)
       tester_.listener.progress(
@@ -186,9 +188,9 @@ class Turns final : private runner::RunWatcher {
   runner::Stopwatch since_announced_;
   std::uint64_t size_of_rows_ = 0;
   std::uint64_t size_done_ = 0;
-  std::uint64_t work_ = 0;                // The turns so far have taken this work.
-  std::vector<Turn> turns_;               // that run now
-  std::atomic<bool> has_failed_ = false;  // so that the search ends. Runs read it from their threads
+  std::uint64_t work_ = 0;                // The work of the turns so far.
+  std::vector<Turn> turns_;               // The current batch.
+  std::atomic<bool> has_failed_ = false;  // Whether a failure has ended the search. Read from worker threads.
 };
 
 }  // namespace

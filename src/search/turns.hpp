@@ -1,15 +1,19 @@
 #pragma once
 
-// The order of the work of `hearsay try`. The fault-free row and the early ones come first, since the search
-// learns from them. Then the search takes turns with the other rows, and completes its least work. The dear
-// rows follow, and then the rest of the search.
+// The schedule of `hearsay try`:
+//
+// 1. The fault-free test and the early fixed tests, since the search learns from them.
+// 2. The other cheap fixed tests, interleaved with generated runs.
+// 3. Generated runs, up to the search's minimum budget.
+// 4. The expensive fixed tests.
+// 5. The rest of the search.
 
 #include "search/tester.hpp"
 
 namespace hearsay::search {
 
-/// Makes all runs. If the program fails without faults, there are no others. A new failure ends them,
-/// unless the search keeps going.
+/// Makes all runs, and shrinks failures between them. It stops early if `Tester::must_stop`, for example
+/// because the program fails without faults.
 void take_turns(Tester& tester);
 
 }  // namespace hearsay::search

@@ -1,4 +1,4 @@
-// The table of tests in which nodes are told the actions that have a bound.
+// The table of tests for operator actions that have a time bound (`within`).
 
 #include <fmt/format.h>
 
@@ -13,7 +13,7 @@
 namespace hearsay::search {
 namespace {
 
-/// Writes the steps of one test.
+/// Builds the steps of one test. Each public pattern takes an action's name, and the name of the next action.
 class ActionSteps {
  public:
   ActionSteps(const ProgramUnderTest& program, NodeId nodes)
@@ -26,8 +26,8 @@ class ActionSteps {
     add_action(name);
   }
 
-  /// The action comes on one node, on another one, and on the first one again. Then it takes turns with the
-  /// next.
+  /// Runs the action on one node, on another, and on the first again. Then runs `next`, and the action once
+  /// more.
   void in_a_row(const std::string& name, const std::string& next) {
     for (NodeId turn = 0; turn < 3; ++turn) {
       wait_for_fault_free(name);
@@ -38,8 +38,9 @@ class ActionSteps {
     once(name, next);
   }
 
-  /// An action for a role such as "replica of node 0" often swaps the two. So node 0 gets it next, and then
-  /// those nodes get it again. The cluster has two more nodes, so that there are several of them.
+  /// Tests an action for a role such as "replica of node 0", which often swaps the two nodes' roles. It runs
+  /// on such a replica, then on node 0, and then twice more on a replica. The cluster gets two extra nodes,
+  /// so that there are several replicas.
   void there_and_back(const std::string& name, const std::string& /*next*/) {
     const scenario::RequestSpec& action = ask(name);
     if (scenario::Pattern(programs_.server.value().roles.at(action.role).match).groups() == 0) return;
@@ -51,8 +52,8 @@ class ActionSteps {
     }
   }
 
-  /// Each of the two actions comes while the other one is under way. Then another node does the same, which
-  /// meets what the first one has left.
+  /// Runs each of the two actions while the other is in flight. Then another node does the same, and
+  /// encounters the state that the first has left.
   void concurrent(const std::string& name, const std::string& next) {
     for (std::size_t index = 0; index < 2; ++index) {
       wait_for_fault_free(name);
@@ -62,8 +63,8 @@ class ActionSteps {
     }
   }
 
-  /// Each of the first nodes in turn hears of the action late, and from others first. The delay is long
-  /// enough for a few rounds of gossip.
+  /// Delays the messages from the acting node to each of the first nodes in turn, so that this node first
+  /// learns of the action from others. The delay covers a few rounds of gossip.
   void heard_late(const std::string& name, const std::string& /*next*/) {
     for (NodeId turn = 0; turn < 6; ++turn) {
       const NodeId hearer = turn % std::clamp<NodeId>(nodes_ - 1, 1, 3);
@@ -85,7 +86,7 @@ class ActionSteps {
     return programs_.server.value().actions.at(name);
   }
 
-  /// Returns the last node that has the action, or the one so many places before it.
+  /// Returns the `index`-th node that has the action, counting backwards from the last, and wrapping around.
   NodeId node_with(const std::string& name, std::size_t index) const {
     std::vector<NodeId> all;
     for (NodeId node = nodes_; node-- > 0;)
@@ -100,7 +101,8 @@ class ActionSteps {
                                      keys, at_, length, programs_));
   }
 
-  /// The end of a round waits for the bounds of its actions, and until the cluster is right.
+  /// Ends the round. The run then waits for the time bounds of the round's actions, and until the cluster is
+  /// correct.
   void end_round() {
     if (!steps.empty()) {
       at_ += kSecond / 4;
@@ -109,7 +111,8 @@ class ActionSteps {
     at_ += kSecond / 4;
   }
 
-  /// A cluster that has just formed may need longer than a short "calm" until its nodes agree.
+  /// Waits for the fault-free time (the key `calm`) that the action needs. If it sets that key, even the
+  /// first action follows the end of a round, since a new cluster may take longer than that to converge.
   void wait_for_fault_free(const std::string& name) {
     if (steps.empty() && ask(name).fault_free_time)
       add("settle", "settle", "");
@@ -170,7 +173,7 @@ constexpr auto kActionTests = std::to_array<ActionTest>({
 
 std::vector<Test> action_tests(const ProgramUnderTest& program, const testgen::TestCase& blank) {
   constexpr std::size_t kEnoughSteps = scenario::kMaxFaults - 20;
-  // Each run needs something to check.
+  // Clients make one write if the run would otherwise have nothing to check.
   const Duration writes = program.has_members() || program.has_agree() || program.has_invariants() ? 0 : 1;
   std::vector<Test> tests;
   for (const ActionTest& test : kActionTests) {

@@ -1,4 +1,4 @@
-// What `hearsay try` does for programs that speak Maelstrom's protocol.
+// The fixed tests and the search budget of `hearsay try` for programs that speak Maelstrom's protocol.
 
 #include <fmt/format.h>
 
@@ -14,7 +14,8 @@ namespace {
 constexpr Duration kSoon = 300 * kMillisecond;
 constexpr std::string_view kBusyKill = "state = \"keep\"\nmoment = \"busy\"\nnodes = { count = 1 }";
 
-/// One kill in each round. Within one round, a later restart may mend what an earlier kill has lost.
+/// Returns several rounds with one kill each. If the kills shared a round, a later restart could repair what
+/// an earlier kill has lost.
 std::vector<testgen::TestStep> rounds_of_kills() {
   constexpr Duration kRounds = 6;
   constexpr Duration kRound = 150 * kMillisecond;
@@ -28,7 +29,8 @@ std::vector<testgen::TestStep> rounds_of_kills() {
   return steps;
 }
 
-/// Two to four short faults that also work in real time. With --crash, one of them kills nodes.
+/// Returns two to four short random faults that also work in real time. With `--crash`, one of them kills
+/// nodes.
 std::vector<testgen::TestStep> mixture(const testgen::TestCase& test, const ProgramUnderTest& program) {
   constexpr std::array<std::string_view, 11> kInRealTime = {"loss",   "bursts",   "split",  "alone",
                                                             "bridge", "one way",  "copies", "late",
@@ -62,8 +64,8 @@ std::vector<Test> tests_of_maelstrom(const ProgramUnderTest& program, std::uint6
     return tests.back().test;
   };
   testgen::TestCase& fault_free = add(kFaultFree, "The cluster runs undisturbed.");
-  if (!demands_of(program, false)
-           .empty())  // Only many writes of each node tell a mute one from an unlucky one.
+  // It takes many writes per node to distinguish a node that spreads none from an unlucky one.
+  if (!demands_of(program, false).empty())
     fault_free.versions = std::max(fault_free.versions, std::uint64_t{15} * fault_free.nodes);
   add("loss", "One message in five between nodes is dropped.",
       {step_of("loss", "drop", "probability = \"20%\"")});
@@ -71,13 +73,14 @@ std::vector<Test> tests_of_maelstrom(const ProgramUnderTest& program, std::uint6
       {step_of("split", "partition", blank.nodes > 3 ? R"(between = ["0..1", "*"])" : R"(between = [0, "*"])",
                kSoon, 5 * kSecond)})
       .steps.resize(blank.nodes > 1 ? 1 : 0);
-  if (program.crash) {  // all kills fall among the writes
+  if (program.crash) {  // All kills happen while clients write.
     add("crash", "Nodes are killed, and start again with what they wrote to $NODE_DIR.",
         {step_of("crash", "kill", fmt::format("{}\nevery = \"300ms\"\nlimit = 3", kBusyKill),
                  100 * kMillisecond, 200 * kMillisecond)});
     add("crash rounds", "Nodes are killed one at a time, and the cluster is checked after each kill.",
+        // In a small cluster, each node gets more of the writes.
         rounds_of_kills())
-        .nodes = program.nodes.value_or(3);  // each of them gets more of the writes
+        .nodes = program.nodes.value_or(3);
   }
   add("copies", "Every message arrives twice.", {step_of("copies", "duplicate", "probability = \"100%\"")});
   add("slow links", "Every message takes 100 ms.").latency = kSlowLinks;
@@ -91,7 +94,8 @@ std::vector<Test> tests_of_maelstrom(const ProgramUnderTest& program, std::uint6
   return tests;
 }
 
-/// Maelstrom's only fault is a partition in both directions. It changes after 10 s on average.
+/// Returns what these steps do that Maelstrom would not, or "". Maelstrom's only fault is a two-way
+/// partition, which changes after 10 s on average.
 std::string beyond_maelstrom(const std::vector<testgen::TestStep>& steps) {
   constexpr Duration kLongestPartition = 20 * kSecond;
   for (const testgen::TestStep& step : steps) {

@@ -1,6 +1,6 @@
-// Tests in which one mechanism of gossip has to work, since the others cannot make up for it. A server that
-// lacks the mechanism may still be correct. So a plain `try` runs only `power blip` and `return and death`,
-// which need no more than any restart or death does.
+// Tests that each depend on one mechanism of gossip, since no other mechanism can compensate for it there. A
+// server without that mechanism may still be correct. So a plain `try` runs only `power blip` and `return and
+// death`, which need no more than any restart or death does.
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -43,8 +43,8 @@ class MechanismTests {
     };
     add("dead links", "The last node reaches only the first one. Probes and writes must go through that one.",
         3, {dead_links(6 * kDetect)});
-    // In a full mesh, other paths hide a timeout that is too tight. But the false deaths of this test hide
-    // those of the one before.
+    // In a full mesh, other paths hide a timeout that is too tight, so this test leaves only one link. It is
+    // separate from `dead links`, since its false deaths would hide those of that test.
     add("lossy link",
         "The last node reaches only the first one, over a link that loses packets. It must not count as dead "
         "more often.",
@@ -74,8 +74,9 @@ class MechanismTests {
          testgen::step_of("freeze", "pause", victim, 5 * kDetect + 2 * kSecond, 3 * kDetect),
          testgen::step_of("death", "power-off", victim, 11 * kDetect)})
         .may_not_apply = true;
-    // Even a correct node would revive the dead one if old packets of it came late. A pause would keep those
-    // in a socket, and the machine of a killed process would retransmit them.
+    // This test uses a partition and a power loss so that no old packet of the dead node arrives late, which
+    // would make even a correct node revive it. A paused node would keep such packets in its socket, and the
+    // machine of a killed process would retransmit them.
     add("missed death", "A machine dies while another node is cut off. That one must catch up afterwards.", 4,
         {testgen::step_of("cut", "partition", fmt::format("between = [{}, \"*\"]", last_), kSecond,
                           9 * kDetect),
@@ -92,7 +93,7 @@ class MechanismTests {
                               kSecond, 3 * kDetect / 2)},
             kDetect, program_.is_map() ? 3 * kWrites : kWrites);
     stale.long_steps = 2;
-    // With few keys, a later write overtakes each one that is on the late link.
+    // With few keys, each write on the delayed link is overtaken by a later write to the same key.
     if (program_.is_map() && blank_.find("publish", "keys") == nullptr)
       stale.test.set("publish", "keys", std::int64_t{3});
     add("damaged news", "One in ten datagrams is corrupted, and must be rejected.", 2,
@@ -153,7 +154,8 @@ class MechanismTests {
                           5 * kDetect / 2)});
   }
 
-  /// The first node mostly leads, and the other tests let only later ones die.
+  /// Adds a test that kills the first node. That node is usually the leader, and the other tests kill only
+  /// later ones.
   void add_test_of_roles() {
     add("dead seed", "The first machine loses power permanently. Another node must take over its role.", 3,
         {testgen::step_of("dead machine", "power-off", fmt::format("nodes = {}", members_.front()), kEarly)},
@@ -162,7 +164,8 @@ class MechanismTests {
 
   testgen::TestStep pauses(std::uint64_t count) const {
     testgen::TestStep step = testgen::step_of("pauses", "pause", of_last_, kSecond, 2 * kDetect / 5);
-    step.window.every = kDetect + 300 * kMillisecond;  // A round period would fall in step with timers.
+    // A round number could synchronize with the program's timers.
+    step.window.every = kDetect + 300 * kMillisecond;
     step.limit = count;
     return step;
   }
@@ -177,7 +180,7 @@ class MechanismTests {
     test.precedes_detection = test.meets_a_write = test.may_not_apply = true;
   }
 
-  /// Clients write until so long `after` the last step.
+  /// Adds a test in which clients write until `after` has passed since the end of the last step.
   Test& add(std::string_view name, const char* about, std::size_t min_members,
             std::vector<testgen::TestStep> steps, Duration after = 0, Duration writes = kWrites) {
     const testgen::TestCase course = {.nodes = blank_.nodes, .steps = std::move(steps)};
@@ -194,7 +197,8 @@ class MechanismTests {
   const testgen::TestCase& blank_;
   const std::vector<NodeId>& members_;
   std::vector<NodeId> mortal_ = mortal_among(members_, program_, blank_.nodes);
-  // A cluster without such nodes leaves their tests out.
+  // The members between the first and the last. If there are none, it holds a placeholder, and the tests that
+  // use it do not apply.
   std::vector<NodeId> middle_ = members_.size() > 2 ? std::vector(members_.begin() + 1, members_.end() - 1)
                                                     : std::vector{blank_.nodes};
   NodeId last_ = members_.back();

@@ -1,4 +1,4 @@
-// The table of tests in which nodes go down: which ones, in which way, when, for how long, and what follows.
+// The table of tests in which nodes go down: which nodes, how, when, for how long, and what follows.
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -13,10 +13,12 @@
 namespace hearsay::search {
 namespace {
 
-/// By then a node has written and counted more than it will in the rest of the test.
+/// The time of a late outage. By then a node's counters are higher than they can get again in the rest of the
+/// test.
 constexpr Duration kLate = 30 * kSecond + 100 * kMillisecond;
 
-/// The second member counts only if nodes have roles. It then mostly has another one than the last member.
+/// Which nodes go down. `second` applies only if nodes have roles, and then usually has a different role than
+/// `last`. "Mortal" nodes are those that `mortal_among` returns.
 enum class Who : std::uint8_t {
   first,
   second,
@@ -29,10 +31,11 @@ enum class Who : std::uint8_t {
   mortal_before_last
 };
 
-/// The last member does this while the death is not yet detected.
+/// What the last member does before the death is detected.
 enum class Then : std::uint8_t { nothing, joins, restarts };
 
-/// After the last two, the node may stay outside. That takes the whole quiet time, and a second run.
+/// How the node comes back. A moved or emptied node may stay outside the cluster, which costs the whole
+/// recovery period and a second run.
 enum class Back : std::uint8_t { as_before, moved, emptied };
 
 struct OutageTest {
@@ -41,8 +44,8 @@ struct OutageTest {
   std::string_view kind;
   Who who;
   Duration at;
-  Duration seconds_down;  // With 0, the nodes stay down.
-  Duration during;        // Clients write for so long.
+  Duration seconds_down;  // 0 means that the nodes stay down.
+  Duration during;        // How long clients write.
   const char* about;
   Then then = Then::nothing;
   Back back = Back::as_before;
@@ -97,7 +100,7 @@ struct OutageTests {
                    .number("victim", spares_first ? 1 : 0, all.size() - 1)];
   }
 
-  /// Returns the first node without which an invariant with "needs_any" must still hold, if there is one.
+  /// Returns the first node whose death an invariant with `needs_any` must survive, if there is one.
   std::vector<NodeId> primary() const {
     for (const auto& [name, invariant] : program.server().value().invariants)
       for (const NodeId node : scenario::targets_among(program.file.programs, blank.nodes))
@@ -108,7 +111,8 @@ struct OutageTests {
     return {};
   }
 
-  /// Returns no node if the cluster is too small. A majority must outlast a death and its second step.
+  /// Returns the nodes that `who` selects, or none if the cluster is too small. A majority must stay up
+  /// during a death and the step that follows it.
   std::vector<NodeId> nodes_of(Who who) const {
     using Nodes = std::vector<NodeId>;
     switch (who) {
@@ -144,7 +148,8 @@ struct OutageTests {
            (!needs_join || faults::GeneratorContext{program.file.programs, blank.nodes, 0, 0}.can_join());
   }
 
-  /// FixedTests::aim moves a second step once it has measured the detection.
+  /// The time of a second step is provisional: `FixedTests::aim` moves it once the failure detection time is
+  /// known.
   std::vector<testgen::TestStep> steps_of(const OutageTest& test) const {
     const std::string keys = fmt::format(
         "nodes = [{}]\nstate = \"{}\"\n{}", fmt::join(nodes_of(test.who), ", "),
@@ -160,11 +165,13 @@ struct OutageTests {
     return steps;
   }
 
-  /// With durable = false, only the versions after a restart count. So a late one needs more writes.
+  /// Builds the test. A late restart gets more writes, since with `durable = false` only those after the
+  /// restart are checked.
   Test row_of(const OutageTest& test) const {
     Test entry = server_test(program, blank, test.name, test.about, test.during, steps_of(test),
                              test.at == kLate && test.seconds_down > 0 ? 60 : 20);
-    // Nodes may forget a dead one after a minute or two, and then learn it again from each other.
+    // Run for long, since nodes may forget a dead peer after a minute or two, and then learn of it again from
+    // each other.
     if (test.name == kDeadMachine && program.has_members()) entry.test.length = 5 * kMinute;
     entry.may_not_apply = true;
     entry.is_extra = test.back != Back::as_before;

@@ -1,6 +1,7 @@
 #pragma once
 
-// What `hearsay try` does for a kind of program, as data: its fixed rows, and the scale of its search.
+// How `hearsay try` tests one kind of program, as data: its fixed tests, and the budget of its search. Work
+// is counted as in `metrics::ProgramResult::work`.
 
 #include <string>
 #include <vector>
@@ -13,23 +14,26 @@ namespace hearsay::search {
 struct TestProfile {
   std::string (*title)(const ProgramUnderTest& program);
 
-  /// The first has no fault. Then come the cheap ones that find most, and the extra ones last.
+  /// Returns the fixed tests. The first has no faults. The cheap, productive ones follow, and the expensive
+  /// ones come last.
   std::vector<Test> (*fixed_tests)(const ProgramUnderTest& program, std::uint64_t seed);
 
-  Duration recovery_period;  ///< between the faults and the last read, at least
+  Duration recovery_period;  ///< The minimum time between the end of the faults and the last read.
   const testgen::SearchScale& (*scale)();
-  std::uint64_t work;      ///< the steps of the usual search, at least
-  std::uint64_t min_runs;  ///< no run counts for more than this part of that work
-  std::uint64_t work_of_run =
-      0;  ///< each counts for at least this, since starting its processes takes no steps
-  std::uint64_t work_with_rows =
-      0;  ///< if the fixed rows are cheap, the search goes on until both have done this
+  std::uint64_t work;  ///< The minimum work budget of the default search.
+  /// No run is charged more than `work / min_runs`, so the search makes at least this many.
+  std::uint64_t min_runs;
+  /// The minimum charge for a run, since starting its processes is not counted as work.
+  std::uint64_t work_of_run = 0;
+  /// If the fixed tests are cheap, the search continues until both together have done this much work.
+  std::uint64_t work_with_rows = 0;
 
-  /// The search makes as many runs before each later row as this work would pay for without faults. With 0,
-  /// all rows come first.
+  /// The budget for generated runs before each later fixed test, with each run priced like the fault-free
+  /// one. If 0, all fixed tests come first.
   std::uint64_t work_before_row = 0;
 
-  /// What failing steps do that the users' usual tool does not, as a sentence. Null: there is no such tool.
+  /// Returns a sentence on what failing steps do that the users' usual tool, such as Maelstrom, would not.
+  /// Null if there is no such tool.
   std::string (*beyond)(const std::vector<testgen::TestStep>& steps) = nullptr;
 };
 

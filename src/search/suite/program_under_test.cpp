@@ -13,7 +13,8 @@ namespace {
 
 using Zero = checks::MetricSpec::Zero;
 
-/// The sum of a counter does not show whose writes have arrived, so a counter must deliver all.
+/// Whether the program may lose single writes even without faults. A known server may not. Neither may a
+/// counter, since its sum does not show whose writes have arrived.
 bool may_lose_without_faults(const ProgramUnderTest& program) {
   return !program.is_known_server && !workload::kind_named(program.workload).is_sum();
 }

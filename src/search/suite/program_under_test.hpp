@@ -1,6 +1,6 @@
 #pragma once
 
-// The program that `hearsay try` tests, and what the user has said about the test.
+// The program that `hearsay try` tests, and the user's options for the test.
 
 #include <optional>
 #include <string>
@@ -14,31 +14,35 @@ namespace hearsay::search {
 struct TestProfile;
 
 struct ProgramUnderTest {
-  std::string command;  ///< for the shell
+  std::string command;  ///< The shell command that starts a node.
   std::string workload;
-  std::optional<NodeId> nodes = {};  ///< nothing: five in the fixed rows, and the search draws the number
-  bool crash = false;     ///< --crash or a written durable = true demands that versions survive a kill
-  std::string from = {};  ///< the command of the old release; empty: there is only one release
+  /// A fixed cluster size. If empty, fixed tests have five nodes, and generated runs vary the size.
+  std::optional<NodeId> nodes = {};
+  /// Whether `--crash` or an explicit `durable = true` demands that writes survive a kill.
+  bool crash = false;
+  std::string from = {};  ///< The command of the old release. Empty if only one release is tested.
 
-  scenario::Scenario file = {};  ///< its description. A Maelstrom program needs none
-  scenario::Table keys = {};     ///< those of [nodes] that all runs have, without the command
-  std::vector<scenario::Expectation> expectations =
-      {};                                  ///< on findings; without those that all programs have
-  std::vector<std::string> left_out = {};  ///< expectations that hold only for the file's own faults
+  scenario::Scenario file = {};  ///< The program's description. A Maelstrom program needs none.
+  scenario::Table keys = {};     ///< The keys of `[nodes]` that all runs share, without the command.
+  /// The expectations on findings, other than the defaults that apply to all programs.
+  std::vector<scenario::Expectation> expectations = {};
+  /// The expectations that `try` ignores, since they hold only for the description's own faults.
+  std::vector<std::string> left_out = {};
 
-  /// The node whose name the others look up most; nothing: a run has shown that they look up none.
+  /// The node whose DNS name the others resolve most often. Empty if a run has shown that they resolve none.
   std::optional<NodeId> most_named = 0;
 
-  std::vector<NodeId> seeds = {0};  ///< the nodes that the others name, as far as a run has shown
+  /// The seed nodes: those that the others name, as far as a run has shown.
+  std::vector<NodeId> seeds = {0};
 
-  bool has_fixed_size = false;  ///< The command line asks for `nodes` in each test.
+  bool has_fixed_size = false;  ///< Whether the command line demands `nodes` in every test.
 
-  bool is_known_server = false;  ///< Hearsay ships its description, or one that it was copied from.
+  bool is_known_server = false;  ///< Whether Hearsay ships this description, or one that it was copied from.
 
   const TestProfile& profile() const;
   const std::optional<scenario::Server>& server() const { return file.programs.server; }
   bool has_versions() const { return file.publish.versions > 0; }
-  /// Whether tests kill nodes to see that writes survive. A Maelstrom program must ask for that.
+  /// Whether tests kill nodes to check that writes survive. A Maelstrom program must opt in with `--crash`.
   bool is_durable() const { return crash || (server() && file.programs.durable); }
   bool has_members() const { return scenario::has_members(file); }
   bool has_one_process() const { return scenario::has_one_process(file); }
@@ -47,24 +51,25 @@ struct ProgramUnderTest {
   bool has_invariants() const { return server() && !server()->invariants.empty(); }
   bool is_map() const { return workload == scenario::kWorkloadOfMaps; }
 
-  /// The recovery period of a test. A description can only lengthen it.
+  /// Returns the recovery period of a test. A description can only lengthen it.
   Duration recovery_period() const;
 
-  /// False if the file says that a lost version only warns.
+  /// Whether a lost write is a failure. False if the description says that it only warns.
   bool promises_delivery() const;
 };
 
-/// The program of a scenario.
+/// Extracts the program under test from a scenario.
 ProgramUnderTest program_of(const scenario::Scenario& scenario);
 
 bool expects_only_a_warning(const ProgramUnderTest& program, std::string_view metric);
 
-/// Returns what a run expects besides what all programs must hold. Without faults, no node may seem dead, and
-/// a known server must deliver each version.
+/// Returns the expectations of a run, beyond the defaults for all programs. Without faults, no node may be
+/// reported dead, and a known server must deliver each write.
 std::vector<scenario::Expectation> expectations_of(const ProgramUnderTest& program, bool has_faults,
                                                    bool has_versions);
 
-/// Returns the metrics by which only `try` fails a run, unless the description has an expectation on them.
+/// Returns the metrics that `try`, unlike other commands, requires to be 0, unless the description has an
+/// expectation on them.
 std::vector<const scenario::MetricSpec*> demands_of(const ProgramUnderTest& program, bool has_faults);
 
 }  // namespace hearsay::search

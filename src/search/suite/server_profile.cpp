@@ -1,5 +1,6 @@
-// What `hearsay try` does for servers. Their timers count in seconds, and each virtual second costs far more
-// than that of a small program. So faults last longer, and there are fewer runs.
+// The fixed tests and the search budget of `hearsay try` for servers. Their timers count in seconds, and a
+// virtual second costs far more than with a Maelstrom program. So faults last longer, and there are fewer
+// runs.
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -23,8 +24,8 @@ namespace {
 using testgen::step_of;
 using testgen::TestStep;
 
-constexpr Duration kRecoveryPeriodOfTry =
-    90 * kSecond;  // many servers repair, or try a lost peer, twice a minute
+// Many servers run anti-entropy, or retry a lost peer, only every 30 s.
+constexpr Duration kRecoveryPeriodOfTry = 90 * kSecond;
 constexpr Duration kHalfMinute = 30 * kSecond;
 
 class ServerTests {
@@ -66,7 +67,7 @@ class ServerTests {
     add("resets", "Connections break.", kMinute,
         {step_of("resets", "reset", "probability = \"20%\"", kSecond, kMinute)})
         .if_idle = "nothing over TCP";
-    // TCP repairs a lost packet, so only this shows a request that has no timeout.
+    // TCP retransmits a lost packet, so only a dropped response reveals a request that has no timeout.
     if (const auto& write = program_.server().value().write;
         write && write->form == scenario::RequestSpec::Form::http)
       add("lost answers", "Answers to HTTP requests never come, although the connections stay open.",
@@ -83,7 +84,8 @@ class ServerTests {
           {step_of("step", "skew", any_node_ + "\nstep = \"90s\"", kSecond)}, 0);
     add_mixture();
 
-    if (program_.has_versions())  // what a server keeps for a lost peer has a limit
+    // `backlog` overflows the queue that a server keeps for an unreachable peer.
+    if (program_.has_versions())
       add("backlog", "One node is cut off while clients make a thousand writes.", 2 * minute_,
           cut("alone", kSecond, 2 * minute_), 1'000)
           .is_extra = true;
@@ -106,7 +108,8 @@ class ServerTests {
     for (Test& test : tests_)
       for (TestStep& step : test.test.steps) hit_further_clusters(step);
     std::ranges::stable_sort(tests_, {}, [](const Test& test) { return &entry_of(test.name); });
-    // All fixed rows share one fault-free run, so it costs little to hold each against it.
+    // Warn of traffic that does not return to normal. That is cheap, since all fixed tests share one
+    // fault-free reference run.
     scenario::Expectation no_storm = scenario::expectation_of_none(*checks::metric_named(checks::kRestless));
     no_storm.severity = scenario::Severity::warn;
     for (Test& test : tests_)
@@ -115,20 +118,21 @@ class ServerTests {
   }
 
  private:
-  /// Clients spread their writes over `during`.
+  /// Adds a test in which clients spread their writes over `during`.
   Test& add(std::string_view name, const char* about, Duration during, std::vector<TestStep> steps = {},
             Duration writes = 20) {
     return tests_.emplace_back(server_test(program_, blank_, name, about, during, std::move(steps), writes));
   }
 
-  /// One process has no senders, so it cannot be split.
+  /// Returns the step of a partition. If all nodes share one process, messages have no known sender, so the
+  /// step drops everything sent to one node instead.
   std::vector<TestStep> cut(std::string_view generator_name, Duration at, Duration length) const {
     if (blank_.nodes == 1) return {};
     return {drawn_step(program_.has_one_process() ? "deaf" : generator_name, blank_, program_, at, length)};
   }
 
-  /// A fault on the first or the last member also hits the first or the last node of each further cluster,
-  /// and so on.
+  /// Extends a step to the description's other clusters: a fault on the first or last member also hits the
+  /// first or last node of each of them, and likewise in between.
   void hit_further_clusters(TestStep& step) const {
     if (step.traits().nodes == nullptr || step.effect == scenario::Effect::requests ||
         step.effect == scenario::Effect::joins)
@@ -160,7 +164,7 @@ class ServerTests {
       add("restart", "One node is killed, and restarts with its data directory.", kHalfMinute,
           {step_of("outage", "kill", keep, kSecond, kHalfMinute)}, 0);
     }
-    if (program_.is_durable() && program_.has_versions())  // right after a write
+    if (program_.is_durable() && program_.has_versions())  // Each kill of `crash` comes right after a write.
       add("crash", "Nodes are killed during the writes, and restart with their data directories.",
           kHalfMinute,
           {step_of("outage", "kill", keep + "every = \"9s\"\nlimit = 3", 3 * kSecond + kMillisecond,
@@ -182,7 +186,8 @@ class ServerTests {
     test.may_not_apply = true;
   }
 
-  /// All nodes have the first values before the fault begins, and no later write hides what it did.
+  /// Adds the tests for key-value workloads. In `old values`, all nodes have the first values before the
+  /// partition begins, and the writes end before it does, so that none hides its effect.
   void add_rows_of_maps() {
     const auto with_keys = [this](Test& test) {
       if (blank_.find("publish", "keys") == nullptr) test.test.set("publish", "keys", std::int64_t{25});
@@ -195,8 +200,8 @@ class ServerTests {
                     {step_of("step", "skew", any_node_ + "\nstep = \"-90s\"", kSecond)}, 120));
   }
 
-  /// One owner gets all writes, and ends with well over a hundred tombstones. A server may compact them while
-  /// another node still has the deleted keys.
+  /// Adds tests in which one owner gets all writes, and ends with well over a hundred tombstones. A server
+  /// may compact those while another node still has the deleted keys.
   void add_deletes() {
     constexpr Duration kAway = 10 * kSecond;
     constexpr Duration kWrites = 750;
@@ -220,7 +225,7 @@ class ServerTests {
                 2 * minute_));
   }
 
-  /// Adds a row in which the cluster changes while clients write.
+  /// Adds a test in which the cluster's membership changes while clients write.
   Test& change(std::string_view name, const char* about, TestStep step, Duration during = kHalfMinute) {
     Test& test = add(name, about, during, {std::move(step)});
     test.may_not_apply = true;
@@ -243,8 +248,9 @@ class ServerTests {
            kEarly + 7 * kSecond * blank_.nodes + 20 * kSecond);
   }
 
-  /// Its calls fail at once. In a silent cut, TCP would repeat a single call by itself. The cut may hit no
-  /// packet, since a UDP socket that cannot connect sends none.
+  /// Adds a test of a node that joins while it has no route. Its calls fail immediately, since behind a
+  /// silent partition TCP would retry for it. The partition is optional: it may hit no packet, since a UDP
+  /// socket that cannot connect sends none.
   Test& add_isolated_join() {
     const NodeId last = members_.back();
     Test& test = change(
@@ -265,7 +271,8 @@ class ServerTests {
                    fmt::format("nodes = {}\n{}", members_.back(), is_listed ? "peers = \"all\"" : ""), at);
   }
 
-  /// The state is far larger than one packet, both for the exchanges of the old nodes and for the new one.
+  /// Adds a test of a join when the state is far larger than one packet, both in the old nodes' exchanges and
+  /// in the transfer to the joiner.
   Test& add_large_join() {
     constexpr Duration kWrites = 1'000;
     constexpr Duration kWriting = 10 * kSecond;
@@ -278,7 +285,8 @@ class ServerTests {
     return test;
   }
 
-  /// Groups, roles and a setup count on certain nodes. One process may hold more nodes than Hearsay asks.
+  /// Whether the program can be tested with two nodes. Groups, roles and `setup` rely on particular nodes,
+  /// and a single process may host more nodes than Hearsay queries.
   bool may_be_a_pair() const {
     const scenario::Server& server = program_.server().value();
     return blank_.nodes > 2 && !program_.has_fixed_size && !program_.has_one_process() &&
@@ -286,7 +294,8 @@ class ServerTests {
            server.roles.empty() && !server.setup;
   }
 
-  /// In a larger cluster, a third node supplies what one broken link has lost.
+  /// Adds a two-node copy of the named test. In a larger cluster, a third node would supply what one broken
+  /// link has lost.
   void add_pair(std::string_view name) {
     Test test = *std::ranges::find(tests_, name, &Test::name);
     test.name = "two-node " + test.name;
@@ -317,8 +326,9 @@ class ServerTests {
                                    own.time("for", 5 * kSecond, 20 * kSecond)));
   }
 
-  /// The cut outlasts the usual timeouts. A server may find a dead connection only when it has news, so
-  /// clients write once in each repeat. Without writes, only the members that left can make packets grow.
+  /// Adds the tests `flapping` and `turnover`. In `flapping`, each partition outlasts the usual timeouts, and
+  /// clients write once per cycle, since a server may notice a dead connection only when it has data to send.
+  /// `turnover` has no writes, so only the departed members can make packets grow.
   void add_repeats() {
     constexpr NodeId kGuests = 14;
     constexpr NodeId kMaxWithGuests = 50;
@@ -355,10 +365,10 @@ class ServerTests {
   const ProgramUnderTest& program_;
   testgen::TestCase blank_;
   faults::RandomSource random_;
-  Duration minute_ = random_.time("minute", 50 * kSecond, 70 * kSecond) / kSecond *
-                     kSecond;  // a round one would fall in step with timers
+  // About a minute. Exactly one could synchronize with the program's timers.
+  Duration minute_ = random_.time("minute", 50 * kSecond, 70 * kSecond) / kSecond * kSecond;
   std::vector<NodeId> members_;
-  std::string any_node_ = "nodes = { count = 1 }";  // among them
+  std::string any_node_ = "nodes = { count = 1 }";  // A TOML line that selects one random member.
   std::vector<Test> tests_;
 };
 
@@ -382,7 +392,8 @@ std::string title_of_server(const ProgramUnderTest& program) {
 Test server_test(const ProgramUnderTest& program, const testgen::TestCase& blank, std::string_view name,
                  const char* about, Duration during, std::vector<TestStep> steps, Duration writes) {
   Test test = {std::string(name), about, blank};
-  test.test.is_timed = !program.is_polled();  // Those reads cost time.
+  // Latency is not measured if `read` is polled, since the extra reads would be slow.
+  test.test.is_timed = !program.is_polled();
   test.test.length = during;
   test.test.steps = std::move(steps);
   test.test.versions = program.has_versions() ? static_cast<std::uint64_t>(writes) : 0;

@@ -8,13 +8,13 @@
 
 namespace hearsay::search {
 
-/// `try` tests a server in this order, which puts those first that find most bugs for their work.
-/// docs/contributing/benchmarks.md has the metrics. A variant follows the test that it varies. The expensive
-/// tests come last.
+/// `try` tests a server in this order: the tests that find most bugs for their cost come first, and the
+/// expensive ones last. docs/contributing/benchmarks.md has the measurements. A variant follows the test that
+/// it varies.
 ///
-/// Two rules change that order. A test comes later if earlier tests have found all its bugs. And one test of
-/// each kind of fault runs before the search, because the search aims faults at the rare log lines that those
-/// tests show.
+/// There are two exceptions. A test comes later if earlier tests have found all its bugs. And one test of
+/// each kind of fault runs before the search, because the search uses the rare log lines of those tests as
+/// triggers.
 std::span<const TestEntry> all_tests() {
   using enum UsedBy;
   static constexpr auto kTests = std::to_array<TestEntry>({

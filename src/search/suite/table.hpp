@@ -1,6 +1,7 @@
 #pragma once
 
-// The one list of all tests, and who runs each. The other files of this folder build their steps.
+// The list of all tests, and of the commands that run each. The other files in this directory build the
+// tests' steps.
 
 #include <cstdint>
 #include <span>
@@ -9,10 +10,11 @@
 
 namespace hearsay::search {
 
-/// Whether a plain `try` runs a test, the standard suite has it, or both. Users may name any test.
+/// Whether a test belongs to a plain `try`, to the standard suite, to both, or runs only if the user names
+/// it. `none` means that the kind of program does not have it. Users may name any test that exists.
 enum class UsedBy : std::uint8_t { none, of_try, standard, both, on_request };
 
-/// Whether such a test needs times that are fitted to the server.
+/// Whether a test with this use needs its times fitted to the server.
 inline bool is_fitted(UsedBy use) { return use == UsedBy::standard || use == UsedBy::on_request; }
 
 struct TestEntry {
@@ -23,13 +25,13 @@ struct TestEntry {
 
 std::span<const TestEntry> all_tests();
 
-/// Returns a name in lower case and with blanks for hyphens. Users may spell a test either way.
+/// Returns a name in lower case, with spaces in place of hyphens. Users may spell a test's name either way.
 std::string plain_spelling(std::string name);
 
-/// Returns the name of the test that is spelled so, or `name` itself if there is none.
+/// Returns the canonical name of the test that `name` spells, or `name` itself if there is none.
 std::string test_spelled(const std::string& name);
 
-/// The list must have that name.
+/// Returns the entry with this name, which must exist.
 const TestEntry& entry_of(std::string_view name);
 
 }  // namespace hearsay::search

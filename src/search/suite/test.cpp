@@ -72,7 +72,8 @@ testgen::TestStep drawn_step(std::string_view generator_name, const testgen::Tes
       .step(random, {program.file.programs, test.nodes, focus, length, program.is_durable()}, at);
 }
 
-/// In a map, only an odd write is sure to have a time of its own.
+/// Aims at an odd-numbered write, since in a map an even-numbered one may be made concurrently with its
+/// predecessor.
 void aim_at_write(testgen::TestCase& test) {
   if (test.versions == 0) return;
   const testgen::TestStep& first = test.steps.front();
@@ -142,7 +143,7 @@ bool TestResult::is_missing_verdict() const {
          });
 }
 
-/// Containers are judged even without any request.
+/// A run of containers counts as evaluated even if its description has no requests.
 bool TestResult::is_evaluated() const {
   const auto has_seen_a_state = [this](const checks::MetricSpec* metric) {
     return metric->state != checks::MetricSpec::State::none && run_result().stats_of(metric->name);
