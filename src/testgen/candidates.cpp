@@ -10,7 +10,8 @@ namespace hearsay::testgen {
 std::vector<Oracle::Result> Candidates::take_first(const std::vector<TestCase>& smaller) {
   std::vector<Result> results(smaller.size(), Result::unknown);
   std::vector<TestCase> fresh;
-  std::vector<std::string> files = {test_.toml()};  // and then those of `fresh`
+  // The TOML text of the current test case, followed by that of each entry of `fresh`.
+  std::vector<std::string> files = {test_.toml()};
   std::vector<std::size_t> indices;
   const std::optional<std::string> lost_before = lost_group(program_, test_);
   for (std::size_t i = 0; i < smaller.size(); ++i) {

@@ -1,8 +1,10 @@
 #pragma once
 
-// The test case that the minimizer has reached so far, and the ways to try smaller ones. Each way hands the
-// oracle a list in which a candidate counts only if those before it pass. So the oracle can run them side by
-// side, and the result stays the same.
+// Holds the smallest failing test case that the minimizer has found so far, and tries smaller candidates in
+// its place.
+//
+// Candidates go to the oracle as an ordered list, in which only the first failing one counts. The oracle can
+// therefore run them in parallel without changing the result.
 
 #include <cstdint>
 #include <functional>
@@ -19,23 +21,24 @@ class Candidates {
   using Result = Oracle::Result;
   using Change = std::function<void(TestCase&)>;
 
-  /// The oracle and the program must outlive this object.
+  /// `oracle` and `program` must outlive this object.
   Candidates(TestCase failing, Oracle& oracle, const scenario::ProgramConfig& program)
       : test_(std::move(failing)), oracle_(oracle), program_(program) {}
 
   const TestCase& test() const { return test_; }
   const Oracle& oracle() const { return oracle_; }
 
-  /// Goes back to a test case that has failed.
+  /// Resets the current test case to an earlier one that is known to fail.
   void restore(TestCase failing) { test_ = std::move(failing); }
 
-  /// Goes on with the first of these that fails. No test case runs twice. One that newly loses a group which
-  /// other nodes need does not run, since any program would fail it.
+  /// Makes the first failing candidate the current test case, and returns the result of each candidate.
+  /// Results are cached, so no test case runs twice. A candidate is skipped if, unlike the current test case,
+  /// it kills a whole group that other nodes depend on: any program would fail it.
   std::vector<Result> take_first(const std::vector<TestCase>& smaller);
   Result take(const TestCase& smaller) { return take_first({smaller}).front(); }
 
-  /// Makes the changes one after the other, and keeps each with which the failure remains. Calls `passed`
-  /// with each candidate that passes, and the index of its change.
+  /// Applies each change in turn to the current test case, and keeps the change if the failure remains. For
+  /// each change that makes the test pass, calls `passed` with its index and the passing candidate.
   void take_each(const std::vector<Change>& changes,
                  const std::function<void(std::size_t, const TestCase&)>& passed = {});
 
@@ -43,10 +46,10 @@ class Candidates {
   TestCase test_;
   Oracle& oracle_;
   const scenario::ProgramConfig& program_;
-  std::map<std::string, Result> known_;  // by their files
+  std::map<std::string, Result> known_;  // Cached results, keyed by the candidate's TOML text.
 };
 
-/// A test case with so many versions, the last of them at `end`.
+/// Returns `test` with `versions` evenly spaced writes, the last of them at `end`.
 TestCase publishing(TestCase test, std::int64_t versions, Tick end);
 
 }  // namespace hearsay::testgen

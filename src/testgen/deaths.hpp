@@ -1,7 +1,7 @@
 #pragma once
 
-// Nodes cannot work without a group that they name in `after`. So a test leaves one node of such a group
-// alive.
+// Finds the nodes that a test case kills permanently. A node cannot work without the groups that it names in
+// the key `after`, so a valid test leaves at least one node of each of those groups alive.
 
 #include <optional>
 #include <set>
@@ -11,11 +11,12 @@
 
 namespace hearsay::testgen {
 
-/// Returns the nodes that the steps take down for good. It leaves out those that a role selects, since only a
-/// run shows them.
+/// Returns the nodes that the steps take down permanently. Nodes selected by role are omitted, since roles
+/// are known only at run time.
 std::set<NodeId> deaths_in(const TestCase& test);
 
-/// Returns the name of a group that some node names in `after`, and whose nodes are all among the dead ones.
+/// Returns the name of a group that some node names in `after` and whose nodes are all in `dead`, if there is
+/// one.
 std::optional<std::string> lost_group(const scenario::ProgramConfig& program, NodeId nodes,
                                       const std::set<NodeId>& dead);
 

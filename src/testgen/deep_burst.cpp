@@ -11,7 +11,8 @@ namespace {
 using faults::RandomSource;
 using scenario::Effect;
 
-/// 0 for the effects that share one weight.
+/// Returns the weight with which a burst picks steps of this effect, or 0 for the effects that share the
+/// weight `SharedOdds::other_effects`.
 std::uint64_t weight_of(Effect effect, const FaultCatalog& catalog) {
   const std::uint64_t actions =
       effect == Effect::requests ? catalog.program.programs.server.value().actions.size() : 0;
@@ -20,7 +21,8 @@ std::uint64_t weight_of(Effect effect, const FaultCatalog& catalog) {
   return 0;
 }
 
-/// A step before it has its keys. The same draw gives the same keys again.
+/// The inputs from which a step is generated. The same `random` yields the same parameters, so a step can be
+/// repeated.
 struct Choice {
   const StepGenerator* generator;
   RandomSource random;
@@ -37,8 +39,8 @@ class DeepBurstGenerator {
     for (const StepGenerator& step_generator : builder.catalog.generators) {
       const Effect effect = step_generator.kind->known.effect;
       if (step_generator.generator->min_nodes > builder.test.nodes || effect == Effect::joins) continue;
-      if (effect == Effect::stops && !step_generator.generator->has_length)
-        continue;  // that takes long, and empties all memories
+      // Skips restarts without a length, such as a rolling one: they are slow, and wipe every node's memory.
+      if (effect == Effect::stops && !step_generator.generator->has_length) continue;
       if (step_generator.generator->place == faults::FaultGenerator::Position::aftermath)
         aftermaths_.push_back(&step_generator);
       if (step_generator.generator->place == faults::FaultGenerator::Position::prelude)
@@ -93,7 +95,8 @@ class DeepBurstGenerator {
                                                        : builder_.any_node(random, "node");
   }
 
-  /// Just after the start of an earlier step, amid it, or after its end. Mostly that step is the last one.
+  /// Picks a start time just after the start of an earlier step, during that step, or after its end. The
+  /// earlier step is usually the latest one.
   Duration moment(const RandomSource& random) const {
     if (made_.empty()) return begin_ + soon(random);
     const Choice& earlier =
@@ -121,6 +124,8 @@ class DeepBurstGenerator {
     return any_of(by_effect_.at(effect), random, "way");
   }
 
+  // Adds one step: a competing action on another node, a repeat of the previous step, a step triggered by a
+  // log line, or a fresh one. A step that takes a node down may get a fault that leads up to it.
   void draw_step(const RandomSource& random) {
     Choice choice = {any_of(any_of(kinds_, random, "kind"), random, "way"), random, node(random),
                      moment(random), length(random)};
@@ -150,18 +155,18 @@ class DeepBurstGenerator {
                                               : draw_prelude(random.of("prelude"));
   }
 
-  /// A way with one of these effects. Null if the catalog lacks the effect that is drawn.
+  /// Picks one of `effects`, and returns a step generator for it, or null if the catalog has none.
   const StepGenerator* generator_among(std::initializer_list<Effect> effects,
                                        const RandomSource& random) const {
     const Effect effect = random.one_of("effect", effects);
     return by_effect_.contains(effect) ? generator_with(effect, random) : nullptr;
   }
 
-  /// The earliest time for a step that leads up to another one.
+  /// Returns the earliest start time for a step that leads up to another one.
   Duration earliest() const { return begin_ - kSecond / 4; }
 
-  /// Adds a fault on what a node sends just before it goes down, and while it does. It takes effect after the
-  /// restart.
+  /// Adds a fault, such as a delay, on the messages that a node sends just before and while it goes down.
+  /// Those messages arrive after the node has restarted.
   void draw_prelude(const RandomSource& random) {
     const Choice& last = made_.back();
     if (preludes_.empty()) return;
@@ -173,8 +178,8 @@ class DeepBurstGenerator {
                      .set_length(std::min(until_back, last.at - at + builder_.exchange)));
   }
 
-  /// Adds a fault on the node that goes down last, up to that moment. So the others are waiting for it, or
-  /// suspect it.
+  /// Adds a pause, partition or drop that affects the node of the latest step until about the moment it goes
+  /// down. Its peers are then already waiting for it, or suspect it.
   void draw_impairment(const RandomSource& random) {
     const Choice& last = made_.back();
     const Duration at =
@@ -187,7 +192,7 @@ class DeepBurstGenerator {
       builder_.add(step_of({generator, random, last.node, at, (end - at) / kMillisecond * kMillisecond}));
   }
 
-  /// Adds a fault on messages or threads that lasts for the whole burst.
+  /// Adds a partition, drop or thread stall that lasts for the whole burst.
   void draw_background(const RandomSource& random) {
     const Duration length = std::max(builder_.test.steps_end() - begin_, burst_.longest);
     if (const StepGenerator* const generator =
@@ -195,7 +200,8 @@ class DeepBurstGenerator {
       builder_.add(step_of({generator, random, node(random), begin_, length}));
   }
 
-  /// Adds the step so that it waits for a line that faults like the last one have caused, if there is one.
+  /// Adds `step` with a trigger: a rare log line that faults with the effect of `last` have caused in earlier
+  /// runs. Returns false, and adds nothing, if no such line is known.
   bool wait_for_line(TestStep step, const Choice& last, const RandomSource& random) {
     const auto lines = builder_.catalog.rare_lines.find(last.generator->kind->known.effect);
     if (lines == builder_.catalog.rare_lines.end() || lines->second.empty()) return false;
@@ -207,7 +213,8 @@ class DeepBurstGenerator {
     return true;
   }
 
-  /// A node is down for long, and meanwhile the step is about it.
+  /// Takes the node of `choice` down for a long time, and adds the step of `choice`, such as a removal of
+  /// that node, during the outage.
   void draw_aftermath(Choice choice) {
     const Duration down = choice.random.time("down", burst_.longest / 2, burst_.longest);
     const Choice outage = {generator_with(Effect::stops, choice.random), choice.random, choice.node,
@@ -221,7 +228,8 @@ class DeepBurstGenerator {
     add(choice);
   }
 
-  /// Some nodes each get an action. It must take effect, also if its first news is lost.
+  /// Adds an operator action on each of a few nodes, after the other steps. The node is usually cut off for a
+  /// second, since the action must spread even if its first messages are lost.
   void draw_work(const RandomSource& random) {
     const Duration at =
         builder_.test.steps_end() + random.any_time("at", burst_.longest / 32, burst_.longest / 4);
@@ -241,7 +249,7 @@ class DeepBurstGenerator {
   std::map<Effect, StepGenerators> by_effect_;
   StepGenerators preludes_;
   StepGenerators aftermaths_;
-  StepGenerators cuts_;  // that part a node from others
+  StepGenerators cuts_;  // Generators that cut a node off from others.
   std::vector<StepGenerators> kinds_;
   std::vector<Choice> made_;
 };

@@ -1,6 +1,7 @@
 #pragma once
 
-// Bursts for bugs that need several events, each at the right moment.
+// Generates bursts: sequences of closely timed steps, for bugs that need several events, each at the right
+// moment.
 
 #include <cstdint>
 
@@ -8,19 +9,22 @@
 
 namespace hearsay::testgen {
 
+/// The parameters of one burst.
 struct DeepBurst {
-  faults::RandomSource kinds;  ///< bursts that share it have the same few kinds of step, so those repeat
+  /// Chooses the kinds of step. Bursts with the same source use the same few kinds.
+  faults::RandomSource kinds;
+  /// The number of steps to generate.
   std::uint64_t steps;
-  std::uint64_t variety;  ///< how many kinds
-  Duration longest;       ///< step
-  Tick until;             ///< it has fewer steps if they would begin later
-  NodeId focus;           ///< most steps are about this node
-  NodeId peer;            ///< or about this one
+  std::uint64_t variety;  ///< The number of kinds of step to choose.
+  Duration longest;       ///< The maximum duration of a step.
+  Tick until;             ///< The burst is cut short once a step begins at or after this time.
+  NodeId focus;           ///< The node that most steps target.
+  NodeId peer;            ///< The second most frequent target.
 };
 
-/// Adds a burst from `begin` on. Each step is aimed at an earlier one: it competes with that step,
-/// falls into it, follows it closely, or waits for a rare line that it causes in a log. Then the cluster
-/// often gets ordinary work, which shows what the steps broke.
+/// Adds a burst that starts at `begin`. Each step is timed relative to an earlier one: it races that step,
+/// overlaps it, follows it closely, or is triggered by a rare log line that the step causes. The burst often
+/// ends with ordinary operator actions, which reveal what the steps broke.
 void draw_deep_burst(TestCaseBuilder& builder, const DeepBurst& burst, const faults::RandomSource& random,
                      Duration begin);
 

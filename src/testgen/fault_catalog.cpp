@@ -10,7 +10,8 @@ namespace {
 
 using faults::FaultGenerator;
 
-/// A port from 32768 on was chosen by the machine, and is another one on each node.
+/// Returns the protocols and ports to which a step can be restricted. Ephemeral ports (32768 and up) are
+/// omitted, since they differ from node to node.
 std::vector<StepGenerator::Part> kinds_of_traffic(const FaultFreeTraffic& traffic) {
   constexpr std::uint16_t kFirstChosen = 32'768;
   std::vector<StepGenerator::Part> all;

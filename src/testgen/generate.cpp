@@ -21,7 +21,8 @@ using faults::RandomSource;
 using Place = faults::FaultGenerator::Position;
 
 constexpr std::uint64_t kRunsOfSeed = 1'000'000;
-constexpr Duration kResponseTime = 150 * kMillisecond;  // until the next tick of a server
+// About how long a server takes to reach its next timer tick.
+constexpr Duration kResponseTime = 150 * kMillisecond;
 constexpr Duration kTripsOfHandshake = 7;
 bool joins(const StepGenerator* generator) {
   return generator->kind->known.effect == scenario::Effect::joins;
@@ -31,6 +32,9 @@ bool crashes_many_programs(const TestStep& step) {
   return step.generator != nullptr && step.generator->crashes_many_programs;
 }
 
+/// Generates one test case. Its steps come in chains, bursts or pairs (see `RunShape::Steps`). A chain is a
+/// few closely timed steps around one focus node. Its lead step rotates through the catalog, and the others
+/// are random.
 class Generator {
  public:
   Generator(const FaultCatalog& catalog, std::uint64_t seed)
@@ -69,7 +73,8 @@ class Generator {
  private:
   using Steps = RunShape::Steps;
 
-  /// Some ways of the catalog, in an order that stays for the whole search.
+  /// Returns the catalog's generators that satisfy `is_wanted` and fit the cluster size. If `is_weighted`,
+  /// each is repeated according to its weight. The shuffled order is the same in all runs of a search.
   StepGenerators step_generators(auto is_wanted, bool is_weighted = true) const {
     StepGenerators all;
     for (const StepGenerator& generator : catalog_.generators)
@@ -97,9 +102,11 @@ class Generator {
     }
   }
 
-  /// All tempos get about the same time.
+  /// Adds rounds of one burst each, and then the final steps. The time budget does not depend on the tempo
+  /// (the longest step duration), so a run with short steps gets more bursts.
   void draw_bursts() {
-    constexpr std::size_t kEnoughSteps = 150;  // one more round stays within the limit of a scenario
+    // Low enough that one more round stays within a scenario's limit on steps.
+    constexpr std::size_t kEnoughSteps = 150;
     constexpr Duration kAroundBurst = kSecond / 2;
     const Duration time = scale_.turn * static_cast<Duration>(shape_.turns.drawn(random_, "turns"));
     longest_ = any_of(shape_.tempos, random_, "tempo");
@@ -131,8 +138,9 @@ class Generator {
     end_ = test_.steps_end();
   }
 
-  /// The detection was measured with the default of each knob, so those stay. In the end, a death must be
-  /// noticed.
+  /// Generates a run with one pair of steps per round. The knobs keep their defaults, since the pairs are
+  /// timed by a failure detection time that was measured with the defaults. If a node may die, the run ends
+  /// with a death, which the cluster must still detect.
   TestCase draw_run_of_pairs() {
     const std::vector<std::size_t> indices =
         pairs_of_turn(catalog_, RandomSource(RandomKey(test_.seed / kRunsOfSeed, "pairs")), turn_.count);
@@ -157,7 +165,7 @@ class Generator {
     return std::move(test_);
   }
 
-  /// May add actions that need a settled cluster, after all others.
+  /// Sometimes appends operator actions that need a converged cluster, after all other steps.
   void draw_step_at_rest() {
     const StepGenerators all = placed(Place::at_rest);
     const RandomSource random = random_.of("at rest");
@@ -175,7 +183,8 @@ class Generator {
     }
   }
 
-  /// Each knob that the description leaves open gets one of its choices.
+  /// Pins each knob (a configurable value of the program) that the description leaves open to a random
+  /// choice.
   void draw_knobs() {
     for (const Knob& knob : test_.knobs())
       if (test_.choice_of(knob) == nullptr)
@@ -196,7 +205,9 @@ class Generator {
     return std::move(test_);
   }
 
-  /// The late nodes are the last ones. A cluster with roles needs more nodes, so that each role has some.
+  /// Picks the cluster size, the topology, the latency and the generators of this run. Up to `wanted_late`
+  /// nodes, those with the highest ids, join late. A cluster with roles gets more nodes, so that each role
+  /// has some.
   void draw_cluster(NodeId wanted_late, NodeId more_nodes = 0) {
     constexpr NodeId kToForm = 3;
     const std::optional<scenario::Server>& server = catalog_.program.programs.server;
@@ -248,8 +259,9 @@ class Generator {
     end_ = test_.steps_end() + scale_.pause_after;
   }
 
-  /// The steps that give an excuse come last. A node that all others need to join keeps its address and its
-  /// data.
+  /// Adds the final steps, such as a permanent death or a wipe. They come last because some findings are
+  /// tolerated after them, which would hide bugs in later rounds. If all nodes join through node 0, that node
+  /// is spared.
   void draw_ending(const RandomSource& random, Duration begin, std::optional<NodeId> victim = {}) {
     const bool is_death =
         destroys_ > 0 &&
@@ -284,8 +296,8 @@ class Generator {
     }
   }
 
-  /// Returns the node `drawn`, or the next member that may die in its place. The nodes before `first` may
-  /// not.
+  /// Returns the first member, starting at `drawn` and wrapping around, whose death leaves every required
+  /// group a live node. Nodes below `first` are never chosen.
   std::optional<NodeId> next_mortal(NodeId drawn, NodeId first) const {
     for (NodeId i = 0; first + i < members_; ++i) {
       const NodeId node = first + (drawn - first + i) % (members_ - first);
@@ -296,8 +308,8 @@ class Generator {
     return {};
   }
 
-  /// May add a step about a node that has died at `at`. After chains, it waits until all have missed that
-  /// node.
+  /// Sometimes adds a step, such as a removal, that concerns the node `dead`, which died at `at`. In a run of
+  /// chains, the step waits until all peers have had time to detect the death.
   void draw_aftermath(const RandomSource& random, NodeId dead, Duration at) {
     const StepGenerators all = placed(Place::aftermath);
     const bool has_bursts = shape_.steps == Steps::bursts;
@@ -308,8 +320,8 @@ class Generator {
     builder_.add(any_of(all, random, "after")->step(random, builder_.stage(dead, longest_), at + later));
   }
 
-  /// Adds a step that begins with the lead. If the node stays away, it lasts until the others have had time
-  /// to miss it.
+  /// Usually adds a step, such as a DNS fault, that begins at `at` together with `lead`, the step that kills
+  /// or moves `focus`. The added step lasts until the peers have had time to notice that the node is gone.
   void draw_companion(const RandomSource& random, const StepGenerator& lead, NodeId focus, Duration at) {
     const StepGenerators all = step_generators([&](const StepGenerator* generator) {
       return generator->generator->place == Place::companion &&
@@ -321,7 +333,9 @@ class Generator {
         any_of(all, random, "way")->step(random, builder_.stage(focus, length), at).set_length(length));
   }
 
-  /// Returns when the lead begins. Nothing can happen to a node before it joins.
+  /// Adds a chain of closely timed steps around `focus`, one of which comes from `lead`. Returns the start
+  /// time of that lead step. A join is always first in its chain, since nothing can happen to a node before
+  /// it joins.
   Duration draw_chain(const RandomSource& random, const StepGenerator& lead, NodeId focus, Duration begin,
                       bool is_alone = false) {
     const std::uint64_t steps = is_alone || half_.empty() ? 1
@@ -365,19 +379,21 @@ class Generator {
   TestCaseBuilder builder_;
   TestCase& test_ = builder_.test;
   NodeId& members_ = builder_.members;
-  NodeId destroys_ = 0;  // how many it may
-  StepGenerators half_;  // for the steps that lead no chain
+  NodeId destroys_ = 0;  // How many nodes this run may kill permanently or wipe.
+  StepGenerators half_;  // A random subset of the generators, for the non-lead steps of chains.
+  // Generators that cut a node off from others.
   StepGenerators cuts_;
   std::uint64_t next_lead_ = 0;
-  Duration longest_ = 0;             // a step of this round
-  Duration end_ = 0;                 // of the last round so far
-  std::vector<std::size_t> chains_;  // where each begins among the steps
+  Duration longest_ = 0;             // The maximum duration of a step in this round.
+  Duration end_ = 0;                 // The end of the latest round.
+  std::vector<std::size_t> chains_;  // The index of each chain's first step.
 };
 
 }  // namespace
 
 std::uint64_t seed_of_run(std::uint64_t seed, std::uint64_t number) {
-  constexpr std::uint64_t kSeedsOfSearches = 9'000'000'000'000;  // so that the result fits a number of TOML
+  // Keeps the result within the range of a TOML integer.
+  constexpr std::uint64_t kSeedsOfSearches = 9'000'000'000'000;
   return seed % kSeedsOfSearches * kRunsOfSeed + number;
 }
 

@@ -1,6 +1,7 @@
 #pragma once
 
-// Draws the runs of a search. It knows no kind of fault by name.
+// Generates the random test cases of a search. The generator works from the catalog, and knows no kind of
+// fault by name.
 
 #include <cstdint>
 
@@ -8,12 +9,13 @@
 
 namespace hearsay::testgen {
 
-/// The seed of a run of the search. `number` counts the runs from 0. It is the last six digits of the result,
-/// so the seed alone says how far the search has come.
+/// Returns the seed of run `number` (counted from 0) of the search with `seed`. The last six decimal digits
+/// of the result are `number`, so a run's seed alone shows how far the search had come.
 std::uint64_t seed_of_run(std::uint64_t seed, std::uint64_t number);
 std::uint64_t number_of_run(std::uint64_t seed);
 
-/// Draws a run of the shape whose turn it is: see shapes.hpp.
+/// Generates the test case for a seed from `seed_of_run`. The run's number selects its shape (see
+/// shapes.hpp).
 TestCase generate(const FaultCatalog& catalog, std::uint64_t seed);
 
 }  // namespace hearsay::testgen

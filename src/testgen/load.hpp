@@ -1,4 +1,4 @@
-// The writes and reads of a generated run.
+// Generates the client writes and reads of a test case.
 #pragma once
 
 #include <vector>
@@ -8,7 +8,8 @@
 
 namespace hearsay::testgen {
 
-/// The last round ends at `end`. `chains` says where each chain begins among the steps; some move close to a
+/// Sets the load of the builder's test case, whose last round ends at `end`. `chains` has the index of the
+/// first step of each chain (a group of closely timed steps). Some chains are moved to begin close to a
 /// write.
 void draw_load(TestCaseBuilder& builder, const ShapeTurn& turn, const faults::RandomSource& random,
                Duration end, std::vector<std::size_t> chains);

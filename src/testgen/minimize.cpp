@@ -16,13 +16,14 @@ namespace {
 
 using Result = Oracle::Result;
 
-constexpr std::uint64_t kSeeds = 4;  // to try if a smaller run needs other random numbers
+// How many seeds to try, since a smaller run may fail only with other random numbers.
+constexpr std::uint64_t kSeeds = 4;
 constexpr std::array<std::uint32_t, 15> kSizes = {1,  2,  3,  4,   5,   7,     10,    15,
                                                   20, 30, 50, 100, 300, 1'000, 10'000};
 
 bool ends_round(const TestStep& step) { return step.effect == scenario::Effect::settles; }
 
-/// Lets a run of servers end with its steps, and its writes soon after them.
+/// Shortens a test case so that it ends with its last step, and its writes end at most 15 s later.
 void trim_end(TestCase& test) {
   const Duration end = test.steps_end();
   if (test.interval > 0)
@@ -31,7 +32,8 @@ void trim_end(TestCase& test) {
   if (test.length > end) test.length = kSecond;
 }
 
-/// Takes out the steps after `from` and up to `to`. The later ones come that much sooner.
+/// Removes the steps that begin after `from` and no later than `to`, and moves the later steps up to close
+/// the gap.
 void cut_out(TestCase& test, Tick from, Tick to) {
   std::erase_if(test.steps, [&](const TestStep& step) { return from < step.at() && step.at() <= to; });
   for (TestStep& step : test.steps)
@@ -39,7 +41,7 @@ void cut_out(TestCase& test, Tick from, Tick to) {
   trim_end(test);
 }
 
-/// When the rounds end that another one follows, after -1 for the start.
+/// Returns -1, which stands for the start of the run, followed by the end time of each round except the last.
 std::vector<Tick> ends_of_rounds(const TestCase& test) {
   Tick last = 0;
   for (const TestStep& step : test.steps)
@@ -51,7 +53,7 @@ std::vector<Tick> ends_of_rounds(const TestCase& test) {
   return ends;
 }
 
-/// Takes out the whole seconds before and between the steps in which nothing acts.
+/// Returns `test` with the idle time before and between its steps cut to about two seconds each.
 TestCase without_gaps(const TestCase& test) {
   TestCase sooner = test;
   std::ranges::stable_sort(sooner.steps, {}, &TestStep::at);
@@ -66,7 +68,8 @@ TestCase without_gaps(const TestCase& test) {
   return saved > 0 || sooner.versions < test.versions || sooner.length < test.length ? sooner : test;
 }
 
-/// Some of the nodes of a step, each of which may stand for all. Nodes with a role are mostly the later ones.
+/// Returns the single nodes to try in place of a step's node selector. For a role they come in descending
+/// order, since nodes with a role usually have high ids.
 std::vector<NodeId> single_nodes(const TestStep& step, NodeId all) {
   if (step.traits().nodes == nullptr) return {};
   const scenario::Selector& nodes = *step.traits().nodes;
@@ -94,7 +97,8 @@ class Minimizer {
     MinimalTestCase found = {test_, thresholds_.found(), test_.steps};
     for (std::string before; std::exchange(before, test_.toml()) != test_.toml();) polish();
     if (limits_.is_expensive && found.test != test_ && !oracle_.is_spent()) {
-      thresholds_.find_again();  // a report shows them beside the smallest run
+      // The report shows the thresholds beside the smallest run, so they must match it.
+      thresholds_.find_again();
       return {test_, thresholds_.found(), test_.steps};
     }
     found.test = test_;
@@ -104,7 +108,7 @@ class Minimizer {
  private:
   using Change = Candidates::Change;
 
-  /// The passes for expensive runs. What makes the next runs cheaper comes first.
+  /// The shrinking passes for expensive runs. The passes that make later runs cheaper come first.
   void make_cheaper() {
     stop_writing();
     remove_kinds();
@@ -120,7 +124,7 @@ class Minimizer {
     thresholds_.shorten_steps();
   }
 
-  /// The passes for cheap runs.
+  /// The shrinking passes for cheap runs.
   void make_simpler() {
     remove_kinds();
     remove_steps();
@@ -136,7 +140,7 @@ class Minimizer {
     thresholds_.make_deltas_distinct();
   }
 
-  /// The passes that also change seeds and times, so they give no thresholds.
+  /// The shrinking passes that also change seeds and timings, and therefore yield no thresholds.
   void polish() {
     if (limits_.is_expensive) {
       take_fewer_nodes();
@@ -156,8 +160,8 @@ class Minimizer {
 
   // ---- Steps.
 
-  /// Tries the round that fails alone, since the earlier ones seldom matter; and then the last 2, 4, 8
-  /// rounds. The round alone is cheap, and begins in another state, so it also gets other seeds.
+  /// Tries the last round alone, since earlier rounds seldom matter, and then the last 2, 4, 8, ... rounds.
+  /// The single round also gets other seeds, since it is cheap and now starts from a different cluster state.
   void keep_last_rounds() {
     const std::vector<Tick> ends = ends_of_rounds(test_);
     std::vector<TestCase> shorter;
@@ -169,7 +173,8 @@ class Minimizer {
     candidates_.take_first(shorter);
   }
 
-  /// Tries without each earlier round. The latest comes first, so the others keep their times.
+  /// Tries removing each round but the last. It goes backwards, so that the rounds still to be tried keep
+  /// their times.
   void remove_rounds() {
     const std::vector<Tick> ends = ends_of_rounds(test_);
     std::vector<Change> changes;
@@ -178,11 +183,11 @@ class Minimizer {
     candidates_.take_each(changes);
   }
 
-  /// Takes out all steps of one kind at a time, the most frequent first. A long list has many kinds, and a
-  /// bug needs few. Each action is a kind of its own.
+  /// Tries removing all steps of one kind at a time, the most frequent kind first. A long test case has many
+  /// kinds, and a bug needs few of them. Each operator action counts as a separate kind.
   void remove_kinds() {
     constexpr std::ptrdiff_t kMinSteps = 3;
-    constexpr std::size_t kMinKinds = 6;  // of fewer, most are needed
+    constexpr std::size_t kMinKinds = 6;  // With fewer kinds than this, most of them are needed.
     const auto kind_of = [](const TestStep& step) {
       return step.effect == scenario::Effect::requests ? scenario::action_of(step) : step.kind;
     };
@@ -199,8 +204,8 @@ class Minimizer {
     candidates_.take_each(changes);
   }
 
-  /// Takes out all steps, then halves, quarters and so on. It begins at the end, which may follow the
-  /// failure.
+  /// Tries removing all steps, then halves, quarters and so on. It starts at the end, since the last steps
+  /// may come after the failure.
   void remove_steps() {
     for (auto size = std::ssize(test_.steps); size > 0;
          size = size == 1 ? 0 : (std::min(size, std::ssize(test_.steps)) + 1) / 2)
@@ -217,8 +222,9 @@ class Minimizer {
 
   void close_gaps() { candidates_.take(without_gaps(test_)); }
 
-  /// Tries what each kind calls milder, one node in the place of several or of a role, all traffic in the
-  /// place of a part, and a fixed time in the place of a line of the log.
+  /// Tries to simplify each step: milder parameter values (as its kind declares them), a single hit, all
+  /// traffic instead of one protocol or port, a fixed time instead of a log trigger, and one node instead of
+  /// several or of a role.
   void make_milder() {
     constexpr std::size_t kMaxNodes = 5;
     std::vector<Change> changes;
@@ -245,7 +251,8 @@ class Minimizer {
     candidates_.take_each(changes);
   }
 
-  /// A fault that is open before the first write that it hits would seem to need more time than it does.
+  /// If only one fault is left, tries starting it and the writes at time 0. A fault that begins long before
+  /// the first write it affects would inflate the threshold for its length.
   void begin_immediately() {
     if (test_.steps.size() != 1 || test_.steps[0].window.length == kNever) return;
     TestCase sooner = test_;
@@ -254,7 +261,7 @@ class Minimizer {
     candidates_.take(sooner);
   }
 
-  /// Makes each step begin at once, and hit with certainty but only a few times.
+  /// Tries to make each step begin immediately, and hit with probability 1 but only a few times.
   void hit_less() {
     for (std::size_t i = 0; i < test_.steps.size(); ++i) {
       candidates_.take_each({[i](TestCase& test) { test.steps[i].set_at(test.warmup); }});
@@ -282,7 +289,8 @@ class Minimizer {
     candidates_.take_first(smaller);
   }
 
-  /// That number often is the size of some buffer in the program.
+  /// Finds the smallest number of writes that still fails. That number often reveals the size of a buffer in
+  /// the program.
   void find_least_versions() {
     constexpr std::uint64_t kFew = 3;
     while (too_few_versions_ + 1 < test_.versions) {
@@ -293,8 +301,8 @@ class Minimizer {
     }
   }
 
-  /// Publishes few versions, the last of them at the time of the lost one, since the failure may depend on
-  /// that time. Other seeds send the versions to other nodes.
+  /// Tries one to three writes, the last of them at the time of the lost write, since the failure may depend
+  /// on that time. It also tries other seeds, which send the writes to other nodes.
   void publish_less_often() {
     std::vector<TestCase> smaller;
     for (const std::int64_t less : {1, 2, 3})
@@ -303,8 +311,8 @@ class Minimizer {
     candidates_.take_first(smaller);
   }
 
-  /// Publishes few versions, and leaves more time for each. Some failures need that: a node must know a
-  /// version for some time before a kill shows that it forgets everything.
+  /// Tries one to three writes in a run that is three times slower. Some failures need the time: a node must
+  /// have held a write for a while before a kill can show that it forgets the write.
   void go_slower() {
     constexpr Duration kSlower = 3;
     std::vector<TestCase> smaller;
@@ -314,7 +322,8 @@ class Minimizer {
     candidates_.take_first(smaller);
   }
 
-  /// With fewer nodes, the failure may need another seed, and fewer hits.
+  /// Tries smaller clusters. Each size also gets other seeds, and a variant in which limited faults hit only
+  /// once, since the failure may need either.
   void take_fewer_nodes() {
     if (limits_.needs_all_nodes) return;
     std::vector<TestCase> smaller;

@@ -1,6 +1,7 @@
 #pragma once
 
-// Makes a failing test case as small as it can be. It knows no kind of fault, no process and no check.
+// Shrinks a failing test case. The minimizer knows no specific kind of fault or check, and runs test cases
+// only through an `Oracle`.
 
 #include <cstdint>
 #include <optional>
@@ -15,56 +16,60 @@ namespace hearsay::testgen {
 class Oracle {
  public:
   enum class Result : std::uint8_t {
-    fails,  ///< in the same way
+    fails,  ///< The run shows the failure that is being shrunk.
     passes,
-    unknown,  ///< it is not valid, did not run, judged nothing, or failed in another way
+    unknown,  ///< The test case was invalid, did not run, checked nothing, or failed differently.
   };
 
   virtual ~Oracle() = default;
 
-  /// The result of each. Those after the first that fails are unknown, and so are all once the budget is
-  /// spent.
+  /// Returns the result of each test case. Results after the first `fails` are `unknown`, as are all results
+  /// once the budget is spent.
   virtual std::vector<Result> run(const std::vector<TestCase>& tests) = 0;
 
   virtual bool is_spent() const { return false; }
 
-  /// Hears that about this share of the passes is done.
+  /// Receives the approximate share of the minimizer's work that is done.
   virtual void advanced(double /*share*/) {}
 
-  /// The version that the latest failure is about; 0: none.
+  /// Returns the version (write) that the latest failure concerns, or 0 if there is none.
   virtual Version version() const { return 0; }
 };
 
-/// How much of something the failure needs, with the seed of the test case.
+/// How large one quantity, such as a fault's length, must be for the failure to occur with the test case's
+/// seed.
 struct Threshold {
   enum class Category : std::uint8_t { length, latency, nodes, writes, recovery_period, deltas, knob };
 
   Category of;
-  std::int64_t fails = 0;                   ///< the least value that was seen to fail
-  std::optional<std::int64_t> passes = {};  ///< the greatest value below it that was seen to pass
-  bool is_least = false;                    ///< the least value that is worth a try fails, too
-  std::string step = {};                    ///< whose length it is
-  Knob knob = {};                           ///< whose default passes
-  std::optional<TestCase> passing = {};     ///< the test case of `passes`
+  std::int64_t fails = 0;                   ///< The smallest value that was seen to fail.
+  std::optional<std::int64_t> passes = {};  ///< The largest value below `fails` that was seen to pass.
+  bool is_least = false;                    ///< Whether even the smallest value worth trying fails.
+  std::string step = {};                    ///< For `length`: the name of the step.
+  Knob knob = {};                           ///< For `knob`: the knob whose default value passes.
+  std::optional<TestCase> passing = {};     ///< The test case that passed with the value `passes`.
 };
 
 struct MinimalTestCase {
   TestCase test;
   std::vector<Threshold> thresholds = {};
-  std::vector<TestStep> steps = {};  ///< those that are left at these thresholds
+  std::vector<TestStep> steps = {};  ///< The steps that remained when the thresholds were measured.
 };
 
 struct MinimizerLimits {
-  bool is_expensive = false;  ///< its nodes never rest, so a run costs much, and a few packets tell nothing
-  bool keeps_nodes = false;   ///< while it finds the thresholds
+  /// Whether the nodes are servers that send all the time. Runs then cost much, and limiting a fault to a few
+  /// packets shows nothing.
+  bool is_expensive = false;
+  bool keeps_nodes = false;  ///< Whether the cluster size stays fixed while thresholds are measured.
   bool has_thresholds = true;
-  bool needs_all_nodes = false;          ///< they have different jobs, so fewer may fail for another reason
-  scenario::ProgramConfig program = {};  ///< for the names of nodes
+  /// Whether the nodes have different jobs, so that a smaller cluster may fail for another reason.
+  bool needs_all_nodes = false;
+  scenario::ProgramConfig program = {};  ///< The program, which determines the nodes' names and groups.
 };
 
-/// Cuts to the round that fails, and takes out steps, as delta debugging does. Then it makes one thing milder
-/// at a time, which gives the thresholds. Last it also tries other seeds and times. It never shortens the
-/// quiet time.
+/// Returns the smallest failing test case that it finds. It first cuts the run down to the failing round, and
+/// removes steps as delta debugging does. It then reduces one quantity at a time, which yields the
+/// thresholds. Finally it also tries other seeds and timings. The result keeps the original recovery period.
 MinimalTestCase minimize(TestCase failing, Oracle& oracle, const MinimizerLimits& limits);
 
 }  // namespace hearsay::testgen

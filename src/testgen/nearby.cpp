@@ -12,7 +12,9 @@ namespace {
 
 constexpr Duration kMaxShift = kSecond;
 
-/// Returns when the other steps begin and end. A step may aim at one of a few writes, so those count, too.
+/// Returns the instants that the step `own` must not be moved across: the starts and ends of the other steps,
+/// and the last write's deadline. If there are few writes, their times count too, since a step may be aimed
+/// at one.
 std::vector<Tick> instants_beside(const TestStep& own, const TestCase& test) {
   constexpr std::uint64_t kFewWrites = 10;
   std::vector<Tick> all;

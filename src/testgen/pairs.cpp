@@ -24,8 +24,8 @@ std::vector<SimpleStep> simple_steps_of(const FaultCatalog& catalog) {
     if (generator.kind->known.effect == Effect::requests) {
       for (const auto& [name, action] : catalog.program.programs.server->actions)
         if (name != scenario::kRemove) all.push_back({.step_generator = i, .action = name});
-    } else if (generator.generator
-                   ->is_narrow) {  // A port stands in for a protocol only if the program has one protocol.
+      // Uses one step per protocol, or one per port if the program has only one protocol.
+    } else if (generator.generator->is_narrow) {
       for (const StepGenerator::Part& part : generator.traffic)
         if (part.protocol.empty() == generator.traffic.front().protocol.empty()) all.push_back({i, part});
     } else {
@@ -35,8 +35,8 @@ std::vector<SimpleStep> simple_steps_of(const FaultCatalog& catalog) {
   return all;
 }
 
-/// Nothing can happen to a node before it joins, and only its links can fail while it is down. A step without
-/// a length has no time before its end.
+/// Returns whether a pair makes sense. Nothing can happen to a node before it joins, and only its links can
+/// fail while it is down. A first step without a length has no moment `before_end`.
 bool is_possible(const StepPair& pair, const FaultCatalog& catalog) {
   const Effect first = effect_of(pair.first, catalog);
   const Effect second = effect_of(pair.second, catalog);
@@ -87,14 +87,14 @@ class PairGenerator {
     return random.time("length", detection_ * 5 / 4, detection_ * odds().detections_of_pair);
   }
 
-  /// Ends the present round, if there is one, and returns when the next one begins.
+  /// Ends the current round, if there is one, and returns the start time of the next.
   Duration next_round() {
     if (!builder_.test.steps.empty())
       builder_.add(step_of("settle", "settle", "", builder_.test.steps_end() + kSecond / 2));
     return builder_.test.steps_end() + kSecond / 2;
   }
 
-  /// Returns the name of the step.
+  /// Adds a step, and returns the unique name that it got.
   std::string add_step(const SimpleStep& simple, const RandomSource& random, NodeId node, Duration at,
                        Duration length) {
     faults::GeneratorContext context = builder_.stage(node, length);
@@ -106,7 +106,8 @@ class PairGenerator {
     return builder_.test.steps.back().name;
   }
 
-  /// The change is a write, and an action on the focus and on a peer.
+  /// Adds a round that tests repair: all messages are dropped for a second, while a client writes and while
+  /// the focus node and a peer each get an operator action.
   void add_lost_change(const RandomSource& random) {
     const auto loss = std::ranges::find_if(catalog_.generators, [](const StepGenerator& generator) {
       return generator.kind->known.effect == Effect::drops && generator.kind->known.is_uniform;
@@ -147,10 +148,13 @@ std::vector<StepPair> pairs_of(const FaultCatalog& catalog) {
   return all;
 }
 
-/// A node that restarts or joins begins with an empty memory, and its peers must mend theirs. A step that
-/// comes twice interrupts its own repair. So those pairs tend to come sooner, and so do pairs on one node.
-/// Short timeouts leave room for more pairs in one run. There the restarts come first, since they would erase
-/// what another pair has left in the memory of the focus.
+/// The pairs are shuffled, with a bias towards the promising ones:
+///  - A restart or join, since the node starts with empty memory and its peers must update their state.
+///  - The same step twice, since it interrupts the recovery from itself.
+///  - Both steps on one node.
+///
+/// A short failure detection time leaves room for more pairs in one run. Within a run the restarts come
+/// first, since they would erase what another pair has left in the focus node's memory.
 std::vector<std::size_t> pairs_of_turn(const FaultCatalog& catalog, const RandomSource& of_search,
                                        std::uint64_t turn) {
   const auto begins_anew = [&](std::size_t index) {

@@ -1,7 +1,11 @@
-// Pairs of simple steps. Many bugs need a second fault while the cluster is still busy with a first one.
-// Their only symptom is often that a repair no longer works, so each pair is followed by a test of the
-// repair. The simple steps are a pause, a kill, a stop, a power failure, a cut-off or deaf node, a blocked
-// protocol, held messages, a late join, and each action.
+// Generates runs that cover all pairs of simple steps.
+//
+// Many bugs need a second fault while the cluster is still recovering from a first one. Often their only
+// symptom is that anti-entropy no longer works, so each pair is followed by an update whose first messages
+// are dropped.
+//
+// The simple steps are a pause, a kill, a stop, a power failure, a node that is cut off or receives nothing,
+// a blocked protocol, held messages, a late join, and each operator action.
 #pragma once
 
 #include <cstdint>
@@ -11,17 +15,18 @@
 
 namespace hearsay::testgen {
 
-/// Returns all pairs that the ways of the catalog allow: in both orders, on one node and on two peers, at
-/// each moment.
+/// Returns all pairs that the catalog's generators allow: in both orders, on one node and on two, and at each
+/// `StepPair::Moment`.
 std::vector<StepPair> pairs_of(const FaultCatalog& catalog);
 
-/// Returns the places in `catalog.pairs` for the run of pairs with this number. No pair comes twice before
-/// all have come. The order follows from `of_search` alone.
+/// Returns the indices in `catalog.pairs` that the `turn`-th run of pairs tests. No pair repeats before all
+/// have been used. The order depends only on `of_search`, the search's random source.
 std::vector<std::size_t> pairs_of_turn(const FaultCatalog& catalog, const faults::RandomSource& of_search,
                                        std::uint64_t turn);
 
-/// Adds one round for each of those pairs, on the same focus. After each, a change must spread although its
-/// first messages are lost. Clients must write at each multiple of `test.interval`. Returns the focus.
+/// Adds a round for each pair in `indices`, all around the same focus node, and returns that node. After each
+/// pair, an update must spread although its first messages are dropped. The caller must have clients write at
+/// each multiple of `test.interval`.
 NodeId draw_pairs(TestCaseBuilder& builder, const std::vector<std::size_t>& indices,
                   const faults::RandomSource& random);
 

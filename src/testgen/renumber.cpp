@@ -13,13 +13,14 @@ namespace {
 
 using Nodes = std::vector<NodeId>;
 
-/// Gets the nodes that one value names, and returns those that it names from then on.
+/// A callback that receives the nodes to which one value refers, and returns their replacements.
 using Visit = std::function<Nodes(const Nodes& named)>;
 
 void visit_selector(scenario::Selector& selector, const Visit& visit) {
   if (selector.of) {
     const Nodes owner = visit({*selector.of});
-    selector.of = owner.empty() ? kMaxNodes : owner.front();  // the reader refuses a node that is gone
+    // `kMaxNodes` is invalid, so a test case that refers to a removed node fails to load.
+    selector.of = owner.empty() ? kMaxNodes : owner.front();
   }
   Nodes before;
   for (const auto [first, last] : selector.ranges)
@@ -29,7 +30,8 @@ void visit_selector(scenario::Selector& selector, const Visit& visit) {
     selector.ranges = scenario::Selector::of_nodes(after).ranges;
 }
 
-/// A name becomes the same sort of name of the new node. Names of no single node stay.
+/// Visits the nodes behind DNS names, and replaces each name with the corresponding name of the renumbered
+/// node. Names that belong to no single node are unchanged.
 void visit_names(std::vector<std::string>& names, NodeId nodes, const scenario::ProgramConfig& program,
                  const Visit& visit) {
   for (std::string& name : names)
@@ -53,7 +55,7 @@ void visit_step(TestStep& step, NodeId nodes, const scenario::ProgramConfig& pro
       visit_names(*names, nodes, program, visit);
 }
 
-/// The groups of nodes that run another release.
+/// Visits the selectors of `[[nodes.group]]`, such as that of the nodes which run another release.
 void visit_groups(TestCase& test, const Visit& visit) {
   const scenario::Node* const written = test.find("nodes", "group");
   if (written == nullptr) return;
@@ -63,15 +65,15 @@ void visit_groups(TestCase& test, const Visit& visit) {
     scenario::Node& nodes = std::get<scenario::Table>(group.value).find("nodes")->node;
     scenario::ParsedValue<scenario::Selector> selector =
         scenario::selector(scenario::SelectorContext::nodes, any).read(nodes);
-    if (!selector) continue;  // it names a group of the cluster
+    if (!selector) continue;  // The selector names a set in `[cluster.groups]`.
     visit_selector(*selector, visit);
     nodes = scenario::node_of(*selector);
   }
   test.set("nodes", "group", std::move(groups));
 }
 
-/// Visits the sets of [cluster.groups], and drops those that have no node left. A random set gets at most
-/// `max` nodes.
+/// Visits the sets in `[cluster.groups]`, and removes those that become empty. A randomly chosen set is
+/// limited to `max` nodes.
 void visit_sets(TestCase& test, NodeId max, const Visit& visit) {
   const scenario::Node* const written = test.find("cluster", "groups");
   if (written == nullptr) return;
@@ -90,9 +92,9 @@ void visit_sets(TestCase& test, NodeId max, const Visit& visit) {
   sets.members.empty() ? test.erase("cluster", "groups") : test.set("cluster", "groups", std::move(sets));
 }
 
-/// The nodes that matter most come first: the first that each value names, and one that each step leaves
-/// alone. Steps name the nodes of a set themselves, so the sets come last, and only if another key may name
-/// them.
+/// Chooses the `count` nodes to keep, in this order of priority: the first node of each selector, then for
+/// each step one node that it does not affect, then the nodes of `[cluster.groups]`. Steps list their nodes
+/// explicitly, so those groups matter only if another key may refer to them.
 std::set<NodeId> nodes_to_keep(TestCase test, NodeId count, const scenario::ProgramConfig& program) {
   Nodes wanted;
   Nodes others;

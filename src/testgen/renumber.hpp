@@ -1,14 +1,14 @@
 #pragma once
 
-// Takes nodes out of a test case. The types of a step's parameters say which of them name nodes.
+// Removes nodes from a test case. The types of a step's parameters show which of them refer to nodes.
 
 #include "testgen/test_case.hpp"
 
 namespace hearsay::testgen {
 
-/// Takes nodes away, and renumbers the others. Each side and each selector of a step keeps its first node, if
-/// there is room, and so does a name of DNS. `program` tells which names a node has. Clients stay as many
-/// for each node.
+/// Reduces the cluster to `count` nodes, and renumbers them. As far as `count` allows, it keeps the first
+/// node of each selector and partition side, and each node whose DNS name a step uses. `program` provides
+/// those names. The number of clients per node stays the same.
 void keep_nodes(TestCase& test, NodeId count, const scenario::ProgramConfig& program);
 
 }  // namespace hearsay::testgen

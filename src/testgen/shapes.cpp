@@ -8,7 +8,8 @@ namespace {
 using Steps = RunShape::Steps;
 using Load = RunShape::Load;
 
-/// The shapes in the order in which they come, spread evenly by their weights: a smooth weighted round robin.
+/// Returns one cycle of the shapes, in which each appears `weight` times, evenly spread (smooth weighted
+/// round robin).
 std::vector<const RunShape*> cycle_of(const SearchScale& scale, std::uint64_t RunShape::* weight) {
   std::int64_t total = 0;
   for (const RunShape& shape : scale.shapes) total += static_cast<std::int64_t>(shape.*weight);
@@ -24,7 +25,7 @@ std::vector<const RunShape*> cycle_of(const SearchScale& scale, std::uint64_t Ru
   return cycle;
 }
 
-/// How many of the first runs of an endless cycle have these steps.
+/// Returns how many of the first `runs` entries of the endlessly repeated `cycle` have these `steps`.
 std::uint64_t count_in(const std::vector<const RunShape*>& cycle, std::uint64_t runs, Steps steps) {
   std::uint64_t count = 0;
   for (std::size_t i = 0; i < cycle.size(); ++i)
@@ -38,17 +39,17 @@ DurationModel milliseconds_from(Duration min, Duration max) {
 
 }  // namespace
 
-// Deep bugs need three or four events. These choices reached them soonest on servers with planted bugs:
-// - A run has rounds, since a later fault may hide what an earlier one did.
-// - Clusters are small and rounds are dense, since the cost of a run grows with its nodes and its length.
-// - A join lasts only a moment, and random faults seldom hit it. So some runs aim all their faults at joins.
-// - The search does not vary earlier runs by feedback from their logs. Most bugs need a kind of fault that no
-//   run has had yet, and such variations would only delay that fault.
+// Deep bugs need three or four events. These choices found them soonest in servers with planted bugs:
+//  - A run is checked after each round, since a later fault may hide the damage of an earlier one.
+//  - Clusters are small and rounds are dense, since the cost of a run grows with its nodes and its length.
+//  - A join is brief, and random faults seldom hit it. So some runs aim all their faults at joins.
+//  - The search does not mutate earlier runs based on feedback from their logs. Most bugs need a kind of
+//    fault that no run has had yet, and mutations would only delay that fault.
 //
-// Many servers refuse to form a cluster of fewer than three nodes, and small clusters are cheapest. Short
-// steps make more bursts in a second, and long ones let timeouts expire. A burst with few kinds, or a short
-// one, finds what a later restart would hide. A dense one finds what needs many steps. A slow server gets
-// only the first dozen runs, so those have every cheap shape.
+// Clusters have at least three nodes, since many servers refuse to form a smaller one. Short steps allow more
+// bursts per second, and long ones let timeouts expire. A short burst, or one with few kinds of step, finds
+// bugs that a later restart would hide. A dense burst finds bugs that need many steps. A search of a slow
+// server makes only about a dozen runs, so the early weights put every cheap shape among those.
 const SearchScale& scale_of_servers() {
   constexpr Duration kRecoveryPeriod = 90 * kSecond;
   static const std::vector<Duration> tempos = {2 * kSecond, 6 * kSecond, 12 * kSecond, 24 * kSecond};
@@ -166,7 +167,8 @@ const SearchScale& scale_of_servers() {
   return scale;
 }
 
-// A Maelstrom program rests without work, so its runs can go far in nodes or in writes.
+// A Maelstrom program is idle without client requests, so its runs are cheap enough for many nodes or many
+// writes.
 const SearchScale& scale_of_maelstrom() {
   static const SearchScale scale = {
       .shapes =

@@ -1,7 +1,7 @@
 #pragma once
 
-// The shapes of the runs of a search, and its odds, as data. generate.cpp and deep_burst.cpp have no numbers
-// of their own to tune.
+// The tuning of the generator, as data: the shapes (templates) of generated runs, and the probabilities of
+// its choices. generate.cpp and deep_burst.cpp take their tunable numbers from here.
 
 #include <cstdint>
 #include <optional>
@@ -15,7 +15,7 @@
 
 namespace hearsay::testgen {
 
-/// Both ends are included.
+/// An inclusive range from which a number is drawn.
 struct NumberRange {
   std::uint64_t min = 0;
   std::uint64_t max = min;
@@ -25,7 +25,7 @@ struct NumberRange {
   }
 };
 
-/// A chance of one in so many; 0: never.
+/// A probability of 1 in `one_in`. 0 means never.
 struct OneIn {
   std::uint64_t one_in = 0;
 
@@ -34,166 +34,189 @@ struct OneIn {
   }
 };
 
-/// A sort of run.
+/// A template for generated runs: their cluster size, the arrangement of their steps, and their load.
 struct RunShape {
   enum class Steps : std::uint8_t {
     none,
-    chains,      ///< a few steps around one node, each aimed at the one before. They take turns through the
-                 ///< catalog
-    bursts,      ///< many rounds with a few kinds of step: see deep_burst.hpp
-    pairs,       ///< Each round has the next untried pair of simple steps: see pairs.hpp.
-    long_fault,  ///< one node is away for far longer, or misses far more, than anybody has planned for
+    /// A chain is a few steps around one node, each timed relative to the previous one. One step of each
+    /// chain rotates through the catalog.
+    chains,
+    bursts,  ///< Many rounds, each with a few kinds of step. See deep_burst.hpp.
+    pairs,   ///< Each round has the next untried pair of simple steps: see pairs.hpp.
+    /// One node is unreachable for far longer, or misses far more writes, than programs usually allow for.
+    long_fault,
   };
   enum class Load : std::uint8_t {
-    steady,  ///< clients write until well after the last step: without a disk, only those versions count
-    few,   ///< the writes end during the steps, or after them: a later write may repair a loss, or reveal it
-    many,  ///< the same with as many writes as the lap allows
-    concurrent,  ///< each of many clients writes at the same moment
+    /// Clients write until well after the last step, since a program without a disk need keep only those late
+    /// writes.
+    steady,
+    /// A few writes, which end during or after the steps. A later write may repair a loss, or reveal it.
+    few,
+    many,        ///< Like `few`, but with up to `SearchLap::writes` writes.
+    concurrent,  ///< Many clients each write at the same moment.
   };
 
   std::string_view name;
-  std::uint64_t weight;                 ///< how often it comes, against the other shapes
-  std::uint64_t early_weight = weight;  ///< the same among the first runs
+  std::uint64_t weight;                 ///< The frequency of this shape, relative to the others.
+  std::uint64_t early_weight = weight;  ///< The weight during the first `SearchScale::early_runs` runs.
   Steps steps;
   Load load;
-  OneIn full_ending = {1};  ///< else a run of servers ends as soon as its cluster has settled
+  /// The chance that a run of servers waits in full at its end. Otherwise it ends as soon as its cluster has
+  /// converged.
+  OneIn full_ending = {1};
 
-  // The cluster.
+  // The size of the cluster.
   NumberRange nodes;
-  OneIn small = {};  ///< it has the least nodes
-  OneIn large = {};  ///< the most nodes are those of the lap
-  NodeId late = 0;   ///< so many of them join late, if the program allows that
+  OneIn small = {};  ///< The chance of using `nodes.min`.
+  OneIn large = {};  ///< The chance of raising the maximum to `SearchLap::nodes`.
+  NodeId late = 0;   ///< The number of nodes that join late, if the program supports joins.
 
-  // Of chains.
+  // For `Steps::chains`.
   NumberRange rounds = {1};
-  NumberRange chains = {1};  ///< in a round
+  NumberRange chains = {1};  ///< The number of chains in a round.
   NumberRange steps_of_chain = {1, 3};
-  OneIn ending = {1};      ///< the last round has a step that gives an excuse
-  OneIn short_round = {};  ///< its steps last only a part of the lap's longest fault
+  /// The chance that the last round has a step after which findings are tolerated, such as a permanent death.
+  OneIn ending = {1};
+  /// The chance that a round's steps last at most `SearchLap::fault / SearchScale::short_part`.
+  OneIn short_round = {};
 
-  // Of bursts.
+  // For `Steps::bursts`.
   NumberRange steps_of_burst = {};
-  NumberRange variety = {};           ///< how many kinds of step a burst has
-  NumberRange turns = {};             ///< all bursts together take about so many turns of a node
-  std::vector<Duration> tempos = {};  ///< the longest step of a run is one of these
+  NumberRange variety = {};  ///< The number of kinds of step in a burst.
+  NumberRange turns = {};    ///< The approximate duration of all bursts, in units of `SearchScale::turn`.
+  std::vector<Duration> tempos = {};  ///< The choices for a run's maximum step duration.
 
-  // Of a long fault.
+  // For `Steps::long_fault`: the fault's length, and the number of writes during it.
   NumberRange seconds = {};
   NumberRange writes = {};
 };
 
-/// The limits of the runs grow as a search goes on. Each lap has the same number of runs.
+/// Upper limits for generated runs. A search moves to the next lap after a fixed number of runs, and later
+/// laps allow longer faults, more writes or more nodes.
 struct SearchLap {
   Duration fault;
   Duration recovery_period;
   std::uint64_t writes;
   NodeId nodes;
-  std::uint64_t budget = 0;  ///< steps of work; 0: it grows with the time of a run
+  std::uint64_t budget = 0;  ///< The work limit of a run. If 0, the limit is derived from the run's length.
 };
 
-/// The shapes, sizes and times of the runs for a kind of program.
+/// The shapes, sizes and times of the generated runs for one kind of program (servers or Maelstrom programs).
 struct SearchScale {
   std::vector<RunShape> shapes;
   std::uint64_t early_runs = 0;
-  std::vector<SearchLap> laps;  ///< the first follows the last
-  Duration turn;                ///< what a node needs to come back, and to be of use again
+  std::vector<SearchLap> laps;  ///< The search cycles through these.
+  Duration turn;  ///< The basic unit of time: about how long a node needs to restart and become useful again.
 
-  std::optional<Duration> recheck =
-      {};  ///< see scenario::ClientConfig. With it, a run lasts no longer than its steps
+  /// The poll interval while a run waits for convergence (see `scenario::ClientConfig::recheck`). If it is
+  /// set, the run has no minimum length beyond its steps.
+  std::optional<Duration> recheck = {};
 
-  // Of rounds with chains.
+  // For rounds of chains. The pauses are the idle time before and after a round's steps.
   Duration pause_before = 0;
   Duration pause_after = 0;
-  Duration short_part;     ///< a short round divides the longest fault by this
-  Duration start_part;     ///< chains begin within this part of their longest step
-  OneIn quick_kills = {};  ///< a kill falls between an answer and a write to disk only if nodes are busy
+  Duration short_part;  ///< A short round divides `SearchLap::fault` by this.
+  Duration start_part;  ///< Chains begin within the round's maximum step duration divided by this.
+  /// The chance that a chain with a kill is compressed into the busy start of the run. Only a busy node can
+  /// be killed between acknowledging a write and storing it.
+  OneIn quick_kills = {};
 
-  std::vector<std::string_view> topologies = {};  ///< "" leaves the default
+  std::vector<std::string_view> topologies = {};  ///< The topologies to choose from. "" keeps the default.
 };
 
 const SearchScale& scale_of_servers();
 const SearchScale& scale_of_maelstrom();
 
-/// Which shape a run has. The shapes take turns by their weights, so a short search has each.
+/// The shape and the limits of one run. Shapes rotate by weight instead of being drawn at random, so that
+/// even a short search covers them.
 struct ShapeTurn {
   const RunShape* shape;
-  std::uint64_t count;  ///< of the earlier runs with the same sort of steps
+  std::uint64_t count;  ///< The number of earlier runs with the same `RunShape::steps`.
   const SearchLap* lap;
 };
 ShapeTurn turn_of(const SearchScale& scale, std::uint64_t number_of_run);
 
-/// The odds that all shapes share.
+/// The probabilities and weights that all shapes share. Each `OneIn` is the chance of what its comment
+/// describes.
 struct SharedOdds {
-  std::uint64_t gentle_runs = 6;  ///< the first ones have no step that crashes many programs
+  std::uint64_t gentle_runs = 6;  ///< The first runs, this many, omit the steps that crash many programs.
   std::vector<DurationModel> latencies;
 
-  OneIn side_services = {4};           ///< The steps of a run also aim at nodes that are no members.
-  OneIn step_at_rest = {2};            ///< a run ends with an action whose time is judged
-  NumberRange steps_at_rest = {1, 4};  ///< So many follow each other, if their actions set `calm`.
+  OneIn side_services = {4};  ///< A run's steps also target nodes that are not cluster members.
+  OneIn step_at_rest = {2};   ///< A run ends with an operator action whose completion time is checked.
+  NumberRange steps_at_rest = {1, 4};  ///< The number of such actions in a row, if they set the key `calm`.
 
-  // Of a step.
-  OneIn one_end = {3};      ///< a fault on messages hits only one sender, or one receiver
-  OneIn one_traffic = {5};  ///< or only one protocol or port
+  // For any step.
+  OneIn one_end = {3};      ///< A fault on messages is restricted to one sender, or to one receiver.
+  OneIn one_traffic = {5};  ///< A fault on messages is restricted to one protocol or port.
 
-  // Of a chain.
+  // For chains.
   OneIn generator_in_run = {
-      2};  ///< a way is among those that a run uses beside the first steps of its chains
+      2};  ///< A generator is included in the subset from which a run picks the non-lead steps of its chains.
   OneIn short_step = {3};
   OneIn short_after_join = {8};
-  OneIn cut_after_join = {2};  ///< a step after a join parts the new node from others
-  OneIn other_node = {4};      ///< a step is not about the node of its chain
+  OneIn cut_after_join = {2};  ///< A step that follows a join cuts the joiner off from others.
+  OneIn other_node = {4};      ///< A step targets a random node instead of the chain's focus node.
   OneIn aims_at_write = {2};
-  OneIn before_write = {2};  ///< else it begins while the write spreads
+  /// A chain that is aimed at a write begins just before it, instead of while it spreads.
+  OneIn before_write = {2};
 
-  // Of the steps that end a run, since they give an excuse.
-  OneIn other_than_death = {4};  ///< after bursts
+  // For the final steps of a run, such as a permanent death, after which some findings are tolerated.
+  OneIn other_than_death = {4};  ///< The final step after bursts need not be a death.
   OneIn two_endings = {3};
   OneIn ending_on_first = {3};
   OneIn ending_on_focus = {2};
-  OneIn death_alone = {2};  ///< else it is part of a chain
-  OneIn ending_amid = {3};  ///< the last burst
+  OneIn death_alone = {2};  ///< The death is a single step, instead of part of a chain.
+  OneIn ending_amid = {3};  ///< The final step falls within the last burst, instead of after it.
   OneIn no_companion = {3};
   OneIn aftermath = {2};
   OneIn aftermath_of_bursts = {4};
 
-  // Of bursts.
-  OneIn keeps_focus = {2};  ///< all bursts of a run are about the same node
+  // For bursts.
+  OneIn keeps_focus = {2};  ///< All bursts of a run have the same focus node.
   OneIn keeps_kinds = {2};
   OneIn long_step = {2};
-  OneIn concurrent = {3};   ///< a step follows another one within an exchange
-  OneIn aims_at_any = {3};  ///< of the earlier steps; else at the last one
-  OneIn rival = {3};        ///< another node gets an action at the same time
+  OneIn concurrent = {3};   ///< A step follows the end of another within the time of a handshake.
+  OneIn aims_at_any = {3};  ///< A step is timed relative to a random earlier step, instead of the latest.
+  OneIn rival = {3};        ///< An operator action is raced by one on another node.
   OneIn same_action = {2};
-  OneIn again = {6};  ///< a step comes again, on the same node
+  OneIn again = {6};  ///< The previous step repeats, on the same node.
   OneIn waits_for_line = {8};
   OneIn aftermath_waits_for_line = {2};
 
   OneIn prelude = {2};
-  OneIn impairs = {2};      ///< as a prelude, the node is frozen, cut off or deaf until it goes down
-  OneIn ends_before = {2};  ///< that ends just before it does, else just after
-  OneIn background = {3};   ///< a fault on messages or threads lasts for the whole burst
+  /// The step that leads up to a node going down is a pause, partition or drop on that node.
+  OneIn impairs = {2};
+  OneIn ends_before = {2};  ///< That impairment ends just before the node goes down, instead of just after.
+  OneIn background = {3};   ///< A fault on messages or threads lasts for the whole burst.
+  /// A burst is not followed by operator actions.
   OneIn no_work = {4};
-  OneIn work_is_heard = {4};  ///< else a cut takes its first news
+  OneIn work_is_heard = {4};  ///< Those actions run without a partition that drops their first messages.
   NumberRange workers = {1, 4};
-  std::uint64_t on_focus = 3;  ///< against `on_peer` and `on_any`
+  /// The relative weights of a step's target: the focus node, its peer, or any node.
+  std::uint64_t on_focus = 3;
   std::uint64_t on_peer = 1;
   std::uint64_t on_any = 1;
 
-  // How often a burst has steps of an effect. Those that change what a node knows or is count most.
+  // The weight of each effect in a burst. Effects that change a node's state or knowledge weigh most.
   std::vector<std::pair<scenario::Effect, std::uint64_t>> effects;
-  std::uint64_t each_action = 2;  ///< adds to the weight of actions
+  /// Added to the weight of `Effect::requests` for each action that the program has.
+  std::uint64_t each_action = 2;
   std::uint64_t other_effects = 2;
   std::uint64_t aftermaths = 2;
-  std::uint64_t narrow_generators = 5;  ///< multiplies their weight
+  /// A factor on the weight of generators that always target one protocol or port.
+  std::uint64_t narrow_generators = 5;
 
-  // Of pairs.
-  Duration max_pairs = 4;           ///< The limit for one run.
-  Duration detections_of_pair = 3;  ///< A step lasts up to so many times as long as the detection of a kill.
-  std::uint64_t delay_of_pair = 3;  ///< A less promising pair comes so many times later, on average.
+  // For pairs.
+  Duration max_pairs = 4;  ///< The maximum number of pairs in one run.
+  /// The maximum length of a step, as a multiple of the failure detection time.
+  Duration detections_of_pair = 3;
+  /// The average factor by which a less promising pair is moved back in the order.
+  std::uint64_t delay_of_pair = 3;
 
-  // Of the load of Maelstrom programs.
+  // For the load of Maelstrom programs.
   OneIn no_reads = {5};
-  OneIn long_recovery_period = {5};  ///< from the fourth lap on
+  OneIn long_recovery_period = {5};  ///< A run gets a long recovery period. Applies from the fourth lap on.
 };
 const SharedOdds& odds();
 

@@ -13,7 +13,7 @@ namespace {
 
 constexpr std::string_view kLengthOfWindow = "for";
 
-/// Nothing if the step lacks the parameter, or its value is drawn from a range.
+/// Returns the value of a duration parameter. Empty if the parameter is missing, or is a random range.
 std::optional<Duration> fixed_time(const TestStep& step, std::string_view parameter) {
   const auto found = step.parameters.find(parameter);
   if (found == step.parameters.end()) return {};

@@ -1,7 +1,7 @@
 #pragma once
 
-// One step of a test case: a fault, an action, or the end of a round. Its kind declares what its parameters
-// mean, so no code here knows a kind by name.
+// One step of a test case: a fault, an operator action, or the end of a round. Each kind of fault declares
+// what its parameters mean, so this code knows no kind by name.
 
 #include <optional>
 #include <string>
@@ -14,35 +14,37 @@ namespace hearsay::testgen {
 
 struct TestStep : scenario::Fault {
   const faults::Kind* declaration = nullptr;
-  const faults::FaultGenerator* generator =
-      nullptr;  ///< the way in which a search draws such a step; null: it draws none
+  /// The generator that creates such steps in a search. Null if the kind has none.
+  const faults::FaultGenerator* generator = nullptr;
 
-  Duration later_by = 0;   ///< Each run draws a start that is up to so much later.
-  Duration longer_by = 0;  ///< Each run draws a length that is up to so much longer.
+  Duration later_by = 0;   ///< Each run delays the start by a random time up to this.
+  Duration longer_by = 0;  ///< Each run extends the length by a random time up to this.
 
-  /// A fault of a scenario. Its generator is the one that its name begins with, or else the first of its
-  /// kind.
+  /// Converts a scenario's fault to a step. Its generator is the one whose name is a prefix of the fault's
+  /// name, or else the first generator of its kind.
   static TestStep of(scenario::Fault fault);
 
   Duration at() const { return window.at; }
   TestStep& set_at(Duration at);
 
-  /// How long it lasts, or keeps its nodes down. Nothing if its kind has no length, or it has no fixed end.
+  /// Returns how long the step lasts, or keeps its nodes down. Empty if its kind has no length, or if the
+  /// length is infinite or random.
   std::optional<Duration> length() const;
   TestStep& set_length(Duration length);
 
-  /// About when it has done all that it does in a cluster of this size.
+  /// Returns the approximate time at which the step is over, including its repeats, in a cluster of size
+  /// `nodes`.
   Duration end(NodeId nodes) const;
 
-  /// Whether its nodes stay down.
+  /// Whether the step takes its nodes down permanently.
   bool is_death() const { return effect == scenario::Effect::stops && !traits().downtime; }
 
   TestStep& set(std::string_view parameter, scenario::Value value);
   scenario::Table table(Tick opens = 0) const;
 };
 
-/// Reads a step whose parameters are these lines of TOML. `program` has the roles that they may name. Throws
-/// InputError.
+/// Creates a step from `lines`, its parameters in TOML. `program` provides the roles that they may name.
+/// Throws `InputError` if they are invalid.
 TestStep step_of(std::string name, std::string_view kind, std::string_view lines, Duration at = 0,
                  std::optional<Duration> length = {}, const scenario::ProgramConfig& program = {});
 

@@ -1,6 +1,6 @@
 #pragma once
 
-// A test case is a scenario file as a plain value: a cluster, a load, and a list of steps.
+// A test case is a scenario file as an editable value: a cluster, a load, and a list of steps.
 
 #include <cstdint>
 #include <optional>
@@ -17,13 +17,16 @@ namespace hearsay::testgen {
 
 inline constexpr DurationModel kFastLinks = {.low = kMillisecond, .high = 5 * kMillisecond};
 
+/// A configurable value of the program, with the choices from which a search picks.
 struct Knob {
   std::string name;
-  scenario::Array choices;                ///< the first is its default
-  std::optional<std::size_t> group = {};  ///< the place of its group; nothing: it is one of all nodes
+  scenario::Array choices;  ///< The possible values. The first is the default.
+  /// The index of the node group that declares the knob. Empty if it applies to all nodes.
+  std::optional<std::size_t> group = {};
 };
 
-/// A pair of the catalog, with the names of its two steps in a test case.
+/// A pair of steps that a test case contains: its index in `FaultCatalog::pairs`, and the names of the two
+/// steps.
 struct DrawnPair {
   std::size_t place;
   std::string first;
@@ -36,37 +39,38 @@ struct TestCase {
   std::uint64_t versions = 0;
   Duration interval = 0;
   std::vector<TestStep> steps = {};
-  // Keys that the file has only if they are set here.
+  // Optional keys, which `toml` writes only if they are set.
   std::optional<DurationModel> latency = {};
-  std::optional<Duration> deadline = {};  ///< of a version
-  std::optional<Duration> length = {};    ///< of the run, at least
+  std::optional<Duration> deadline = {};  ///< The commit deadline of each write.
+  std::optional<Duration> length = {};    ///< The minimum length of the run.
   std::optional<Duration> recovery_period = {};
   std::optional<std::uint64_t> budget = {};
   std::optional<std::uint32_t> clients = {};
   bool is_timed = true;
-  std::vector<scenario::Expectation> expectations = {};  ///< those that it writes
+  std::vector<scenario::Expectation> expectations = {};  ///< The explicit expectations, without the defaults.
 
-  scenario::Table rest = {};        ///< all other keys of the file
-  Tick warmup = 0;                  ///< as `rest` has it
-  const RunShape* shape = nullptr;  ///< in which a search has drawn it
-  bool has_full_ending = true;      ///< in the search. Its file always has
+  scenario::Table rest = {};        ///< All other keys of the scenario file.
+  Tick warmup = 0;                  ///< A copy of `run.warmup` in `rest`.
+  const RunShape* shape = nullptr;  ///< The shape from which a search generated it, or null.
+  /// Whether a search waits in full at the end of this run. The saved file always does.
+  bool has_full_ending = true;
   std::vector<DrawnPair> pairs = {};
 
-  /// A model gets the world "sim".
+  /// Converts a scenario to a test case. A scenario of built-in nodes is moved to the world `sim`.
   static TestCase of(const scenario::Scenario& scenario);
   std::string toml() const;
   bool operator==(const TestCase& other) const { return toml() == other.toml(); }
 
-  // ---- Keys of `rest`. An empty section stands for the top of the file.
+  // ---- Access to the keys in `rest`. An empty `section` means the top level of the file.
 
   TestCase& set(const std::string& section, const std::string& key, scenario::NodeValue value);
   TestCase& set_text(const std::string& section, const std::string& key, std::string text);
   TestCase& erase(const std::string& section, std::string_view key);
   const scenario::Node* find(const std::string& section, std::string_view key) const;
-  /// Those of [nodes] and of its groups.
+  /// Returns the knobs of `[nodes]` and of its groups.
   std::vector<Knob> knobs() const;
 
-  /// The value that pins a knob; null: there is none.
+  /// Returns the value to which a knob is pinned, or null if it is not pinned.
   const scenario::Node* choice_of(const Knob& knob) const;
   TestCase& pin(const Knob& knob, const scenario::Node& choice);
 

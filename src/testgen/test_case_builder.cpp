@@ -30,8 +30,8 @@ TestStep TestCaseBuilder::narrowed(const StepGenerator& generator, const faults:
                                    const faults::GeneratorContext& context, Duration at) {
   TestStep step = generator.step(random, context, at);
   std::vector<NodeId> order = context.order(random.of("link"));
-  std::size_t used =
-      step.from != scenario::Selector() || step.to != scenario::Selector() ? 1 : 0;  // that is the focus
+  // If the generator has set one end already, that end is the focus node, which is first in `order`.
+  std::size_t used = step.from != scenario::Selector() || step.to != scenario::Selector() ? 1 : 0;
   for (const auto end : generator.ends)
     if (used < order.size() && odds().one_end.comes(random, end == &scenario::Fault::from ? "from" : "to"))
       step.*end = scenario::Selector::of_nodes({order[used++]});

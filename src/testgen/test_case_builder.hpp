@@ -1,6 +1,6 @@
 #pragma once
 
-// A test case while the generator draws it.
+// A test case under construction, with the state that the parts of the generator share.
 
 #include <map>
 #include <string>
@@ -21,24 +21,27 @@ const T& any_of(const std::vector<T>& all, const faults::RandomSource& random, s
 struct TestCaseBuilder {
   const FaultCatalog& catalog;
   TestCase test;
-  NodeId members = 0;     ///< that have joined so far
-  Duration exchange = 0;  ///< about as long as a handshake takes
+  NodeId members = 0;     ///< The number of nodes that have joined so far.
+  Duration exchange = 0;  ///< The approximate duration of a handshake between two nodes.
   std::map<std::string, int> names = {};
 
+  /// Returns the context for generating a step of this length that targets `focus`.
   faults::GeneratorContext stage(NodeId focus, Duration length) const;
 
-  /// Returns the nodes that have joined, in a random order. Most runs leave out the side services.
+  /// Returns the nodes that have joined, in a random order. In most runs it omits side services (nodes that
+  /// are not cluster members).
   std::vector<NodeId> shuffled(const faults::RandomSource& random) const;
   NodeId any_node(const faults::RandomSource& random, std::string_view name) const {
     return any_of(targets(), random, name);
   }
   std::vector<NodeId> targets() const;
 
-  /// A step of this way. A fault on messages may hit only one node, one link, one protocol or one port.
+  /// Generates a step. A fault on messages may be randomly restricted to one node, link, protocol or port.
   static TestStep narrowed(const StepGenerator& generator, const faults::RandomSource& random,
                            const faults::GeneratorContext& context, Duration at);
 
-  /// A drawn step may find nothing to hit. The second step of a way gets a number.
+  /// Appends a step, and marks it optional, since a generated step may find nothing to hit. A repeated name
+  /// gets a number as its suffix.
   void add(TestStep step);
 };
 

@@ -10,7 +10,8 @@ namespace {
 
 using Category = Threshold::Category;
 
-/// A round number between two, if they are more than a fifth apart.
+/// Returns a round multiple of `unit` near the middle of `low` and `high`. Empty if they differ by at most a
+/// fifth of `high`.
 std::optional<std::int64_t> round_between(std::int64_t low, std::int64_t high, std::int64_t unit) {
   if (5 * (high - low) <= high) return {};
   while (20 * unit <= high - low) unit *= 10;
@@ -18,7 +19,8 @@ std::optional<std::int64_t> round_between(std::int64_t low, std::int64_t high, s
   return low < middle && middle < high ? std::optional(middle) : std::nullopt;
 }
 
-/// The values that a bisection tries as long as each passes.
+/// Returns the ascending values that a bisection between `passes` and `fails` would try if each of them
+/// passed.
 std::vector<std::int64_t> bisections(std::int64_t passes, std::int64_t fails, std::int64_t unit) {
   std::vector<std::int64_t> all;
   while (const auto middle = round_between(all.empty() ? passes : all.back(), fails, unit))
@@ -28,7 +30,8 @@ std::vector<std::int64_t> bisections(std::int64_t passes, std::int64_t fails, st
 
 }  // namespace
 
-/// Tries those of the ascending `values` that are less than the one that fails, and moves the bounds.
+/// Tries those of the ascending `values` that are below `bounds.fails`, and tightens `bounds` with the
+/// results.
 void Thresholds::narrow(Threshold& bounds, std::vector<std::int64_t> values, const Change& change) {
   std::erase_if(values, [&](std::int64_t value) { return value >= bounds.fails; });
   std::vector<TestCase> milder;
@@ -42,7 +45,7 @@ void Thresholds::narrow(Threshold& bounds, std::vector<std::int64_t> values, con
   }
 }
 
-/// Tries `values`, and then bisects. All values are multiples of `unit`.
+/// Finds and records one threshold: tries `values`, and then bisects. All values are multiples of `unit`.
 void Thresholds::find(Threshold bounds, const std::vector<std::int64_t>& values, std::int64_t unit,
                       const Change& change) {
   if (candidates_.oracle().is_spent()) return;
@@ -70,7 +73,8 @@ void Thresholds::try_defaults() {
   });
 }
 
-/// Many servers refuse to form a cluster of two.
+/// Finds the smallest failing cluster size. Servers start at three nodes, since many refuse to form a cluster
+/// of two.
 void Thresholds::find_nodes() {
   std::vector<std::int64_t> values = {2, 3, 4, 5, 6, 7, 8, 9, 12, 16};
   if (limits_.is_expensive) values.erase(values.begin());
@@ -91,7 +95,8 @@ void Thresholds::shorten_steps() {
            [i](TestCase& test, Duration less) { test.steps[i].set_length(less); });
 }
 
-/// The writes take as long as before. Few writes often pass by chance, so that is no threshold.
+/// Finds the smallest failing number of writes, spread over the same time as before. A run with few writes
+/// often passes by chance, so a pass below `kFew` is not recorded as a threshold.
 void Thresholds::write_less() {
   constexpr std::int64_t kFew = 50;
   if (std::cmp_less_equal(test_.versions, kFew)) return;
@@ -101,8 +106,9 @@ void Thresholds::write_less() {
                 [&](const Threshold& each) { return each.of == Category::writes && each.passes < kFew; });
 }
 
-/// Some programs lose versions when they are left alone. A slow program needs the long time, so a shorter
-/// one counts only if the usual one passes.
+/// Finds how long the recovery period must be for the failure to occur, since some programs lose writes only
+/// after a long idle time. It searches only if the usual short period passes, because a slow program would
+/// fail any short period. The test case keeps its original period.
 void Thresholds::find_recovery_period() {
   constexpr Duration kUsual = 10 * kSecond;
   const TestCase before = test_;
@@ -115,7 +121,8 @@ void Thresholds::find_recovery_period() {
   candidates_.restore(before);
 }
 
-/// With distinct deltas, a wrong sum shows which adds it lacks. Only a counter takes this key.
+/// Tries distinct increments, with which a counter's wrong sum shows which additions are missing. For other
+/// workloads the key is invalid, so the candidate does not run.
 void Thresholds::make_deltas_distinct() {
   const TestCase distinct = TestCase(test_).set_text("clients", "deltas", "distinct");
   if (test_.versions <= 50 && candidates_.take(distinct) == Oracle::Result::passes)

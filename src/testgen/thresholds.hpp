@@ -1,6 +1,7 @@
 #pragma once
 
-// The passes of the minimizer that make one amount smaller, and note how much of it the failure needs.
+// The minimizer's passes that reduce one quantity each, and record how large it must be for the failure to
+// occur.
 
 #include <cstdint>
 #include <functional>
@@ -12,7 +13,7 @@ namespace hearsay::testgen {
 
 class Thresholds {
  public:
-  /// Both must outlive this object.
+  /// `candidates` and `limits` must outlive this object.
   Thresholds(Candidates& candidates, const MinimizerLimits& limits)
       : candidates_(candidates), limits_(limits) {}
 
@@ -21,11 +22,12 @@ class Thresholds {
   void write_less();
   void find_recovery_period();
 
-  /// Tries the default of each knob, and fast links.
+  /// Tries the default value of each knob, and low network latency.
   void try_defaults();
   void make_deltas_distinct();
 
-  /// Finds the thresholds anew for a test case that has changed since. Those that it contradicts go.
+  /// Measures the thresholds again after the test case has changed, and discards those that no longer match
+  /// it.
   void find_again();
 
   const std::vector<Threshold>& found() const { return found_; }
