@@ -22,7 +22,7 @@ namespace {
 
 using metrics::RunLog;
 
-/// The first clause of what a failure says.
+/// Returns the first clause of a failure's text, capitalized.
 std::string title_of(const std::string& text) {
   return capitalized(text.substr(0, std::min({text.find(": "), text.find("; "), text.find(". ")})));
 }
@@ -92,7 +92,8 @@ class BugReport {
     return text;
   }
 
-  /// An empty line ends the stack of a thread. Those that wait for a lock come first.
+  /// Returns the thread stacks of the nodes that no longer respond. In the input, an empty line ends each
+  /// thread. Threads that wait for a lock are shown first.
   std::string stacks() const {
     constexpr std::size_t kMaxThreads = 40;
     static const scenario::Pattern locks(
@@ -127,7 +128,8 @@ class BugReport {
                                                 : " to " + format_duration(latency.high),
                     quoted_block(commands));
     if (!scenario_.programs.server || run_log_.starts.empty()) return text;
-    std::set<std::pair<const scenario::Server*, std::string>> shown;  // each file of each group
+    // Each file is shown once per group of nodes.
+    std::set<std::pair<const scenario::Server*, std::string>> shown;
     for (const RunLog::Start& start : run_log_.starts)
       for (const auto& [name, content] : start.files)
         if ((name.starts_with('/') || start.command.contains(name)) &&

@@ -1,6 +1,6 @@
 #pragma once
 
-// report.md: a failure as a maintainer of the program wants to read it.
+// Writes report.md, which describes a failure for the maintainer of the tested program.
 
 #include <optional>
 #include <set>
@@ -13,15 +13,17 @@
 
 namespace hearsay::triage {
 
-/// What is known of a failure besides its run.
+/// What is known about a failure besides the failing run itself.
 struct FailureDetails {
-  std::vector<std::string> thresholds = {};  ///< in words
+  std::vector<std::string> thresholds = {};  ///< Sentences on how severe the faults must be.
   std::vector<std::string> timeline = {};
   std::optional<PassingRun> passing = {};
-  std::set<std::string> races = {};  ///< The places of the races with its signature in other runs.
+  /// The source locations of data races with the same signature in other runs.
+  std::set<std::string> races = {};
 };
 
-/// The outcome must have a run log. `hearsay` names this release.
+/// Returns the report in Markdown. The result's outcome must have a run log. `hearsay` names this release of
+/// Hearsay.
 std::string report_on(const report::Result& result, const verdict::Failure& failure,
                       const FailureDetails& examined, const std::string& hearsay);
 

@@ -18,14 +18,14 @@ namespace {
 
 constexpr std::size_t kMaxOfAKind = 3;
 
-/// One thing that a node did.
+/// One event of a node: a start, a log line, a connection event, or an end.
 struct Deed {
   enum class Category : std::uint8_t { restart, log, connection, end };
 
   Tick at;
   Category of;
-  std::string_view line = {};  // It lies in the run log.
-  std::string words = {};      // Hearsay says these in place of a line.
+  std::string_view line = {};  // The text of a log line. Points into the run log.
+  std::string words = {};      // Hearsay's description of an event that is not a log line.
 
   std::string_view text() const { return words.empty() ? line : words; }
   LogEvent shown(char sign = ' ') const { return {at, history::readable_line(text()), sign}; }
@@ -46,8 +46,8 @@ std::vector<Deed> deeds_of(const metrics::RunLog& run_log, NodeId node, Tick sin
   return all;
 }
 
-/// Adds when the node went down and started, after the cluster had formed. A start comes before the lines of
-/// its instant, and an end after them.
+/// Inserts into `all` the node's starts and ends after the cluster had formed. A start goes before the log
+/// lines of the same instant, and an end after them.
 void add_incarnations(const metrics::RunLog& run_log, NodeId node, Tick since, std::vector<Deed>& all) {
   const auto add = [&](Deed deed) {
     const auto place = deed.of == Deed::Category::end ? std::ranges::upper_bound(all, deed.at, {}, &Deed::at)
@@ -70,7 +70,8 @@ void add_incarnations(const metrics::RunLog& run_log, NodeId node, Tick since, s
   if (before != nullptr) add({before->ends, Deed::Category::end, "(the node goes down)"});
 }
 
-/// Returns the messages that all nodes printed as they first started, unless they tell of a peer.
+/// Returns the startup banner: the messages that all nodes logged right after their first start. A message
+/// that one node logs about several different peers is not part of it.
 std::set<std::size_t> banner_in(const metrics::RunLog& run_log, LineKinds& kinds) {
   constexpr Duration kToStart = 100 * kMillisecond;
   std::map<NodeId, Tick> started;
@@ -92,15 +93,16 @@ std::set<std::size_t> banner_in(const metrics::RunLog& run_log, LineKinds& kinds
   return banner;
 }
 
-/// A deed that only one run has.
+/// An event that only one of the two runs has.
 struct Surplus {
   const Deed* deed;
   char sign;
-  std::size_t more = 0;  // So many others like it are left out.
+  std::size_t more = 0;  // The number of further such events that are omitted.
 };
 
-/// Adds those of `own` that `other` lacks until `end`. A frequent kind differs only if it comes far more
-/// often.
+/// Adds to `found` the events in `own` beyond the number that `other` has up to `end`. Both lists hold one
+/// kind of event. A frequent kind counts as a difference only if it is at least three times as frequent in
+/// `own`.
 void add_surplus(const std::vector<const Deed*>& own, const std::vector<const Deed*>& other, Tick end,
                  char sign, std::vector<Surplus>& found) {
   const auto count = [end](const std::vector<const Deed*>& all) {
@@ -132,7 +134,7 @@ std::vector<LogEvent> Contrast::differences(const PassingRun& passing, NodeId no
     add_surplus(both.first, both.second, passing.end, '+', found);
     add_surplus(both.second, both.first, passing.end, '-', found);
   }
-  // The deeds of one run lie in one vector, so their addresses have their order.
+  // The events of one run are stored in one vector, so comparing their addresses preserves their order.
   std::ranges::sort(found, {},
                     [](const Surplus& each) { return std::tuple(each.deed->at, each.sign, each.deed); });
   std::vector<LogEvent> kept;

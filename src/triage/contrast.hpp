@@ -1,6 +1,7 @@
 #pragma once
 
-// Finds the lines that matter in a run that fails: the last ones, and those that a run that passes lacks.
+// Selects the relevant log lines of a failing run: the last ones, and those in which it differs from a
+// passing run.
 
 #include <cstddef>
 #include <set>
@@ -13,29 +14,30 @@
 
 namespace hearsay::triage {
 
-/// A line of a log, an event of a connection, or the end or the start of a node.
+/// A log line, a connection event, or a node's start or end.
 struct LogEvent {
   Tick at;
   std::string text;
-  char sign = ' ';  ///< '+': only the run that fails has it. '-': only the one that passes
+  char sign = ' ';  ///< '+' if only the failing run has the event, '-' if only the passing run has it.
 };
 
-/// Both results are in the order in which things happened, also within one instant.
+/// Selects log events from a failing run. `differences` and `last_lines` return them in the order in which
+/// they happened, even within one instant.
 class Contrast {
  public:
-  /// It looks at the time from `since` until `until`. The run log must outlive this object.
+  /// Considers the time from `since` to `until`. `failing` must outlive this object.
   Contrast(const metrics::RunLog& failing, Tick since, Tick until);
 
-  /// Returns what only one of the two runs has, except what every start prints. A kind of line comes at most
-  /// three times. Of the events of connections, only the first twelve come: a restart makes so many that they
-  /// would bury the log.
+  /// Returns the node's events that only one of the two runs has, except for the startup banner. Each kind of
+  /// line appears at most three times. Only the first twelve connection events appear, since a restart causes
+  /// enough of them to bury the log.
   std::vector<LogEvent> differences(const PassingRun& passing, NodeId node);
 
-  /// Returns the last lines of a node, with at most three of a kind. If the node started in this time, they
-  /// include its last start and the first lines after that.
+  /// Returns the node's last lines, with at most three of each kind. If the node started in the considered
+  /// time, the result also has its last start and the first lines after it.
   std::vector<LogEvent> last_lines(NodeId node);
 
-  /// Whether the node started in this time, after the cluster had formed.
+  /// Whether the node started in the considered time, after the cluster had formed.
   bool has_started(NodeId node) const;
 
  private:
@@ -43,7 +45,7 @@ class Contrast {
   Tick since_;
   Tick until_;
   LineKinds kinds_;
-  std::set<std::size_t> banner_;  // Every start prints these messages.
+  std::set<std::size_t> banner_;  // The `LineKind::message` ids that every node logs at startup.
 };
 
 }  // namespace hearsay::triage

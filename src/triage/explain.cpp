@@ -20,10 +20,10 @@ class SpreadRecorder final : public metrics::EventSink {
  public:
   explicit SpreadRecorder(Version version) : version_(version) {}
 
-  /// The event in which the last node learned it. Nothing if no node did.
+  /// Returns the event in which the last node learned the version. Empty if no node did.
   const std::optional<Event>& last() const { return last_; }
 
-  /// The messages that would have told it to nodes that lack it.
+  /// Returns the messages that would have delivered the version to nodes that are missing it.
   std::vector<MissedMessage> missed() const {
     std::vector<MissedMessage> all = missed_;
     std::erase_if(all, [this](const MissedMessage& missed) { return holders_.contains(missed.to); });
@@ -38,8 +38,8 @@ class SpreadRecorder final : public metrics::EventSink {
   void happened(const Event& event) override {
     if (event.kind == Event::Kind::up || event.kind == Event::Kind::down) {
       const auto holder = holders_.find(event.to);
-      if (holder != holders_.end() && holder->second != event.incarnation)
-        holders_.erase(holder);  // it was wiped
+      // The node was wiped, and has lost the version.
+      if (holder != holders_.end() && holder->second != event.incarnation) holders_.erase(holder);
     }
     if (!is_about_it(event)) return;
     if (event.kind == Event::Kind::learn) {
@@ -58,7 +58,7 @@ class SpreadRecorder final : public metrics::EventSink {
   std::vector<MissedMessage> missed_;
 };
 
-/// What a program did wrong with a version.
+/// Returns the text of the first violation that concerns this version, or "".
 std::string wrong_with(Version version, const metrics::Outcome& outcome) {
   if (outcome.programs)
     for (const metrics::Finding& finding : checks::violations_in(*outcome.programs))
@@ -94,7 +94,7 @@ OtherSeeds try_seeds_in_simulation(runner::Runner& runner, Scenario scenario) {
 
 OtherSeeds try_seeds_on_programs(runner::Runner& runner, Scenario scenario) {
   constexpr std::uint32_t kSeeds = 20;
-  scenario.programs.logs.clear();  // they belong to the seed that is explained
+  scenario.programs.logs.clear();  // The log files belong to the original seed, and must not be overwritten.
   ++scenario.seed;
   const auto outcome = runner::run_merged(runner, scenario, kSeeds);
   if (!outcome) return {};

@@ -1,6 +1,7 @@
 #pragma once
 
-// Why versions were lost or expectations broken, and what would have saved them.
+// The logic of `hearsay explain`: why versions were lost or expectations were violated, and which changes
+// would have prevented it.
 
 #include <cstddef>
 #include <cstdint>
@@ -17,56 +18,61 @@
 
 namespace hearsay::triage {
 
-/// A message that would have told a version to a node that lacks it.
+/// A message that would have delivered a version to a node that is missing it.
 struct MissedMessage {
   Tick at;
   NodeId from;
   NodeId to;
-  FaultId dropped_by;  ///< kNoFault: its receiver was down, or its connection broke
-  bool garbled;        ///< it arrived, and its receiver rejected it
+  /// `kNoFault` if no fault dropped it, as when the receiver was down or the connection broke.
+  FaultId dropped_by;
+  bool garbled;  ///< Whether it arrived corrupted, and the receiver rejected it.
 };
 
-/// How one version spread.
+/// How one version spread through the cluster.
 struct VersionSpread {
   Version version;
-  std::optional<metrics::VersionRecord> record = {};  ///< nothing: no node acknowledged it
-  std::optional<metrics::Event> last = {};            ///< the event in which the last node learned it
-  std::string wrong = {};                             ///< what a program did wrong with it
+  std::optional<metrics::VersionRecord> record = {};  ///< Empty if no node acknowledged the version.
+  std::optional<metrics::Event> last = {};  ///< The event in which the last node learned the version.
+  std::string wrong = {};                   ///< The text of a violation that concerns the version, or empty.
   std::vector<MissedMessage> missed = {};
 };
 
-/// The search for a seed that loses versions, or in which a program makes a mistake.
+/// The result of trying the following seeds, to find one that loses versions or shows a violation.
 struct OtherSeeds {
-  std::uint64_t seeds = 0;                  ///< how many of the next seeds lose nothing
-  std::optional<std::uint64_t> loses = {};  ///< a seed that loses versions
+  std::uint64_t seeds = 0;                  ///< How many of the following seeds pass in a row.
+  std::optional<std::uint64_t> loses = {};  ///< The first seed that does not pass, if one was found.
 };
 
-/// What a failure needs, and how it comes about.
+/// Which faults a failure needs, and how it comes about.
 struct FailureCause {
-  std::vector<std::string> needs = {};     ///< the run does not fail without any one of these faults
-  std::vector<std::string> spares = {};    ///< it still fails without any one of these
-  std::vector<std::string> timeline = {};  ///< only for programs
+  /// The faults whose removal, each on its own, makes the failure go away.
+  std::vector<std::string> needs = {};
+  std::vector<std::string> spares = {};    ///< The faults that can each be removed while the failure remains.
+  std::vector<std::string> timeline = {};  ///< Empty for built-in nodes.
 };
 
 struct Explanation {
   std::size_t versions = 0;
   std::vector<Version> lost = {};
-  std::vector<Version> late = {};  ///< These of the lost ones reached all nodes after the deadline.
-  std::optional<std::vector<Version>> lost_live = {};  ///< of a scenario in the live world: what that lost
-  bool has_real_time = false;  ///< programs ran in real time, so no run reproduces exactly
+  std::vector<Version> late = {};  ///< The lost versions that reached all nodes after their deadline.
+  /// For a scenario in the live world: the versions that the live run lost.
+  std::optional<std::vector<Version>> lost_live = {};
+  bool has_real_time = false;  ///< Whether programs ran in real time, so that no run repeats exactly.
 
-  /// Broken expectations, the gravest first. Of those on lost versions, it has only a mistake of a program.
+  /// The violated expectations, the most severe first. Those that merely restate `lost` are omitted.
   std::vector<verdict::Failure> failures = {};
-  std::optional<FailureCause> cause = {};      ///< of the first of these, if no version is lost
-  std::optional<OtherSeeds> other_seeds = {};  ///< if nothing is lost, and nothing fails
+  std::optional<FailureCause> cause = {};      ///< The cause of the first failure, if no version is lost.
+  std::optional<OtherSeeds> other_seeds = {};  ///< Set only if nothing is lost and nothing fails.
 
   std::optional<VersionSpread> followed = {};
   std::vector<page::Suggestion> suggestions = {};
-  std::optional<double> usual = {};  ///< with remedies: the share of versions that commit under other seeds
+  /// The commit rate of the unchanged scenario under other seeds. Set only if there are suggestions.
+  std::optional<double> usual = {};
 };
 
-/// Runs the scenario, and then variants of it. A model runs in the simulation. Follows `version`, if given.
-/// After an interruption, returns the parts that are complete, or nothing if even the first run is not.
+/// Runs the scenario, and then variants of it. Built-in nodes run in the simulation. If `version` is given,
+/// its spread is traced too. After an interruption, returns the parts that are complete, or nothing if even
+/// the first run is not.
 std::optional<Explanation> explain(runner::Runner& runner, const scenario::Scenario& scenario,
                                    std::optional<Version> version = {},
                                    runner::Listener& listener = runner::nobody());

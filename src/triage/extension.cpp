@@ -7,7 +7,8 @@
 namespace hearsay::triage {
 namespace {
 
-/// Takes back the faults and the times that only the description has, as `try` does.
+/// Adds keys to `test` that cancel the faults, network groups and run times which it would otherwise inherit
+/// from the description. `try` ignores those too.
 void overrule_scenario_of(const testgen::TestCase& description, testgen::TestCase& test) {
   const auto is_inherited = [&](const char* section, const char* key) {
     return description.find(section, key) != nullptr && test.find(section, key) == nullptr;
@@ -25,7 +26,8 @@ std::string keys_beyond(const scenario::Scenario& description, testgen::TestCase
   if (command == description.programs.command) file.erase("nodes", "command");
   if (scenario::has_containers(description.programs)) {
     for (const char* key : {"image", "secrets", "date", "build"}) file.erase("nodes", key);
-    // Without groups in the description, a group is the test's own: it has the nodes of an old release.
+    // If the description has no groups, any group belongs to the test and must stay: it holds the nodes that
+    // run an old release.
     if (!description.programs.groups.empty()) file.erase("nodes", "group");
   }
   file.erase("", "known").erase("", "search");

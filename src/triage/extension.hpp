@@ -1,14 +1,14 @@
 #pragma once
 
-// Shortens a whole scenario to one that extends its description.
+// Turns a self-contained scenario into a shorter one that `extends` the program's description.
 
 #include "scenario/scenario.hpp"
 #include "testgen/test_case.hpp"
 
 namespace hearsay::triage {
 
-/// Returns the keys of `file.rest` that the description does not give, as TOML. They overrule the
-/// description's own faults and bounds. `command` is that of the whole scenario.
+/// Returns, as TOML, the keys of `file.rest` that differ from `description`. They also override the
+/// description's faults and expectations. `command` is the node command of the self-contained scenario.
 std::string keys_beyond(const scenario::Scenario& description, testgen::TestCase file,
                         const std::string& command);
 

@@ -17,7 +17,8 @@
 namespace hearsay::triage {
 namespace {
 
-/// The failure or the warning with this signature, or else the gravest bug. Nothing if the run has none.
+/// Returns the failure or warning with this signature, or else the most severe bug. Empty if the run has
+/// neither.
 std::optional<verdict::Failure> subject_of_report(const scenario::Scenario& scenario,
                                                   const metrics::Outcome& run, const std::string& signature) {
   if (std::optional<verdict::Failure> same = verdict::failure_with(signature, scenario, run)) return same;
@@ -25,8 +26,9 @@ std::optional<verdict::Failure> subject_of_report(const scenario::Scenario& scen
   return bugs.empty() ? std::nullopt : std::optional(bugs.front());
 }
 
-/// Returns the last section of a report. It has an entry for the signature, unless that is empty, and one for
-/// each other new bug of its run. A symptom gets the same kinds of fault.
+/// Returns the report's last section, which has a `[[known]]` entry for `signature` (unless it is empty) and
+/// for each other new bug in `of_run`. A signature that names only a symptom gets the same kinds of fault as
+/// `signature`.
 std::string how_to_accept(const std::string& signature, const std::vector<verdict::Failure>& of_run) {
   std::string entries;
   const auto add = [&](const std::string& each) {

@@ -1,6 +1,6 @@
 #pragma once
 
-// Examines the saved run of a failure, and writes the report for its folder.
+// Builds the report for a failure's output directory from the replay of its saved scenario.
 
 #include <cstdint>
 #include <functional>
@@ -15,34 +15,38 @@
 
 namespace hearsay::triage {
 
-/// What shrinking has shown of a failure.
+/// The results of shrinking that the report needs.
 struct ShrinkReport {
-  std::string original = {};  ///< The scenario before shrinking. It is empty if there was none.
+  std::string original = {};  ///< The scenario before shrinking. Empty if the failure was not shrunk.
   std::vector<testgen::Threshold> thresholds = {};
-  std::uint64_t work_left = 200'000;  ///< The report may use so many steps to find a similar run that passes.
-  std::set<std::string> races = {};   ///< The places of the races with this signature in the original run.
-  bool has_failed = false;  ///< Shrinking has no result, so no second run has shown the failure yet.
+  std::uint64_t work_left = 200'000;  ///< The work budget for finding a similar run that passes.
+  /// The source locations of the data races with this signature in the original run.
+  std::set<std::string> races = {};
+  /// Whether shrinking gave no result, so that no second run has shown the failure yet.
+  bool has_failed = false;
 };
 
 /// What a report needs from the command that writes it.
 struct ReportContext {
-  std::string release;                                   ///< that of Hearsay
-  std::function<std::string(NodeId)> describe_programs;  ///< The program of this node comes first.
+  std::string release;  ///< The name and version of this Hearsay.
+  /// Describes the tested programs, starting with that of the given node.
+  std::function<std::string(NodeId)> describe_programs;
 };
 
 inline constexpr const char* kNotReproduced =
     "The saved scenario did not show this failure when it ran again, so the logs and the page are those of "
     "another run. `run --check-determinism` tests whether the program repeats.";
 
-/// Returns an entry of [[known]] in Markdown. A report ends with those of its bug, so more may follow.
+/// Returns a `[[known]]` entry for the signature, as a Markdown code block. A report ends with these entries,
+/// so a caller can append more.
 std::string entry_to_accept(const std::string& signature);
 
-/// Whether the replay of a failure lacks that failure.
+/// Whether the replay `run` does not show the failure, and shrinking could not reproduce it either.
 bool is_not_reproduced(const scenario::Scenario& scenario, const metrics::Outcome& run,
                        const record::Reproducer& reproducer, const ShrinkReport& shrinking);
 
-/// Returns the report in Markdown, or "" if the run shows no bug. `runner` looks for a similar run that
-/// passes. In real time two runs differ anyway, so it looks for none.
+/// Returns the report in Markdown, or "" if the run shows no bug. `runner` is used to find a similar run that
+/// passes. That search is skipped in real time, where any two runs differ anyway.
 std::string report_of_run(runner::Runner& runner, const report::Result& evaluated,
                           const metrics::Outcome& run, const record::Reproducer& reproducer,
                           const ShrinkReport& shrinking, const ReportContext& context);

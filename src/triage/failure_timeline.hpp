@@ -13,7 +13,7 @@
 
 namespace hearsay::triage {
 
-/// Records the events of a small run, and tells the timeline of its failure.
+/// Records the events of a small run, and describes how its failure came about.
 class FailureTimeline final : public metrics::EventSink {
  public:
   static constexpr std::size_t kWidth = 76;
@@ -21,22 +21,22 @@ class FailureTimeline final : public metrics::EventSink {
 
   void happened(const metrics::Event& event) override;
 
-  /// What happened to the node and the version of `finding`, in the order of time, in about kMaxLines lines
-  /// of at most kWidth columns. Messages that repeat share a sentence. What matters least is left out, but
-  /// never a dropped message that would have brought the version to the node.
+  /// Returns what happened to the node and the version of the given finding, in chronological order, in about
+  /// `kMaxLines` lines of at most `kWidth` columns. Repeated messages share a sentence. The least important
+  /// events are omitted, but never a dropped message that would have delivered the version to the node.
   std::vector<std::string> lines(const scenario::Scenario& scenario, const metrics::Finding& kind) const;
 
-  /// These lines, and then the failure, with what a correct program does.
+  /// Returns `lines`, followed by the failure's text and what a correct program would do.
   std::vector<std::string> of(const scenario::Scenario& scenario, const verdict::Failure& failure) const;
 
-  /// `text` in lines of at most kWidth columns. Splits a word that is longer, such as JSON from a log, after
-  /// a sign.
+  /// Wraps `text` into lines of at most `kWidth` columns. A longer word, such as JSON from a log, is split
+  /// after a punctuation mark.
   static std::vector<std::string> paragraph(std::string_view text);
 
  private:
   std::vector<metrics::Event> events_;
-  std::map<Version, std::pair<std::uint32_t, bool>>
-      keys_;  // the key of each write of a map, and whether it deletes
+  // For each write to a map: its key, and whether it is a delete.
+  std::map<Version, std::pair<std::uint32_t, bool>> keys_;
   bool is_complete_ = true;
 };
 

@@ -17,7 +17,7 @@ constexpr bool is_in_word(char letter) {
 
 bool is_numeric(std::string_view text) { return !text.empty() && std::ranges::all_of(text, is_numeral); }
 
-/// Returns the IPv4 address with which the text begins, or nothing.
+/// Returns the IPv4 address at the start of `text`, or an empty view.
 std::string_view leading_address(std::string_view text) {
   std::size_t end = 0;
   for (int part = 0; part < 4; ++part) {
@@ -31,8 +31,8 @@ std::string_view leading_address(std::string_view text) {
 
 }  // namespace
 
-/// Makes the form of a line, in which each word with a digit is "0", and notes the nodes that it names. A
-/// label such as "I2" stays.
+/// Normalizes `line` into `form_` by replacing each word that contains a digit with "0", and collects the
+/// nodes that it mentions in `named_`. A short capitalized label such as "I2" is kept.
 void LineKinds::scan(std::string_view line) {
   form_.clear();
   named_.clear();
@@ -54,8 +54,8 @@ void LineKinds::scan(std::string_view line) {
   }
 }
 
-/// Masking a line is dear, so each form is masked once. If a log has very many forms, the later ones stand
-/// for themselves.
+/// `checks::masked` is expensive, so it runs once per normalized line, and for at most `kMaxMasked` of them.
+/// Each further normalized line counts as a distinct message.
 LineKind LineKinds::of(std::string_view line) {
   constexpr std::size_t kMaxMasked = 2'000;
   constexpr std::size_t kMaxRead = 2'000;

@@ -1,6 +1,6 @@
 #pragma once
 
-// Sorts the lines of logs into kinds, so that a report can count them. It must be quick on long logs.
+// Classifies log lines into kinds, so that a report can count similar lines. It must be fast on long logs.
 
 #include <cstddef>
 #include <string>
@@ -11,13 +11,13 @@
 namespace hearsay::triage {
 
 struct LineKind {
-  std::size_t message;  ///< Lines that differ only in numbers, ids and times have the same number here.
-  std::size_t nodes;    ///< Lines that name the same nodes, by names or addresses, have the same number here.
+  std::size_t message;  ///< An id shared by lines that differ only in numbers, ids and times.
+  std::size_t nodes;    ///< An id shared by lines that mention the same nodes, by name or address.
 
   friend auto operator<=>(const LineKind&, const LineKind&) = default;
 };
 
-/// Only the kinds that one object has returned can be compared.
+/// Assigns kinds to lines. Kinds from different objects are not comparable.
 class LineKinds {
  public:
   LineKind of(std::string_view line);
@@ -27,7 +27,7 @@ class LineKinds {
 
   void scan(std::string_view line);
 
-  Numbers forms_;  // It has the number of the message for each form that `scan` has made.
+  Numbers forms_;  // The message id for each normalized line that `scan` has produced.
   Numbers messages_;
   Numbers nodes_;
   std::string form_;

@@ -22,18 +22,18 @@ namespace {
 
 using metrics::Event;
 
-/// Whether a fault did something to a message.
+/// Whether a fault dropped, corrupted or held back the message, or broke its connection.
 bool is_hit_by_fault(const Event& sent) {
   return sent.fault != kNoFault || (sent.marks & (kCut | kCorrupted | kHeldBack)) != 0;
 }
 
-/// What the events of a passage have in common.
+/// The grouping key of events: those with equal keys share a passage.
 struct Likeness {
   Event::Kind kind;
   EventWeight weight;
-  std::string fate = {};         // of messages; empty: they arrive
-  FaultId fault = kNoFault;      // whose window opens
-  bool carries_version = false;  // the version of the timeline
+  std::string fate = {};         // What happened to the messages. Empty if they arrived normally.
+  FaultId fault = kNoFault;      // The fault that begins, for an event of the kind `open`.
+  bool carries_version = false;  // Whether the events carry the version that the timeline follows.
   NodeId from = 0;
   NodeId to = 0;
   std::string type = {};
@@ -84,8 +84,8 @@ class Narration {
   }
 
  private:
-  /// The finding of a model names no node. The timeline is about the first version that a node never
-  /// learned.
+  /// Picks the version and the node to follow for built-in nodes, whose findings name no node: the first
+  /// version that did not reach all nodes, and the first node that is missing it.
   void find_missing_nodes() {
     std::map<Version, std::set<NodeId>> holders;
     for (const Event& event : events_)
@@ -101,7 +101,7 @@ class Narration {
   TimelineWording wording() const { return {scenario_, version_, key_}; }
   bool carries_version(const Event& event) const { return wording().carries_version(event); }
 
-  /// What became of a message that did not simply arrive. Empty if it did.
+  /// Describes what went wrong with a message. Returns "" if it arrived normally.
   std::string mishap_of(const Event& sent) const {
     if (sent.fault != kNoFault)
       return scenario_.faults.at(sent.fault - 1U).effect == scenario::Effect::separates
@@ -110,9 +110,11 @@ class Narration {
     if ((sent.marks & kCut) != 0) return "its connection breaks";
     if ((sent.marks & kCorrupted) != 0) return "it is corrupted";
     if ((sent.marks & kHeldBack) != 0) return "the network holds it back";
-    if (sent.is_packet) return "";  // a server takes packets before it is ready
+    // A server receives packets before it is reported up, so the check below would be wrong.
+    if (sent.is_packet) return "";
     bool is_down = false;
-    // A node that goes down at the instant of arrival may have crashed on this message.
+    // A node that goes down at the instant of arrival still counts as up: it may have crashed on this
+    // message.
     for (const Event* change : changes_of(sent.to))
       if (change->at < sent.at + sent.duration + (change->kind == Event::Kind::up ? 1 : 0))
         is_down = change->kind == Event::Kind::down;
@@ -126,15 +128,17 @@ class Narration {
     return found == changes_.end() ? none : found->second;
   }
 
-  /// Hearsay does not see versions in all messages. If it saw none on the way to the node, any message to it
-  /// may have had the version.
+  /// Rates an event's importance for the timeline. Hearsay cannot recognize versions in every message. If it
+  /// saw no message carry the version to the node, then any faulted message to the node may have carried it,
+  /// and is essential.
   EventWeight weight_of(const Event& event, bool is_hit) const {
     if (is_write(event)) return carries_version(event) ? EventWeight::essential : EventWeight::cause;
     if (is_window(event)) return EventWeight::essential;
     if (event.connection.is_event() || is_view_change(event))
       return event.from == node_ || event.to == node_ ? EventWeight::cause : EventWeight::context;
+    // A server went down or was changed, which is a step of the test.
     if (!is_send(event) && event.kind != Event::Kind::up && scenario_.programs.server)
-      return EventWeight::essential;  // It is a step.
+      return EventWeight::essential;
     if (!is_send(event))
       return event.to == node_ || event.to == writer_ ? EventWeight::essential : EventWeight::cause;
     if (event.to == node_ && carries_version(event)) return EventWeight::essential;
@@ -147,9 +151,10 @@ class Narration {
     return carries_version(event) || is_near ? EventWeight::context : EventWeight::none;
   }
 
-  /// Events of different periods never share a passage. Many writes share one, and so does what a node comes
-  /// to believe in one instant. If `is_coarse`, so do all essential messages of one fate, and the restarts of
-  /// a node.
+  /// Returns the key by which `event` is grouped into a passage. Events with different values of `period`
+  /// normally stay apart. Exceptions: unrelated writes share a passage if there are many, and so do a node's
+  /// view changes within one millisecond. If `is_coarse`, so do a node's restarts, and all essential messages
+  /// to it with the same fate.
   Likeness likeness_of(const Event& event, std::size_t period, bool is_coarse) const {
     constexpr std::size_t kMaxWrites = 5;
     const std::string fate = is_send(event) ? mishap_of(event) : "";
@@ -173,8 +178,8 @@ class Narration {
     return like;
   }
 
-  /// A passage has the messages of one type and fate between two nodes, until one of the two goes down or
-  /// comes up.
+  /// Groups the events into passages. A passage of messages has those of one type and fate between two nodes,
+  /// until either node goes down or comes up.
   std::vector<TimelinePassage> passages(bool is_coarse) const {
     std::map<Likeness, std::size_t> indices;
     std::map<NodeId, std::size_t> changes;
@@ -197,9 +202,9 @@ class Narration {
     return all;
   }
 
-  /// The events that a timeline may tell. A write causes what is sent in its instant. If a node acts and goes
-  /// down in one instant, it acted first. That a new node knows nobody yet is no news, and neither is the
-  /// ordinary traffic of servers.
+  /// Returns the events that the timeline may show, in causal order. Within one instant, a write comes before
+  /// the messages that it causes, and a node acts before it goes down. Omitted are the ordinary traffic of
+  /// servers, and a restarted node's reports that peers are dead before it has first seen them alive.
   std::vector<const Event*> in_order() const {
     std::vector<const Event*> order;
     std::set<std::pair<NodeId, Tick>> downs;
@@ -210,7 +215,7 @@ class Narration {
       if (event.kind == Event::Kind::change) changes.emplace(event.to, event.at);
       if (event.connection.ends_exchange()) exchanges.insert(event.connection.number);
     }
-    std::map<NodeId, std::set<NodeId>> met;  // by each node since it came up
+    std::map<NodeId, std::set<NodeId>> met;  // The peers that each node has seen alive since it came up.
     for (const Event& event : events_) {
       if (event.kind == Event::Kind::up) met[event.to].clear();
       if (const auto known = met.find(event.from); is_view_change(event) && known != met.end()) {
@@ -239,8 +244,8 @@ class Narration {
     return order;
   }
 
-  /// Keeps what matters most. Of equal passages, it keeps those nearest to the write, or to the moment of a
-  /// mistake.
+  /// Returns which passages to show within the line limit, by weight. Among equal weights, it prefers those
+  /// closest to the write, or to the moment of the violation.
   std::vector<bool> choose(const std::vector<TimelinePassage>& all) const {
     std::vector<std::size_t> order(all.size());
     std::iota(order.begin(), order.end(), 0);
@@ -264,15 +269,15 @@ class Narration {
 
   const scenario::Scenario& scenario_;
   const std::vector<Event>& events_;
-  Version version_;             // 0: the finding is about no version
-  std::uint32_t key_ = 0;       // In a map, that version writes this key.
-  NodeId node_;                 // kInitiator: about no node
-  NodeId writer_ = kInitiator;  // got the version from a client
+  Version version_;             // The finding's version, or 0 if it has none.
+  std::uint32_t key_ = 0;       // For a map: the key that `version_` writes.
+  NodeId node_;                 // The node to follow, or `kInitiator` if there is none.
+  NodeId writer_ = kInitiator;  // The node that received `version_` from a client.
   Tick written_ = kNever;
   std::size_t writes_ = 0;
-  Tick end_ = kNever;                                    // of the timeline
-  bool was_sent_version_ = false;                        // some message to the node had the version
-  std::map<NodeId, std::vector<const Event*>> changes_;  // when each node went down and came up
+  Tick end_ = kNever;              // The end of the timeline.
+  bool was_sent_version_ = false;  // Whether some message to `node_` carried `version_`.
+  std::map<NodeId, std::vector<const Event*>> changes_;  // The down and up events of each node.
 };
 
 }  // namespace

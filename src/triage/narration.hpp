@@ -1,6 +1,6 @@
 #pragma once
 
-// Chooses the events that a timeline tells, and groups them into passages.
+// Selects the events of a failure's timeline, and groups them into passages (events that share a sentence).
 
 #include <string>
 #include <vector>
@@ -11,10 +11,10 @@
 
 namespace hearsay::triage {
 
-/// Whether any timeline may tell the event.
+/// Whether the event can appear in a timeline, and so is worth recording.
 bool is_for_timelines(const metrics::Event& event);
 
-/// The lines of FailureTimeline::lines, from such events.
+/// Implements `FailureTimeline::lines`. All `events` must satisfy `is_for_timelines`.
 std::vector<std::string> narrate(const scenario::Scenario& scenario,
                                  const std::vector<metrics::Event>& events, const metrics::Finding& kind);
 

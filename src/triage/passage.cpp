@@ -99,7 +99,7 @@ std::string TimelineWording::sentence(const TimelinePassage& passage) const {
                      report::noun_for_versions(scenario_), event.version);
 }
 
-/// "gossip" with versions 1, 2
+/// Describes the passage's messages, for example: "gossip" with versions 1, 2.
 std::string TimelineWording::what_is_sent(const TimelinePassage& passage) const {
   constexpr std::size_t kMaxNamed = 4;
   const Event& event = *passage.first;

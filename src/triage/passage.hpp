@@ -1,6 +1,6 @@
 #pragma once
 
-// Puts the events that a timeline has chosen into sentences.
+// Puts the selected events of a failure's timeline into sentences.
 
 #include <cstdint>
 #include <set>
@@ -21,14 +21,14 @@ inline bool is_view_change(const metrics::Event& event) {
 }
 inline bool is_window(const metrics::Event& event) { return event.kind == metrics::Event::Kind::open; }
 
-/// How much an event matters to the timeline.
+/// How much an event matters to the timeline, from most to least.
 enum class EventWeight : std::uint8_t { essential, cause, context, none };
 
-/// Events that share a sentence.
+/// A group of similar events that share one sentence.
 struct TimelinePassage {
   EventWeight weight;
   const metrics::Event* first;
-  std::string fate;  // of messages
+  std::string fate;  // What happened to the messages. Empty if they arrived normally.
   Tick last = 0;
   std::size_t times = 0;
   std::set<NodeId> senders = {};
@@ -37,20 +37,21 @@ struct TimelinePassage {
   bool has_same_versions = true;
 };
 
-/// The words of a timeline about one version. 0: it is about none.
+/// Words the timeline that follows one version, or none if the version is 0.
 class TimelineWording {
  public:
-  /// In a map, the version has written `key`.
+  /// For a map, `key` is the key that `version` writes.
   TimelineWording(const scenario::Scenario& scenario, Version version, std::uint32_t key)
       : scenario_(scenario), version_(version), key_(key) {}
 
-  /// Whether the event has that version. The timeline of a map is that of one key.
+  /// Whether the event carries the followed version. For a map, any write to the same key counts.
   bool carries_version(const metrics::Event& event) const;
 
-  /// A fault that waits for a cue gets its nodes only in the run, so its event has the words.
+  /// Describes the start of a fault. A fault with a trigger gets its nodes only at run time, so its text
+  /// comes from the event.
   std::string words_of_window(const metrics::Event& event) const;
 
-  /// The time and the sentence, wrapped.
+  /// Returns the passage's time and sentence, wrapped into lines.
   std::vector<std::string> lines_of(const TimelinePassage& passage) const;
 
  private:

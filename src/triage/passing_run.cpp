@@ -17,8 +17,7 @@
 namespace hearsay::triage {
 namespace {
 
-/// Whether the second run has each write of the first at the same time. It may go on after the first has
-/// ended.
+/// Whether `second` has each write of `first` at the same time. `second` may have further writes after those.
 bool has_same_writes(const Schedule& first, const Schedule& second) {
   return std::ranges::mismatch(first.writes, second.writes, {}, &Schedule::Write::at, &Schedule::Write::at)
              .in1 == first.writes.end();
@@ -26,13 +25,14 @@ bool has_same_writes(const Schedule& first, const Schedule& second) {
 
 class MilderRuns {
  public:
-  /// All arguments must outlive this object.
+  /// All referenced arguments must outlive this object.
   MilderRuns(runner::Runner& runner, const scenario::Scenario& failing, const metrics::Outcome& outcome,
              const verdict::Failure& failure, std::uint64_t work)
       : runner_(runner), failing_(failing), outcome_(outcome), failure_(failure), work_left_(work) {
     for (const testgen::TestStep& step : test_.steps)
       if (step.effect != scenario::Effect::settles) faults_.push_back(step.name);
-    // A run of servers would otherwise end sooner without its last step, and could miss a failure.
+    // Pin the length of a run of servers. Without its last step it would end sooner, and could miss a
+    // failure.
     if (failing.programs.server) test_.length = std::max(test_.length.value_or(0), test_.steps_end());
   }
 
@@ -52,7 +52,8 @@ class MilderRuns {
     return {};
   }
 
-  /// Begins with the last step. A step that had nothing to hit cannot matter.
+  /// Tries removing each single step, starting with the last. It skips steps that had nothing to hit, since
+  /// they cannot matter.
   std::optional<PassingRun> without_one_step() {
     for (auto name = faults_.rbegin(); name != faults_.rend() && work_left_ > 0; ++name) {
       const auto hits = std::ranges::find(outcome_.faults, *name, &metrics::FaultHits::name);
@@ -78,7 +79,8 @@ class MilderRuns {
  private:
   using Names = std::set<std::string>;
 
-  /// The ends of rounds stay, since the writes wait for them. No set of steps is tried twice.
+  /// Runs the test case without the named steps, unless that set was tried before. The ends of rounds always
+  /// stay, since the times of the writes depend on them.
   std::optional<PassingRun> without(const Names& missing_parts) {
     if (missing_parts.empty() || !tried_.insert(missing_parts).second) return {};
     testgen::TestCase fewer = test_;
@@ -111,7 +113,8 @@ class MilderRuns {
     return PassingRun{change, outcome->programs->run_log, outcome->duration};
   }
 
-  /// A known failure counts, too. The report may be about a warning, which the run must then lack.
+  /// Whether the run was fully evaluated and has no failure, not even a known one. If the report is about a
+  /// warning, the run must not show that warning either.
   bool passes(const scenario::Scenario& scenario, const metrics::Outcome& outcome) const {
     const metrics::ProgramResult& run_result = outcome.programs.value();
     const std::string signature = failure_.signature();
@@ -133,7 +136,7 @@ class MilderRuns {
   const verdict::Failure& failure_;
   std::uint64_t work_left_;
   testgen::TestCase test_ = testgen::TestCase::of(failing_);
-  std::vector<std::string> faults_;  // These are the names of the steps that may be left out.
+  std::vector<std::string> faults_;  // The names of the steps that may be removed.
   std::set<Names> tried_;
 };
 

@@ -1,6 +1,6 @@
 #pragma once
 
-// Finds the run that passes and is most like one that fails.
+// Finds the passing run that is most similar to a failing one, so that a report can compare their logs.
 
 #include <memory>
 #include <optional>
@@ -15,15 +15,15 @@
 namespace hearsay::triage {
 
 struct PassingRun {
-  std::string change;  ///< how it differs: "without any fault"
+  std::string change;  ///< How it differs from the failing run, such as "without any fault".
   std::shared_ptr<const metrics::RunLog> run_log;
   Tick end;
 };
 
 /// Returns a run that has the same writes at the same times as the failing one, and no failure at all. It
-/// tries a step as short as a threshold allows, and then leaves out each single step. If none of these
-/// passes, it leaves out all steps, and puts back as many as it can. The outcome must have a run log. After
-/// `work` steps, it only tries the run without any fault.
+/// first shortens a step to the length that passed in `thresholds`, and then removes each single step. If
+/// none of these runs passes, it removes all steps, and restores as many as it can. Once the budget `work` is
+/// spent, it tries only the fault-free run. `outcome` must have a run log.
 std::optional<PassingRun> nearest_passing(runner::Runner& runner, const scenario::Scenario& failing,
                                           const metrics::Outcome& outcome, const verdict::Failure& failure,
                                           const std::vector<testgen::Threshold>& thresholds,

@@ -76,8 +76,9 @@ RecordedRun record_run(runner::Runner& runner, const scenario::Scenario& scenari
 page::SuggestionSet suggestions_for(runner::Runner& runner, const scenario::Scenario& scenario,
                                     const metrics::Outcome& run) {
   constexpr std::uint64_t kMaxFaults = 10;
-  constexpr std::uint64_t kMaxMessages = 20'000'000;  // of built-in nodes, in the runs for all faults
-  constexpr std::uint64_t kMaxWork = 200'000;         // the same for programs
+  // The budget of all runs that omit one fault, for built-in nodes.
+  constexpr std::uint64_t kMaxMessages = 20'000'000;
+  constexpr std::uint64_t kMaxWork = 200'000;  // The same budget for programs.
   const bool is_program = !scenario.programs.command.empty();
   if (lost_in(run).empty() || run.interrupted || (is_program && run.lag)) return {};
   const std::size_t max = std::min(kMaxFaults, is_program ? kMaxWork / (run.programs.value().work + 1)

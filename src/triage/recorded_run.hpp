@@ -1,6 +1,6 @@
 #pragma once
 
-// Records a run for its page and its report.
+// Records a run for its HTML page and its report.
 
 #include <cstdint>
 #include <memory>
@@ -16,7 +16,7 @@
 
 namespace hearsay::triage {
 
-/// One run of a scenario.
+/// The outcome of one run, and the recording of its events.
 struct RecordedRun {
   std::unique_ptr<page::Recorder> recorder = {};
   std::optional<metrics::Outcome> outcome = {};
@@ -27,22 +27,23 @@ metrics::Outcome run_and_record(scenario::Scenario scenario, engine::Observer& o
                                 RecordedRun& recorded);
 
 /// Keeps the recording of the first run with the worst verdict. Among inconclusive runs, it prefers one that
-/// lost a version. A run in real time cannot be repeated, so each run must be recorded until one fails. Runs
-/// may call it from their threads.
+/// lost a version. A run in real time cannot be repeated, so each run must be recorded until one fails.
+/// Thread-safe.
 class WorstRecording {
  public:
-  /// Whether the run with this seed could replace the recording.
+  /// Whether the run with this seed could replace the kept recording, and so should be recorded.
   bool wants(std::uint64_t seed);
 
   void offer(const scenario::Scenario& scenario, RecordedRun recorded);
 
-  /// Returns the recording, and starts anew.
+  /// Returns the kept recording, and resets this object.
   RecordedRun take();
 
  private:
-  /// What a run shows, the worst first. One run seldom decides a rate, but its losses count against it.
+  /// How bad a run is, the worst first. `undecided_loss` is an inconclusive run that lost a version: one run
+  /// seldom decides a bound on a rate, but the loss counts against that bound.
   enum class Severity : std::uint8_t { failure, undecided_loss, inconclusive, pass };
-  using Rank = std::pair<Severity, std::uint64_t>;  // with the seed
+  using Rank = std::pair<Severity, std::uint64_t>;  // The severity and the seed. Lower is worse.
 
   static Severity severity_of(const scenario::Scenario& scenario, const metrics::Outcome& run);
 
@@ -51,15 +52,17 @@ class WorstRecording {
   RecordedRun recorded_;
 };
 
-/// Returns the seed of such a run from the merged runs of a simulation, which is far quicker without a
-/// recorder. For a result that passes, it is the first seed.
+/// Returns the seed of the run that is most worth recording, given merged simulated runs: the first that
+/// violates an expectation, or else the first that loses a version. For a passing result, returns the first
+/// seed. Simulating without a recorder and repeating that one run is far faster than recording all runs.
 std::uint64_t worst_seed(const report::Result& result);
 
 /// Runs the scenario once, and records that run.
 RecordedRun record_run(runner::Runner& runner, const scenario::Scenario& scenario);
 
-/// Remedies for the lost versions of a run. For a live run they come from the simulation, but only if that
-/// loses the same versions. For programs there are none in real time, since those runs do not repeat exactly.
+/// Returns suggestions that would have saved the versions which `run` lost. For a live run they come from the
+/// simulation, provided that it loses the same versions. Programs in real time get none, since their runs do
+/// not repeat exactly.
 page::SuggestionSet suggestions_for(runner::Runner& runner, const scenario::Scenario& scenario,
                                     const metrics::Outcome& run);
 

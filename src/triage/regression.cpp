@@ -27,7 +27,7 @@ bool is_on_findings(const scenario::Expectation& each) {
          (each.condition.spec != nullptr && each.condition.spec->counts_findings());
 }
 
-/// The minimizer has dropped what the description demands beyond the defaults.
+/// Restores the description's expectations on metrics that by default only warn. Shrinking has dropped them.
 void add_demands_of(const scenario::Scenario& description, const GuardedBug& bug, testgen::TestCase& test) {
   for (const scenario::Expectation& each : description.expectations)
     if (const checks::MetricSpec* const metric = each.condition.spec;
@@ -38,20 +38,22 @@ void add_demands_of(const scenario::Scenario& description, const GuardedBug& bug
       test.expectations.push_back(each);
 }
 
+/// Adds the expectations that make `test` fail if `bug` returns, and relaxes the limits that a fixed program
+/// may exceed.
 void guard(const GuardedBug& bug, const scenario::Scenario& failure, testgen::TestCase& test) {
   constexpr Duration kMaxWaitOfTry = 5 * kMinute;
   for (scenario::Expectation& each : test.expectations)
     if (each.that == bug.signature) each.severity = scenario::Severity::fail;
   if (!bug.signature.empty() && !scenario::is_regression_test(failure))
     test.expectations.push_back(scenario::expectation_of_absence(bug.signature));
-  // A written expectation does not pass if its check has not run.
+  // Expect the bug's metric explicitly, so that the test cannot pass unless the bug's check has run.
   if (const checks::MetricSpec* const own =
           bug.shown ? checks::metric_named(bug.shown->finding.metric) : nullptr;
       own != nullptr && own->counts_findings() &&
       std::ranges::none_of(test.expectations, [own](const auto& each) { return each.condition.spec == own; }))
     test.expectations.push_back(scenario::expectation_of_none(*own));
   test.budget.reset();
-  // A fixed program may need longer to recover from the longer faults.
+  // Once the crash is fixed, the program may need a long time to recover from the lengthened faults.
   if (failure.programs.server && bug.shown && bug.shown->finding.exit)
     test.recovery_period = std::max(test.recovery_period.value_or(0), kMaxWaitOfTry);
 }
@@ -82,7 +84,8 @@ std::string regression_test(const scenario::Scenario& failure, const GuardedBug&
   test.erase("", "name").set("run", "repeat", std::int64_t{runs});
   test.set("run", "exact_seed", static_cast<std::int64_t>(exact.seed));
   if (!exact.steps.empty()) test.set("", "fault", testgen::steps_with_nearby_times(exact));
-  // A bound on a time or on traffic holds only for the faults for which it was written.
+  // Lengthen the faults only if all expectations concern findings. A bound on a time or on traffic holds only
+  // for the faults for which it was written.
   if (std::ranges::all_of(exact.expectations, is_on_findings))
     test.set_text("run", "stretch", format_duration(bug.longest_fault));
   return text_of_test(test, failure, description);
@@ -100,7 +103,8 @@ std::string unshrunk_test(const scenario::Scenario& original, const GuardedBug& 
 
 std::optional<ReproductionRate> strength_of(runner::Runner& runner, const scenario::Scenario& test,
                                             const std::string& signature, runner::Listener& listener) {
-  constexpr std::uint32_t kEnough = 5;  // Another build then misses the bug in fewer than 1 of 100 cases.
+  // With this many hits, the test misses the bug in another build less than 1% of the time.
+  constexpr std::uint32_t kEnough = 5;
   constexpr std::uint32_t kMaxRuns = 160;
   ReproductionRate found;
   runner::WorkPlan plan(listener, 1, runner::EstimateKind::at_least);

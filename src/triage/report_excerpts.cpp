@@ -29,7 +29,7 @@ std::string timed_line(Tick at, std::string_view text) {
   return fmt::format("{:9.3f}  {}\n", static_cast<double>(at) / kSecond, text.substr(0, kMaxBytes));
 }
 
-/// The nodes that the finding is about. Those that are wrong come first.
+/// Returns the nodes that the finding concerns, starting with the one at fault.
 std::vector<NodeId> nodes_concerned(const metrics::Finding& finding) {
   std::vector<NodeId> all = {finding.node};
   for (const std::vector<NodeId>& side : finding.scope.sides)
@@ -38,7 +38,8 @@ std::vector<NodeId> nodes_concerned(const metrics::Finding& finding) {
   return all;
 }
 
-/// The requests whose answers may show a finding, by their keys. The first one does.
+/// Returns the requests whose responses are relevant to a finding, each with its key in the description. The
+/// first one is the request that shows the finding.
 std::vector<std::pair<std::string, const scenario::RequestSpec*>> requests_about(
     const metrics::Finding& finding, const scenario::Server& server) {
   const checks::MetricSpec* const metric =
@@ -55,8 +56,8 @@ std::vector<std::pair<std::string, const scenario::RequestSpec*>> requests_about
   return all;
 }
 
-/// A node's last answer from `since` until `until`, below a heading that begins with `when`. For a log, these
-/// are the last lines that fit.
+/// Returns a node's last response to a request between `since` and `until`, under a heading that includes
+/// `when`. For a request that watches the log, it returns the last matching lines.
 std::string answer_of(const RunLog& run_log, NodeId node, const std::string& key,
                       const scenario::RequestSpec& request, Tick since, Tick until, std::string_view when) {
   constexpr std::size_t kMaxLines = 12;
@@ -92,7 +93,7 @@ std::string answer_of(const RunLog& run_log, NodeId node, const std::string& key
                                              : std::string_view(last->failure));
 }
 
-/// What the clients of a Maelstrom program last read from a node.
+/// Returns the last response, up to `until`, that a node of a Maelstrom program gave to a client's read.
 std::string last_read_of(const RunLog& run_log, NodeId node, Tick until, std::string_view when) {
   const auto last =
       std::find_if(run_log.messages.rbegin(), run_log.messages.rend(), [&](const RunLog::Message& each) {
@@ -104,7 +105,7 @@ std::string last_read_of(const RunLog& run_log, NodeId node, Tick until, std::st
              : fmt::format("# node {}, {}\n{}", node, when, timed_line(last->sent, last->body));
 }
 
-/// Keeps the first and the last lines of a long list.
+/// Formats the events, and omits the middle of a long list.
 std::string excerpt_of(const std::vector<LogEvent>& all, bool has_signs) {
   constexpr std::size_t kMaxAtEachEnd = 20;
   std::string text;
@@ -159,7 +160,7 @@ std::string ReportExcerpts::answers() const {
   return text.empty() ? "" : "\n## Answers\n" + text;
 }
 
-/// Requests that repeat with the same answer stand once.
+/// Lists the requests that Hearsay made as an operator. One that repeats with the same response appears once.
 std::string ReportExcerpts::operations() const {
   constexpr std::size_t kMaxBytes = 400;
   std::map<std::string, std::vector<Tick>> times;
@@ -189,7 +190,7 @@ std::string ReportExcerpts::operations() const {
                             quoted_block(text);
 }
 
-/// What a node wrote as it crashed is kept whole, up to a limit.
+/// Quotes the relevant log lines. What a node logged as it crashed is quoted in full, up to `kMaxLast` lines.
 std::string ReportExcerpts::lines() const {
   constexpr std::size_t kMaxNodes = 4;
   constexpr std::size_t kMaxLast = 60;
@@ -216,7 +217,7 @@ std::string ReportExcerpts::lines() const {
   };
   std::string text =
       passing ? blocks_of(true, [&](NodeId node, bool) { return contrast.differences(*passing, node); }) : "";
-  // Beside differences, only the first node and those that have started again show their last lines.
+  // If there are differences to show, only the first node and the restarted nodes also show their last lines.
   const std::string context = blocks_of(false, [&](NodeId node, bool is_first) {
     return is_first || text.empty() || contrast.has_started(node) ? contrast.last_lines(node)
                                                                   : std::vector<LogEvent>();

@@ -1,6 +1,6 @@
 #pragma once
 
-// The parts of report.md that quote what nodes answered and logged.
+// The sections of report.md that quote the nodes' responses and logs.
 
 #include <optional>
 #include <string>
@@ -11,19 +11,19 @@
 
 namespace hearsay::triage {
 
-/// Returns a block of code, for any bytes.
+/// Returns `text` as a Markdown code block. It may contain any bytes.
 std::string quoted_block(const std::string& text);
 
-/// All references must outlive it.
+/// The evidence from one failing run. All referenced objects must outlive this one.
 struct ReportExcerpts {
   const scenario::Scenario& scenario;
   const metrics::RunLog& run_log;
   const metrics::Finding& finding;
   const std::optional<PassingRun>& passing;
-  Tick first_step;  ///< kNever: the run has none
-  Tick shows;       ///< when the finding did
+  Tick first_step;  ///< The time of the first step, or `kNever` if the run has none.
+  Tick shows;       ///< The time at which the finding appeared.
 
-  /// Each returns a section of Markdown. It is empty if there is nothing to show.
+  /// Each of these three returns a section of Markdown, or "" if there is nothing to show.
   std::string answers() const;
   std::string operations() const;
   std::string lines() const;

@@ -21,10 +21,11 @@
 namespace hearsay::triage {
 namespace {
 
-/// Runs the test cases of the minimizer, several at the same time.
+/// The minimizer's oracle: runs candidates in parallel, and checks each for the target, the failure being
+/// shrunk.
 class Runs final : public testgen::Oracle, private runner::RunWatcher {
  public:
-  /// All arguments but `target` must outlive it.
+  /// All arguments except `target` must outlive this object.
   Runs(runner::Runner& runner, runner::Listener& listener, const scenario::Scenario& original,
        verdict::Failure target, const ShrinkPlan& plan)
       : runner_(runner), original_(original), target_(std::move(target)), plan_(plan), progress_(listener) {
@@ -32,13 +33,15 @@ class Runs final : public testgen::Oracle, private runner::RunWatcher {
     limits_.seen[limits_.wanted] = plan.hints.to_show;
   }
 
-  /// Gives the candidates a short ending, unless the failure of this test case comes only after one.
+  /// Lets candidates end as soon as their cluster has converged. If `may_come_late`, it first checks that
+  /// `test` still fails with such an early end, and otherwise keeps the full ending.
   void shorten_endings(const testgen::TestCase& test, bool may_come_late) {
     limits_.ending = scenario::RunEnding::brief;
     if (may_come_late && run({test}).front() != Result::fails) limits_.ending = scenario::RunEnding::full;
   }
 
-  /// Takes back each pass of a threshold that a run with a full ending does not confirm.
+  /// Reruns the passing side of each threshold with a full ending, and clears `passes` unless that run passes
+  /// too.
   void confirm(std::vector<testgen::Threshold>& thresholds) {
     if (std::exchange(limits_.ending, scenario::RunEnding::full) == scenario::RunEnding::full) return;
     std::vector<scenario::Scenario> scenarios;
@@ -82,7 +85,8 @@ class Runs final : public testgen::Oracle, private runner::RunWatcher {
                          : share);
   }
 
-  /// Returns how to play the result. That run confirms a hang of a server on one node, and ends there.
+  /// Returns the limits for the final, smallest run. For a server's hang, only the hanging node gets the full
+  /// hang timeout, and the run ends at that hang.
   scenario::RunLimits limits_of_result() const {
     if (!target_.is_hang() || !original_.programs.server) return {};
     return {.has_short_hangs = !plan_.hints.computes_long,
@@ -91,7 +95,8 @@ class Runs final : public testgen::Oracle, private runner::RunWatcher {
             .wanted = limits_.wanted};
   }
 
-  /// Returns the failure in the run of the result. That run tests the blame, which may change the kind.
+  /// Returns the target failure in the final run. Unlike candidates, that run tests which faults caused the
+  /// failure, and this may change the finding's kind and signature.
   std::optional<verdict::Failure> same_in_result(const scenario::Scenario& scenario,
                                                  const metrics::Outcome& outcome) const {
     if (std::optional<verdict::Failure> same = same_in(scenario, outcome)) return same;
@@ -102,8 +107,8 @@ class Runs final : public testgen::Oracle, private runner::RunWatcher {
     return {};
   }
 
-  /// Notes the new failures of a run besides the one with this signature. If a run has ended early, time
-  /// might still have mended some.
+  /// Records a run's new failures other than the signature `own`. If the run ended early, it skips those from
+  /// which the cluster might still have recovered.
   void note_others(const testgen::TestCase& test, const std::vector<verdict::Failure>& bugs,
                    const std::string& own, bool has_ended_early) const {
     if (plan_.notes == nullptr) return;
@@ -115,7 +120,7 @@ class Runs final : public testgen::Oracle, private runner::RunWatcher {
         others.push_back({signature, test});
   }
 
-  /// The failure of a run, if it is the same bug.
+  /// Returns the run's failure that is the same bug as the target, if there is one.
   std::optional<verdict::Failure> same_in(const scenario::Scenario& scenario,
                                           const metrics::Outcome& outcome) const {
     for (const verdict::Failure& each : verdict::bugs_of(scenario, outcome))
@@ -126,7 +131,7 @@ class Runs final : public testgen::Oracle, private runner::RunWatcher {
   }
 
   std::vector<Result> run(const std::vector<testgen::TestCase>& tests) override {
-    constexpr std::uint64_t kWorkOfStart = 300;  // of a node
+    constexpr std::uint64_t kWorkOfStart = 300;  // The work charged for starting one node.
     constexpr std::uint64_t kWorkOfHang = 15'000;
     std::vector<scenario::Scenario> scenarios;
     std::vector<std::size_t> indices;
@@ -142,7 +147,8 @@ class Runs final : public testgen::Oracle, private runner::RunWatcher {
                                 format_count(scenarios[i].publish.versions,
                                              scenarios[i].programs.command.empty() ? "version" : "write"),
                                 format_count(scenarios[i].faults.size(), "step")));
-      const metrics::Outcome* const outcome = runner::outcome_unless_refused(run);  // it may need real time
+      // Null if the run was refused, for example because it needs real time.
+      const metrics::Outcome* const outcome = runner::outcome_unless_refused(run);
       std::uint64_t work = kWorkOfStart * scenarios[i].cluster.nodes;
       if (outcome != nullptr) results[indices[i]] = evaluate(scenarios[i], *outcome);
       if (outcome != nullptr && outcome->programs) {
@@ -165,7 +171,8 @@ class Runs final : public testgen::Oracle, private runner::RunWatcher {
   }
 
  private:
-  /// Whether a cluster of this size shows the target without faults, although the original needs one.
+  /// Whether `test` fails merely because its cluster is too small: without faults, its size shows the target,
+  /// but the original size does not.
   bool is_too_small(const testgen::TestCase& test) {
     const NodeId all = original_.cluster.nodes;
     return test.nodes < all && !original_.faults.empty() && target_.may_recover() && !target_.is_loss &&
@@ -173,7 +180,7 @@ class Runs final : public testgen::Oracle, private runner::RunWatcher {
   }
 
   bool fails_without_faults(testgen::TestCase fault_free_test, NodeId nodes) {
-    // Until the answer is there, the run below must not count as too small.
+    // The entry is false until the result is known, because `run` below calls this function again.
     const auto [answer, is_new] = fault_free_failures_.try_emplace(nodes, false);
     if (!is_new) return answer->second;
     fault_free_test.nodes = nodes;
@@ -185,8 +192,8 @@ class Runs final : public testgen::Oracle, private runner::RunWatcher {
     return answer->second = fails;
   }
 
-  /// Whether versions are lost in another way than before. All losses share one signature, but not one
-  /// advice.
+  /// Whether versions are lost for a different cause than in the target. All losses share one signature, but
+  /// each cause gets different advice.
   bool has_another_cause(const verdict::Failure& same) const {
     return same.is_loss && target_.is_loss && target_.spec != nullptr &&
            same.finding.kind.name != target_.finding.kind.name;
@@ -201,7 +208,7 @@ class Runs final : public testgen::Oracle, private runner::RunWatcher {
     return passes_in(scenario, outcome) ? Result::passes : Result::unknown;
   }
 
-  /// Whether a run has judged the expectation of the target, and shows neither that bug nor a new one.
+  /// Whether a run has evaluated the target's expectation, and shows neither the target nor a new bug.
   bool passes_in(const scenario::Scenario& scenario, const metrics::Outcome& outcome) const {
     const verdict::ScenarioResult evaluation = verdict::evaluate(scenario, outcome);
     const std::vector<verdict::Failure> bugs =
@@ -223,14 +230,15 @@ class Runs final : public testgen::Oracle, private runner::RunWatcher {
       .has_short_hangs = plan_.hints.has_short_hangs || (target_.is_hang() && !plan_.hints.computes_long),
       .ends_at_failure = true,
       .wanted = target_.signature()};
-  std::map<NodeId, bool> fault_free_failures_;  // by the number of nodes
+  std::map<NodeId, bool> fault_free_failures_;  // By cluster size: whether the target occurs without faults.
   runner::ProgressLine progress_;
-  std::uint32_t count_ = 1;  // with the one that showed the failure
+  std::uint32_t count_ = 1;  // The number of runs, including the original failing one.
   std::uint64_t work_ = 0;
 };
 
-/// The failing test case without the steps that hit nothing, or that follow the failure, if it still fails
-/// so. Even an idle step can shift the timing of a run, so the second try drops only those at the end.
+/// Returns `test` without the steps that had nothing to hit, including those after the failure, provided that
+/// it still fails. Even an idle step can shift the timing of a run, so a second attempt removes only the idle
+/// steps at the end.
 testgen::TestCase without_idle_steps(const testgen::TestCase& test, const metrics::Outcome& outcome,
                                      Runs& runs) {
   const auto is_idle = [&](const testgen::TestStep& step) {
@@ -247,8 +255,8 @@ testgen::TestCase without_idle_steps(const testgen::TestCase& test, const metric
   return shorter != busy && fails(shorter) ? shorter : test;
 }
 
-/// How long candidates must show the target, now that time has mended the result of the minimizer. kNever:
-/// for their whole quiet time.
+/// Returns how long the target must persist in candidates on the next attempt, after the cluster has
+/// recovered in the supposedly smallest run. `kNever` means the whole recovery period.
 Duration longer_to_show(Duration before, const verdict::Failure& target,
                         const metrics::RecoveryWaits& waits) {
   const auto recovered = waits.recovered_after.find(checks::stem_of(target.finding));
@@ -262,7 +270,8 @@ std::optional<scenario::Scenario> variant_of(const scenario::Scenario& original,
                                              const testgen::TestCase& test) try {
   scenario::Scenario loaded = runner::load_text(test.toml(), original.file, {});
   loaded.programs.command = original.programs.command;
-  loaded.programs.logs.clear();  // they belong to the run that the user made
+  // The log files belong to the user's original run, and must not be overwritten.
+  loaded.programs.logs.clear();
   return loaded;
 } catch (const InputError&) {
   return {};
@@ -312,11 +321,13 @@ std::optional<ShrinkResult> shrink(runner::Runner& runner, const scenario::Scena
   if (played.thrown) std::rethrow_exception(played.thrown);
   if (const auto& programs = played.outcome.value().programs) runs.spend(programs->work);
   const std::optional<verdict::Failure> failure = runs.same_in_result(smallest, played.outcome.value());
+  // The smallest candidate was merely slow to recover. Shrink again, and make candidates wait longer.
   if (!failure && (plan.extended_recovery_period || scenario.programs.server) &&
-      (plan.max != 0U || plan.min_runs > 0)) {  // what is left is only slow
+      (plan.max != 0U || plan.min_runs > 0)) {
     ShrinkPlan extended = plan;
     extended.failed = &outcome;
-    const bool gives_up = plan.hints.to_show == kNever;  // The result is then the run as it was.
+    // If candidates already waited in full, the result is the unshrunk run.
+    const bool gives_up = plan.hints.to_show == kNever;
     extended.max = gives_up ? 0 : runs.work_left();
     extended.min_runs = gives_up ? 0 : plan.min_runs - std::min(plan.min_runs, runs.count());
     extended.signature = target->signature();

@@ -1,7 +1,7 @@
 #pragma once
 
-// Finds the smallest scenario that still fails, and tells its timeline. testgen/minimize.hpp chooses what to
-// try.
+// Finds the smallest scenario that still fails, and describes its timeline. testgen/minimize.hpp chooses the
+// candidates, and this code runs and evaluates them.
 
 #include <algorithm>
 #include <cstdint>
@@ -18,98 +18,106 @@
 
 namespace hearsay::triage {
 
-/// A candidate of the minimizer that has shown another new failure. It had a short ending, so only a further
-/// run can confirm that.
+/// A shrinking candidate that showed a different new failure. Its run may have ended early, so a further run
+/// must confirm that failure.
 struct OtherFailure {
   std::string signature;
   testgen::TestCase test;
 };
 
 struct ShrinkResult {
-  std::string toml = {};                   ///< the scenario
-  std::vector<std::string> timeline = {};  ///< what happens in it, in lines of at most 76 characters
-  std::uint32_t runs = 0;                  ///< how many runs it took to find it
+  std::string toml = {};                   ///< The smallest scenario.
+  std::vector<std::string> timeline = {};  ///< What happens in its run, in lines of at most 76 columns.
+  std::uint32_t runs = 0;                  ///< The number of runs that shrinking took.
 
-  bool may_shrink = false;                  ///< The budget ran out before the minimizer came to its end.
-  testgen::TestCase test = {};              ///< It is the scenario as a value.
-  verdict::Failure failure = {};            ///< The run of the scenario has shown it.
-  std::vector<verdict::Failure> bugs = {};  ///< That run has these.
-  std::shared_ptr<const metrics::Outcome> outcome =
-      {};  ///< It is that of this run, without a run log and `run_values`.
+  /// Whether shrinking stopped early, so that a smaller failing scenario may exist.
+  bool may_shrink = false;
+  testgen::TestCase test = {};              ///< The smallest scenario as a test case.
+  verdict::Failure failure = {};            ///< The failure, as the smallest run shows it.
+  std::vector<verdict::Failure> bugs = {};  ///< All bugs of the smallest run.
+  /// The outcome of the smallest run, without its run log and `run_values`.
+  std::shared_ptr<const metrics::Outcome> outcome = {};
 
-  // Only for programs.
+  // How severe the faults must be. Empty for built-in nodes.
   std::vector<testgen::Threshold> thresholds = {};
-  std::vector<testgen::TestStep> steps = {};  ///< those that are left at these thresholds
+  std::vector<testgen::TestStep> steps = {};  ///< The steps that remained when the thresholds were measured.
 };
 
-/// How long a failure must last to count as one that was seen before, unless runs have shown how soon time
-/// mends it. So the counts of --keep-going may include runs that were only slow.
+/// How long a failure that was seen before must persist to count again, so that the run can end before its
+/// recovery period does. Applies unless runs have shown how soon the cluster recovers from that failure. As a
+/// result, the counts of `--keep-going` may include runs that were merely slow.
 inline constexpr Duration kToShowAgain = 20 * kSecond;
 
-/// The same if time has mended a failure with that signature after this long.
+/// Replaces `kToShowAgain` for a failure from which a cluster has been seen to recover after
+/// `recovered_after`.
 inline Duration to_show_again(Duration recovered_after) {
   return std::max(kToShowAgain / 2, recovered_after * 3 / 2);
 }
 
-/// What the candidates have cost and shown, whether or not a smaller run was found.
+/// What the candidates have cost and revealed, whether or not a smaller run was found.
 struct ShrinkNotes {
   std::uint64_t work = 0;
-  std::vector<OtherFailure> others = {};  ///< It has the first candidate with each signature.
-  std::set<std::string> without_target =
-      {};  ///< A candidate has shown these signatures, but not the failure that is shrunk.
+  std::vector<OtherFailure> others = {};  ///< The first candidate with each other signature.
+  /// The signatures that some candidate showed without also showing the failure being shrunk.
+  std::set<std::string> without_target = {};
 };
 
-/// What a search has learned of the program. It lets candidates end sooner.
+/// What a search has learned about the program, which lets candidates end sooner.
 struct ShrinkHints {
-  /// A candidate with servers fails once the failure has lasted for so long. The result must outlast its
-  /// whole quiet time.
+  /// A candidate with servers counts as failing once the failure has persisted this long. In the final,
+  /// smallest run the failure must outlast the whole recovery period.
   Duration to_show = kToShowAgain;
 
-  /// The search has shown these signatures, so a candidate waits for them only kToShowAgain.
+  /// The signatures that the search has already found. A candidate waits only `kToShowAgain` for them to
+  /// clear.
   std::set<std::string> seen = {};
 
-  bool has_short_hangs = false;  ///< Candidates have them also if the failure is no hang.
-  bool computes_long = false;    ///< A healthy node outlasts the short bound of a hang, so no run has that.
+  /// Whether candidates use the short hang timeout even if the failure being shrunk is not a hang.
+  bool has_short_hangs = false;
+  /// Whether a healthy node exceeds the short hang timeout, so that no run may use it.
+  bool computes_long = false;
 };
 
 struct ShrinkPlan {
-  std::optional<std::uint64_t> max =
-      {};                      ///< The steps of work of all candidates. The result is played even after that.
-  std::uint32_t min_runs = 0;  ///< So many candidates run even if they exceed that.
-  bool keeps_nodes = false;    ///< while it finds the thresholds
+  /// The work budget of all candidates. The final, smallest run is made even if it is spent.
+  std::optional<std::uint64_t> max = {};
+  std::uint32_t min_runs = 0;  ///< The number of candidates that run even if they exceed `max`.
+  bool keeps_nodes = false;    ///< Whether the cluster size stays fixed while thresholds are measured.
 
-  std::string signature = {};  ///< of the failure that must remain; empty: of the first new one
+  /// The signature of the failure to preserve. If empty, that of the first new failure.
+  std::string signature = {};
 
-  /// The quiet time after which the failure was still there. The result has it, though most runs have a
-  /// shorter one.
+  /// The extended recovery period that the failure has outlasted. The result uses it, although most
+  /// candidates use a shorter one.
   std::optional<Duration> extended_recovery_period = {};
 
-  /// With this, an interruption ends only the search, and the smallest failing run so far is the result. The
-  /// runner ignores the interruption while the returned object lives.
+  /// If set, an interruption only stops the shrinking, and the smallest failing run so far becomes the
+  /// result. The function returns a guard; while that lives, the runner ignores the interruption.
   std::function<std::shared_ptr<void>()> undisturbed = {};
 
   ShrinkHints hints = {};
 
-  /// If it is not null, the call adds its notes there.
+  /// If not null, `shrink` adds its notes here.
   ShrinkNotes* notes = nullptr;
 
-  /// Hears that about this share of the work is done.
+  /// Receives the approximate share of the work that is done.
   std::function<void(double share)> advanced = {};
 
-  /// Of the scenario, if it has run. It must outlive the call.
+  /// The outcome of the failing scenario if it has already run, or null. It must outlive the call.
   const metrics::Outcome* failed = nullptr;
 
-  /// Makes the one run of the smallest scenario. See runner::Job.
+  /// Makes the final run of the smallest scenario. See `runner::Job`.
   runner::Run run_smallest = runner::run_in_its_world;
 };
 
-/// The scenario of a test case, with the file and the command of the one that it comes from. Nothing if it is
-/// not valid.
+/// Loads a test case as a scenario, with the file name and node command of `original`. Returns nothing if the
+/// test case is invalid.
 std::optional<scenario::Scenario> variant_of(const scenario::Scenario& original,
                                              const testgen::TestCase& test);
 
-/// Makes a scenario smaller as long as it breaks the same expectation with the same signature: see
-/// target.hpp. Returns nothing if the scenario does not fail, or if interrupted without `undisturbed`.
+/// Makes a scenario smaller for as long as it violates the same expectation with the same signature (see
+/// target.hpp). Returns nothing if the scenario does not fail, or after an interruption unless
+/// `plan.undisturbed` is set.
 std::optional<ShrinkResult> shrink(runner::Runner& runner, const scenario::Scenario& scenario,
                                    runner::Listener& listener = runner::nobody(),
                                    const ShrinkPlan& plan = {});

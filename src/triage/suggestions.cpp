@@ -28,16 +28,17 @@ using page::Suggestion;
 using runner::Runner;
 using scenario::Scenario;
 
-constexpr int kManyRounds = 10;  // a deadline of fewer rounds may be too short
+constexpr int kManyRounds = 10;  // A deadline of fewer gossip rounds than this may be too short.
 
+/// A variant of the scenario to try. `with` describes the change to the user.
 struct Changed {
   std::string with;
   Scenario scenario;
-  bool only_if_it_saves = false;          // else it is not worth a line
-  std::vector<std::string> without = {};  // the faults that it lacks
+  bool only_if_it_saves = false;          // Whether to report the change only if it saves a version.
+  std::vector<std::string> without = {};  // The names of the removed faults.
 };
 
-/// Whether nodes go on until all have every version.
+/// Whether the built-in protocol keeps sending until all nodes have every version.
 bool continues(const Scenario& scenario) {
   const auto protocol = std::ranges::find(protocol::protocols(), scenario.gossip.protocol,
                                           [](const protocol::Kind& kind) { return kind.declaration.name; });
@@ -50,7 +51,7 @@ bool any_lost(const Outcome& outcome, bool (*how)(const VersionRecord&)) {
   });
 }
 
-/// The scenario without the faults of these names.
+/// Returns the scenario without the named faults.
 Changed without(const std::vector<std::string_view>& names, const Scenario& scenario) {
   Changed changed = {"without " + listed(names, "and"), scenario, false, {names.begin(), names.end()}};
   std::erase_if(changed.scenario.faults,
@@ -58,7 +59,8 @@ Changed without(const std::vector<std::string_view>& names, const Scenario& scen
   return changed;
 }
 
-/// Of more than `max` faults, it takes those that hit most.
+/// Returns one variant for each fault, without that fault. If there are more than `max` faults, only those
+/// that hit most get a variant.
 std::vector<Changed> without_each_fault(const Scenario& scenario, const Outcome& before, std::size_t max) {
   std::vector<metrics::FaultHits> faults = before.faults;
   if (faults.size() > max) {
@@ -76,7 +78,8 @@ void more_of(const char* parameter, const Scenario& scenario, std::vector<Change
     all.push_back({fmt::format("{} {}", parameter, more->gossip.get<std::uint64_t>(parameter)), *more});
 }
 
-/// In `swim`, a greater fanout only uses up the sends of a version sooner. More sends help against loss.
+/// Adds a variant with twice the retransmissions. In `swim` these help against loss, whereas a greater fanout
+/// only uses up a version's sends sooner.
 void more_sends(const Scenario& scenario, std::vector<Changed>& all) {
   if (!scenario.gossip.has("retransmit")) return;
   const std::uint64_t twice = 2 * scenario.gossip.get<std::uint64_t>("retransmit");
@@ -91,8 +94,8 @@ void half_of(const char* parameter, const Scenario& scenario, std::vector<Change
   all.back().scenario.gossip.parameters[parameter] = half;
 }
 
-/// Programs have no protocol parameters that we know. But a broadcast program may use the topology that it is
-/// told.
+/// Adds a variant with a full-mesh topology. Hearsay knows no protocol parameters of a program, but a
+/// broadcast program may use the topology that it is given.
 void more_neighbours(const Scenario& scenario, std::vector<Changed>& all) {
   if (!workload::kind_named(scenario.programs.workload).words.topology ||
       scenario.programs.topology == "total")
@@ -101,12 +104,13 @@ void more_neighbours(const Scenario& scenario, std::vector<Changed>& all) {
   all.back().scenario.programs.topology = "total";
 }
 
-/// Replaces `push` by a protocol that goes on until all nodes have every version.
+/// Adds a variant that replaces `push` with `push-pull`, which continues until all nodes have every version.
 void surer_protocol(const Scenario& scenario, std::vector<Changed>& all) {
   if (scenario.gossip.protocol != "push") return;
   scenario::Table written = *scenario.written;
+  // Only `push` accepts this key.
   if (scenario::Member* gossip = written.find("gossip"))
-    std::get<scenario::Table>(gossip->node.value).erase("first");  // only `push` has it
+    std::get<scenario::Table>(gossip->node.value).erase("first");
   Scenario changed =
       runner::load_text(scenario::to_toml(written), scenario.file, {"gossip.protocol=push-pull"});
   scenario::set_seed(changed, scenario.seed);
@@ -154,20 +158,20 @@ Suggestion suggestion_of(const Changed& changed, const Outcome& before, const Ou
   return suggestion;
 }
 
-/// The scenario as `run_again` runs it.
+/// Returns the scenario as `run_again` runs it: built-in nodes move to the simulation.
 Scenario repeatable(Scenario scenario) {
   if (scenario.programs.command.empty()) scenario.world = "sim";
   return scenario;
 }
 
-/// Nothing if the scenario does not fit in memory, or if the user interrupts.
+/// Runs the scenario. Returns nothing if it does not fit in memory, or if the user interrupts.
 std::optional<Outcome> run_if_possible(Runner& runner, const Scenario& scenario) {
   runner::RunWatcher watch;
   runner::Runs run = runner.run({repeatable(scenario)}, watch);
   return runner::outcome_unless_refused(run) == nullptr ? std::nullopt : std::move(run.outcome);
 }
 
-/// Runs each changed scenario that fits in memory.
+/// Runs each variant that fits in memory, and returns the resulting suggestions.
 std::vector<Suggestion> try_each(Runner& runner, const std::vector<Changed>& changed, const Outcome& before,
                                  bool has_other_seeds, runner::ProgressLine& line) {
   std::vector<Scenario> scenarios;
@@ -181,7 +185,7 @@ std::vector<Suggestion> try_each(Runner& runner, const std::vector<Changed>& cha
   const auto take = [&](std::size_t i, const runner::Runs& run) {
     report_progress(i + 1);
     const Outcome* const after = runner::outcome_unless_refused(run);
-    // If more nodes crash, fewer must get each version. That is no remedy.
+    // Discard a variant in which more nodes crash. It loses less only because fewer nodes need each version.
     if (after == nullptr || (after->programs && after->programs->count_of(checks::kCrashes) >
                                                     before.programs->count_of(checks::kCrashes)))
       return true;
@@ -201,9 +205,8 @@ std::vector<Suggestion> try_each(Runner& runner, const std::vector<Changed>& cha
   return all;
 }
 
-/// Several faults may each lose the same version. Then the removal of one fault does not save it. Finds
-/// faults whose joint removal saves such versions, and of which none can stay. `alone`: what each removal
-/// saves.
+/// Handles versions that several faults would each lose, so that removing one fault does not save them. Finds
+/// a minimal set of faults whose joint removal does. `alone` has the results of removing each single fault.
 std::vector<Changed> without_several_faults(Runner& runner, const Scenario& scenario, const Outcome& before,
                                             const std::vector<Suggestion>& alone) {
   std::vector<Version> unsaved = lost_in(before);
@@ -229,8 +232,8 @@ std::vector<Changed> without_several_faults(Runner& runner, const Scenario& scen
   return {without(names, scenario)};
 }
 
-/// Finds the least value of the parameter with which no version is lost. Nothing if one more is enough, or if
-/// even some more are not.
+/// Finds the smallest value of the parameter with which no version is lost. Returns nothing if an increase by
+/// one suffices (that is suggested already), or if `kMaxSteps` increases do not.
 std::optional<Suggestion> enough_of(Runner& runner, const char* parameter, const Scenario& scenario,
                                     const Outcome& before, bool has_other_seeds) {
   constexpr int kMaxSteps = 8;
@@ -253,7 +256,7 @@ std::optional<Suggestion> enough_of(Runner& runner, const char* parameter, const
 
 }  // namespace
 
-/// By default, the initiator has the same fanout as the other nodes. Then its fanout increases too.
+/// If the initiator's fanout is the default, which equals that of the nodes, it increases too.
 std::optional<Scenario> with_one_more(const char* parameter, const Scenario& scenario) {
   if (!scenario.gossip.has(parameter)) return {};
   const std::uint64_t more = scenario.gossip.get<std::uint64_t>(parameter) + 1;
@@ -300,8 +303,8 @@ std::vector<Suggestion> suggestions(Runner& runner, const Scenario& scenario, co
   const bool has_other_seeds = !max_faults;
   const std::size_t tried = max_faults.value_or(scenario.faults.size());
   Scenario bare = scenario;
-  bare.expectations.clear();   // one may name a fault that is left out
-  bare.programs.logs.clear();  // they belong to the run as it is
+  bare.expectations.clear();   // An expectation may name a fault that is removed.
+  bare.programs.logs.clear();  // The log files belong to the original run.
   runner::ProgressLine line(listener);
   std::vector<Suggestion> all =
       try_each(runner, without_each_fault(bare, before, tried), before, has_other_seeds, line);
@@ -320,7 +323,8 @@ std::vector<Suggestion> suggestions(Runner& runner, const Scenario& scenario, co
   std::ranges::stable_sort(all, {}, [](const Suggestion& suggestion) {
     const auto gain = static_cast<std::int64_t>(suggestion.saves.size()) -
                       static_cast<std::int64_t>(suggestion.loses.size());
-    const double usual = std::round(100 * suggestion.usual.value_or(0));  // what saves most with other seeds
+    // The commit rate under other seeds, in whole percent.
+    const double usual = std::round(100 * suggestion.usual.value_or(0));
     return std::tuple(-usual, -gain, suggestion.messages);
   });
   return all;

@@ -12,7 +12,8 @@ namespace {
 
 using scenario::Expectation;
 
-/// Adds an expectation, or what stands for a rate in a single run.
+/// Adds an expectation to `all`. A bound on a rate is replaced with bounds that a single run can violate,
+/// such as `lost == 0`.
 void add_as_per_run_bounds(Expectation expectation, std::vector<Expectation>& all) {
   const verdict::Condition condition = expectation.condition;
 
@@ -53,7 +54,7 @@ std::optional<verdict::Failure> target_of(const scenario::Scenario& scenario, co
 
   scenario::Scenario single = scenario;
   metrics::Outcome bare = outcome;
-  bare.run_values.clear();  // they belong to the old expectations
+  bare.run_values.clear();  // These values belong to the original expectations.
   for (const Expectation& candidate : candidates) {
     single.expectations = {candidate};
     if (const auto own = verdict::failures_of(single, bare); !own.empty()) return own.front();

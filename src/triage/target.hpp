@@ -1,6 +1,6 @@
 #pragma once
 
-// Which failure must remain while a scenario changes.
+// Chooses the target: the failure that must persist while a scenario is shrunk or varied.
 
 #include <memory>
 #include <optional>
@@ -10,17 +10,19 @@
 
 namespace hearsay::triage {
 
-/// The failure of a run that is worth shrinking or explaining: the bug with this signature, or else the
-/// gravest new one, or else a known one. One run cannot decide a rate, so a lost or a slow version stands for
-/// it. If no expectation is broken, a lost version or a mistake of a program will do. Nothing if there is
-/// none.
+/// Returns the run's failure that is worth shrinking or explaining: the bug with this signature, or else the
+/// most severe new bug, or else a known one. One run cannot decide a bound on a rate, so a lost or slow
+/// version takes the place of such a bound. If no expectation is violated, any lost version or violation by a
+/// program qualifies. Empty if there is none.
 std::optional<verdict::Failure> target_of(const scenario::Scenario& scenario, const metrics::Outcome& outcome,
                                           const std::string& signature = "");
 
-/// Returns an outcome that other expectations can judge. It has neither `run_values` nor a run log.
+/// Returns a copy of an outcome without `run_values` and the run log, so that it can be evaluated against
+/// other expectations.
 std::shared_ptr<const metrics::Outcome> bare_copy_of(metrics::Outcome outcome);
 
-/// What a scenario must expect to fail by this failure, and to allow what the old one allowed.
+/// Returns the expectations that a variant of `scenario` needs in order to fail on `target`, and to allow
+/// what `scenario` allows. Default expectations are omitted.
 std::vector<scenario::Expectation> expectations_for(const verdict::Failure& target,
                                                     const scenario::Scenario& scenario);
 
