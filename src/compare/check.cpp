@@ -17,16 +17,17 @@ namespace {
 
 using regression::Change;
 
-/// How soon a scenario gets more runs.
+/// How urgently a scenario needs more runs, from least to most.
 enum class Suspicion : std::uint8_t { hint, undecided, insufficient_runs, hint_in_few_runs, clearly_worse };
 
-/// Few runs that differ from the older build's are held against all its first runs.
+/// Returns how many runs the older build needs: all its first runs if any trace differs between the builds,
+/// and otherwise 0.
 std::uint32_t older_runs_to_evaluate(const CheckedRuns& runs) {
   return runs.equal_traces() < runs.outcome().runs ? runs.work().runs : 0;
 }
 
-/// Gives each scenario a few runs. Then the one that looks worst gets more, until one fails or all are
-/// decided.
+/// Schedules the runs of `check`. Each scenario gets a few runs. Then the one that looks worst gets more,
+/// until one fails or all are decided.
 class SuiteCheck {
  public:
   SuiteCheck(runner::Runner& runner, runner::Runner& of_older, const std::vector<CheckJob>& all,
@@ -71,7 +72,8 @@ class SuiteCheck {
     return std::ranges::any_of(check_of(i).changes, is_it);
   }
 
-  /// Scenarios of one program share what their runs show.
+  /// Returns the command of a scenario's program. Scenarios with the same command share what their runs
+  /// reveal, such as a traffic storm.
   const std::string& program_of(std::size_t i) const { return all_[i].scenario.programs.command; }
 
   void plan_first_runs() {
@@ -82,8 +84,8 @@ class SuiteCheck {
       plan_.set_estimate(runner::EstimateKind::if_unchanged);
   }
 
-  /// Gives the older build so many runs of each scenario that may stop early. After an error, the later
-  /// scenarios make their own.
+  /// For each scenario that may stop early, brings the older build's runs up to the number that `wanted`
+  /// returns. After an error or a storm, the remaining scenarios make their old runs later, one by one.
   void run_older(std::map<std::size_t, CheckedRuns>& scenarios, const auto& wanted) {
     std::vector<PlannedStage> stages;
     for (const auto& [i, runs] : scenarios)
@@ -102,7 +104,8 @@ class SuiteCheck {
     });
   }
 
-  /// If most runs repeat the trace of the older build, one that differs is a hint.
+  /// If most runs have the same trace in both builds, the change acts only under some faults. Each scenario
+  /// with a differing trace then gets all its first runs.
   void suspect_rare_differences() {
     std::uint32_t all = 0;
     std::uint32_t equal = 0;
@@ -114,8 +117,9 @@ class SuiteCheck {
       if (2 * equal > all && runs.equal_traces() < runs.outcome().runs) runs.suspect();
   }
 
-  /// Some faults make each run of a program many times dearer, such as by a storm that both builds have. A
-  /// mere hint there gets twice its first runs, and then only the work of the most runs of a usual scenario.
+  /// Whether a scenario that merely hints at a regression has used up its budget. Some faults make each run
+  /// many times more expensive, for example through a storm in both builds. Such a scenario gets twice its
+  /// first runs, and then at most the work of `kMaxRuns` runs of the median scenario.
   bool is_hint_too_expensive(std::size_t i) const {
     const CheckedRuns& own = begun_.at(i);
     if (!all_[i].stops_early || own.outcome().runs <= 2 * all_[i].runs ||
@@ -127,11 +131,13 @@ class SuiteCheck {
     return own.older_work() > regression::kMaxRuns * upper_median(of_one_run);
   }
 
+  // Whether a scenario begins with a few pilot runs, instead of all its first runs.
   bool scouts(std::size_t i) const {
     return all_[i].stops_early || (all_.size() > 1 && all_[i].adds_runs && !all_[i].against);
   }
 
-  /// Whether the earlier scenarios of its program have left its first runs as they were planned.
+  /// Whether scenario `i` can begin with its normal pilot runs, so that they can be made ahead. That is not
+  /// so after a regression, or after its program has shown a storm, much more traffic, or a lasting finding.
   bool scouts_as_planned(std::size_t i) {
     const std::string& program = program_of(i);
     return scouts(i) && waiting_.contains(i) && waiting_.at(i).work().before && !is_red() &&
@@ -155,7 +161,8 @@ class SuiteCheck {
     }
   }
 
-  /// The other scenarios would be as dear. If this one has regressed, each of them gets only one run.
+  /// Decides scenario `i`, whose runs have become expensive, before any other begins. The others would be as
+  /// expensive, and if this one has regressed, each of them gets only one run.
   void decide_immediately(std::size_t i) {
     const std::size_t parts = std::exchange(parts_, regression::kPartsOfProgram * all_.size());
     for (evaluate(i); begun_.contains(i) && is_open(i) && !runner_.interrupted();) extend(i, {});
@@ -163,7 +170,8 @@ class SuiteCheck {
     if (!is_red()) storming_.erase(program_of(i));
   }
 
-  /// A storm costs as much as 30 runs, and the command fails anyway. So its program gets no further scenario.
+  /// Makes the initial runs of scenario `i`, starting with those in `completed`. It skips a program that has
+  /// had a traffic storm: a storm costs as much as 30 runs, and the command fails anyway.
   void begin(std::size_t i, std::vector<runner::Runs> completed) {
     const std::string& program = program_of(i);
     if (all_[i].is_missing_baseline() || !waiting_.contains(i) || storming_.contains(program))
@@ -194,8 +202,9 @@ class SuiteCheck {
     }
   }
 
-  /// Gives the scenarios the rest of their first runs, from `urgent` on, as long as they come in the order of
-  /// their ranks. Returns false if the runs of `urgent` cannot be made ahead.
+  /// Completes the first runs of several scenarios in one parallel batch, from `urgent` on, for as long as
+  /// `most_urgent` would pick them in the same order. Returns false if the runs of `urgent` cannot be made
+  /// ahead.
   bool complete_together(std::size_t urgent) {
     const auto is_ready = [this](std::size_t i) {
       return scouts(i) && !all_[i].stops_early && begun_.at(i).needs_first_runs() &&
@@ -244,7 +253,8 @@ class SuiteCheck {
     if (!is_open(i)) plan_.finish(i);
   }
 
-  /// Judges a scenario again if all scenarios of its program together prove a new failure.
+  /// Pools the scenarios of each program, and re-evaluates a scenario if the pooled runs prove one of its
+  /// failures new.
   void pool_failures() {
     if (!std::ranges::all_of(begun_,
                              [this](const auto& each) { return checked_[each.first].check.has_value(); }))
@@ -261,6 +271,7 @@ class SuiteCheck {
     }
   }
 
+  // Whether some scenario has definitely regressed, so that the command fails.
   bool is_red() const {
     return std::ranges::any_of(begun_, [&](const auto& each) {
       return checked_[each.first].check && !is_open(each.first) && has_change(each.first, &Change::is_worse);
@@ -279,8 +290,9 @@ class SuiteCheck {
                                                                             : Suspicion::insufficient_runs;
   }
 
-  /// Of scenarios that look alike, the one with the cheapest runs comes first. Few runs often hint at one
-  /// metric by chance, so there the number of hints counts before that.
+  /// Returns a scenario's priority for more runs; higher comes first. Among equally suspicious scenarios, the
+  /// cheapest wins. With early stopping, the number of hints ranks before the cost, since few runs often hint
+  /// at one metric by chance.
   std::tuple<Suspicion, std::ptrdiff_t, std::int64_t> rank_of(std::size_t i) const {
     const metrics::Outcome& outcome = check_of(i).result.outcome;
     const std::uint64_t work = outcome.programs ? outcome.programs->work : outcome.messages.sent;
@@ -289,7 +301,8 @@ class SuiteCheck {
             -static_cast<std::int64_t>(work / outcome.runs)};
   }
 
-  /// Whoever must weigh more traffic wants to see what it has gained.
+  /// Whether a scenario hints at a change in something other than traffic. If traffic has regressed anywhere,
+  /// gains count too, since the user must weigh them against that traffic.
   bool has_news_beside_traffic(std::size_t i) const {
     const bool costs_more = std::ranges::any_of(begun_, [this](const auto& each) {
       return has_change(each.first,
@@ -302,8 +315,8 @@ class SuiteCheck {
     });
   }
 
-  /// Once the job is red, more runs only serve to explain it. A new failure may be the cause, unless one is
-  /// proved already.
+  /// Whether scenario `i` deserves more runs although the command already fails. More runs then only help to
+  /// explain the regression. A new failure may be its cause, unless another has been proved already.
   bool may_explain(std::size_t i) const {
     const bool has_proved_failure = std::ranges::any_of(begun_, [this](const auto& each) {
       return !is_open(each.first) && has_change(each.first, [](const Change& change) {
@@ -311,7 +324,8 @@ class SuiteCheck {
       });
     });
     if (begun_.at(i).older_may_fail_alike(check_of(i))) return !has_proved_failure;
-    if (costly_.contains(program_of(i))) return false;  // The runs are slow, and the traffic explains enough.
+    // The runs are slow, and the extra traffic is explanation enough.
+    if (costly_.contains(program_of(i))) return false;
     if (begun_.at(i).needs_first_runs()) return suspects_left_ > 0 && has_news_beside_traffic(i);
     return !has_proved_failure && has_change(i, [](const Change& each) {
       return each.reason == regression::Reason::new_failure &&
@@ -334,15 +348,18 @@ class SuiteCheck {
   const CheckTerms& terms_;
   runner::WorkPlan plan_;
   std::vector<CheckJobResult> checked_;
-  std::map<std::size_t, CheckedRuns> waiting_;  // Their newer side has not run yet.
+  std::map<std::size_t, CheckedRuns> waiting_;  // The scenarios whose newer side has not run yet.
   std::map<std::size_t, CheckedRuns> begun_;
-  std::set<std::string> storming_;  // These three have the commands of programs.
-  std::set<std::string> costly_;    // Their later scenarios begin with one run.
+  std::set<std::string> storming_;  // The commands of the programs that have had a traffic storm.
+  // The commands of the programs that send far more than before. Their later scenarios begin with one run.
+  std::set<std::string> costly_;
   std::map<std::string, LastingFindings> lasting_;
   std::map<std::size_t, std::set<std::string>> new_in_suite_;
-  bool has_expensive_runs_ = false;  // The last scenario that has begun has a storm, or is costly.
-  std::size_t parts_ = 0;            // They share the chance of a false alarm.
-  int suspects_left_ = 2;            // So many suspicious scenarios still get their first runs in a red job.
+  // Whether the scenario that began last has a storm, or sends far more than before.
+  bool has_expensive_runs_ = false;
+  std::size_t parts_ = 0;  // The number of shares into which the false-alarm probability is divided.
+  // How many more suspicious scenarios may complete their first runs once the command fails.
+  int suspects_left_ = 2;
 };
 
 }  // namespace

@@ -1,26 +1,31 @@
 #pragma once
 
-// Whether scenarios got worse: since a baseline was measured, or against an older program.
+// The logic of `hearsay check`: whether scenarios have regressed, against a stored baseline or an older
+// build.
 //
-// In a suite, each scenario begins with an eighth of its first runs, but at least two. It begins with one run
-// if the program has sent three times as much as before. Once a scenario has regressed, only two more
-// suspicious ones get their first runs. A frequent failure that is new, or that seems to be fixed, is still
-// decided.
+// Runs are made in stages. The first runs (`CheckJob::runs`) are a scenario's planned sample, and more follow
+// while a metric looks worse.
+//
+// Against a baseline, each scenario of a suite begins with an eighth of its first runs, but at least two. It
+// begins with one run if the program has sent three times as much as before. Once a scenario has regressed,
+// only two more suspicious ones complete their first runs. A frequent failure that is new, or that seems to
+// be fixed, still gets the runs to decide it.
 //
 // Two builds in virtual time get only the runs that the decision needs. Both begin with the same few seeds.
-// Where a trace differs, the older build gets all its first runs. The newer one gets more only while a metric
-// looks worse. But if most traces are equal, the change acts only under some faults, and the scenarios with
-// those get all their first runs.
+// Where a message trace differs, the older build completes its first runs, and the newer one gets more only
+// while a metric looks worse. But if most traces are equal, the change acts only under some faults, so the
+// newer build also completes its first runs in the scenarios whose traces differ.
 //
-// A new failure or warning must outlast the full recovery period in one run. Later runs that have only such
-// findings stop waiting after twice the baseline's longest time, but at least 40 s. Their times are lower
-// bounds. A baseline always waits in full, and so do the runs that have one of its findings.
+// A new failure or warning must outlast the full recovery period in one run. Later runs that have only those
+// findings stop waiting after twice the baseline's longest time, but at least 40 s, so their times are lower
+// bounds. Runs for a baseline always wait in full, and so do runs that have one of the baseline's findings.
 //
-// The wait before time 0 has its own limit for a storm, which also allows 30 times what the baseline sent in
-// that wait. The start of the cluster does not count. The older program of `--against` has no limit.
+// A run is ended as a traffic storm once it sends 30 times as much as the baseline. The idle wait before time
+// 0 has a separate limit, which also allows 30 times what the baseline sent in that wait. The cluster's
+// startup does not count, and the older build of `--against` has no limit.
 //
-// For simulated nodes, all metrics share the chance of a false alarm equally. A bound that holds adds no
-// stricter test.
+// For simulated nodes, all metrics share the false-alarm probability equally. A bound that still holds is not
+// tested for a decline.
 
 #include <cstdint>
 #include <exception>
@@ -39,69 +44,73 @@ namespace hearsay::compare {
 
 using regression::Keys;
 
-/// What the two sides of a check are called.
+/// The names of the two sides of a check.
 struct CheckTerms {
-  std::string baseline = {};  ///< its file
-  std::string against = {};   ///< an older checkout, or its command; for a model, also another hearsay
-  std::string program = {};   ///< the version of this program
+  std::string baseline = {};  ///< The path of the baseline file.
+  /// An older checkout, or its command. For built-in nodes, it may also be another Hearsay executable.
+  std::string against = {};
+  std::string program = {};  ///< The version of this Hearsay.
 };
 
 /// One scenario to measure, and what it is compared with.
 struct CheckJob {
   scenario::Scenario scenario;
   Keys keys;
-  std::uint32_t runs;                                  ///< The first ones.
-  std::optional<baseline::BaselineEntry> before = {};  ///< nothing: there is none yet
+  std::uint32_t runs;  ///< The number of first runs: the planned sample, before any are added.
+  std::optional<baseline::BaselineEntry> before = {};  ///< The old results. Empty if there are none yet.
   std::vector<std::string> notes = {};
   std::vector<std::string> gaps = {};
-  std::vector<std::string> set = {};  ///< settings that the comparison has added to the scenario
+  std::vector<std::string> set = {};  ///< The settings that the comparison has added to the scenario.
 
-  bool against = false;  ///< it is compared with an older program, not with a baseline
-  std::optional<scenario::Scenario> older = {};  ///< with `against`: the scenario with the older program
-  std::optional<Keys> older_keys = {};           ///< Those of `older`, if it has another description.
-  /// Without `older`: lets the other hearsay measure it. Returns nothing if interrupted.
+  bool against = false;  ///< Whether it is compared with an older build, instead of a baseline.
+  std::optional<scenario::Scenario> older = {};  ///< With `against`: the same scenario with the older build.
+  std::optional<Keys> older_keys = {};  ///< The keys of `older`, if that has a different description.
+  /// Used instead of `older`: has another Hearsay executable measure the scenario. Returns nothing if
+  /// interrupted.
   std::function<std::optional<baseline::BaselineEntry>()> measure_older = {};
-  bool adds_runs =
-      false;  ///< A program gets more runs within the budget: for a baseline, or if it looks worse.
-  std::set<NodeId> unchanged_nodes = {};  ///< `older` has the same command for these.
+  /// Whether a program may get more than `runs` within the budget, for a new baseline or because it looks
+  /// worse.
+  bool adds_runs = false;
+  std::set<NodeId> unchanged_nodes = {};  ///< The nodes that have the same command in `older` and `scenario`.
 
-  bool stops_early = false;  ///< Without a hint, `older` and `scenario` end before their first runs.
-  bool fills_cache = false;  ///< `older` gets all its first runs anyway.
+  bool stops_early = false;  ///< Whether both builds may stop before `runs` if nothing hints at a regression.
+  bool fills_cache = false;  ///< Whether `older` makes all `runs` regardless, to fill the cache of old runs.
 
   bool is_missing_baseline() const { return !against && !before; }
 };
 
-/// Gives each scenario its baseline, if there is one. Throws InputError if the two cannot be compared. Notes
-/// all other differences in `notes`.
+/// Gives each job its entry in the baseline, if there is one. Throws `InputError` if the two cannot be
+/// compared. Records all other differences in the job's `notes`.
 void attach_baseline(const baseline::Baseline& baseline, const CheckTerms& terms, std::vector<CheckJob>& all);
 
-/// What came of one comparison. If it has neither member, it did not run.
+/// The result of one `CheckJob`. If neither member is set, the job did not run.
 struct CheckJobResult {
-  std::optional<report::CheckResult> check = {};  ///< without the commands that repeat and show it
+  /// The result, without the commands that reproduce it and show it.
+  std::optional<report::CheckResult> check = {};
   std::exception_ptr thrown = {};
 };
 
-/// Measures each scenario, and judges what got worse. Returns one result for each. The probability of a false
-/// alarm is for all scenarios together. `of_older` makes the runs of an older build in virtual time, unless
-/// it is null. It never works at the same time as `runner`.
+/// Runs each scenario, and evaluates what has regressed. Returns one result for each job. The false-alarm
+/// probability applies to all scenarios together. `of_older`, if not null, makes the runs of an older build
+/// in virtual time. It is never used concurrently with `runner`.
 std::vector<CheckJobResult> check(runner::Runner& runner, const std::vector<CheckJob>& all,
                                   const CheckTerms& terms, runner::Listener& listener = runner::nobody(),
                                   runner::Runner* of_older = nullptr);
 
 struct NewBaseline {
   baseline::BaselineEntry entry = {};
-  /// It has what the block accepts. Unless it passes, the block must not be stored. There is none after an
+  /// The changes that the new entry would accept. The entry may be stored only if this passes. Empty after an
   /// interruption.
   std::optional<report::CheckResult> check = {};
   std::exception_ptr thrown = {};
 };
 
-/// Measures each scenario for a baseline, and compares it with the `old` one.
+/// Measures each scenario for a new baseline, and compares it with the `old` baseline.
 std::vector<NewBaseline> measure_baseline(runner::Runner& runner, const std::vector<CheckJob>& all,
                                           const baseline::Baseline& old, const CheckTerms& terms,
                                           runner::Listener& listener = runner::nobody());
 
-/// Returns why a result must not become a baseline, if it must not.
+/// Returns the reasons why a result must not become a baseline. Empty if it may.
 std::vector<std::string> why_no_baseline(const report::Result& result);
 
 }  // namespace hearsay::compare

@@ -1,4 +1,4 @@
-// Fits a baseline to the scenario of today.
+// Matches the entries of a baseline with the current scenarios, and reports how their keys differ.
 
 #include <fmt/format.h>
 
@@ -27,8 +27,9 @@ bool says_the_same(const std::string& a, const std::string& b) {
   return a == b || (share && share == parse_share(b));
 }
 
-/// Compose names images and hosts after the project, and that after its folder. So only the id of an image
-/// counts, and hosts count only if they are more than renamed.
+/// Whether a key differs only because a Compose project has another name. Compose names images and hosts
+/// after the project's directory. So images are compared by id, and host names by the nodes that they stand
+/// for.
 bool is_only_renamed(const std::string& key, const Keys& before, const Keys& now) {
   constexpr std::string_view kNames = "nodes.names.";
   const auto named_nodes = [&](const Keys& keys) {
@@ -43,12 +44,14 @@ bool is_only_renamed(const std::string& key, const Keys& before, const Keys& now
   return key.ends_with(".image") && id_in(before) == id_in(now);
 }
 
-/// A baseline may spell out a secret that no scenario of today has.
+/// Returns an old key's value for display, with secrets masked. A baseline may spell out a secret that no
+/// current scenario has, and that the global mask therefore misses.
 std::string format_without_secrets(const std::string& key, const Keys& before) {
   const std::string& value = before.at(key);
   if (value.contains("<secret:")) return shortened(value);
   std::set<std::string> secrets(std::from_range, scenario::secrets_in_variable(key, value));
-  const std::string placeholder = '{' + key.substr(key.rfind('.') + 1) + '}';  // as in "--password {word}"
+  // A use such as "--password {word}" also marks the value as a secret.
+  const std::string placeholder = '{' + key.substr(key.rfind('.') + 1) + '}';
   for (const auto& [other, use] : before)
     if (const std::size_t at = use.find(placeholder); at != std::string::npos)
       secrets.insert_range(

@@ -39,7 +39,8 @@ std::vector<std::string> why_no_baseline(const report::Result& result) {
 
 namespace {
 
-/// The check has no changes if the old baseline lacks the scenario, or cannot be compared.
+/// Compares new baseline runs with the old baseline. The result has no changes if the scenario is missing
+/// there, or cannot be compared.
 report::CheckResult against_old(const CheckedRuns& runs, const baseline::Baseline& old,
                                 const CheckTerms& terms, double error) {
   const scenario::Scenario& scenario = runs.work().scenario;
@@ -57,7 +58,7 @@ report::CheckResult against_old(const CheckedRuns& runs, const baseline::Baselin
   work.before = block->second;
   compare_keys(*work.before, terms, work);
   check = evaluated_check(work, outcome, terms, {error, outcome.runs});
-  check.gaps.clear();  // They advise an update.
+  check.gaps.clear();  // The gaps advise an update of the baseline, which is what this is.
   return check;
 }
 
@@ -68,7 +69,8 @@ std::string too_few_runs(std::uint64_t runs, std::uint64_t min, std::size_t scen
       std::max<std::uint64_t>(min, regression::kFirstRuns));
 }
 
-/// The runs of programs take long, so this comes before them.
+/// Warns if a baseline will have too few runs for a later check to pass. Call it before the runs, which take
+/// long for programs.
 void warn_of_few_runs(const std::vector<CheckJob>& all, std::size_t scenarios, runner::Listener& listener) {
   const std::uint64_t min = regression::min_runs(
       regression::kFalseAlarm / static_cast<double>(scenarios * regression::kPartsOfProgram));
@@ -78,7 +80,8 @@ void warn_of_few_runs(const std::vector<CheckJob>& all, std::size_t scenarios, r
   if (few != all.end()) listener.notice("warning: " + too_few_runs(few->runs, min, scenarios));
 }
 
-/// The baseline will have so many `scenarios`.
+/// Builds the baseline entry for one scenario. `scenarios` is the number of entries that the whole baseline
+/// will have.
 NewBaseline baseline_of(const CheckedRuns& runs, const baseline::Baseline& old, const CheckTerms& terms,
                         std::size_t scenarios) {
   NewBaseline completed = {.entry = entry_of_baseline(runs.work(), runs.outcome(), terms)};
@@ -132,7 +135,7 @@ std::vector<NewBaseline> measure_baseline(runner::Runner& runner, const std::vec
       if (all[i].adds_runs && begun.empty()) plan.set_estimate(runner::EstimateKind::at_least);
       if (!runs.begin()) continue;
       plan.set_estimate(runner::EstimateKind::about);
-      // Until the later scenarios have run, they are taken to get as many runs as this one.
+      // For the progress estimate, assume that the later scenarios get as many runs as this one.
       for (std::size_t later = i; later < all.size(); ++later)
         if (all[later].adds_runs) plan.expect(later, runs.max_runs(all.size()));
       begun.emplace(i, std::move(runs));

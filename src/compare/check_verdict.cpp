@@ -1,4 +1,4 @@
-// The verdict of `check` on one scenario, and its advice.
+// Derives the verdict of `check` for one scenario, and the advice that goes with it.
 
 #include <fmt/format.h>
 
@@ -20,7 +20,7 @@ namespace {
 using scenario::Scenario;
 using verdict::Verdict;
 
-/// Why the reads of a server are too coarse to show a change of latency. Returns nothing if they are not.
+/// Returns an explanation if the scenario reads its servers too infrequently to show a change in latency.
 std::optional<std::string> coarse_reads(const Scenario& scenario, const metrics::Outcome& now) {
   const std::optional<Duration> median = metrics::latency(metrics::summarize(now), 0.5);
   if (!scenario.programs.server || !median) return std::nullopt;
@@ -29,8 +29,8 @@ std::optional<std::string> coarse_reads(const Scenario& scenario, const metrics:
   return verdict::why_unsure(scenario, now);
 }
 
-/// Says why it is not sure that nothing got worse, and which runs would decide. Fewer runs than `min`
-/// cannot show any change.
+/// Adds to `check` the reasons why a regression cannot be ruled out, and the number of runs that would decide
+/// it. Fewer than `min` runs cannot show any change, and `max` is the most that the scenario may get.
 void add_inconclusive_reasons(const CheckJob& work, std::uint64_t min, std::uint32_t max,
                               report::CheckResult& check) {
   const metrics::Outcome& now = check.result.outcome;
@@ -87,7 +87,7 @@ report::CheckResult evaluated_check(const CheckJob& work, metrics::Outcome outco
     check.reasons.push_back(*external_traffic + ", so these runs are not checked; keep other clients away");
     return check;
   }
-  // A few runs may lack a metric by chance.
+  // Demand every old metric only after all first runs, since a few runs may miss one by chance.
   const bool needs_all_metrics =
       now.runs >= work.runs && regression::needs_same_metrics(work.before->keys, work.keys);
   const std::size_t stops_before = work.stops_early ? work.runs : 0;
@@ -133,8 +133,8 @@ report::CheckResult evaluated_check(const CheckJob& work, metrics::Outcome outco
   if (std::optional<std::string> why = coarse_reads(work.scenario, now); why && check.reasons.empty())
     check.reasons.push_back(std::move(*why));
   check.verdict = check.reasons.empty() ? of_changes : Verdict::inconclusive;
-  const std::size_t older_runs =
-      std::max(before.runs(), stops_before);  // A run that differs would get these.
+  // If a trace had differed, the older build would have made all its first runs.
+  const std::size_t older_runs = std::max(before.runs(), stops_before);
   check.visible_share =
       regression::visible_share(now, older_runs, work.against ? max : older_runs, max, error, stops_before);
   return check;

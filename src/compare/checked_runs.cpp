@@ -19,8 +19,8 @@
 namespace hearsay::compare {
 namespace {
 
-/// Throws CannotRun if the two times differ. Computation takes no virtual time, so latencies would differ,
-/// too.
+/// Throws `CannotRun` if one side ran in virtual time and the other in real time. Their latencies are not
+/// comparable, since computation takes no virtual time.
 void need_same_time(const std::string& before, const std::string& now) {
   if (before.empty() || now.empty() || before == now) return;
   throw CannotRun(fmt::format(
@@ -29,14 +29,15 @@ void need_same_time(const std::string& before, const std::string& now) {
       now, before, now == "real" ? ", or use a machine that has virtual time" : ""));
 }
 
-/// The runs of a baseline have waited in full for its findings, so the new runs must do so, too.
+/// Whether the baseline may have a finding with this signature stem. Its runs waited in full for their
+/// findings, so the new runs must do the same.
 bool may_have_stem(const regression::Samples& before, const std::string& stem) {
   return !before.findings || std::ranges::any_of(*before.findings, [&](const auto& each) {
     return each.first.starts_with(stem);
   });
 }
 
-/// Whether the mean of the new runs is several times the most of any old one.
+/// Whether the mean of the new runs is several times the maximum of the old ones.
 bool has_multiplied(const regression::Samples::PerRun& before, const regression::Samples::PerRun& now) {
   if (before.empty() || now.empty() || std::ranges::contains(now, regression::kNotEvaluated)) return false;
   return std::ranges::fold_left(now, std::uint64_t{0}, std::plus()) / now.size() / regression::kSeveralTimes >
@@ -104,8 +105,8 @@ void CheckedRuns::go_on(const report::CheckResult& check, std::size_t scenarios,
     return;
   }
   run_older(regression::kFirstRuns);
-  if (has_storm() && !runner_.interrupted())
-    extend_to(std::exchange(now_, {}).runs());  // The limit for a storm may have risen.
+  // Repeat the newer runs, since the additional old runs may have raised the storm limit.
+  if (has_storm() && !runner_.interrupted()) extend_to(std::exchange(now_, {}).runs());
 }
 
 void CheckedRuns::add_older(std::vector<runner::Runs> runs) {
@@ -142,8 +143,8 @@ bool CheckedRuns::has_storm() const { return now_.merged && checks::storm_in(out
 
 void CheckedRuns::run_older(std::uint32_t runs) { run_in_turns({{work_.older.value(), &older_}}, runs); }
 
-/// In virtual time, the older program runs first, and gives the traffic limit. In real time, the two take
-/// turns, so that changes in the machine's load affect both.
+/// In virtual time, the older build runs first, since its traffic sets the storm limit. In real time, the two
+/// builds alternate, so that changes in the machine's load affect both.
 void CheckedRuns::run_programs(std::uint32_t runs) {
   if (!work_.older) return run_newer(runs);
   run_older(1);
@@ -153,7 +154,8 @@ void CheckedRuns::run_programs(std::uint32_t runs) {
   run_newer(runs);
 }
 
-/// If the newer build has become dear, old runs are the cheaper evidence.
+/// Returns how many old runs cost as much as `runs` new ones. If the newer build has become expensive, old
+/// runs are the cheaper evidence.
 std::uint32_t CheckedRuns::older_runs_of_equal_cost(std::uint32_t runs) const {
   if (!work_.stops_early || !now_.merged) return 0;
   const std::uint64_t times =
@@ -161,8 +163,9 @@ std::uint32_t CheckedRuns::older_runs_of_equal_cost(std::uint32_t runs) const {
   return static_cast<std::uint32_t>(std::min<std::uint64_t>(times * runs, regression::kFirstRuns));
 }
 
-/// Two runs with the full wait come first, so that the others need not wait for the same findings. Scouting
-/// runs may have borrowed that proof, so a scenario that goes on still needs its own.
+/// Two runs with the full recovery period come first, so that later runs need not wait for the same findings.
+/// Pilot runs may have relied on another scenario's lasting findings, so a scenario that continues after them
+/// still needs those two runs.
 void CheckedRuns::run_newer(std::uint32_t runs) {
   if (borrowed_ != nullptr) return run_with_limits(runs, *borrowed_);
   const std::uint32_t completed = now_.runs();
@@ -191,7 +194,7 @@ void CheckedRuns::run_with_limits(std::uint32_t runs, const LastingFindings& las
   note_lasting_findings();
 }
 
-/// Returns whether further runs may follow.
+/// Merges a run into `completed`, and returns whether further runs may follow.
 bool CheckedRuns::add_run(CompletedRuns& completed, runner::Runs run) {
   try {
     if (run.thrown && !runner_.interrupted()) std::rethrow_exception(run.thrown);
@@ -218,7 +221,8 @@ void CheckedRuns::note_lasting_findings() {
 }
 
 void CheckedRuns::run_in_turns(const std::vector<Side>& sides, std::uint32_t runs) {
-  constexpr std::size_t kRunsOfBatch = 512;  // Each run of a batch needs its own copy of the scenario.
+  // Limits memory, since each run of a batch needs a copy of the scenario.
+  constexpr std::size_t kRunsOfBatch = 512;
   const auto completed = [](const Side& side) { return side.completed->runs(); };
   std::uint32_t left = 0;
   for (const Side& side : sides) left += runs - std::min(runs, completed(side));
@@ -261,7 +265,7 @@ bool CheckedRuns::older_may_fail_alike(const report::CheckResult& check) const {
          older_.runs() < regression::kFirstRuns && std::ranges::none_of(check.changes, is_by_statistics);
 }
 
-/// Whether each old run has measured something, and no new one has.
+/// Whether some metric was measured in every old run, and in no new one.
 bool CheckedRuns::is_missing_metric(const report::CheckResult& check) const {
   const auto& rows = work_.before.value().samples.named;
   return std::ranges::any_of(check.changes, [&](const regression::Change& each) {
@@ -270,7 +274,8 @@ bool CheckedRuns::is_missing_metric(const report::CheckResult& check) const {
   });
 }
 
-/// A look ends with the baseline's seeds.
+/// A stage never crosses the number of runs in the baseline: it ends there, so that both sides have the same
+/// seeds.
 std::uint32_t CheckedRuns::next_stage(const report::CheckResult& check, std::size_t scenarios) const {
   const std::uint32_t completed = outcome().runs;
   if (needs_first_runs() && !work_.stops_early) return work_.runs;

@@ -10,51 +10,58 @@
 
 namespace hearsay::compare {
 
-/// The stems of the signatures that have outlasted a full wait, and are new to their baseline.
+/// The findings that the baseline does not have, and that have outlasted a full recovery period, as signature
+/// stems (`checks::stem_of`). Later runs need not wait in full for them.
 using LastingFindings = std::set<std::string>;
 
-/// The runs of one scenario, and those of the older program if there is no baseline. `begin` and `extend_to`
-/// return false if they are interrupted. The whole runs so far stay.
+/// The runs of one scenario in `check`, including those of the older build if there is no baseline. `begin`
+/// and `extend_to` return false if they are interrupted; the runs completed so far are kept.
 class CheckedRuns {
  public:
-  /// The plan has one part for each scenario.
+  /// `plan` has one part for each scenario, and `index` is this scenario's place in it and in `all`.
   CheckedRuns(runner::Runner& runner, runner::Runner& of_older, const std::vector<CheckJob>& all,
               std::size_t index, const CheckTerms& terms, runner::WorkPlan& plan);
 
-  /// Makes the first runs.
+  /// Makes all first runs (`CheckJob::runs`).
   bool begin();
 
-  /// Makes only a few of them. These do not wait in full for what `lasting` has.
+  /// Makes only `runs` pilot runs. They do not wait in full for the findings in `lasting`.
   void scout(std::uint32_t runs, const LastingFindings& lasting);
 
-  /// Makes one run that may show a crash. It ends once it has cost as much as ten runs of the older build.
+  /// Makes a single run, which may reveal a crash. That run ends once it has cost as much as ten runs of the
+  /// older build.
   void glance(const LastingFindings& lasting);
 
-  /// Whether its next runs are those of `scenario_to_check` without lasting findings.
+  /// Whether the next runs use the full recovery period, and so equal those of `scenario_to_check` without
+  /// lasting findings.
   bool waits_in_full() const { return lasting_.empty() && !has_shortened_runs(); }
 
-  /// Takes its next runs, which were made ahead. The next function that runs uses them first.
+  /// Supplies the next runs of the newer side, which were made ahead. They are used before any new run
+  /// starts.
   void supply(std::vector<runner::Runs> runs) { supplied_ = std::move(runs); }
 
-  /// Takes the next runs of the older build, which were made ahead.
+  /// Adds the next runs of the older build, which were made ahead.
   void add_older(std::vector<runner::Runs> runs);
 
-  /// Makes the runs that `next_stage` asks for, but at least so many of the newer side.
+  /// Makes the runs of the next stage, so that the newer side has at least `min`. If `older_may_fail_alike`,
+  /// it runs the older build instead.
   void go_on(const report::CheckResult& check, std::size_t scenarios, std::uint32_t min);
 
-  /// It gets all its first runs, also without a hint.
+  /// Makes this scenario complete its first runs, even without a hint of a regression.
   void suspect() { is_suspect_ = true; }
 
-  /// No run follows a traffic storm.
+  /// Brings the number of runs up to `runs`, but stops at a traffic storm.
   bool extend_to(std::uint32_t runs);
 
-  /// Each of so many `scenarios` gets an equal part of the budget. Runs in real time are too slow for that.
+  /// Returns the most runs that this scenario may get, if all `scenarios` share the budget equally. Runs in
+  /// real time are too slow to get more than the default.
   std::uint32_t max_runs(std::size_t scenarios) const;
 
-  /// Returns the runs of the newer side at the next look, or 0 if the check has its verdict.
+  /// Returns the total runs of the newer side after the next stage, or 0 if `check` is final.
   std::uint32_t next_stage(const report::CheckResult& check, std::size_t scenarios) const;
 
-  /// One run proves a failure to be new only if the older build has had its chance to show it.
+  /// Whether `check` fails on a single occurrence, such as a crash, while the older build has too few runs to
+  /// rule out the same failure.
   bool older_may_fail_alike(const report::CheckResult& check) const;
 
   const CheckJob& work() const { return work_; }
@@ -65,11 +72,11 @@ class CheckedRuns {
   std::uint32_t older_runs() const { return older_.runs(); }
   std::uint64_t older_work() const { return older_.merged.value().programs.value().work; }
 
-  /// Returns how many runs have the same trace as the older build with their seed.
+  /// Returns how many runs have the same message trace as the older build's run with the same seed.
   std::uint32_t equal_traces() const;
 
-  /// Whether a program sends several times as much as before, by any measure of its traffic. That makes its
-  /// runs as much slower, in this scenario or in another.
+  /// Whether the program sends several times as much as before, by any measure of its traffic. Its runs are
+  /// then correspondingly slower, probably in other scenarios too.
   bool has_become_costly() const;
 
   const LastingFindings& lasting() const { return lasting_; }
@@ -79,7 +86,8 @@ class CheckedRuns {
  private:
   struct CompletedRuns {
     std::optional<metrics::Outcome> merged = {};
-    std::vector<std::optional<Digest>> traces = {};  ///< Only programs have these.
+    /// The digest of each run's messages. Only for programs.
+    std::vector<std::optional<Digest>> traces = {};
 
     std::uint32_t runs() const { return merged ? merged->runs : 0; }
   };
@@ -104,33 +112,35 @@ class CheckedRuns {
   runner::Runner& runner_;
   runner::Runner& of_older_;
   CheckJob work_;
-  std::string title_;  // in the line of progress
+  std::string title_;  // The scenario's name in the progress line.
   const CheckTerms& terms_;
   runner::WorkPlan& plan_;
   std::size_t part_;
   CompletedRuns now_;
   CompletedRuns older_;
   bool is_suspect_ = false;
-  std::optional<std::uint64_t> budget_;  // of each newer run, after a glance
+  std::optional<std::uint64_t> budget_;  // The work limit of each newer run. Set by `glance`.
   std::vector<runner::Runs> supplied_;
   Duration spent_ = 0;
-  LastingFindings lasting_;                    // Runs of this scenario have shown them.
-  const LastingFindings* borrowed_ = nullptr;  // It stands in for those while it scouts.
+  LastingFindings lasting_;  // The lasting findings that this scenario's runs have shown.
+  // During `scout`: those of other scenarios, used in place of `lasting_`.
+  const LastingFindings* borrowed_ = nullptr;
 };
 
-/// Returns the scenario of the newer side, with the limits that its baseline gives.
+/// Returns the scenario for the newer side, with the traffic limit and the shortened wait that follow from
+/// its baseline.
 scenario::Scenario scenario_to_check(const CheckJob& work, const LastingFindings& lasting);
 
-/// Returns "loss (3 of 18)", for the line of progress.
+/// Returns a job's title for the progress line, such as "loss (3 of 18)".
 std::string title_of_job(const std::vector<CheckJob>& all, std::size_t index);
 
-/// So many runs of a program show whether it looks worse.
+/// Returns the number of pilot runs, which give a first impression of whether a program has regressed.
 std::uint32_t scouting_runs(const CheckJob& work);
 
-/// Gives the part of each scenario its first runs.
+/// Registers each scenario's initial runs in the progress plan.
 void expect_first_runs(const std::vector<CheckJob>& all, runner::WorkPlan& plan);
 
-/// Whether the check may still fail with more runs.
+/// Whether more runs may still reveal a regression, or hit a fault that has not hit yet.
 bool looks_worse(const report::CheckResult& check);
 
 }  // namespace hearsay::compare

@@ -14,7 +14,7 @@
 namespace hearsay::compare {
 namespace {
 
-/// Whether more runs may show if a setting meets its bounds.
+/// Whether the row varies a setting of the program, and has a bound that more runs could decide.
 bool has_open_bound(const Variant& variant, const verdict::ScenarioResult& evaluation) {
   return std::ranges::any_of(variant.settings, scenario::is_of_program, &Setting::key) &&
          evaluation.verdict == verdict::Verdict::inconclusive &&
@@ -48,7 +48,7 @@ class ComparedRows {
     const auto [first, max] = runs_within_budget(plan.has_gate);
     std::ranges::fill(wanted, first);
     for (;;) {
-      work_.finish(0);  // The next runs replace the guess.
+      work_.finish(0);  // Drop the initial progress estimate, since the real number of runs is known now.
       if (std::ranges::max(wanted) >= max) work_.set_estimate(runner::EstimateKind::about);
       const bool is_complete = extend_to(wanted);
       for (runner::Runs& row : merged_) row.outcome.value().sequential = row.outcome.value().runs > 1;
@@ -66,8 +66,9 @@ class ComparedRows {
   }
 
  private:
-  /// Returns the runs of a row at the first look, and at the last one. Each row has made one run. The first
-  /// look decides the rows that differ much, so the others are not worth as long a wait in real time.
+  /// Returns the runs per row in the first stage and in the last, estimated from the one run that each row
+  /// has made. Later stages get less real time than the first, which already decides the rows that differ
+  /// much.
   std::pair<std::uint32_t, std::uint32_t> runs_within_budget(bool has_gate) const {
     Duration real_time = 0;
     std::uint64_t work = 0;
@@ -87,7 +88,7 @@ class ComparedRows {
     return {first, std::max(first, within(kMaxRealTime / 3, kFirstStageRuns << (kStages - 1)))};
   }
 
-  /// One run of one row. A round has the runs with the same number.
+  /// One run of one row. A round consists of the runs with the same index in all rows.
   struct Turn {
     std::size_t row;
     std::uint32_t round;
@@ -97,9 +98,10 @@ class ComparedRows {
     return merged_[row].outcome ? merged_[row].outcome->runs : 0;
   }
 
-  /// Returns false if the work ended early.
+  /// Brings each row up to its `wanted` runs. Returns false after an interruption or an error.
   bool extend_to(const std::vector<std::uint32_t>& wanted) {
-    constexpr std::size_t kRunsOfBatch = 512;  // Each run of a batch needs its own copy of the scenario.
+    // Limits memory, since each run of a batch needs a copy of the scenario.
+    constexpr std::size_t kRunsOfBatch = 512;
     std::uint64_t left = 0;
     for (std::size_t row = 0; row < variants_.size(); ++row)
       left += wanted[row] - std::min(wanted[row], runs_of(row));
@@ -119,7 +121,8 @@ class ComparedRows {
     return true;
   }
 
-  /// A round counts only as a whole, unless it is the first one. Returns false if the work ended early.
+  /// Makes the runs of `turns`. Except for the first round, a round is merged only once it is complete.
+  /// Returns false after an interruption or an error.
   bool run_batch(const std::vector<Turn>& turns, runner::RunWatcher& watch) {
     std::vector<scenario::Scenario> scenarios;
     for (const auto& [row, round] : turns)
@@ -144,7 +147,7 @@ class ComparedRows {
     return merged == turns.size();
   }
 
-  /// Returns the rows that need more runs, each with its reference.
+  /// Returns the index of each row that needs more runs, with the index of its reference row.
   std::vector<std::pair<std::size_t, std::size_t>> undecided_rows(const ComparePlan& plan) const {
     report::ComparisonResult comparison = {.rows = {}, .stages = kStages, .has_gate = plan.has_gate};
     for (auto [variant, merged] : std::views::zip(variants_, merged_)) {

@@ -1,6 +1,6 @@
 #pragma once
 
-// Changes a scenario so that its runs can be compared with other runs.
+// Adjusts a scenario so that its runs can be compared with other runs.
 
 #include <string>
 #include <vector>
@@ -9,13 +9,14 @@
 
 namespace hearsay::compare {
 
-/// Lets the runs of servers last until their traffic after the load is counted, unless the scenario says how
-/// long to watch. Returns the settings that do the same.
+/// Makes runs of servers last long enough to measure their traffic after the load, unless the scenario sets
+/// `clients.watch` itself. Returns the equivalent `--set` settings.
 std::vector<std::string> watch_traffic(scenario::Scenario& scenario);
 
-/// Gives each run of a server its own age, unless the scenario decides that, or the program makes its own
-/// messages. So the phase of a timer averages out, and its period shows. An outage from 0s on is meant for a
-/// cluster that has just started, and so decides the age too. Adds the setting that does the same.
+/// Gives each run of a server a random age (the cluster's uptime before time 0), so that the phases of timers
+/// average out. Adds the equivalent `--set` setting to `settings`. It changes nothing if the scenario sets an
+/// age or an exact seed, runs in real time, or tests a cold start with an outage at 0s, or if the program
+/// generates its own writes.
 void vary_ages(scenario::Scenario& scenario, std::vector<std::string>& settings);
 
 }  // namespace hearsay::compare

@@ -1,6 +1,7 @@
-// First the search tries some rows from end to end, until it is sure for each whether the condition holds.
-// If it holds on one side and fails on the other, all runs between them give an estimate of the breaking
-// point. The search goes on at two rows around that estimate. Their distance is the width of the answer.
+// Each row is one value of the varied setting. The search first samples rows across the whole range, until it
+// knows for each whether the condition holds. If the condition holds on one side and fails on the other, the
+// runs in between give an estimate of the breaking point. The search continues at two rows around that
+// estimate. The answer is the interval between those two rows.
 
 #include "compare/limit.hpp"
 
@@ -30,22 +31,27 @@ namespace {
 using verdict::Verdict;
 
 constexpr std::size_t kFirstParts = 8;
-constexpr std::size_t kFewFirstParts = 4;       // if runs are expensive
-constexpr std::uint64_t kFirstVersions = 500;   // if all of them commit, 99 % do
-constexpr std::uint64_t kSureVersions = 3'000;  // each end of the answer needs at least this many
+constexpr std::size_t kFewFirstParts = 4;  // Used if runs are expensive.
+// If all of these commit, that shows a commit rate of at least 99%.
+constexpr std::uint64_t kFirstVersions = 500;
+constexpr std::uint64_t kSureVersions = 3'000;  // The minimum at each end of the answer.
 
-// The most work of a search, in messages: some 7 s of one core. A version counts as kWorkOfAVersion messages.
+// The work budget of a search, in messages: about 7 s on one core. A version counts as `kWorkOfAVersion`
+// messages.
 constexpr std::uint64_t kMaxWork = 400'000'000;
 constexpr std::uint64_t kWorkOfAVersion = 4'000;
-constexpr std::uint64_t kWorkOfOtherMessages = 5;  // except `push` without entries
+// The cost of a message, except in the protocol `push` without entries, where it is 1.
+constexpr std::uint64_t kWorkOfOtherMessages = 5;
 
-// The probability of error each time a row is judged. A search judges some rows often. Yet at most one
-// search in 20 misses the breaking point, as `hearsay-study limit` shows.
+// The error probability of each evaluation of a row. Although a search evaluates some rows many times, at
+// most one search in 20 misses the breaking point, as `hearsay-study limit` shows.
 constexpr double kError = 0.03;
 
-// The search moves in whole strides, so that it returns to rows it has already tried.
+// The range is divided into this many strides. The search moves in whole strides, so that it returns to rows
+// it has already tried.
 constexpr std::size_t kStrides = 69;
-constexpr std::size_t kNear = 3;  // strides between the ends of the answer: 4 points of 0..90%
+// The width of the answer, in strides: 4 percentage points of a range of 0..90%.
+constexpr std::size_t kNear = 3;
 
 struct Interruption {};
 
@@ -62,7 +68,7 @@ verdict::Condition condition_of(const std::string& until, const scenario::Scenar
   return condition;
 }
 
-/// All runs of a row.
+/// The combined results of all runs of one row.
 struct Tried {
   verdict::RateEvidence demand;
   std::uint64_t runs;
@@ -84,7 +90,7 @@ struct Tried {
     return Verdict::inconclusive;
   }
 
-  /// The likelier verdict, even if it is not sure.
+  /// Returns the more likely verdict, even if it is not significant.
   Verdict likelier_verdict() const {
     return demand.goal.looks_high(demand.rate) == demand.goal.at_least ? Verdict::pass : Verdict::fail;
   }
@@ -92,7 +98,8 @@ struct Tried {
 
 class LimitSearch {
  public:
-  /// `near`: how many of kStrides strides may remain between the row that holds and the one that fails.
+  /// `near` is the maximum distance, in strides of `kStrides`, between the row that holds and the row that
+  /// fails.
   LimitSearch(runner::Runner& runner, runner::WorkPlan& plan, std::size_t part,
               const std::vector<Variant>& variants, const SearchOptions& options, std::size_t near)
       : runner_(runner),
@@ -108,12 +115,12 @@ class LimitSearch {
     plan_.expect(part_, options.few_runs ? kRunsOfASearch : kMaxWork / kWorkOfAVersion / versions);
   }
 
-  /// A new search with the same options, as the next part of the plan.
+  /// Returns a search over other rows with the same options, as the next part of the progress plan.
   LimitSearch of_other_rows(const std::vector<Variant>& variants, std::size_t near) const {
     return {runner_, plan_, part_ + 1, variants, options_, near};
   }
 
-  /// Returns false if it was interrupted. `rows` has what was tried in any case.
+  /// Runs the search. Returns false if it was interrupted; `rows` then has the results so far.
   bool run() {
     try {
       probe_neighbors();
@@ -140,17 +147,18 @@ class LimitSearch {
     return all;
   }
 
-  /// The last row on the side where the condition holds, if there is one breaking point.
+  /// Returns the row next to the breaking point at which the condition holds, if there is exactly one
+  /// breaking point.
   std::optional<std::size_t> holds_at() const {
     const auto gap = this->gap();
     if (!gap) return {};
     return verdict_at(gap->first) == Verdict::pass ? gap->first : gap->second;
   }
 
-  /// Whether versions share messages, but count as independent.
+  /// Whether the search treats versions as independent although they share messages.
   bool ignores_coupling() const { return are_coupled_ && uses_likelihood(); }
 
-  /// Messages a version.
+  /// Returns the messages per version at a row, and runs that row if necessary.
   double messages_at(std::size_t row) {
     if (!tried_.contains(row)) measure(row);
     const Tried& result = tried_.at(row);
@@ -163,7 +171,7 @@ class LimitSearch {
     for (std::size_t i = 0; i <= parts; ++i) measure(row_at(i * strides_ / parts));
   }
 
-  /// Adds runs until every row that may break the pattern has a verdict.
+  /// Adds runs until no inconclusive row is left that could hide another change of the verdict.
   void make_sure() {
     while (!spent()) {
       const std::vector<std::size_t> unknown = verdict_intervals().unknown;
@@ -173,7 +181,7 @@ class LimitSearch {
     }
   }
 
-  /// Few runs may suggest by chance that the verdict changes more than once. Then adds runs.
+  /// Adds runs while the verdict seems to change more than once, which few runs may suggest by chance.
   void make_steady() {
     while (!spent() && verdict_intervals().all.size() > 2) {
       std::optional<std::size_t> least_tried;
@@ -184,8 +192,8 @@ class LimitSearch {
     }
   }
 
-  /// Returns the row or neighbour that has the fewest runs. If few runs decided a neighbour by chance,
-  /// the row between seems to break the pattern.
+  /// Returns whichever of `rows[i]` and its neighbours has the fewest runs. The neighbours count because one
+  /// that few runs decided wrongly can make `rows[i]` seem out of place.
   std::size_t least_tried_around(const std::vector<std::size_t>& rows, std::size_t i) const {
     const auto first = rows.begin() + static_cast<std::ptrdiff_t>(i > 0 ? i - 1 : 0);
     const auto last = rows.begin() + static_cast<std::ptrdiff_t>(std::min(i + 2, rows.size()));
@@ -194,7 +202,7 @@ class LimitSearch {
     });
   }
 
-  /// Takes the next step towards the answer. Returns false if there is nothing more to do.
+  /// Makes the next runs that narrow or confirm the answer. Returns false if there is nothing more to do.
   bool close_in() {
     const auto gap = this->gap();
     const bool is_wide = gap && stride_of(gap->second) - stride_of(gap->first) > near_;
@@ -203,8 +211,8 @@ class LimitSearch {
     return confirm_ends() || (gap && search_for_jump(gap->first, gap->second));
   }
 
-  /// Estimates where the rate meets its bound, and tries the two ends of an answer around that point. Returns
-  /// false if many runs have left both of them open.
+  /// Estimates where the rate crosses its bound, and runs the two ends of an answer centred there. Returns
+  /// false if neither end needs runs, as when many runs have left both inconclusive.
   bool measure_around_turn(std::size_t low, std::size_t high) {
     const std::size_t from = stride_of(low);
     const std::size_t to = stride_of(high);
@@ -223,7 +231,7 @@ class LimitSearch {
     return any;
   }
 
-  /// Estimates where the rate meets its bound between two rows. Assumes that the log-odds of the rate lie
+  /// Estimates where the rate crosses its bound between two rows. Assumes that the log-odds of the rate lie
   /// on a straight line, and fits the line to all runs between the rows by weighted least squares.
   double turn(std::size_t low, std::size_t high) const {
     const double bound = tried_.at(low).demand.goal.bound;
@@ -246,8 +254,8 @@ class LimitSearch {
     return std::clamp(found, static_cast<double>(low), static_cast<double>(high));
   }
 
-  /// Adds runs to one end of the answer if its verdict is not sure. Returns whether it did. For all other
-  /// rows, which are farther from the breaking point, a few runs are enough.
+  /// Adds runs to one end of the answer if its verdict is not significant, and returns whether it did. The
+  /// other rows are farther from the breaking point, so a few runs are enough for them.
   bool make_ends_sure() {
     const auto gap = this->gap();
     const auto [low, high] = gap.value_or(std::pair(tried_.begin()->first, tried_.rbegin()->first));
@@ -259,7 +267,8 @@ class LimitSearch {
     return false;
   }
 
-  /// Adds runs to rows where the verdict changes, if they have few. Returns whether it did.
+  /// Adds runs to the rows on both sides of a change of the verdict, if they have fewer than `kSureVersions`.
+  /// Returns whether it did.
   bool confirm_ends() {
     const std::vector<verdict::VerdictInterval> all = verdict_intervals().all;
     const std::vector<std::size_t> rows = tried_rows();
@@ -274,19 +283,21 @@ class LimitSearch {
     return few;
   }
 
-  /// Tries the row in the middle if none between the two was tried. If the rate jumps there, few runs show
-  /// on which side of the jump a row is.
+  /// Runs the row midway between `low` and `high`, unless a row between them has been tried. Returns whether
+  /// it did. If the rate jumps there, few runs suffice to show on which side of the jump a row is.
   bool search_for_jump(std::size_t low, std::size_t high) {
     if (high - low == 1 || tried_.upper_bound(low)->first != high) return false;
     measure((low + high) / 2);
     return true;
   }
 
-  /// Whether rows far from the breaking point need no certain verdict: it would take too many runs.
+  /// Whether rows far from the breaking point use their more likely verdict, since a significant one would
+  /// take too many runs.
   bool uses_likelihood() const { return options_.few_runs || (are_coupled_ && !share_fate_); }
 
-  /// Versions that share messages are not independent. It would take hundreds of runs to show that 99 % of
-  /// them commit. So here they count as independent all the same.
+  /// Returns a row's significant verdict, or `inconclusive`. Versions that share messages are not
+  /// independent, and it would take hundreds of runs to show that 99% of them commit. So if
+  /// `uses_likelihood`, they are treated as independent anyway.
   Verdict sure_verdict(std::size_t row) const {
     const Tried& result = tried_.at(row);
     const Verdict verdict = result.verdict();
@@ -304,13 +315,14 @@ class LimitSearch {
 
   bool is_sure(std::size_t row) const { return sure_verdict(row) != Verdict::inconclusive; }
 
-  /// Whether even many runs did not make the verdict sure.
+  /// Whether a row's verdict is still not significant after many runs.
   bool is_left_open(std::size_t row) const {
     return !is_sure(row) && tried_.at(row).runs >= (options_.few_runs ? 2 : 8) * first_runs(row);
   }
 
-  /// The verdict that the search works with. Where it goes by likelihood, that is the likelier verdict, until
-  /// many runs have left it open.
+  /// Returns the verdict that the search works with. If `uses_likelihood`, that is the more likely verdict,
+  /// until many runs have left the row inconclusive. Otherwise weaker evidence is accepted only once the
+  /// budget is spent.
   Verdict verdict_at(std::size_t row) const {
     constexpr double kSeemingly = 0.25;
     if (uses_likelihood() && !is_sure(row) && !is_left_open(row)) return tried_.at(row).likelier_verdict();
@@ -330,7 +342,7 @@ class LimitSearch {
     return {rows.begin(), rows.end()};
   }
 
-  /// The two rows between which the verdict changes, if it changes once.
+  /// Returns the two rows between which the verdict changes, if it changes exactly once.
   std::optional<std::pair<std::size_t, std::size_t>> gap() const {
     const std::vector<verdict::VerdictInterval> all = verdict_intervals().all;
     if (all.size() != 2) return {};
@@ -347,8 +359,8 @@ class LimitSearch {
     return (kFirstVersions + versions - 1) / versions;
   }
 
-  /// Adds runs to a row: first the usual number, later a quarter more each time. If runs are expensive, it
-  /// begins with two.
+  /// Adds runs to a row: first enough for `kFirstVersions`, and later as many again or a quarter more,
+  /// whichever is greater. If runs are expensive, it begins with two.
   void measure(std::size_t row) {
     constexpr std::uint64_t kLook = 2;
     const std::uint64_t first = first_runs(row);
@@ -357,7 +369,7 @@ class LimitSearch {
     add_runs(row, runs == 0 && options_.few_runs ? std::min(first, kLook) : usual);
   }
 
-  /// Every row has its own seeds, so that chance does not affect all rows in the same way.
+  /// Each row uses different seeds, so that chance does not affect all rows in the same way.
   void add_runs(std::size_t row, std::uint64_t runs) {
     constexpr std::uint64_t kSeeds = 1'000'000;
     const auto before = tried_.find(row);
@@ -397,14 +409,16 @@ class LimitSearch {
   std::map<std::size_t, report::LimitRow> batches_;
   std::uint64_t runs_ = 0;
   std::uint64_t work_ = 0;
-  bool are_coupled_ = false;  // versions share messages
-  bool share_fate_ = false;   // a fault draws something for a whole run, so only runs are independent
+  bool are_coupled_ = false;  // Whether versions share messages.
+  // Whether a fault makes one random choice for a whole run, so that only runs are independent.
+  bool share_fate_ = false;
 };
 
-/// The same rows with the fanout increased by one. Empty if that makes no sense.
+/// Returns the same rows with the fanout increased by one. Empty if that does not apply.
 std::vector<Variant> with_next_fanout(const std::string& key, const std::vector<Variant>& variants) {
   std::vector<Variant> next;
-  if (variants.front().scenario.gossip.has("retransmit")) return next;  // the fanout adds no sends there
+  // In a protocol with `retransmit`, a greater fanout adds no sends.
+  if (variants.front().scenario.gossip.has("retransmit")) return next;
   if (key == "gossip.fanout" || !variants.front().scenario.programs.command.empty()) return next;
   for (const Variant& variant : variants) {
     const auto more = triage::with_one_more("fanout", variant.scenario);
@@ -414,8 +428,8 @@ std::vector<Variant> with_next_fanout(const std::string& key, const std::vector<
   return next;
 }
 
-/// Searches again with the next fanout. Compares the cost at the last row where the condition holds with
-/// the present fanout.
+/// Searches again with the rows in `more`, which have the next fanout. Compares the message cost at the last
+/// row where the condition holds with the original fanout.
 std::optional<report::NextFanout> next_fanout(LimitSearch& search, const std::vector<Variant>& more) {
   const auto row = search.holds_at();
   if (!row || more.empty()) return {};
@@ -425,7 +439,7 @@ std::optional<report::NextFanout> next_fanout(LimitSearch& search, const std::ve
     return report::NextFanout{more.front().scenario.gossip.get<std::uint64_t>("fanout"), next.rows(),
                               next.messages_at(*row) / search.messages_at(*row)};
   } catch (const Interruption&) {
-    return {};  // the search itself has its answer
+    return {};  // The main search still has its answer.
   }
 }
 
@@ -435,7 +449,7 @@ void explain_faults(const std::vector<Variant>& variants, report::LimitResult& l
   limit.varies_loss = report::is_loss_key(limit.key, variants.front().scenario);
   limit.loss =
       report::loss_legend({&variants.front().scenario, &variants.back().scenario}, {limit.key}, total);
-  // The answer may claim only those faults that hit wherever the condition holds.
+  // The answer may name only the faults that hit in every row where the condition holds.
   const bool ever_holds = std::ranges::contains(limit.rows, Verdict::pass, &report::LimitRow::verdict);
   for (const scenario::Fault& fault : variants.front().scenario.faults) {
     const auto is_missing_it = [&](const report::LimitRow& row) {

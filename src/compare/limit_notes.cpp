@@ -10,8 +10,8 @@
 namespace hearsay::compare {
 namespace {
 
-/// The condition of the search replaces the expectations. But a reader must still learn of a crash or the
-/// like.
+/// Returns the notes for a batch of runs. The search's condition replaces the scenario's expectations, but
+/// the user must still learn of a crash or a similar failure.
 report::Notes notes_of_batch(const scenario::Scenario& scenario, const metrics::Outcome& batch) {
   report::Result result = {scenario, batch, {}};
   result.scenario.expectations.clear();
@@ -38,7 +38,7 @@ void add_batch(const scenario::Scenario& scenario, const metrics::Outcome& batch
     if (fault.hit > 0) row.faults_that_hit.insert(fault.name);
   std::ranges::move(notes_of_batch(scenario, batch), std::back_inserter(row.notes));
 
-  // A rare fault may miss one batch, and hit another.
+  // A rare fault may miss in one batch and hit in another, so drop the notes that it never hit.
   for (const std::string& fault : row.faults_that_hit)
     std::erase_if(row.notes,
                   [&](const report::Note& note) { return note.topic == report::topic_of_missed(fault); });

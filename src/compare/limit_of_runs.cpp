@@ -29,7 +29,7 @@ class SearchOfRuns {
     plan_.expect(0, kRunsOfASearch);
   }
 
-  /// Returns false if it was interrupted.
+  /// Runs the search. Returns false if it was interrupted.
   bool run() {
     constexpr std::size_t kParts = 4;
     for (std::size_t i = 0; i <= kParts; ++i)
@@ -50,9 +50,10 @@ class SearchOfRuns {
     return tried.verdict == verdict::Verdict::pass && tried.runs < kRunsToHold;
   }
 
-  /// The row to try next; nothing: the search has its answer.
+  /// Returns the row to run next, or nothing if the search is complete.
   std::optional<std::size_t> next() const {
-    constexpr std::size_t kFineness = 23;  // 4 points of 0..90%
+    // The answer is at most this fraction of the range wide: 4 percentage points of 0..90%.
+    constexpr std::size_t kFineness = 23;
     std::vector<std::size_t> indices;
     indices.reserve(tried_.size());
     for (const auto& [row, tried] : tried_) indices.push_back(row);
@@ -72,7 +73,8 @@ class SearchOfRuns {
     return {};
   }
 
-  /// Every row has its own seeds, so that chance does not affect all rows in the same way.
+  /// Adds a batch of runs to a row, and returns false if interrupted. Each row uses different seeds, so that
+  /// chance does not affect all rows in the same way.
   bool add_runs(std::size_t row) {
     constexpr std::uint64_t kSeeds = 1'000'000;
     constexpr std::uint64_t kBatchSize = 4;

@@ -27,7 +27,7 @@ std::vector<regression::Change> changes_between(const report::VariantResult& one
        .has_other_method = one.method != other.method || one.has_signatures != other.has_signatures});
 }
 
-/// The chance of a false alarm for one row at one look.
+/// Returns the false-alarm probability for one row in one stage.
 double error_of_row(const report::ComparisonResult& comparison, double error = regression::kFalseAlarm) {
   const std::size_t rows = comparison.rows.size();
   return error /
@@ -40,7 +40,7 @@ double unchecked_share(const report::VariantResult& row) {
   return unchecked / std::max(unchecked + static_cast<double>(row.result.outcome.versions.size()), 1.0);
 }
 
-/// Whether the metric may improve only because more writes are left out.
+/// Whether the metric may improve merely because more writes go unchecked.
 bool depends_on_writes(const regression::Change& change) {
   return change.spec != nullptr ? change.spec->is_loss || change.spec->name == checks::kDataRecovery
                                 : change.kind != regression::Kind::messages;
@@ -57,7 +57,8 @@ report::RelativeResult relative_result_of(const report::VariantResult& row,
   std::vector<regression::Change> reversed;
   if (costs_only_traffic) reversed = changes_between(row, reference, error);
   if (unchecked_share(row) > unchecked_share(reference)) std::erase_if(reversed, depends_on_writes);
-  // Nodes that no longer hear each other send less, and another fault or network may have done that.
+  // Less traffic is no gain under different faults or another network, since nodes that lose contact also
+  // send less.
   if (!regression::have_same_faults_and_network(row.result.scenario, reference.result.scenario))
     std::erase_if(reversed, [](const regression::Change& each) { return each.is_any_traffic(); });
   const std::string better = regression::first_better_in(std::move(reversed));
@@ -68,8 +69,8 @@ report::RelativeResult relative_result_of(const report::VariantResult& row,
   return relative;
 }
 
-/// One metric that is worse decides a row. So this returns the runs that its largest loss needs, or 0 if the
-/// row has no open question that runs can answer.
+/// Returns the runs needed to decide a row, or 0 if more runs would decide nothing. One worse metric decides
+/// a row, so the clearest regression sets the number.
 std::uint64_t runs_to_decide(const std::vector<regression::Change>& changes) {
   std::uint64_t at_most = 0;
   std::optional<std::uint64_t> enough;
@@ -117,8 +118,7 @@ void compare_at_equal_loss(report::ComparisonResult& comparison, std::size_t ref
   }
 }
 
-// A winner beats each row before it, and no row after it beats the winner. So one pass finds the only
-// candidate.
+// A winner beats each row before it, and no later row beats the winner. So one pass finds the only candidate.
 void mark_winner(report::ComparisonResult& comparison) {
   std::vector<report::VariantResult>& rows = comparison.rows;
   if (rows.size() < 2 || std::ranges::any_of(rows, is_interrupted)) return;

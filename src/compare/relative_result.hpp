@@ -1,6 +1,6 @@
 #pragma once
 
-// How the rows of `compare`, `sweep` and `report` stand against each other.
+// Decides whether each row of `compare`, `sweep` and `report` is better or worse than another.
 
 #include <cstddef>
 #include <cstdint>
@@ -10,28 +10,30 @@
 
 namespace hearsay::compare {
 
-/// Marks the reference, and gives every other row its relative result, unless one of the two was interrupted.
-/// If no row differs, some row is worse at some look with a probability of at most `error`.
+/// Marks the reference row, and gives every other row its result relative to it, unless either was
+/// interrupted. If no row really differs, the probability that any row is reported worse in any stage is at
+/// most `error`.
 void set_against(report::ComparisonResult& comparison, std::size_t reference,
                  double error = regression::kFalseAlarm);
 
-/// If the loss and other settings vary, compares each row with the settings of the reference at the loss of
-/// that row.
+/// If both the loss rate and other settings vary, compares each row with the row that has the reference's
+/// other settings and the same loss rate.
 void compare_at_equal_loss(report::ComparisonResult& comparison, std::size_t reference);
 
 /// Marks the row that is better than every other row, if there is one.
 void mark_winner(report::ComparisonResult& comparison);
 
-/// What the standings of a comparison leave open.
+/// What a comparison leaves undecided.
 struct OpenComparisons {
-  std::uint64_t runs = 0;     ///< About so many runs would decide each row that may be worse. 0: none may.
-  std::string obstacle = {};  ///< Why no number of runs would decide some row.
-  double visible_share = 0;   ///< That of the row with the fewest runs.
+  /// The estimated runs that would decide each row that may be worse. 0 if there is no such row.
+  std::uint64_t runs = 0;
+  std::string obstacle = {};  ///< The reason why no number of runs would decide some row, or empty.
+  double visible_share = 0;   ///< The `regression::visible_share` of the least sensitive row.
 };
 
 OpenComparisons find_undecided(const report::ComparisonResult& comparison);
 
-/// Whether an undecided row looks worse. Without a gate, it may also look better.
+/// Whether an undecided row looks worse than its reference. Without `--gate`, looking better also counts.
 bool needs_more_runs(const report::ComparisonResult& comparison, const report::VariantResult& row,
                      const report::VariantResult& reference);
 

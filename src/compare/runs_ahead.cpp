@@ -9,7 +9,7 @@
 namespace hearsay::compare {
 namespace {
 
-/// Shows the progress of the look whose runs come next.
+/// Shows the progress of the stage whose results come next.
 class StageProgress final : public runner::RunWatcher {
  public:
   void progress(const engine::Progress& progress) override {

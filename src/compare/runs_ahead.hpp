@@ -1,8 +1,8 @@
 #pragma once
 
-// `check` looks at one scenario after the other, and each look may change what comes next. So that no worker
-// waits, this makes the runs of the likely next looks ahead. A wrong guess only wastes runs, so the result
-// does not depend on the number of workers.
+// Speculative execution for `check`. It evaluates one stage of one scenario at a time, and each result may
+// change what comes next. To keep all workers busy, the runs of the likely next stages start early. A wrong
+// guess only wastes runs, so the result does not depend on the number of workers.
 
 #include <cstddef>
 #include <cstdint>
@@ -13,7 +13,7 @@
 
 namespace hearsay::compare {
 
-/// The runs of one scenario from `first` until before `end`.
+/// The runs of one job with the indices [`first`, `end`).
 struct PlannedStage {
   std::size_t job;
   scenario::Scenario scenario;
@@ -21,10 +21,11 @@ struct PlannedStage {
   std::uint32_t end;
 };
 
-/// Gets the runs of one look. Returns whether the later looks are still wanted.
+/// Receives the runs of one stage. Returns whether the later stages are still wanted.
 using StageCallback = std::function<bool(std::size_t stage, std::vector<runner::Runs> runs)>;
 
-/// Gives the runs of all looks to the workers together. A look ends early with a storm or an error.
+/// Submits the runs of all stages to the workers together, and passes each stage's results to `take`, in
+/// order. A traffic storm or an error ends its stage early, and cancels the later ones.
 void run_ahead(runner::Runner& runner, const std::vector<CheckJob>& all,
                const std::vector<PlannedStage>& stages, runner::WorkPlan& plan, const StageCallback& take);
 

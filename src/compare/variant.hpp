@@ -5,9 +5,9 @@
 
 namespace hearsay::compare {
 
-/// A scenario under one row of settings.
+/// One row of a comparison: a scenario with some settings applied.
 struct Variant {
-  Settings settings;  ///< the settings that vary
+  Settings settings;  ///< The settings that vary between rows.
   scenario::Scenario scenario;
 };
 
