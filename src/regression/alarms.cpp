@@ -15,7 +15,7 @@ namespace {
 
 using scenario::Expectation;
 
-/// Returns the versions that are on the good side of a bound on a rate.
+/// Returns, for each run, how many versions meet the condition of a bound on a rate.
 Counts counts_for(const Expectation& rate, const Samples& samples) {
   const verdict::RateGoal goal = verdict::goal_of(rate.condition);
   const Duration time = goal.within;
@@ -45,14 +45,16 @@ class Alarms {
     metric.holds = expectation.condition.is_rate() && !fails && held(samples_, expectation);
     if (metric.of_check != nullptr && metric.of_check->counts_findings() &&
         is_never_measured(*metric.of_check)) {
-      // A run that skips a check has not broken it. The metric of the check tells that it is gone.
+      // The check did not run, so its expectation is not violated. The check's metric reports that it is no
+      // longer measured.
       all_.erase(all_.begin() + (&metric - all_.data()));
       return;
     }
     if (!fails || expectation.severity != scenario::Severity::fail) return;
     if (!has_expectation(terms_.old_keys, text) && row_of_expectation(before_.held_bounds, text) == nullptr)
       metric.alarm = Reason::new_expectation;
-    // For a rate, the samples give another figure than the judgement. So that figure must have fallen, too.
+    // For a rate, the samples give a different figure than the verdict used. So the samples' figure must have
+    // fallen too.
     else if (held(before_, expectation) && !(expectation.condition.is_rate() && metric.now >= metric.before))
       metric.alarm = Reason::no_longer_holds;
   }
@@ -69,7 +71,7 @@ class Alarms {
   }
 
   void add_failures() {
-    scenario::SearchConfig earlier;  // It accepts a signature as an entry of [[known]] does.
+    scenario::SearchConfig earlier;  // The old signatures, which are matched as `[[known]]` entries are.
     if (before_.signatures)
       for (const auto& [signature, runs] : *before_.signatures) earlier.known[signature] = "";
     if (before_.findings)
@@ -93,8 +95,9 @@ class Alarms {
     }
   }
 
-  /// A count of 0 says nothing beside a waived violation. A baseline that has not counted waived violations
-  /// may have had the same ones.
+  /// Handles waived violations: violations of an invariant that a fault makes tolerable. A count of 0 is not
+  /// compared if it excludes some of them. A baseline that did not count waived violations may have had the
+  /// same ones, so they are not compared with it.
   void note_waivers() {
     if (!now_.outcome.programs) return;
     for (ComparedMetric& metric : all_)
@@ -111,8 +114,8 @@ class Alarms {
     }
   }
 
-  /// A run that was ended has measured nothing else. The messages of the busiest runs show the size of the
-  /// storm.
+  /// Reports a traffic storm. A run that was ended by the storm has no other valid measurements, so only new
+  /// bugs keep their alarms. The message counts of the busiest old run and of the storm show its size.
   void add_storm() {
     for (ComparedMetric& metric : all_) {
       if (metric.kind == Kind::signature && metric.name == checks::kTrafficStorm.name) {
@@ -128,12 +131,14 @@ class Alarms {
     }
   }
 
-  /// A crash may have caused the detection that the baseline measured, so its fix may end that metric. One
-  /// new file of a node ends `not_refilled`.
+  /// Raises an alarm for each metric that every old run measured and no new run has. There are two
+  /// exceptions. If old runs crashed, a time such as `detection` may have come from the crash, and vanishes
+  /// with its fix. And `not_refilled` can vanish merely because a node writes one new file.
   void add_vanished_metrics() {
     if (const ComparedMetric* const now = find(Kind::count, std::string(checks::kCrashes));
+        // Every new run crashes. That explains the missing metrics, and fails the comparison anyway.
         now != nullptr && now->before == 0 && now->now > 0 && !std::ranges::contains(now->new_runs, 0.0))
-      return;  // The new crash explains them, and is no pass.
+      return;
     for (ComparedMetric& metric : all_)
       if (metric.is_amount() && metric.of_check != nullptr && is_never_measured(*metric.of_check) &&
           metric.name != checks::kNotRefilled && !only_warns(*metric.of_check) &&
@@ -196,7 +201,8 @@ std::optional<scenario::TrafficLimit> traffic_limit(const Samples& before,
   constexpr double kTimesOfStorm = 30;
   const auto busiest = std::ranges::max_element(before.sent);
   if (busiest == before.sent.end() || *busiest == 0 || had_crashes(before)) return {};
-  // Without a measured length, that of the load gives a limit that is at least as wide.
+  // Fall back on the length of the load if the run's length was not measured. That is shorter, so the limit
+  // is no stricter.
   Duration length =
       std::max({scenario.run.length,
                 static_cast<Duration>(scenario.publish.versions) * scenario.publish.interval, kSecond});

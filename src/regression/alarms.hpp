@@ -1,7 +1,7 @@
 #pragma once
 
-// Adds to the metrics what the new runs show without statistics: an expectation that has stopped holding, a
-// new failure, and a metric that is gone.
+// Finds alarms: regressions that the new runs show without a statistical test, such as an expectation that no
+// longer holds, a new failure, or a metric that is no longer measured.
 
 #include <vector>
 
@@ -10,19 +10,21 @@
 
 namespace hearsay::regression {
 
-/// `samples` belong to `now`. Each expectation on a rate gets a metric of its own.
+/// Sets the alarms of the metrics in `all`, and adds a metric for each expectation that has none yet.
+/// `samples` are those of `now`.
 void add_alarms(const Samples& before, const Samples& samples, const NewRuns& now,
                 const ComparisonTerms& terms, std::vector<ComparedMetric>& all);
 
-/// Returns the traffic at which a new run under the same load is a storm. Old runs that crashed or were
-/// silent give none.
+/// Returns the traffic above which a new run under the same load counts as a traffic storm. Empty if old runs
+/// crashed or sent nothing.
 std::optional<scenario::TrafficLimit> traffic_limit(const Samples& before,
                                                     const scenario::Scenario& scenario);
 
-/// Returns how long a run must wait for its cluster to be clearly slower than all of these.
+/// Returns how long a new run must wait for its cluster to recover before it is clearly slower than every run
+/// in `before`.
 Duration short_wait(const Samples& before);
 
-/// Whether an expectation held. It returns false if the samples do not tell.
+/// Whether an expectation held in these samples. Returns false if they have no data for it.
 bool held(const Samples& samples, const scenario::Expectation& expectation);
 
 }  // namespace hearsay::regression

@@ -1,6 +1,7 @@
 #pragma once
 
-// How much of something each run has, such as bytes or the time to detect a death. More is worse.
+// Helpers for amounts: per-run measurements, such as bytes sent or the time to detect a death, where more is
+// worse.
 
 #include <algorithm>
 #include <numeric>
@@ -8,7 +9,7 @@
 
 namespace hearsay::regression {
 
-/// An amount that is this many times greater is outsized.
+/// The factor from which a growth counts as outsized.
 inline constexpr int kSeveralTimes = 3;
 
 template <typename Value>
@@ -26,7 +27,7 @@ inline double p90_of_runs(std::vector<double> values) {
   return values[values.size() * 9 / 10];
 }
 
-/// Returns the count, or a small one in place of a smaller one. A ratio of very small counts says nothing.
+/// Returns `count`, but at least 10, since a ratio of very small counts is meaningless.
 inline double at_least_small(double count) { return std::max(count, 10.0); }
 
 }  // namespace hearsay::regression

@@ -1,6 +1,7 @@
 #pragma once
 
-// The result of comparing one metric. Only decide.cpp makes it. Commands and formats read it.
+// The result of comparing one metric between old and new runs. Only decide.cpp creates it; commands and
+// formats read it.
 
 #include <cmath>
 #include <cstdint>
@@ -14,53 +15,57 @@
 
 namespace hearsay::regression {
 
-/// The probability that a command finds a change for the worse although nothing changed.
+/// The allowed probability that a command reports a regression although nothing changed.
 inline constexpr double kFalseAlarm = 1.0 / 10'000;
 
-/// The gravest comes last. Only the last two keep a command from passing.
+/// Ordered by severity. Only `undecided` and `worse` keep a command from passing.
 enum class Status : std::uint8_t { same, better, tolerated, not_compared, undecided, worse };
 
+/// Why a metric has its status.
 enum class Reason : std::uint8_t {
-  // Same.
+  // For `Status::same`.
   no_evidence,
-  bound_holds,  ///< A bound that holds adds no stricter test.
+  bound_holds,  ///< The metric is a bound that still holds, so a decline within the bound is not tested.
 
-  // Better or worse.
+  // For `Status::better` and `Status::worse`.
   significant,
 
-  // Excused.
-  timer_phase,  ///< A slow timer may fire in a short window, or beside it.
+  // For `Status::tolerated`.
+  /// The phase of a slow timer explains it: the timer may fire inside a short measuring window, or outside
+  /// it.
+  timer_phase,
   short_pause,
   slower_start,
 
-  // Not compared.
+  // For `Status::not_compared`.
   no_baseline_value,
   no_value_now,
-  lost_before,         ///< The baseline's percentile falls on a lost version.
-  crashes,             ///< A crash changes all times and all traffic.
-  other_load,          ///< The nodes, the writes, the length of the load or the faults on nodes differ.
-  counted_as_packets,  ///< Servers send as long as a run lasts, so other metrics have their traffic.
+  lost_before,  ///< The baseline lost so many versions that its percentile is infinite.
+  crashes,      ///< All runs of one side crashed, and a crash distorts times and traffic.
+  other_load,   ///< The nodes, the writes, the length of the load or the faults on nodes differ.
+  /// Servers send for as long as a run lasts, so packet metrics cover their traffic instead.
+  counted_as_packets,
   ended_by_storm,
-  waived,  ///< An invariant is violated, and the metric `waived` counts that instead.
+  waived,  ///< An invariant is violated but tolerated, and the metric `waived` counts that instead.
 
-  // Undecided.
+  // For `Status::undecided`.
   needs_runs,
-  inexact,  ///< Lag or coarse reads may explain it, so no number of runs decides it.
+  inexact,  ///< Real-time lag or infrequent reads may explain the change, so more runs would not decide it.
   cut_short,
   new_failure,
   no_longer_holds,
-  other_method,  ///< It has changed, but other rules measured the old runs.
-  same_program,  ///< A node has failed that runs the same program on both sides.
+  other_method,  ///< The metric has changed, but the old runs were measured by a different method.
+  same_program,  ///< The failure is on a node that runs the same program on both sides.
 
-  // Worse without statistics.
+  // For `Status::worse` without a statistical test of the scenario.
   new_bug,
-  new_in_suite,  ///< The statistics of all scenarios together prove a new failure.
+  new_in_suite,  ///< A new failure is significant when all scenarios of the suite are pooled.
   storm,
   new_expectation,
   no_longer_measured,
 };
 
-/// Whether a regression needs no further statistics of its scenario.
+/// Whether the reason proves a regression without a statistical test of its scenario.
 inline bool is_proof(Reason reason) {
   return reason == Reason::new_bug || reason == Reason::new_in_suite || reason == Reason::storm ||
          reason == Reason::new_expectation || reason == Reason::no_longer_measured;
@@ -69,84 +74,97 @@ inline bool is_proof(Reason reason) {
 enum class Kind : std::uint8_t {
   rate,       ///< A fraction of the versions or nodes. Less is worse.
   bound,      ///< The fraction of the runs or versions that meet an expectation. Less is worse.
-  latency,    ///< In microseconds. kNever stands for a lost version.
+  latency,    ///< A commit latency, in microseconds. `kNever` stands for a lost version.
   time,       ///< A time that a check measures, in microseconds.
-  count,      ///< A count of a check, as the mean over the runs.
-  messages,   ///< The mean over the runs.
+  count,      ///< A count that a check measures, as the mean over the runs.
+  messages,   ///< The messages sent, as the mean over the runs.
   signature,  ///< The fraction of the runs that have a failure or a warning.
 };
 
+/// The strength of the evidence for a change.
 enum class Strength : std::uint8_t {
   none,
-  hint,    ///< More runs are worth their cost.
-  likely,  ///< It is too clear for a pass.
+  hint,    ///< Weak evidence, but enough to justify more runs.
+  likely,  ///< Not significant, but too strong for a pass.
   significant,
 };
 
-/// What a statistical test has found.
+/// The result of a statistical test. A loss is a change for the worse, and a gain one for the better.
 struct TestStatistics {
   Strength loss = Strength::none;
   Strength gain = Strength::none;
-  bool is_outsized = false;          ///< The mean or the tail is several times worse.
-  std::uint64_t runs_to_decide = 0;  ///< An estimate, for a loss that is not significant yet.
-  bool needs_more_old_runs =
-      false;  ///< The baseline limits the evidence, so more new runs would change nothing.
-  std::optional<verdict::Interval> interval = {};  ///< For the difference of two fractions.
-  std::uint64_t pairs = 0;                         ///< The runs with the same seed on both sides.
+  bool is_outsized = false;  ///< Whether the mean or the tail is several times worse.
+  /// The estimated runs needed to decide a loss that is not yet significant.
+  std::uint64_t runs_to_decide = 0;
+  /// Whether the size of the baseline limits the evidence, so that more new runs would not help.
+  bool needs_more_old_runs = false;
+  /// The 95% confidence interval for the difference of two fractions.
+  std::optional<verdict::Interval> interval = {};
+  std::uint64_t pairs = 0;  ///< The number of seeds that both sides have run.
   std::uint64_t worse_pairs = 0;
-  /// About so many runs of both sides would make a loss of the measured size significant. It is
-  /// 0 if the test has no estimate.
+  /// The estimated runs per side that would make a loss of the measured size significant. 0 if there is no
+  /// estimate.
   std::uint64_t runs_to_prove = 0;
 };
 
-/// One kind of traffic in one time of the runs.
+/// One kind of traffic in one phase of the runs.
 struct TrafficPart {
-  std::string kind;  ///< "UDP port 7946", or the type of a message in quotes
+  std::string kind;  ///< For example "UDP port 7946", or a message type in quotes.
   checks::TrafficTime time;
-  double before;  ///< Both are amounts per second. NaN: the baseline does not tell.
+  double before;  ///< The old amount per second; `now` is the new one. NaN if the baseline does not have it.
   double now;
 };
 
-/// The share of each side's runs in which an amount is at least `from`.
+/// The share of each side's runs in which a metric is at least `from`.
 struct Tail {
   double from;
   double before;
   double now;
 };
 
+/// The comparison of one metric.
 struct Change {
-  /// What `before` and `now` of a time are. They are the medians, unless only a few runs are worse.
+  /// Which statistic `before` and `now` hold for a time: the median (`usual`), or a higher one if only a few
+  /// runs are worse.
   enum class Statistic : std::uint8_t { usual, p90, worst_run };
 
-  std::string name;  ///< A signature, or as in expectations: "commit_latency.p99", "lost == 0".
+  /// A signature, a metric such as "commit_latency.p99", or an expectation such as "lost == 0".
+  std::string name;
   Kind kind = Kind::rate;
-  double before = NAN;  ///< NaN: that side has no value.
+  double before = NAN;  ///< The old value; `now` is the new one. NaN if that side has none.
   double now = NAN;
   Status status = Status::same;
   Reason reason = Reason::no_evidence;
   TestStatistics statistics = {};
-  std::vector<std::uint64_t> seeds = {};  ///< Up to three runs that show it. The worst one comes first.
+  /// The seeds of up to three runs that show the change, the worst first.
+  std::vector<std::uint64_t> seeds = {};
   Statistic statistic = Statistic::usual;
-  std::size_t runs_before = 0;  ///< The runs that `before` comes from.
+  std::size_t runs_before = 0;  ///< The number of runs behind `before`.
   std::size_t runs_now = 0;
-  const scenario::MetricSpec* spec = nullptr;  ///< The metric that it is, that it bounds, or that counts it.
+  /// The check's metric that this change measures or bounds, or that counts this signature. May be null.
+  const scenario::MetricSpec* spec = nullptr;
   bool is_of_program = false;
-  bool is_lower_bound = false;           ///< The true value is greater than `now`.
-  std::optional<TrafficPart> part = {};  ///< This part of the traffic has moved most.
-  std::optional<Tail> tail = {};         ///< For an amount that has changed: where the sides differ most.
-  double bound = NAN;  ///< With the first of `seeds`, the baseline meets this, and the new run does not.
-  double in_worst_run = NAN;  ///< For an amount: the new value with that seed.
+  bool is_lower_bound = false;           ///< Whether `now` is only a lower bound on the true value.
+  std::optional<TrafficPart> part = {};  ///< The part of the traffic that has changed most.
+  /// For a changed time or count: the threshold at which the two sides differ most.
+  std::optional<Tail> tail = {};
+  /// A bound that the old run with the first of `seeds` meets, and the new run does not. NaN if there is
+  /// none.
+  double bound = NAN;
+  double in_worst_run = NAN;  ///< For a time or count: the new value with the first of `seeds`.
   std::uint64_t first_seed = 0;
-  std::vector<std::uint64_t> failing_seeds = {};  ///< For a signature: those of all new runs that have it.
+  /// For a signature: the seeds of all new runs that have it.
+  std::vector<std::uint64_t> failing_seeds = {};
 
   bool is_worse() const { return status == Status::worse; }
   bool is_undecided() const { return status == Status::undecided; }
-  /// It only tells that something else has gone wrong.
+  /// Whether this change is merely a consequence of some other problem.
   bool is_consequence() const { return reason == Reason::no_longer_measured; }
   bool is_traffic() const { return kind == Kind::count && spec != nullptr && spec->is_traffic; }
   bool is_any_traffic() const { return is_traffic() || kind == Kind::messages; }
   bool has_values() const { return !std::isnan(before) && !std::isnan(now); }
-  /// No new run has this failure, and it was frequent enough that more runs can show its fix.
+  /// Whether this is a failure that no new run has, and that was frequent enough for more runs to prove it
+  /// fixed.
   bool may_be_fixed() const {
     constexpr double kMinFailingRuns = 7.5;
     return kind == Kind::signature && status == Status::same && now == 0 && runs_now < runs_before &&

@@ -18,10 +18,12 @@
 namespace hearsay::regression {
 namespace {
 
-/// Nobody notices a shorter recovery, so ratios of shorter ones say nothing.
+/// The smallest improvement of a time that is reported. Nobody notices a smaller one, however large its
+/// ratio.
 constexpr double kShortestWait = 100 * kMillisecond;
 
-/// A stored signature may spell out a value that is now masked. It then takes the name of the new one.
+/// Renames stored signatures to match the new ones, where the stored one spells out a secret that is now
+/// masked.
 Samples with_masked_signatures(Samples stored, const metrics::Outcome& now) {
   if (!now.programs) return stored;
   const auto rename = [](auto& by_signature, const std::string& signature) {
@@ -41,27 +43,30 @@ Samples with_masked_signatures(Samples stored, const metrics::Outcome& now) {
   return stored;
 }
 
-/// A metric, and all that the tests have found about it.
+/// A metric, with the results of its statistical tests.
 struct Weighed {
   ComparedMetric metric;
-  TestStatistics statistics = {};  ///< It has the loss that is left after the excuse.
+  /// If `tolerance` is set, these are the statistics without the tolerated cause.
+  TestStatistics statistics = {};
   std::optional<Reason> tolerance = {};
 };
 
-/// If the times of the new runs are inexact, the true loss lies between those of the best and the worst case.
+/// The statistics for the best and the worst case. If the new runs' times are inexact, the truth lies between
+/// them.
 struct Range {
   const TestStatistics& at_best;
   const TestStatistics& at_worst;
 };
 
-/// Whether a gain means something. The traffic of a whole run also falls if the run is only shorter, or is
-/// scaled down.
+/// Whether an improvement is meaningful. A count that grows with the length of a run is not, since it also
+/// falls if the run is merely shorter, or was scaled down.
 bool is_worth_reporting(const ComparedMetric& metric) {
   if (metric.kind == Kind::time) return metric.before - metric.now >= kShortestWait;
   return metric.kind != Kind::count || !metric.of_check->grows_with_run;
 }
 
-/// The only place that gives a status. The first rule that applies wins.
+/// Derives a metric's status from the evidence. The first rule that applies wins. Only `change_of` can
+/// override the result, if the two sides were measured by different methods.
 std::pair<Status, Reason> decide(const Weighed& weighed, Range range, const ComparisonTerms& terms) {
   const ComparedMetric& metric = weighed.metric;
   if (metric.alarm && is_proof(*metric.alarm)) return {Status::worse, *metric.alarm};
@@ -82,7 +87,7 @@ std::pair<Status, Reason> decide(const Weighed& weighed, Range range, const Comp
   return {Status::same, Reason::no_evidence};
 }
 
-/// Runs the test that fits the nodes.
+/// Applies the right statistical test to each metric: paired for built-in nodes, unpaired for programs.
 class Scales {
  public:
   Scales(const Samples& before, const Samples& now, NodeKind nodes, const ComparisonTerms& terms)
@@ -112,7 +117,8 @@ class Scales {
     return statistics;
   }
 
-  /// Tests a metric again without its harmless cause.
+  /// Tests a metric again without the contribution of its harmless cause, and keeps that result if it is less
+  /// severe.
   void apply_tolerance(Weighed& own) const {
     if (!own.metric.net) return;
     ComparedMetric net = own.metric;
@@ -128,12 +134,15 @@ class Scales {
 
   NodeKind nodes_;
   double error_;
-  bool repeats_latencies_;  // The new runs are the first old ones, which may be faster than all by chance.
+  // Whether the new runs repeat the first old ones exactly. Those may be faster than the whole baseline by
+  // chance, which is no gain.
+  bool repeats_latencies_;
   UnpairedTest unpaired_;
 };
 
-/// Returns a value that the old run with this seed meets, and the new one does not. NaN: there is none. The
-/// worst run of the whole baseline is better, since a fix may give the seed another run.
+/// Returns a bound that old run number `run` meets and the new run with the same seed violates, or NaN if
+/// there is none. It prefers the worst value of the whole baseline, since a fix may change what that seed
+/// does.
 double bound_between(const Weighed& weighed, std::size_t run) {
   const ComparedMetric& metric = weighed.metric;
   const RunValues& old_runs = metric.unscaled_old_runs.empty() ? metric.old_runs : metric.unscaled_old_runs;
@@ -148,7 +157,7 @@ double bound_between(const Weighed& weighed, std::size_t run) {
   return is > metric.margin * worst ? worst : is > metric.margin * was ? was : NAN;
 }
 
-/// Prefers the runs that are worse than the old run of their seed.
+/// Returns the seeds of the worst new runs. It prefers those for which `bound_between` finds a bound.
 std::vector<std::uint64_t> worst_seeds(const Weighed& weighed, std::uint64_t first_seed) {
   constexpr std::size_t kMaxSeeds = 3;
   const ComparedMetric& metric = weighed.metric;
@@ -166,7 +175,8 @@ std::vector<std::uint64_t> worst_seeds(const Weighed& weighed, std::uint64_t fir
   return seeds.empty() ? std::vector{first_seed} : seeds;
 }
 
-/// A time whose median has not grown is shown by the runs in which it has.
+/// If a time is worse although its median has not grown, makes `change` show the p90 or the maximum instead.
+/// The slowest commit latency always shows the maximum.
 void show_slow_runs(const ComparedMetric& metric, Change& change) {
   const RunValues before = measured(metric.old_runs);
   const RunValues now = measured(metric.new_runs);
@@ -184,7 +194,8 @@ void show_slow_runs(const ComparedMetric& metric, Change& change) {
   }
 }
 
-/// Returns the tail that has grown most, or shrunk most for a gain. Of equal ones, it takes the highest.
+/// Returns the threshold above which the share of runs has grown most, or shrunk most if `is_gain`. Ties go
+/// to the highest threshold.
 std::optional<Tail> tail_that_moved(const ComparedMetric& metric, bool is_gain) {
   RunValues before = measured(metric.old_runs);
   RunValues now = measured(metric.new_runs);
@@ -208,7 +219,8 @@ std::optional<Tail> tail_that_moved(const ComparedMetric& metric, bool is_gain) 
 }
 
 std::uint64_t runs_to_decide(const ComparedMetric& metric, Reason reason, const TestStatistics& statistics) {
-  constexpr double kEnoughFailures = 36;  // The test needs about 20, and the rate is only an estimate.
+  // The test needs about 20 failing runs. This adds a margin, since the failure rate is only an estimate.
+  constexpr double kEnoughFailures = 36;
   if (reason == Reason::new_failure)
     return std::max(statistics.runs_to_decide, static_cast<std::uint64_t>(kEnoughFailures / metric.now));
   return reason == Reason::needs_runs || reason == Reason::no_longer_holds ? statistics.runs_to_decide : 0;
@@ -281,12 +293,13 @@ std::vector<Change> compare(const Samples& stored, const NewRuns& now, const Com
   std::vector<Change> all;
   all.reserve(seen.size());
   for (std::size_t i = 0; i < seen.size(); ++i) {
-    // Coarse reads leave no doubt about traffic: they hide a gain in latency on both sides alike.
+    // Without real-time lag, traffic is exact. Infrequent reads blur only latencies, and do so on both sides
+    // alike.
     const Range range = seen[i].metric.is_traffic() && !now.outcome.lag
                             ? Range{seen[i].statistics, seen[i].statistics}
                             : Range{best[i].statistics, worst[i].statistics};
     all.push_back(change_of(seen[i], range, terms, now.outcome.seed));
-    // The slack of the clock changes the decision, and never the metric.
+    // The live clock's slack may change the status, but the reported value must be the measured one.
     if (seen[i].metric.is_fraction()) all.back().now = plain[i].metric.now;
     all.back().is_of_program = nodes != NodeKind::built_in;
   }
@@ -303,7 +316,8 @@ std::vector<Change> compare_samples(const Samples& before, const Samples& now, d
   return all;
 }
 
-/// Runs with the same seed give the program the same random numbers, so each seed counts once.
+/// Runs with the same seed give the program the same random numbers, so each seed counts once across the
+/// scenarios.
 std::set<std::string> new_failures_of_suite(const std::vector<const std::vector<Change>*>& all) {
   struct Seeds {
     std::set<std::uint64_t> before, now, failing;
@@ -334,7 +348,7 @@ verdict::Verdict verdict_of(const std::vector<Change>& changes) {
 }
 
 const Change* most_informative(const std::vector<Change>& changes) {
-  // A run that crashes, or breaks an expectation, says more than a slow one.
+  // A run that crashes or violates an expectation is more informative than a slow one.
   const auto weight = [](const Change& each) {
     return std::tuple(each.status, !each.is_consequence(), each.reason == Reason::new_bug,
                       each.kind == Kind::rate || each.kind == Kind::bound || each.kind == Kind::signature,

@@ -1,7 +1,7 @@
 #pragma once
 
-// Gives each metric its status. `check`, `compare` and `sweep` all ask here. docs/contributing/comparisons.md
-// shows the way.
+// Gives each metric of a comparison its status. `check`, `compare` and `sweep` all use this.
+// docs/contributing/comparisons.md describes the steps.
 
 #include <set>
 #include <vector>
@@ -12,7 +12,7 @@
 
 namespace hearsay::regression {
 
-/// The newer side. Its runs must not be interrupted.
+/// The newer side of a comparison. Its runs must not have been interrupted.
 struct NewRuns {
   const scenario::Scenario& scenario;
   const metrics::Outcome& outcome;
@@ -20,55 +20,61 @@ struct NewRuns {
 };
 
 struct ComparisonTerms {
-  double error;  ///< One part of the command's chance of a false alarm. See `parts_of_error`.
+  /// The false-alarm probability of one test: the command's total, divided into parts. See `parts_of_error`.
+  double error;
   Keys old_keys = {};
-  bool needs_same_metrics = false;  ///< The new runs must yield each metric of the old ones.
-  bool is_cut_short = false;        ///< The runs end before their budget, so a hint of a loss is no pass.
-  std::set<NodeId> unchanged_nodes =
-      {};  ///< These run the new program on both sides, so their failures may be new.
-  std::set<std::string> new_in_suite = {};  ///< All scenarios together have proved these failures new.
-  bool has_other_method =
-      false;                     ///< Other rules measured the old runs, so any change may be Hearsay's doing.
-  std::size_t stops_before = 0;  ///< See UnpairedTest.
+  bool needs_same_metrics = false;  ///< Whether the new runs must measure each metric that the old ones did.
+  /// Whether the runs stopped early. A hint of a regression is then undecided, instead of a pass.
+  bool is_cut_short = false;
+  /// The nodes that run the new program on both sides, so that their failures may be new even if the old side
+  /// has them.
+  std::set<NodeId> unchanged_nodes = {};
+  std::set<std::string> new_in_suite = {};  ///< The signatures that `new_failures_of_suite` has proved new.
+  /// Whether the old runs were measured by a different method, so that Hearsay itself may cause any change.
+  bool has_other_method = false;
+  std::size_t stops_before = 0;  ///< See the constructor of `UnpairedTest`.
 };
 
 /// Returns one change for each metric of either side.
 std::vector<Change> compare(const Samples& stored, const NewRuns& now, const ComparisonTerms& terms);
 
-/// Applies only the statistics, to exact samples of servers. The study of their error rates uses this.
+/// Applies only the statistical tests, without alarms, to exact samples of servers. The study that measures
+/// the tests' error rates uses this.
 std::vector<Change> compare_samples(const Samples& before, const Samples& now, double error,
                                     std::size_t stops_before = 0);
 
-/// Returns the signatures that no scenario had before, and that are now too frequent for chance. `all` has
-/// the changes of each scenario of one program.
+/// Pools the scenarios of one program, and returns the signatures that no old run had and that are now too
+/// frequent to be chance. `all` has the changes of each scenario.
 std::set<std::string> new_failures_of_suite(const std::vector<const std::vector<Change>*>& all);
 
-/// Fails if a change is worse, and is inconclusive if one is undecided.
+/// Returns `fail` if a change is worse, else `inconclusive` if one is undecided, else `pass`.
 verdict::Verdict verdict_of(const std::vector<Change>& changes);
 
-/// Returns the change whose worst run says most. It is null if nothing is worse or undecided.
+/// Returns the change whose worst run is most useful for debugging, or null if nothing is worse or undecided.
 const Change* most_informative(const std::vector<Change>& changes);
 
-/// Whether a change forbids to call its side better: that side may lose more, however fast it is.
+/// Whether a change rules out calling the new side better: it is worse or undecided, or a rate has probably
+/// fallen. No gain in speed makes up for that.
 bool may_be_worse(const Change& change);
 
 /// Returns the name of the first metric that is worse, or "".
 std::string first_worse_in(const std::vector<Change>& changes);
 
-/// Returns the name of the first metric that is better, or "". `reversed` leads from the new side to the old
-/// one. Only statistics count: fewer expectations are no gain, and a crash that does not recur may only be
-/// rare.
+/// Returns the name of the first metric that is better, or "". `reversed` is the comparison with the sides
+/// swapped. Only significant statistics count: having fewer expectations is no gain, and a crash that does
+/// not recur may just be rare.
 std::string first_better_in(std::vector<Change> reversed);
 
-/// Returns how many parts of the command's error this comparison takes.
+/// Returns how many shares of the command's false-alarm probability this comparison needs: one per metric for
+/// built-in nodes, and `kPartsOfProgram` for programs.
 std::size_t parts_of_error(const Samples& before, const metrics::Outcome& now);
 
-/// Returns the least number of runs that can show any change.
+/// Returns the minimum number of runs that can show any change at this false-alarm probability.
 std::uint64_t min_runs(double error);
 
-/// Returns the least share of clearly worse runs that keeps 19 of 20 such comparisons from passing. The other
-/// side has `runs_before`. If something had looked worse, the sides would have grown to `max_before` and
-/// `max` runs.
+/// Returns the comparison's sensitivity: the smallest share of runs that a regression must make clearly
+/// worse, so that 95% of such comparisons would not pass. The old side has `runs_before` runs. `max_before`
+/// and `max` are the runs to which the old and the new side would have grown if something had looked worse.
 double visible_share(const metrics::Outcome& now, std::size_t runs_before, std::size_t max_before,
                      std::size_t max, double error, std::size_t stops_before = 0);
 

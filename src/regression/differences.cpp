@@ -22,8 +22,9 @@ void Differences::add(double difference) {
   if (difference != 0) ++sizes_[std::abs(difference)];
 }
 
-/// The logarithm of a bound on the probability of such a low sum. The bound is exp(-x |sum|) times the
-/// product of cosh(x d), for any x > 0. It falls as x grows, up to the best x.
+/// Returns the logarithm of the Chernoff bound on the probability of a sum this low. The bound is exp(-x
+/// |sum|) times the product of cosh(x d) over all differences d, for any x > 0. The loop increases x until
+/// the bound stops falling.
 double Differences::log_chernoff() const {
   constexpr double kStep = 1.2;
   double min = 0;
@@ -41,7 +42,7 @@ bool Differences::show_fall(double error) const {
   return normal <= error || log_chernoff() <= std::log(error);
 }
 
-/// With k times as many differences like these, the logarithm of the bound is k times as large.
+/// With k times as many similar differences, the logarithm of the bound is k times as large.
 std::uint64_t Differences::count_to_show(double error) const {
   return static_cast<std::uint64_t>(
       std::ceil(static_cast<double>(count_) * std::max(1.0, std::log(error) / log_chernoff())));

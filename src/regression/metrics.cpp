@@ -40,7 +40,7 @@ RunValues values_in(const PerRun* row) {
   return values;
 }
 
-/// Returns the fraction of a perfect count that each run lacks.
+/// Returns the fraction by which each run falls short of a perfect count.
 RunValues shortfalls_in(Counts counts) {
   RunValues values = values_in(counts.max == 0 ? nullptr : counts.per_run);
   for (double& each : values) each = std::max(1 - each / static_cast<double>(counts.max), 0.0);
@@ -52,7 +52,7 @@ void note_missing_side(ComparedMetric& metric) {
   if (std::isnan(metric.now)) metric.gap = Reason::no_value_now;
 }
 
-/// A time is shown by its median, and all else by its mean.
+/// Sets `before` and `now`: to the median of the runs for a time, and to their mean otherwise.
 void summarize_runs(ComparedMetric& metric) {
   const auto usual = [&](const RunValues& runs) {
     const RunValues all = measured(runs);
@@ -87,14 +87,16 @@ class MetricList {
   }
 
  private:
-  /// `gap` applies if both sides have values.
+  /// Adds a metric, unless neither side has a value. `gap`, a reason not to compare it, applies only if the
+  /// metric has no such reason yet.
   void add(ComparedMetric metric, std::optional<Reason> gap = {}) {
     if (std::isnan(metric.before) && std::isnan(metric.now)) return;
     if (!metric.gap) metric.gap = gap;
     all_.push_back(std::move(metric));
   }
 
-  /// Built-in nodes are compared seed by seed, so the further runs of one side do not count.
+  /// Returns the runs of `row` that are compared. Built-in nodes are compared seed by seed, so runs that only
+  /// one side has are dropped.
   PerRun compared_runs(const PerRun* row) const {
     PerRun runs = row == nullptr ? PerRun() : *row;
     if (nodes_ == NodeKind::built_in) runs.resize(std::min({runs.size(), before_.runs(), now_.runs()}));
@@ -146,8 +148,8 @@ class MetricList {
     return metric;
   }
 
-  /// Healthy gossip has slow commits. So the slowest one has a wide margin, unless a percentile has risen,
-  /// too.
+  /// Adds the latency percentiles and the maximum latency. Even healthy gossip has some slow commits, so the
+  /// maximum gets a wide margin unless a percentile has risen too.
   void add_latencies() {
     bool has_risen = false;
     for (const auto& [name, share] : kPace) {
@@ -197,13 +199,14 @@ class MetricList {
     add(std::move(metric), unless(has_same_load));
   }
 
-  /// A node has restarted, and its log need not show whether it has its older data.
+  /// Whether a node has restarted, but its log cannot show whether it has recovered its older data.
   bool may_hide_repairs() const {
     return row_in(now_.named, checks::kStartup) != nullptr &&
            row_in(now_.named, checks::kNotRefilled) == nullptr;
   }
 
-  /// A baseline without net values has its gross ones instead, which are at least as great.
+  /// Sets `metric.net`, the values without a harmless cause. If a baseline has no net values, its gross
+  /// values are used, which are at least as large.
   void add_net_values(ComparedMetric& metric) const {
     const checks::MetricSpec& spec = *metric.of_check;
     const auto net_of = [&](RunValues gross, const Samples& side) {
@@ -226,8 +229,8 @@ class MetricList {
     return all.empty() ? NAN : upper_median(all);
   }
 
-  /// A start matters only as a part of a recovery. So it may grow by the margin of the times that include it,
-  /// and of a second.
+  /// Returns the margin for the startup time `start`. Startup matters only as part of a recovery, so it may
+  /// grow by as much as the longest time that includes it may. That time counts as at least one second.
   double margin_of_start(double start) const {
     double whole = std::max<double>(start, kSecond);
     for (const checks::MetricSpec* spec : checks::metric_specs())
@@ -237,8 +240,9 @@ class MetricList {
     return 1 + (kLatencyThatMatters - 1) * whole / std::max(start, 1.0);
   }
 
-  /// A run that is longer than usual may send more, in proportion. Returns false if the usual time has
-  /// clearly changed.
+  /// Scales down the traffic of each run that took longer than the old median, since a longer run may send
+  /// proportionally more. Returns false if the median time has changed so much that the metric cannot be
+  /// compared.
   bool scale_to_usual_time(ComparedMetric& metric) const {
     const PerRun* const before = row_in(before_.named, metric.of_check->per);
     const PerRun* const now = row_in(now_.named, metric.of_check->per);
@@ -255,7 +259,8 @@ class MetricList {
     return metric.of_check->grows_with_run || longer <= kLatencyThatMatters * shorter;
   }
 
-  /// A crash changes all times and all traffic. So its run counts for those only if all runs crash.
+  /// Excludes the runs with a crash, since a crash distorts times and traffic. If all runs of both sides
+  /// crash, they all stay.
   void leave_out_crashes(ComparedMetric& metric) const {
     const RunValues before = values_in(row_in(before_.named, checks::kCrashes));
     const RunValues now = values_in(row_in(now_.named, checks::kCrashes));

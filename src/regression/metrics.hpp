@@ -1,6 +1,6 @@
 #pragma once
 
-// Lists each metric of either side, with its values or the reason why it has none.
+// Lists each metric of either side of a comparison, with its values or the reason why it cannot be compared.
 
 #include <optional>
 #include <string>
@@ -11,19 +11,22 @@
 
 namespace hearsay::regression {
 
-/// One value for each run. More is worse. NaN: the run has not measured it.
+/// One value for each run. More is worse. NaN if the run has not measured the metric.
 using RunValues = std::vector<double>;
 
+/// One metric with the values of both sides: the input of the statistical tests.
 struct ComparedMetric {
-  /// For a percentile of the latency, the value of a run is its fraction of late versions.
+  /// Extra data for a latency percentile. The value of each run is then its fraction of versions that are
+  /// later than the old percentile.
   struct Percentile {
-    double tail;  ///< The fraction that the percentile leaves out: 0.1 for p90.
+    double tail;  ///< The fraction of versions above the percentile: 0.1 for p90.
     std::uint64_t versions;
-    RunValues not_sooner;  ///< The new versions that are not faster than the old percentile by the margin.
-    double far_later;      ///< The fraction that is now several times later than the old percentile.
+    /// For each new run: the fraction of versions that do not beat the old percentile by the margin.
+    RunValues not_sooner;
+    double far_later;  ///< The fraction of new versions that are several times later than the old percentile.
   };
 
-  /// The values without a cause that is no regression of this metric.
+  /// The values without the contribution of a harmless cause, such as a slower start.
   struct Net {
     Reason cause;
     RunValues old_runs;
@@ -36,19 +39,21 @@ struct ComparedMetric {
   double now = NAN;
   RunValues old_runs = {};
   RunValues new_runs = {};
-  RunValues unscaled_old_runs = {};  ///< Traffic has these, since `old_runs` may be scaled down.
-  double margin = 1;                 ///< An amount must grow by this factor.
+  RunValues unscaled_old_runs = {};  ///< For traffic: `old_runs` before long runs were scaled down.
+  double margin = 1;                 ///< The factor by which a time or count must grow to be a regression.
   std::optional<Percentile> percentile = {};
   std::optional<Net> net = {};
-  bool is_per_run = false;  ///< A run meets this bound wholly, or not at all.
+  bool is_per_run = false;  ///< Whether each run either meets this bound or not, with no fraction between.
   const scenario::MetricSpec* of_check = nullptr;
-  bool is_lower_bound = false;    ///< Most new runs ended before this time did, or could not show its end.
-  bool has_lower_bounds = false;  ///< Some did.
+  /// Whether `now` is only a lower bound, since most new runs ended before this time was over or could not
+  /// observe its end.
+  bool is_lower_bound = false;
+  bool has_lower_bounds = false;  ///< Whether the value of any new run is only a lower bound.
   std::optional<TrafficPart> part = {};
 
   std::optional<Reason> gap = {};    ///< Why the values cannot be compared.
-  std::optional<Reason> alarm = {};  ///< What the new runs show without statistics.
-  bool holds = false;                ///< It is a bound on a rate, and the new runs meet it.
+  std::optional<Reason> alarm = {};  ///< A regression that the new runs show without statistics.
+  bool holds = false;                ///< Whether this is a bound on a rate that the new runs meet.
 
   bool is_fraction() const { return kind == Kind::rate || kind == Kind::bound; }
   bool is_amount() const { return !is_fraction() && !percentile && kind != Kind::signature; }
@@ -60,7 +65,8 @@ enum class NodeKind : std::uint8_t { built_in, programs, servers };
 std::vector<ComparedMetric> metrics_of(const Samples& before, const Samples& now, NodeKind nodes,
                                        bool has_same_node_faults);
 
-/// A count of good results in each run, and the count of a perfect run. A side may lack the row.
+/// The count of good results in each run, and the count of a perfect run. `per_run` is null if the side has
+/// no data.
 struct Counts {
   const Samples::PerRun* per_run = nullptr;
   std::uint64_t max = 1;
@@ -68,10 +74,10 @@ struct Counts {
 
 ComparedMetric fraction_metric(std::string subject, Kind kind, Counts before, Counts now);
 
-/// Returns the name of the metric of the commits within this time.
+/// Returns the name of the metric for the rate of commits within `time`.
 std::string name_of_rate_within(Duration time);
 
-/// Leaves out the runs that have not measured the metric.
+/// Returns `values` without the runs that have not measured the metric.
 RunValues measured(RunValues values);
 
 }  // namespace hearsay::regression

@@ -1,6 +1,6 @@
 #pragma once
 
-// Finds the kind of traffic that has changed most, and when.
+// Finds the kind of traffic that has changed most, and the phase of the run in which it did.
 
 #include <optional>
 #include <string_view>
@@ -10,8 +10,9 @@
 
 namespace hearsay::regression {
 
-/// Returns the part that has grown most, or else fallen most. If `before` has no parts, it returns the
-/// largest one. `counted` is that of a MetricSpec.
+/// Returns the part of the traffic that has grown most if `has_grown`, or else fallen most. If `before` has
+/// no breakdown, the largest part counts as the one that has grown most. `counted` is a
+/// `MetricSpec::counted`, such as "packets".
 std::optional<TrafficPart> part_that_moved(const Samples& before, const Samples& now,
                                            std::string_view counted, bool has_grown);
 

@@ -12,22 +12,24 @@ namespace {
 constexpr double kErrorOfHint = 0.01;
 constexpr double kTimesAsLikely = 100;
 
-// An outsized amount gets a second test, whose chance of a false alarm is this share of that of the first.
+// An outsized time or count gets a second test. This is that test's false-alarm probability, relative to the
+// first.
 constexpr double kErrorOfSizes = 0.05;
 
-/// Whether a failure has become several times as frequent, and is too frequent for chance.
+/// Whether a failure has become several times as frequent, and occurs in too many runs to be chance.
 bool is_far_more_frequent(double runs_now, double share_before, double share_now) {
   constexpr double kMinFailing = 8;
   return runs_now >= kMinFailing && share_now > kSeveralTimes * share_before + kShareThatMatters;
 }
 
-/// Returns -1 if `now` is more than `factor` times `before`, 1 if it is the other way round, and else 0.
+/// Returns -1 if `now` is more than `factor` times `before`, 1 in the opposite case, and 0 otherwise.
 double by_factor(double before, double now, double factor) {
   return now > factor * before ? -1 : before > factor * now ? 1 : 0;
 }
 
-/// Whether the mean, several runs or the worst run are more than `factor` times greater now. If the earlier
-/// runs differed by more than that, a single run must also stand out by more.
+/// Whether the new mean exceeds the old mean by `factor`, or several new runs or the worst one exceed the
+/// worst old run by `factor`. If the old runs varied by more than `factor`, a single run must stand out by
+/// that larger ratio.
 bool is_outsized(const RunValues& before, const RunValues& now, double factor) {
   constexpr int kSeveralRuns = 3;
   const double worst = at_least_small(std::ranges::max(before));
@@ -53,14 +55,15 @@ class PairedTest {
     return statistics_;
   }
 
-  /// A percentile is outsized if twice as many versions as it leaves out are several times later.
+  /// Tests a latency percentile. Its change is outsized if the versions that are several times later than the
+  /// old percentile make up twice its tail (20% for p90).
   TestStatistics of_percentile(const ComparedMetric::Percentile& percentile) {
     const Differences differences = weigh_loss([this](std::size_t run) { return gain_in(run); },
                                                metric_.now > kLatencyThatMatters * metric_.before);
     if (metric_.now > kSeveralTimes * metric_.before &&
         percentile.far_later > 2 * percentile.tail - kShareThatMatters)
       note_outsized(differences, error_);
-    // The old percentile comes from as many runs, so a gain must be twice as large as its own error.
+    // The old percentile is an estimate from equally few runs, so a gain must be twice its margin of error.
     const auto sooner = [&](std::size_t run) { return percentile.tail - percentile.not_sooner[run]; };
     const Differences gains = differences_by(sooner);
     if (const auto interval = gains.interval(); interval && 2 * interval->low > gains.mean())
@@ -68,7 +71,7 @@ class PairedTest {
     return statistics_;
   }
 
-  /// Counts the runs that send more than the margin.
+  /// Tests a time or count with a sign test: a pair counts only if its runs differ by more than the margin.
   TestStatistics of_amount() {
     const auto sign = [&](std::size_t run) {
       return by_factor(metric_.old_runs[run], metric_.new_runs[run], metric_.margin);
@@ -104,10 +107,10 @@ class PairedTest {
                                      ? differences.count_to_show(error_)
                                      : 2 * Differences::min_count(error_) * statistics_.pairs /
                                            std::max<std::uint64_t>(statistics_.worse_pairs, 1);
-    if (statistics_.loss == Strength::likely)
-      statistics_.runs_to_prove = statistics_.runs_to_decide;
+    if (statistics_.loss == Strength::likely) statistics_.runs_to_prove = statistics_.runs_to_decide;
+    // Adds a quarter, since few runs tend to overstate a regression.
     else if (exceeds_margin && differences.mean() <= -kShareThatMatters)
-      statistics_.runs_to_prove = differences.count_to_show(error_) * 5 / 4;  // Few runs overstate a loss.
+      statistics_.runs_to_prove = differences.count_to_show(error_) * 5 / 4;
     return differences;
   }
 
@@ -116,7 +119,8 @@ class PairedTest {
     statistics_.gain = reversed.show_fall(kTimesAsLikely * error_) ? Strength::likely : Strength::hint;
   }
 
-  /// If an amount is outsized, this tests the pairs that differ as much, by their sizes.
+  /// If the change is outsized, runs a second test on the pairs that differ by more than `factor`. It uses
+  /// the sizes of their differences, not only the signs.
   void weigh_sizes(double factor) {
     if (!is_outsized(metric_.old_runs, metric_.new_runs, factor)) return;
     const Differences differences = differences_by([&](std::size_t run) {
@@ -129,7 +133,8 @@ class PairedTest {
     note_outsized(differences, kErrorOfSizes * error_);
   }
 
-  /// Few runs cause an outsized loss. So their number is rough, and the estimate has a margin.
+  /// Marks the change as outsized, and as at least `likely`. Such a change comes from few runs, so the
+  /// estimate of the runs needed is rough, and is doubled.
   void note_outsized(const Differences& differences, double error) {
     statistics_.is_outsized = true;
     if (statistics_.loss >= Strength::likely) return;

@@ -1,13 +1,14 @@
 #pragma once
 
-// The test for built-in nodes. A seed gives both sides the same faults, so their runs are pairs.
+// The statistical test for built-in nodes. A seed gives both sides the same faults, so their runs are
+// compared in pairs.
 
 #include "regression/metrics.hpp"
 
 namespace hearsay::regression {
 
-/// If nothing changed, a loss is significant with a probability of at most `error`. It is likely with at most
-/// 100 times that, unless it is outsized.
+/// Tests one metric. If nothing changed, it reports a `significant` regression with probability at most
+/// `error`, and a `likely` one with at most 100 times that. An outsized change is always at least `likely`.
 TestStatistics paired_test(const ComparedMetric& metric, double error);
 
 }  // namespace hearsay::regression

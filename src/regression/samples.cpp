@@ -23,7 +23,7 @@ namespace {
 using verdict::Verdict;
 using PerRun = Samples::PerRun;
 
-/// The times within which expectations demand commits, as in `commit_latency.pNN <= …`.
+/// Returns the time limits within which expectations demand commits, as in `commit_latency.p99 <= 2s`.
 std::vector<Duration> evaluated_bounds(const scenario::Scenario& scenario) {
   std::vector<Duration> bounds;
   for (const scenario::Expectation& expectation : scenario.expectations) {
@@ -42,8 +42,8 @@ PerRun count_by_run(const metrics::Outcome& outcome,
   return row;
 }
 
-/// Counts a good result as 1 for each version. An outcome has no records of versions that no node
-/// acknowledged. They are not judged, so they count as good.
+/// Sums `good` over the versions of each run; `max` is its value for a perfect version. An outcome has no
+/// record of a version that no node acknowledged. Such a version is not evaluated, so it counts as perfect.
 PerRun count_good(const scenario::Scenario& scenario, const metrics::Outcome& outcome, std::uint64_t max,
                   const std::function<std::uint64_t(const metrics::VersionRecord&)>& good) {
   PerRun row = count_by_run(outcome, good);
@@ -58,8 +58,9 @@ PerRun committed_by(const scenario::Scenario& scenario, const metrics::Outcome& 
                     [=](const auto& version) { return version.latency() <= time ? 1U : 0U; });
 }
 
-/// Messages of each run. For built-in nodes, only the total is exact: a message may tell several versions, or
-/// none. So it is divided in proportion to the versions that were told.
+/// Returns the messages sent in each run. For built-in nodes only the total over all runs is exact, since a
+/// message may carry several versions or none. That total is divided among the runs in proportion to the
+/// versions that they sent.
 PerRun sent_by_run(const metrics::Outcome& outcome) {
   if (outcome.programs && outcome.programs->stats_of(metrics::kSentMessages)) {
     PerRun exact;
@@ -81,8 +82,9 @@ PerRun sent_by_run(const metrics::Outcome& outcome) {
   return row;
 }
 
-/// A time that was broken off counts with its lower bound. So does an endless one in a run that did not wait
-/// in full. A metric that no run has observed gets no row, unless it `is_needed`.
+/// Adds the per-run values of a check's metric to `samples`. A time whose measurement was interrupted counts
+/// with its lower bound, and so does an infinite time in a run whose wait was shortened. A metric that has
+/// only interrupted measurements gets a row only if `is_needed`.
 void add_row_of(const checks::MetricSpec& metric, const metrics::ProgramResult& programs, Samples& samples,
                 bool is_needed = false) {
   PerRun row(samples.runs(), kNotEvaluated);
@@ -106,7 +108,7 @@ void add_row_of(const checks::MetricSpec& metric, const metrics::ProgramResult& 
   if (lower_bounds > 0) samples.lower_bounds.emplace(metric.name, lower_bounds);
 }
 
-/// A run without a part of the traffic has 0 of it.
+/// Adds a row for each part of the traffic. A run that does not have that part gets 0.
 void add_traffic_parts(const metrics::ProgramResult& programs, Samples& samples) {
   for (std::size_t run = 0; run < std::min(samples.runs(), programs.stats.size()); ++run)
     for (const auto& [name, stats] : programs.stats[run])
@@ -124,7 +126,7 @@ void add_results(const metrics::Outcome& outcome, Samples& samples) {
   }
   add_traffic_parts(*outcome.programs, samples);
   std::map<std::string, PerRun>& findings = samples.findings.emplace();
-  // An endless exchange only restates the traffic, which has its own metrics.
+  // An `endless-exchange` finding is skipped: it only restates the traffic, which has separate metrics.
   for (const metrics::Finding& finding : outcome.programs->findings)
     if (const checks::MetricSpec* const metric = checks::metric_named(finding.metric);
         metric == nullptr ? finding.kind.name != checks::kEndlessExchange.name
@@ -145,7 +147,8 @@ std::map<std::string, std::uint64_t> count_signatures(const metrics::ProgramResu
   return counts;
 }
 
-/// The fractions are rounded up, so that a rate at its bound still meets it.
+/// Adds the row in `Samples::rates` for a bound on a rate, if it needs one. Fractions are rounded up, so that
+/// a rate exactly at its bound still meets it.
 void add_rate(const scenario::Expectation& rate, const scenario::Scenario& scenario,
               const metrics::Outcome& outcome, Samples& samples) {
   const verdict::RateGoal goal = verdict::goal_of(rate.condition);
@@ -161,7 +164,8 @@ void add_rate(const scenario::Expectation& rate, const scenario::Scenario& scena
   samples.rates[text_of(rate.that, rate.during)] = std::move(good);
 }
 
-/// `held`: the least verdict that counts as an expectation that holds.
+/// Returns the samples without the latency percentiles. `held` is the lowest verdict at which an expectation
+/// counts as holding.
 Samples all_but_pace(const scenario::Scenario& scenario, const metrics::Outcome& outcome,
                      Verdict held = Verdict::pass) {
   HEARSAY_CHECK(!outcome.interrupted, "only whole runs are compared");
@@ -188,7 +192,8 @@ Samples all_but_pace(const scenario::Scenario& scenario, const metrics::Outcome&
   return samples;
 }
 
-/// Raises each count of `now` that is below `before`, as far as the slack allows: up to that of `best`.
+/// Compensates for the live clock's timing error: raises each count in `now` towards that in `before`, but no
+/// higher than in `best`, the most favourable reading of the new runs.
 void forgive_slack(const Samples& before, const Samples& best, Samples& now) {
   const auto raise = [](const PerRun& was, const PerRun& max, PerRun& is) {
     for (std::size_t run = 0; run < std::min(was.size(), is.size()); ++run)
@@ -253,7 +258,8 @@ bool has_only_slack(const metrics::Outcome& outcome) {
   return outcome.clock && !verdict::interference(outcome);
 }
 
-/// The metric `crashes` also counts nodes that are only late to answer.
+/// The metric `crashes` also counts nodes that are merely slow to respond, so only exits, hangs and deadlocks
+/// qualify.
 bool needs_no_statistics(const metrics::Finding& finding) {
   if (finding.metric == checks::kCrashes)
     return finding.exit || finding.kind.name == checks::kHang.name ||

@@ -19,14 +19,15 @@
 namespace hearsay::regression {
 namespace {
 
-/// False if a baseline names a kind that this release does not know.
+/// Whether the named kind of fault acts on nodes. Returns false for an unknown kind, which a baseline from
+/// another release may have.
 bool acts_on_nodes(const std::string& name) {
   for (const faults::Kind& kind : faults::kinds())
     if (kind.known.declaration.name == name) return kind.on_nodes != nullptr;
   return false;
 }
 
-/// The keys of each fault on nodes, without its name.
+/// Returns the keys of each fault on nodes, without its name.
 std::multiset<Keys> node_faults(const Keys& keys) {
   constexpr std::string_view kKind = "kind";
   std::multiset<Keys> all;

@@ -1,6 +1,6 @@
 #pragma once
 
-// What the keys of two scenarios tell about the metrics that can be compared.
+// Compares the keys of two scenarios, to decide which of their metrics are comparable.
 
 #include <cstdint>
 #include <map>
@@ -10,32 +10,35 @@
 
 namespace hearsay::regression {
 
-/// Keys of a scenario and their values, as scenario::keys_of gives them.
+/// The keys of a scenario and their values, as `scenario::keys_of` returns them.
 using Keys = std::map<std::string, std::string>;
 
-/// The keys of faults and expectations.
+/// Returns the keys of the scenario's faults and expectations.
 Keys rules_of(const scenario::Scenario& scenario);
 
 /// Whether the faults on nodes are the same as before, apart from their names.
 bool same_node_faults(const Keys& before, const scenario::Scenario& now);
 
-/// Returns the value of each key with the role `scale`, also if the scenario does not write it.
+/// Returns the value of each key with `KeyRole::scale`, such as the number of nodes, including defaults.
 Keys scale_of(const scenario::Scenario& scenario);
 Keys scale_of(const std::string& world, NodeId nodes, const std::string& commit, std::uint64_t versions);
 
-/// Whether the faults and the requests of two scenarios are the same. The program itself may differ.
+/// Whether two scenarios have the same faults and requests, and so must yield the same metrics. The program
+/// itself may differ.
 bool needs_same_metrics(const Keys& before, const Keys& now);
 
-/// Whether the clients, the network and the length of the runs are the same, too.
+/// Whether `needs_same_metrics` holds, and the clients, the network and the length of the runs are also the
+/// same.
 bool has_same_load(const Keys& before, const Keys& now);
 
-/// It compares faults by their meaning, without their names. It compares the network as it is written.
+/// Whether two scenarios have the same faults and network. Faults are compared by meaning, without their
+/// names. The network is compared as written.
 bool have_same_faults_and_network(const scenario::Scenario& one, const scenario::Scenario& other);
 
 /// Whether two scenarios differ only in their programs, and have the same expectations.
 bool have_same_conditions(const scenario::Scenario& one, const scenario::Scenario& other);
 
-/// `text` is what `text_of` returns.
+/// Whether `keys` contain the expectation `text`, which has the format of `text_of`.
 bool has_expectation(const Keys& keys, const std::string& text);
 
 }  // namespace hearsay::regression

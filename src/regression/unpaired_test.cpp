@@ -29,8 +29,9 @@ std::size_t count_outliers(const RunValues& before, const RunValues& now, double
   return static_cast<std::size_t>(std::ranges::count_if(now, [far](double each) { return each > far; }));
 }
 
-/// If many writes have exactly the latency of a quantile, fewer than its share are later. This adds them
-/// again.
+/// Corrects for ties. If many writes have exactly the latency of a percentile, the fraction of later writes
+/// is smaller than the percentile's tail. This raises all `values` by whole writes until their mean is close
+/// to `mean`.
 RunValues raised_to(double mean, RunValues values, std::uint64_t versions) {
   const auto writes = static_cast<double>(versions);
   const double shortfall = std::floor(writes * std::max(0.0, mean - mean_of_runs(values))) / writes;
@@ -45,7 +46,8 @@ double variance_of_mean(const RunValues& values) {
   return squares == 0 ? 0 : squares / static_cast<double>(values.size() * (values.size() - 1));
 }
 
-/// Traffic counts if its mean has grown by the margin. For another amount, its median or its p90 will do.
+/// Whether the metric has worsened by its margin. For traffic only the mean counts. For other times and
+/// counts, the mean, the median or the p90 suffices.
 bool exceeds_margin(const ComparedMetric& metric, const RunValues& before, const RunValues& now) {
   if (metric.is_fraction()) return metric.now - metric.before <= -kShareThatMatters;
   if (metric.percentile) return metric.now > kLatencyThatMatters * metric.before;
@@ -56,8 +58,8 @@ bool exceeds_margin(const ComparedMetric& metric, const RunValues& before, const
          has_grown(mean_of_runs<double>);
 }
 
-/// Another distribution of the same traffic has a low score, too. So the mean must also have grown beyond
-/// chance.
+/// Rates the growth of the mean, in standard errors. Traffic must pass this test too, since the same total
+/// traffic in a different distribution can also have a low score.
 Strength growth_of_mean(const RunValues& before, const RunValues& now) {
   const double growth = mean_of_runs(now) - mean_of_runs(before);
   const double error = std::sqrt(variance_of_mean(before) + variance_of_mean(now));
@@ -78,7 +80,8 @@ double score_of_gain(const ComparedMetric& metric, const RunValues& before, cons
   return has_improved ? score_of(now, before, metric.margin) : 1;
 }
 
-/// The logarithm of a true loss's score grows with this weight of the runs.
+/// Returns the effective size of two samples. For a true regression, the logarithm of the score grows in
+/// proportion to it.
 double weight(std::size_t one, std::size_t other) {
   return static_cast<double>(one * other) / static_cast<double>(one + other);
 }
@@ -109,24 +112,27 @@ double score_of(RunValues before, RunValues now, double margin) {
   return min;
 }
 
-/// Fewer runs need looser limits, or they would pass what more runs find.
+/// With fewer than `kMaxRuns` runs, weaker evidence counts as `likely`. Otherwise few runs would pass a
+/// regression that more runs find.
 UnpairedTest::UnpairedTest(double error, std::size_t runs, std::size_t stops_before)
     : stops_before_(std::min<std::size_t>(stops_before, kFirstRuns)) {
-  const double share = error * kPartsOfProgram / kFalseAlarm;  // 1 for the only scenario of a command
+  const double share = error * kPartsOfProgram / kFalseAlarm;  // 1 if the command has only one scenario.
   fails_ = 1e-6 * share;
   doubts_ = (runs < kMaxRuns ? 0.002 : 0.001) * share;
   doubts_outliers_ = runs < kMaxRuns ? 0.03 * share : 0;
   suspects_ = std::max(0.2 * share, kScoreOfHint);
 }
 
-/// A hint is a loss that is on its way to be one after all first runs, beside a whole baseline.
+/// Returns the highest score that counts as a hint. If the runs may stop early, that is a score which would
+/// reach `kScoreOfHint` with the whole first stage and a full baseline, at the same effect size.
 double UnpairedTest::limit_of_hint(Runs runs) const {
   if (stops_before_ == 0) return suspects_;
   return std::max(
       suspects_, std::pow(kScoreOfHint, weight(runs.first, runs.second) / weight(kFirstRuns, stops_before_)));
 }
 
-/// A loss that few runs have shown is often smaller in more, so this adds a quarter.
+/// Estimates the runs per side that would make `score` significant. It adds a quarter, since a regression
+/// seen in few runs often turns out smaller in more.
 std::uint64_t UnpairedTest::runs_to_prove(double score, Runs runs) const {
   constexpr double kReserve = 1.25;
   if (score >= 1 || score <= fails_) return 0;
@@ -143,8 +149,9 @@ Strength UnpairedTest::loss_in(double score, const RunValues& before, const RunV
     return Strength::likely;
   if (score <= limit_of_hint({before.size(), now.size()})) return Strength::hint;
   if (stops_before_ == 0) return outliers * kRunsPerOutlier >= now.size() ? Strength::hint : Strength::none;
-  // A few runs show a loss of half the runs only once, so a smaller outlier counts. But it is no surprise
-  // beside a few old runs, so it holds a scenario only for its first runs.
+  // With very few runs, a regression that affects half of them may show only once, so a smaller outlier
+  // counts as a hint. Such an outlier is common beside few old runs, so a single one keeps the scenario
+  // running only to the end of its first stage.
   constexpr double kTimesInFewRuns = 1.5;
   return count_outliers(before, now, margin, kTimesInFewRuns) * std::min(kRunsPerOutlier, stops_before_) >=
                  now.size()
@@ -152,9 +159,10 @@ Strength UnpairedTest::loss_in(double score, const RunValues& before, const RunV
              : Strength::none;
 }
 
-/// With twice as many new runs, most of the doubt lies in the old ones. More new runs then help only if a
-/// limit is near: between today's score and that of the same runs four times over, give or take 30% of the
-/// logarithm. An alarm is undecided anyway, so only a failure can change its status.
+/// Whether more new runs are unlikely to change the status. Once there are twice as many new runs as old
+/// ones, the old ones cause most of the uncertainty. More new runs then help only if a limit lies between the
+/// present score and that of the new runs repeated four times, give or take 30% of the logarithm. A metric
+/// with an alarm is undecided anyway, so only the limit for `significant` matters to it.
 bool UnpairedTest::needs_more_old_runs(const RunValues& before, const RunValues& now, double margin,
                                        bool has_alarm) const {
   constexpr double kLeeway = 1.3;
@@ -172,10 +180,11 @@ bool UnpairedTest::needs_more_old_runs(const RunValues& before, const RunValues&
          (has_alarm || !(is_near(doubts_, of_all) || is_near(doubts_outliers_, of_outliers)));
 }
 
-/// Runs that are no worse than the old runs of the same seeds show no loss. So an unchanged build passes.
+/// If no new run is worse than the old run with its seed, there is no regression. An unchanged build
+/// therefore passes.
 TestStatistics UnpairedTest::weigh(const ComparedMetric& metric) const {
   constexpr double kScoreOfGain = 0.005;
-  constexpr std::size_t kMaxPerOldRun = 4;  // Beyond so many new runs, a score hardly moves.
+  constexpr std::size_t kMaxPerOldRun = 4;  // Beyond this many new runs per old run, the score hardly moves.
   const double margin = metric.margin;
   const std::size_t runs = std::min(metric.old_runs.size(), metric.new_runs.size());
   TestStatistics statistics = {.runs_to_decide = more_runs_than(runs), .pairs = runs};
@@ -197,10 +206,10 @@ TestStatistics UnpairedTest::weigh(const ComparedMetric& metric) const {
     statistics.loss = std::min(statistics.loss, growth_of_mean(before, now));
   if (statistics.loss != Strength::significant && (statistics.loss > Strength::none || metric.alarm))
     statistics.needs_more_old_runs = (!before.empty() && now.size() >= kMaxPerOldRun * before.size()) ||
-                                     // A stop at a mere hint would be a pass.
+                                     // Do not stop at a mere hint, since that would count as a pass.
                                      ((statistics.loss == Strength::likely || metric.alarm) &&
                                       needs_more_old_runs(before, now, margin, metric.alarm.has_value()));
-  // A signature has only one threshold, so its score is a true p-value.
+  // A signature has only one threshold, so its score is a true p-value, and needs no stricter limit.
   if (const double score = score_of_gain(metric, before, now); score <= kScoreOfGain)
     statistics.gain = score <= doubts_ || metric.kind == Kind::signature ? Strength::likely : Strength::hint;
   if (const double error =

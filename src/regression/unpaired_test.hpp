@@ -1,10 +1,12 @@
 #pragma once
 
-// The test for programs. Any change to a program gives a seed another run, so the sides are two groups.
+// The statistical test for programs. Any change to a program changes what a seed does, so the two sides are
+// treated as independent samples.
 //
-// Each value of the baseline is a threshold. Fisher's exact test compares the old runs above it with the new
-// runs that exceed it by the margin. The least of these p-values is a score, and not a rate of false alarms.
-// `hearsay-study programs` measures the rates that its limits give.
+// Each value in the baseline is tried as a threshold. Fisher's exact test compares the old runs above the
+// threshold with the new runs that exceed it by the margin. The smallest of these p-values is the score. It
+// is not a false-alarm probability; `hearsay-study programs` measures the error rates that the limits on the
+// score give.
 
 #include <algorithm>
 #include <cstdint>
@@ -13,31 +15,37 @@
 
 namespace hearsay::regression {
 
-/// Fisher's exact test, one-sided: the probability that so many of all bad runs are new ones.
+/// Fisher's exact test, one-sided: the probability that at least `bad_now` of all bad runs are new ones by
+/// chance. `before` and `now` are the numbers of runs.
 double p_value(std::size_t bad_before, std::size_t before, std::size_t bad_now, std::size_t now);
 
-/// A scenario of programs takes so many parts of the error of a command, however many metrics it has.
+/// The shares of a command's false-alarm probability that each scenario of programs gets, however many
+/// metrics it has.
 inline constexpr std::size_t kPartsOfProgram = 10;
 
-/// The runs of the first look, and of the last one.
+/// The default runs per side in a comparison's first stage, and the maximum in its last.
 inline constexpr std::uint32_t kFirstRuns = 50;
 inline constexpr std::uint32_t kMaxRuns = 200;
 
-/// Returns the least p-value over all thresholds. A new run must exceed a threshold by the factor `margin`.
+/// Returns the score: the smallest p-value over all thresholds. A new run must exceed a threshold by the
+/// factor `margin`.
 double score_of(RunValues before, RunValues now, double margin = 1);
 
 class UnpairedTest {
  public:
-  /// `error` is one part of the command's error. Both sides have at least `runs`. Unless `stops_before` is 0,
-  /// the runs may end before so many first runs. Then less counts as a hint, since few runs can show little.
+  /// `error` is one share of the command's false-alarm probability. Both sides have at least `runs` runs. If
+  /// `stops_before` is not 0, it is the planned size of the first stage, and a scenario without a hint of a
+  /// regression stops before that many runs. Weaker evidence then counts as a hint, since few runs can show
+  /// little.
   UnpairedTest(double error, std::size_t runs, std::size_t stops_before = 0);
 
-  /// An unchanged program repeats the old runs.
+  /// Tests one metric. An unchanged program repeats the old runs exactly, and always passes.
   TestStatistics weigh(const ComparedMetric& metric) const;
 
-  /// A change that makes this share of the runs worse than all earlier ones is no pass in 19 of 20 commands.
-  /// The pairs have the runs of both sides at the first look, and at the last one.
+  /// The numbers of old and new runs.
   using Runs = std::pair<std::size_t, std::size_t>;
+  /// Returns the smallest share of runs that a change must make worse than all old runs, so that 95% of
+  /// commands would not pass. `first` and `last` are the sizes of the first and the last stage.
   double visible_share(Runs first, Runs last) const;
 
  private:
@@ -48,25 +56,30 @@ class UnpairedTest {
                            bool has_alarm) const;
 
   std::size_t stops_before_;
+  /// The highest score that is `significant`.
   double fails_;
+  /// The highest score that is `likely`.
   double doubts_;
+  /// The highest p-value of the outliers that is `likely`.
   double doubts_outliers_;
+  /// The highest score that is a `hint`.
   double suspects_;
 };
 
-/// A comparison of two builds begins with so many runs of each.
+/// Returns the runs per build with which a comparison of two builds begins. `first` is the scenario's
+/// `first_runs`.
 inline std::uint32_t few_runs(std::uint32_t first) { return std::min(first, std::max(first / 3, 2U)); }
 
-/// While a scenario shows a hint, it goes from so many runs to the returned number.
+/// Returns the total runs of the next stage, for a scenario that still hints at a regression after `runs`.
 inline std::uint32_t runs_after_hint(std::uint32_t runs) { return runs + std::max(runs / 2, 1U); }
 
-/// Returns the runs to advise if so many have not decided.
+/// Returns the number of runs to recommend if `runs` have left a comparison undecided.
 inline std::uint64_t more_runs_than(std::uint64_t runs) {
   return runs < kFirstRuns / 3 ? kFirstRuns : std::max<std::uint64_t>(kMaxRuns, 4 * runs);
 }
 
-/// Returns how many runs the budget of a command pays for, from kFirstRuns to kMaxRuns. `work` counts the
-/// steps of one run of each scenario or row.
+/// Returns how many runs per scenario a command's budget allows, from `kFirstRuns` to `kMaxRuns`. `work` is
+/// the total work of one run of each scenario or row.
 std::uint32_t affordable_runs(std::uint64_t work);
 
 }  // namespace hearsay::regression
