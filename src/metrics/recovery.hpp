@@ -1,8 +1,9 @@
 #pragma once
 
-// How long a cluster takes to recover after its faults healed. It has recovered when every node that is up
-// holds every version that the faults may have kept from it: a version that was on its way when they began,
-// that was published before they healed, or that a node lost.
+// Measures how long a cluster takes to recover after its faults have healed. It has recovered when every node
+// that is up holds every version that the faults may have affected. Those are the versions published before
+// the faults healed, except the ones that had settled before the faults began and that no node has lost
+// since.
 
 #include <cstdint>
 #include <optional>
@@ -15,11 +16,11 @@
 
 namespace hearsay::metrics {
 
-/// Counts how many of these versions each node that is up lacks. When the sum is 0, the cluster has
-/// recovered. That holds for good, unless a node drops such a version.
+/// Counts the pairs of an affected version and a node that is up but is missing it. When the count is 0, the
+/// cluster has recovered. That is final, unless a running node later loses an affected version.
 class RecoveryMeter {
  public:
-  /// Starts to measure; the faults begin at `begin`. Without this call, nothing is measured.
+  /// Enables the measurement, for faults that begin at `begin`. Without this call, nothing is measured.
   void ask(Tick begin) {
     asked_ = true;
     begin_ = begin;
@@ -28,34 +29,36 @@ class RecoveryMeter {
   /// Whether the holders of a version must be known even after it has settled.
   bool needs(VersionIndex index) const { return asked_ && (!healed() || index < before_); }
 
-  /// A version settled, was wiped from a node that is down, or was dropped by one that is up.
+  /// These three record that a version has settled, was wiped from a node that is down, or was lost by a node
+  /// that is up.
   void settled(VersionIndex index, Tick at);
   void wiped(VersionIndex index);
   void dropped(VersionIndex index);
 
-  /// Recovery never waits for this version.
+  /// Makes recovery never wait for this version.
   void exclude(VersionIndex index) { excluded_.insert(index); }
 
-  /// The faults healed at `at`; `before` versions were opened by then. Next, call `add_missing` with how many
-  /// of these versions the nodes lack.
+  /// Records that the faults healed at `at`, when `before` versions had been opened. Next, call `add_missing`
+  /// with the number of nodes that are missing each affected version.
   void heal(Tick at, VersionIndex before);
 
-  /// `add_missing` raises the count of versions that nodes that are up lack. `hold` lowers it.
+  /// `add_missing` raises the count of missing (version, node) pairs, and `hold` lowers it.
   void add_missing(std::uint64_t more) { missing_ += more; }
   void hold(std::uint64_t more) { missing_ -= more; }
 
   /// Checks whether the cluster has recovered, after all changes of the instant `at`. Some node must be up.
   void take_sample(Tick at);
 
-  /// Whether recovery waits for this version. If so, report its changes with `add_missing` and `hold`.
+  /// Whether recovery waits for this version. If so, report changes of its holders with `add_missing` and
+  /// `hold`.
   bool counts(VersionIndex index) const {
     return index < before_ && !over_before(index) && !excluded_.contains(index);
   }
 
-  /// Whether recovery is measured, and has not come yet.
+  /// Whether recovery is being measured, and the cluster has not recovered yet.
   bool awaited() const { return asked_ && recovered_ == kNever; }
 
-  /// Nothing if recovery is not measured.
+  /// Returns the recovery time, or nothing if recovery is not measured.
   std::optional<Recovery> result() const;
 
  private:
@@ -64,7 +67,8 @@ class RecoveryMeter {
 
   bool asked_ = false;
   Tick begin_ = 0;
-  std::vector<bool> over_before_;  // by version: it was over before the faults began
+  // By version: whether it had settled before the faults began, and no node has lost it since.
+  std::vector<bool> over_before_;
   std::set<VersionIndex> excluded_;
   VersionIndex before_ = 0;
   std::uint64_t missing_ = 0;
