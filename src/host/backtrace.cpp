@@ -20,14 +20,15 @@
 namespace hearsay::host {
 namespace {
 
-/// Returns the names within a symbol of Rust's scheme v0. Its first name is the crate.
+/// Demangles a symbol in Rust's v0 scheme: returns its identifiers joined by "::". The first is the crate.
 std::string path_of_rust(std::string_view symbol) {
   constexpr const char* kDigits = "0123456789";
   std::string path;
   for (std::size_t at = 2; at < symbol.size() && symbol[at] != '.';) {
     const char tag = symbol[at];
     if (tag < '0' || tag > '9') {
-      // A namespace has one more letter. A hash, a reference, a lifetime and a constant end with '_'.
+      // Skip a tag. A namespace tag (N) is followed by one letter. A hash, a back reference, a lifetime and a
+      // constant (s, B, L, K) end with '_'.
       const bool has_number = std::string_view("sBLK").contains(tag);
       at = tag == 'N' ? at + 2 : (has_number ? std::min(symbol.find('_', at), symbol.size()) : at) + 1;
       continue;
@@ -65,7 +66,8 @@ Frame frame_at(Dwfl* session, Dwarf_Addr address) {
   return frame;
 }
 
-/// libdw gives its callbacks no argument of ours.
+/// The thread that is being unwound. It is thread-local state because libdw passes no user argument to
+/// `find_elf_of_process`.
 pid_t& unwound_thread() {
   static thread_local pid_t thread = 0;
   return thread;
@@ -73,14 +75,16 @@ pid_t& unwound_thread() {
 
 using DwflSession = std::unique_ptr<Dwfl, void (*)(Dwfl*)>;
 
-/// A process may have another root than we have, so its files are opened below that.
+/// The libdw callback that opens a mapped file. It goes through /proc/PID/root, since the process may have
+/// another root directory than Hearsay.
 int find_elf_of_process(Dwfl_Module* module, void** data, const char* name, Dwarf_Addr base, char** file,
                         Elf** elf) {
   const std::string path = *name == '/' ? fmt::format("/proc/{}/root{}", unwound_thread(), name) : name;
   return dwfl_linux_proc_find_elf(module, data, path.c_str(), base, file, elf);
 }
 
-/// Knows the files that the process of a thread has mapped. Null if they cannot be read.
+/// Returns a libdw session that knows the files mapped by the process of `thread`. Returns null if they
+/// cannot be read.
 DwflSession session_of(pid_t thread) {
   unwound_thread() = thread;
   static const Dwfl_Callbacks callbacks = {find_elf_of_process, dwfl_build_id_find_debuginfo, nullptr,
@@ -98,21 +102,23 @@ std::optional<std::uint64_t> word_at(pid_t thread, std::uint64_t address) {
   return errno == 0 ? std::optional(static_cast<std::uint64_t>(word)) : std::nullopt;
 }
 
-/// A walk along the stack of a thread. It pauses at the frame of a signal that libdw cannot pass.
+/// The state of one stack unwind. Unwinding stops at a signal frame that libdw cannot pass, and `walk_on`
+/// continues it.
 struct Walk {
   pid_t thread;
   Backtrace backtrace = {};
-  std::optional<Registers> interrupted = {};  // by that signal
+  std::optional<Registers> interrupted = {};  // The registers saved in that signal frame.
 };
 
 int add_frame(Dwfl_Frame* frame, void* to) {
   auto& walk = *static_cast<Walk*>(to);
   Dwarf_Addr address = 0;
-  bool is_exact = false;  // else it is a return address, which may lie in the next line
+  // If false, `address` is a return address, which may belong to the next source line.
+  bool is_exact = false;
   if (!dwfl_frame_pc(frame, &address, &is_exact)) return DWARF_CB_ABORT;
   walk.backtrace.push_back(address - (is_exact ? 0 : 1));
   if (walk.backtrace.size() == kMaxFrames) return DWARF_CB_ABORT;
-#if _ELFUTILS_PREREQ(0, 188)  // older releases do not show the registers of a frame
+#if _ELFUTILS_PREREQ(0, 188)  // Older releases of elfutils cannot read the registers of a frame.
   if (Dwarf_Word top = 0; dwfl_frame_reg(frame, processor().stack_pointer, &top) == 0)
     walk.interrupted = saved_for_signal(
         address, top, [&](std::uint64_t at) { return word_at(walk.thread, at).value_or(0); });
@@ -120,7 +126,7 @@ int add_frame(Dwfl_Frame* frame, void* to) {
   return walk.interrupted ? DWARF_CB_ABORT : DWARF_CB_OK;
 }
 
-/// Adds the frames that a signal has interrupted, up to the next signal.
+/// Continues unwinding from the `registers` that a signal interrupted, up to the next signal frame.
 void walk_on(Walk& walk, Registers registers) {
   struct Start {
     pid_t thread;

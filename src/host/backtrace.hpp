@@ -1,6 +1,7 @@
 #pragma once
 
-// Reads the stack of a thread that the calling thread traces, and that is stopped.
+// Unwinds and symbolizes the stack of another thread. That thread must be stopped, and the calling thread
+// must be its ptrace tracer.
 
 #include <sys/types.h>
 
@@ -13,12 +14,12 @@ namespace hearsay::host {
 
 inline constexpr std::size_t kMaxFrames = 64;
 
-/// An address in the code of each frame, the innermost first. Empty if the stack cannot be read.
+/// One code address for each stack frame, innermost first. Empty if the stack cannot be read.
 using Backtrace = std::vector<std::uint64_t>;
 Backtrace backtrace_of(pid_t thread);
 
-/// Names each frame. The thread may be any of that process. Symbols come only from files of this
-/// machine.
+/// Symbolizes each address of `backtrace`. `thread` may be any thread of the process that it came from.
+/// Symbols are looked up only in local files.
 std::vector<Frame> frames_of(pid_t thread, const Backtrace& backtrace);
 
 }  // namespace hearsay::host

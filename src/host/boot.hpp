@@ -5,17 +5,19 @@
 
 namespace hearsay::host {
 
-/// What the programs of a machine share until it loses power.
+/// The identity and uptime of one boot of a simulated machine. All its programs share them until it loses
+/// power.
 struct Boot {
-  RandomBlock machine_id = {};  ///< The next boot has it, too.
+  RandomBlock machine_id = {};  ///< The content of /etc/machine-id. It stays the same across boots.
   RandomBlock id = {};
-  Nanos up_at_zero = kUpAtZero;  ///< What the monotonic clock would have shown at time 0. It may be negative.
+  /// What the monotonic clock would have shown at virtual time 0. It may be negative.
+  Nanos up_at_zero = kUpAtZero;
 
-  /// The date at which the monotonic clock showed 0, unless the wall clock was stepped.
+  /// Returns the wall-clock time at which the monotonic clock showed 0, ignoring any clock steps.
   Nanos date() const { return kDateOfBoot + kUpAtZero - up_at_zero; }
 };
 
-/// The machine has been up for so long when it starts its program after a loss of power.
+/// The uptime of a machine when it restarts its program after a power failure.
 inline constexpr Nanos kToBoot = 10 * kNanosInSecond;
 
 }  // namespace hearsay::host

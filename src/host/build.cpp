@@ -14,7 +14,8 @@ std::string program_of(pid_t process) {
   return std::filesystem::read_symlink(fmt::format("/proc/{}/exe", process), error);
 }
 
-/// A sanitizer that is linked statically may leave no symbol, but it starts from .preinit_array.
+/// A statically linked sanitizer may leave no symbol, but it initializes itself from .preinit_array. So a
+/// program with that section does not count as plain C.
 SanitizerBuild build_of(pid_t process) {
   const ElfFile file(process);
   const auto has_any = [&file](std::string_view section, std::initializer_list<std::string_view> words) {

@@ -8,10 +8,11 @@
 
 namespace hearsay::host {
 
-/// The path of the program that a process runs. Empty if it has ended.
+/// Returns the path of the executable that `process` runs. It is empty if the process has ended.
 std::string program_of(pid_t process);
 
-/// Reads the file of that program. An interpreter counts as a program in C.
+/// Inspects the executable of `process` to see whether it was built with a sanitizer or a race detector. An
+/// interpreter counts as a C program.
 SanitizerBuild build_of(pid_t process);
 
 }  // namespace hearsay::host

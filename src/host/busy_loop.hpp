@@ -6,7 +6,8 @@
 
 namespace hearsay::host {
 
-/// The trapped calls of threads that have polled for a second or more, and have never waited.
+/// Counts and names the system calls of threads that busy-wait: they have polled for a second or more of
+/// virtual time without ever blocking.
 struct BusyLoop {
   std::uint64_t calls = 0;
   std::set<std::string_view> names = {};

@@ -21,7 +21,8 @@ namespace hearsay::host {
 
 namespace {
 
-/// A wait that blocks may fail with EINTR on Linux, too.
+/// Marks the interrupted system call of `thread` for restart, if it is a call that the filter may trap. A
+/// blocking `wait4` or `waitid` is left alone, since it may fail with EINTR on Linux, too.
 void restart_if_trapped(pid_t thread) {
   constexpr long kRestartIfHandlerAllows = -512;  // ERESTARTSYS
   constexpr long kRestartAlways = -513;           // ERESTARTNOINTR
@@ -45,8 +46,9 @@ void resume_tracee(pid_t thread, int status) {
   ptrace(is_group_stop ? PTRACE_LISTEN : PTRACE_CONT, thread, 0, event == 0 ? long{signal} : 0L);
 }
 
-/// The parent of a traced process sees its end only after the tracer has. If that parent is Hearsay, this
-/// would also reap it. So RealTimeCalls gets time to read its status first.
+/// Lets the parent of an ended tracee see its exit, which the kernel allows only after the tracer has waited
+/// for it. If the parent is Hearsay, that wait also reaps the tracee. So `RealTimeCalls` first gets up to 100
+/// ms to read the exit status.
 void release_tracee(pid_t thread) {
   constexpr int kMaxPauses = 100;
   for (int pauses = 0; pauses < kMaxPauses; ++pauses, usleep(1'000))
@@ -55,7 +57,8 @@ void release_tracee(pid_t thread) {
   waitpid(thread, nullptr, WNOHANG | __WALL | __WNOTHREAD);
 }
 
-/// The kernel detaches from the remaining tracees when this thread ends.
+/// The loop of the tracer thread, which runs until `first` ends. The kernel detaches the remaining tracees
+/// when the thread exits.
 void serve_tracees(pid_t first) {
   for (;;) {
     siginfo_t event = {};

@@ -7,7 +7,7 @@
 
 namespace hearsay::host {
 
-/// The vDSO is the same in all programs, so the functions are looked up in this one.
+/// The vDSO is the same in all processes, so the offsets of its functions are looked up in Hearsay's own.
 std::vector<VdsoPatch> clock_code(std::uint64_t address, std::int64_t date_of_boot, std::int64_t to_read) {
   std::vector<VdsoPatch> all;
   // The kernel gives the address as a number. NOLINTNEXTLINE(performance-no-int-to-ptr)

@@ -19,22 +19,23 @@ std::string_view variable_in(const std::vector<std::string>& environment, const 
   return own == environment.end() ? "" : std::string_view(*own).substr(name.size() + 1);
 }
 
-/// Puts options before and after those that a sanitizer has in this variable. Later ones win.
+/// Puts `before` and `after` around the sanitizer options in the variable `name`. Later options win.
 void add_options(std::vector<std::string>& environment, const std::string& name, std::string_view before,
                  std::string_view after) {
   const std::string options(variable_in(environment, name));
   set_variable(environment, (name + '=').append(before).append(options).append(after));
 }
 
-/// Hearsay would not see a report that a detector writes to a file. A variable also wins over the options
-/// that a program has built in.
+/// Redirects the reports of sanitizers and of Go's race detector to standard error, since Hearsay would not
+/// see a report in a file. The variables also override the options that are compiled into a program.
 void keep_reports_in_log(std::vector<std::string>& environment) {
   for (const std::string name :
        {"ASAN_OPTIONS", "LSAN_OPTIONS", "MSAN_OPTIONS", "TSAN_OPTIONS", "UBSAN_OPTIONS", "GORACE"})
     if (!variable_in(environment, name).empty()) add_options(environment, name, "", " log_path=stderr");
 }
 
-/// Only a backtrace names the function of a panic. The second variable keeps ordinary errors cheap.
+/// Enables Rust's backtraces, since only a backtrace names the function that panicked. RUST_LIB_BACKTRACE=0
+/// keeps ordinary errors from capturing one, which is slow.
 void enable_rust_backtraces(std::vector<std::string>& environment) {
   if (!variable_in(environment, "RUST_BACKTRACE").empty()) return;
   set_variable(environment, "RUST_BACKTRACE=1");
@@ -42,7 +43,8 @@ void enable_rust_backtraces(std::vector<std::string>& environment) {
     set_variable(environment, "RUST_LIB_BACKTRACE=0");
 }
 
-/// Where a shell would find the program. Empty if that is not clear.
+/// Returns the path at which a shell would find the program `name`. Returns an empty string if it is not
+/// found, or if a relative entry of PATH makes the result uncertain.
 std::string find_program(const std::string& name, const std::vector<std::string>& environment) {
   if (name.contains('/')) return name;
   for (const std::string& file : paths_in(environment, name)) {
@@ -52,9 +54,10 @@ std::string find_program(const std::string& name, const std::vector<std::string>
   return "";
 }
 
-/// If the line starts a single program, that replaces the shell. `env` takes the variables before it, but
-/// would take a program with "=" in its name for one more. If a name with a space is not found, its error
-/// misleads.
+/// Returns the script for `sh -c`. If `line` starts a single program, it is prefixed with `exec env`, so that
+/// the program replaces the shell and `env` handles any leading variable assignments. Plain `exec` is used if
+/// the program's name contains "=", which `env` would take for an assignment, or a space, for which `env`
+/// prints a misleading error.
 std::string script_of(const std::string& line) {
   constexpr std::array kOnlyOfShell = {"!", ".", ":", "cd", "command", "eval", "exec", "exit", "type"};
   if (has_shell_operator(line)) return line;
@@ -64,7 +67,8 @@ std::string script_of(const std::string& line) {
   return (is_first && words[0].text.find_first_of("= ") != std::string::npos ? "exec " : "exec env ") + line;
 }
 
-/// Only the kernel can see the files of the image as the program does, so it tries each folder of PATH.
+/// Returns one launch for each directory in PATH, to be tried in turn. Hearsay cannot search PATH itself,
+/// since it does not see the image's files as the program will.
 std::vector<Launch> launches_in_image(const Command& command, Launch shell) {
   shell.arguments.back() = command.line;
   const std::optional<std::vector<std::string>> words =
@@ -104,7 +108,7 @@ std::vector<Launch> launches_of(const Command& command, const std::string& node_
     set_variable(shell.environment,
                  "PWD=" + std::filesystem::weakly_canonical(command.directory, error).string());
   for (const std::string& assignment : command.environment) set_variable(shell.environment, assignment);
-  // The check for leaks attaches to each thread, and would wait for ever for one in a trapped call.
+  // LeakSanitizer attaches to each thread, and would wait forever for one that is in a trapped call.
   add_options(shell.environment, "LSAN_OPTIONS", "", ":detect_leaks=0");
   add_options(shell.environment, "UBSAN_OPTIONS", "print_stacktrace=1:", "");
   keep_reports_in_log(shell.environment);

@@ -1,6 +1,6 @@
 #pragma once
 
-// From the command line of a node to the program that the kernel starts.
+// Turns the command line of a node into the arguments and environment for `execve`.
 
 #include <memory>
 #include <string>
@@ -13,32 +13,35 @@
 
 namespace hearsay::host {
 
-/// How a node starts.
+/// The command that starts a node.
 struct Command {
-  std::string line;                           ///< for a shell
-  std::string directory = {};                 ///< where it starts; empty: where Hearsay was started
-  std::vector<std::string> environment = {};  ///< NAME=value; a later one wins
+  std::string line;                           ///< A shell command line.
+  std::string directory = {};                 ///< The working directory. If empty, Hearsay's own.
+  std::vector<std::string> environment = {};  ///< NAME=value entries. A later one wins.
 
-  bool has_assertions = false;           ///< it is told of that file, unless the user has named another one
-  bool has_temporary_directory = false;  ///< TMPDIR names that of its node
+  /// Whether to point `kAssertionsVariable` at the node's assertion file. An entry in `environment` overrides
+  /// it.
+  bool has_assertions = false;
+  bool has_temporary_directory = false;  ///< Whether to point TMPDIR at the node's temporary directory.
 
-  /// With this, the command runs in an image. It starts these words if it has any, and else its line.
+  /// If set, the command runs in a container image. It then executes `words`, or `line` if `words` is empty.
   std::shared_ptr<const Container> container = {};
   std::vector<std::string> words = {};
 
   friend auto operator<=>(const Command&, const Command&) = default;
 };
 
+/// The variable that names the file to which the Antithesis SDK writes a program's assertions.
 inline constexpr std::string_view kAssertionsVariable = "ANTITHESIS_SDK_LOCAL_OUTPUT=";
 
-/// Sets a variable of the form NAME=value, in the place of an earlier one.
+/// Adds a NAME=value `assignment` to `environment`, and removes any earlier value of that variable.
 void set_variable(std::vector<std::string>& environment, const std::string& assignment);
 
-/// Returns each path at which a shell with these variables would look for a program.
+/// Returns each path at which a shell with this `environment` would look for `program`.
 std::vector<std::string> paths_in(const std::vector<std::string>& environment, const std::string& program);
 
-/// The ways to start a command, the fastest first: without a shell if the line has only plain words, and with
-/// one. NODE_DIR is `node_directory`.
+/// Returns the ways to start `command`, to be tried in order: directly, if the line has only plain words, and
+/// then through a shell. NODE_DIR is set to `node_directory`.
 std::vector<Launch> launches_of(const Command& command, const std::string& node_directory);
 
 }  // namespace hearsay::host

@@ -1,6 +1,8 @@
-// A debugger stops all threads of a process with SIGSTOP. A thread whose call is trapped cannot take a
-// signal. So we set its call aside: the call ends, the thread stops, and the kernel makes the same call again
-// when the debugger continues. The node then goes on as if nothing had happened.
+// Lets a debugger attach to a node in virtual time.
+//
+// A debugger stops all threads of a process with SIGSTOP, but a thread in a trapped system call cannot take a
+// signal. So the supervisor sets the call aside: it ends the call with ERESTARTNOINTR, the thread stops, and
+// the kernel repeats the call when the debugger continues. The node then proceeds as if nothing had happened.
 
 #include <sys/ioctl.h>
 
@@ -26,6 +28,8 @@ void Supervisor::set_calls_aside() {
   }
 }
 
+/// Returns whether `call` is the repetition of a call that was set aside. If so, its thread is blocked as
+/// before.
 bool Supervisor::takes_back(const seccomp_notif& call) {
   const auto known = std::ranges::find(machine_.threads, static_cast<pid_t>(call.pid), &Thread::id);
   if (known == machine_.threads.end() || !(*known)->is_set_aside) return false;
@@ -48,7 +52,8 @@ bool Supervisor::serve_debugger(int milliseconds) {
   return true;
 }
 
-/// No call may end while another one is set aside.
+/// Blocks while the debugger keeps threads stopped. No trapped call may be completed while another is set
+/// aside.
 void Supervisor::await_debugger() {
   while (machine_.has_debugger && serve_debugger(kCallTimeoutMs)) continue;
 }

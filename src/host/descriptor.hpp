@@ -11,7 +11,7 @@
 
 namespace hearsay::host {
 
-/// A file descriptor of this process. The destructor closes it.
+/// An owned file descriptor of the Hearsay process. The destructor closes it.
 class Descriptor {
  public:
   Descriptor() = default;
@@ -27,11 +27,11 @@ class Descriptor {
     close(number_);
   }
 
-  /// Negative if there is none.
+  /// The descriptor's number. It is negative if no file is open.
   int number() const { return number_; }
   explicit operator bool() const { return number_ >= 0; }
 
-  /// Leads to the open file, whatever its name is now.
+  /// Returns a path in /proc that leads to the open file, even after a rename.
   std::string path() const { return "/proc/self/fd/" + std::to_string(number_); }
 
  private:

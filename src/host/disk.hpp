@@ -1,6 +1,7 @@
 #pragma once
 
-// The disk of one machine. A kill keeps it, a wipe empties it, and a loss of power takes what was not synced.
+// The disk of one simulated machine. It survives a kill, a wipe empties it, and a power failure discards
+// whatever was not synced.
 
 #include <cstdint>
 #include <filesystem>
@@ -22,11 +23,13 @@ class Disk {
  public:
   using Path = std::filesystem::path;
 
-  /// `owner` is "node 3". All disks of a run share the `times`, which must outlive them.
+  /// `owner` names the node in messages, such as "node 3". All disks of a run share `times`, which must
+  /// outlive them.
   Disk(NodeDirectory directory, std::string owner, FileTimes& times)
       : directory_(std::move(directory)), owner_(std::move(owner)), times_(times) {}
 
-  /// The same files and mounts, for another thread. It knows nothing of what programs have done or synced.
+  /// Makes a view of the same files and mounts, for use by another thread. It does not copy the record of
+  /// what programs have changed or synced.
   Disk(const Disk& other, FileTimes& times)
       : directory_(other.directory_), owner_(other.owner_), times_(times), isolation_(other.isolation_) {}
 
@@ -34,42 +37,44 @@ class Disk {
   const std::string& owner() const { return owner_; }
   FileTimes& times() const { return times_; }
 
-  // ---- Its machine starts and stops.
+  // ---- Starting and stopping the machine.
 
-  /// What programs enter. Null: only the fence keeps them from the real files.
+  /// The namespaces that the node's programs enter. If null, only the checks in fence.hpp protect the user's
+  /// files.
   const Isolation* isolation() const { return isolation_.get(); }
   void isolate(std::unique_ptr<const Isolation> isolation);
 
-  /// False at first, and after a wipe or a loss of power.
+  /// Whether `isolate` was called since the disk was created, was wiped or lost power.
   bool is_mounted() const { return is_mounted_; }
 
-  /// From now on until a wipe, the disk knows what is synced. All that it has now is.
+  /// Starts to track which data is synced, until the next wipe. The current content counts as synced.
   void follow_syncs(Tick now);
   PageCache* cache() { return cache_ ? &*cache_ : nullptr; }
 
-  /// Returns what is gone, as PageCache::lose_power does. With `syncs_first`, only the machine's memory is.
+  /// Simulates a power failure, and returns a description of the lost data, as `PageCache::lose_power` does.
+  /// With `syncs_first`, all files are synced beforehand, so only the machine's memory is lost.
   std::string lose_power(Tick now, bool syncs_first);
   void wipe();
 
-  // ---- Programs use it.
+  // ---- Use by programs.
 
-  /// Whether a program has tried to change it, or this area of it.
+  /// Whether a program has tried to change anything on the disk, or in the given area of it.
   bool is_touched() const { return !touched_.empty(); }
   bool is_touched(Area area) const { return touched_.contains(area); }
   void touch(Area area) { touched_.insert(area); }
 
-  /// What programs have done with files, as far as a verdict needs it. Names have no folder.
+  /// The file accesses that matter for a verdict. The names are base names, without a directory.
   struct Uses {
     std::set<std::string> synced_names;
     std::set<std::string> read_names;
-    std::set<Path> changed_shared;  ///< paths in the area `shared`
+    std::set<Path> changed_shared;  ///< The changed paths in `Area::shared`.
   };
   Uses uses;
 
-  /// Calls `each` with the place of each regular file that the disk has of its own.
+  /// Calls `each` with the real path of each regular file that the node has created or changed.
   void for_each_file(const std::function<void(const Path& place)>& each) const;
 
-  /// Returns a line for each file, link and removal: `./app.log (120 bytes)`. The lines are sorted.
+  /// Returns a sorted listing with a line for each file, link and removal, such as `./app.log (120 bytes)`.
   std::string list() const;
 
  private:

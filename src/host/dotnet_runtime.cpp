@@ -13,8 +13,8 @@
 namespace hearsay::host {
 namespace {
 
-/// A launcher is small, and names the function by which it starts the runtime. A program that contains the
-/// runtime exports a symbol for debuggers.
+/// Recognizes two kinds of .NET executable. A launcher is small, and contains the name of the function that
+/// starts the runtime. A self-contained program exports a symbol for debuggers.
 bool is_of_dotnet(const ElfFile& file) {
   constexpr std::uint64_t kMaxOfLauncher = 64 << 10;
   const Elf64_Shdr* const texts = file.section(".rodata");
@@ -23,8 +23,8 @@ bool is_of_dotnet(const ElfFile& file) {
          file.contents(".dynstr").contains("DotNetRuntime");
 }
 
-/// Returns the address of the first pointer of the environment. A null pointer ends it, and the auxiliary
-/// vector follows.
+/// Returns the address of the process's initial `envp` array. A null pointer ends the array, and the
+/// auxiliary vector follows it.
 std::uint64_t start_of_environment(const Process& process) {
   const std::uint64_t stack = start_of_stack(process.id());
   return stack + (process.at<std::uint64_t>(stack) + 2) * sizeof(std::uint64_t);
@@ -34,8 +34,9 @@ std::uint64_t start_of_environment(const Process& process) {
 
 bool runs_dotnet(pid_t process) { return read_once<bool, is_of_dotnet>(process); }
 
-/// The environment grows by two pointers, over the first entry of the auxiliary vector. That entry replaces
-/// AT_FLAGS, which is always 0. The texts replace the section headers of the vDSO, which no program reads.
+/// The `envp` array grows by two pointers, which overwrite the first entry of the auxiliary vector. That
+/// entry is moved over AT_FLAGS, which is always 0. The new strings overwrite the section headers of the
+/// vDSO, which no program reads.
 void prepare_dotnet(Process& process, std::uint64_t vdso) {
   using namespace std::string_view_literals;
   constexpr std::string_view kVariables =

@@ -1,13 +1,14 @@
 #pragma once
 
-// What virtual time knows of the runtime of .NET. Three of its habits would stop the clock:
+// Workarounds for the .NET runtime. Three of its behaviours would keep virtual time from advancing:
 //
-// - A thread waits at a named pipe for a debugger.
-// - The thread pool spins before it waits.
-// - The runtime doubles a loop until two reads of the clock around it differ by more than a microsecond.
+// - A thread waits on a named pipe for a debugger.
+// - The thread pool spins before it blocks.
+// - The runtime doubles a calibration loop until the clock reads around it differ by more than a microsecond.
 //
-// Variables turn the first two off, and a slower read of the clock ends the third. Only processes of .NET get
-// these, since a command may start one through any script.
+// Environment variables disable the first two, and a slower clock read ends the third. A command may start
+// .NET through any script, so the host applies these to each .NET process when it starts, and to no other
+// process.
 
 #include <sys/types.h>
 
@@ -19,13 +20,14 @@ namespace hearsay::host {
 
 class Process;
 
+/// The virtual time that a clock read takes in .NET. It must exceed a microsecond.
 inline constexpr Nanos kToReadClockOfDotnet = 1'100;
 
-/// Whether a process runs `dotnet`, or a program that starts the runtime by itself.
+/// Whether `process` runs `dotnet`, or a program that hosts the .NET runtime itself.
 bool runs_dotnet(pid_t process);
 
-/// Adds the variables to a program that has just begun. The user's spin limit stays, but diagnostics cannot
-/// work.
+/// Injects the environment variables into a process that has just executed a .NET program. A spin limit that
+/// the user has set is kept. The user's setting for diagnostics is overridden, since they cannot work.
 void prepare_dotnet(Process& process, std::uint64_t vdso);
 
 }  // namespace hearsay::host

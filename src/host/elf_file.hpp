@@ -14,17 +14,17 @@
 
 namespace hearsay::host {
 
-/// The sections of the program that a process runs. It has none if the file cannot be read.
+/// Reads the ELF sections of the executable that a process runs. An unreadable file has no sections.
 class ElfFile {
  public:
   explicit ElfFile(pid_t process);
 
   std::uint64_t entry() const { return header_.e_entry; }
 
-  /// Null if there is no such section.
+  /// Returns the header of a section, or null if there is no such section.
   const Elf64_Shdr* section(std::string_view name) const;
 
-  /// The first megabyte of a section. Empty if there is no such section.
+  /// Returns the first megabyte of a section, or an empty string if there is no such section.
   std::string contents(std::string_view name) const { return contents(section(name)); }
 
  private:
@@ -36,7 +36,8 @@ class ElfFile {
   std::string names_;
 };
 
-/// What `kRead` finds in the program that a process runs. Reads each file once.
+/// Applies `kRead` to the executable of `process`. The result is cached, so each executable is read only
+/// once.
 template <typename Result, Result (*kRead)(const ElfFile&)>
 Result read_once(pid_t process) {
   static std::mutex mutex;

@@ -43,7 +43,7 @@ void StreamEnd::connect(Descriptor input, Descriptor output) {
 void StreamEnd::flush() {
   while (!unsent().empty()) {
     const ssize_t written = write(input_.number(), unsent().data(), unsent().size());
-    refuses_ |= written < 0 && errno == EPIPE;  // the node closed its input
+    refuses_ |= written < 0 && errno == EPIPE;  // The node has closed its input.
     if (refuses_) sent(unsent().size());
     if (written <= 0) break;
     sent(static_cast<std::size_t>(written));
@@ -58,7 +58,7 @@ void StreamEnd::receive(std::string_view bytes) {
   if (!is_full()) received_ += bytes;
 }
 
-/// Stops after a megabyte, since a node may write for ever.
+/// Reads at most a megabyte for each call, since a node may never stop writing.
 void StreamEnd::drain(bool to_the_end) {
   constexpr int kMaxReads = 16;
   std::array<char, 65'536> bytes;

@@ -5,24 +5,24 @@
 
 namespace hearsay::host {
 
-/// The program cannot run in virtual time, on this machine or at all; what() says why. It can still run in
-/// real time.
+/// The program cannot run in virtual time, on this machine or at all, and `what()` says why. It can still run
+/// in real time.
 class NotVirtual : public std::runtime_error {
  public:
   using std::runtime_error::runtime_error;
 };
 
-/// The program computes for seconds without a pause. In a program that had virtual time before, that is a
-/// bug.
+/// The program computes for seconds without blocking. If it has already run in virtual time, this indicates a
+/// hang in the program.
 class NeverPauses : public NotVirtual {
  public:
   NeverPauses() : NotVirtual("it computes for seconds without a pause") {}
 
-  /// What the node did: "computed for seconds without a pause".
+  /// Describes what the node did, as a phrase that follows its name: "computed for seconds without a pause".
   virtual std::string deed() const { return "computed for seconds without a pause"; }
 };
 
-/// The same for a program that sends datagrams.
+/// The program sends a flood of packets without ever blocking.
 class Floods : public NeverPauses {
  public:
   std::string deed() const override {
@@ -30,13 +30,14 @@ class Floods : public NeverPauses {
   }
 };
 
-/// A node has more memory than the machine can spare. what() follows the words "node 3".
+/// A node uses more memory than the real machine can spare. `what()` is a phrase that follows the node's
+/// name, such as "node 3".
 class OutOfMemory : public std::runtime_error {
  public:
   using std::runtime_error::runtime_error;
 };
 
-/// The caller asked to stop while a node was still working. The node can only be killed.
+/// The caller cancelled the run while a node was still running. Afterwards, the node can only be killed.
 class Abandoned : public std::runtime_error {
  public:
   Abandoned() : std::runtime_error("interrupted") {}

@@ -19,15 +19,16 @@ namespace {
 
 namespace fs = std::filesystem;
 
-/// The real file or folder on the way to `seen` that the layer cannot take.
+/// Returns the real file or directory, at or above `seen`, that the overlay would have to copy up but cannot.
+/// Returns nothing if there is none.
 std::optional<fs::path> obstacle_in_layer(const NodeDirectory& directory, fs::path seen) {
   for (; !is_taken(directory.place_on_disk(seen).value()); seen = seen.parent_path())
     if (struct stat is = {}; lstat(seen.c_str(), &is) == 0 && !can_be_copied(is)) return seen;
   return {};
 }
 
-/// What Linux would answer on the real machine: 0 if it would change nothing, an error, or nothing if it
-/// would make the change.
+/// Predicts the result of the call on the real machine. Returns 0 if the call would change nothing, an errno
+/// if it would fail, and nothing if it would make the change.
 std::optional<int> result_without_change(const fs::path& seen, Change change) {
   struct stat is = {};
   const bool exists = lstat(seen.c_str(), &is) == 0;

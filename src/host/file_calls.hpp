@@ -1,6 +1,6 @@
 #pragma once
 
-// The calls that show which files a program uses.
+// The system calls that reveal which files a program uses, with the positions of their path arguments.
 
 #include <array>
 #include <cstdint>
@@ -14,8 +14,8 @@ struct FileCall {
 
   int number;
   Use use;
-  int directory;  ///< This argument has the folder of the path. It is -1 if the call has none.
-  int path;       ///< The flags of a call that opens follow this argument.
+  int directory;  ///< The index of the argument with the directory descriptor, or -1 if there is none.
+  int path;       ///< The index of the path argument. In a call that opens a file, the flags follow it.
 };
 
 inline constexpr std::array<FileCall, 11> kFileCalls = {{{SYS_open, FileCall::Use::opens, -1, 0},

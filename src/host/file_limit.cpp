@@ -19,7 +19,8 @@ const rlimit& file_limit() {
   return first;
 }
 
-/// Linux gives out the lowest free number. Streams and libraries open a few files that do not come here.
+/// Linux allocates the lowest free descriptor, so a high number means that the table is almost full.
+/// `kUncounted` allows for the few files that streams and libraries open without a `Descriptor`.
 void count_open_file(int number) {
   constexpr rlim_t kUncounted = 8;
   if (number >= 0 && static_cast<rlim_t>(number) + kUncounted >= file_limit().rlim_max)

@@ -9,7 +9,7 @@ namespace {
 
 Nanos nanos_of(const statx_timestamp& time) { return nanos(timespec{time.tv_sec, time.tv_nsec}); }
 
-/// Some file systems keep only whole seconds.
+/// Returns the real time, rounded down to a second, since some file systems store only whole seconds.
 Nanos real_second() {
   timespec now = {};
   clock_gettime(CLOCK_REALTIME_COARSE, &now);
@@ -22,7 +22,7 @@ FileTimes::FileTimes(Nanos date) : date_(date), real_date_(real_second()) {}
 
 FileTimes::Times FileTimes::before_run(const struct statx& file) const {
   constexpr Nanos kWindow = 3'600 * kNanosInSecond;
-  constexpr Nanos kCompression = 1'000'000;  // A century then fits into the window.
+  constexpr Nanos kCompression = 1'000'000;  // With this divisor, a century fits into `kWindow`.
   const auto shown = [this](const statx_timestamp& time) {
     const Nanos real = nanos_of(time);
     const Nanos latest = date_ - kNanosInSecond;

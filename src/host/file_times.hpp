@@ -1,7 +1,8 @@
 #pragma once
 
-// The times of the files that nodes have changed. The kernel stamps a file by the real clock, and lets nobody
-// set all of its times. So they are kept here, and the calls that read them get these.
+// Virtual timestamps for the files that nodes have changed. The kernel stamps files with the real clock, and
+// does not let a program set all their timestamps. So Hearsay stores them here, and its `stat` handlers
+// report the stored values.
 
 #include <sys/stat.h>
 
@@ -16,7 +17,8 @@ namespace hearsay::host {
 
 class FileTimes {
  public:
-  /// Each is a date. A read does not count as an access, as with `noatime`.
+  /// The timestamps of one file, in nanoseconds since the epoch. As with `noatime`, a read does not update
+  /// `accessed`.
   struct Times {
     Nanos accessed = 0;
     Nanos modified = 0;
@@ -24,23 +26,25 @@ class FileTimes {
     Nanos born = 0;
   };
 
-  /// `date` is what the clocks of the nodes show at the start of the run.
+  /// `date` is the wall-clock time that the nodes see at the start of the run.
   explicit FileTimes(Nanos date);
 
-  /// Returns the times of a file that no node has changed. The clocks of the nodes usually show an earlier
-  /// date than the real one, so later times are compressed into the hour before the run, in their order.
+  /// Returns the timestamps to report for a file that no node has changed. The nodes' clocks usually show an
+  /// earlier date than the real one, so real timestamps could lie in their future. Those are compressed into
+  /// the hour before the run, which preserves their order.
   Times before_run(const struct statx& file) const;
 
-  /// Whether a file may have changed since the start of the run.
+  /// Whether the file may have changed since the start of the run.
   bool is_recent(const struct statx& file) const;
 
-  /// Returns the times of the file at a place, to read or to change. Returns null if there is no such file.
+  /// Returns the mutable timestamps of the file at the real path `place`, and starts to track the file if
+  /// necessary. Returns null if there is no such file.
   Times* of(const std::filesystem::path& place, bool follows_link);
 
-  /// The same, only if `of` has been asked for this file before.
+  /// Returns the timestamps of a file that is already tracked, or null.
   const Times* find(const FileIdentity& file) const;
 
-  /// A copy takes the place of a file or a folder.
+  /// Gives the timestamps of `from` to `to`. Call this when a copy replaces a file or a directory.
   void hand_over(const FileIdentity& from, const FileIdentity& to);
 
  private:

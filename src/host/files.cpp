@@ -16,7 +16,8 @@
 namespace hearsay::host {
 namespace {
 
-/// A file that the process opened by its path, or got from another process.
+/// Classifies a descriptor that the host did not create: the process opened it by path, or received it from
+/// another process. Returns null if it is not open.
 std::shared_ptr<File> look_up_file(pid_t process, int number) {
   const std::string path = path_of_file(process, number);
   struct stat is = {};

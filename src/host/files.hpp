@@ -1,8 +1,10 @@
 #pragma once
 
-// The open files of a process. We must see whether a file is ready without asking the process, and
-// containers forbid taking a descriptor out of it. So we make each pipe, socket and the like ourselves, keep
-// a descriptor, and hand a copy to the process.
+// The host's mirror of a process's descriptor table.
+//
+// The host must know whether a file is ready without asking the process, and containers forbid copying a
+// descriptor out of a process. So the host creates each pipe, socket and similar file itself, keeps one
+// descriptor, and installs a duplicate in the process.
 
 #include <sys/types.h>
 
@@ -51,11 +53,11 @@ struct EpollFile {
     std::uint64_t data;
     bool is_new = true;
     bool is_spent = false;      ///< Whether EPOLLONESHOT has disabled the watch.
-    std::uint64_t seen_in = 0;  ///< The socket's edge counters when it was last reported.
+    std::uint64_t seen_in = 0;  ///< The socket's `Socket::Edges` counters when it was last reported.
     std::uint64_t seen_out = 0;
   };
 
-  std::map<int, Watch> watches = {};  ///< By descriptor.
+  std::map<int, Watch> watches = {};  ///< Keyed by the watched descriptor.
   /// The descriptors in `watches` that may have events. A socket adds its descriptor whenever it changes.
   /// Null until the first watch is added.
   std::shared_ptr<std::set<int>> ready = {};
@@ -86,7 +88,8 @@ struct VirtualSocket {
   std::shared_ptr<net::Socket> socket;  ///< Never null.
   Options options = {};                 ///< The options that the program has set, by level and name.
   pid_t owner = 0;                      ///< The receiver of SIGIO, if O_ASYNC is set.
-  std::uint64_t signalled = 0;          ///< The socket's input edge counter at the last check for SIGIO.
+  /// The socket's count of input events (`Edges::in`) at the last check for SIGIO.
+  std::uint64_t signalled = 0;
 };
 
 /// An open file description. Duplicated and inherited descriptors share it, and `ours` closes with the last
@@ -99,12 +102,12 @@ struct File {
   Descriptor ours = {};      ///< The host's descriptor. Not open for a file on disk that the process opened.
   bool is_reopened = false;  ///< Whether `ours` was opened separately, and so has its own flags.
 
-  // These two apply to any file that has a path, including a named pipe.
+  // The next two fields apply to any file that has a path, including a named pipe.
   bool predates_copy = false;  ///< Whether it was open when the overlay copied it to the upper layer.
   /// Descriptor of the file's new location after an emulated rename.
   std::shared_ptr<const Descriptor> moved = {};
 
-  /// Whether the file is of one of these kinds.
+  /// Whether the file is of one of the given `Kinds`.
   template <typename... Kinds>
   bool is() const {
     return (std::holds_alternative<Kinds>(kind) || ...);
@@ -124,44 +127,48 @@ T* file_as(const std::shared_ptr<File>& file) {
   return file ? std::get_if<T>(&file->kind) : nullptr;
 }
 
+/// The descriptors of one process that the host knows about.
 class Files {
  public:
-  /// The file that a descriptor of `process` refers to; null if it is not open. Looks up a file that we did
-  /// not make. Throws NotVirtual if the machine does not let us watch that file.
+  /// Returns the file that descriptor `number` of `process` refers to, or null if it is not open. A file that
+  /// the host did not create is looked up in /proc. Throws `NotVirtual` if the real machine does not let the
+  /// host watch that file.
   std::shared_ptr<File> find(pid_t process, int number);
 
-  /// The same, if we know the file already.
+  /// Returns the file of descriptor `number` if it is already in the table, and otherwise null.
   std::shared_ptr<File> known(int number) const;
 
-  /// With null: the descriptor is closed, or refers to a file that we do not know.
+  /// Records the file of a descriptor. A null `file` means that the descriptor is closed, or that its file is
+  /// unknown.
   void set(int number, std::shared_ptr<File> file);
   void erase(std::uint32_t first, std::uint32_t last);
 
-  /// Forgets the descriptors that exec closed.
+  /// Removes the descriptors that `execve` has closed.
   void after_exec(pid_t process);
 
-  /// How many of its descriptors are sockets.
+  /// Returns the number of descriptors that are sockets.
   std::size_t sockets() const;
 
-  /// The signals for which the process has a signalfd.
+  /// Returns the mask of the signals for which the process has a signalfd.
   std::uint64_t signals() const;
 
  private:
   std::map<int, std::shared_ptr<File>> files_;
-  std::set<int> signalfds_;  // These descriptors have referred to a signalfd.
+  std::set<int> signalfds_;  // The descriptors that have ever referred to a signalfd.
 };
 
-/// The path by which we reach a descriptor of a process.
+/// Returns the path in /proc through which Hearsay reaches a descriptor of `process`.
 std::string path_of_file(pid_t process, int number);
 
 /// Whether the process has a descriptor with this number.
 bool is_open(pid_t process, int number);
 
-/// Our own descriptor for the same open file, with its position and flags. None where that is forbidden, as
-/// in Docker.
+/// Duplicates a descriptor of `process` into Hearsay, sharing its offset and flags. The result is not open
+/// where `pidfd_getfd` is forbidden, as in Docker.
 Descriptor duplicate_of(pid_t process, int number);
 
-/// A value in /proc/PROCESS/fdinfo/NUMBER, which is written in `base`. 0 if there is none.
+/// Returns the value of `key` in /proc/PROCESS/fdinfo/NUMBER, parsed in `base`. Returns 0 if the key is
+/// missing.
 long file_info(pid_t process, int number, const char* key, int base);
 
 }  // namespace hearsay::host

@@ -50,7 +50,7 @@ sock_filter jump_if(std::uint16_t test, std::uint32_t value, std::size_t if_so, 
                   static_cast<std::uint8_t>(if_not));
 }
 
-/// Decides about a call that has the number of this row.
+/// Returns the BPF code that traps, allows or skips a system call whose number has matched `call`.
 Instructions decide_call(const TrappedCall& call) {
   if (call.handle == nullptr) return {kSkip};
   Instructions code;
@@ -72,7 +72,8 @@ Instructions decide_call(const TrappedCall& call) {
   return code;
 }
 
-/// A binary search among rows that are sorted by number. Its leaves have a few rows each.
+/// Returns BPF code that does a binary search of `calls`, which must be sorted by number. Each leaf tests a
+/// few calls in sequence.
 Instructions search_calls(std::span<const TrappedCall> calls) {
   constexpr std::size_t kLeaf = 12;
   Instructions code;
@@ -94,7 +95,8 @@ Instructions search_calls(std::span<const TrappedCall> calls) {
   return code;
 }
 
-/// Each trap slows a program down, so there are few. A new process shows by its first call.
+/// Reduces `calls` to those that real time needs, since each trap slows the program down. `set_robust_list`
+/// is kept because a new process calls it first, and so makes itself known.
 void keep_calls_of_real_time(std::vector<TrappedCall>& calls, SeccompFilter::Traps traps) {
   std::erase_if(calls, [&](const TrappedCall& call) {
     return !may_be_trapped_in_real_time(call.number) ||
@@ -108,10 +110,10 @@ void keep_calls_of_real_time(std::vector<TrappedCall>& calls, SeccompFilter::Tra
   }
 }
 
-/// The kernel runs this at a system call, to decide whether the call is trapped.
+/// Builds the BPF program that the kernel runs at each system call to decide whether to trap it.
 Instructions make_filter(SeccompFilter::Traps traps) {
-  const sock_filter of_32_bits =
-      traps.network ? kKill : kAllow;  // such a program would reach the real network
+  // A 32-bit program bypasses the filter, and would reach the real network.
+  const sock_filter of_32_bits = traps.network ? kKill : kAllow;
   std::vector<TrappedCall> calls = trapped_calls(traps.network);
   std::erase_if(calls, [&](const TrappedCall& call) { return call.is_of_containers && !traps.users; });
   if (traps.real_time) keep_calls_of_real_time(calls, traps);
@@ -134,9 +136,9 @@ const Instructions& filter_code(SeccompFilter::Traps traps) {
   return all[traps];
 }
 
-/// Two processes that take turns are ten times as fast on one processor. Since Linux 6.6 the kernel can wake
-/// the other one on the same processor. On an older kernel, the new process is bound to its current
-/// processor.
+/// Keeps the node and Hearsay on one CPU, where two processes that alternate run ten times as fast. Since
+/// Linux 6.6, a flag of the listener makes the kernel wake the other process on the same CPU. On an older
+/// kernel, the new process is pinned to its current CPU.
 void take_turns_on_one_processor(int listener) {
   constexpr std::uint64_t kSetFlags = SECCOMP_IOW(4, std::uint64_t);
   constexpr unsigned long kWakeHere = 1;
@@ -147,8 +149,9 @@ void take_turns_on_one_processor(int listener) {
   sched_setaffinity(0, sizeof here, &here);
 }
 
-/// An emulator of single processes has no seccomp. It shows by the kernel's own architecture, which Linux
-/// tells since 6.1, or by a child of vfork that does not share our memory.
+/// Throws `NotVirtual` if Hearsay runs under a user-mode emulator, which has no seccomp. An emulator is
+/// detected in two ways: the kernel reports another architecture (since Linux 6.1), or a `vfork` child does
+/// not share its parent's memory.
 void refuse_emulator(bool child_has_own_memory) {
   std::string native(trimmed(read_small_file("/proc/sys/kernel/arch")));
   if (!child_has_own_memory && (native.empty() || native == processor().name)) return;
@@ -159,7 +162,7 @@ void refuse_emulator(bool child_has_own_memory) {
       native));
 }
 
-/// A message of one byte with room for one descriptor.
+/// A socket message of one byte, with room to pass one descriptor.
 struct Parcel {
   char byte = 0;
   iovec part = {&byte, 1};
@@ -177,7 +180,7 @@ bool may_be_trapped_in_real_time(int number) {
          std::ranges::contains(kSignalCalls, number) || std::ranges::contains(kOthers, number);
 }
 
-/// The personality belongs to the calling thread.
+/// The test affects no other thread, since `personality` applies only to the calling one.
 bool can_disable_address_randomization() {
   const int before = personality(ADDR_NO_RANDOMIZE);
   if (before != -1) personality(static_cast<unsigned long>(before));
@@ -196,11 +199,12 @@ bool SeccompFilter::install() {
   was_tried_ = true;
   constexpr int kSocket = 3;
   constexpr unsigned kHoldSignals = 1U << 5;   // SECCOMP_FILTER_FLAG_WAIT_KILLABLE_RECV
-  dup3(theirs_.number(), kSocket, O_CLOEXEC);  // fails if both are the same descriptor
-  close_range(kSocket + 1, ~0U, 0);            // files of other nodes, and of other runs
+  dup3(theirs_.number(), kSocket, O_CLOEXEC);  // Fails harmlessly if both are the same descriptor.
+  close_range(kSocket + 1, ~0U, 0);            // Closes the files of other nodes and other runs.
   prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
   if (admits_debuggers_) prctl(PR_SET_PTRACER, PR_SET_PTRACER_ANY, 0, 0, 0);
-  // If this is refused, runs of some runtimes do not repeat exactly.
+  // If the kernel refuses to turn off address randomization, runs of some runtimes are not exactly
+  // reproducible.
   if (!is_in_real_time_) personality(ADDR_NO_RANDOMIZE);
   const sock_fprog program = {static_cast<unsigned short>(code_.size()),
                               const_cast<sock_filter*>(code_.data())};

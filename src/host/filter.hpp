@@ -1,7 +1,7 @@
 #pragma once
 
-// Makes the kernel trap the system calls of a new process (seccomp). The process itself must ask for that,
-// before it runs the program.
+// The seccomp filter that traps a node's system calls: the kernel blocks the calling thread, and notifies
+// Hearsay. A new process must install the filter itself, before it executes the program.
 
 #include <linux/filter.h>
 
@@ -12,52 +12,57 @@
 
 namespace hearsay::host {
 
-/// The filter lets the calls that start a program pass if they have this as their sixth argument. Nobody
-/// could answer them: this process sleeps until the program has started.
+/// A magic sixth argument, with which the launch code's own system calls bypass the filter. Nobody could
+/// respond to them, since the launching thread of Hearsay is suspended until the program has started.
 inline constexpr std::uint32_t kLaunchMark = 0x48656172;
 
 /// Whether a filter with `Traps::real_time` may trap the system call with this number.
 bool may_be_trapped_in_real_time(int number);
 
-/// Whether this machine lets Hearsay turn off address randomization. Docker's default profile does not.
+/// Whether the real machine lets Hearsay turn off address space randomization. Docker's default profile does
+/// not.
 bool can_disable_address_randomization();
 
 class SeccompFilter {
  public:
-  /// What it traps, besides the calls that can wait.
+  /// Selects the calls to trap, in addition to those that can block.
   struct Traps {
-    bool output = false;     ///< writes to standard output and error
-    bool network = false;    ///< and with it all writes
-    bool users = false;      ///< The program runs in an image.
-    bool real_time = false;  ///< It traps only what real_time_calls.hpp needs, and few calls that can wait.
-    bool reading = false;    ///< In real time, it also traps the opening of a file to read it.
-    bool signals = false;    ///< In real time, it also traps the sending of signals.
+    bool output = false;   ///< Trap writes to standard output and error.
+    bool network = false;  ///< Trap the calls of the virtual network, which include all writes.
+    bool users = false;    ///< Trap the calls on user and group ids, for a program in a container image.
+    /// Trap only what real_time_calls.hpp needs, which excludes most blocking calls.
+    bool real_time = false;
+    bool reading = false;  ///< In real time, also trap opening a file for reading.
+    bool signals = false;  ///< In real time, also trap sending a signal.
     auto operator<=>(const Traps&) const = default;
   };
 
-  /// Throws NotVirtual if too many files are open.
+  /// Throws `NotVirtual` if too many files are open.
   explicit SeccompFilter(Traps traps);
 
-  /// Many systems let only its ancestors attach to a process. Call this before `install` to let others, too.
+  /// Lets any process of the user attach to the node with ptrace. Many systems allow that only to its
+  /// ancestors. Call this before `install`.
   void admit_debuggers() { admits_debuggers_ = true; }
 
-  /// Call this in the new process, just before exec. It allocates nothing. Returns false if it fails.
+  /// Installs the filter. Call this in the new process, just before `execve`. It does not allocate. Returns
+  /// false if it fails.
   bool install();
 
-  /// Call this in the parent afterwards. Returns the descriptor that reports trapped calls. Throws NotVirtual
-  /// if the machine forbids them.
+  /// Returns the descriptor that receives the notifications of trapped calls. Call this in the parent, after
+  /// the child has called `install`. Throws `NotVirtual` if the real machine forbids trapping.
   Descriptor listener() const;
 
-  /// See Machine::holds_signals.
+  /// See `Machine::holds_signals`.
   bool holds_signals() const { return holds_signals_; }
 
  private:
   const std::vector<sock_filter>& code_;
   bool is_in_real_time_;
-  Descriptor ours_;  // of a pair of sockets, which carries the listener
+  Descriptor ours_;  // Hearsay's end of the socket pair over which the child sends the listener.
   Descriptor theirs_;
   bool admits_debuggers_ = false;
-  bool was_tried_ = false;  // the new process shares our memory, and sets these three
+  // The child sets this field and the next two in `install`, since it shares Hearsay's memory.
+  bool was_tried_ = false;
   int error_ = 0;
   bool holds_signals_ = true;
 };

@@ -11,18 +11,19 @@
 namespace hearsay::host {
 namespace {
 
-/// What the file of a program shows.
+/// What the host needs to know about an executable that may be a Go program.
 struct GoProgram {
   bool is_go = false;
-  std::int64_t cycles = 0;  // from its entry to the code that returns the cycle counter; 0: leave it alone
+  // The offset from the entry point to the cycle counter code. 0 if no patch is needed.
+  std::int64_t cycles = 0;
 };
 
-/// The runtime comes first in the code.
+/// Searching the first megabyte of .text is enough, since the runtime comes first there.
 GoProgram read_go_program(const ElfFile& file) {
   const Elf64_Shdr* const text = file.section(".text");
   if (file.section(".go.buildinfo") == nullptr || text == nullptr) return {};
   const std::string about = file.contents(".go.buildinfo");
-  const std::size_t version = about.find("go1.");  // before 1.18 it stands elsewhere
+  const std::size_t version = about.find("go1.");  // Before Go 1.18, the version is stored elsewhere.
   if (version != std::string::npos && std::strtol(about.c_str() + version + 4, nullptr, 10) >= 22)
     return {.is_go = true};
   const std::optional<std::size_t> at = find_cycles_of_go(file.contents(".text"));
@@ -54,7 +55,8 @@ bool is_panic_of_go(pid_t thread, int status) {
 }
 
 void let_sysmon_oversleep(const Machine& machine, Thread& thread, Nanos span, SyscallWait& wait) {
-  constexpr Nanos kFirstSleep = 20'000;  // no other thread of the runtime sleeps this long
+  // Identifies sysmon: no other runtime thread sleeps for exactly 20 µs.
+  constexpr Nanos kFirstSleep = 20'000;
   const Nanos long_sleep = processors_of_go(machine) == 1 ? kNanosInSecond : 250 * kNanosInMillisecond;
   thread.is_sysmon |= thread.process->is_go && span == kFirstSleep;
   if (!thread.is_sysmon) return;
@@ -64,7 +66,7 @@ void let_sysmon_oversleep(const Machine& machine, Thread& thread, Nanos span, Sy
   wait.until = later(wait.until, long_sleep);
 }
 
-/// In a container, Go may use only two processors.
+/// This assumes at most two processors, since Go may limit itself to two under a container's CPU quota.
 void wake_needed_sysmons(Machine& machine) {
   for (const auto& sysmon : machine.threads) {
     if (!oversleeps(*sysmon)) continue;
@@ -84,7 +86,7 @@ bool wake_all_sysmons(Machine& machine) {
 }
 
 Process* overslept(const Machine& machine) {
-  if (processors_of_go(machine) == 1) return nullptr;  // it cannot have fewer
+  if (processors_of_go(machine) == 1) return nullptr;  // Go cannot use fewer processors than it is shown.
   for (const auto& thread : machine.threads)
     if (oversleeps(*thread) && thread->wait.until <= machine.now) return thread->process;
   return nullptr;

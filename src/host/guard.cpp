@@ -30,14 +30,15 @@
 namespace hearsay::host {
 namespace {
 
-volatile sig_atomic_t guarded = 0;  // the process that is guarded
+volatile sig_atomic_t guarded = 0;  // The id of the process that the guard watches.
 
-/// The temporary folder that the guard removes. Empty if there is no guard.
+/// The temporary directory that the guard removes. It is empty if there is no guard.
 std::string& space() {
   static std::string path;
   return path;
 }
 
+/// Removes the guard's temporary directory, and each unlocked directory that is registered in it by a link.
 void remove_space() {
   std::error_code error;
   if (space().empty()) return;
@@ -51,15 +52,16 @@ void remove_space() {
   remove_tree(space());
 }
 
-/// Passes a signal on to the guarded process. A terminal sends ^C to both processes itself.
+/// Forwards a signal to the guarded process. Signals from the terminal, such as ^C, are not forwarded, since
+/// they reach both processes anyway.
 void pass_on(int signal, siginfo_t* info, void*) {
   if (info->si_code != SI_KERNEL || signal == SIGHUP) sigqueue(guarded, signal, {});
 }
 
-/// Returns 0 if the process is gone.
+/// Returns the parent of `process`, or 0 if the process is gone.
 pid_t parent_of(pid_t process) {
   const std::string text = read_small_file(fmt::format("/proc/{}/stat", process));
-  const std::size_t name_end = text.rfind(')');  // a name may contain ')'
+  const std::size_t name_end = text.rfind(')');  // The program's name may contain ')'.
   pid_t parent = 0;
   if (name_end != std::string::npos && text.size() > name_end + 4)
     std::from_chars(text.data() + name_end + 4, text.data() + text.size(), parent);
@@ -88,7 +90,7 @@ std::vector<pid_t> descendants() {
 
 [[noreturn]] void end_as(int status) {
   if (WIFSIGNALED(status)) {
-    prctl(PR_SET_DUMPABLE, 0);  // else our core file replaces that of the child
+    prctl(PR_SET_DUMPABLE, 0);  // Otherwise the guard's core file would overwrite the child's.
     signal(WTERMSIG(status), SIG_DFL);
     raise(WTERMSIG(status));
   }
@@ -102,7 +104,7 @@ bool has_children() {
   return waitid(P_ALL, 0, &any, WEXITED | WNOHANG | WNOWAIT | __WALL) == 0;
 }
 
-/// Passes signals on to the child until it ends, and returns its status.
+/// Forwards signals to `child` until it ends, and returns its wait status.
 int follow_child(pid_t child, const sigset_t& blocked) {
   guarded = child;
   struct sigaction action = {};
@@ -123,7 +125,7 @@ int follow_child(pid_t child, const sigset_t& blocked) {
   end_as(status);
 }
 
-/// Returns 0 in the child, which gets SIGTERM if this process dies. The child adopts the orphans among its
+/// Forks, and returns 0 in the child. The child gets SIGTERM if its parent dies, and adopts its orphaned
 /// descendants.
 pid_t fork_child() {
   const pid_t parent = getpid();
@@ -136,7 +138,8 @@ pid_t fork_child() {
   return 0;
 }
 
-/// Returns only in the child, which keeps our name and process group.
+/// Forks, and turns the parent into a guard with its own name and process group. Returns only in the child,
+/// which keeps the original ones.
 void fork_detached_guard(const sigset_t& blocked) {
   const pid_t child = fork_child();
   if (child == 0) return;
@@ -158,7 +161,8 @@ void be_guarded() {
   sigprocmask(SIG_BLOCK, &passed, &before);
   space() = make_directory();
   if (has_children()) {
-    // A guard could not tell their orphans from those of nodes. So this process only waits.
+    // A guard could not distinguish the orphans of the existing children from those of nodes. So this process
+    // only waits, and its child becomes the first guard.
     if (const pid_t child = fork_child()) end_as(follow_child(child, before));
     fork_detached_guard(before);
   } else {
@@ -167,11 +171,12 @@ void be_guarded() {
   }
   fork_detached_guard(before);
   guarded = getpid();
-  std::atexit(remove_space);  // in case the guards are killed
+  std::atexit(remove_space);  // Cleans up even if the guards are killed.
   sigprocmask(SIG_SETMASK, &before, nullptr);
 }
 
-/// An image may lack /tmp. An empty TMPDIR counts as none.
+/// Falls back on other directories, since Hearsay may run in an image without /tmp. An empty TMPDIR counts as
+/// unset.
 std::filesystem::path temporary_directory() {
   std::error_code error;
   if (const std::filesystem::path usual = std::filesystem::temp_directory_path(error); !error)
@@ -184,7 +189,7 @@ std::filesystem::path temporary_directory() {
                               is_named ? named : "/tmp"));
 }
 
-/// A node may have removed the folder of the guard.
+/// Recreates the guard's directory first, since a node may have removed it.
 std::string make_directory() {
   if (!space().empty()) make_directories(space(), space());
   const std::string location = space().empty() ? temporary_directory().string() : space();
@@ -202,12 +207,13 @@ std::string register_directory_for_cleanup(const std::string& path) {
   std::error_code error;
   const std::string directory =
       std::filesystem::weakly_canonical(std::filesystem::absolute(path, error), error);
-  const std::string link = space() + '/' + hash_of_text(directory);  // No link of a node has this name.
+  // The hash in the name distinguishes this link from any that a node has made.
+  const std::string link = space() + '/' + hash_of_text(directory);
   return symlink(directory.c_str(), link.c_str()) == 0 ? link : "";
 }
 
-/// Stops them first, so that none of them starts another process meanwhile. Processes of other users are left
-/// behind.
+/// The descendants are stopped before they are killed, so that none of them forks in between. Processes of
+/// other users cannot be signalled, and are left behind.
 void end_descendants() {
   for (int rounds_without = 0; rounds_without < 2;) {
     std::vector<pid_t> found = descendants();

@@ -1,6 +1,6 @@
 #pragma once
 
-// Nothing that a program starts or writes may be left behind, however Hearsay ends.
+// Guard processes, which clean up all processes and temporary files of the nodes, however Hearsay ends.
 
 #include <filesystem>
 #include <string>
@@ -8,32 +8,34 @@
 
 namespace hearsay::host {
 
-/// Forks twice, and returns in the grandchild. The other two processes are guards: each waits for its child,
-/// passes signals on to it, kills all processes that the child left behind, and ends as the child did. The
-/// second guard has its own name and process group, so it outlives a SIGKILL to all of Hearsay's. Call this
-/// before there are threads. Later calls do nothing.
+/// Forks twice, and returns only in the grandchild. The other two processes become guards. Each forwards
+/// signals to its child, waits for it, kills all processes that it left behind, and exits as the child did.
+/// The second guard has its own name and process group, so it survives a SIGKILL sent to Hearsay by name or
+/// by group. Call this before starting any thread. Later calls do nothing.
 ///
-/// If this process has children already, it forks once more and is no guard itself. So they are left alone.
+/// If the calling process already has children, it forks once more and only waits, so that no guard kills
+/// those children.
 void be_guarded();
 
-/// The canonical path of the folder that TMPDIR names.
+/// Returns the canonical path of the system's temporary directory, which TMPDIR may name.
 std::filesystem::path temporary_directory();
 
-/// Makes a temporary folder. The guard removes it when this process has ended, however it ends. Without a
-/// guard the caller must remove it. Throws CannotRun.
+/// Creates a temporary directory. The guard removes it when Hearsay has ended, for whatever reason. Without a
+/// guard, the caller must remove it. Throws `CannotRun`.
 std::string make_directory();
 
-/// Makes a folder whose path is `prefix` and six random characters. Throws CannotRun.
+/// Creates a directory whose path is `prefix` followed by six random characters. Throws `CannotRun`.
 std::string make_directory(const std::string& prefix);
 
-/// The guard also removes this folder, unless somebody else has locked it by then. Returns a file whose
-/// removal takes that back; empty: there is no guard.
+/// Asks the guard to also remove the directory `path`, unless another process holds a lock on it by then.
+/// Returns the path of a link, which the caller unlinks to cancel the request. Returns an empty string if
+/// there is no guard.
 std::string register_directory_for_cleanup(const std::string& path);
 
-/// Kills all descendants of this process, even those that detached from their parents.
+/// Kills all descendants of this process, even those that have detached from their parents.
 void end_descendants();
 
-/// Its destructor ends all processes that nodes started and left behind.
+/// A scope guard that kills all processes that nodes have left behind.
 struct CleanupGuard {
   CleanupGuard() = default;
   ~CleanupGuard() { end_descendants(); }

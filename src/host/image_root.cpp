@@ -6,8 +6,8 @@
 
 namespace hearsay::host {
 
-/// The points of all mounts lie in a layer of their own above the image, or else in the mount that covers
-/// them.
+/// The mount points are created in a separate overlay layer above the image, named "points". A mount point
+/// below another mount is created in the source of that mount instead.
 std::vector<Mount> mounts_of_image(const NodeDirectory& directory, const ImageLayout& layout,
                                    std::uint32_t incarnation) {
   namespace fs = std::filesystem;
@@ -18,8 +18,8 @@ std::vector<Mount> mounts_of_image(const NodeDirectory& directory, const ImageLa
   for (const char* const path :
        {"/proc", "/sys", "/dev/null", "/dev/zero", "/dev/full", "/dev/random", "/dev/urandom"})
     if (std::error_code error; fs::exists(path, error)) mounts.emplace(path, path);
-  // The folder of the run lies below /tmp, which a container may tidy. So it shows no other node, and no
-  // volume.
+  // The run's directory is below /tmp, which a container may clean out. So only this node's parts of it are
+  // mounted, and an empty directory hides the storage of its volumes.
   for (const fs::path& own : {directory.path(), fs::path(assertions_of(directory.path())).parent_path(),
                               counters_in(directory.of_run())}) {
     make_directories(directory.of_run(), own);

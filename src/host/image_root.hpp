@@ -1,10 +1,11 @@
 #pragma once
 
-// The root of a node that runs in an image: an overlay of that image, with a few mounts on it.
+// The root file system of a node that runs in a container image: an overlay on the image, with a few mounts
+// on top.
 //
-// Nodes have no PID namespace, since `wait4` for one child would leave virtual time there. So the host only
-// shows the first process as process 1. The kernel knows one user in a container, and
-// `host/syscalls/users.cpp` keeps the ids of each process.
+// Two other traits of a container are emulated. syscalls/identity.hpp shows the first process as process 1.
+// syscalls/users.cpp keeps the user and group of each process, since the user namespace has only one real
+// user.
 
 #include <cstdint>
 #include <filesystem>
@@ -16,17 +17,20 @@
 
 namespace hearsay::host {
 
-/// The layer of a node covers all of its image.
+/// Returns the areas of a node in an image: its overlay covers the whole root.
 inline Areas areas_of_image() { return {{"/", Area::layer}}; }
 
-/// What a container has besides its image. All paths are canonical in the image.
+/// What is mounted in a container in addition to its image. All paths are canonical within the image.
 struct ImageLayout {
-  std::map<std::filesystem::path, std::filesystem::path> shared = {};  ///< Each path shows this real folder.
-  std::map<std::filesystem::path, bool> volumes = {};  ///< True: it is read-only. "/" is the image.
-  std::filesystem::path start = "/";                   ///< This folder must exist.
+  /// Bind mounts: each path in the container, with its real directory.
+  std::map<std::filesystem::path, std::filesystem::path> shared = {};
+  /// Each volume, and whether it is read-only. "/" stands for the image.
+  std::map<std::filesystem::path, bool> volumes = {};
+  std::filesystem::path start = "/";  ///< The working directory, which is created if it is missing.
 };
 
-/// Prepares the root for one life of the node, whose private paths must exist. Throws CannotRun.
+/// Creates the mount points for one incarnation of the node, and returns the mounts that build its root. The
+/// node's private paths must exist. Throws `CannotRun`.
 std::vector<Mount> mounts_of_image(const NodeDirectory& directory, const ImageLayout& layout,
                                    std::uint32_t incarnation);
 

@@ -31,16 +31,17 @@ namespace {
 
 namespace fs = std::filesystem;
 
-/// What the process that makes the namespace needs, and what it finds. It shares our memory and our files.
+/// The inputs and results of the helper process that creates the namespaces. The helper shares Hearsay's
+/// memory and descriptors.
 struct Builder {
   std::string stage;
-  std::string root;         // in the stage
-  std::vector<Mount> plan;  // its paths begin with `root`
+  std::string root;         // The mount point of the new root, inside the directory `stage`.
+  std::vector<Mount> plan;  // The mounts to make, with `root` prepended to their paths.
   int users = -1;
   int mounts = -1;
   int objects = -1;
   int error = 0;
-  const Mount* failed = nullptr;  // null: the namespace itself is refused
+  const Mount* failed = nullptr;  // The mount that failed. Null if the namespace itself was refused.
 
   std::string failed_path() const { return printable(failed->path.substr(root.size())); }
 };
@@ -77,8 +78,10 @@ bool make_mount(const Mount& step) {
   return !step.is_read_only || make_read_only(path, AT_RECURSIVE);
 }
 
-/// No mount reaches the real machine, since all become private first. The new root grows on a stage that is
-/// unbindable. Else a mount of the temporary folder would bring it along, with all the real files in it.
+/// Creates the mount and IPC namespaces, and builds the node's root in them. All mounts are made private
+/// first, so that none propagates to the real machine. The root is assembled on an unbindable tmpfs, the
+/// stage. Otherwise a recursive bind mount of the temporary directory would include the new root, with all
+/// the real files in it.
 bool build_root(Builder& builder) {
   const char* const stage = builder.stage.c_str();
   builder.failed = nullptr;
@@ -106,7 +109,7 @@ bool build_root(Builder& builder) {
   return builder.mounts >= 0;
 }
 
-/// Hearsay has threads, so only a new process can enter a user namespace.
+/// Runs `build_root` in a helper process, since a process with threads cannot enter a user namespace.
 void run_builder(Builder& builder) {
   constexpr std::size_t kStack = 256 << 10;
   std::vector<char> stack(kStack);
@@ -125,7 +128,8 @@ bool write_in_one_call(const std::string& path, const std::string& text) {
   return file && write(file.number(), text.data(), text.size()) > 0;
 }
 
-/// Maps each id that exists here to itself. That needs CAP_SETUID or CAP_SETGID.
+/// Writes the "uid_map" or "gid_map" of `process`, so that each id of Hearsay's namespace maps to itself.
+/// That needs CAP_SETUID or CAP_SETGID.
 bool map_all(const std::string& process, const std::string& map) {
   std::ifstream ours("/proc/self/" + map);
   std::string text;
@@ -134,7 +138,7 @@ bool map_all(const std::string& process, const std::string& map) {
   return write_in_one_call(process + map, text);
 }
 
-/// The namespace gets all users and groups that this process could become, with the same numbers.
+/// Maps every user and group that Hearsay could become to the same id in the new namespace of `process`.
 bool map_ids(const std::string& process) {
   const auto map_one = [&](const char* map, unsigned id) {
     return write_in_one_call(process + map, fmt::format("{0} {0} 1", id));
@@ -150,11 +154,11 @@ bool map_to_root(const std::string& process) {
          write_in_one_call(process + "gid_map", fmt::format("0 {} 1", getegid()));
 }
 
-/// Makes a user namespace, in which a process may mount. `map` gives it its users and groups. If that fails,
-/// errno says why.
+/// Creates a user namespace, in which a process has the right to mount. `map` writes its id maps. On failure,
+/// the result is not open, and `errno` is set.
 ///
-/// Only a new process can get one, and only a process outside can map other users. So the new process sleeps
-/// while we do that.
+/// Only a new process can create the namespace, and only a process outside it can map other users. So a
+/// helper process sleeps in the namespace while Hearsay writes the maps.
 Descriptor make_user_namespace(bool (*map)(const std::string& process)) {
   constexpr std::size_t kStack = 64 << 10;
   std::vector<char> stack(kStack);
@@ -172,7 +176,8 @@ Descriptor make_user_namespace(bool (*map)(const std::string& process)) {
   return users;
 }
 
-/// All nodes outside of images share one user namespace. If there is none, errno says why.
+/// Returns the user namespace that all nodes outside images share. On failure, the result is not open, and
+/// `errno` is set.
 Descriptor users_of_nodes() {
   static const std::pair<Descriptor, int> made = {make_user_namespace(map_ids), errno};
   errno = made.second;
@@ -201,7 +206,7 @@ Privacy privacy_of_machine() {
   return found;
 }
 
-/// Root with all of its capabilities needs no user namespace.
+/// Root first tries without a user namespace, which it does not need if it has all its capabilities.
 Isolation::Isolation(const NodeDirectory& directory, std::uint32_t generation)
     : start_(fs::current_path()), above_start_(directory.private_above(start_).value_or("")) {
   Builder builder = builder_for(directory, mounts_for(directory, generation));
@@ -254,7 +259,8 @@ Isolation::Isolation(const NodeDirectory& directory, std::vector<Mount> of_image
                   why));
 }
 
-/// Landlock's first version forbids each move to another folder, and only its third sees `truncate`.
+/// The rules depend on the version of Landlock. Version 1 forbids every rename into another directory, and
+/// only version 3 restricts `truncate`.
 Isolation::Isolation(const NodeDirectory& directory, const fs::path& log) {
   constexpr std::uint64_t kTruncate = 1 << 14;
   constexpr std::uint64_t kOfNames = (LANDLOCK_ACCESS_FS_REFER << 1) - LANDLOCK_ACCESS_FS_REMOVE_DIR;
@@ -286,7 +292,8 @@ void Isolation::check_for_images() {
   const Isolation empty(node, mounts_of_image(node, {}, 1));
 }
 
-/// In any other folder, a relative path would lead to real files that the command does not mean.
+/// Entering a mount namespace resets the working directory, so this fails unless it can restore it. From any
+/// other directory, a relative path would lead to real files that the command does not mean.
 bool Isolation::enter() const {
   if (rules_)
     return prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0 &&

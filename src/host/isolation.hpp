@@ -1,7 +1,7 @@
 #pragma once
 
-// Keeps the programs of one machine from the real files, and from those of other machines. They run in
-// namespaces for mounts, processes and System V objects, where the real machine allows that.
+// Isolates the programs of one simulated machine from the user's files, and from the files of other machines.
+// They run in their own mount, PID and IPC namespaces, where the real machine allows that.
 
 #include <cstdint>
 #include <filesystem>
@@ -23,39 +23,44 @@ inline constexpr std::string_view kToAllowNamespaces =
     "On "
     "Ubuntu, set kernel.apparmor_restrict_unprivileged_userns=0";
 
-/// The first call tries what this machine allows.
+/// Returns how much isolation the real machine supports. The first call finds out by trying each level.
 Privacy privacy_of_machine();
 
 class Isolation {
  public:
-  /// Makes the namespaces. Call `make` of the folder right before. The places of its paths must stay the same
-  /// folders. Throws CannotRun if the machine does not allow that.
+  /// Creates the namespaces of a node outside an image. Call `NodeDirectory::make` right before, and do not
+  /// replace the directories that it made while the namespaces are in use. See `mounts_for` for `generation`.
+  /// Throws `CannotRun` if the real machine refuses.
   Isolation(const NodeDirectory& directory, std::uint32_t generation);
 
-  /// Makes the namespaces of a node in an image. They have one user, who is root there.
+  /// Creates the namespaces of a node in an image, from the result of `mounts_of_image`. The user namespace
+  /// has a single user, who is root in it.
   Isolation(const NodeDirectory& directory, std::vector<Mount> of_image);
 
-  /// Needs no namespace: Landlock makes each change fail that is not to the node's own files, to shared ones,
-  /// or to its `log`. Throws CannotRun if the machine lacks that, too.
+  /// Uses Landlock instead of namespaces. Every write fails unless it goes to the node's own files, to shared
+  /// paths, or to `log`. Throws `CannotRun` if Landlock is unsupported, too.
   Isolation(const NodeDirectory& directory, const std::filesystem::path& log);
 
-  /// Throws CannotRun if this machine can run no image.
+  /// Throws `CannotRun` if the real machine cannot run container images.
   static void check_for_images();
 
-  /// Call this in a new process, before exec. It allocates nothing. Returns false if it fails. The process
-  /// stays in the folder of the same name. If a private path hides that, it goes to the private path.
-  /// Only its children are in the process table.
+  /// Moves the calling process into the isolation. Call this in a new process, before `execve`. It does not
+  /// allocate. Returns false if it fails.
+  ///
+  /// The working directory keeps its path. If a private path hides that directory, the process moves to the
+  /// private path. Only the children of the process are in the PID namespace.
   bool enter() const;
 
-  /// Null if the machine refuses a PID namespace, or a /proc for it.
+  /// The machine's PID namespace. Null if the real machine refuses to create it, or to mount its /proc.
   const std::shared_ptr<ProcessTable>& process_table() const { return process_table_; }
 
  private:
-  Descriptor users_;  // if only a user namespace gave the right to mount
+  Descriptor users_;  // The user namespace. Open only if one was needed for the right to mount.
   Descriptor mounts_;
   Descriptor objects_;
-  Descriptor rules_;   // of Landlock
-  std::string start_;  // the folder in which Hearsay was started
+  Descriptor rules_;   // The Landlock ruleset. Open only if no namespaces are used.
+  std::string start_;  // The working directory to restore after entering the namespaces.
+  /// The private path at or above `start_`, if there is one.
   std::string above_start_;
   std::shared_ptr<ProcessTable> process_table_;
 };

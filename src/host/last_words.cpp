@@ -20,8 +20,8 @@ bool is_panic(std::string_view line) {
          (line.starts_with("thread '") && line.contains(" panicked at "));
 }
 
-/// Runtimes indent most lines of a stack trace. Node.js adds who required a module or emitted an error, and
-/// its version.
+/// Whether `line` belongs to a stack trace. Runtimes indent most such lines. Node.js also prints unindented
+/// ones: its version, and where a module was required or an error was emitted.
 bool is_of_stack_trace(std::string_view line) {
   return continues_log_line(line) ||
          std::ranges::any_of(
@@ -31,12 +31,13 @@ bool is_of_stack_trace(std::string_view line) {
 
 }  // namespace
 
-/// Go and Rust write the cause first, and then may write more lines than anybody reads.
+/// The excerpt ends shortly after the last panic, since Go and Rust print the cause first, and a long stack
+/// trace may follow.
 std::vector<std::string> end_of(std::istream& log) {
   constexpr std::size_t kMaxLines = 20;
-  constexpr std::size_t kBefore = 3;  // a panic
+  constexpr std::size_t kBefore = 3;  // The lines of context to keep before a panic.
   std::deque<std::string> lines;
-  std::optional<std::size_t> left;  // to take after a panic
+  std::optional<std::size_t> left;  // How many more lines to take. Unset until there is a panic.
   for (std::string line; std::getline(log, line);) {
     if (is_panic(line)) left = kMaxLines - kBefore;
     if (trimmed(line).empty() || (left && *left == 0)) continue;
@@ -48,11 +49,11 @@ std::vector<std::string> end_of(std::istream& log) {
 }
 
 std::string last_words_in(std::istream& log) {
-  constexpr std::size_t kMaxAfterError = 5;  // lines, such as "shutting down"
+  constexpr std::size_t kMaxAfterError = 5;  // How many lines, such as "shutting down", may follow the error.
   std::string words;
   std::string error;
   std::size_t after_error = 0;
-  bool continues = false;  // the words end with a colon, as in "Caused by:"
+  bool continues = false;  // Whether `words` continues on the next line, as after "Caused by:".
   for (std::string line; (continues || !is_panic(words)) && std::getline(log, line);) {
     if (std::ranges::none_of(line, [](unsigned char letter) { return std::isalpha(letter); })) continue;
     if (continues && (is_panic(words) || is_of_stack_trace(line))) {

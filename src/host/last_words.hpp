@@ -7,15 +7,16 @@
 
 namespace hearsay::host {
 
-/// Longer lines are cut.
+/// The maximum length of a returned line, in bytes. Longer lines are truncated.
 inline constexpr std::size_t kMaxWords = 2'000;
 
-/// The line of a log that most likely says why a program ended. That is the first panic or failed assertion,
-/// or else an error among the last lines outside a stack trace, or else the last of these. Empty if there is
-/// none.
+/// Returns the log line that most likely explains why a program ended. That is the first panic or failed
+/// assertion, or else an error among the last lines, or else the last line. Lines of stack traces are
+/// skipped. Returns an empty string if there is no such line.
 std::string last_words_in(std::istream& log);
 
-/// The last lines of a log, with the stack trace of a crash: at most 20.
+/// Returns at most 20 lines from the end of a log. If the log has a panic, they show the panic and the start
+/// of its stack trace.
 std::vector<std::string> end_of(std::istream& log);
 
 }  // namespace hearsay::host

@@ -32,13 +32,13 @@ namespace {
 
 constexpr std::string_view kNodeDir = "NODE_DIR=";
 
-/// The variables that name a node's folder, or one beside it.
+/// Returns the environment entries whose values depend on a node's `directory`.
 std::array<std::string, 3> variables_of(const std::string& directory) {
   return {std::string(kNodeDir) + directory, std::string(kAssertionsVariable) + assertions_of(directory),
           "TMPDIR=" + temporary_directory_of(directory)};
 }
 
-/// The null-terminated array that `execve` takes.
+/// Returns `texts` as the null-terminated array that `execve` takes.
 std::vector<char*> pointers_to(const std::vector<std::string>& texts) {
   std::vector<char*> pointers;
   pointers.reserve(texts.size() + 1);
@@ -47,7 +47,7 @@ std::vector<char*> pointers_to(const std::vector<std::string>& texts) {
   return pointers;
 }
 
-/// All that the new process needs, since it may not allocate.
+/// Everything that the new process needs, prepared in advance because that process must not allocate.
 struct Plan {
   struct Program {
     const char* path;
@@ -61,17 +61,17 @@ struct Plan {
   SeccompFilter* filter;
   const Isolation* isolation;
   std::uint64_t capabilities;
-  std::vector<char> stack = {};  // For the sibling, if the program needs one.
+  std::vector<char> stack = {};  // For the sibling in `isolate_and_become`. Empty without a PID namespace.
 
-  // The new process sets these.
+  // The new process sets the remaining fields.
   bool is_isolated = true;
-  pid_t sibling = 0;  // The result of clone.
+  pid_t sibling = 0;  // The result of `clone`.
   int error = 0;
 };
 
-/// A program keeps only the capabilities that concern files, users and its own processes. So even root cannot
-/// change the real network, clock, host name or kernel by accident. It also gets none that Hearsay lacks,
-/// although a user namespace gives all.
+/// Returns the mask of the capabilities that a node keeps: those for files, users and its own processes. So
+/// even root cannot change the real network, clock, host name or kernel by accident. Capabilities that
+/// Hearsay does not have are left out, too, although a user namespace would grant them.
 std::uint64_t kept_capabilities() {
   static const std::uint64_t all = [] {
     std::uint64_t kept = 0;
@@ -85,7 +85,8 @@ std::uint64_t kept_capabilities() {
   return all;
 }
 
-/// Each call may fail if the process has no capabilities.
+/// Drops all capabilities except `kept`. Errors are ignored, since the calls may fail in a process that has
+/// none.
 void give_up_machine(std::uint64_t kept) {
   for (unsigned capability = 0; capability < 64; ++capability)
     if ((kept >> capability & 1) == 0 && syscall(SYS_prctl, PR_CAPBSET_DROP, capability, 0, 0, 0) != 0) break;
@@ -98,18 +99,20 @@ void give_up_machine(std::uint64_t kept) {
   syscall(SYS_capset, &header, sets.data());
 }
 
-/// Runs in the new process, which shares our memory until it calls exec. Resets the signals that this process
-/// handles, ignores or blocks, and the limit on open files.
+/// Sets up the new process and executes the program. The process shares Hearsay's memory until `execve`.
+/// Signal handlers, ignored and blocked signals, and the limit on open files are reset, so that the program
+/// does not inherit Hearsay's.
 [[gnu::noinline]] void become(const Plan& plan) {
   constexpr std::string_view kNoDirectory = "cannot enter the folder that \"dir\" names\n";
   setpgid(0, 0);
   give_up_machine(plan.capabilities);
   syscall(SYS_prctl, PR_SET_PDEATHSIG, SIGKILL, 0, 0, 0);
   setrlimit(RLIMIT_NOFILE, &plan.open_files);
-  const std::array<std::uint64_t, 4> by_default = {};  // the kernel's sigaction, which no sanitizer sees
+  // A raw kernel `sigaction`, used to bypass the interceptors of sanitizers.
+  const std::array<std::uint64_t, 4> by_default = {};
   const std::array<std::uint64_t, 4> to_ignore = {1};
-  for (const int number :
-       {SIGINT, SIGTERM, SIGHUP})  // drops those that were meant for Hearsay's process group
+  // Ignoring these signals discards any pending ones that were meant for Hearsay's process group.
+  for (const int number : {SIGINT, SIGTERM, SIGHUP})
     syscall(SYS_rt_sigaction, number, &to_ignore, nullptr, 8);
   for (int number = 1; number < NSIG; ++number) syscall(SYS_rt_sigaction, number, &by_default, nullptr, 8);
   syscall(SYS_rt_sigprocmask, SIG_SETMASK, &by_default, nullptr, 8);
@@ -123,8 +126,9 @@ void give_up_machine(std::uint64_t kept) {
   syscall(SYS_exit_group, 127, 0, 0, 0, 0, kLaunchMark);
 }
 
-/// A process cannot move into a PID namespace; only its new children start there. So with a process table,
-/// the program runs in a sibling of the new process, which is a child of Hearsay, too.
+/// Enters the node's namespaces, and executes the program. A process cannot move into a PID namespace; only
+/// its new children start there. So with such a namespace, the program runs in a sibling of the calling
+/// process, which CLONE_PARENT makes a child of Hearsay.
 [[gnu::noinline]] void isolate_and_become(Plan& plan) {
   plan.is_isolated = plan.isolation == nullptr || plan.isolation->enter();
   if (!plan.is_isolated || plan.stack.empty()) return become(plan);
@@ -138,7 +142,8 @@ void give_up_machine(std::uint64_t kept) {
   syscall(SYS_exit, 0);
 }
 
-/// fork would copy the page tables of this process, which takes longer than a small node needs to start.
+/// Uses `vfork`, since `fork` would copy Hearsay's page tables, which takes longer than a small node needs to
+/// start.
 [[gnu::noinline]] pid_t spawn(Plan& plan) {
   const pid_t process =
       vfork();  // NOLINT(clang-analyzer-security.insecureAPI.vfork,bugprone-unsafe-functions)
@@ -146,7 +151,7 @@ void give_up_machine(std::uint64_t kept) {
   return process;                              // NOLINT(clang-analyzer-unix.Vfork)
 }
 
-/// Whether the process has other limits than this one gives to new processes.
+/// Whether the resource limits of `process` differ from those that Hearsay gives to new processes.
 bool has_own_limits(pid_t process) {
   for (int resource = 0; resource < static_cast<int>(RLIM_NLIMITS); ++resource) {
     rlimit own = {};
@@ -154,13 +159,14 @@ bool has_own_limits(pid_t process) {
     prlimit(process, static_cast<__rlimit_resource>(resource), nullptr, &own);
     getrlimit(static_cast<__rlimit_resource>(resource), &ours);
     if (resource == RLIMIT_NOFILE) ours = file_limit();
-    if (own.rlim_cur == own.rlim_max) ours.rlim_cur = ours.rlim_max;  // some runtimes raise it at their start
+    // Some runtimes raise a soft limit to the hard one at startup, which does not count.
+    if (own.rlim_cur == own.rlim_max) ours.rlim_cur = ours.rlim_max;
     if (own.rlim_cur != ours.rlim_cur || own.rlim_max != ours.rlim_max) return true;
   }
   return false;
 }
 
-/// The strings of a file in /proc, which are separated by NUL.
+/// Returns the NUL-separated strings of a file in /proc.
 std::vector<std::string> texts_in(const std::string& path) {
   std::ifstream file(path, std::ios::binary);
   std::vector<std::string> texts;
@@ -183,7 +189,7 @@ pid_t start(const std::vector<Launch>& launches, const std::array<int, 3>& files
   sigset_t before;
   sigfillset(&all);
   const std::scoped_lock lock(new_process());
-  pthread_sigmask(SIG_SETMASK, &all, &before);  // our handlers must not run in the new process
+  pthread_sigmask(SIG_SETMASK, &all, &before);  // Hearsay's handlers must not run in the child.
   pid_t process = spawn(plan);
   const int error = plan.sibling != 0 ? plan.error : errno;
   if (plan.sibling != 0) waitpid(std::exchange(process, plan.sibling), nullptr, 0);
@@ -196,7 +202,7 @@ pid_t start_beside(int (*work)(void*), void* argument, std::vector<char>& stack,
   sigset_t all;
   sigset_t before;
   sigfillset(&all);
-  pthread_sigmask(SIG_SETMASK, &all, &before);  // our handlers must not run in the new process
+  pthread_sigmask(SIG_SETMASK, &all, &before);  // Hearsay's handlers must not run in the child.
   const pid_t process = clone(work, stack.data() + stack.size(), flags | CLONE_VM | CLONE_FILES, argument);
   pthread_sigmask(SIG_SETMASK, &before, nullptr);
   return process;

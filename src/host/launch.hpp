@@ -15,30 +15,31 @@
 
 namespace hearsay::host {
 
-/// How the kernel starts a program.
+/// The arguments of one `execve`, and the working directory for it.
 struct Launch {
-  std::string path;                           ///< of the program
-  std::vector<std::string> arguments;         ///< the first one is its name
-  std::vector<std::string> environment = {};  ///< NAME=value
-  std::string directory = {};                 ///< where it runs; empty: where Hearsay was started
+  std::string path;                           ///< The executable.
+  std::vector<std::string> arguments;         ///< The first one is the program's name.
+  std::vector<std::string> environment = {};  ///< NAME=value entries.
+  std::string directory = {};                 ///< The working directory. If empty, Hearsay's own.
 
   friend bool operator==(const Launch&, const Launch&) = default;
 };
 
-/// Starts the first of the launches that works, in a process group of its own. All must have the same folder.
-/// If none works, the process exits with 127. `files` become its standard input, output and error. If
-/// `filter` is not null, the calls of the program are trapped. Throws CannotRun if no process can be started.
+/// Starts a process in a new process group, which executes the first of `launches` that works, or else exits
+/// with 127. All launches must have the same working directory. `files` become the standard input, output and
+/// error. If `filter` is not null, the program's system calls are trapped. Throws `CannotRun` if no process
+/// can be started.
 pid_t start(const std::vector<Launch>& launches, const std::array<int, 3>& files, SeccompFilter* filter,
             const Isolation* isolation = nullptr);
 
-/// Runs `work` in a new process that shares our memory and our descriptors. `flags` are further flags of
-/// clone. `stack` must outlive the process.
+/// Runs `work` in a new process that shares Hearsay's memory and descriptors. `flags` are additional flags
+/// for `clone`. `stack` must outlive the process.
 pid_t start_beside(int (*work)(void*), void* argument, std::vector<char>& stack, int flags);
 
-/// A file in memory for what a tool prints.
+/// An in-memory file that captures the output of an external tool.
 class ToolOutput {
  public:
-  /// Throws std::system_error.
+  /// Throws `std::system_error` if the file cannot be created.
   ToolOutput();
 
   int number() const { return file_.number(); }
@@ -48,23 +49,28 @@ class ToolOutput {
   Descriptor file_;
 };
 
+/// The options of `start_tool`. `output` and `errors` become the tool's standard output and error.
 struct ToolSetup {
   int output;
   int errors;
   bool searches_path = true;
-  bool has_own_group = false;    ///< The tool then gets no ^C from the terminal.
-  char** environment = nullptr;  ///< Null means our own.
+  bool has_own_group = false;    ///< In its own process group, the tool gets no ^C from the terminal.
+  char** environment = nullptr;  ///< If null, the tool inherits Hearsay's environment.
 };
 
-/// Starts a program that is not under test, without a shell and without input. Sets `error` if that fails.
+/// Starts an external tool, which is not under test, without a shell and with empty input. Sets `error` on
+/// failure.
 pid_t start_tool(const std::vector<std::string>& words, const ToolSetup& setup, std::error_code& error);
 
-/// The Launch that would start the program which `process` runs now. Its NODE_DIR is `directory`. Returns
-/// nothing if the path of `directory` is also elsewhere in its arguments or environment, if it has other
-/// limits on resources than we gave it, or if the folder is not empty.
+/// Returns a `Launch` that would directly start the program which `process` is running. `directory` is its
+/// NODE_DIR.
+///
+/// Returns nothing if a wrapper may have done setup that the `Launch` would not reproduce: `directory`
+/// appears elsewhere in the arguments or the environment, the resource limits were changed, or `directory` is
+/// not empty.
 std::optional<Launch> launch_of(pid_t process, const std::string& directory);
 
-/// The same Launch, with `directory` as NODE_DIR.
+/// Returns `launch` adapted to another node, whose NODE_DIR is `directory`.
 Launch with_directory(Launch launch, const std::string& directory);
 
 }  // namespace hearsay::host

@@ -1,7 +1,7 @@
 #pragma once
 
-// The machine that a node believes it runs on: its processes, threads, timers and clock. The handlers in
-// syscalls/ work on it, and the supervisor decides which thread goes next.
+// The state of the simulated machine that a node sees: its processes, threads, timers and clock. The handlers
+// in syscalls/ change this state, and the `Supervisor` decides which thread runs next.
 
 #include <sys/stat.h>
 
@@ -39,131 +39,148 @@ class Stack;
 
 /// An alarm, a POSIX timer or a timerfd.
 struct Timer {
-  const Process* process = nullptr;  ///< gets its signal; null for a timerfd
-  int id = 0;                        ///< of a POSIX timer; 0: the alarm
-  std::weak_ptr<File> file = {};     ///< of a timerfd
+  const Process* process = nullptr;  ///< The process that gets the signal. Null for a timerfd.
+  int id = 0;                        ///< The id of a POSIX timer, or 0 for the process's alarm.
+  std::weak_ptr<File> file = {};     ///< Set only for a timerfd.
+  /// The next expiry, or `kForever` if the timer is disarmed. `every` is its period, or 0.
   Nanos at = kForever;
   Nanos every = 0;
   bool shows_date = false;
-  bool is_set_to_date = false;  ///< so a step of the wall clock moves it
-  bool cancels = false;         ///< such a step cancels it: TFD_TIMER_CANCEL_ON_SET
-  int signal = 0;               ///< 0: it sends none
-  pid_t thread = 0;             ///< that gets the signal; 0: any
-  std::uint64_t value = 0;      ///< that comes with the signal
-  bool is_queued = false;       ///< its last signal may still be pending
+  bool is_set_to_date = false;  ///< If so, a step of the wall clock moves `at`.
+  bool cancels = false;         ///< Whether a clock step cancels it (TFD_TIMER_CANCEL_ON_SET).
+  int signal = 0;               ///< The signal to send, or 0 for none.
+  pid_t thread = 0;             ///< The thread that gets the signal, or 0 for any.
+  std::uint64_t value = 0;      ///< The `sigval` that is sent with the signal.
+  bool is_queued = false;       ///< Whether its last signal may still be pending.
   int overruns = 0;
 };
 
+/// A byte range of a file that counts as synced once the kernel has finished the current write.
 struct PendingSync {
   std::filesystem::path place;
   off_t from;
   off_t to;
 };
 
-/// See syscalls/rewrites.hpp.
+/// A file that a server has truncated in order to rewrite it. See syscalls/rewrites.hpp.
 struct Truncation {
   Nanos at;
   off_t final_size;  ///< The rewrite has ended once the file has this size.
 };
 
+/// A change of a path that the kernel is about to make. The file's virtual timestamps are updated afterwards.
 struct ChangedPath {
   std::filesystem::path place;
   Change change;
   Nanos date;
   bool existed;
-  bool is_new;  ///< If a file has the place afterwards, the call has made it.
+  bool is_new;  ///< Whether the call creates the file, if it succeeds.
   bool is_resized;
-  std::array<timespec, 2> times = {{{0, UTIME_OMIT}, {0, UTIME_OMIT}}};  ///< as utimensat takes them
+  /// The timestamps to set, in the format of `utimensat`.
+  std::array<timespec, 2> times = {{{0, UTIME_OMIT}, {0, UTIME_OMIT}}};
 };
 
 struct Machine {
-  StreamEnd& standard;  ///< the node's standard input and output
-  Descriptor listener;  ///< reports the trapped calls
+  StreamEnd& standard;  ///< The node's standard input and output.
+  Descriptor listener;  ///< The seccomp listener, which reports trapped calls.
   RandomKey randomness;
 
-  /// Whether signals wait until we end a trapped call (Linux 5.19). If not, they end it by themselves.
+  /// Whether the kernel defers signals until Hearsay has completed a trapped call, as it can since Linux
+  /// 5.19. If not, a signal interrupts the call.
   bool holds_signals = true;
 
-  net::Stack* network = nullptr;  ///< see NodeSetup
+  net::Stack* network = nullptr;  ///< See `NodeSetup::network`.
   bool is_client = false;
   bool has_debugger = false;
   Disk* disk = nullptr;
-  Nanos date_of_boot = kDateOfBoot;                           ///< a step of the wall clock moves it
-  std::string directory = {};                                 ///< of the node
-  Nanos hangs_after = 20 * kNanosInSecond;                    ///< see NodeSetup
-  std::vector<std::string> absent = {};                       ///< see NodeSetup
-  std::shared_ptr<bool> has_news = std::make_shared<bool>();  ///< on a virtual socket, since the node rested
+  Nanos date_of_boot = kDateOfBoot;  ///< The offset of the wall clock from `now`. A clock step changes it.
+  std::string directory = {};        ///< The node's directory.
+  Nanos hangs_after = 20 * kNanosInSecond;  ///< See `NodeSetup::hangs_after`.
+  std::vector<std::string> absent = {};     ///< See `NodeSetup::absent`.
+  /// Set if a virtual socket has had an event since the node became idle.
+  std::shared_ptr<bool> has_news = std::make_shared<bool>();
 
-  // See NodeSetup for these.
+  // The next four fields are copies of those in `NodeSetup`.
   std::vector<Stall> stalls = {};
   Boot boot = {};
   bool traps_files = false;
   bool keeps_counters = false;
 
-  bool is_virtual = true;  ///< In real time, only some handlers see it. See real_time_calls.hpp.
+  bool is_virtual = true;  ///< False in real time, where only a few handlers run. See real_time_calls.hpp.
 
-  bool has_new_signals = false;  ///< since the supervisor last looked at the threads
+  bool has_new_signals = false;  ///< Whether a signal was sent since the supervisor last checked the threads.
   bool has_had_signals = false;
 
   std::shared_ptr<const Container> container = {};
   ProcessTable* process_table = nullptr;       ///< Null if the node shares Hearsay's PID namespace.
-  std::function<Machine*()> find_server = {};  ///< See NodeSetup.
+  std::function<Machine*()> find_server = {};  ///< See `NodeSetup::find_server`.
 
-  /// If set, this hears of each process that begins a program, before that program can change anything.
+  /// If set, it is called for each process that has executed a program, before that program can change
+  /// anything.
   std::function<void(pid_t)> on_program = {};
 
   std::vector<std::unique_ptr<Process>> processes = {};
-  std::vector<std::unique_ptr<Thread>> threads = {};  ///< in the order of their first calls
-  std::vector<pid_t> ended = {};                      ///< processes, while they are zombies
-  std::size_t ended_count = 0;                        ///< of all processes that have ended
+  std::vector<std::unique_ptr<Thread>> threads = {};  ///< In the order of their first trapped calls.
+  std::vector<pid_t> ended = {};                      ///< The ended processes that are still zombies.
+  std::size_t ended_count = 0;                        ///< The number of processes that have ever ended.
   std::vector<Timer> timers = {};
 
-  /// How processes have ended since the node was last asked. A child that exits with 0 is not among them.
+  /// The process exits since the last `Node::take_ends`. A child that exits with 0 is not recorded.
   std::vector<ProcessExit> ends = {};
   Traces traces = {};
   BusyLoop busy_loop = {};
 
-  std::set<std::string> own_sockets =
-      {};  ///< the abstract names and the files of the sockets that the node bound
+  /// The Unix sockets that the node has bound: their abstract names, or the identities of their files.
+  std::set<std::string> own_sockets = {};
 
-  Nanos now = 0;                   ///< polling moves it a little ahead of `began`
-  Nanos began = 0;                 ///< the time that the caller of the supervisor gave last
-  std::optional<Nanos> born = {};  ///< The program made its first trapped call at this time.
+  Nanos now = 0;                   ///< The monotonic clock. Polling moves it a little ahead of `began`.
+  Nanos began = 0;                 ///< The value of `now` at the start of the latest `Supervisor::run`.
+  std::optional<Nanos> born = {};  ///< The time of the program's first trapped call.
+  /// The number of trapped calls so far, not counting those on the supervisor's fast path.
   std::uint64_t calls = 0;
-  std::uint64_t refused_io_uring = 0;  ///< the number of the last call that asked for it
+  /// The value of `calls` at the last `io_uring_setup`, or 0 if there was none.
+  std::uint64_t refused_io_uring = 0;
 
-  /// If set, the node stops for good after a write to standard output for which this returns true.
+  /// If set, the node stops permanently after a write to standard output for which this returns true.
   std::function<bool(std::string_view bytes)> stops_after = {};
-  /// The same before a call that sends on a socket or changes a file.
+  /// If set, the node stops permanently before a send on a socket, or a change of a file, for which this
+  /// returns true.
   std::function<bool(bool changes_file)> stops_before = {};
   bool has_stopped = false;
 
   bool has_opened_assertions = false;
-  bool creates_files = false;  ///< since the node was last asked
-  bool has_written = false;    ///< a call that still waits has written a part, so a reader may go on
-  int moved_assertions = 0;    ///< how many files of assertions were renamed
+  /// Whether a file may have been created since the last `Node::may_have_new_files`.
+  bool creates_files = false;
+  /// Whether a blocked write has made partial progress, which may unblock a reader.
+  bool has_written = false;
+  int moved_assertions = 0;  ///< How many earlier assertion files were renamed to preserve them.
 
-  /// What the last call did in the kernel. Only the next one can see what came of it.
+  /// Effects of the call that the kernel is executing. They are processed at the next trapped call, since
+  /// only then is the result visible.
   std::vector<PendingSync> syncs = {};
   std::vector<ChangedPath> changed_paths = {};
-  std::string bound = {};  ///< the path of a new socket
+  std::string bound = {};  ///< The path to which that call binds a Unix socket.
 
-  std::map<std::filesystem::path, Truncation> truncations = {};  ///< Recent ones, by canonical path.
+  /// The recent truncations, by canonical path.
+  std::map<std::filesystem::path, Truncation> truncations = {};
 
-  /// Files on their way through a Unix socket, and a process that may just have got some of them.
+  /// Files in transit over a Unix socket (SCM_RIGHTS), and a process that may just have received some of
+  /// them.
   std::vector<std::shared_ptr<File>> passed = {};
   Process* receives = nullptr;
 
-  std::vector<std::weak_ptr<File>> owned = {};  ///< virtual sockets that have an owner
+  /// The virtual sockets that have an owner for SIGIO (F_SETOWN).
+  std::vector<std::weak_ptr<File>> owned = {};
 
   bool is_server() const { return network != nullptr && !is_client; }
 
-  /// For the command of a request: the running server of its node. Otherwise null.
+  /// For a client command, returns the machine of the running server on the same node. Otherwise returns
+  /// null.
   Machine* server() const { return find_server ? find_server() : nullptr; }
 
   Nanos date() const { return now + date_of_boot; }
 
-  /// The instant at which a clock shows `time`.
+  /// Converts an absolute `time` to the scale of `now`. `is_date` says whether `time` is on the wall clock.
   Nanos instant_of(const timespec& time, bool is_date) const {
     return is_date && nanos(time) != kForever ? nanos(time) - date_of_boot : nanos(time);
   }

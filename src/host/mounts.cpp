@@ -29,9 +29,9 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// ---- The areas.
+// ---- Choosing the areas.
 
-/// The mount table also lists mounts that a later one covers.
+/// Whether a later mount hides the mount at `point`. The mount table lists such mounts, too.
 bool is_hidden_mount(const char* point) {
   struct statx is = {};
   if (statx(AT_FDCWD, point, AT_NO_AUTOMOUNT | AT_STATX_DONT_SYNC, 0, &is) != 0) return errno == ENOENT;
@@ -52,7 +52,7 @@ const std::set<fs::path>& real_mount_points() {
   return all;
 }
 
-/// The mount points below a folder that lie below no other one of them.
+/// Returns the outermost mount points below `directory`.
 std::vector<fs::path> mounts_below(const fs::path& directory) {
   std::vector<fs::path> outermost;
   for (const fs::path& point : real_mount_points())
@@ -62,7 +62,7 @@ std::vector<fs::path> mounts_below(const fs::path& directory) {
   return outermost;
 }
 
-/// Whether a layer above a folder already takes the changes to it.
+/// Whether an overlay on a parent of `directory` can already take the changes to it.
 bool is_covered(const Areas& areas, fs::path directory) {
   const auto above = area_above(areas, directory);
   if (above == areas.end() || above->second != Area::layer) return false;
@@ -71,8 +71,10 @@ bool is_covered(const Areas& areas, fs::path directory) {
   return true;
 }
 
-/// An overlay does not show the mounts below its folder, so they are mounted again. Without wide layers,
-/// the folders inside are covered instead, unless these are too many to mount for each node.
+/// Adds an overlay for `directory` to `areas`. An overlay hides the mounts below its directory, so with
+/// `Privacy::wide_layers` those are mounted again on top. Without that level, a directory that contains
+/// mounts cannot be covered. Its subdirectories are then covered instead, unless there are too many to mount
+/// for each node.
 void cover(const fs::path& directory, Privacy privacy, Areas& areas) {
   constexpr std::size_t kMaxInside = 64;
   if (is_covered(areas, directory)) return;
@@ -91,13 +93,13 @@ void cover(const fs::path& directory, Privacy privacy, Areas& areas) {
     for (const fs::path& each : inside) cover(each, privacy, areas);
 }
 
-// ---- The mounts.
+// ---- Planning the mounts.
 
 [[noreturn]] void refuse_private(const std::string& path, const std::string& why) {
   throw CannotRun(fmt::format("\"private\" in [nodes]: {} cannot be mounted: {}", printable(path), why));
 }
 
-/// The missing private paths, by the nearest real folder above them.
+/// Returns the private paths that do not exist on the real machine, grouped by their nearest existing parent.
 std::map<fs::path, std::vector<fs::path>> missing_paths(const NodeDirectory& directory) {
   std::map<fs::path, std::vector<fs::path>> all;
   std::error_code error;
@@ -111,8 +113,8 @@ std::map<fs::path, std::vector<fs::path>> missing_paths(const NodeDirectory& dir
   return all;
 }
 
-/// Gives a stand-in the owner and the mode of the real folder. If it must stay ours, we may write to it only
-/// if we may write to the real one.
+/// Gives `stand_in` the owner and the mode of the directory `real`. If the owner cannot be changed,
+/// `stand_in` is made writable for Hearsay's user only if `real` is.
 void imitate(const fs::path& real, const fs::path& stand_in) {
   struct stat is = {};
   if (stat(real.c_str(), &is) != 0) return;
@@ -121,14 +123,16 @@ void imitate(const fs::path& real, const fs::path& stand_in) {
   chmod(stand_in.c_str(), is.st_mode & ALLPERMS);
 }
 
-/// Makes a folder of the layer, and those above it. Each looks like the real one that it hides.
+/// Creates the directory `place` and its parents in an overlay's upper layer. Each gets the owner and the
+/// mode of the real directory that it hides.
 void make_in_layer(const NodeDirectory& directory, const fs::path& place) {
   for (const fs::path& made : make_directories(directory.of_run(), place))
     if (made != directory.changed_in_layer() && is_within(made, directory.changed_in_layer()))
       imitate(directory.seen_at(made), made);
 }
 
-/// Makes a copy of a link, or else an empty folder or file. Returns whether the entry can be mounted on that.
+/// Creates `point` as an empty directory or file on which `entry` can be mounted, and returns whether that
+/// worked. A symbolic link is copied instead, and the result is false.
 bool make_mount_point(const fs::directory_entry& entry, const fs::path& point) {
   std::error_code error;
   const bool is_dir = entry.is_directory(error);
@@ -141,12 +145,12 @@ bool make_mount_point(const fs::directory_entry& entry, const fs::path& point) {
          (is_dir ? fs::file_type::directory : fs::file_type::regular);
 }
 
-/// Mounts are made in the order of their paths, and those of one path in this order.
+/// Mounts are made in the order of their paths. `Rank` orders the mounts on the same path.
 enum class Rank : std::uint8_t { point, area, stand_in, own };
 using MountPlan = std::map<std::pair<fs::path, Rank>, Mount>;
 
-/// A mount needs a folder to cover. So a stand-in covers the real parent of missing paths. It has these
-/// paths, and shows each entry of the real parent.
+/// Provides mount points for the `missing` private paths without changing their real `parent`. A stand-in
+/// directory is mounted over `parent`. It contains the missing paths, and a bind mount of each real entry.
 void add_stand_in(const fs::path& parent, const std::vector<fs::path>& missing,
                   const NodeDirectory& directory, MountPlan& plan) {
   const fs::path stand_in = directory.of_run() / ("parent-" + hash_of_text(parent.native()));
@@ -189,7 +193,8 @@ std::string escaped_for_overlay(const fs::path& path) {
 
 }  // namespace
 
-/// Programs start sooner if their files come from no overlay, so a wide layer leaves /usr out.
+/// /usr is left out of the overlay on "/", since programs start faster if their files do not come from an
+/// overlay.
 Areas areas_for(Privacy privacy, const std::vector<fs::path>& working_directories,
                 const std::vector<fs::path>& shared) {
   Areas areas;
@@ -215,7 +220,7 @@ Areas areas_for(Privacy privacy, const std::vector<fs::path>& working_directorie
     std::erase_if(areas, [&](const auto& each) { return is_within(each.first, path); });
     areas[path] = Area::shared;
   }
-  areas["/proc"] = Area::shared;  // A process may change its own files there.
+  areas["/proc"] = Area::shared;  // A process may write to its own files in /proc.
   return areas;
 }
 
@@ -230,7 +235,7 @@ std::optional<fs::path> mount_that_prevents_layer(const fs::path& seen) {
   return {};
 }
 
-/// The table has each path as its server wrote it.
+/// /proc/net/unix lists each path as it was passed to `bind`, so the paths must be made canonical.
 void show_real_sockets(Areas& areas) {
   std::ifstream table("/proc/net/unix");
   for (std::string line; std::getline(table, line);) {
@@ -245,8 +250,8 @@ void show_real_sockets(Areas& areas) {
   }
 }
 
-/// An overlay is volatile, since it would else sync the whole file system when it ends. Its folder for work
-/// then serves only once.
+/// The overlay is mounted as "volatile", since unmounting it would otherwise sync the whole file system. A
+/// volatile overlay's work directory can be used only once, so its name includes `generation`.
 Mount overlay_for(const NodeDirectory& directory, const fs::path& path, const std::vector<fs::path>& lower,
                   std::uint32_t generation) {
   const fs::path upper = directory.place_on_disk(path).value();
@@ -262,7 +267,8 @@ Mount overlay_for(const NodeDirectory& directory, const fs::path& path, const st
           Mount::Kind::overlay, false, path != "/"};
 }
 
-/// The folder of the run is one mount, so that a node can rename a temporary file into its own folder.
+/// The run's directory is a single mount, so that a node can rename a file from its TMPDIR into its own
+/// directory.
 std::vector<Mount> mounts_for(const NodeDirectory& directory, std::uint32_t generation) {
   using Kind = Mount::Kind;
   MountPlan plan;

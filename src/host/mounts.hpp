@@ -1,6 +1,7 @@
 #pragma once
 
-// What a node sees of the real machine, and the mounts that show it so.
+// Decides which parts of the real file system a node may change, and plans the mounts that enforce this. A
+// node's "layer" is the upper directory of its overlays, which receives its changes to the user's files.
 
 #include <cstdint>
 #include <filesystem>
@@ -12,49 +13,54 @@
 
 namespace hearsay::host {
 
-/// One step in building the root of a node.
+/// One step in building the root file system of a node.
 struct Mount {
   enum class Kind : std::uint8_t {
-    bind,     ///< shows the real folder or file `source`, with the mounts below it
-    overlay,  ///< `source` has its options
+    bind,     ///< Bind-mounts the real directory or file `source`, with the mounts below it.
+    overlay,  ///< Mounts an overlay with the options in `source`.
     memory,
-    directory,  ///< makes a folder in memory, for a later mount
-    seal,       ///< makes the mount at `path` read-only, but none below it
+    directory,  ///< Creates a directory in a tmpfs, as the mount point of a later step.
+    seal,       ///< Makes the mount at `path` read-only, but not the mounts below it.
   };
   std::string path;
   std::string source = {};
   Kind kind = Kind::bind;
   bool is_read_only = false;
-  bool may_vanish = false;  ///< Its source belongs to the user, who may remove it meanwhile.
+  /// Whether the step may fail because the user has removed its source in the meantime.
+  bool may_vanish = false;
 };
 
-/// How much the real machine can give a node for itself.
+/// How much file system isolation the real machine supports: none, mount namespaces, or also overlays
+/// ("layers").
 enum class Privacy : std::uint8_t {
   none,
   namespaces,
   layers,
-  wide_layers,  ///< A layer may also cover a folder with mounts below it, such as "/". That takes
-                ///< CAP_SYS_ADMIN.
+  /// An overlay may also cover a directory with mounts below it, such as "/". That needs CAP_SYS_ADMIN.
+  wide_layers,
 };
 
-/// Returns the areas of a node that works in these folders. Its layer covers them, the home folder, /tmp and
-/// /var/tmp, and with wide layers nearly all. All paths are canonical.
+/// Returns the areas of a node. Its overlays cover the `working_directories`, the home directory, /tmp and
+/// /var/tmp, and with `Privacy::wide_layers` nearly everything. The `shared` paths stay real and writable.
+/// All paths are canonical.
 Areas areas_for(Privacy privacy, const std::vector<std::filesystem::path>& working_directories,
                 const std::vector<std::filesystem::path>& shared);
 
-/// Returns the mount that keeps a layer from covering this canonical path. An overlay does not show the
-/// mounts below its directory, and only root may hide them.
+/// Returns the mount point that keeps an overlay from covering the canonical path `seen`, if there is one. An
+/// overlay hides the mounts below its directory, and only root may hide mounts.
 std::optional<std::filesystem::path> mount_that_prevents_layer(const std::filesystem::path& seen);
 
-/// A socket does not work through an overlay. So this takes those out of the layer on which a process
-/// listens.
+/// Excludes the real machine's bound Unix sockets from the overlays in `areas`, since a socket does not work
+/// through an overlay.
 void show_real_sockets(Areas& areas);
 
-/// Prepares the mounts of a node outside of an image. Its private paths must exist. Each call for one layer
-/// needs another `generation`. Throws CannotRun.
+/// Creates the mount points for a node outside an image, and returns the mounts that build its root. The
+/// node's private paths must exist. Each call for the same node needs a new `generation`, since an overlay's
+/// work directory cannot be reused. Throws `CannotRun`.
 std::vector<Mount> mounts_for(const NodeDirectory& directory, std::uint32_t generation);
 
-/// Prepares an overlay that shows `lower` at `path`, and puts changes into the node's layer.
+/// Returns an overlay that shows the directories `lower` at `path`, and stores changes on the node's disk.
+/// Creates its upper and work directories.
 Mount overlay_for(const NodeDirectory& directory, const std::filesystem::path& path,
                   const std::vector<std::filesystem::path>& lower, std::uint32_t generation);
 

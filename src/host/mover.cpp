@@ -24,12 +24,13 @@ namespace {
 
 namespace fs = std::filesystem;
 
-/// This attribute of a copy names the real file that it hides.
+/// The extended attribute with which an overlay links an upper file to the lower file that it was copied
+/// from.
 constexpr const char* kOriginInOverlay = "user.overlay.origin";
 
 int error_of(int result) { return result == 0 ? 0 : errno; }
 
-/// The folder of the run comes last, since no other mount hides it.
+/// Returns the node's mount points. The run's directory comes last, since no other mount hides it.
 std::vector<fs::path> mount_points_of(const NodeDirectory& directory) {
   std::vector<fs::path> all;
   for (const auto& [path, area] : directory.areas()) all.push_back(path);
@@ -45,7 +46,8 @@ fs::path mount_of(const NodeDirectory& directory, const fs::path& seen) {
   return last;
 }
 
-/// A shared folder may lie on another file system than the node's disk.
+/// Renames a backing file, and returns 0 or an errno. Falls back on copying, since a shared directory may be
+/// on another file system than the node's disk.
 int move_place(const fs::path& from, const fs::path& to) {
   const WriteAccess of_directory(from);
   if (const int error = error_of(std::rename(from.c_str(), to.c_str())); error != EXDEV) return error;
@@ -73,7 +75,7 @@ bool Mover::is_needed(const Path& from, const Path& to, Mode mode) const {
           (mode == Mode::exchange && is_from_below(to)));
 }
 
-/// A change of the owner to the same one makes the copy.
+/// An `lchown` that changes nothing triggers the overlay's copy-up.
 void Mover::copy_into_layer(const Path& seen) const {
   const Path place = place_of(seen);
   if (is_in_layer(seen) && !is_taken(place) && lchown(view_of(seen).c_str(), ~0U, ~0U) == 0 &&
@@ -119,12 +121,13 @@ int Mover::move(const Path& from, const Path& to, Mode mode) const {
   if (error == 0) error = put_in(staged, to);
   if (error != 0 || mode == Mode::exchange) put_in(error != 0 ? staged : swapped, from);
   if (PageCache* const cache = disk_.cache();
+      // Data from a shared path counts as synced, since no fault affects shared files.
       cache != nullptr && disk_.directory().area_of(from) == Area::shared)
-    cache->sync_all_in(place_of(to));  // No fault takes what a shared file has.
+    cache->sync_all_in(place_of(to));
   return error;
 }
 
-/// No copy can stand in for a link, so it needs both places on one file system.
+/// Makes a hard link. A copy cannot replace a link, so both backing paths must be on the same file system.
 int Mover::add_name(const Path& from, const Path& to) const {
   require_own_copy(from);
   const Path staged = is_in_layer(to) ? Path(disk_.directory().path().native() + ".moved") : place_of(to);
@@ -151,7 +154,8 @@ void Mover::require_own_copy(const Path& seen) const {
         seen.parent_path());
 }
 
-/// An overlay remembers its names, so each removal goes through it.
+/// Moves the file at `seen` to the temporary path `staged`. In an overlay, the old name is removed through
+/// the mount, since the overlay caches its directory entries.
 int Mover::take_out(const Path& seen, const Path& staged) const {
   if (!is_in_layer(seen)) return move_place(place_of(seen), staged);
   require_own_copy(seen);
@@ -163,7 +167,8 @@ int Mover::take_out(const Path& seen, const Path& staged) const {
   return error;
 }
 
-/// A new folder takes the part of the old one.
+/// Moves the content of a directory in an overlay into the new directory `staged`, which inherits the old
+/// one's attributes, timestamps and synced state.
 int Mover::take_directory_out_of_layer(const Path& seen, const Path& staged) const {
   const Path view = view_of(seen);
   const struct stat is = status_of_file(view);
@@ -184,8 +189,9 @@ int Mover::take_directory_out_of_layer(const Path& seen, const Path& staged) con
                                         std::generic_category().message(error ? error.value() : errno))));
 }
 
-/// An overlay does not see what changes below a name that it has looked up. So the file gets a name that is
-/// new, and the overlay renames it.
+/// Moves the file at `staged` to `seen`. An overlay does not notice a change in its upper layer to a name
+/// that it has already looked up. So the file first gets a fresh name there, and is then renamed through the
+/// mount.
 int Mover::put_in(const Path& staged, const Path& seen) const {
   if (!is_in_layer(seen)) return move_place(staged, place_of(seen));
   static std::atomic<std::uint64_t> moves = 0;

@@ -1,8 +1,10 @@
 #pragma once
 
-// A node has one disk, but its areas are different mounts. The kernel renames and links nothing between
-// those, and renames no folder that an overlay shows from below. So Hearsay does that among the places of the
-// files. A file keeps its inode, and with it its open descriptors and what is synced of it.
+// Emulates renames and hard links that would work on a single disk, but fail on a node's mounts.
+//
+// The kernel refuses to rename or link across mounts, and to rename a directory from the lower layer of an
+// overlay. So Hearsay performs the operation on the backing files, outside the mounts. A file keeps its
+// inode, and so its open descriptors and its synced state.
 
 #include <cstdint>
 #include <filesystem>
@@ -18,18 +20,20 @@ class Mover {
   using Path = std::filesystem::path;
   enum class Mode : std::uint8_t { replace, keep_existing, exchange, link };
 
-  /// Hearsay sees below `root` what the node's programs see.
+  /// `root` is the path below which Hearsay sees the node's view of the file system, such as /proc/PID/root.
   Mover(Disk& disk, std::string root) : disk_(disk), root_(std::move(root)) {}
 
-  /// Whether the kernel would refuse what Linux does on one file system. All paths are canonical.
+  /// Whether the operation must be emulated, since the kernel would refuse it only because of the mounts. All
+  /// paths are canonical, as the node sees them.
   bool is_needed(const Path& from, const Path& to, Mode mode) const;
 
-  /// Both return 0, or the error of Linux, and throw CannotRun for what cannot move. Call `check` first.
+  /// `check` validates the operation, and `move` then performs it. Both return 0 or the errno that Linux
+  /// would give, and throw `CannotRun` if the operation cannot be emulated.
   int check(const Path& from, const Path& to, Mode mode) const;
   int move(const Path& from, const Path& to, Mode mode) const;
 
-  /// The first change of a real file copies it into the layer. No loss of power may leave half of that copy,
-  /// so this has it made now.
+  /// Makes the overlay copy a real file to its upper layer now, and marks the copy as synced. The overlay
+  /// would otherwise copy it at the first change, and a power failure must not leave half of that copy.
   void copy_into_layer(const Path& seen) const;
 
  private:

@@ -11,7 +11,8 @@
 namespace hearsay::host {
 namespace {
 
-// The thread sanitizer holds a handler back until the call has ended, which it then never does.
+// ThreadSanitizer defers a signal handler until the system call returns. The receive would then never be
+// interrupted, so the timer is disabled in such builds.
 #if defined(__SANITIZE_THREAD__)
 constexpr bool kHasHandlers = false;
 #elif defined(__has_feature)
@@ -23,8 +24,9 @@ constexpr bool kHasHandlers = true;
 thread_local seccomp_notif received_call = {};
 thread_local std::atomic<bool> is_alarm_set = false;
 
-/// Other calls of the thread must go on, so all are restarted. But the kernel refuses to receive into a
-/// buffer that is not zero.
+/// The handler of SIGURG. It has SA_RESTART, so that it does not disturb the thread's other system calls. To
+/// end the receive all the same, it dirties the buffer: the kernel refuses to receive into one that is not
+/// zeroed.
 void on_alarm(int) {
   received_call.flags = 1;
   is_alarm_set = false;
@@ -53,7 +55,7 @@ class Alarm {
   Alarm(const Alarm&) = delete;
   Alarm& operator=(const Alarm&) = delete;
 
-  /// Leaves it alone if it is set. Returns whether it will ring.
+  /// Arms the timer, unless it is already armed. Returns whether it will fire.
   bool set(int milliseconds) {
     const itimerspec once = {{}, {milliseconds / 1'000, milliseconds % 1'000 * 1'000'000L}};
     if (exists_ && !is_alarm_set.exchange(true)) exists_ = timer_settime(timer_, 0, &once, nullptr) == 0;

@@ -36,8 +36,9 @@
 namespace hearsay::host {
 namespace {
 
-/// Skips wrappers, such as pyenv's python3, which run dozens of programs before the real one. The first node
-/// in virtual time shows which program is the real one. All other nodes start that directly.
+/// A cache of shortcuts. A shortcut is a `Launch` that skips a wrapper, such as pyenv's python3, which runs
+/// dozens of programs before the real one. The first node in virtual time reveals the real program, and all
+/// later nodes start it directly.
 class Shortcuts {
  public:
   bool knows(const Command& command) {
@@ -56,7 +57,8 @@ class Shortcuts {
 
  private:
   std::mutex mutex_;
-  std::map<Command, std::optional<Launch>> known_;  // nothing: the command must run for each node
+  // An empty value means that the command has no safe shortcut.
+  std::map<Command, std::optional<Launch>> known_;
 };
 
 Shortcuts& shortcuts() {
@@ -64,7 +66,7 @@ Shortcuts& shortcuts() {
   return shortcuts;
 }
 
-/// A pipe: its reading and its writing end. Throws CannotRun.
+/// Returns the read end and the write end of a new pipe. Throws `CannotRun`.
 std::array<Descriptor, 2> open_pipe() {
   std::array<int, 2> ends = {};
   if (pipe2(ends.data(), O_CLOEXEC) != 0)
@@ -72,7 +74,7 @@ std::array<Descriptor, 2> open_pipe() {
   return {Descriptor(ends[0]), Descriptor(ends[1])};
 }
 
-/// Whether a child has ended. It stays a zombie. The stop of a traced child does not count.
+/// Whether `child` has ended, without reaping it. A ptrace stop does not count.
 bool has_child_ended(pid_t child, int options) {
   siginfo_t event = {};
   if (waitid(P_PID, static_cast<id_t>(child), &event, WEXITED | WNOWAIT | options) != 0)
@@ -80,7 +82,7 @@ bool has_child_ended(pid_t child, int options) {
   return event.si_pid != 0 && event.si_code != CLD_TRAPPED && event.si_code != CLD_STOPPED;
 }
 
-/// Starts a program in real time. Where the machine allows it, some of its calls are trapped.
+/// Starts a program in real time. If the real machine allows it, a few of its system calls are trapped.
 std::pair<pid_t, std::unique_ptr<RealTimeCalls>> start_in_real_time(const std::vector<Launch>& launches,
                                                                     const std::array<int, 3>& files,
                                                                     const Disk* disk, StreamEnd& standard) {
@@ -103,7 +105,7 @@ Node::Node(NodeSetup setup) : setup_(std::move(setup)) {}
 
 Node::~Node() { kill(); }
 
-/// The program gets its input only after it has started, so all nodes start alike.
+/// Queued input is held back until the program has started, so that all nodes start in the same way.
 void Node::start(Tick now) {
   const std::string input(standard_.unsent());
   standard_ = {};
@@ -114,14 +116,16 @@ void Node::start(Tick now) {
   if (!input.empty()) standard_.give(input);
 }
 
-/// If the command ran other programs first, looks whether they can be skipped. They may give each node
-/// something of its own, such as a random folder or a name. To see that, the command runs again with other
-/// random numbers and another folder. The shortcut is how the program began, since it may change its working
-/// directory or its title later.
+/// If the command ran wrapper programs first, checks whether later nodes can skip them.
+///
+/// A wrapper may give each node something unique, such as a random directory or a name. To detect that, the
+/// command runs a second time, with other random numbers and another node directory. The shortcut is the
+/// `Launch` as recorded at `execve`, since the program may later change its working directory or its title.
 void Node::find_shortcut(Tick now) {
   const Machine& machine = supervisor_->machine();
   if (machine.processes.size() != 1 || machine.ended_count == 0) return;
-  if (std::ranges::any_of(machine.ends, &ProcessExit::is_crash)) return;  // a shortcut would hide that
+  // A shortcut would hide the crash of a wrapper's process.
+  if (std::ranges::any_of(machine.ends, &ProcessExit::is_crash)) return;
   const std::optional<Launch> first = begun_;
   if (!first || has_touched_disk() || !launch_of(process_, setup_.directory)) return;
   kill();
@@ -132,7 +136,7 @@ void Node::find_shortcut(Tick now) {
   shortcuts().add(setup_.command, is_same ? first : std::nullopt);
   kill();
   remove_tree(std::exchange(setup_.directory, own));
-  setup_.incarnation -= 2;  // this node starts in the same way as all others
+  setup_.incarnation -= 2;  // Undo the two trial launches, so that this node starts like all others.
   launch(now);
 }
 
@@ -153,7 +157,8 @@ void Node::launch(Tick now) {
     filter.emplace(SeccompFilter::Traps{setup_.traps_writes || setup_.traps_files, has_network,
                                         setup_.command.container != nullptr});
   if (filter && setup_.has_debugger) filter->admit_debuggers();
-  // A script may start a node that finds files in its folder in another way.
+  // The shortcut is used only on an empty disk, since a wrapper script may act differently if it finds files
+  // there.
   std::optional<Launch> shortcut = filter && !has_network ? shortcuts().find(setup_.command) : std::nullopt;
   if (std::error_code error;
       shortcut && (has_touched_disk() || !std::filesystem::is_empty(setup_.directory, error)))
@@ -168,7 +173,8 @@ void Node::launch(Tick now) {
                                (has_network ? their_output : log).number()};
   const Isolation* const isolation = setup_.disk != nullptr ? setup_.disk->isolation() : nullptr;
   process_table_ = isolation != nullptr ? isolation->process_table() : nullptr;
-  // The ids of a server's machine keep growing. Other programs get the same id with and without a shortcut.
+  // On a server's machine, process ids are seeded once and then keep growing. For other programs, they are
+  // reseeded at each launch, so that the id is the same with and without a shortcut.
   if (process_table_ && (!has_network || !process_table_->is_seeded()))
     process_table_->seed(
         setup_.randomness
@@ -234,7 +240,8 @@ void Node::serve_debugger() {
   if (supervisor_) supervisor_->serve_debugger(0);
 }
 
-/// Linux gives process 1 only the signals that it expects. A process that waits for a signal has blocked it.
+/// A container's first process is signalled only if it handles or blocks the signal, since Linux delivers no
+/// other signals to process 1. A process that waits for a signal has blocked it.
 void Node::terminate() {
   is_terminated_ = true;
   const Container* const container = setup_.command.container.get();
@@ -262,8 +269,9 @@ void Node::set_stalls(std::vector<Stall> stalls) {
   if (!supervisor_) return;
   Machine& machine = supervisor_->machine();
   machine.stalls = setup_.stalls;
+  // The last stall fault has ended, so release the stalled threads.
   for (const auto& thread : machine.threads)
-    if (thread->is_late && machine.stalls.empty()) {  // no thread stays late beyond the last fault
+    if (thread->is_late && machine.stalls.empty()) {
       thread->wait.until = machine.now;
       *machine.has_news = true;
     }
@@ -278,7 +286,8 @@ pid_t Node::main_process() const {
 
 bool Node::has_stopped() const { return supervisor_ && supervisor_->machine().has_stopped; }
 
-/// Some of its processes may have a group of their own. In real time, only its descendants are known.
+/// Signals the node's process group, and each of its processes that has left that group. In real time, only
+/// the descendants of `process_` can be found.
 void Node::signal(int number) const {
   if (process_ <= 0) return;
   std::vector<pid_t> all;
@@ -297,7 +306,8 @@ void Node::signal(int number) const {
 void Node::pause() const { signal(SIGSTOP); }
 void Node::resume() const { signal(SIGCONT); }
 
-/// A program that runs as another user is left behind. It may end when nobody writes to it.
+/// A program that has switched to a user whom Hearsay may not signal is left behind. It may exit once its
+/// input is closed.
 void Node::kill() {
   if (process_ > 0 && setup_.disk != nullptr && !setup_.randomness && !real_calls_)
     note_program(setup_.disk->directory(), process_, false);
@@ -315,7 +325,8 @@ void Node::kill() {
 }
 
 std::optional<ProcessExit> Node::ending() {
-  constexpr std::uint64_t kCallsPerBurst = 10;  // calls
+  // An exit within this many calls after a refused io_uring is attributed to the refusal.
+  constexpr std::uint64_t kCallsPerBurst = 10;
   if (standard_.untaken().size() > kMaxLine) {
     kill();
     return ProcessExit{ProcessExit::Cause::breach,
@@ -362,7 +373,8 @@ std::vector<Frame> Node::take_stack(bool hangs) {
   return tracer->finish(looping->id, [&] { supervisor_->release(*looping); });
 }
 
-/// A server may close its output, or leave its work to a child. A container ends with its first process.
+/// Decides by the processes rather than by the end of the output, since a server may close its output, or
+/// leave its work to a child. A container ends with its first process.
 bool Node::server_has_ended() const {
   if (!supervisor_) return false;
   const Machine& machine = supervisor_->machine();
@@ -374,8 +386,8 @@ bool Node::server_has_ended() const {
          end.si_status != 0;
 }
 
-/// Call this when the program closed its output. Waits briefly for its exit, else kills it. Returns how it
-/// ended.
+/// Waits briefly for the program to exit, kills it otherwise, and returns how it ended. Call this when the
+/// program has closed its output.
 ProcessExit Node::reap() {
   int status = 0;
   for (int waits = 0; !has_child_ended(process_, WNOHANG); ++waits) {
@@ -385,7 +397,7 @@ ProcessExit Node::reap() {
     }
     usleep(1000);
   }
-  signal(SIGKILL);  // kills the processes that it started
+  signal(SIGKILL);  // Kills the remaining processes of the node.
   waitpid(process_, &status, 0);
   process_ = 0;
   kill();

@@ -1,6 +1,6 @@
 #pragma once
 
-// A node of the host: a program of the user, in virtual or in real time.
+// The host's public interface. A `Node` runs one of the user's programs, in virtual or in real time.
 
 #include <sys/types.h>
 
@@ -35,61 +35,66 @@ namespace net {
 class Stack;
 }
 
+/// The configuration of a `Node`.
 struct NodeSetup {
   Command command;
-  std::string directory;  ///< belongs to the node; NODE_DIR tells the program its path
-  std::string log;        ///< the file for its standard error. Both paths are canonical
+  /// The node's own directory, as a canonical path. The program finds it in NODE_DIR.
+  std::string directory;
+  std::string log;  ///< The canonical path of the file for its standard error.
 
-  /// With this, the program runs in virtual time, and its random numbers come from here.
+  /// If set, the program runs in virtual time, and its random numbers are derived from this key.
   std::optional<RandomKey> randomness = {};
 
-  std::uint64_t incarnation = 0;  ///< each life of a node draws other numbers from there
+  /// Counts the node's starts, so that each one gets different random numbers.
+  std::uint64_t incarnation = 0;
 
-  /// In virtual time, this is asked while the program works. If it returns true, the node throws Abandoned.
+  /// In virtual time, this is polled while the program runs. If it returns true, the node throws `Abandoned`.
   std::function<bool()> is_abandoned = {};
 
-  /// In virtual time: whether writes to standard output and error are trapped. Only then can a thread lose
-  /// its turn at a write, or the node stop there. It doubles the trapped calls of most programs.
+  /// In virtual time: whether writes to standard output and error are trapped. Only then can a thread be
+  /// preempted at such a write, or the node be stopped there. It doubles the trapped calls of most programs.
   bool traps_writes = true;
 
-  /// With this, the program runs on that machine: its sockets and its host name are virtual. It needs
-  /// `randomness`. Standard error then goes to `standard()`, too, and `log` is not used. Several nodes may
-  /// share a machine, like a server and its commands.
+  /// If set, the program's sockets and host name are those of this virtual network stack. It requires
+  /// `randomness`. Standard error then goes to `Node::standard()`, too, and `log` is unused. Several nodes
+  /// may share a stack, such as a server and its client commands.
   net::Stack* network = nullptr;
-  bool is_client = false;  ///< see net::Packet::is_of_client
+  bool is_client = false;  ///< See `net::Packet::is_of_client`.
 
-  /// In virtual time: any debugger of this user may attach to the program, and stop it for as long as it
-  /// likes.
+  /// In virtual time: whether any debugger of this user may attach to the program, and stop it indefinitely.
   bool has_debugger = false;
 
-  /// In virtual time: whether a thread can lose its turn at a call that changes a file, or the node stop
+  /// In virtual time: whether a thread can be preempted at a call that changes a file, or the node be stopped
   /// there.
   bool traps_files = false;
 
-  /// Without a disk, the program may change the real files.
+  /// The node's disk. If null, the program may change the user's real files.
   Disk* disk = nullptr;
-  bool keeps_counters = false;  ///< In virtual time, gcov adds to its real files.
+  bool keeps_counters = false;  ///< In virtual time: whether gcov may update its real .gcda files.
 
   Boot boot = {};
-  Duration clock_step = 0;  ///< by how much its wall clock is ahead
+  Duration clock_step = 0;  ///< How far the node's wall clock is ahead.
 
-  /// In virtual time: the processor time after which a program that does not rest hangs.
+  /// In virtual time: how much CPU time the program may use without blocking before it counts as hung.
   Duration hangs_after = 20 * kSecond;
 
-  std::vector<std::string> absent = {};  ///< in virtual time: the paths that it cannot open
-  std::vector<Stall> stalls = {};        ///< in virtual time. Their delays add up
+  std::vector<std::string> absent = {};  ///< In virtual time: the paths for which `open` fails with ENOENT.
+  std::vector<Stall> stalls = {};        ///< In virtual time: the active stall faults. Their delays add up.
 
-  /// On a network: whether a line may begin a trace. With this, the host notes what each process writes.
+  /// On a virtual network: returns whether a line of output may begin a stack trace or a similar report. If
+  /// set, the host records the output of each process separately.
   bool (*begins_trace)(std::string_view line) = nullptr;
 
-  /// For the command of a request: returns `Node::machine` of the server, whose processes it may signal.
+  /// For a client command: returns the `Node::machine` of the server, whose processes the command may signal.
   std::function<Machine*()> find_server = {};
 
-  /// In virtual time, the node adds its trapped calls to this count. A call before the program first rests
-  /// counts four times, since a program that starts computes more between its calls.
+  /// In virtual time: a counter to which the node adds its trapped calls, as a measure of work. A call during
+  /// startup, before the program first becomes idle, counts four times, since a starting program computes
+  /// more between calls.
   std::uint64_t* calls = nullptr;
 };
 
+/// One program with all its child processes. It can be started again after it was killed or has ended.
 class Node {
  public:
   explicit Node(NodeSetup setup);
@@ -97,108 +102,116 @@ class Node {
   Node(const Node&) = delete;
   Node& operator=(const Node&) = delete;
 
-  /// Throws CannotRun if no process can be started. In virtual time, the program starts at `now`, and this
-  /// does what `run` does.
+  /// Starts the program, and throws `CannotRun` if no process can be started. In virtual time, it starts at
+  /// `now` and runs until it is idle, as in `run`.
   void start(Tick now = 0);
 
-  /// Lets the program run at `now` until it rests. Throws NotVirtual, NeverPauses or Abandoned; then the node
-  /// can only be killed. In real time, it moves the bytes that wait in `standard()`, and throws CannotRun
-  /// for a call that was refused.
+  /// In virtual time, lets the program run at `now` until all its threads are blocked. May throw
+  /// `NotVirtual`, `NeverPauses` or `Abandoned`, after which the node can only be killed.
+  ///
+  /// In real time, transfers the pending bytes of `standard()`, and throws `CannotRun` if a system call was
+  /// refused.
   void run(Tick now);
 
-  /// In virtual time: when the program next has something to do; 0 if input has come, also on a socket.
-  /// kNever: it waits for input, or has ended.
+  /// In virtual time: returns when the program next needs to run. Returns 0 if input has arrived, even on a
+  /// socket. Returns `kNever` if it waits only for input, or has ended.
   Tick next() const;
 
-  /// Its standard input and output. Input that is given before `start` waits for the program.
+  /// The program's standard input and output. Input that is queued before `start` is kept for the program.
   StreamEnd& standard() { return standard_; }
   const StreamEnd& standard() const { return standard_; }
 
-  /// Call this after `run`, when all lines are taken. If the program has ended, returns how. Kills a program
-  /// that writes too long a line. On a network, a program that exits with 0 has ended only when its children
-  /// have, too.
+  /// Returns how the program ended, or nothing if it still runs. Call this after `run`, once all complete
+  /// lines of output are taken. It kills a program whose line exceeds `kMaxLine`. On a virtual network, a
+  /// program that exits with 0 has ended only when its children have, too.
   std::optional<ProcessExit> ending();
 
   static constexpr std::size_t kMaxLine = std::size_t{16} << 20;
 
-  /// How its processes have ended since the last call, except for children that exit with 0. A wrapper may
-  /// have started the program again. In real time, these are only the crashes of children by a signal.
+  /// Returns the exits of the node's processes since the last call, except for children that exit with 0. The
+  /// node may still be running, since a wrapper may have restarted the program. In real time, it returns only
+  /// children that crashed with a signal.
   std::vector<ProcessExit> take_ends();
 
-  /// The lines of traces since the last call. See NodeSetup::begins_trace.
+  /// Returns the lines of stack traces and similar reports since the last call. See
+  /// `NodeSetup::begins_trace`.
   std::vector<TraceLine> take_trace_lines();
 
-  /// In virtual time: what it has called in a busy loop since the last call.
+  /// In virtual time: returns the system calls that the program has made in a busy loop since the last call.
   BusyLoop take_busy_loop();
 
-  /// In virtual time: from now on, or from its start, a tracer waits for the program to crash. That may
-  /// change the order of its threads.
+  /// In virtual time: attaches a `Tracer`, now or when the program starts, to capture the stack of a crash.
+  /// Tracing may change the order in which threads run.
   void trace();
 
-  /// Ends that. Returns the stack at the signal that ended a process, or that of the thread that `hangs`.
-  /// Empty if there is none.
+  /// Ends the tracing, and returns the stack at the signal that killed a process. With `hangs`, it returns
+  /// the stack of the looping thread instead. The result is empty if there is no such stack.
   std::vector<Frame> take_stack(bool hangs);
 
-  /// In virtual time: returns the stacks of all threads or goroutines of the resting program. The node can
-  /// then only be killed.
+  /// In virtual time: returns the stacks of all threads or goroutines of the idle program. Afterwards, the
+  /// node can only be killed.
   Stacks dump_stacks(Tick now);
 
-  /// Kills the program at once, with all its processes. Drops what waits in `standard()`.
+  /// Kills all processes of the node immediately, and discards the pending bytes of `standard()`.
   void kill();
 
-  /// Sends SIGTERM to all its processes. In virtual time, it sees that in the next `run`. A server has then
-  /// ended only when all its processes have. In a container, only the first process gets its stop signal.
+  /// Sends SIGTERM to all processes of the node. In virtual time, they see it in the next `run`. A server
+  /// then counts as ended only when all its processes have. In a container, only the first process is
+  /// signalled, with `Container::stop_signal`.
   void terminate();
 
-  /// In virtual time: the state of its processes. Null if it is not running.
+  /// In virtual time: returns the state of the node's processes, or null if it is not running.
   Machine* machine() const;
 
-  /// In virtual time: moves its wall clock. Other clocks and timers go on.
+  /// In virtual time: steps the node's wall clock. The monotonic clocks and their timers are unaffected.
   void step_clock(Duration step);
 
-  /// Replaces the stalls of NodeSetup.
+  /// Replaces `NodeSetup::stalls`.
   void set_stalls(std::vector<Stall> stalls);
 
-  /// In virtual time: lets the running program stop for good, in the middle of its work. It stops after the
-  /// first write to standard output for which `stops` returns true.
+  /// In virtual time: freezes the running program permanently, in the middle of its work. It freezes after
+  /// the first write to standard output for which `stops` returns true.
   void stop_after(std::function<bool(std::string_view bytes)> stops);
 
-  /// The same before a call that sends on a socket or changes a file.
+  /// Like `stop_after`, but freezes before the first send on a socket, or change of a file, for which `stops`
+  /// returns true.
   void stop_before(std::function<bool(bool changes_file)> stops);
   bool has_stopped() const;
 
-  /// In real time. In virtual time, a node is paused as long as nobody runs it.
+  /// Pauses or resumes the node in real time. In virtual time, the caller pauses a node by not calling `run`.
   void pause() const;
   void resume() const;
 
   bool runs() const { return process_ > 0; }
   pid_t process() const { return process_; }
 
-  /// The process that does the work, and not a wrapper: the first with a socket, or else the youngest.
+  /// Returns the process that does the work, as opposed to a wrapper: the first one with a socket, or else
+  /// the youngest.
   pid_t main_process() const;
 
-  /// A debugger can attach only while the node runs, or while this is called again and again.
+  /// Lets a debugger attach to an idle node. Call this repeatedly, since attaching works only during this
+  /// call or during `run`.
   void serve_debugger();
 
-  /// The processor time of the program and of its child processes that have ended.
+  /// Returns the CPU time of the program, including its children that have ended.
   Duration work() const;
 
-  /// In virtual time: what all its processes use now.
+  /// In virtual time: the resources that all processes of the node currently use.
   struct Usage {
     std::uint64_t sockets = 0;
-    std::uint64_t files = 0;  ///< other descriptors
+    std::uint64_t files = 0;  ///< The descriptors that are not sockets.
     std::uint64_t threads = 0;
     std::uint64_t memory = 0;
   };
   Usage usage() const;
 
-  /// False if it has surely created no file since the last call.
+  /// Returns false if the program has certainly created no file since the last call.
   bool may_have_new_files();
 
-  /// A port that the program listens on; 0: none.
+  /// Returns a real TCP port on which the program listens, or 0 if there is none.
   int port() const;
 
-  /// The line of its log that may say why it ended; empty: there is none.
+  /// Returns the log line that most likely explains why the program ended, or an empty string.
   std::string last_words() const;
 
  private:
@@ -213,10 +226,11 @@ class Node {
   StreamEnd standard_;
   pid_t process_ = 0;
   std::shared_ptr<ProcessTable> process_table_;  // Must exist until `process_` is reaped.
-  std::optional<Launch> begun_;  // how that process began its latest program, while a shortcut is sought
+  // How `process_` executed its latest program. Recorded only for `find_shortcut`.
+  std::optional<Launch> begun_;
   bool is_terminated_ = false;
   std::unique_ptr<Supervisor> supervisor_;
-  std::unique_ptr<RealTimeCalls> real_calls_;  // in real time
+  std::unique_ptr<RealTimeCalls> real_calls_;  // Set only in real time.
   bool is_traced_ = false;
   std::unique_ptr<Tracer> tracer_;
   std::vector<Frame> stack_;

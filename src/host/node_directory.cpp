@@ -78,7 +78,8 @@ bool NodeDirectory::is_for_hearsay(const Path& seen) const {
   return is_within(seen, counters_in(of_run())) || is_within(seen, Path(assertions_of(path_)).parent_path());
 }
 
-/// No private path hides the folder of the run.
+/// The run's directory is mounted on top of everything else, so a private path above it does not apply within
+/// it.
 std::optional<fs::path> NodeDirectory::place_of(const Path& seen) const {
   if (is_within(seen, path_) || is_within(seen, temporary_)) return seen;
   if (!private_above(seen) || is_within(seen, of_run())) return {};
@@ -117,15 +118,15 @@ std::string NodeDirectory::name_of(const Path& place) const {
   return is_in_image() || is_within(place, path_) ? seen.string() : short_name_of(seen);
 }
 
-/// The canonical form of an absolute path, as programs see it. Its end may be missing. Nothing if its links
-/// form a loop.
+/// Resolves the symbolic links of an absolute path as the node's programs would. Its last components need not
+/// exist. Returns nothing if the links form a loop.
 std::optional<fs::path> NodeDirectory::resolved(const Path& seen) const {
   return resolved_path(seen,
                        [this](const Path& at) { return place_of(at).value_or(root_ / at.relative_path()); });
 }
 
-/// A new place is as open as the real folder, such as /tmp. If it hides the folder of the run, it gets the
-/// folder on which that is mounted.
+/// The new directory behind a private path also gets the permissions of the real directory that it hides,
+/// such as /tmp. If it hides the run's directory, a mount point for that is created in it.
 std::vector<fs::path> NodeDirectory::make() const {
   std::vector<Path> made = make_directories(of_run(), path_);
   if (!is_in_image()) made.append_range(make_directories(of_run(), temporary_));
@@ -148,7 +149,9 @@ bool NodeDirectory::has(const std::string& name) const {
   return seen && fs::exists(place_of(*seen).value_or(*seen), error);
 }
 
-/// Only the node can have made a link among its own files. Links above them belong to the real machine.
+/// Returns the backing path to which `write` writes `name`. A link among the node's own files was made by the
+/// node, and is followed only if it stays among them. Links in the parent directories belong to the real
+/// machine, and are always followed.
 fs::path NodeDirectory::place_to_write(const std::string& name) const {
   Path at;
   bool is_replaced = false;

@@ -1,8 +1,11 @@
 #pragma once
 
-// Where the files of a node are. It has its folder, which also keeps its private paths, a temporary folder,
-// and a layer above some real folders. So a file has the path that programs see, and a place at which Hearsay
-// finds it.
+// Maps the paths that a node sees to the real paths where its files are stored.
+//
+// A node's disk has three parts: its directory, which also stores its private paths; its temporary directory;
+// and its "layer", the upper directory of the overlays that cover some real directories. So each file has two
+// paths. In the host, `seen` is the path that the node's programs use, and `place` is the backing path, at
+// which Hearsay finds the file.
 
 #include <cstdint>
 #include <filesystem>
@@ -15,24 +18,25 @@
 
 namespace hearsay::host {
 
-/// What a path is to a node.
+/// How a node may use a path, and where its changes are stored.
 enum class Area : std::uint8_t {
-  real,          ///< The node may only read it.
-  node_private,  ///< It lies in the node's folder, its temporary folder or a private path.
-  layer,         ///< The node sees the real files, and its changes go to its layer.
-  memory,        ///< It lies in the node's /dev/shm.
-  shared,        ///< The node changes the real files, and no fault takes them.
+  real,          ///< A real file, which the node may only read.
+  node_private,  ///< In the node's directory, its temporary directory or a private path.
+  layer,         ///< Under an overlay: the node sees the real files, and its changes go to its own disk.
+  memory,        ///< In the node's /dev/shm.
+  shared,        ///< A real file that the node may change. No fault affects it.
 };
 
-/// Each canonical path has the area of the nearest key at or above it. Without one, it is real.
+/// A canonical path has the area of the nearest key at or above it. Without such a key, it has `Area::real`.
 using Areas = std::map<std::filesystem::path, Area>;
 
 class NodeDirectory {
  public:
   using Path = std::filesystem::path;
 
-  /// `path` is canonical, and lies in the folder of the run. Throws CannotRun if a private path has a loop of
-  /// links. Programs find all other files below `root`, which is that of an image or of the real machine.
+  /// `path` is the node's directory. It must be canonical, and directly in the run's directory. `root` is
+  /// where all other files come from: an image, or the real machine. Throws `CannotRun` if a private path
+  /// contains a loop of symbolic links.
   explicit NodeDirectory(Path path, const std::vector<std::string>& private_paths = {}, Path root = "/",
                          Areas areas = {});
 
@@ -42,46 +46,55 @@ class NodeDirectory {
   const Path& path() const { return path_; }
   Path of_run() const { return path_.parent_path(); }
 
-  /// They are canonical, and none lies below another.
+  /// The paths at which the node has its own, initially empty directory. They are canonical, and none is
+  /// below another.
   const std::set<Path>& private_paths() const { return private_paths_; }
 
-  /// The private path that is this canonical path, or lies above it.
+  /// Returns the private path that is at or above the canonical path `seen`, if there is one.
   std::optional<Path> private_above(const Path& seen) const;
 
-  /// The areas outside of the private paths, and of the folder of the run.
+  /// The areas outside the private paths and the run's directory.
   const Areas& areas() const { return areas_; }
   Area area_of(const Path& seen) const;
 
-  /// Whether the node leaves its assertions or its counters of coverage there. No fault takes those.
+  /// Whether `seen` is where the node writes its assertions or coverage counters. No fault affects those
+  /// files.
   bool is_for_hearsay(const Path& seen) const;
 
-  /// The place of what programs see at a canonical path. Nothing if its area is not `node_private`.
+  /// Returns the backing path of the canonical path `seen`. Returns nothing unless it is in
+  /// `Area::node_private`.
   std::optional<Path> place_of(const Path& seen) const;
 
-  /// The same, also for the area `layer`. A file has that place once the node has changed it.
+  /// Like `place_of`, but also for `Area::layer`. There, the backing file exists only once the node has
+  /// changed the file.
   std::optional<Path> place_on_disk(const Path& seen) const;
 
-  /// The folders that have all these places, and the one of them that has those of the layer.
+  /// `directories_on_disk` returns the real directories that contain all backing paths. `changed_in_layer`
+  /// returns the one that contains the overlays' upper directories.
   std::vector<Path> directories_on_disk() const;
   Path changed_in_layer() const;
 
-  /// The place of a canonical path, if it were private.
+  /// Returns the backing path that the canonical path `seen` would have if it were private.
   Path inside(const Path& seen) const { return path_ / "private" / seen.relative_path(); }
 
-  /// The path at which programs see a place.
+  /// Returns the path at which programs see the backing path `place`.
   Path seen_at(const Path& place) const;
 
-  /// What users call a place: its path in the folder, or else the path that programs see.
+  /// Returns the name of the backing path `place` for messages: relative to the node's directory if it is in
+  /// there, and otherwise the path that programs see.
   std::string name_of(const Path& place) const;
 
-  /// Makes the folders, and the places of the private paths. Returns what is new. Throws CannotRun.
+  /// Creates the node's directories, including those behind its private paths. Returns the new ones. Throws
+  /// `CannotRun`.
   std::vector<Path> make() const;
 
-  /// Whether programs find this file. `name` is in the folder, or is a path below a private one.
+  /// Whether the node's programs find the file `name`. It is relative to the node's directory, or is an
+  /// absolute path below a private path.
   bool has(const std::string& name) const;
 
-  /// Writes such a file. Follows the links of the node as its programs do, but replaces a link that leads
-  /// away from the node's own files. Returns the places that have changed. Throws CannotRun.
+  /// Writes the file `name`, which is given as for `has`. Follows the node's symbolic links as its programs
+  /// would, but replaces a link that leads outside the node's own files. Returns the backing paths that have
+  /// changed. Throws `CannotRun`.
   std::vector<Path> write(const std::string& name, std::string_view text) const;
 
  private:
@@ -93,30 +106,32 @@ class NodeDirectory {
   Path root_;
   std::set<Path> private_paths_;
   Areas areas_;
-  std::vector<Path> covered_;  // the keys of the area `layer`. The index of each names its folder of changes
+  // The keys of `areas_` that have `Area::layer`. The index of each is the name of its upper directory.
+  std::vector<Path> covered_;
 };
 
-/// These folders lie beside that of a node. TMPDIR names the first. The second has the parts of its layer.
+/// Return two siblings of a node's directory: its TMPDIR, and the directory that stores its overlays.
 inline std::string temporary_directory_of(const std::string& node_directory) {
   return node_directory + ".tmp";
 }
 inline std::filesystem::path layer_of(const std::string& node_directory) { return node_directory + ".layer"; }
 
-/// The file for the assertions of the node that has this folder. No fault hits it.
+/// Returns the file to which a node writes its assertions. No fault affects it.
 inline std::string assertions_of(const std::string& node_directory) { return node_directory + ".assert/all"; }
 
-/// Returns the folder in which the nodes of a run leave their counters of coverage.
+/// Returns the directory in which the nodes of a run write their coverage counters.
 inline std::filesystem::path counters_in(const std::filesystem::path& directory_of_run) {
   return directory_of_run / ".coverage";
 }
 
-/// Whether a canonical path is this folder, or lies below it.
+/// Whether the canonical `path` is `directory`, or is below it.
 bool is_within(const std::filesystem::path& path, const std::filesystem::path& directory);
 
-/// Returns the entry that decides the area of a canonical path, or the end.
+/// Returns the entry that determines the area of the canonical path `seen`, or `areas.end()`.
 Areas::const_iterator area_above(const Areas& areas, const std::filesystem::path& seen);
 
-/// What users call a canonical path of the real machine: "./data" in the working folder, or else the path.
+/// Shortens a canonical path for messages: "./data" if it is in the working directory, and otherwise the full
+/// path.
 std::string short_name_of(const std::filesystem::path& seen);
 
 }  // namespace hearsay::host

@@ -11,7 +11,7 @@
 namespace hearsay::host {
 namespace {
 
-/// Calls `each` with the data of a file in a range, in short pieces. It skips the holes.
+/// Calls `each` with the offset and the bytes of each chunk of `file` in [from, to). Holes are skipped.
 void read_data(int file, off_t from, off_t to, const std::function<void(off_t, std::string)>& each) {
   constexpr off_t kPiece = 64 << 10;
   for (off_t at = lseek(file, from, SEEK_DATA); at >= 0 && at < to; at = lseek(file, at, SEEK_DATA)) {

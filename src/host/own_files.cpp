@@ -18,18 +18,20 @@ namespace {
 
 namespace fs = std::filesystem;
 
-/// Of a link, it opens the link itself.
+/// Opens `name` in `directory` with O_PATH. For a symbolic link, it opens the link itself.
 Descriptor handle_in(const Descriptor& directory, const fs::path& name, int flags = 0) {
   if (!directory) return {};
   return Descriptor(openat(directory.number(), name.c_str(), O_PATH | O_NOFOLLOW | O_CLOEXEC | flags));
 }
 
-/// Whether a write to this file would change one that is elsewhere, too.
+/// Whether the file is a symbolic or a hard link, so that a write to it would also change a file elsewhere.
 bool is_link(const struct stat& is) {
   return S_ISLNK(is.st_mode) || (S_ISREG(is.st_mode) && is.st_nlink > 1);
 }
 
-/// Returns the mode that it had; nothing: it needs no other. A node may have given the file to another user.
+/// Grants all permissions on a file that Hearsay cannot write to, and returns its old mode. Returns nothing
+/// if the mode was not changed. Everyone gets the permissions, since a node may have given the file to
+/// another user.
 std::optional<mode_t> allow_all(const Descriptor& handle) {
   struct stat is = {};
   if (!handle || fstat(handle.number(), &is) != 0 || is_link(is)) return {};
@@ -66,7 +68,7 @@ void make_one_directory(const fs::path& path, mode_t mode) {
 
 std::optional<fs::path> resolved_path(const fs::path& seen,
                                       const std::function<fs::path(const fs::path&)>& place_of) {
-  constexpr int kMaxLinks = 40;  // as in Linux
+  constexpr int kMaxLinks = 40;  // The same limit as in Linux.
   std::deque<fs::path> left(seen.begin(), seen.end());
   fs::path at;
   for (int links = 0; !left.empty();) {
@@ -103,7 +105,7 @@ std::vector<fs::path> make_directories(const fs::path& base, const fs::path& pat
   return made;
 }
 
-/// Without O_NONBLOCK, a named pipe would make us wait for ever.
+/// The file is opened with O_NONBLOCK, since opening a named pipe would otherwise block forever.
 Descriptor open_to_write(const fs::path& path, int flags) {
   const Descriptor directory = open_directory(path.parent_path());
   if (!directory) return {};

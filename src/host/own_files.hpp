@@ -1,7 +1,8 @@
 #pragma once
 
-// Changes files that nodes can reach, too. A node may leave a link anywhere among them, so nothing here
-// follows a link, in any part of a path. So a path must have been canonical before a node ran.
+// File operations for directories that nodes can write to. A node may leave a symbolic link anywhere in them,
+// so no function that opens or changes a file follows a link, in any component of a path. Each path must
+// therefore have been made canonical before a node ran.
 
 #include <sys/stat.h>
 
@@ -14,36 +15,37 @@
 
 namespace hearsay::host {
 
-/// Returns the canonical form of an absolute path, as a program sees it whose files lie where `place_of`
-/// says. Its end may be missing. Returns nothing if its links form a loop.
+/// Resolves the symbolic links of the absolute path `seen` as a program would. `place_of` maps each of the
+/// program's paths to the path at which Hearsay finds that file. The last components need not exist. Returns
+/// nothing if the links form a loop.
 std::optional<std::filesystem::path> resolved_path(
     const std::filesystem::path& seen,
     const std::function<std::filesystem::path(const std::filesystem::path&)>& place_of);
 
-/// Opens a folder with O_PATH. If that fails, errno says why.
+/// Opens a directory with O_PATH. On failure, the result is not open, and `errno` is set.
 Descriptor open_directory(const std::filesystem::path& path);
 
-/// Makes `base`, for this user alone, and the folders from there to `path`. A folder takes the place of a
-/// link. Returns the new ones. Throws CannotRun.
+/// Creates `base`, accessible only to this user, and the directories from there down to `path`. A symbolic
+/// link on the way is replaced by a directory. Returns the new directories. Throws `CannotRun`.
 std::vector<std::filesystem::path> make_directories(const std::filesystem::path& base,
                                                     const std::filesystem::path& path);
 
-/// Opens a file to write, with these further flags. A new file takes the place of a link, and of a file that
-/// has another name, too. If that fails, errno says why.
+/// Opens or creates a file for writing, with the additional `flags`. A symbolic link, or a file with several
+/// hard links, is replaced by a new file. On failure, the result is not open, and `errno` is set.
 Descriptor open_to_write(const std::filesystem::path& path, int flags);
 
-/// Removes a file, a link, or a folder with all that it has, also if that is read-only.
+/// Removes a file, a link, or a directory with all its content, even if it is read-only.
 void remove_tree(const std::filesystem::path& path);
 
-/// Whether a layer can take its own copy of a real file or folder. Without root, it knows only our user and
-/// our group.
+/// Whether an overlay can copy up the real file or directory with this status. Without root, the user
+/// namespace maps only Hearsay's user and group, so the file must belong to both.
 bool can_be_copied(const struct stat& is);
 
-/// Whether a file in a layer says that the real one is removed.
+/// Whether a file in an overlay's upper layer is a whiteout, which marks the real file as removed.
 inline bool is_removal(const struct stat& is) { return S_ISCHR(is.st_mode) && is.st_rdev == 0; }
 
-/// While this exists, we can change a folder or a file, whatever its mode. Links and files with several
-/// names stay as they are.
+/// Makes a directory or a file writable for the lifetime of this object, and then restores its mode. Symbolic
+/// links and files with several hard links are left unchanged.
 class WriteAccess {
  public:
   explicit WriteAccess(const std::filesystem::path& path);

@@ -14,7 +14,8 @@ namespace hearsay::host {
 PageCache::PageCache(NodeDirectory directory, Tick now)
     : directory_(std::move(directory)), safe_(directory_.directories_on_disk(), mapped_), marked_(now) {}
 
-/// No program has worked since the last call, so the disk still is as it was at each mark in between.
+/// A snapshot is due every 30 s. No program has run since the last call, so the disk's current content is
+/// also its content at each of the snapshot times in between.
 void PageCache::pass_time(Tick now) {
   constexpr Duration kToExpire = 30 * kSecond;
   const std::int64_t marks = (now - marked_) / kToExpire;

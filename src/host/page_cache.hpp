@@ -1,7 +1,7 @@
 #pragma once
 
-// What a loss of power leaves of a node's disk: what programs have synced, and what Linux has written back
-// by itself. Each path is a place on that disk, or /proc/PID/fd/N for a file without a name.
+// Models which data on a node's disk survives a power failure: what programs have synced, and what Linux has
+// written back on its own. Each path is a backing path on that disk, or /proc/PID/fd/N for an unlinked file.
 
 #include <sys/stat.h>
 
@@ -19,41 +19,44 @@ namespace hearsay::host {
 
 class PageCache {
  public:
-  /// All that the disk has now is synced.
+  /// The current content of the disk counts as synced.
   explicit PageCache(NodeDirectory directory, Tick now = 0);
   PageCache(const PageCache&) = delete;
   PageCache& operator=(const PageCache&) = delete;
 
-  /// Call this before a program works, and before the power goes. As with the defaults of Linux, a change is
-  /// written back when it is 30 to 60 s old.
+  /// Performs the background writeback up to `now`. As with Linux's defaults, a change is written back when
+  /// it is 30 to 60 s old. Call this before a program runs, and before a power failure.
   void pass_time(Tick now);
 
   /// Call this before a program overwrites or removes bytes of a file.
   void before_write(const std::filesystem::path& path, ByteRange bytes = {});
 
-  /// Call this before a program maps a file. It may then write to it without a call.
+  /// Call this before a program maps a file, since it can then write to the file without a system call.
   void before_mapping(const std::filesystem::path& path);
 
-  /// Syncs a file or a folder; or only some bytes of a file.
+  /// Syncs a directory, a file, or a byte range of a file.
   void sync(const std::filesystem::path& path, ByteRange bytes = {});
   void sync_all();
   void sync_all_in(const std::filesystem::path& top);
 
-  /// A new folder takes the part of an old one, as if that were renamed.
+  /// Makes the new directory `copy` inherit the synced state of `old`, as if `old` had been renamed.
   void hand_over(const std::filesystem::path& old, const std::filesystem::path& copy);
 
-  /// A program sets the length of a file. Any later sync of that file keeps this length.
+  /// Records that a program sets the length of a file. The next sync of the file, even of a byte range, makes
+  /// that length durable.
   void resize(const std::filesystem::path& path, off_t length);
 
-  /// Takes from the disk what was not synced. No program may use it now. Returns what is gone: `the last 9
-  /// bytes of "journal"`. Empty: nothing. Throws CannotRun if it cannot be exact.
+  /// Discards all data on the disk that was not synced. No program may be using the disk. Returns a
+  /// description of the loss, such as `the last 9 bytes of "journal"`, or an empty string if nothing was
+  /// lost. Throws `CannotRun` if it cannot restore the synced state exactly.
   std::string lose_power(const SyncedData::Replaced& replaced = {});
 
  private:
   NodeDirectory directory_;
   std::set<ino_t> mapped_;
-  SyncedData safe_;                   // what a loss of power leaves
-  std::optional<SyncedData> ageing_;  // the same with all that the disk had at `marked_`
+  SyncedData safe_;  // The state that a power failure would leave.
+  // A snapshot of the disk at `marked_`, plus later syncs. It replaces `safe_` 30 s after `marked_`.
+  std::optional<SyncedData> ageing_;
   Tick marked_;
   std::map<ino_t, off_t> resized_;
 };

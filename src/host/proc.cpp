@@ -18,8 +18,9 @@
 namespace hearsay::host {
 namespace {
 
-/// The sum of some fields of /proc/PROCESS/stat, by their numbers in proc(5). 0 if the process is gone.
-/// The second field is the name of the program, which may have blanks, brackets and line ends.
+/// Returns the sum of the fields `first` to `last` of /proc/PROCESS/stat, numbered as in proc(5), or 0 if the
+/// process is gone. Parsing starts after the last ')', since the program's name in field 2 may contain
+/// spaces, brackets and newlines.
 std::uint64_t sum_in_stat(pid_t process, int first, int last) {
   const std::string text = read_small_file(fmt::format("/proc/{}/stat", process));
   std::istringstream fields(text.substr(text.rfind(')') + 1));
@@ -56,7 +57,8 @@ ProcessStatus status_of(pid_t thread) {
     return static_cast<pid_t>(std::strtol(ids.c_str() + (ids.rfind('\t') + 1), nullptr, 10));
   };
   const auto tracer = static_cast<pid_t>(number("TracerPid:", 10));
-  const pid_t local_id = innermost("NSpid:");  // A kernel without PID namespaces has no such line.
+  // A kernel without PID namespaces has no such line, which gives 0.
+  const pid_t local_id = innermost("NSpid:");
   return {.state = value_in(text, "State:")[0],
           .name = value_in(text, "Name:"),
           .pending = number("SigPnd:", 16) | number("ShdPnd:", 16),
@@ -73,7 +75,7 @@ int wait_status_of(pid_t process) { return static_cast<int>(sum_in_stat(process,
 
 std::uint64_t start_of_stack(pid_t process) { return sum_in_stat(process, 28, 28); }
 
-/// The file ends with the stack pointer and the program counter.
+/// /proc/ID/syscall ends with the stack pointer and the program counter.
 std::uint64_t stack_pointer_of(pid_t thread) {
   std::ifstream file(fmt::format("/proc/{}/syscall", thread));
   const std::vector<std::string> words(std::istream_iterator<std::string>(file), {});
@@ -91,7 +93,7 @@ std::vector<pid_t> children_of(pid_t process) {
   return all;
 }
 
-/// The fields are utime, stime, cutime and cstime.
+/// Fields 14 to 17 are utime, stime, cutime and cstime.
 Duration processor_time_of(pid_t process) {
   return static_cast<Duration>(sum_in_stat(process, 14, 17)) * kSecond / sysconf(_SC_CLK_TCK);
 }

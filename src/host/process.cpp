@@ -27,7 +27,7 @@
 namespace hearsay::host {
 namespace {
 
-/// The auxiliary vector, which the kernel gives to each new program.
+/// Returns the auxiliary vector that the kernel gave to the program of `process`, by entry type.
 std::map<std::uint64_t, std::uint64_t> auxiliary_vector(pid_t process) {
   const std::string bytes = read_small_file(fmt::format("/proc/{}/auxv", process));
   std::map<std::uint64_t, std::uint64_t> values;
@@ -80,7 +80,8 @@ bool Process::write(std::uint64_t address, const void* from, std::size_t size) c
 std::string Process::text_at(std::uint64_t address) const {
   std::string all;
   for (std::array<char, 256> text = {}; all.size() < PATH_MAX; text = {}) {
-    read(address + all.size(), text.data(), text.size() - 1);  // a short read leaves zeros
+    // A short read leaves zeros, which end the string.
+    read(address + all.size(), text.data(), text.size() - 1);
     all += text.data();
     if (std::strlen(text.data()) < text.size() - 1) break;
   }
@@ -96,7 +97,8 @@ bool Process::begin(Nanos date_of_boot) {
         "--cap-add "
         "SYS_PTRACE to `docker run`, or start the program as its final user, or name its image in \"image\"");
   std::map<std::uint64_t, std::uint64_t> auxv = auxiliary_vector(id_);
-  std::uint64_t address = auxv[AT_EXECFN];  // the last bytes of the stack follow that text, and are unused
+  // The clock word is stored in the unused last bytes of the stack, which follow the AT_EXECFN string.
+  std::uint64_t address = auxv[AT_EXECFN];
   while (const std::size_t size = text_at(address).size()) {
     address += size;
   }
@@ -140,8 +142,10 @@ bool Process::is_in_vdso(std::uint64_t address) const {
   return vdso_ != 0 && address - vdso_ < kSizeOfCode;
 }
 
+/// Whether the process's clock shows less than `time`. Reads the clock from the process only if necessary.
 bool Process::is_behind(Nanos time) {
-  // After so many reads of its clock, a program makes a call in which we read the clock.
+  // After `kReadsToYield` clock reads, the program makes a trapped call, in which the host reads the clock.
+  // So `clock_` is stale by at most this much.
   const Nanos max_unseen = to_read_clock_ * kReadsToYield;
   return time > clock_ && (time - clock_ > max_unseen || time > clock());
 }
@@ -151,7 +155,7 @@ void Process::resume_at(Nanos time) {
   may_be_later_ = true;
 }
 
-/// Some containers refuse process_vm_writev.
+/// Falls back on `write`, since some containers refuse `process_vm_writev`.
 bool Process::write_before(Nanos time, std::uint64_t address, std::string_view bytes) {
   const std::array<iovec, 2> ours = {{{const_cast<char*>(bytes.data()), bytes.size()}, {&time, sizeof time}}};
   const std::array<std::uint64_t, 4> theirs = {address, bytes.size(), clock_address_, sizeof time};
@@ -164,7 +168,7 @@ bool Process::write_before(Nanos time, std::uint64_t address, std::string_view b
 
 bool Process::wait_for_end(int milliseconds) const {
   pollfd end = {handle(), POLLIN, 0};
-  int ready = handle_ ? -1 : 1;  // without a handle, it had ended before we looked
+  int ready = handle_ ? -1 : 1;  // Without a pidfd, the process had ended before it could be opened.
   while (ready < 0) ready = poll(&end, 1, milliseconds);
   return ready > 0;
 }

@@ -16,26 +16,27 @@
 
 namespace hearsay::host {
 
-/// A process of a node, seen from outside: its memory, its files, its clock and its end.
+/// The host's handle on one process of a node: its memory, its files, its virtual clock and its exit.
 class Process {
  public:
-  /// A process that runs a new program. `randomness` gives its random numbers.
+  /// Tracks a process that executes a new program. Its random numbers are derived from `randomness`.
   Process(pid_t id, const RandomKey& randomness);
 
-  /// A copy that `parent` made of itself.
+  /// Tracks a process that `parent` has forked. It inherits the parent's files and clock.
   Process(pid_t id, const RandomKey& randomness, const Process& parent);
 
   pid_t id() const { return id_; }
   pid_t parent() const { return parent_; }
 
-  /// `begin` does this, too. It lasts until the process calls exec.
+  /// Opens /proc/PID/mem for `read` and `write`. The descriptor is valid until the next `execve`. `begin`
+  /// calls this, too.
   void open_memory();
 
-  /// Both return false if the process has no such memory.
+  /// Copy bytes from or to the memory of the process. Both return false if the range is not mapped.
   bool read(std::uint64_t address, void* to, std::size_t size) const;
   bool write(std::uint64_t address, const void* from, std::size_t size) const;
 
-  /// The value at an address; zero if it cannot be read.
+  /// Returns the value at `address` in the process, or zero if it cannot be read.
   template <class T>
   T at(std::uint64_t address) const {
     T value = {};
@@ -43,69 +44,76 @@ class Process {
     return value;
   }
 
-  /// Does nothing if `address` is null.
+  /// Writes `value` to `address` in the process. Does nothing if `address` is null.
   template <class T>
   void put(std::uint64_t address, const T& value) const {
     if (address != 0) write(address, &value, sizeof value);
   }
 
-  /// The null-terminated text at an address, or as much of it as a path may have.
+  /// Returns the null-terminated string at `address`, truncated after about PATH_MAX bytes.
   std::string text_at(std::uint64_t address) const;
 
-  /// Whether the process is new or called exec, and has made no trapped call since.
+  /// Whether the process has just been started or has called `execve`, and has made no trapped call since.
   bool may_be_new() const { return may_be_new_; }
   void calls_exec() { may_be_new_ = true; }
 
-  /// Call this at the first trapped call while may_be_new(). If the process runs a new program, replaces the
-  /// code of its clock and returns true. Throws NotVirtual if the machine forbids that.
+  /// Call this at the first trapped call while `may_be_new()` is true. If the process really runs a new
+  /// program, this patches its vDSO to use the virtual clock, and returns true. Throws `NotVirtual` if the
+  /// real machine forbids that.
   bool begin(Nanos date_of_boot);
 
-  /// Makes its wall clock count from another date.
+  /// Sets the offset of the process's wall clock from its monotonic clock.
   void set_date(Nanos date_of_boot) const;
 
-  /// What its clock shows. Each read by the program moves it forward.
+  /// Returns the process's monotonic clock. Each read by the program advances that clock.
   Nanos clock();
 
-  /// Whether this address lies in the code that reads the clock.
+  /// Whether `address` is in the vDSO, which contains the code that reads the clock.
   bool is_in_vdso(std::uint64_t address) const;
 
-  /// Call this before a thread of it goes on. The clock shows at least `time` then.
+  /// Advances the process's clock to at least `time`. Call this before one of its threads resumes.
   void resume_at(Nanos time);
 
-  /// Does what `write` does, for a thread that then resumes at `time`. It saves a system call.
+  /// Like `write`, for a thread that is about to resume at `time`. It also updates the clock, which saves
+  /// `resume_at` a system call.
   bool write_before(Nanos time, std::uint64_t address, std::string_view bytes);
 
-  /// The next random numbers. They begin anew with each program.
+  /// Returns the next block of the process's random numbers. The sequence restarts with each new program.
   RandomBlock draw() { return randomness_.block(drawn_++, 0, 0, 0); }
 
-  /// A descriptor that is readable once the process has ended, with all its threads.
+  /// A pidfd, which becomes readable once all threads of the process have ended.
   int handle() const { return handle_.number(); }
   bool has_ended() const { return wait_for_end(0); }
 
-  /// Waits at most this long; -1: without limit. Returns whether the process has ended.
+  /// Waits until the process ends, for at most `milliseconds`, or without a limit if that is -1. Returns
+  /// whether it has ended.
   bool wait_for_end(int milliseconds = -1) const;
 
   void kill() const;
 
-  /// The processor time that it has used.
+  /// Returns the real CPU time that the process has used.
   Nanos computed() const;
 
   Files files;
-  pid_t local_id;  ///< Its id in its own PID namespace. `id()` is that in Hearsay's.
-  pid_t shown_id;  ///< What getpid returns: `local_id`, or an alias. See syscalls/identity.hpp.
+  pid_t local_id;  ///< The id in the node's PID namespace. `id()` is the id in Hearsay's.
+  pid_t shown_id;  ///< What `getpid` returns: `local_id`, or an alias. See syscalls/identity.hpp.
   bool has_run_program = false;
-  UserIds ids;  ///< Only a process in a container is told these.
+  UserIds ids;  ///< The emulated user and group. Used only in a container.
+  /// Whether the descriptor `kEpollOfGo` is reserved for the process's first epoll instance.
   bool keeps_place_for_epoll = false;
-  bool has_asked_about_output = false;  ///< Its program has. See syscalls/terminal.cpp
-  bool is_go = false;                   ///< it runs a program in Go. See go_runtime.hpp
-  bool needs_sysmon = false;            ///< Go's monitor thread must not oversleep
+  /// Whether the program has queried the terminal attributes of its standard output. See
+  /// syscalls/terminal.cpp.
+  bool has_asked_about_output = false;
+  bool is_go = false;         ///< Whether it runs a Go program. See go_runtime.hpp.
+  bool needs_sysmon = false;  ///< Whether Go's monitor thread must not oversleep.
 
-  // The evidence for its end.
+  // Evidence that explains why the process ended.
   RecentOutput output;
   pid_t last_caller = 0;  ///< The thread whose call was handled last.
-  std::string exiting;    ///< The path of its program, once it exits.
-  bool is_deliberate =
-      false;  ///< The program, or the last Python that it ran, has asked its runtime to exit.
+  std::string exiting;    ///< The path of the executable. It is set when the process calls `exit_group`.
+  /// Whether the exit was deliberate, as with `sys.exit`, rather than an uncaught exception. It describes
+  /// this process if it is Python, and otherwise its last Python child.
+  bool is_deliberate = false;
   bool is_end_noted = false;
 
  private:
@@ -120,8 +128,8 @@ class Process {
   std::uint64_t vdso_ = 0;
   Nanos to_read_clock_ = kToReadClock;
   std::uint64_t clock_address_ = 0;
-  Nanos clock_ = 0;            // what the clock showed when we last read or set it
-  bool may_be_later_ = false;  // the process has run since then
+  Nanos clock_ = 0;            // The clock's value when the host last read or set it.
+  bool may_be_later_ = false;  // Whether the process has run since then, and so may have advanced its clock.
   bool may_be_new_ = true;
 };
 

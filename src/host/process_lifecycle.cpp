@@ -1,4 +1,4 @@
-// Threads and processes of a node come and go, and get signals.
+// The part of `Supervisor` that tracks the creation and exit of threads and processes, and their signals.
 
 #include <sys/ioctl.h>
 #include <sys/wait.h>
@@ -20,14 +20,15 @@
 
 namespace hearsay::host {
 
+/// Registers a thread at its first trapped call, and its process if that is new, too.
 Thread& Supervisor::add_thread(pid_t id) {
-  // A birth is unknown only if we had given up on it.
+  // `birth_` is unset only if the watchdog has given up waiting for the new thread.
   const pid_t leader = !birth_ ? status_of(id).process : birth_->is_process ? id : birth_->parent->id();
   auto& processes = machine_.processes;
   auto found = std::ranges::find(processes, leader, &Process::id);
   if (found == processes.end()) {
     const RandomKey randomness = machine_.randomness.with(processes.size() + machine_.ended_count);
-    std::erase(machine_.ended, leader);  // Linux reuses ids
+    std::erase(machine_.ended, leader);  // Linux reuses process ids.
     const Process& parent = birth_ ? *birth_->parent : *processes.front();
     found = processes.insert(found, std::make_unique<Process>(leader, randomness, parent));
   }
@@ -39,7 +40,8 @@ Thread& Supervisor::add_thread(pid_t id) {
   return *machine_.threads.back();
 }
 
-/// exec ends the other threads of a process, and its POSIX timers.
+/// Sets up a process that has executed a new program. `execve` has ended its other threads and its POSIX
+/// timers, so those are removed.
 void Supervisor::begin_program(Thread& thread) {
   Process& process = *thread.process;
   if (!process.begin(machine_.date_of_boot)) return;
@@ -55,7 +57,8 @@ void Supervisor::begin_program(Thread& thread) {
   keep_place_for_epoll(Syscall(machine_, thread));
 }
 
-/// When a thread has ended, the kernel changes a futex for those that join it.
+/// Waits until the exiting `thread` is gone. The kernel then changes the futex on which `pthread_join` waits,
+/// so the waiters on changed futexes are woken.
 void Supervisor::await_exit(Thread& thread) {
   Process& process = *thread.process;
   const auto has_ended = [&] {
@@ -75,7 +78,8 @@ void Supervisor::forget(const Thread& thread) {
   std::erase_if(machine_.threads, [&](const auto& each) { return each.get() == &thread; });
 }
 
-/// A script may run thousands of tools that fail. So of many ends, only those with a new status are kept.
+/// Records the exit of `process` in `Machine::ends`. A script may run thousands of tools that fail, so beyond
+/// `kMany` entries, a child is recorded only if its status is new.
 void Supervisor::note_end(Process& process) {
   constexpr std::size_t kMany = 32;
   if (machine_.is_client || !process.has_ended() || std::exchange(process.is_end_noted, true)) return;
@@ -112,14 +116,14 @@ void Supervisor::forget_ended() {
     if (last_process_ == process) last_process_ = nullptr;
     if (birth_ && birth_->parent == process) birth_.reset();
     processes.erase(processes.begin() + static_cast<std::ptrdiff_t>(i));
-    machine_.signalled();  // its parent gets SIGCHLD
+    machine_.signalled();  // The parent gets SIGCHLD.
     ++events_;
   }
   reap_orphans();
 }
 
-/// Does the work of init, and forgets the ids that are free again. It looks only at the latest ends, since a
-/// parent may keep thousands of zombies.
+/// Reaps orphans, as init would, and removes the reaped processes from `Machine::ended`. It checks only the
+/// latest entries, since a parent may keep thousands of zombies.
 void Supervisor::reap_orphans() {
   constexpr std::ptrdiff_t kLatest = 64;
   const auto is_gone = [this](pid_t process) {
@@ -130,8 +134,8 @@ void Supervisor::reap_orphans() {
               ended.end());
 }
 
-/// After vfork, the parent's thread sleeps until that child calls exec or ends. Its other children do not
-/// wake it.
+/// Marks the thread that has created `child` with `vfork` as running again. That thread sleeps until this
+/// particular child calls `execve` or ends.
 void Supervisor::wake_vforked(const Process& child) {
   for (const auto& thread : machine_.threads)
     if (thread->state == Thread::State::vforked && thread->vfork_child == child.id()) {
@@ -140,8 +144,8 @@ void Supervisor::wake_vforked(const Process& child) {
     }
 }
 
-/// A signal wakes a thread whose call is trapped. Waits until the thread sleeps again, or has left the call.
-/// An answer in between could get lost.
+/// Waits until `thread` sleeps again or has left its trapped call, and returns its status. A signal briefly
+/// wakes a thread in a trapped call, and a response that is sent during that moment could be lost.
 ProcessStatus Supervisor::await_sleep(const Thread& thread) const {
   ProcessStatus status;
   await(thread, [&] {
@@ -153,8 +157,8 @@ ProcessStatus Supervisor::await_sleep(const Thread& thread) const {
   return status;
 }
 
-/// The kernel chooses which thread of a process gets a signal. That thread then sleeps in the state 'D' until
-/// its call ends.
+/// Sets `Thread::has_signal` for each blocked thread. The kernel chooses which thread of a process gets a
+/// signal. That thread is recognized by the state 'D', in which it sleeps until its trapped call ends.
 void Supervisor::notice_signals() {
   machine_.has_new_signals = false;
   ++events_;

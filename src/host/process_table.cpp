@@ -27,7 +27,8 @@ namespace {
 
 constexpr std::size_t kStackOfInit = 64 << 10;
 
-/// Either reaps an orphan, or sets the last id that the namespace has allocated.
+/// A request to init: reap `orphan`, or, if that is 0, write `last_id` to ns_last_pid to choose the next
+/// process id.
 struct InitRequest {
   pid_t orphan = 0;
   std::array<char, 8> last_id = {};  // In decimal.
@@ -41,8 +42,8 @@ struct InitSetup {
   pid_t init = -1;
 };
 
-/// Returns a descriptor of ns_last_pid, or -1. Init would show Hearsay's command line, which often contains
-/// the name of the server, and its environment. Both are hidden.
+/// Mounts the namespace's /proc, and returns a descriptor of ns_last_pid, or -1. It hides the command line
+/// and the environment of init, which are Hearsay's, and often contain the name of the server.
 long mount_own_proc() {
   if (syscall(SYS_mount, "proc", "/proc", "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC, nullptr) != 0) return -1;
   const long last_id = syscall(SYS_openat, AT_FDCWD, "/proc/sys/kernel/ns_last_pid", O_WRONLY);
@@ -55,7 +56,8 @@ long mount_own_proc() {
   return last_id;
 }
 
-/// Init shares `errno` with a thread of Hearsay. So after its first reply it makes no call that can fail.
+/// The main function of init. It shares `errno` with a thread of Hearsay, so after its first reply it makes
+/// no call that can fail.
 int run_init(void* setup) {
   constexpr int kChannel = 0;
   syscall(SYS_dup3, static_cast<const InitSetup*>(setup)->channel, kChannel, 0);
@@ -72,8 +74,8 @@ int run_init(void* setup) {
   return static_cast<int>(syscall(SYS_exit, 0));
 }
 
-/// Runs in a temporary process, since one with threads cannot enter a user namespace. Init becomes its
-/// sibling.
+/// Creates the PID namespace, and starts init as a child of Hearsay. This runs in a temporary process, since
+/// a process with threads cannot enter a user namespace.
 int start_init(void* argument) {
   InitSetup& setup = *static_cast<InitSetup*>(argument);
   if ((setup.users < 0 || setns(setup.users, CLONE_NEWUSER) == 0) && setns(setup.mounts, CLONE_NEWNS) == 0 &&
@@ -107,7 +109,7 @@ std::shared_ptr<ProcessTable> ProcessTable::create(const Descriptor& users, cons
   std::vector<char> stack(kStackOfInit);
   bool is_ready = false;
   {
-    const std::scoped_lock lock(new_process());  // Init has copies of our descriptors until it replies.
+    const std::scoped_lock lock(new_process());  // Init has copies of Hearsay's descriptors until it replies.
     if (const pid_t starter = start_beside(start_init, &setup, stack, CLONE_VFORK | SIGCHLD); starter > 0)
       TEMP_FAILURE_RETRY(waitpid(starter, nullptr, 0));
     close(ends[1]);
@@ -124,7 +126,7 @@ std::shared_ptr<ProcessTable> ProcessTable::create(const Descriptor& users, cons
   return table;
 }
 
-/// A process that waits for a broken disk keeps init from ending, so the wait has a limit.
+/// The wait has a timeout, since a process that is stuck on a broken disk keeps init from exiting.
 ProcessTable::~ProcessTable() {
   constexpr int kMillisecondsToExit = 2'000;
   if (init_ == 0) return;
@@ -153,7 +155,7 @@ void ProcessTable::reap_if_adopted(pid_t process) {
     send_to_init(channel_, {.orphan = status.local_id});
 }
 
-/// Without a table, Hearsay itself adopts the orphans.
+/// Without a PID namespace, Hearsay itself adopts the orphans.
 bool reap_if_orphan(pid_t process, ProcessTable* table) {
   if (table != nullptr)
     table->reap_if_adopted(process);

@@ -1,11 +1,11 @@
 #pragma once
 
-// The PID namespace of one machine, with its own /proc. A node's programs and the commands of its requests
-// share it, so they see and signal each other, and no other process.
+// The PID namespace of one simulated machine, with its own /proc. A node's programs and its client commands
+// share it, so they can see and signal each other, but no other process.
 //
 // Process 1 of the namespace is a minimal init that runs in Hearsay's memory. It adopts orphans, but reaps
-// one only on request: Hearsay first reads the exit status from the zombie. When Hearsay ends, init exits,
-// and the kernel kills the rest of the namespace.
+// one only on request, since Hearsay must first read the exit status from the zombie. When Hearsay ends, init
+// exits, and the kernel kills the rest of the namespace.
 
 #include <sys/types.h>
 
@@ -21,7 +21,7 @@ namespace hearsay::host {
 class ProcessTable {
  public:
   /// Creates the namespace, and mounts its /proc in the mount namespace `mounts`. `users` is the user
-  /// namespace that owns `mounts`, if that is not ours. Returns null if the machine refuses.
+  /// namespace that owns `mounts`, unless that is Hearsay's own. Returns null if the real machine refuses.
   static std::shared_ptr<ProcessTable> create(const Descriptor& users, const Descriptor& mounts);
 
   ProcessTable() = default;
@@ -32,11 +32,11 @@ class ProcessTable {
   ProcessTable(const ProcessTable&) = delete;
   ProcessTable& operator=(const ProcessTable&) = delete;
 
-  /// Places the future children of the calling process in the namespace. It allocates nothing.
+  /// Places the future children of the calling process in the namespace. It does not allocate.
   bool enter() const;
 
-  /// Chooses the next process id from a random number. Many programs seed a generator with their id, so the
-  /// ids must differ between machines and between seeds.
+  /// Derives the next process id from `random`. Many programs seed a random number generator with their id,
+  /// so the ids must differ between machines and between seeds.
   void seed(std::uint32_t random);
   bool is_seeded() const { return is_seeded_; }
 
@@ -53,8 +53,8 @@ class ProcessTable {
   bool is_seeded_ = false;
 };
 
-/// Reaps a process that has ended, if it is an orphan. `table` is that of its machine, or null. Returns
-/// whether its id is free again.
+/// Reaps an ended process if it is an orphan. `table` is its machine's PID namespace, or null if there is
+/// none. Returns whether its id is free again.
 bool reap_if_orphan(pid_t process, ProcessTable* table);
 
 }  // namespace hearsay::host

@@ -13,14 +13,15 @@ namespace hearsay::host {
 
 namespace {
 
-/// Whether the options of Python have -m.
+/// Whether Python was started with the option -m.
 bool runs_a_module(pid_t process) {
   std::istringstream words(read_small_file(fmt::format("/proc/{}/cmdline", process)));
   std::string word;
   std::getline(words, word, '\0');
   while (std::getline(words, word, '\0') && word.starts_with('-')) {
     if (word.starts_with("-m") || (!word.starts_with("--") && word.ends_with('m'))) return true;
-    if (word.ends_with('W') || word.ends_with('X')) std::getline(words, word, '\0');  // its value
+    // Skips the option's value.
+    if (word.ends_with('W') || word.ends_with('X')) std::getline(words, word, '\0');
   }
   return false;
 }
@@ -31,9 +32,9 @@ bool is_python(std::string_view program) {
   return program.substr(program.rfind('/') + 1).starts_with("python");
 }
 
-/// In a script, only `sys.exit` leads to Py_Exit, which never returns. So its address on the stack is proof
-/// enough, and the stack need not be unwound. In a module, only an uncaught exception prints Python's own
-/// frames.
+/// In a script, only `sys.exit` leads to `Py_Exit`, which never returns. So finding its address on the stack
+/// is sufficient, and the stack need not be unwound. With -m, the output decides instead: only an uncaught
+/// exception prints the frames of Python's own module runner.
 bool is_in_sys_exit(const Thread& thread, Nanos now) {
   constexpr std::size_t kWords = 64;
   if (runs_a_module(thread.process->id())) {
@@ -44,7 +45,8 @@ bool is_in_sys_exit(const Thread& thread, Nanos now) {
   }
   Backtrace words(kWords);
   thread.process->read(stack_pointer_of(thread.id), words.data(), kWords * sizeof(Backtrace::value_type));
-  for (std::uint64_t& word : words) --word;  // The call is the last instruction of its function.
+  // A return address may lie just past the end of the calling function.
+  for (std::uint64_t& word : words) --word;
   return std::ranges::any_of(frames_of(thread.id, words),
                              [](const Frame& frame) { return frame.function == "Py_Exit"; });
 }

@@ -58,7 +58,8 @@ void RealTimeCalls::check() {
   if (refusal_) std::rethrow_exception(refusal_);
 }
 
-/// No descriptor tells of a signal for a thread whose call waits, so such calls are tried again and again.
+/// The loop of the handler thread. Pending calls are retried periodically, since no descriptor reports that a
+/// blocked thread has a signal.
 void RealTimeCalls::follow() try {
   constexpr int kMillisecondsToRetry = 10;
   for (int listener = machine_.listener.number();;) {
@@ -67,10 +68,10 @@ void RealTimeCalls::follow() try {
     poll(files.data(), files.size(), callers_.empty() ? -1 : kMillisecondsToRetry);
     if (files[0].revents != 0) return;
     note_ends();
-    if ((files[1].revents & POLLIN) != 0)
-      receive();
+    if ((files[1].revents & POLLIN) != 0) receive();
+    // No process uses the filter any more.
     else if (files[1].revents != 0)
-      listener = -1;  // no process has the filter any more
+      listener = -1;
     std::erase_if(callers_, [this](Thread& thread) { return tries_to_answer(thread); });
   }
 } catch (...) {
@@ -84,7 +85,7 @@ void RealTimeCalls::receive() {
     callers_.push_back({.id = static_cast<pid_t>(call.pid), .call = call});
 }
 
-/// Returns whether the call is over.
+/// Tries to complete the trapped call of `thread`. Returns false if the call must keep waiting.
 bool RealTimeCalls::tries_to_answer(Thread& thread) {
   const ProcessStatus status = status_of(thread.id);
   if (status.has_ended() ||
@@ -106,7 +107,8 @@ bool RealTimeCalls::tries_to_answer(Thread& thread) {
   return true;
 }
 
-/// Most calls pass unseen, so what a handler has learnt of descriptors and memory does not last.
+/// Runs the handler of `call`. Most calls are not trapped in real time, so the descriptor table and the
+/// memory handle may go stale, and are not reused between calls.
 std::optional<SyscallResult> RealTimeCalls::handle(Syscall& call) {
   if (call.number() == SYS_wait4 || call.number() == SYS_waitid) return attempt_wait(call);
   if (watches_build()) note_real_call(disk_.directory(), call.thread.call);
@@ -118,14 +120,15 @@ std::optional<SyscallResult> RealTimeCalls::handle(Syscall& call) {
   return result;
 }
 
-/// The status of a child is gone once its parent has it. So the kernel gets a wait only when that will not
-/// block, or if its caller also waits for the stops of a child.
+/// Handles `wait4` and `waitid`. Reaping a child destroys its exit status, which Hearsay must read first. So
+/// the call is passed to the kernel only when it will not block, or if the caller has a signal or must see a
+/// child's stop.
 std::optional<SyscallResult> RealTimeCalls::attempt_wait(Syscall& call) {
   const int options = options_of_wait(call);
   bool needs_kernel = call.thread.has_signal;
   for (const pid_t child : children_of(call.process.id())) {
     if (std::ranges::contains(machine_.ended, child)) continue;
-    if (process_with(child).has_ended()) return {};  // until its end is noted
+    if (process_with(child).has_ended()) return {};  // Wait until `note_ends` has recorded the exit.
     const ProcessStatus status = status_of(child);
     needs_kernel |=
         status.is_traced || ((status.state == 'T' || status.state == 't') && (options & WUNTRACED) != 0);
@@ -141,7 +144,7 @@ Process& RealTimeCalls::process_with(pid_t id) {
   return found != all.end() ? **found : *all.emplace_back(std::make_unique<Process>(id, machine_.randomness));
 }
 
-/// It also does the work of init for orphans.
+/// Records the exits and crashes of processes. It also reaps orphans, as init would.
 void RealTimeCalls::note_ends() {
   std::erase_if(machine_.processes, [this](const auto& process) {
     if (!process->has_ended()) return false;

@@ -1,7 +1,8 @@
 #pragma once
 
-// In real time, the kernel runs a program as it likes. Only the calls are trapped that could hide a failure,
-// or meet the edge of a mount. They get the handlers of virtual time.
+// Handles the few system calls that are trapped in real time, where the kernel schedules the program freely.
+// A call is trapped only if it could hide a failure, or behave differently because of the node's mounts. The
+// handlers are the same as in virtual time.
 
 #include <sys/types.h>
 
@@ -17,21 +18,22 @@
 
 namespace hearsay::host {
 
-/// A thread of its own answers the calls of one node.
+/// Responds to the trapped calls of one node, on a dedicated thread.
 class RealTimeCalls {
  public:
-  /// `listener` is that of a filter with Traps::real_time. `first` is left for its parent to wait for.
+  /// `listener` must come from a filter with `Traps::real_time`. `first` is the node's first process, which
+  /// the caller reaps.
   RealTimeCalls(Descriptor listener, pid_t first, const Disk& disk, StreamEnd& standard);
 
-  /// Kills all processes that it knows, since nobody would answer their calls.
+  /// Kills all known processes of the node, since nobody would respond to their calls any more.
   ~RealTimeCalls();
   RealTimeCalls(const RealTimeCalls&) = delete;
   RealTimeCalls& operator=(const RealTimeCalls&) = delete;
 
-  /// The crashes of other processes than the first, since the last call.
+  /// Returns the crashes since the last call, except that of the first process.
   std::vector<ProcessExit> take_crashes();
 
-  /// Throws what a handler has thrown. That call never ends.
+  /// Rethrows an exception that a handler has thrown. The system call that caused it stays blocked forever.
   void check();
 
  private:
@@ -44,12 +46,12 @@ class RealTimeCalls {
   void note_ends();
 
   pid_t first_;
-  FileTimes times_{0};  // Files show their real times, so nobody reads these.
+  FileTimes times_{0};  // Required by `Disk`, but never read: in real time, files show their real timestamps.
   Disk disk_;
   Machine machine_;
-  std::vector<Thread> callers_;  // Their calls have no answer yet.
+  std::vector<Thread> callers_;  // The threads whose trapped calls have no response yet.
   Descriptor stop_;
-  std::mutex mutex_;  // for the next two
+  std::mutex mutex_;  // Guards `crashes_` and `refusal_`.
   std::vector<ProcessExit> crashes_;
   std::exception_ptr refusal_;
   std::thread thread_;

@@ -20,7 +20,8 @@ std::vector<std::string> split_output(std::string_view text) {
   return lines;
 }
 
-/// Whether the bytes may begin a trace after which a program can still write much.
+/// Whether `bytes` may contain the heading of a stack trace. A program can write much more after it, so such
+/// a write must not be dropped.
 bool may_announce_end(std::string_view bytes) {
   constexpr auto kHeadings =
       std::to_array<std::string_view>({"panic: ", " panicked at ", "fatal error: ", "Traceback (most",
@@ -54,7 +55,8 @@ void RecentOutput::add(pid_t thread, Nanos now, std::string_view bytes) {
   while (last_.size > kHalfOfRecentOutput) {
     Write oldest = last_.pop();
     if (first_.size < kMaxWithTraces && may_announce_end(oldest.bytes)) {
-      if (first_.size >= kHalfOfRecentOutput) oldest.bytes.insert(0, "\n");  // It may follow a gap.
+      // Earlier bytes may have been dropped, so start a new line.
+      if (first_.size >= kHalfOfRecentOutput) oldest.bytes.insert(0, "\n");
       first_.push(std::move(oldest));
       while (last_.size > kHalfOfRecentOutput / 2) first_.push(last_.pop());
     } else if (first_.size < kHalfOfRecentOutput) {
@@ -72,7 +74,7 @@ void RecentOutput::add_child(const RecentOutput& child, Nanos now) {
 LastOutput RecentOutput::lines(Nanos now, pid_t last_thread) const {
   constexpr Nanos kSameBurstWithin = kNanosInMillisecond;
   now -= stalled_;
-  std::vector<Write> threads;  // all that each has written, in the order of their last writes
+  std::vector<Write> threads;  // The concatenated output of each thread, ordered by their last writes.
   for (const Writes* writes : {&first_, &last_})
     for (const Write& write : writes->all) {
       if (now - write.at >= kNanosInSecond) continue;

@@ -1,7 +1,8 @@
 #pragma once
 
-// All processes of a server share one log, and a wrapper may change or hold back its lines. So the host also
-// notes what each process writes, at the moment of the write. If the process crashes, that is its evidence.
+// Records the recent output of each process, as evidence if it crashes. The log is not enough: all processes
+// of a server share it, and a wrapper may change or delay its lines. So the host captures the bytes at the
+// moment of the write.
 
 #include <sys/types.h>
 
@@ -15,24 +16,26 @@
 
 namespace hearsay::host {
 
-/// What one process has written in the last second. Of much output, it keeps the beginning and the end.
+/// What one process has written in the last second of virtual time. If that is a lot, only its beginning, its
+/// end and any stack traces are kept.
 class RecentOutput {
  public:
   void add(pid_t thread, Nanos now, std::string_view bytes);
 
-  /// Stops the clock of this output for the length of a stall, so that a stall makes no line too old.
+  /// Excludes an injected stall from the age of the output, so that the stall does not make any line expire.
   void add_stall(Nanos stall) { stalled_ += stall; }
 
-  /// Adds the output of a child that has ended. A script prints through the programs that it runs.
+  /// Adds the output of a child that has ended, since a script prints through the programs that it runs.
   void add_child(const RecentOutput& child, Nanos now);
 
-  /// Returns the lines of the last second. `last_thread` has ended the process.
+  /// Returns the lines of the last second, grouped by thread. `last_thread` is the thread that ended the
+  /// process.
   LastOutput lines(Nanos now, pid_t last_thread) const;
 
  private:
   struct Write {
     pid_t thread;
-    Nanos at;  // without the time of all earlier stalls
+    Nanos at;  // The time of the write, minus all earlier stalls.
     std::string bytes;
   };
 
@@ -44,7 +47,7 @@ class RecentOutput {
     Write pop();
   };
 
-  Writes first_;  // the oldest ones, once `last_` is full
+  Writes first_;  // The oldest writes, which move here when `last_` overflows.
   Writes last_;
   Nanos stalled_ = 0;
 };

@@ -1,4 +1,4 @@
-// The stacks of all threads of a program that no longer answers.
+// Captures the stacks of all threads of an unresponsive program.
 
 #include <fmt/format.h>
 #include <pthread.h>
@@ -19,7 +19,8 @@
 namespace hearsay::host {
 namespace {
 
-/// Stops a thread whose call is trapped, before it runs any code. Returns whether that worked.
+/// Attaches to a thread that is blocked in a trapped call, and stops it before it runs any code. Returns
+/// whether that worked.
 bool stop(const Supervisor& supervisor, const Thread& thread) {
   constexpr int kMaxPauses = 1'000;
   if (ptrace(PTRACE_SEIZE, thread.id, 0, 0) != 0 || ptrace(PTRACE_INTERRUPT, thread.id, 0, 0) != 0)
@@ -33,13 +34,14 @@ bool stop(const Supervisor& supervisor, const Thread& thread) {
   return false;
 }
 
-/// The thread that holds the mutex of glibc for which a thread waits. For another wait, this is any number.
+/// Returns the owner of the glibc mutex for which `thread` waits. If the thread waits on another kind of
+/// futex, the result is arbitrary.
 pid_t holder_of_mutex(const Thread& thread) {
   return thread.wait.futex == 0 ? 0 : thread.process->at<pthread_mutex_t>(thread.wait.futex).__data.__owner;
 }
 
-/// Takes the stacks of a process, and of all others that have sockets. A thread of our own traces them. The
-/// kernel detaches when it ends.
+/// Captures the stacks of `process`, and of all other processes that have sockets. A temporary thread does
+/// the tracing, so that the kernel detaches when it ends.
 Stacks traced_stacks(const Supervisor& supervisor, pid_t process) {
   Stacks stacks;
   std::vector<const Thread*> stopped;
@@ -67,7 +69,8 @@ Stacks traced_stacks(const Supervisor& supervisor, pid_t process) {
 
 }  // namespace
 
-/// The runtimes of Go and Java print better stacks than a tracer sees, if they get a signal.
+/// Go and Java are sent a signal that makes them print their stacks, which are more useful than what a tracer
+/// sees. Other programs are traced.
 Stacks Node::dump_stacks(Tick now) {
   constexpr int kMaxRuns = 1'000;
   if (!supervisor_) return {};
@@ -78,11 +81,13 @@ Stacks Node::dump_stacks(Tick now) {
   if (!is_go && !program_of(process).ends_with("/java")) return traced_stacks(*supervisor_, process);
 
   machine.stalls.clear();
-  // Go prints its oldest goroutines first, with many calls for each line. Thousands more may have queued up.
+  // Go prints its oldest goroutines first, and thousands more may have queued up. Each line takes many system
+  // calls, so the dump is cut short.
   constexpr std::size_t kLinesOfGo = 2'000;
   machine.traces.enough = is_go ? kLinesOfGo : 0;
   machine.hangs_after = std::max(machine.hangs_after, 20 * kNanosInSecond);
-  machine.traces.begins = [](std::string_view) { return true; };  // So no wrapper can change the stacks.
+  // Capture every line at its write, so that no wrapper can change the dump.
+  machine.traces.begins = [](std::string_view) { return true; };
   ::kill(process, is_go ? SIGABRT : SIGQUIT);
   machine.signalled();
   try {

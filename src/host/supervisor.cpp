@@ -1,4 +1,4 @@
-// Threads take turns: a call comes, its handler answers, and the next thread goes on.
+// The scheduler's main loop: it receives a trapped call, runs its handler, and resumes the next thread.
 
 #include "host/supervisor.hpp"
 
@@ -72,7 +72,8 @@ void Supervisor::run(Tick now) {
   if (standard.is_full())
     throw NotVirtual(fmt::format("it writes more than {} MiB without a pause", StreamEnd::kMaxUntaken >> 20));
   end_instant(standard.untaken().size() - written);
-  // Work that waited for sysmon shows that the program has fewer processors than it sees.
+  // If the program produced output only when Go's overslept sysmon woke, it uses fewer processors than it is
+  // shown. Its sysmon must then wake on time.
   for (const auto& process : machine_.processes)
     process->needs_sysmon |= process.get() == late && standard.untaken().size() > written;
 }
@@ -91,6 +92,7 @@ bool Supervisor::has_news() const {
          (machine_.network != nullptr && machine_.network->hidden_work != hidden_work_);
 }
 
+/// Schedules threads until none can make progress, or the node has ended or stopped.
 void Supervisor::work() {
   await_debugger();
   while (!machine_.processes.empty() && !machine_.has_stopped) {
@@ -110,6 +112,7 @@ void Supervisor::count_work() {
   ++events_;
 }
 
+/// Finishes a `run`: transfers the pending input and output, and computes the node's next wake-up time.
 void Supervisor::rest() {
   machine_.standard.flush();
   machine_.standard.drain(output_.expired());
@@ -127,7 +130,7 @@ void Supervisor::rest() {
   next_ = next == kForever || machine_.has_stopped ? kNever : (next - machine_.boot.up_at_zero + 999) / 1000;
 }
 
-// ---- Calls come.
+// ---- Receiving calls.
 
 bool Supervisor::is_running(const Thread* except) const {
   return birth_ || std::ranges::any_of(machine_.threads, [except](const auto& thread) {
@@ -154,7 +157,9 @@ void Supervisor::receive_notification() {
     handle_notification(call);
 }
 
-/// A thread that makes only quiet calls may wait for another one in a loop. So after many, they count.
+/// The fast path for calls that need no scheduling (see `is_immediate`). Returns whether it has completed
+/// `call`. A thread that makes only such calls may be busy-waiting for another thread, so after `kMaxInARow`
+/// of them, they take the normal path.
 bool Supervisor::handle_immediately(Thread& thread, const seccomp_notif& call) {
   constexpr std::uint64_t kMaxInARow = 10'000;
   constexpr std::uint64_t kSome = 100;
@@ -177,8 +182,8 @@ bool Supervisor::handle_immediately(Thread& thread, const seccomp_notif& call) {
   return true;
 }
 
-/// While several threads run, the order of their calls is chance. So no handler sees a call until all others
-/// have stopped.
+/// Records a trapped call, and handles it unless its thread is preempted. While several threads run, the
+/// order of their calls is nondeterministic. So no handler runs until all other threads are blocked, too.
 void Supervisor::handle_notification(const seccomp_notif& call) {
   silence_.in_a_row = silence_.idle = 0;
   count_call(call.data.nr);
@@ -198,7 +203,7 @@ void Supervisor::handle_notification(const seccomp_notif& call) {
   check_log_burst(call.data);
   await_debugger();
   if (thread.process->may_be_new()) begin_program(thread);
-  // A process that this one has just killed must end first.
+  // If this thread has just killed another process, that process must end before the call is handled.
   if (machine_.has_new_signals && machine_.processes.size() > 1 && !is_running(spinner_)) notice_signals();
   if (is_running(spinner_))
     overlapped_ = true;
@@ -206,7 +211,8 @@ void Supervisor::handle_notification(const seccomp_notif& call) {
     handle(thread);
 }
 
-/// Most races between threads show at a write: it is slow, and stands between a check and an action.
+/// Decides, from the seed, whether `thread` is preempted at its current call. That is more likely at a write,
+/// where most races show: a write is slow, and often comes between a check and an action.
 bool Supervisor::loses_turn(const Thread& thread) {
   constexpr unsigned kAtWrite = 3;
   constexpr unsigned kElsewhere = 16;
@@ -216,8 +222,8 @@ bool Supervisor::loses_turn(const Thread& thread) {
          0;
 }
 
-/// For how long a thread stalls before its call begins. The seed draws that apart from the turns, so a run
-/// without stalls stays the same.
+/// Returns how long the stall faults delay the current call, or 0. The random numbers are independent of
+/// `turns_`, so a run in which no stall hits keeps its schedule.
 Nanos Supervisor::stall_before(const TrappedCall& row) const {
   constexpr std::array kOthers = {SYS_read, SYS_recvfrom, SYS_recvmsg, SYS_recvmmsg, SYS_connect};
   constexpr std::uint32_t kHalvings = 12;
@@ -252,8 +258,9 @@ void Supervisor::handle(Thread& thread) {
   settle(thread, machine_.has_stopped ? SyscallResult::wait({}) : row.handle(call));
 }
 
-// ---- Calls end.
+// ---- Completing calls.
 
+/// Applies the result of a handler: blocks the thread, lets other threads go first, or resumes it.
 void Supervisor::settle(Thread& thread, const SyscallResult& answer) {
   if (answer.kind == SyscallResult::Kind::wait) {
     thread.state = Thread::State::waiting;
@@ -271,7 +278,7 @@ void Supervisor::settle(Thread& thread, const SyscallResult& answer) {
   if (!is_running(spinner_) && !give_turn(&thread)) try_turn(thread);
 }
 
-/// Returns false if a signal has ended the call or the thread.
+/// Sends the response to a trapped call. Returns false if a signal has already ended the call or the thread.
 bool Supervisor::send(const Thread& thread, const SyscallResult& answer) const {
   seccomp_notif_resp response = {};
   response.id = thread.call.id;
@@ -311,9 +318,10 @@ void Supervisor::resume(Thread& thread, const SyscallResult& answer) {
   }
 }
 
-// ---- The next thread goes on.
+// ---- Choosing the next thread.
 
-/// Tries the threads in an order that the seed draws, until one of them goes on. Returns whether one did.
+/// Tries the runnable threads, except `not_to`, in a random order from the seed, until one makes progress.
+/// Returns whether one did.
 bool Supervisor::give_turn(const Thread* not_to) {
   candidates_.clear();
   for (const auto& thread : machine_.threads) {
@@ -334,7 +342,8 @@ bool Supervisor::give_turn(const Thread* not_to) {
 }
 
 bool Supervisor::try_turn(Thread& thread) {
-  if (thread.is_late && thread.wait.until > machine_.now) return false;  // a signal waits, too
+  // Not even a signal ends an injected stall.
+  if (thread.is_late && thread.wait.until > machine_.now) return false;
   if (thread.state == Thread::State::unhandled || thread.is_late) {
     ++events_;
     handle(thread);
@@ -346,7 +355,8 @@ bool Supervisor::try_turn(Thread& thread) {
   return answer.has_value();
 }
 
-/// As in Linux, what the call waits for comes before its timeout, and that before a signal.
+/// Returns the result of a blocked call, or nothing if it must keep waiting. As in Linux, the awaited event
+/// takes precedence over the timeout, and the timeout over a signal.
 std::optional<SyscallResult> Supervisor::end_of_wait(Thread& thread) {
   Syscall call(machine_, thread);
   const SyscallWait& wait = thread.wait;

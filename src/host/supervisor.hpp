@@ -1,23 +1,23 @@
 #pragma once
 
-// Virtual time for a program that knows nothing of it: the user's own, in any language, unchanged.
+// Runs an unmodified program, written in any language, in virtual time.
 //
 // In virtual time, computing takes no time; only waiting does. A thread can wait only inside a system call.
-// So the kernel traps every call that could wait: it reports the call to us, and the thread stops until we
-// answer. That gives this law:
+// So a seccomp filter traps every call that could block: the kernel reports the call to the supervisor, and
+// suspends the thread until the supervisor responds. That gives the main invariant:
 //
-//     A thread is blocked exactly when its call is trapped here.
+//     A thread is blocked exactly when it is in a trapped call.
 //
-// We let a call go on only when it cannot block: there is input to read, or the lock is free. So we always
-// know whether a node still works. When the calls of all its threads are trapped, the node rests. When all
-// nodes rest, the clock may jump to the next event: a message arrives, or a thread's sleep ends.
+// The supervisor passes a call to the kernel only when it cannot block, for example because there is input to
+// read or the lock is free. So it always knows whether a node is still working. When all threads of a node
+// are in trapped calls, the node is idle (it "rests"). When all nodes are idle, the clock may jump to the
+// next event, such as the arrival of a message or the end of a sleep.
 //
-// Only one thread of a node runs at a time. It may lose its turn at any trapped call, and the seed chooses
-// which thread goes next. So the same seed gives the same run, even on a busy machine.
+// Only one thread of a node runs at a time. It may be preempted at any trapped call, and the seed chooses
+// which thread runs next. So the same seed gives the same run, even on a busy machine.
 //
-// A thread may wait in a call that is not trapped, such as for a semaphore of System V. That breaks the law:
-// the thread sleeps although we trapped no call of it. Then virtual time is wrong for this program, and we
-// throw NotVirtual.
+// A thread may block in a call that is not trapped, such as one on a System V semaphore. That breaks the
+// invariant, so virtual time would be wrong for the program, and the supervisor throws `NotVirtual`.
 //
 // syscalls/table.cpp lists the trapped calls and their handlers.
 
@@ -37,11 +37,11 @@ namespace hearsay::host {
 
 struct TrappedCall;
 
-/// Runs one node: a process, and all that it starts.
+/// Schedules the threads of one node: a process and all its descendants.
 class Supervisor {
  public:
-  /// The calls of `process` are trapped already, and the machine's listener reports them. `files` are those
-  /// of the process. While the node works, `is_abandoned` is asked many times a second, if it is set.
+  /// `process` must already have the seccomp filter whose listener is in `machine`. `files` are its initial
+  /// descriptors. If `is_abandoned` is set, it is polled many times a second while the node runs.
   Supervisor(Machine machine, pid_t process, Files files, std::function<bool()> is_abandoned);
 
   /// Kills all processes of the node.
@@ -49,67 +49,70 @@ class Supervisor {
   Supervisor(const Supervisor&) = delete;
   Supervisor& operator=(const Supervisor&) = delete;
 
-  /// Lets the node run at `now`, until it rests or has ended. Throws NotVirtual or Abandoned.
+  /// Lets the node run at `now` until it is idle or has ended. Throws `NotVirtual` or `Abandoned`.
   void run(Tick now);
 
-  /// When the node next has something to do without input. kNever: it waits for input only.
+  /// Returns when the node's next timeout or timer is due, or `kNever` if it waits only for input.
   Tick next() const { return next_; }
 
-  /// Whether input, a packet or a signal has come since the node rested.
+  /// Whether input, a packet or a signal has arrived since the node became idle.
   bool has_news() const;
 
-  /// Moves the wall clock, and with it the ends of waits for a date. The node must rest.
+  /// Steps the wall clock, and moves the deadlines that are wall-clock times accordingly. The node must be
+  /// idle.
   void step_clock(Nanos step);
 
-  /// Lets a debugger stop the node's threads. Returns whether it has stopped some; then waits at most so long
-  /// for them.
+  /// Lets a debugger stop the node's threads, and returns whether any are stopped. If so, it waits at most
+  /// `milliseconds` for them to continue.
   bool serve_debugger(int milliseconds);
 
-  /// Call this after NeverPauses. The thread that computes, or else the one that made most calls; null if the
-  /// node has no thread.
+  /// Returns the thread that caused a `NeverPauses`: the one that is computing, or else the one that made the
+  /// most calls. Returns null if the node has no thread.
   const Thread* looping_thread() const;
 
-  /// Ends the call of a thread if it is trapped, so that a tracer can stop the thread. The node can then only
-  /// be killed.
+  /// Fails the trapped call of `thread` with EINTR, so that a tracer can stop the thread. Afterwards, the
+  /// node can only be killed.
   void release(const Thread& thread) const;
 
   Machine& machine() { return machine_; }
   const Machine& machine() const { return machine_; }
 
  private:
-  /// A thread that was started, and has made no trapped call yet.
+  /// A thread or process that has been created, but has not yet made a trapped call.
   struct Birth {
     Process* parent;
     pid_t parent_thread;
     bool is_process;
   };
 
-  /// What happened while no call came. Each count is of waits of kCallTimeoutMs.
+  /// The watchdog's state while no trapped call arrives. The counts are of timeouts of `kCallTimeoutMs`.
   struct Silence {
     int in_a_row = 0;
-    int asleep = 0;           ///< in this `run`, with a thread asleep in a call that is not trapped
-    Nanos computed = 0;       ///< the node's processor time when the row began
-    int idle = 0;             ///< The latest waits in a row during which the node used no processor time.
-    Nanos last_computed = 0;  ///< The node's processor time after the previous wait.
+    int asleep = 0;  ///< The timeouts in this `run` at which a thread slept in a call that is not trapped.
+    Nanos computed = 0;       ///< The node's CPU time at the first of the consecutive timeouts.
+    int idle = 0;             ///< The latest consecutive timeouts during which the node used no CPU time.
+    Nanos last_computed = 0;  ///< The node's CPU time at the previous timeout.
   };
 
   /// Consecutive writes to standard output or error, with no other trapped call between them.
   struct LogBurst {
     std::uint64_t writes = 0;
-    std::optional<Nanos> computed = {};  ///< The node's processor time when the burst was first sampled.
+    std::optional<Nanos> computed = {};  ///< The node's CPU time when the burst was first sampled.
   };
 
-  /// What the node has done in this `run`, and in earlier ones if it crawls: see `end_instant`.
+  /// The node's work in the current virtual instant, for detecting hangs. An instant is normally one `run`,
+  /// but `end_instant` may extend it over several.
   struct Instant {
     std::uint64_t calls = 0;
-    std::uint64_t first_byte = 0;        ///< of its output
-    std::optional<Nanos> computed = {};  ///< its processor time when we first looked
-    Nanos computed_in_calls = 0;         ///< the same after 10,000 calls
+    std::uint64_t first_byte = 0;        ///< `StreamEnd::written()` at the start of the instant.
+    std::optional<Nanos> computed = {};  ///< The node's CPU time at the first sample.
+    Nanos computed_in_calls = 0;         ///< The node's CPU time after 10,000 calls.
     std::optional<Nanos> computed_at_rest = {};
+    /// The instant is extended at least until this virtual time.
     Nanos crawls_until = 0;
   };
 
-  // ---- Calls come and end (supervisor.cpp).
+  // ---- Receiving and completing calls (supervisor.cpp).
   void work();
   void count_work();
   void rest();
@@ -127,7 +130,7 @@ class Supervisor {
   bool try_turn(Thread& thread);
   std::optional<SyscallResult> end_of_wait(Thread& thread);
 
-  // ---- Threads and processes come and go (process_lifecycle.cpp).
+  // ---- Creation and exit of threads and processes (process_lifecycle.cpp).
   Thread& add_thread(pid_t id);
   void begin_program(Thread& thread);
   void await_exit(Thread& thread);
@@ -139,7 +142,7 @@ class Supervisor {
   void notice_signals();
   ProcessStatus await_sleep(const Thread& thread) const;
 
-  // ---- A node breaks the law, or never rests (watchdog.cpp).
+  // ---- Nodes that block in untrapped calls, or never become idle (watchdog.cpp).
   void bear_silence();
   bool lets_time_pass();
   void await(const Thread& thread, const std::function<bool()>& is_done) const;
@@ -153,31 +156,35 @@ class Supervisor {
   void throw_if_abandoned() const;
   Nanos computed() const;
 
-  // ---- A debugger stops threads (debugger.cpp).
+  // ---- Threads that a debugger stops (debugger.cpp).
   void set_calls_aside();
   bool takes_back(const seccomp_notif& call);
   void await_debugger();
 
-  static constexpr int kCallTimeoutMs = 10;  // milliseconds to wait for a call before we look why none comes
+  // How long to wait for a trapped call before the watchdog checks why none arrives.
+  static constexpr int kCallTimeoutMs = 10;
 
   Machine machine_;
-  pid_t first_process_;  // the node needs its status
+  pid_t first_process_;  // Never reaped here, since `Node` needs its exit status.
   std::function<bool()> is_abandoned_;
-  std::minstd_rand turns_;  // the standard defines its numbers, so all compilers agree
+  // Chooses the next thread. The standard fixes its sequence, so all compilers agree.
+  std::minstd_rand turns_;
   Tick next_ = 0;
-  std::weak_ptr<File> output_;  // expires when the node has closed its standard output
+  std::weak_ptr<File> output_;  // Expires when the node has closed its standard output.
   std::optional<Birth> birth_;
-  Process* last_process_ = nullptr;           // that ran
-  const Thread* spinner_ = nullptr;           // it runs beside the others, since it waits for them in a loop
-  bool overlapped_ = false;                   // a call came while another thread still ran
-  std::uint64_t events_ = 0;                  // counts whatever may end a wait
-  std::uint64_t first_call_ = 0;              // of this `run`
-  std::optional<std::uint64_t> hidden_work_;  // of the network, when the node last rested
-  std::uint64_t immediate_calls_ = 0;         // in a row
+  Process* last_process_ = nullptr;  // The process that ran last.
+  // A thread that busy-waits for the others, and so is allowed to run concurrently with them.
+  const Thread* spinner_ = nullptr;
+  bool overlapped_ = false;       // Whether a call arrived while another thread was still running.
+  std::uint64_t events_ = 0;      // Counts the events that may unblock a waiting call.
+  std::uint64_t first_call_ = 0;  // `Machine::calls` at the start of this `run`.
+  std::optional<std::uint64_t> hidden_work_;  // `net::Stack::hidden_work` when the node last became idle.
+  std::uint64_t immediate_calls_ = 0;  // The number of consecutive calls for which `is_immediate` held.
   Silence silence_;
   Instant instant_;
   LogBurst log_burst_;
-  std::vector<seccomp_notif> early_calls_;  // that came while we waited for a debugger
+  // The calls that arrived while the supervisor waited for a debugger.
+  std::vector<seccomp_notif> early_calls_;
   std::vector<pollfd> watched_;
   std::vector<Thread*> candidates_;
 };

@@ -24,21 +24,21 @@ namespace {
 
 namespace fs = std::filesystem;
 
-/// Does not follow a symbolic link. All is 0 if there is no such file.
+/// Returns the result of `lstat`. All fields are 0 if there is no such file.
 struct stat status_at(const fs::path& path) {
   struct stat is = {};
   lstat(path.c_str(), &is);
   return is;
 }
 
-/// Sorted, so that the same files give the same words. A link has none.
+/// Returns the entries of `directory`, sorted so that messages are deterministic. A symbolic link has none.
 std::set<fs::path> paths_in(const fs::path& directory) {
   if (!S_ISDIR(status_at(directory).st_mode)) return {};
   std::error_code error;
   return {fs::directory_iterator(directory, error), fs::directory_iterator()};
 }
 
-/// Calls `each` with all that is in a folder and below it, a folder before what it has.
+/// Calls `each` for every path below `directory`, in pre-order.
 void walk(const fs::path& directory, const std::function<void(const fs::path&)>& each) {
   for (const fs::path& path : paths_in(directory)) {
     each(path);
@@ -52,7 +52,8 @@ struct stat status_of_handle(const Descriptor& handle) {
   return is;
 }
 
-/// Leaves half of all descriptors to the rest of Hearsay.
+/// Opens `path` with O_PATH. Fails with EMFILE once half of all descriptors are in use, to leave the rest to
+/// other parts of Hearsay.
 Descriptor handle_of(const fs::path& path) {
   rlimit files = {};
   getrlimit(RLIMIT_NOFILE, &files);
@@ -70,7 +71,8 @@ std::uint64_t count_overwritten(const Descriptor& handle, const OldBytes& old) {
   return old.is_empty() ? 0 : old.count_changed(open_to_read(handle).number());
 }
 
-/// The file may be read-only.
+/// Restores the durable bytes and length of a file. The file may be read-only, so it is made writable
+/// meanwhile.
 void restore_content(const fs::path& path, const OldBytes& old, off_t length) {
   const mode_t mode = status_at(path).st_mode;
   chmod(path.c_str(), mode | S_IRUSR | S_IWUSR);
@@ -81,7 +83,8 @@ void restore_content(const fs::path& path, const OldBytes& old, off_t length) {
   chmod(path.c_str(), mode);
 }
 
-/// In a layer, a folder with this attribute has taken the place of the real one.
+/// The extended attribute that marks a directory in an overlay's upper layer as opaque: it replaces the real
+/// one.
 constexpr const char* kHidesRealDirectory = "user.overlay.opaque";
 
 Descriptor watch_names(const fs::path& directory) {
@@ -91,7 +94,8 @@ Descriptor watch_names(const fs::path& directory) {
              : std::move(changes);
 }
 
-/// The names that came or went since the last call. Nothing if these are not known.
+/// Returns the names that were added or removed since the last call. Returns nothing if inotify has no
+/// complete record.
 std::optional<std::set<std::string>> changed_names(const Descriptor& changes) {
   if (!changes) return {};
   std::optional<std::set<std::string>> names(std::in_place);
@@ -119,7 +123,7 @@ SyncedData::SyncedData(const std::vector<fs::path>& directories, const std::set<
   sync_all();
 }
 
-// ---- Programs write and sync.
+// ---- Writes and syncs.
 
 void SyncedData::before_write(ino_t file, ByteRange bytes) {
   const auto known = kept_.find(file);
@@ -165,7 +169,7 @@ void SyncedData::sync(const fs::path& path, ByteRange bytes, off_t min_length) {
   }
 }
 
-/// Returns false if the path is in none of the folders.
+/// Makes each component of `path` durable. Returns false if the path is outside the tracked directories.
 bool SyncedData::keep_path(const fs::path& path) {
   for (const auto& [root, number] : roots_) {
     auto [outer, inner] = std::mismatch(root.begin(), root.end(), path.begin(), path.end());
@@ -195,8 +199,9 @@ void SyncedData::hand_over(const fs::path& old, const fs::path& copy) {
   kept_.insert(std::move(entry));
 }
 
-/// A rename is atomic, so the file loses the names that it no longer has. In a layer, the real file stays
-/// removed there.
+/// Makes the entry `path` of `directory` durable, and returns its inode. A rename is atomic, so the file also
+/// loses each durable name that it no longer has. If an overlay has put a whiteout at such a name, the
+/// whiteout becomes durable, too.
 ino_t SyncedData::keep_name(ino_t directory, const fs::path& path) {
   const struct stat is = status_at(path);
   const Place place = {directory, path.filename()};
@@ -222,7 +227,8 @@ ino_t SyncedData::keep_name(ino_t directory, const fs::path& path) {
   return is.st_ino;
 }
 
-/// A large folder is not listed each time, since a program may sync it after each new file.
+/// Makes all entries of a directory durable. For a large directory, inotify supplies the changed names, since
+/// a program may sync it after each new file, and listing it each time would be slow.
 void SyncedData::keep_names(ino_t directory, const fs::path& path) {
   constexpr std::size_t kLarge = 100;
   Kept& kept = kept_.at(directory);
@@ -248,7 +254,8 @@ void SyncedData::drop(const Place& place, ino_t file) {
   dropped_.push_back(file);
 }
 
-/// A file that has lost its last place may only have been renamed. It then keeps its new path.
+/// Stops tracking `file` if it has no durable name left. If the file was only renamed, its new path becomes
+/// durable instead.
 void SyncedData::forget(ino_t file) {
   const auto found = kept_.find(file);
   if (found == kept_.end() || !found->second.places.empty()) return;
@@ -267,7 +274,7 @@ void SyncedData::forget(ino_t file) {
   kept_.erase(found);
 }
 
-// ---- The power goes.
+// ---- Power failure.
 
 void SyncedData::compare(const Kept& directory, const fs::path& path, const Name& name_of,
                          std::vector<std::string>& losses) const {
@@ -308,19 +315,21 @@ std::vector<std::string> SyncedData::losses(const Name& name) const {
 
 struct SyncedData::Rebuilt {
   const Replaced& replaced;
-  std::map<ino_t, nlink_t> names = {};  // how many each file has in the old folders
-  std::map<ino_t, fs::path> made = {};  // the first new name of each file
+  std::map<ino_t, nlink_t> names = {};  // How many names each file has in the trees before the rollback.
+  std::map<ino_t, fs::path> made = {};  // The first path of each file in the rebuilt trees.
   std::map<fs::path, const Kept*> changed = {};
 };
 
-/// A file that has no name any more can only be copied. So is one that must change, and that has a name
-/// outside of the folders, too.
+/// Recreates the durable content of `directory` at `path`, with hard links where possible. A file that has
+/// been unlinked can only be copied. A file is also copied if it must be rolled back but has another name
+/// outside the tracked directories.
 void SyncedData::rebuild(const Kept& directory, const fs::path& path, Rebuilt& rebuilt) const {
   const auto make_like = [&](const Kept& file, const fs::path& target) {
     if (rebuilt.replaced) rebuilt.replaced(file.handle.path(), target);
     const struct stat is = status_of_handle(file.handle);
     std::ignore = lchown(target.c_str(), is.st_uid, is.st_gid);
-    if (file.mode != 0) chmod(target.c_str(), file.mode);  // 0: the node has removed its folder
+    // The mode is 0 if the node has removed its directory.
+    if (file.mode != 0) chmod(target.c_str(), file.mode);
   };
   fs::create_directory(path);
   if (directory.hides_real) setxattr(path.c_str(), kHidesRealDirectory, "y", 1, 0);

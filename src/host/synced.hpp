@@ -1,8 +1,10 @@
 #pragma once
 
-// What is synced of some folders. A file keeps the length that it had when it was last synced, and the bytes
-// that were overwritten since. A folder keeps its names. An open descriptor keeps a file alive that the
-// program has since deleted or replaced.
+// Tracks the durable state of some directory trees, and can roll them back to it.
+//
+// For a file, it records the length at the last sync, and the old value of the bytes overwritten since. For a
+// directory, it records the entries. It holds a descriptor for each file, which keeps the file alive if the
+// program deletes or replaces it.
 
 #include <sys/stat.h>
 
@@ -20,7 +22,7 @@
 
 namespace hearsay::host {
 
-/// By default, it is the whole file.
+/// The bytes [from, to) of a file. The default is the whole file.
 struct ByteRange {
   off_t from = 0;
   off_t to = std::numeric_limits<off_t>::max();
@@ -28,49 +30,50 @@ struct ByteRange {
 
 class SyncedData {
  public:
-  /// All that the folders have now is synced. Their paths must be canonical. Programs may write to the
-  /// `mapped` files unseen, so all bytes of those are copied. That set must outlive this object.
+  /// The current content of `directories` counts as synced. Their paths must be canonical. Programs can write
+  /// to the `mapped` files without a system call, so all bytes of those are saved in advance. `mapped` must
+  /// outlive this object.
   SyncedData(const std::vector<std::filesystem::path>& directories, const std::set<ino_t>& mapped);
 
   void before_write(ino_t file, ByteRange bytes);
 
-  /// A file keeps these bytes, and a folder its names. Each also keeps its own path. The file keeps its
-  /// length up to the end of the bytes, and up to `min_length`. `path` may be /proc/PID/fd/N. A file outside
-  /// of the folders is ignored.
+  /// Makes the `bytes` of a file, or the entries of a directory, durable, together with its path. A file's
+  /// durable length grows to the end of `bytes`, and to at least `min_length`, but never beyond its size.
+  /// `path` may be /proc/PID/fd/N. A file outside the tracked directories is ignored.
   void sync(const std::filesystem::path& path, ByteRange bytes = {}, off_t min_length = 0);
   void sync_all();
   void sync_all_in(const std::filesystem::path& top);
 
-  /// A new folder takes the part of an old one, as if that were renamed.
+  /// Makes the new directory `copy` inherit the synced state of `old`, as if `old` had been renamed.
   void hand_over(const std::filesystem::path& old, const std::filesystem::path& copy);
 
-  /// What the folders have beyond that: `the last 9 bytes of "journal"`.
-  /// `name` gives what users call a path.
+  /// `losses` describes each change that is not durable, such as `the last 9 bytes of "journal"`. `name`
+  /// converts a path to the name to show to users.
   using Name = std::function<std::string(const std::filesystem::path&)>;
   std::vector<std::string> losses(const Name& name) const;
 
-  /// Takes that from the folders. Afterwards this object is of no use. `replaced` hears of each file and
-  /// folder whose place a copy takes.
+  /// `restore` rolls the directories back to their durable state, after which this object must not be used.
+  /// It calls `replaced` for each file or directory that it replaces with a copy.
   using Replaced = std::function<void(const std::filesystem::path& old, const std::filesystem::path& copy)>;
   void restore(const Replaced& replaced) const;
 
-  /// Why some file is not held; empty: all are.
+  /// The reason why some file could not be tracked, or an empty string if all are.
   const std::string& error() const { return error_; }
 
  private:
-  using Place = std::pair<ino_t, std::string>;  // a folder, and a name in it
+  using Place = std::pair<ino_t, std::string>;  // A directory entry: the directory's inode, and a name.
 
-  /// What would be left of a file or a folder.
+  /// The durable state of a file or a directory.
   struct Kept {
     std::set<Place> places = {};
     off_t length = 0;
     OldBytes overwritten = {};
     Descriptor handle = {};
     mode_t mode = 0;
-    bool hides_real = false;  // A folder in a layer does not show the real one.
+    bool hides_real = false;  // Whether it is an opaque overlay directory, which hides the real one.
     std::map<std::string, ino_t> names = {};
-    Descriptor changes =
-        {};  // of a large folder: inotify tells which names have changed since they were kept
+    // For a large directory: an inotify descriptor that reports the names changed since the last sync.
+    Descriptor changes = {};
   };
 
   bool keep_path(const std::filesystem::path& path);
@@ -86,8 +89,8 @@ class SyncedData {
   std::map<std::filesystem::path, ino_t> roots_;
   const std::set<ino_t>* mapped_;
   std::map<ino_t, Kept> kept_;
-  std::map<ino_t, off_t> nameless_;  // the lengths of files that had no name when they were synced
-  std::vector<ino_t> dropped_;       // that may have lost their last place
+  std::map<ino_t, off_t> nameless_;  // The durable lengths of files that were synced while they had no name.
+  std::vector<ino_t> dropped_;       // The files that may have lost their last durable name.
   std::string error_;
 };
 

@@ -19,8 +19,9 @@
 namespace hearsay::host {
 namespace {
 
-/// Returns false if the folder cannot be ours. `lock` stays empty if another run has it, or has just removed
-/// it.
+/// Tries to create and lock the directory `path`. Returns false if it can never be used, for example because
+/// another user owns it. Returns true with `lock` unset if another run holds it or has just removed it, so
+/// that the caller should retry.
 bool try_to_lock(const std::string& path, Descriptor& lock) {
   if (mkdir(path.c_str(), 0700) != 0 && errno != EEXIST) return false;
   Descriptor directory(open(path.c_str(), O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
@@ -57,20 +58,21 @@ TempDirectory::TempDirectory(std::string_view identity, const std::function<bool
     path_ = make_directory();
     return;
   }
-  fchmod(lock_.number(), S_IRWXU);  // An earlier run may have admitted other users.
+  fchmod(lock_.number(), S_IRWXU);  // An earlier run may have opened the directory to other users.
   trust_ = register_directory_for_cleanup(path_);
   std::error_code error;
   for (const auto& left : std::filesystem::directory_iterator(path_, error)) remove_tree(left);
 }
 
-/// A child of another thread may hold a copy of the descriptor for a moment.
+/// The lock is released explicitly, since a process that another thread is starting may briefly hold a copy
+/// of the descriptor.
 TempDirectory::~TempDirectory() {
   remove_tree(path_);
   if (!trust_.empty()) unlink(trust_.c_str());
   if (lock_) flock(lock_.number(), LOCK_UN);
 }
 
-/// A quota shows only when a write fails.
+/// This really allocates a file, since a quota shows only when a write fails.
 std::optional<std::string> why_no_space(const std::string& directory) {
   constexpr std::size_t kSmall = 65'536;
   std::string path = directory + "/.room-XXXXXX";
@@ -80,7 +82,7 @@ std::optional<std::string> why_no_space(const std::string& directory) {
   rlimit limit = {};
   getrlimit(RLIMIT_FSIZE, &limit);
   if (limit.rlim_cur < kSmall) return std::generic_category().message(EFBIG);
-  int error = EINTR;  // On a tmpfs, older kernels let any signal interrupt this call.
+  int error = EINTR;  // On a tmpfs, older kernels let any signal interrupt `posix_fallocate`.
   while (error == EINTR) error = posix_fallocate(file.number(), 0, kSmall);
   if (error != 0) return std::generic_category().message(error);
   return std::nullopt;

@@ -10,19 +10,20 @@
 
 namespace hearsay::host {
 
-/// A temporary folder. Its path is canonical. The destructor removes it.
+/// A temporary directory with a canonical path. The destructor removes it.
 class TempDirectory {
  public:
-  /// With a random name.
+  /// Creates a directory with a random name.
   TempDirectory() : path_(make_directory()) {}
 
-  /// With a path that begins with `prefix`, which must be canonical. The folder has a shared lock, and the
-  /// guard removes it if Hearsay is killed.
+  /// Creates a directory whose path begins with `prefix`, which must be canonical. It holds a shared lock on
+  /// the directory, and the guard process removes it if Hearsay is killed.
   explicit TempDirectory(const std::string& prefix);
 
-  /// With a name that depends only on `identity`, since a program may send the path of its folder to others.
-  /// Waits while another run has that folder. If another user has it, or once `is_abandoned` returns true,
-  /// the name is random. If it `is_hidden`, the name begins with a dot.
+  /// Creates a directory whose name depends only on `identity`. A program may send its path to its peers, so
+  /// a random name would make runs differ. Waits while another run uses the directory. Falls back on a random
+  /// name if another user owns it, or once `is_abandoned` returns true. With `is_hidden`, the name begins
+  /// with a dot.
   TempDirectory(std::string_view identity, const std::function<bool()>& is_abandoned, bool is_hidden = false);
 
   ~TempDirectory();
@@ -33,11 +34,12 @@ class TempDirectory {
 
  private:
   std::string path_;
+  /// The link that registers the directory with the guard process, or empty.
   std::string trust_;
   Descriptor lock_;
 };
 
-/// Why a folder has no room for another small file, or nothing if it has.
+/// Returns the reason why `directory` has no room for another small file, or nothing if it has room.
 std::optional<std::string> why_no_space(const std::string& directory);
 
 }  // namespace hearsay::host

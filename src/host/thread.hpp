@@ -1,6 +1,7 @@
 #pragma once
 
-// A thread whose calls are trapped, and how a trapped call ends.
+// The state of a node's thread, and the results with which a handler completes or blocks a trapped system
+// call.
 
 #include <linux/seccomp.h>
 #include <sys/types.h>
@@ -17,40 +18,43 @@ class Syscall;
 class Process;
 struct SyscallResult;
 
-/// What a call waits for. The supervisor calls these functions only when it can answer at once. So they may
-/// do what the call does.
+/// What a blocked call waits for. The supervisor calls these callbacks only when it can respond to the call
+/// immediately, so they may perform its side effects.
 struct SyscallWait {
-  /// When the call ends by itself.
+  /// The deadline, or `kForever` if the call has no timeout.
   Nanos until = kForever;
 
-  /// Ends the call if what it waits for has come. Null: only time, a signal or another handler ends it.
+  /// Returns the call's result if the awaited event has happened, and otherwise nothing. If null, only the
+  /// deadline, a signal or another call's handler ends the wait.
   std::optional<SyscallResult> (*attempt)(Syscall& call) = nullptr;
 
-  /// Ends the call at `until`. Null: it returns 0.
+  /// Returns the call's result at the deadline. If null, the call returns 0.
   SyscallResult (*on_timeout)(Syscall& call) = nullptr;
 
-  /// Ends the call because a signal handler must run; nothing: it waits on. Null: the kernel executes the
-  /// call, sees the signal at once, and ends or restarts the call by its own rules.
+  /// Returns the call's result when a signal handler must run, or nothing to keep waiting. If null, the call
+  /// is passed to the kernel, which sees the signal immediately, and fails or restarts the call by its own
+  /// rules.
   std::optional<SyscallResult> (*on_signal)(Syscall& call) = nullptr;
 
-  std::uint64_t futex = 0;       ///< the address of the futex that it waits for
-  bool ends_at_date = false;     ///< so a step of the wall clock moves `until`
-  bool reads_input = false;      ///< it takes the node's standard input past the pipe
-  bool has_no_work = false;      ///< a runtime waits like this with a thread that has nothing to do
-  Nanos asked_until = kForever;  ///< when a thread that oversleeps wanted to wake
+  std::uint64_t futex = 0;       ///< The address of the awaited futex, or 0.
+  bool ends_at_date = false;     ///< Whether the deadline is a wall-clock time, which a clock step moves.
+  bool reads_input = false;      ///< Whether the call reads standard input directly, bypassing the pipe.
+  bool has_no_work = false;      ///< Whether this is how a runtime parks a thread that has no work.
+  Nanos asked_until = kForever;  ///< The original deadline of Go's sysmon, if it is made to oversleep.
 };
 
 struct SyscallResult {
   enum class Kind {
-    go_on,     ///< the kernel executes the call
-    give,      ///< the call returns `result`, and the kernel never sees it
-    yield,     ///< like `give`, but other threads go first
-    wait,      ///< the call stays trapped
-    fork,      ///< like `go_on`, and a new thread will make calls
-    exit,      ///< the kernel executes the call, and the thread ends
-    exit_all,  ///< the same for its whole process
+    go_on,     ///< The kernel executes the call.
+    give,      ///< The call returns `result`, and the kernel never executes it.
+    yield,     ///< Like `give`, but other threads run first.
+    wait,      ///< The call stays blocked, as `waits` describes.
+    fork,      ///< Like `go_on`, and the call creates a thread or a process.
+    exit,      ///< Like `go_on`, and the call ends the thread.
+    exit_all,  ///< Like `go_on`, and the call ends the whole process.
   } kind = Kind::go_on;
-  std::int64_t result = 0;  ///< negative: the number of an error. For `fork`: the flags of clone
+  /// The return value, or a negative errno. For `Kind::fork`, the flags of `clone`.
+  std::int64_t result = 0;
   SyscallWait waits = {};
 
   static SyscallResult go_on() { return {}; }
@@ -63,32 +67,35 @@ struct Thread {
   Process* process = nullptr;
   enum class State {
     running,
-    unhandled,  ///< it has lost its turn. No handler has seen its call
-    waiting,    ///< for `wait`
-    ready,      ///< its call returns `result` when its turn comes
-    vforked,    ///< it sleeps until its child runs a program of its own, or ends
+    unhandled,  ///< Preempted at a call, before any handler has seen it.
+    waiting,    ///< Blocked, as `wait` describes.
+    ready,      ///< Its call returns `result` when it is next scheduled.
+    vforked,    ///< Suspended until its `vfork` child executes a program or ends.
   } state = State::running;
-  seccomp_notif call = {};  ///< its last call
+  seccomp_notif call = {};  ///< The thread's latest trapped call.
   SyscallWait wait = {};
   std::int64_t result = 0;
-  std::uint64_t waits_since = 0;  ///< the number of the call in which it waits
-  std::uint64_t attempted = 0;    ///< how much had happened when `wait.attempt` last failed
-  std::uint64_t moved = 0;        ///< bytes that its call on a virtual socket has sent or received so far
-  std::uint64_t calls = 0;        ///< that it has made in this instant
-  int polls = 0;                  ///< how often it had to wait because it polled, since its last real wait
-  int polls_at_wait = 0;          ///< It is that count when the thread last began to wait.
-  int busy_waits = 0;             ///< So many of its waits in a row came only from polling.
-  std::uint64_t clock_reads = 0;  ///< It has read the clock so often in a row, up to this call.
-  std::uint64_t earlier_clock_reads = 0;  ///< It is that count up to the call before.
-  bool has_signal = false;                ///< a signal handler runs when its call ends
-  bool is_late = false;                   ///< it stalls until `wait.until`. No handler has seen its call
-  bool is_set_aside = false;              ///< see debugger.cpp
-  bool is_sysmon = false;                 ///< it is Go's monitor thread
-  std::optional<Nanos> awaits_rewrite_since = {};  ///< see syscalls/rewrites.hpp
-  bool asks_for_sender = false;                    ///< see syscalls/identity.cpp
+  std::uint64_t waits_since = 0;  ///< `Machine::calls` when it blocked, which orders the waiters.
+  std::uint64_t attempted = 0;    ///< The supervisor's event count when `wait.attempt` last failed.
+  std::uint64_t moved = 0;        ///< The bytes or messages that the current call has transferred so far.
+  std::uint64_t calls = 0;        ///< The number of its trapped calls in the current virtual instant.
+  int polls = 0;                  ///< How often it was put to sleep for polling since it last really blocked.
+  int polls_at_wait = 0;          ///< The value of `polls` when the thread last began to wait.
+  int busy_waits = 0;             ///< The number of consecutive waits that were caused only by polling.
+  std::uint64_t clock_reads = 0;  ///< The consecutive clock reads, up to and including the current call.
+  std::uint64_t earlier_clock_reads = 0;  ///< The value of `clock_reads` before the current call.
+  bool has_signal = false;                ///< Whether a signal handler will run when its call ends.
+  /// Whether a stall fault delays its call until `wait.until`, before any handler sees it.
+  bool is_late = false;
+  bool is_set_aside = false;  ///< Whether a debugger has interrupted its call. See debugger.cpp.
+  bool is_sysmon = false;     ///< Whether it is Go's monitor thread.
+  /// When it began to wait for a half-written file. See syscalls/rewrites.hpp.
+  std::optional<Nanos> awaits_rewrite_since = {};
+  /// Whether its next `getpid` checks the sender of a signal. See syscalls/identity.cpp.
+  bool asks_for_sender = false;
   PendingOutput printing = {};
-  pid_t local_id = 0;     ///< Its id in its own PID namespace.
-  pid_t vfork_child = 0;  ///< The child that it waits for in the state `vforked`, once that is known.
+  pid_t local_id = 0;     ///< The thread's id in the node's PID namespace.
+  pid_t vfork_child = 0;  ///< In the state `vforked`: the child that it waits for, or 0 if not yet known.
 };
 
 }  // namespace hearsay::host

@@ -16,8 +16,9 @@ namespace {
 
 constexpr useconds_t kPause = 200;
 
-/// A loop is sampled after each of its first instructions, and then after pauses. Some processors never take
-/// an interrupt in the few instructions of a loop that only calls a short function.
+/// A looping thread is first sampled by single-stepping, and then at intervals. Single steps are needed
+/// because some CPUs never take an interrupt in the few instructions of a loop that only calls a short
+/// function.
 constexpr int kSingleSteps = 400;
 constexpr int kSamples = kSingleSteps + 800;
 
@@ -27,8 +28,8 @@ bool is_stopped(pid_t thread) {
          news.si_pid != 0;
 }
 
-/// Whether a thread has not yet left the place where it got a signal: it is there, or in the handler. A deep
-/// stack lacks its outer frames.
+/// Whether the stack `now` ends with the frames of `at_signal`, so that the thread is still where it got the
+/// signal, or in its handler. A stack of `kMaxFrames` is truncated, so it may be missing the outer frames.
 bool leads_to(const Backtrace& now, const Backtrace& at_signal) {
   for (auto from = now.begin(); from != now.end(); ++from)
     if (const auto [ours, theirs] = std::mismatch(from, now.end(), at_signal.begin(), at_signal.end());
@@ -37,7 +38,8 @@ bool leads_to(const Backtrace& now, const Backtrace& at_signal) {
   return false;
 }
 
-/// Whether the signal that stopped a thread was sent to its whole process. The kernel then chose the thread.
+/// Whether the signal that stopped `thread` was sent to its whole process, so that the kernel chose the
+/// thread.
 bool is_for_any_thread(pid_t thread) {
   siginfo_t signal = {};
   return ptrace(PTRACE_GETSIGINFO, thread, 0, &signal) == 0 &&
@@ -59,7 +61,8 @@ std::vector<Frame> Tracer::finish(pid_t spinning, std::function<void()> release)
   return stack_;
 }
 
-/// A thread that sleeps deeply in the kernel does not stop when it is interrupted. So the wait has an end.
+/// The loop of the tracer thread. Its wait for the looping thread to stop is bounded, since a thread in
+/// uninterruptible sleep does not stop.
 void Tracer::follow() {
   constexpr int kPausesForStop = 5'000;
   constexpr long kEvents =
@@ -76,7 +79,8 @@ void Tracer::follow() {
   }
 }
 
-/// Returns true when it has taken the stack of a fatal signal or of the loop.
+/// Handles the pending ptrace event of `thread`, if any. Returns true once the stack of a fatal signal or of
+/// the loop is captured.
 bool Tracer::serve(pid_t thread) {
   siginfo_t news = {};
   if (waitid(P_PID, static_cast<id_t>(thread), &news, WSTOPPED | WEXITED | WNOHANG | WNOWAIT | __WALL) != 0)
@@ -108,9 +112,9 @@ bool Tracer::serve(pid_t thread) {
   return is_done;
 }
 
-/// Takes the stack of a loop. Its innermost frame is a matter of chance, so later samples show which frames
-/// the thread leaves. Only a sample that is further out than all before needs a backtrace. Returns whether
-/// there are enough of them.
+/// Takes one sample of a looping thread, and returns whether there are enough samples. The innermost frames
+/// of the first sample are arbitrary, so later samples mark the frames from which the thread has returned.
+/// Only a sample with a shallower stack than all earlier ones needs a backtrace.
 bool Tracer::note_loop(pid_t thread) {
   if (const std::uint64_t top = stack_pointer_of(thread); samples_ == 0 || top > outermost_) {
     outermost_ = top;
@@ -125,8 +129,8 @@ bool Tracer::note_loop(pid_t thread) {
   return ++samples_ == kSamples;
 }
 
-/// Returns whether the signal ends the process, and then takes the stack. If a handler has raised the signal,
-/// the stack is that of the fault which the handler got.
+/// Returns whether `signal` kills the process, and if so captures the stack. If a signal handler has raised
+/// the signal, it uses the stack of the original signal that the handler caught.
 bool Tracer::note_signal(pid_t thread, int signal) {
   const ProcessStatus status = status_of(thread);
   Backtrace backtrace = backtrace_of(thread);
@@ -141,7 +145,8 @@ bool Tracer::note_signal(pid_t thread, int signal) {
   return true;
 }
 
-/// Takes the stack of a fault if its handler exits. Go leaves the handler first, and then panics.
+/// If a thread exits from the handler of a fatal signal, captures the stack of that signal. A Go panic
+/// counts, too, although Go returns from the handler before it panics.
 void Tracer::note_exit(pid_t thread, int status) {
   const auto found = handled_.find(status_of(thread).process);
   if (found == handled_.end() || found->second.thread != thread) return;

@@ -1,6 +1,6 @@
 #pragma once
 
-// Takes the stack of a program that crashes or hangs, as a debugger would.
+// Captures the stack of a program that crashes or hangs, as a debugger would.
 
 #include <sys/types.h>
 
@@ -16,23 +16,25 @@
 
 namespace hearsay::host {
 
-/// A thread of its own traces the program, and hands each signal on. The kernel detaches when that thread
-/// ends. Where ptrace is forbidden, there is no stack.
+/// Traces a program with ptrace from a dedicated thread, and forwards each signal to it. The kernel detaches
+/// when that thread ends. Where ptrace is forbidden, no stack is captured.
 class Tracer {
  public:
-  /// Traces these threads, and all that they start. `child` is left for its parent to wait for.
+  /// Traces `threads`, and all threads and processes that they start. `child` is not reaped, since its parent
+  /// needs its status.
   Tracer(const std::vector<pid_t>& threads, pid_t child);
   ~Tracer() { finish(); }
   Tracer(const Tracer&) = delete;
   Tracer& operator=(const Tracer&) = delete;
 
-  /// Returns the frames at the signal that ended a process, the innermost first. A signal that the process
-  /// survived does not count. Without one, those of the thread `spinning`, unless that is 0. A thread cannot
-  /// stop while its call is trapped, so `release` must end that call.
+  /// Stops tracing, and returns the stack at the signal that killed a process, innermost frame first. A
+  /// signal that the process survived does not count. If there was no such signal, it returns the stack of
+  /// the thread `spinning`, unless that is 0. A thread cannot stop while it is in a trapped call, so
+  /// `release` must end that call.
   std::vector<Frame> finish(pid_t spinning = 0, std::function<void()> release = {});
 
  private:
-  /// A signal of kFatalSignals that a process has caught or ignored.
+  /// A signal from `kFatalSignals` that a process has caught or ignored.
   struct Handled {
     pid_t thread = 0;
     int signal = 0;
@@ -47,14 +49,14 @@ class Tracer {
 
   pid_t child_;
   std::set<pid_t> threads_;
-  std::map<pid_t, Handled> handled_;  // the last one of each process
+  std::map<pid_t, Handled> handled_;  // The latest such signal of each process.
   std::vector<Frame> stack_;
   std::atomic<pid_t> spinning_ = 0;
   std::function<void()> release_;
   std::atomic<bool> is_over_ = false;
   bool has_interrupted_ = false;
-  int samples_ = 0;              // of the loop
-  std::uint64_t outermost_ = 0;  // the greatest stack pointer among them
+  int samples_ = 0;              // The number of samples taken of the looping thread.
+  std::uint64_t outermost_ = 0;  // The highest stack pointer among those samples.
   std::promise<void> attached_;
   std::thread tracer_;
 };

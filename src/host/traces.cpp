@@ -7,14 +7,16 @@
 namespace hearsay::host {
 namespace {
 
-/// Keeps both ends of a long line, since a report may follow output that has no line end.
+/// Appends `bytes` to `line`. A long line keeps both its ends, since a report may follow output that has no
+/// newline.
 void extend_line(std::string& line, std::string_view bytes) {
   constexpr std::size_t kOfEachEnd = 1'000;
   line += bytes;
   if (line.size() > 2 * kOfEachEnd) line.erase(kOfEachEnd, line.size() - 2 * kOfEachEnd);
 }
 
-/// Of a flood, this keeps each line that may begin a trace, and the next lines of its thread.
+/// Limits the memory for a flood of lines. It keeps each line that may begin a report, and the next lines of
+/// the same thread.
 void thin_out(Traces& traces) {
   constexpr std::size_t kFlood = 100'000;
   constexpr std::size_t kOfTrace = 2'000;

@@ -1,7 +1,8 @@
 #pragma once
 
-// A program may print a trace and go on, such as the report of a race detector. The host passes on such
-// lines by the thread that wrote them, so that neither other threads nor a wrapper can hide them.
+// Collects the reports that a program prints while it keeps running, such as stack traces and the reports of
+// a race detector. Their lines are captured at the write, for each thread, so that neither other threads nor
+// a wrapper can hide them.
 
 #include <sys/types.h>
 
@@ -13,29 +14,32 @@
 
 namespace hearsay::host {
 
-/// A line that a thread wrote within a second after a line that may begin a trace.
+/// A line of a possible report: its thread wrote it within a second after a line for which `Traces::begins`
+/// was true.
 struct TraceLine {
   pid_t thread;
   std::string text;
-  bool is_relayed;  ///< It went to a pipe or a file, so another process may copy it to the log.
+  /// Whether it went to a pipe or a file, from which another process may copy it to the log.
+  bool is_relayed;
 };
 
-/// What one thread is printing.
+/// The capture state of one thread: its unfinished line, and until when its lines belong to a report.
 struct PendingOutput {
-  std::string line = {};  ///< The line that has no end yet.
+  std::string line = {};  ///< The bytes since the last newline.
   Nanos trace_until = 0;
 };
 
+/// Thrown by `Traces::add` when it has collected `Traces::enough` lines.
 struct EnoughLines {};
 
-/// The traces of one node.
+/// The captured reports of one node.
 struct Traces {
-  /// Whether a line may begin a trace. If this is null, the host does not look at what processes write.
+  /// Returns whether a line may begin a report. If null, the host does not inspect the output of processes.
   bool (*begins)(std::string_view line) = nullptr;
 
-  std::vector<TraceLine> lines = {};  ///< Nobody has taken these yet.
-  Nanos until = 0;                    ///< Some thread prints a trace until then, and no thread stalls.
-  std::size_t enough = 0;  ///< With so many lines, `add` throws EnoughLines. With 0, it never does.
+  std::vector<TraceLine> lines = {};  ///< The lines that the caller has not yet taken.
+  Nanos until = 0;         ///< Until this time, a report is being printed, so no stall is injected.
+  std::size_t enough = 0;  ///< The number of lines at which `add` throws `EnoughLines`, or 0 for no limit.
 
   void add(pid_t thread, PendingOutput& printing, Nanos now, std::string_view bytes, bool is_relayed);
 };

@@ -48,7 +48,7 @@ class UsedFiles {
     variables_.emplace('$' + name, hash_of_variable(name));
   }
 
-  /// Notes the names in a folder, or that nothing has this path.
+  /// Records the entries of the directory `path` if `is_listed`, and otherwise that `path` does not exist.
   void add_names(const fs::path& path, bool is_listed) {
     const std::scoped_lock lock(mutex_);
     const std::string name = name_in_build(path) + (is_listed ? "/" : "");
@@ -95,7 +95,8 @@ class UsedFiles {
     return all;
   }
 
-  /// Reads a file again only if something has touched it.
+  /// Returns the name of a recorded file whose content has changed, or an empty string. A file is hashed
+  /// again only if its `FileStamp` has changed.
   std::string changed_file() {
     const std::scoped_lock lock(mutex_);
     for (auto& [path, file] : files_)
@@ -130,7 +131,8 @@ class UsedFiles {
   }
 
   std::mutex mutex_;
-  std::map<std::string, UsedFile> files_;  // A path keeps its links, since they may change, too.
+  // Keyed by the path with its symbolic links unresolved, since the links may change, too.
+  std::map<std::string, UsedFile> files_;
   std::map<std::string, FoundNames> names_;
   std::set<std::string> found_;
   BuildFiles variables_;
@@ -139,13 +141,14 @@ class UsedFiles {
   std::string changed_;
 };
 
-/// It is never destroyed, since the thread of an RealTimeCalls may outlast main.
+/// The singleton is never destroyed, since the thread of a `RealTimeCalls` may outlive `main`.
 UsedFiles& used_files() {
   static auto* const all = new UsedFiles;
   return *all;
 }
 
-/// Whether a path is one of those that tell machines apart. Nodes get their own version of most.
+/// Whether `path` describes the machine or its state, like /proc or /etc/hosts. Nodes get their own version
+/// of most such files.
 bool describes_machine(const fs::path& path) {
   constexpr std::array kStarts = {
       "/proc/",           "/sys/",           "/dev/",         "/run/", "/var/run/", "/etc/host",
@@ -153,14 +156,15 @@ bool describes_machine(const fs::path& path) {
   return std::ranges::any_of(kStarts, [&](const char* start) { return path.native().starts_with(start); });
 }
 
-/// ".." may follow a link.
+/// Removes "." and ".." from `path`. With "..", symbolic links are resolved first, since ".." may follow one.
 fs::path without_dots(const fs::path& path) {
   std::error_code error;
   return path.native().contains("/../") ? fs::weakly_canonical(path.parent_path(), error) / path.filename()
                                         : path.lexically_normal();
 }
 
-/// Python does not open a module whose cache is up to date, and the cache comes and goes.
+/// Maps a file in __pycache__ to its source, and returns any other path unchanged. Python does not open a
+/// module whose cache is up to date, and the cache may or may not exist.
 fs::path source_of_cache(const fs::path& path) {
   if (path.parent_path().filename() != "__pycache__") return path;
   const std::string name = path.filename();
@@ -189,7 +193,8 @@ void note_use(const NodeDirectory& directory, const fs::path& used, bool counts_
   note_found(directory, path, source_of_cache(path));
   if (belongs_to_system(path) && (!counts_in_system || describes_machine(path))) return;
   if (const std::optional<fs::path> place = directory.place_on_disk(path); place && is_taken(*place)) {
-    std::error_code error;  // The node has its own file there, or a link to a real one.
+    // The node has its own file at this path. It counts only if it is a link to a real file.
+    std::error_code error;
     if (const fs::path real = fs::canonical(*place, error); !error && !is_within(real, directory.of_run()))
       note_use(directory, real, counts_in_system);
   } else if (!directory.place_of(path) && !is_within(path, directory.of_run())) {
@@ -197,7 +202,8 @@ void note_use(const NodeDirectory& directory, const fs::path& used, bool counts_
   }
 }
 
-/// A new file changes what a node finds. Only the user's own folders count, which lie below the working one.
+/// Records a directory listing or a missing file, since a new file would change what the node finds. Only
+/// paths below the working directory count.
 void note_names(const NodeDirectory& directory, const fs::path& seen, bool is_listed) {
   if (!watches_build() || !seen.is_absolute() || directory.is_in_image()) return;
   fs::path path = without_dots(seen);
@@ -210,7 +216,8 @@ void note_names(const NodeDirectory& directory, const fs::path& seen, bool is_li
 
 }  // namespace
 
-/// The package manager does not own /usr/local and /usr/src. And a checkout may lie anywhere.
+/// /usr/local and /usr/src are not listed, since the package manager does not own them. The working directory
+/// never counts as a system directory, since a checkout may be anywhere.
 bool belongs_to_system(const fs::path& path) {
   constexpr std::array kStarts = {"/usr/lib", "/usr/share/", "/usr/include/", "/usr/bin/", "/usr/sbin/",
                                   "/lib",     "/bin/",       "/sbin/",        "/etc/",     "/var/cache/"};
@@ -305,7 +312,7 @@ void note_opening(const NodeDirectory& directory, const fs::path& seen, int flag
     note_names(directory, seen, (flags & O_DIRECTORY) != 0);
 }
 
-/// Hearsay itself starts commands through the shell and env.
+/// /bin/sh and /usr/bin/env do not count, since Hearsay itself starts commands through them.
 void note_execution(const NodeDirectory& directory, const fs::path& seen) {
   std::error_code error;
   if (watches_build() && !fs::equivalent(seen, "/bin/sh", error) &&

@@ -1,11 +1,11 @@
 #pragma once
 
-// Learns the build from what nodes do: see base/build_files.hpp. One process has one build, whichever of its
-// runs used a file. Any thread may call these functions.
+// Determines which files make up the build under test, by observing the nodes: see base/build_files.hpp. The
+// Hearsay process has one build, to which all its runs contribute. These functions are thread-safe.
 //
-// A file counts if a node executes it, or reads it outside of the system's folders. A node's own files never
-// count, and neither does a real file that a node changes. Below the working folder, the names in a
-// folder that a node lists count, too, and so does the lack of a file that it tries to read.
+// A file counts if a node executes it, or reads it outside the system directories. A node's own files never
+// count, nor does a real file that a node changes. Below the working directory, two more things count: the
+// entries of a directory that a node lists, and the absence of a file that it tries to read.
 
 #include <linux/seccomp.h>
 #include <sys/types.h>
@@ -19,49 +19,53 @@
 
 namespace hearsay::host {
 
-/// From now on, the files of nodes are noted. That reads each of them once.
+/// Starts to record the files that nodes use. Each of them is read once, to hash it.
 void watch_build();
 bool watches_build();
 
-/// Each file has the hash that it had when a node first used it.
+/// Returns the files used so far, each with the hash that it had when a node first used it.
 BuildFiles build_so_far();
 
-/// Throws CannotRun once a file has had other bytes since then.
+/// Throws `CannotRun` if the content of a recorded file has changed since its first use.
 void refuse_changed_build();
 
-/// Returns all that nodes find of the machine while `work` lasts, by absolute paths: also the system's files,
-/// each missing file and listed folder, and what they only look at. It needs `watch_build`, and no other run
-/// may go on meanwhile.
+/// Runs `work`, and returns everything that nodes have observed of the real file system meanwhile, by
+/// absolute path. Unlike the build, this includes system files, every missing file and listed directory, and
+/// paths that were only passed to `stat`. It requires `watch_build`, and no other run may be in progress.
+/// `notes_all_files` is true during the call.
 BuildFiles files_found_during(const std::function<void()>& work);
 bool notes_all_files();
 
-/// Call this meanwhile, when a process of a server binds a port.
+/// Records the executable of a server process that binds a port. Call this while `notes_all_files` is true.
 void note_server(const NodeDirectory& directory, pid_t process);
 
-/// Call this meanwhile, before a node reads the status of an absolute path.
+/// Records that a node calls `stat` on the absolute path `seen`. Call this while `notes_all_files` is true.
 void note_status_call(const NodeDirectory& directory, const std::filesystem::path& seen);
 
-/// Whether the package manager owns a file.
+/// Whether `path` is in a system directory, which the package manager or the kernel owns.
 bool belongs_to_system(const std::filesystem::path& path);
 
-/// This real file or folder is an output.
+/// Excludes a real file or directory from the build, because it is an output.
 void leave_out_of_build(const std::filesystem::path& path);
 
-/// Nodes get this variable. The build has a hash of its value, so it must be no secret.
+/// Adds an environment variable that nodes inherit to the build. The build stores a hash of its value, so it
+/// must not be a secret.
 void note_variable(const std::string& name);
 
-/// In an image, only the copies of real files count. Containers find a copy of `source` at `seen`.
+/// Records that containers see a copy of the real path `source` at `seen`. In an image, only such copies
+/// count for the build.
 void note_mount(const std::filesystem::path& seen, const std::filesystem::path& source);
 
-/// Call these before a node opens or executes a path, which is absolute. It need not exist.
+/// Call these before a node opens or executes the absolute path `seen`, which need not exist.
 void note_opening(const NodeDirectory& directory, const std::filesystem::path& seen, int flags);
 void note_execution(const NodeDirectory& directory, const std::filesystem::path& seen);
 
-/// Notes the program that a process runs. A file in the system's folders counts if an argument names it, such
-/// as a configuration in /etc. If nobody sees what the process opens, each file among its arguments counts.
+/// Records the executable of `process`. A file in the system directories also counts if an argument names it,
+/// such as a configuration in /etc. If `sees_openings` is false, because `open` is not trapped, every file
+/// among the arguments counts.
 void note_program(const NodeDirectory& directory, pid_t process, bool sees_openings = true);
 
-/// Notes one call in real time. Its thread must sleep meanwhile.
+/// Records the file that one trapped call uses in real time. Its thread must stay blocked meanwhile.
 void note_real_call(const NodeDirectory& directory, const seccomp_notif& call);
 
 }  // namespace hearsay::host

@@ -1,6 +1,6 @@
 #pragma once
 
-// Time as programs count it.
+// Types and constants for the clocks that programs see.
 
 #include <sys/time.h>
 #include <time.h>
@@ -10,22 +10,22 @@
 
 namespace hearsay::host {
 
-/// Nanoseconds since the virtual machine booted, or a span of nanoseconds.
+/// A time in nanoseconds since the simulated machine booted, or a duration in nanoseconds.
 using Nanos = std::int64_t;
 inline constexpr Nanos kForever = std::numeric_limits<Nanos>::max();
 inline constexpr Nanos kNanosInMillisecond = 1'000'000;
 inline constexpr Nanos kNanosInSecond = 1'000'000'000;
 
-/// What the clocks of all programs show at time 0: the machine has been up for some minutes, and the date is
-/// 2026-01-01.
+/// At virtual time 0, the monotonic clock of every program shows `kUpAtZero`, and its wall clock shows
+/// 2026-01-01. `kDateOfBoot` is the offset between the two.
 inline constexpr Nanos kUpAtZero = 1'000 * kNanosInSecond;
 inline constexpr Nanos kDateOfBoot = 1'767'225'600 * kNanosInSecond - kUpAtZero;
 
-/// How long a read of the clock takes, and a call that only gives way to other threads.
+/// The virtual time that a read of the clock takes, and that a yield or an unsuccessful poll takes.
 inline constexpr Nanos kToReadClock = 100;
 inline constexpr Nanos kToYield = 1'000;
 
-/// A time that does not fit is kForever, as in Linux.
+/// Returns `time + span`. On overflow, it saturates at `kForever`, as Linux does.
 constexpr Nanos later(Nanos time, Nanos span) { return span >= kForever - time ? kForever : time + span; }
 constexpr Nanos nanos(const timespec& time) {
   return time.tv_sec >= kForever / kNanosInSecond ? kForever : time.tv_sec * kNanosInSecond + time.tv_nsec;
@@ -38,7 +38,7 @@ constexpr bool is_valid(const timespec& time) {
   return time.tv_sec >= 0 && time.tv_nsec >= 0 && time.tv_nsec < kNanosInSecond;
 }
 
-/// Clocks of processor time stay real.
+/// Whether `clock` measures CPU time. Such clocks are not virtualized.
 constexpr bool counts_computing(clockid_t clock) {
   return clock == CLOCK_PROCESS_CPUTIME_ID || clock == CLOCK_THREAD_CPUTIME_ID || clock < 0;
 }

@@ -1,4 +1,5 @@
-// What the supervisor does if a node does not come to rest.
+// The part of `Supervisor` that detects a node which does not become idle: it loops, spins, or blocks in a
+// system call that is not trapped.
 
 #include <fmt/format.h>
 #include <sched.h>
@@ -26,26 +27,34 @@
 namespace hearsay::host {
 namespace {
 
-/// Each limit is a number of silences. After it we assume: the sleeping thread waits for one that has no turn
-/// yet; it waits in a call that we do not trap; a started thread has ended unseen.
+/// Thresholds, counted in timeouts of `kCallTimeoutMs` without a trapped call. After each, the watchdog
+/// assumes:
+///
+/// - `kForAnother`: the sleeping thread waits for another thread, which must be scheduled.
+/// - `kForUnknown`: it is blocked in a call that is not trapped.
+/// - `kForNobody`: a newly created thread has ended without making a trapped call.
 constexpr int kForAnother = 3;
 constexpr int kForUnknown = 200;
 constexpr int kForNobody = 100;
 
-/// After this much computing we assume that the thread waits for another one in a loop.
+/// After this much CPU time without a trapped call, the watchdog assumes that the thread spins while it waits
+/// for another one.
 constexpr Nanos kSpins = kNanosInSecond / 2;
 
-/// A node that makes so many calls in one instant, or writes so many bytes of output, is in a loop. These
-/// limits count work, so they are the same on each machine. They grow with a `hangs_after` above kUsualHang.
+/// A node that exceeds `kMaxCalls` calls or `kMaxOutput` bytes of output in one virtual instant is considered
+/// to be in a loop. These limits count work, so they do not depend on the real machine's speed. They grow in
+/// proportion if `hangs_after` exceeds `kUsualHang`.
 constexpr double kMaxCalls = 1'000'000;
 constexpr double kMaxOutput = std::uint64_t{2} << 30;
 constexpr Nanos kUsualHang = 20 * kNanosInSecond;
 
 constexpr std::uint64_t kManyCalls = 10'000;
 
-constexpr std::size_t kFullPipe = 32'768;  // bytes; from here on, a writer may wait for room
+// With this many bytes in the pipe, its writer may have been blocked.
+constexpr std::size_t kFullPipe = 32'768;
 
-/// The bytes of memory that one node may use: half of what this machine, its container or `ulimit -m` gives.
+/// Returns the bytes of memory that one node may use: half of the limit of the real machine, its container or
+/// `ulimit -m`.
 double max_memory_of_node() {
   const auto machine = static_cast<double>(sysconf(_SC_PHYS_PAGES) * sysconf(_SC_PAGESIZE));
   return std::min({machine, memory_of_container(), memory_by_ulimit().value_or(machine)}) / 2;
@@ -75,11 +84,13 @@ std::string where_asleep(const Thread& thread) {
 
 }  // namespace
 
-/// The real time for which a node may neither compute nor make a trapped call. A slow disk needs some.
+/// Returns how long, in real time, a node may neither compute nor make a trapped call. It allows for a slow
+/// disk.
 Nanos Supervisor::max_idle_time() const { return std::max(3 * machine_.hangs_after, 5 * kNanosInSecond); }
 
-/// Waits until the kernel has finished something for `thread`, which normally takes microseconds. It counts
-/// its pauses instead of reading a clock, so that time during which Hearsay is suspended does not count.
+/// Waits until `is_done` reports that the kernel has finished something for `thread`, which normally takes
+/// microseconds. It counts its sleeps instead of reading a clock, so that time during which Hearsay is
+/// suspended does not count.
 void Supervisor::await(const Thread& thread, const std::function<bool()>& is_done) const {
   constexpr Nanos kYields = 1'000;
   for (Nanos tries = 0; !is_done(); ++tries) {
@@ -113,8 +124,9 @@ void Supervisor::enforce_memory_limit() const {
                     max_memory_of_node() / (1 << 20)));
 }
 
-/// A loop that computes much in each turn would need hours for kMaxCalls. So the processor time of the whole
-/// instant has a limit, too. It is well above `hangs_after`, since a correct program may work in steps.
+/// Throws `NeverPauses` if the node has done too much work in this instant. A loop with expensive iterations
+/// would need hours to reach `kMaxCalls`, so the CPU time is limited, too. That limit is well above
+/// `hangs_after`, since a correct program may do long work in several steps.
 void Supervisor::enforce_cpu_limit() {
   const double scale = std::max(1.0, static_cast<double>(machine_.hangs_after) / kUsualHang);
   const Nanos now = computed();
@@ -125,7 +137,8 @@ void Supervisor::enforce_cpu_limit() {
     throw NeverPauses();
 }
 
-/// Call this at each call. After many calls, the node may compute only for `hangs_after` more.
+/// Checks the limits on packets, memory and work. Call this at each trapped call. After `kManyCalls` calls in
+/// one instant, the node may use only `hangs_after` more CPU time.
 void Supervisor::detect_loops() {
   constexpr std::uint64_t kSome = 100;
   constexpr std::uint64_t kForMemory = 256;
@@ -140,8 +153,8 @@ void Supervisor::detect_loops() {
   if (computed() - instant_.computed_in_calls > machine_.hangs_after) throw NeverPauses();
 }
 
-/// Logging is not waiting, so a node that only computes and logs hangs after `hangs_after`. Reading the
-/// processor time is a system call, so it is only sampled.
+/// Detects a loop that only computes and logs. Its writes are trapped calls, but it never waits, so it counts
+/// as hung after `hangs_after`. Reading the CPU time takes a system call, so it is only sampled.
 void Supervisor::check_log_burst(const seccomp_data& call) {
   constexpr std::uint64_t kWritesPerSample = 4;
   const auto descriptor = static_cast<int>(call.args[0]);
@@ -156,7 +169,8 @@ void Supervisor::check_log_burst(const seccomp_data& call) {
   if (now - *log_burst_.computed > machine_.hangs_after) throw NeverPauses();
 }
 
-/// Each wait of a polling thread is a little longer than the last, so these add up to about a second.
+/// Records the call in `Machine::busy_loop` if its thread has been polling for long. Each forced sleep of a
+/// polling thread is a little longer than the last, so `kManyWaits` of them add up to about a second.
 void Supervisor::detect_busy_loop(const Thread& thread, const TrappedCall& row) {
   constexpr int kManyWaits = 450;
   if (thread.busy_waits < kManyWaits) return;
@@ -165,10 +179,13 @@ void Supervisor::detect_busy_loop(const Thread& thread, const TrappedCall& row) 
       thread.process->is_in_vdso(thread.call.data.instruction_pointer) ? "clock_gettime" : row.name);
 }
 
-/// Call this when the node rests. A thread has to wait a moment once it has read the clock often. A runtime
-/// such as Node.js reads it now and then, so a loop there lets time crawl, and its run would take days. If
-/// much work came before such a wait, the instant therefore goes on after it. Some lines of output count as
-/// much work, since a log reads the clock for each of them.
+/// Resets the work counters in `instant_`, unless the node seems to be in a loop. Call this when the node
+/// becomes idle.
+///
+/// A thread that has read the clock often is made to sleep briefly. A runtime such as Node.js reads the clock
+/// regularly, so an endless loop in it would advance time at a crawl without ever reaching a limit, and the
+/// run would take days. So if a lot of work preceded such a sleep, the counters keep running across it. A few
+/// lines of output count as a lot of work, since a logger reads the clock for each line.
 void Supervisor::end_instant(std::uint64_t bytes_of_output) {
   constexpr std::uint64_t kMuchOutput = 512;
   Nanos polls_until = 0;
@@ -187,7 +204,7 @@ void Supervisor::end_instant(std::uint64_t bytes_of_output) {
   for (const auto& thread : machine_.threads) thread->calls = 0;
 }
 
-/// A thread cannot stop while it waits for its child of vfork.
+/// A thread that waits for its `vfork` child ranks last, since a tracer cannot stop it.
 const Thread* Supervisor::looping_thread() const {
   const auto rank = [](const auto& thread) {
     const bool computes = thread->state == Thread::State::running && status_of(thread->id).state == 'R';
@@ -202,9 +219,10 @@ void Supervisor::release(const Thread& thread) const {
   listener_ioctl(machine_.listener.number(), SECCOMP_IOCTL_NOTIF_SEND, &response);
 }
 
-/// The thread that spins may wait for one that sleeps briefly, as when Erlang starts. A server cannot fall
-/// back on real time. So its clock goes a little ahead, until the next thread wakes. Returns whether it did.
-/// Go gives each goroutine that spins 10 ms, so it needs longer steps.
+/// Advances the node's clock until its next sleeping thread wakes, within a small limit, and returns whether
+/// it did. A spinning thread may be waiting for one that sleeps briefly, as when Erlang starts. This is done
+/// only on a virtual network, where a node cannot fall back on real time. Go preempts a spinning goroutine
+/// only after 10 ms, so it needs longer steps.
 bool Supervisor::lets_time_pass() {
   constexpr Nanos kMaxSteps = 100;
   if (machine_.network == nullptr) return false;
@@ -217,8 +235,9 @@ bool Supervisor::lets_time_pass() {
   return true;
 }
 
-/// No trapped call came for a while. The running thread computes, or waits for room to write, or has ended.
-/// Or it waits in a call that is not trapped, or a signal has stopped it.
+/// Handles a timeout in the wait for a trapped call. The running thread may be computing, may be blocked on a
+/// full output pipe, or may have ended. It may also be blocked in a call that is not trapped, or be stopped
+/// by a signal.
 void Supervisor::bear_silence() {
   throw_if_abandoned();
   enforce_memory_limit();
@@ -243,7 +262,8 @@ void Supervisor::bear_silence() {
     if (status.has_ended()) return forget(*thread);
     (status.state == 'S' || status.state == 'T' ? asleep : awake) = thread.get();
   }
-  if (poll(watched_.data(), 1, 0) > 0) return;  // it fell asleep in a call that has just been trapped
+  // The thread is asleep in a call that has only just been trapped.
+  if (poll(watched_.data(), 1, 0) > 0) return;
   const bool is_stuck = asleep != nullptr && awake == nullptr;
   if (is_stuck && ++silence_.asleep > kForUnknown) throw NotVirtual(where_asleep(*asleep));
   if (is_stuck ? silence_.in_a_row >= kForAnother

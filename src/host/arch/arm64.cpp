@@ -8,8 +8,10 @@
 
 #include "host/arch/processor.hpp"
 
-// gettimeofday(x0, x1) and clock_gettime(w0, x1), each followed by its ClockData; and short functions of 16
-// bytes. Each begins with `bti c`, since the vDSO may be guarded against other indirect calls.
+// Replacement code for the vDSO. `hearsay_look_at_day` is `gettimeofday(x0, x1)`, and `hearsay_look` is
+// `clock_gettime(w0, x1)`. Both expect a `ClockData` right after the code. The other three are stubs of 16
+// bytes that make the system call or return ENOSYS. Each function begins with `bti c`, since the vDSO may be
+// protected by branch target identification.
 extern "C" const char hearsay_look_at_day[], hearsay_look[], hearsay_look_end[];
 extern "C" const char hearsay_call_for_day[], hearsay_call_for_clock[], hearsay_refuse[];
 asm(R"(
@@ -98,7 +100,8 @@ const Processor& processor() {
 
 std::string code_for_vdso(std::string_view function, std::uint64_t size, const ClockData& data) {
   constexpr std::size_t kShort = 16;
-  if (function == "__kernel_getrandom") return {hearsay_refuse, kShort};  // so programs use the system call
+  // Fails with ENOSYS, so that programs use the system call, which is trapped.
+  if (function == "__kernel_getrandom") return {hearsay_refuse, kShort};
   const bool is_of_day = function == "__kernel_gettimeofday";
   if (function != "__kernel_clock_gettime" && !is_of_day) return "";
   const std::string look(is_of_day ? hearsay_look_at_day : hearsay_look, hearsay_look_end);
@@ -107,12 +110,12 @@ std::string code_for_vdso(std::string_view function, std::uint64_t size, const C
   return look + std::string(reinterpret_cast<const char*>(&data), sizeof data);
 }
 
-/// Here Go reads the clock instead.
+/// On arm64, Go reads the clock instead of a cycle counter, so there is nothing to patch.
 std::optional<std::size_t> find_cycles_of_go(std::string_view) { return {}; }
 std::string code_in_place_of_cycles(std::uint32_t) { return ""; }
 
-/// Handlers return into the vDSO, which has no tables for that code. The stack then holds a siginfo_t and a
-/// ucontext_t.
+/// On arm64, a signal handler returns to a trampoline in the vDSO, which has no unwind tables. In that frame,
+/// the stack holds a `siginfo_t` followed by a `ucontext_t`.
 std::optional<Registers> saved_for_signal(std::uint64_t program_counter, std::uint64_t stack_pointer,
                                           const std::function<std::uint64_t(std::uint64_t)>& word_at) {
   constexpr std::uint64_t kReturnFromSignal = 0xD4000001'D2801168;  // mov x8, 139; svc 0

@@ -1,6 +1,7 @@
 #pragma once
 
-// What virtual time must know of the processor. Each architecture has one file in this folder.
+// The architecture-specific parts of the host. Each architecture implements them in one file of this
+// directory.
 
 #include <cstdint>
 #include <functional>
@@ -11,38 +12,42 @@
 
 namespace hearsay::host {
 
+/// The architecture for which Hearsay was built.
 struct Processor {
-  std::string_view name;     ///< as `uname --machine` prints it
-  std::uint32_t audit_arch;  ///< as seccomp names it
-  unsigned stack_pointer;    ///< as DWARF numbers that register
+  std::string_view name;     ///< As `uname --machine` prints it.
+  std::uint32_t audit_arch;  ///< The AUDIT_ARCH value that seccomp reports.
+  unsigned stack_pointer;    ///< The DWARF register number of the stack pointer.
 };
 const Processor& processor();
 
-/// What the code of the clock finds right after itself. Each read adds `nanos_per_read` to the word at
-/// `address`.
+/// Parameters of the patched clock code, stored right after that code in the vDSO. Each read of the clock
+/// adds `nanos_per_read` to the clock word at `address`.
 struct ClockData {
   std::uint64_t address;
   std::uint64_t nanos_per_read;
   std::int64_t date_of_boot;
 };
 
-/// The new code for a function of the vDSO, whose old code has `size` bytes. Empty: the function stays.
+/// Returns the replacement code for a vDSO function whose original code has `size` bytes. Returns an empty
+/// string if the function needs no patch.
 std::string code_for_vdso(std::string_view function, std::uint64_t size, const ClockData& data);
 
-/// Where Go before 1.22 returns the processor's cycle counter, in the code of its runtime. Nothing: it does
-/// not.
+/// Returns the offset in `code`, the text section of a Go program, at which Go before 1.22 computes the value
+/// of the CPU's cycle counter. Returns nothing if there is no such place.
 std::optional<std::size_t> find_cycles_of_go(std::string_view code);
 
-/// The code for that place that returns this number instead.
+/// Returns the machine code to write at the offset from `find_cycles_of_go`, so that Go gets `number` instead
+/// of the cycle counter.
 std::string code_in_place_of_cycles(std::uint32_t number);
 
 struct Registers {
-  std::vector<std::uint64_t> numbered;  ///< in the order of DWARF
+  std::vector<std::uint64_t> numbered;  ///< Indexed by DWARF register number.
   std::uint64_t program_counter;
 };
 
-/// The registers that the kernel has saved for a signal, if this frame is the one that its handler returns
-/// to. Nothing for other frames, and where the tables for unwinding describe that frame.
+/// If the given stack frame is the signal trampoline, returns the registers that the kernel saved when it
+/// delivered the signal. Returns nothing for other frames, and on architectures whose unwind tables describe
+/// the trampoline. `word_at` reads the thread's memory.
 std::optional<Registers> saved_for_signal(std::uint64_t program_counter, std::uint64_t stack_pointer,
                                           const std::function<std::uint64_t(std::uint64_t)>& word_at);
 

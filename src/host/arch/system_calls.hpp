@@ -1,6 +1,7 @@
 #pragma once
 
-// The numbers of system calls. A call that the processor lacks has a negative one, which no program uses.
+// System call numbers. A call that this architecture does not have gets a negative number, which no program
+// uses. `SYS_first_of_program` is a call that the C library makes first when a program starts.
 
 #include <sys/syscall.h>
 

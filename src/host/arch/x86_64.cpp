@@ -6,7 +6,8 @@
 
 #include "host/arch/processor.hpp"
 
-// gettimeofday(%rdi, %rsi), and clock_gettime(%edi, %rsi). After the code comes its ClockData.
+// Replacement code for the vDSO. `hearsay_look_at_day` is `gettimeofday(%rdi, %rsi)`, and `hearsay_look` is
+// `clock_gettime(%edi, %rsi)`. Both expect a `ClockData` right after the code.
 extern "C" const char hearsay_look_at_day[], hearsay_look[], hearsay_look_end[];
 asm(R"(
   .pushsection .rodata
@@ -71,7 +72,7 @@ hearsay_look_end:
 namespace hearsay::host {
 namespace {
 
-/// mov $number, %eax; syscall; ret
+/// Returns the machine code for `mov $number, %eax; syscall; ret`.
 std::string code_of_call(char number) { return {'\xB8', number, 0, 0, 0, '\x0F', '\x05', '\xC3'}; }
 
 }  // namespace
@@ -83,7 +84,8 @@ const Processor& processor() {
 
 std::string code_for_vdso(std::string_view function, std::uint64_t size, const ClockData& data) {
   if (function == "__vdso_time") return code_of_call('\xC9');
-  if (function == "__vdso_getrandom")  // fails, so that programs use the system call
+  // Fails with ENOSYS, so that programs use the system call, which is trapped.
+  if (function == "__vdso_getrandom")
     return {'\x48', '\xC7', '\xC0', '\xDA', '\xFF', '\xFF', '\xFF', '\xC3'};  // mov $-ENOSYS, %rax; ret
   const bool is_of_day = function == "__vdso_gettimeofday";
   if (function != "__vdso_clock_gettime" && !is_of_day) return "";
@@ -92,7 +94,8 @@ std::string code_for_vdso(std::string_view function, std::uint64_t size, const C
   return look + std::string(reinterpret_cast<const char*>(&data), sizeof data);
 }
 
-/// In runtime.cputicks, rdtsc or rdtscp is followed by: shl $32, %rdx; add %rdx, %rax.
+/// Searches for the code of Go's `runtime.cputicks`, in which `rdtsc` or `rdtscp` is followed by `shl $32,
+/// %rdx; add %rdx, %rax`.
 std::optional<std::size_t> find_cycles_of_go(std::string_view code) {
   for (const std::string read_cycles : {"\x0F\x01\xF9", "\x0F\x31"})
     if (const std::size_t at = code.find(read_cycles + "\x48\xC1\xE2\x20\x48\x01\xD0");
@@ -107,7 +110,8 @@ std::string code_in_place_of_cycles(std::uint32_t number) {
   return code;
 }
 
-/// Here the C library has the code that handlers return to, and its tables describe it.
+/// On x86-64, the signal trampoline is in the C library, whose unwind tables describe it. So libdw needs no
+/// help.
 std::optional<Registers> saved_for_signal(std::uint64_t, std::uint64_t,
                                           const std::function<std::uint64_t(std::uint64_t)>&) {
   return {};

@@ -11,20 +11,23 @@ namespace hearsay::host::net {
 
 class Socket;
 
-/// A TCP connection of a machine. It may begin before its socket exists, and outlive it.
+/// One machine's end of a TCP connection. It may exist before `accept` creates its socket, and may outlive
+/// that socket.
 struct Connection {
   Tcp tcp;
   Address local;
   Address remote;
   bool is_of_client = false;
   Socket* socket = nullptr;
-  bool seeks_listener = false;  ///< the other side began it, and it is not open yet
-  Tick timer = kNever;          ///< as the stack knows it
+  /// Whether this is an incoming connection whose handshake is not yet complete.
+  bool seeks_listener = false;
+  Tick timer = kNever;  ///< The expiry time under which it is registered in `Stack::timers_`.
 
-  /// Since a program has got its socket. It counts while `tcp` holds the port.
+  /// The connection's hold on its local port. It is set once a program has a socket for the connection, and
+  /// applies while `Tcp::holds_port` is true.
   std::optional<PortClaim> claim = {};
 
-  /// What the socket was last told.
+  /// The state at the last `Stack::settle`, which compares it with the current one to wake the socket.
   struct Seen {
     std::size_t unread = 0;
     bool is_writable = true;
@@ -32,9 +35,10 @@ struct Connection {
     Tcp::State state = Tcp::State::syn_sent;
   } seen = {};
 
-  // What its program has done last.
-  bool has_sent_last = false;  ///< It has received nothing since it last sent.
-  Tick waits_since = kNever;  ///< It has found nothing to read then, and has neither sent nor received since.
+  // The program's latest activity on the connection.
+  bool has_sent_last = false;  ///< Whether the program has received nothing since its last send.
+  /// When the program began to wait for data without a timeout. `kNever` if it has sent or received since.
+  Tick waits_since = kNever;
 
   bool is_writable() const { return tcp.space() >= tcp.send_buffer() / 3; }
   bool is_over() const { return tcp.state() == Tcp::State::closed || tcp.state() == Tcp::State::time_wait; }

@@ -9,7 +9,8 @@
 namespace hearsay::host::net {
 namespace {
 
-constexpr std::uint32_t kNetworks = 0xFFFE;  // the two middle bytes of an address count them, from 1
+// The number of values, from 1, for the middle bytes of 127.x.y.z.
+constexpr std::uint32_t kNetworks = 0xFFFE;
 
 std::uint32_t network_of(const Address& address) { return address.ip[13] * 256U + address.ip[14]; }
 
@@ -37,15 +38,15 @@ Address Directory::address(std::size_t machine, std::uint16_t port) const {
   return Address::of_number(number, port);
 }
 
-/// Moves an address up by one for each fixed one above `begin` that it passes.
+/// Returns the address `number`, increased by one for each fixed address above `begin` that it must skip.
 std::uint32_t Directory::after_fixed(std::uint32_t begin, std::uint32_t number) const {
   for (const auto& [fixed, owner] : fixed_)
     if (fixed > begin && fixed <= number) ++number;
   return number;
 }
 
-/// A machine with a fixed address leaves its usual one unused. Returns whether the subnet lacks the space for
-/// that.
+/// Normally, a machine with a fixed address leaves its default address unused. Returns whether the subnet is
+/// too small for that, so that the other machines must be numbered without gaps.
 bool Directory::is_tight(const Subnet& subnet) const {
   std::size_t last = size();
   while (last > 0 && std::ranges::contains(fixed_, last - 1, [](const auto& each) { return each.second; }))

@@ -16,7 +16,7 @@ NamePort::NamePort(Stack& stack, NameServer& server)
   listener_->max_waiting_ = Socket::kMaxBacklog;
 }
 
-/// A real server drops queries, too, if too many wait.
+/// Schedules a response for the time `at`. Like a real server, it drops the response if too many are pending.
 void NamePort::plan(Due due, Tick at) {
   constexpr std::size_t kMaxWaiting = 10'000;
   if (!due.packet.bytes.empty() && due_.size() < kMaxWaiting) due_.emplace(at, std::move(due));
@@ -31,7 +31,7 @@ void NamePort::take_datagram(const Packet& packet, Tick now) {
        now + reply.delay);
 }
 
-/// Over TCP, two bytes with its length come before each message.
+/// Over TCP, each DNS message is preceded by its length in two bytes.
 bool NamePort::read(Stream& stream, Tick now) {
   constexpr std::size_t kChunkSize = 65'536;
   Socket::Received received;

@@ -1,7 +1,7 @@
 #pragma once
 
-// The port at which one machine reaches the name server, over UDP and TCP. Programs do not see its sockets,
-// so they may use port 53 themselves.
+// The endpoint through which one machine reaches the name server, over UDP and TCP. Its sockets are hidden
+// from programs, so they can bind port 53 themselves.
 
 #include <list>
 #include <map>
@@ -17,16 +17,17 @@ namespace hearsay::host::net {
 
 class NamePort {
  public:
-  /// Both must outlive it.
+  /// `stack` and `server` must outlive this object.
   NamePort(Stack& stack, NameServer& server);
 
   Socket* listener() const { return listener_.get(); }
   void take_datagram(const Packet& packet, Tick now);
 
-  /// Reads what has come over TCP, and sends the answers that are due. Returns those for UDP.
+  /// Reads the queries that have arrived over TCP, and sends the TCP responses that are due. Returns the UDP
+  /// responses that are due, for the caller to send.
   std::vector<Packet> work(Tick now);
 
-  /// When an answer is next due; kNever: none waits.
+  /// Returns when the next response is due, or `kNever` if none is pending.
   Tick next() const { return due_.empty() ? kNever : due_.begin()->first; }
 
  private:
@@ -36,11 +37,11 @@ class NamePort {
   };
 
   struct Due {
-    Packet packet;  // for TCP, only its bytes count
+    Packet packet;  // For TCP, only `packet.bytes` is used.
     std::shared_ptr<Socket> stream = {};
   };
 
-  /// Returns false at the end of the stream.
+  /// Handles the complete queries on `stream`. Returns false at the end of the stream.
   bool read(Stream& stream, Tick now);
   void plan(Due due, Tick at);
 

@@ -1,6 +1,6 @@
 #include "host/net/name_server.hpp"
 
-// Without this, ldns defines bool, true and false as macros.
+// Without this macro, ldns defines `bool`, `true` and `false` as macros.
 #define HAVE_STDBOOL_H 1
 #include <arpa/inet.h>
 #include <fmt/format.h>
@@ -20,7 +20,7 @@ namespace {
 
 using DnsMessage = std::unique_ptr<ldns_pkt, decltype(&ldns_pkt_free)>;
 
-/// In small letters, and without the last dot.
+/// Returns the queried name in lower case, without the trailing dot.
 std::string name_in(const ldns_rr* question) {
   const std::unique_ptr<char, decltype(&std::free)> text(ldns_rdf2str(ldns_rr_owner(question)), std::free);
   std::string name = lower_case(text ? text.get() : ".");
@@ -28,7 +28,7 @@ std::string name_in(const ldns_rr* question) {
   return name;
 }
 
-/// The address that a name such as "1.0.0.10.in-addr.arpa" asks for.
+/// Parses a reverse lookup name such as "1.0.0.10.in-addr.arpa". Returns nothing for any other name.
 std::optional<Address> address_in_reverse(const std::string& name) {
   constexpr std::string_view kEnd = ".in-addr.arpa";
   std::array<std::uint8_t, 4> bytes = {};
@@ -52,7 +52,7 @@ DnsMessage reply_to(const ldns_pkt* query) {
   return reply;
 }
 
-/// `value` is an address or a name, as the question asks.
+/// Adds an answer record to `reply`. `value` is an address for an A query, and a name for a PTR query.
 void add_answer(ldns_pkt* reply, const ldns_rr* question, const std::string& value) {
   constexpr std::uint32_t kSecondsToLive = 5;
   ldns_rr* const record = ldns_rr_clone(question);
@@ -72,7 +72,8 @@ std::string bytes_of_message(const ldns_pkt* message) {
   return {reinterpret_cast<const char*>(wire), size};
 }
 
-/// If the answer does not fit a datagram, the resolver must ask again over TCP.
+/// Serializes `reply` for UDP. If it is too large, returns an empty reply with the TC flag, so that the
+/// resolver retries over TCP.
 std::string datagram_of(const ldns_pkt* reply, const ldns_pkt* query) {
   constexpr std::size_t kWithoutEdns = 512;
   std::string bytes = bytes_of_message(reply);
@@ -82,7 +83,8 @@ std::string datagram_of(const ldns_pkt* reply, const ldns_pkt* query) {
   return bytes_of_message(cut.get());
 }
 
-/// The machines that a name gives now. A name in reverse gives the one that has the address.
+/// Returns the machines to which `name` currently resolves. A reverse lookup name gives the machine that has
+/// the address.
 std::vector<std::size_t> machines_of(const std::string& name, const Directory& address_book) {
   if (const std::optional<Address> address = address_in_reverse(name)) {
     const std::optional<std::size_t> machine = address_book.machine_at(*address);
@@ -101,14 +103,14 @@ std::string without_domain(const std::string& name) { return name.substr(0, name
 constexpr std::string_view kLocalhostOfIpv6InReverse =
     "1.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.ip6.arpa";
 
-/// Whether the name is in the lines that /etc/hosts has for localhost, also in reverse.
+/// Whether `name` is a forward or reverse lookup name of localhost.
 bool is_of_localhost(const std::string& name) {
   if (const std::optional<Address> address = address_in_reverse(name))
     return address->ip == Address::localhost().ip;
   return name == "localhost" || name == "ip6-localhost" || name == kLocalhostOfIpv6InReverse;
 }
 
-/// Whether the name is in the lines that /etc/hosts has for localhost and for the machine itself.
+/// Whether `name` is a forward or reverse lookup name of localhost, or of the machine of `stack`.
 bool is_own_name(const std::string& name, const Stack& stack) {
   if (is_of_localhost(name)) return true;
   const Directory& address_book = stack.address_book();
@@ -164,7 +166,8 @@ void NameServer::remove(std::size_t machine, const NameFault& fault) {
   std::erase_if(open_, [](const Open& open) { return open.is_over && !open.fault.lingers; });
 }
 
-/// A fault that is over lingers for a name whose machines are all down.
+/// Whether the fault `open` is active when `machine` looks up `name`. A lingering fault stays active after
+/// its end while all machines with that name are down.
 bool NameServer::is_open_for(const Open& open, std::size_t machine, const std::string& name) const {
   if (open.machine != machine) return false;
   const Directory::Entry* const entry = address_book_.find(name);
@@ -238,7 +241,8 @@ NameServer::Reply NameServer::answer(Stack& from, std::string_view bytes, bool i
   if (values.empty() || effect.is_missing) {
     ldns_pkt_set_rcode(reply.get(), LDNS_RCODE_NXDOMAIN);
   } else if (ldns_rr_get_type(question) == (is_reverse ? LDNS_RR_TYPE_PTR : LDNS_RR_TYPE_A)) {
-    values.erase(std::unique(values.begin(), values.end()), values.end());  // on one host
+    // With `OneHost`, all machines show as 127.0.0.1.
+    values.erase(std::unique(values.begin(), values.end()), values.end());
     shuffle(values, from.machine(), name);
     for (const std::string& value : values) add_answer(reply.get(), question, value);
   } else if (ldns_rr_get_type(question) == LDNS_RR_TYPE_AAAA && is_localhost && !is_reverse &&

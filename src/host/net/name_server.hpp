@@ -1,6 +1,7 @@
 #pragma once
 
-// Answers the queries of DNS of all machines from their directory. It never asks the real network.
+// The DNS server of a virtual network. It answers the queries of all machines from the address book, and
+// never contacts the real network.
 
 #include <cstdint>
 #include <list>
@@ -21,58 +22,62 @@ class Stack;
 
 class NameServer {
  public:
-  /// Where each machine reaches it.
+  /// The address at which every machine reaches the server.
   static Address address() { return Address::v4({127, 0, 0, 53}, 53); }
 
-  /// `address_book` must outlive it.
+  /// `address_book` must outlive the server.
   explicit NameServer(const Directory& address_book) : address_book_(address_book) {}
 
-  /// The addresses of a name come in an order that depends on this key, as they do in Docker.
+  /// Sets the random key by which the addresses in each response are shuffled, as Docker's DNS does.
   void shuffle_by(RandomKey key) { key_ = key; }
 
   struct Reply {
-    std::string bytes = {};  ///< empty: there is no answer
+    std::string bytes = {};  ///< Empty if the query gets no response.
     Duration delay = 0;
   };
 
-  /// Answers A and PTR. Other types get an empty answer. The machine notes a name that nobody has.
-  /// No fault hits localhost or the host name of the machine that asks.
+  /// Answers A and PTR queries. Other types get an empty answer. An unknown name is recorded in
+  /// `Stack::outside` of the querying machine. Faults never affect localhost, or that machine's own host
+  /// name.
   Reply answer(Stack& from, std::string_view query, bool is_datagram, bool is_of_client);
 
   /// The lines of /etc/hosts on one machine.
   struct Hosts {
-    std::string own;  ///< of localhost and of the machine itself
+    std::string own;  ///< The lines for localhost and for the machine itself.
     std::vector<std::string> others;
-    int version = 0;  ///< it grows when they change
+    int version = 0;  ///< Incremented whenever the lines change.
   };
 
-  /// The file has all machines, except those whose names a fault hits now. So a resolver that reads the file
-  /// must ask for these, too.
+  /// Returns the /etc/hosts of a machine. It lists all machines, except those whose names a DNS fault
+  /// currently affects. So even a resolver that reads the file must query the server for those.
   const Hosts& hosts_of(const Stack& stack);
 
-  /// A fault begins or ends to hit the lookups of a machine.
+  /// Starts or ends a DNS fault on the lookups that `machine` makes.
   void add(std::size_t machine, const NameFault& fault);
   void remove(std::size_t machine, const NameFault& fault);
 
-  /// How many lookups came while a fault was open, and how many it hit; by the name of the fault.
+  /// How many lookups were made while a fault was active, and how many of them it affected. `hits()` is keyed
+  /// by the fault's id.
   struct Hits {
     std::uint64_t eligible = 0;
     std::uint64_t hit = 0;
   };
   const std::map<std::string, Hits>& hits() const { return hits_; }
 
-  /// How often the programs of other machines have looked up a name of each machine, not counting clients.
+  /// For each machine, how often other machines have looked up one of its names. Lookups by Hearsay's clients
+  /// do not count.
   const std::map<std::size_t, std::uint64_t>& lookups() const { return lookups_; }
 
  private:
+  /// A DNS fault that is active on one machine.
   struct Open {
     std::size_t machine;
     NameFault fault;
-    std::optional<Directory> before;  // if it gives stale answers
-    bool is_over = false;             // it only lingers
+    std::optional<Directory> before;  // For stale responses: the address book when the fault began.
+    bool is_over = false;  // Whether the fault has ended, and is kept only for `NameFault::lingers`.
   };
 
-  /// What the faults do to one lookup.
+  /// The combined effect of all faults on one lookup.
   struct LookupEffect {
     const Directory* address_book;
     bool is_missing = false;
@@ -90,7 +95,8 @@ class NameServer {
   std::map<std::string, Hits> hits_;
   std::map<std::size_t, std::uint64_t> lookups_;
   RandomKey key_{0, "names"};
-  std::map<std::pair<std::size_t, std::string>, std::uint32_t> answers_;  // by machine and name
+  // The number of shuffled responses so far, by querying machine and name.
+  std::map<std::pair<std::size_t, std::string>, std::uint32_t> answers_;
 };
 
 }  // namespace hearsay::host::net

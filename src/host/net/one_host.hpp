@@ -1,8 +1,10 @@
 #pragma once
 
-// Machines whose programs believe that they share one localhost. Each keeps its own stack and address, so
-// packets between them pass the faults. Only what programs see is translated: a port of localhost stands for
-// the machine that has it, and the address of each machine shows as 127.0.0.1.
+// Makes several machines appear to share one localhost, for programs that expect to run on the same host.
+//
+// Each machine keeps its own stack and address, so packets between them still pass through the faults. Only
+// the addresses that programs see are translated: a port on localhost stands for the machine that has bound
+// it, and each machine's address shows as 127.0.0.1.
 
 #include <cstdint>
 #include <map>
@@ -18,7 +20,8 @@ class Stack;
 struct OneHost {
   std::vector<Stack*> machines = {};
 
-  /// Who last bound each port, or is meant to. So the port of a node that is down stays its own.
+  /// The machine that last bound each port, or is expected to bind it. So a node keeps its port while it is
+  /// down.
   std::map<std::pair<Protocol, std::uint16_t>, std::size_t> owners = {};
   std::uint32_t ports_given = 0;
 };

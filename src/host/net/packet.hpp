@@ -13,50 +13,57 @@ namespace hearsay::host::net {
 
 enum class Protocol : std::uint8_t { udp, tcp };
 
-/// A datagram of UDP, or a segment of TCP.
+/// A UDP datagram or a TCP segment.
 struct Packet {
   Protocol protocol = Protocol::udp;
   Address from = {};
   Address to = {};
   std::string bytes = {};
 
-  /// For UDP, this is no datagram, but ICMP's answer: nobody listens at `from`.
+  /// For UDP: if true, the packet is an ICMP "port unreachable" error, which says that no socket is bound to
+  /// `from`.
   bool is_refusal = false;
 
-  // ---- Only for TCP. Sequence numbers have 64 bits, so they never wrap.
+  // ---- Fields for TCP. Sequence numbers have 64 bits, so they never wrap.
   bool syn = false;
   bool fin = false;
   bool rst = false;
-  bool is_resent = false;  ///< without it, the packets of a sender carry its stream in order, each byte once
+  /// Whether this is a retransmission. The other packets of a sender carry each byte of its stream once, in
+  /// order.
+  bool is_resent = false;
   std::uint64_t sequence = 0;
-  std::uint64_t acknowledged = 0;  ///< 0: it acknowledges nothing, like the first SYN
+  /// The acknowledgement number. It is 0 in a packet without one, such as the first SYN.
+  std::uint64_t acknowledged = 0;
   std::uint32_t window = 0;
-  std::vector<std::pair<std::uint64_t, std::uint64_t>> selected = {};  ///< SACK: [first, end) of early bytes
-  bool reports_duplicate = false;  ///< D-SACK: some bytes have just come for the second time
+  /// SACK blocks: the ranges [first, end) that have arrived out of order.
+  std::vector<std::pair<std::uint64_t, std::uint64_t>> selected = {};
+  bool reports_duplicate = false;  ///< D-SACK: some bytes have just arrived for the second time.
   Tick timestamp = 0;
-  Tick echo = 0;  ///< the timestamp of the packet that it answers
+  Tick echo = 0;  ///< The `timestamp` of the packet that this one acknowledges.
 
-  /// Whoever carries the packet may move bytes from the end of `bytes` to this count. The receiver
-  /// acknowledges them, but its program never reads them. So a request can vanish.
+  /// The number of bytes that the network has removed from the end of `bytes`. The receiver acknowledges
+  /// them, but its program never reads them. This lets a fault drop one message from a TCP stream.
   std::uint32_t vanished = 0;
 
-  /// It belongs to a client of Hearsay. It leaves its machine only if it is for another one.
+  /// Whether the packet belongs to one of Hearsay's own clients. It leaves its machine only if it is
+  /// addressed to another one, even with `loops_out`.
   bool is_of_client = false;
 
-  /// The address of a broadcast or a multicast. `to` is then one of the machines, each of which gets its own
-  /// packet.
+  /// The broadcast or multicast address to which the packet was sent. Each machine then gets its own copy,
+  /// with its address in `to`.
   std::optional<Address> group = {};
-  bool is_on_loopback = false;  ///< a multicast on that interface
+  bool is_on_loopback = false;  ///< Whether a multicast was sent on the loopback interface.
   std::uint8_t time_to_live = 64;
 };
 
-/// The sequence number after the bytes and the FIN of a TCP packet.
+/// Returns the sequence number that follows the payload and the FIN of a TCP packet.
 inline std::uint64_t end_of(const Packet& packet) {
   return packet.sequence + packet.bytes.size() + packet.vanished + (packet.fin ? 1 : 0);
 }
 
-/// The RST that the receiver of a TCP packet answers if it has no such connection. Give the sender's machine
-/// this, and the receiver's machine `reset_in_place_of`, to cut a connection.
+/// `reset_in_response_to` returns the RST that the receiver of `packet` sends if it has no such connection.
+/// `reset_in_place_of` returns an RST from the sender of `packet`. To cut a connection, deliver the first to
+/// the sender and the second to the receiver.
 Packet reset_in_response_to(const Packet& packet);
 Packet reset_in_place_of(const Packet& packet);
 

@@ -7,10 +7,10 @@
 
 namespace hearsay::host::net {
 
-/// How a TCP connection keeps other sockets from binding its port. It has the last options of its socket,
-/// since it may outlive that.
+/// A TCP connection's hold on its local port, which keeps other sockets from binding it. It has a copy of the
+/// socket's reuse options, since the connection may outlive the socket.
 struct PortClaim {
-  std::uint16_t port = 0;  ///< It comes first, so that the claims of a port are neighbours.
+  std::uint16_t port = 0;  ///< The first field, so that claims are sorted by port.
   Address local = {};
   bool reuses_address = false;
   bool reuses_port = false;

@@ -61,6 +61,7 @@ void Socket::set_quick_acknowledgements(bool are_quick) {
 
 // ---- Addresses.
 
+/// Whether the socket's local IP address matches packets that are sent to `to`.
 bool Socket::takes(const Address& to) const {
   if (stack_.shares_host() && local_.is_loopback() && stack_.address_book().machine_at(to)) return true;
   if (!local_.is_any()) return local_.ip == to.ip;
@@ -94,7 +95,8 @@ void Socket::unbind() {
   stack_.bound_.erase(each);
 }
 
-/// A client of Hearsay stands for one on another machine, so its own port is in no server's way.
+/// Makes the connection hold its local port. Hearsay's own clients hold none: they stand for clients on other
+/// machines, so their ports must not block a server's `bind`.
 void Socket::claim_port() {
   if (is_of_client_) return;
   connection_->claim = {local_.port, local_, options_.reuses_address, options_.reuses_port};
@@ -109,8 +111,8 @@ const Tcp* Socket::tcp() const { return connection_ ? &connection_->tcp : nullpt
 
 const Address& Socket::remote() const { return connection_->remote; }
 
-/// The address from which this socket sends to `to`. Nothing if it is bound to localhost, which no other
-/// machine could answer.
+/// Returns the source address for a packet to `to`. Returns nothing if `to` is on another machine but the
+/// socket is bound to localhost, to which that machine could not reply.
 std::optional<Address> Socket::source_for(const Address& to) const {
   if (to.is_for_many() || (stack_.shares_host() && !stack_.is_own(to)))
     return to.is_v4() ? stack_.address_book().address(stack_.machine_, local_.port) : Address{};
@@ -119,7 +121,7 @@ std::optional<Address> Socket::source_for(const Address& to) const {
                                                                             : std::nullopt;
 }
 
-// ---- Connections begin.
+// ---- Opening connections.
 
 int Socket::listen(int backlog) {
   if (protocol_ != Protocol::tcp) return -EOPNOTSUPP;
@@ -161,7 +163,8 @@ void Socket::accept_into(Socket& socket) {
   socket.claim_port();
 }
 
-/// A UDP socket may connect to any address, since programs do that to learn their own.
+/// A UDP socket may connect even to an address outside the virtual network, since programs do that to learn
+/// their own address.
 int Socket::connect(Address to) {
   if (to.is_any()) {
     if (to.is_v4()) to = Address::localhost(to.port);
@@ -224,7 +227,7 @@ int Socket::connect_stream(const Address& to) {
 
 bool Socket::is_connecting() const { return connection_ && connection_->tcp.state() == Tcp::State::syn_sent; }
 
-// ---- Bytes.
+// ---- Sending and receiving.
 
 std::size_t Socket::space() const {
   return connection_ ? connection_->tcp.space() : protocol_ == Protocol::udp ? kMaxDatagram : 0;
@@ -267,8 +270,8 @@ std::int64_t Socket::send_datagram(std::string_view bytes, const std::optional<A
   if (target.is_multicast())
     packet.is_on_loopback = options_.multicasts_on_loopback.value_or(
         local_.is_loopback() && !stack_.address_book().is_for_machines(local_));
-  constexpr std::size_t kMaxUnfragmented =
-      1'472;  // The MTU of Ethernet, without the headers of IPv4 and UDP.
+  // The MTU of Ethernet, minus the IPv4 and UDP headers.
+  constexpr std::size_t kMaxUnfragmented = 1'472;
   if (!options_.may_fragment && bytes.size() > kMaxUnfragmented && target.is_v4() &&
       (target.is_for_many() ? !packet.is_on_loopback : !stack_.is_own(target)))
     return -EMSGSIZE;
@@ -276,8 +279,8 @@ std::int64_t Socket::send_datagram(std::string_view bytes, const std::optional<A
     if (packet.is_on_loopback && !stack_.shares_host()) packet.from = Address::localhost(local_.port);
     const bool loops = options_.loops_multicast || packet.is_on_loopback;
     const bool leaves = packet.time_to_live > 0 && !packet.is_on_loopback;
-    stack_.send_to_all(std::move(packet), loops,
-                       stack_.shares_host() ? loops : leaves);  // on one host, only by the loop
+    // With `OneHost`, the other machines appear to be local, so they get the packet only if it loops back.
+    stack_.send_to_all(std::move(packet), loops, stack_.shares_host() ? loops : leaves);
   } else if (target.is_broadcast()) {
     stack_.send_to_all(std::move(packet), true, true);
   } else {
@@ -302,7 +305,8 @@ int Socket::set_member(const Membership& membership, bool is_member) {
   return 0;
 }
 
-/// Only a connected socket hears that nobody listens.
+/// Queues a datagram, or drops it if the buffer is full. As on Linux, an ICMP refusal is reported only to a
+/// connected socket.
 void Socket::take_datagram(const Packet& packet) {
   if (packet.is_refusal) {
     if (peer_) error_ = ECONNREFUSED;
@@ -372,7 +376,7 @@ int Socket::shutdown(bool reading, bool writing) {
   return was_open ? 0 : -ENOTCONN;
 }
 
-// ---- What it is ready for.
+// ---- Readiness.
 
 short Socket::events() const {
   constexpr int kIn = POLLIN | POLLRDNORM;
@@ -410,7 +414,8 @@ void Socket::add_watcher(const std::shared_ptr<std::set<int>>& ready, int descri
   watchers_.emplace_back(ready, descriptor);
 }
 
-/// Call this after each change that may add to `events`, also if the change is no edge.
+/// Notifies the epoll watchers, and counts an edge for `in` and for `out`. Call this after each change that
+/// may add to `events()`, even if both arguments are false.
 void Socket::wake(bool in, bool out) {
   for (const auto& [list, descriptor] : watchers_)
     if (const std::shared_ptr<std::set<int>> ready = list.lock()) ready->insert(descriptor);

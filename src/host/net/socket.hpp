@@ -1,7 +1,7 @@
 #pragma once
 
-// A socket of UDP or TCP, with the results that Linux gives. It never blocks. Each function that returns a
-// number returns a negative errno if it fails.
+// A virtual UDP or TCP socket, whose operations give the same results as on Linux. It never blocks. Functions
+// that return a number return a negative errno on failure.
 
 #include <cstddef>
 #include <cstdint>
@@ -22,14 +22,15 @@ namespace hearsay::host::net {
 class Stack;
 struct Connection;
 
+/// A socket's membership of a multicast group on one interface.
 struct Membership {
   Address group;
-  bool is_on_loopback = false;  ///< else on eth0
+  bool is_on_loopback = false;  ///< The interface: lo if true, and otherwise eth0.
 
   friend auto operator<=>(const Membership&, const Membership&) = default;
 };
 
-/// Stack::open makes it. The destructor closes it.
+/// `Stack::open` creates a socket, and the destructor closes it.
 class Socket {
  public:
   static constexpr std::size_t kMaxDatagram = 65'507;
@@ -39,18 +40,20 @@ class Socket {
     bool is_v6_only = false;
     bool reuses_address = false;
     bool reuses_port = false;
-    bool resets_at_close = false;           ///< SO_LINGER with a time of 0
-    std::size_t datagram_buffer = 212'992;  ///< each datagram counts 768 bytes more, as in Linux
+    bool resets_at_close = false;  ///< SO_LINGER with a timeout of 0.
+    /// The UDP receive buffer in bytes. As in Linux, each datagram takes 768 bytes more than its payload.
+    std::size_t datagram_buffer = 212'992;
     Tcp::Options tcp = {};
     bool may_broadcast = false;
     bool loops_multicast = true;
-    std::optional<bool> multicasts_on_loopback =
-        {};                           ///< by IP_MULTICAST_IF; nothing: the bound address decides
-    bool receives_all_groups = true;  ///< that other sockets have joined: IP_MULTICAST_ALL
+    /// Whether IP_MULTICAST_IF names lo. If unset, the bound address decides.
+    std::optional<bool> multicasts_on_loopback = {};
+    /// IP_MULTICAST_ALL: also receive the groups that other sockets have joined.
+    bool receives_all_groups = true;
     std::uint8_t time_to_live = 64;
     std::uint8_t multicast_time_to_live = 1;
-    bool is_corked = false;    ///< UDP_CORK
-    bool may_fragment = true;  ///< by IP_MTU_DISCOVER
+    bool is_corked = false;    ///< UDP_CORK.
+    bool may_fragment = true;  ///< Cleared by some modes of IP_MTU_DISCOVER.
   };
 
   Socket(Stack& stack, Protocol protocol, bool is_v6, bool is_of_client);
@@ -61,45 +64,45 @@ class Socket {
   int bind(Address address);
   int listen(int backlog);
 
-  /// TCP returns -EINPROGRESS; bytes can be sent once `events` has POLLOUT. On the same machine that is at
-  /// once.
+  /// For TCP, this returns -EINPROGRESS, and bytes can be sent once `events()` has POLLOUT. A connection
+  /// within one machine is established immediately.
   int connect(Address to);
   void disconnect();
 
-  /// Null if no connection waits.
+  /// Returns a socket for the next pending connection, or null if there is none.
   std::shared_ptr<Socket> accept();
 
-  /// The same into a new socket. Call this only if it `has_waiting`.
+  /// Attaches the next pending connection to the new `socket`. Call this only if `has_waiting()` is true.
   void accept_into(Socket& socket);
   bool has_waiting() const { return !waiting_.empty(); }
 
-  /// Returns how many bytes it took, or -EAGAIN. Only UDP looks at `to`, and at `more`: the datagram goes on
-  /// in the next call.
+  /// Returns the number of bytes accepted, or a negative errno such as -EAGAIN. Only UDP uses `to`. `more` is
+  /// MSG_MORE: for UDP, the next call continues the same datagram.
   std::int64_t send(std::string_view bytes, const std::optional<Address>& to = {}, bool more = false);
 
-  /// Joins or leaves a group of multicast.
+  /// Joins or leaves a multicast group.
   int set_member(const Membership& membership, bool is_member);
 
-  /// How many bytes `send` would take now.
+  /// Returns how many bytes `send` would accept now.
   std::size_t space() const;
 
   struct Received {
-    int error = 0;           ///< negative; -EAGAIN: nothing has come
-    std::string bytes = {};  ///< of TCP: empty without an error at the end of the stream
+    int error = 0;           ///< 0 or a negative errno. It is -EAGAIN if nothing has arrived.
+    std::string bytes = {};  ///< For TCP, no bytes and no error mean the end of the stream.
     Address from = {};
-    std::size_t size = 0;  ///< of the whole datagram
-    Address to = {};       ///< as its sender wrote it
+    std::size_t size = 0;  ///< The size of the whole datagram, even if `bytes` is truncated.
+    Address to = {};       ///< The destination that the sender gave, which may be a group.
     std::uint8_t time_to_live = 0;
-    bool is_on_loopback = false;  ///< of a multicast
+    bool is_on_loopback = false;  ///< Whether a multicast arrived on the loopback interface.
   };
   Received receive(std::size_t max, bool peeks = false);
 
-  /// Its program has found nothing to read, and has set no limit to its wait.
+  /// Records that the program has found nothing to read, and waits without a timeout.
   void note_wait();
 
   int shutdown(bool reading, bool writing);
 
-  /// The events of poll.
+  /// Returns the `poll` events that the socket has now.
   short events() const;
 
   /// Returns the pending errno, and clears it.
@@ -114,26 +117,27 @@ class Socket {
   bool is_connecting() const;
   const Address& local() const { return local_; }
   std::optional<Address> peer() const;
-  const Address& remote() const;  ///< of a connection, also of one that has ended
+  const Address& remote() const;  ///< The peer of the TCP connection, even after it has ended.
 
-  const Tcp* tcp() const;  ///< null: it has no connection
+  const Tcp* tcp() const;  ///< Null if the socket has no TCP connection.
 
   const Options& options() const { return options_; }
   void set(const Options& options);
-  void flush();  ///< Setting TCP_NODELAY and clearing TCP_CORK do this each time.
-  void set_quick_acknowledgements(bool are_quick);  ///< TCP_QUICKACK
+  void flush();  ///< Sends held-back bytes. Call this whenever TCP_NODELAY is set or TCP_CORK is cleared.
+  void set_quick_acknowledgements(bool are_quick);  ///< TCP_QUICKACK.
 
-  /// How often the socket became readable or writable anew. Edge-triggered epoll needs that.
+  /// Counts the events that made the socket readable (`in`) or writable (`out`), for edge-triggered epoll.
   struct Edges {
     std::uint64_t in = 0;
     std::uint64_t out = 0;
   };
   const Edges& edges() const { return edges_; }
 
-  /// Each edge sets this flag.
+  /// Registers a flag that is set whenever a counter in `edges()` grows.
   void report_to(std::shared_ptr<bool> has_news) { has_news_ = std::move(has_news); }
 
-  /// From now on, each change that may add to `events` puts `descriptor` into `ready`.
+  /// Registers the ready list of an epoll instance. Each change that may add to `events()` then inserts
+  /// `descriptor` into `ready`.
   void add_watcher(const std::shared_ptr<std::set<int>>& ready, int descriptor);
 
  private:
@@ -159,27 +163,27 @@ class Socket {
   Options options_;
   Address local_;
   bool is_bound_ = false;
-  bool chose_port_ = false;  // the program named its port
+  bool chose_port_ = false;  // Whether the program bound a specific port, rather than port 0.
   bool reads_no_more_ = false;
   Edges edges_;
   std::shared_ptr<bool> has_news_;
   std::vector<std::pair<std::weak_ptr<std::set<int>>, int>> watchers_;
 
-  // TCP
+  // TCP state.
   std::shared_ptr<Connection> connection_;
   bool reported_connected_ = false;
   bool is_listening_ = false;
   std::size_t max_waiting_ = 0;
-  std::deque<std::shared_ptr<Connection>> waiting_;  // for `accept`
+  std::deque<std::shared_ptr<Connection>> waiting_;  // The established connections that wait for `accept`.
 
-  // UDP
+  // UDP state.
   std::optional<Address> peer_;
-  std::optional<Address> unconnected_;  // the local address before `connect` chose one
+  std::optional<Address> unconnected_;  // The wildcard address that `local_` had before `connect`.
   std::deque<Packet> datagrams_;
   std::size_t buffered_ = 0;
   int error_ = 0;
-  std::optional<std::pair<std::string, std::optional<Address>>>
-      begun_;  // a datagram that goes on, and where to
+  // An unfinished datagram (MSG_MORE or UDP_CORK), and its destination.
+  std::optional<std::pair<std::string, std::optional<Address>>> begun_;
   std::set<Membership> groups_;
 };
 

@@ -10,7 +10,8 @@ namespace hearsay::host::net {
 namespace {
 
 constexpr std::uint16_t kPortOfDns = 53;
-constexpr std::size_t kSegmentOfEthernet = 1'448;  // The timestamps take 12 bytes.
+// The TCP timestamp option takes 12 of the usual 1,460 bytes.
+constexpr std::size_t kSegmentOfEthernet = 1'448;
 constexpr std::size_t kSegmentOfLoopback = 65'483;
 
 std::string on_localhost(std::uint16_t port) { return fmt::format("localhost:{}", port); }
@@ -20,7 +21,7 @@ std::string on_localhost(std::uint16_t port) { return fmt::format("localhost:{}"
 Stack::Stack(std::size_t machine, const Directory& address_book, bool loops_out)
     : machine_(machine), address_book_(address_book), loops_out_(loops_out) {}
 
-/// The sockets of the port close while it is no longer asked to work.
+/// Resets `name_port_` first, so that closing its sockets does not call back into the half-destroyed port.
 Stack::~Stack() { name_port_.reset(); }
 
 void Stack::run(Tick now) {
@@ -44,7 +45,8 @@ std::optional<Address> Stack::listener_at(std::uint16_t port) const {
     if (find(Protocol::tcp, usual, {}) != nullptr) return usual;
   for (auto [each, end] = bound_.equal_range(port); each != end; ++each) {
     Address address = each->second->local();
-    if (address.is_any()) address.ip.back() = 1;  // it takes only IPv6
+    // A wildcard socket that accepts only IPv6 is reached at ::1.
+    if (address.is_any()) address.ip.back() = 1;
     if (each->second->is_listening()) return address;
   }
   return {};
@@ -70,7 +72,8 @@ std::vector<std::uint16_t> Stack::ports(Protocol protocol) const {
   return ports;
 }
 
-/// A client's connection does not count: it may have come in this very instant, before the node could run.
+/// A connection from one of Hearsay's clients does not count, since it may have arrived in this instant,
+/// before the node could run.
 bool Stack::has_unread_input() const {
   return std::ranges::any_of(bound_, [](const auto& each) {
     return !std::ranges::all_of(each.second->waiting_, &Connection::is_of_client) ||
@@ -101,7 +104,8 @@ void Stack::note_outside(std::string what) {
   if (outside_.size() < kMaxOutside && !what.empty()) outside_.insert(std::move(what));
 }
 
-/// So a connection that localhost refused before was not meant for a server outside.
+/// Records a listener on `port`. This shows that earlier refused connections to that port were not meant for
+/// a server outside the cluster.
 void Stack::note_listener(std::uint16_t port) {
   had_listener_.insert(port);
   outside_.erase(on_localhost(port));
@@ -152,7 +156,9 @@ Address Stack::shown(const Address& address) const {
   return host_ != nullptr && address_book_.machine_at(address) ? Address::localhost(address.port) : address;
 }
 
-/// The address that a program means by `to`.
+/// Translates a destination that a program gave into the one to route to. The subnet's broadcast address
+/// becomes 255.255.255.255. With `OneHost`, a port on localhost becomes the address of the machine that owns
+/// the port.
 Address Stack::meant(Protocol protocol, const Address& to) const {
   if (address_book_.is_broadcast(to)) return Address::v4({255, 255, 255, 255}, to.port);
   if (host_ == nullptr || !is_own(to) || to.is_for_many() || find(protocol, to, {}) != nullptr) return to;
@@ -168,7 +174,8 @@ bool Stack::is_taken(const Socket& by, const Address& address) const {
                              [&](const Stack* stack) { return stack->is_taken_here(by, address); });
 }
 
-/// A connection shares its port only if both sockets have SO_REUSEADDR, or both have SO_REUSEPORT.
+/// Whether a connection keeps the socket `by` from binding `port`. They can share the port only if both have
+/// SO_REUSEADDR, or both have SO_REUSEPORT.
 bool Stack::is_claimed(const Socket& by, std::uint16_t port) const {
   const auto conflicts = [&](const PortClaim& claim) {
     return claim.port == port && by.takes(claim.local) &&
@@ -184,7 +191,8 @@ bool Stack::is_claimed(const Socket& by, std::uint16_t port) const {
   });
 }
 
-/// Connections are not in the way of a free port, so those never run out.
+/// Whether `address` is in use on this machine. Connections conflict only with an explicitly chosen port, so
+/// ephemeral ports never run out.
 bool Stack::is_taken_here(const Socket& by, const Address& address) const {
   if (by.protocol() == Protocol::tcp && by.chose_port_ && is_claimed(by, address.port)) return true;
   const auto [first, end] = bound_.equal_range(address.port);
@@ -198,7 +206,8 @@ bool Stack::is_taken_here(const Socket& by, const Address& address) const {
   });
 }
 
-/// The socket that names the addresses most exactly.
+/// Returns the socket that receives a packet from `from` to `to`, or null. The most specific match wins:
+/// first a connected socket, and then one that is not bound to a wildcard address.
 Socket* Stack::find(Protocol protocol, const Address& to, const Address& from) const {
   if (name_port_ && protocol == Protocol::tcp && to == NameServer::address()) return name_port_->listener();
   const auto rank = [](const Socket* socket) {
@@ -218,7 +227,7 @@ Socket* Stack::find(Protocol protocol, const Address& to, const Address& from) c
 
 // ---- Connections.
 
-/// It takes the place of one in TIME_WAIT.
+/// Creates a connection. It replaces an old one with the same addresses, which is in TIME_WAIT.
 std::shared_ptr<Connection> Stack::add_connection(const Ends& ends, bool is_of_client) {
   if (const auto known = connections_.find(ends); known != connections_.end()) {
     const std::shared_ptr<Connection> old = known->second;
@@ -234,7 +243,8 @@ std::shared_ptr<Connection> Stack::add_connection(const Ends& ends, bool is_of_c
              std::make_shared<Connection>(Connection{std::move(tcp), ends.first, ends.second, is_of_client});
 }
 
-/// Call this after each change of a connection. Wakes its socket, sets its timer, and sends its packets.
+/// Wakes the connection's socket, updates its timer, and sends its packets. Call this after each change of a
+/// connection.
 void Stack::settle(const std::shared_ptr<Connection>& connection) {
   Tcp& tcp = connection->tcp;
   const Ends ends = {connection->local, connection->remote};
@@ -249,7 +259,8 @@ void Stack::settle(const std::shared_ptr<Connection>& connection) {
       std::exchange(connection->seen,
                     {tcp.unread().size(), connection->is_writable(), tcp.peer_has_finished(), tcp.state()});
   const bool has_changed = before.state != tcp.state() || before.peer_has_finished != tcp.peer_has_finished();
-  if (has_changed && tcp.state() == Tcp::State::time_wait) {  // The time rises at once, and falls slowly.
+  // Remember the round-trip time. The stored value rises immediately, and decays slowly.
+  if (has_changed && tcp.state() == Tcp::State::time_wait) {
     Duration& kept = round_trips_[ends.second.with_port(0)];
     kept = std::max(tcp.round_trip(), kept - (kept - tcp.round_trip()) / 8);
   }
@@ -262,7 +273,8 @@ void Stack::settle(const std::shared_ptr<Connection>& connection) {
 
   if (const auto known = connections_.find(ends);
       known != connections_.end() && known->second == connection) {
-    // Where no packet gets lost, TIME_WAIT only holds the port. That needs no timer.
+    // A connection within this machine loses no packets, so its TIME_WAIT only has to hold the port. That
+    // needs no timer, and the connection is removed early.
     const bool loses_packets = leaves({.to = ends.second, .is_of_client = connection->is_of_client});
     const bool is_gone = loses_packets ? tcp.state() == Tcp::State::closed : connection->is_over();
     if (const Tick timer = is_gone ? kNever : tcp.next(); timer != connection->timer) {
@@ -295,6 +307,7 @@ void Stack::forget_connections() {
 
 // ---- Packets.
 
+/// Whether `packet` goes out through `take_packets`, rather than being delivered within this machine.
 bool Stack::leaves(const Packet& packet) const {
   const bool is_of_dns = packet.to.port == kPortOfDns || packet.from.port == kPortOfDns;
   return !is_own(packet.to) || (loops_out_ && !packet.is_of_client && !is_of_dns);
@@ -308,14 +321,16 @@ void Stack::send(Packet packet) {
   leaving_.push_back(std::move(packet));
 }
 
-/// A refusal is over once a program dials that address again.
+/// Updates `refusals_` for an outgoing packet. A refusal is forgotten once a program connects to that address
+/// again.
 void Stack::note_contact(const Packet& packet) {
   if (refusals_.empty() || packet.is_of_client || packet.rst || packet.is_refusal) return;
   if (packet.syn) refusals_.erase(packet.to);
   for (auto& [address, refusal] : refusals_) refusal.has_sent_since |= !packet.syn;
 }
 
-/// No switch is between the machines, so each of them gets the packet.
+/// Sends a broadcast or a multicast. The network has no switch that filters groups, so each machine gets a
+/// copy: this one if `loops`, and the others if `leaves_machine`.
 void Stack::send_to_all(Packet packet, bool loops, bool leaves_machine) {
   packet.group = packet.to;
   for (std::size_t machine = 0; machine < address_book_.size(); ++machine) {
@@ -324,6 +339,7 @@ void Stack::send_to_all(Packet packet, bool loops, bool leaves_machine) {
   }
 }
 
+/// Delivers the queued packets that stay within this machine. A nested call returns immediately.
 void Stack::loop_back() {
   if (std::exchange(is_looping_, true)) return;
   do {
@@ -340,7 +356,7 @@ void Stack::receive(const Packet& packet) {
   loop_back();
 }
 
-/// Opens the port of the name server when it is first needed.
+/// Whether `packet` is addressed to the name server. Creates `name_port_` on first use.
 bool Stack::is_for_name_server(const Packet& packet) {
   if (packet.to.port != kPortOfDns || packet.to != NameServer::address() || name_server == nullptr)
     return false;
@@ -369,7 +385,8 @@ void Stack::take_in(const Packet& packet) {
     send(reset_in_response_to(packet));
 }
 
-/// As in Linux, all sockets of a port get a multicast once any socket has joined its group on that interface.
+/// Delivers a datagram, or replies with an ICMP refusal. As on Linux, all sockets on the port receive a
+/// multicast once any socket has joined its group on that interface.
 void Stack::take_datagram(const Packet& packet) {
   if (const std::optional<Address>& group = packet.group) {
     const Membership membership = {group->with_port(0), packet.is_on_loopback};
@@ -392,7 +409,7 @@ void Stack::take_datagram(const Packet& packet) {
   send({.from = packet.to, .to = packet.from, .is_refusal = true, .is_of_client = packet.is_of_client});
 }
 
-/// A listener with a full queue ignores the SYN, so its sender tries again.
+/// Handles a new connection. A listener with a full backlog ignores the SYN, so the sender retransmits it.
 void Stack::take_syn(const Packet& packet) {
   const Socket* listener = find(Protocol::tcp, packet.to, packet.from);
   if (listener == nullptr) {

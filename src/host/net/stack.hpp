@@ -1,7 +1,8 @@
 #pragma once
 
-// The network stack of one machine: its ports and connections. It does no I/O. Packets for the machine itself
-// arrive at once. Its user carries all others, and moves its clock.
+// The virtual network stack of one machine: its ports and connections. It does no I/O. Packets for the
+// machine itself are delivered immediately. The caller carries all other packets between stacks, and advances
+// the clock.
 
 #include <algorithm>
 #include <cstddef>
@@ -29,42 +30,44 @@ namespace hearsay::host::net {
 
 struct Connection;
 
-/// It must outlive its sockets, and the nodes that run on it. A killed program closes its sockets, as in
-/// Linux: the machine sends FIN or RST, and refuses new connections.
+/// A stack must outlive its sockets, and the nodes that use it. As on Linux, the sockets of a killed program
+/// are closed: the machine sends FIN or RST, and refuses new connections.
 class Stack {
  public:
-  static constexpr std::size_t kMaxSockets = 4'096;  ///< more fail with ENFILE
+  static constexpr std::size_t kMaxSockets = 4'096;  ///< Opening more sockets fails with ENFILE.
   static constexpr std::uint32_t kFreePorts = 28'232;
   static constexpr std::size_t kMaxOutside = 16;
   static constexpr std::size_t kMaxLeaving = 200'000;
-  static constexpr std::size_t kMaxLeavingBytes = std::size_t{64}
-                                                  << 20;  ///< of datagrams; TCP has its windows
+  /// The limit on queued UDP bytes. TCP is already limited by its windows.
+  static constexpr std::size_t kMaxLeavingBytes = std::size_t{64} << 20;
 
-  /// `address_book` must outlive it. With `loops_out`, also the packets for this machine leave
-  /// it, except those of clients. That serves a program which holds all its nodes.
+  /// `address_book` must outlive the stack. With `loops_out`, even packets for this machine go out through
+  /// `take_packets`, except those of Hearsay's clients. That lets faults act on a single program that
+  /// contains all its nodes.
   Stack(std::size_t machine, const Directory& address_book, bool loops_out = false);
   ~Stack();
   Stack(const Stack&) = delete;
   Stack& operator=(const Stack&) = delete;
 
-  /// Moves the clock to `now`, and lets timers expire. Call it at each instant before anything else uses the
-  /// machine: a packet, a node or a client. It is cheap if no timer is due.
+  /// Advances the clock to `now`, and fires the timers that are due. Call this at each virtual instant before
+  /// a packet, a node or a client uses the stack. It is cheap if no timer is due.
   void run(Tick now);
 
-  /// When a timer next expires; kNever: none runs.
+  /// Returns when the next timer expires, or `kNever` if none is set.
   Tick next() const { return std::min(next_of_tcp(), name_port_ ? name_port_->next() : kNever); }
 
-  /// The packets that have left since the last call, in order. Each is for an existing machine:
-  /// the one at `to`, or this one with `loops_out`.
+  /// Returns the packets sent since the last call, in order. Each is addressed to an existing machine, which
+  /// with `loops_out` may be this one.
   std::vector<Packet> take_packets() {
     leaving_bytes_ = 0;
     return std::exchange(leaving_, {});
   }
 
-  /// Whether so many packets wait for `take_packets` that their sender must be stopped.
+  /// Whether the queue of outgoing packets is over its limit, so that the sending program must be stopped.
   bool is_flooded() const { return leaving_.size() > kMaxLeaving || leaving_bytes_ > kMaxLeavingBytes; }
 
-  /// The last datagram from another machine of which a program read only the beginning.
+  /// The last datagram from another machine that did not fit the program's buffer: its size, and the bytes
+  /// read.
   struct Truncation {
     std::size_t size;
     std::size_t read;
@@ -73,101 +76,109 @@ class Stack {
 
   void receive(const Packet& packet);
 
-  /// Without power, the machine sends nothing and takes nothing in. `forget_connections` ends them without a
-  /// word, so the other ends get RST when they next send.
+  /// While the power is off, the machine neither sends nor receives. `forget_connections` drops all
+  /// connections without notifying the peers, which get an RST when they next send.
   void set_power(bool is_on) { is_on_ = is_on; }
   void forget_connections();
 
-  /// The present connections no longer keep anybody from binding their ports, as in a new network namespace.
+  /// Frees the ports that existing connections hold, as if the machine had a new network namespace.
   void release_ports();
 
-  /// If this is set, and false for another machine, sends and new connections to it fail with ENETUNREACH.
-  /// Their packets leave all the same, so that the fault which takes them counts them.
+  /// If this is set and returns false for another machine, sends and new connections to that machine fail
+  /// with ENETUNREACH. Their packets are still emitted, so that the fault which drops them counts them as
+  /// hits.
   std::function<bool(std::size_t machine)> has_route;
 
-  /// Answers the machine's queries of DNS, and must outlive it. Null: nobody does.
+  /// The server for this machine's DNS queries, which must outlive the stack. If null, there is no DNS.
   NameServer* name_server = nullptr;
 
-  /// A new socket for IPv4, or for both. Null if the machine has too many. Clients of Hearsay use a socket as
-  /// a program does; they set `is_of_client`.
+  /// Returns a new IPv4 or dual-stack socket, or null if the machine has too many. Hearsay's own clients use
+  /// sockets just as programs do, but set `is_of_client`.
   std::shared_ptr<Socket> open(Protocol protocol, bool is_v6 = false, bool is_of_client = false);
 
-  /// An address at which a client on this machine reaches the TCP listener of a port; nothing: none listens.
+  /// Returns an address at which a client on this machine reaches the TCP listener on `port`, or nothing if
+  /// there is no listener.
   std::optional<Address> listener_at(std::uint16_t port) const;
 
-  /// Whether a connection from another machine to this address would find a listener.
+  /// Whether a connection from another machine to `address` would find a listener.
   bool accepts_at(const Address& address) const {
     return is_on_ && !address_book_.is_old(address) && find(Protocol::tcp, address, {}) != nullptr;
   }
 
-  /// Whether a connection or a datagram waits for a program to take it.
+  /// Whether a pending connection or a datagram is waiting for a program to accept or read it.
   bool has_unread_input() const;
 
-  /// A connection that a program holds, and whose end it has not been told.
+  /// An established connection that a program still has open, and that has seen neither a FIN nor an RST from
+  /// the peer.
   struct OpenConnection {
     Address local;
     Address remote;
-    Tick last_received;  ///< when its last packet came
-    bool has_dialled;    ///< The program has opened it.
+    Tick last_received;  ///< When the peer's last packet arrived.
+    bool has_dialled;    ///< Whether the program initiated the connection.
 
-    /// Since then the program waits for an answer to what it has sent, without a timeout. kNever: it does
-    /// not.
+    /// Since when the program has been waiting, without a timeout, for a response to what it sent. `kNever`
+    /// if it is not waiting.
     Tick awaits_response;
   };
   std::vector<OpenConnection> open_connections() const;
 
-  /// Another machine has refused the last connection that programs have tried to an address.
+  /// Records that another machine refused the latest connection attempt to an address. `refusals()` is keyed
+  /// by that address.
   struct Refusal {
     Tick at;
-    bool has_sent_since = false;  ///< anything but a dial, to any machine
+    bool has_sent_since = false;  ///< Whether this machine has since sent anything but a SYN, to any machine.
   };
   const std::map<Address, Refusal>& refusals() const { return refusals_; }
 
-  /// The machine has all bytes of this packet's stream that come before the returned sequence number.
+  /// Returns the next sequence number that this machine expects on the connection of the incoming `packet`.
+  /// It has received all earlier bytes. Returns 0 if there is no such connection.
   std::uint64_t received_of(const Packet& packet) const;
   bool has_connection(const Address& local, const Address& remote) const {
     return is_on_ && connections_.contains({local, remote});
   }
 
-  /// Each machine hands out its free ports from another one on, as Linux does. No random number decides that.
+  /// Returns the ephemeral port with the index `number` on `machine`. As on Linux, each machine starts at a
+  /// different port, but here the choice is deterministic.
   static std::uint16_t free_port_of(std::size_t machine, std::uint32_t number);
 
-  /// The ports that have a TCP listener, or a UDP socket that was bound to them; ascending.
+  /// Returns, in ascending order, the ports that have a TCP listener or an explicitly bound UDP socket.
   std::vector<std::uint16_t> ports(Protocol protocol) const;
 
-  /// Whether it has such ports, and all of them are bound to 127.0.0.1.
+  /// Whether the machine has at least one of the `ports`, and all of them are bound to 127.0.0.1.
   bool serves_only_localhost() const;
 
   /// The ports that have ever had a TCP listener.
   const std::set<std::uint16_t>& had_listener() const { return had_listener_; }
 
-  /// What programs tried to reach outside of the machines, and were refused: "10.0.0.7:80", "localhost:5432"
-  /// if nobody here ever listened there, the path of a socket, or the host name in a DNS query. At most
-  /// kMaxOutside.
+  /// The destinations outside the cluster that programs tried to reach, at most `kMaxOutside`. Each is an
+  /// address such as "10.0.0.7:80", a port such as "localhost:5432" on which this machine never listened, the
+  /// path of a Unix socket, or a name from a DNS query.
   const std::set<std::string>& outside() const { return outside_; }
   void note_outside(std::string what);
 
-  /// What tells the files of Unix sockets apart that programs of this machine have bound.
+  /// The Unix sockets that this machine's programs have bound: their abstract names, or the identities of
+  /// their files.
   std::set<std::string>& own_sockets() { return own_sockets_; }
 
-  /// The abstract names that they wrote, by those that the real machine has for them.
+  /// Maps the real name of each abstract Unix socket to the name that the program used.
   std::map<std::string, std::string> abstract_names;
 
-  /// Programs of this machine talk over such a socket. We do not see that traffic. So each of them counts
-  /// here when it has worked, and the others then look at their sockets.
+  /// Set once programs of this machine talk to each other over a Unix socket. Hearsay does not see that
+  /// traffic. So each program increments this counter after it has run, and the others then poll their
+  /// sockets again.
   std::optional<std::uint64_t> hidden_work;
 
   Remarks remarks;
   void note_unsupported(std::string what) { Remarks::add(remarks.unsupported, std::move(what)); }
 
-  /// From now on it shares its localhost with the other machines of `host`, which must outlive it.
+  /// Makes this machine share its localhost with the other machines of `host`, which must outlive the stack.
   void share(OneHost& host) {
     host_ = &host;
     host.machines.push_back(this);
   }
   bool shares_host() const { return host_ != nullptr; }
 
-  /// An address as programs see it.
+  /// Returns `address` as programs see it. With `OneHost`, each machine's address shows as 127.0.0.1.
   Address shown(const Address& address) const;
 
   std::size_t machine() const { return machine_; }
@@ -175,7 +186,7 @@ class Stack {
 
  private:
   friend class Socket;
-  using Ends = std::pair<Address, Address>;  // local, remote
+  using Ends = std::pair<Address, Address>;  // The local and the remote address.
 
   Tick next_of_tcp() const { return timers_.empty() ? kNever : timers_.begin()->first; }
   bool is_for_name_server(const Packet& packet);
@@ -208,10 +219,13 @@ class Stack {
   bool is_on_ = true;
   Tick now_ = 0;
   std::size_t sockets_ = 0;
-  std::multimap<std::uint16_t, Socket*> bound_;  // by port; connections are not here
+  // The bound sockets by port. Connections are in `connections_`.
+  std::multimap<std::uint16_t, Socket*> bound_;
   std::map<Ends, std::shared_ptr<Connection>> connections_;
-  std::map<PortClaim, Tick> time_waits_;     // when TIME_WAIT ends, for the connections that are not kept
-  std::map<Address, Duration> round_trips_;  // of the connections that have ended, by machine
+  // When TIME_WAIT ends, for the connections that were already removed from `connections_`.
+  std::map<PortClaim, Tick> time_waits_;
+  // The round-trip time of earlier connections, by remote IP address.
+  std::map<Address, Duration> round_trips_;
   std::map<Address, Refusal> refusals_;
   std::set<std::pair<Tick, Ends>> timers_;
   std::uint64_t connections_made_ = 0;
@@ -224,8 +238,8 @@ class Stack {
   std::set<std::string> outside_;
   std::set<std::uint16_t> had_listener_;
   std::set<std::string> own_sockets_;
-  std::multiset<Membership> groups_;     // that its sockets have joined
-  std::unique_ptr<NamePort> name_port_;  // since the first query
+  std::multiset<Membership> groups_;     // The multicast groups that sockets have joined.
+  std::unique_ptr<NamePort> name_port_;  // Created at the first DNS query.
 };
 
 }  // namespace hearsay::host::net

@@ -7,7 +7,7 @@
 namespace hearsay::host::net {
 namespace {
 
-// Linux's defaults: see ip-sysctl in its documentation.
+// The defaults of Linux, from ip-sysctl in its documentation.
 constexpr std::size_t kMaxSendBuffer = std::size_t{4} << 20;
 constexpr int kLinearSynTimeouts = 4;
 constexpr int kSynRetries = 6;
@@ -19,7 +19,8 @@ Duration backed_off(Duration timeout, int times) {
   return std::min(timeout << std::min(times, kRetries), RoundTrip::kMaxTimeout);
 }
 
-/// Room for two congestion windows, with the memory that Linux takes for each segment: tcp_sndbuf_expand.
+/// Returns a send buffer size that holds two congestion windows, including Linux's memory overhead for each
+/// segment. See tcp_sndbuf_expand in Linux.
 std::size_t send_buffer_for(std::int64_t window, std::size_t segment) {
   const std::size_t memory = std::bit_ceil(segment + 576) + 256;
   return std::min(2 * static_cast<std::size_t>(window) * memory, kMaxSendBuffer);
@@ -42,7 +43,7 @@ void Tcp::set(const Options& options) {
   receiver_.fix_buffer(options.receive_buffer);
 }
 
-// ---- The connection opens.
+// ---- Opening the connection.
 
 void Tcp::connect(Tick now) {
   state_ = State::syn_sent;
@@ -61,8 +62,9 @@ void Tcp::send_syn(Tick now) {
   send(recovery_.send_new({.sequence = first_, .syn = true}, now), now);
 }
 
-/// An acknowledgement of something else comes from an older connection, which the reset ends. If both sides
-/// connect at once, each sends its SYN again, which then acknowledges the other one.
+/// Handles a packet in the state `syn_sent`. An acknowledgement of anything but this side's SYN comes from an
+/// older connection, and gets an RST. In a simultaneous open, each side resends its SYN, which then
+/// acknowledges the other one.
 void Tcp::receive_first(const Packet& packet, Tick now) {
   if (packet.acknowledged != 0 && packet.acknowledged != first_ + 1)
     return packets_.push_back(reset_in_response_to(packet));
@@ -76,7 +78,7 @@ void Tcp::receive_first(const Packet& packet, Tick now) {
   send_acknowledgement(now);
 }
 
-// ---- Packets leave.
+// ---- Sending packets.
 
 void Tcp::send(const Segment& segment, Tick now) {
   Packet& packet = packets_.emplace_back(blank_);
@@ -91,7 +93,8 @@ void Tcp::send(const Segment& segment, Tick now) {
 
 void Tcp::send_acknowledgement(Tick now) { send({.sequence = sender_.next()}, now); }
 
-/// If it `pushes`, a short segment leaves in any case.
+/// Sends the retransmissions, new segments and acknowledgement that are due. With `pushes`, a short segment
+/// is never held back.
 void Tcp::send_what_is_due(Tick now, bool pushes) {
   using Waits = TcpSender::Waits;
   if (state_ != State::open && state_ != State::time_wait) return;
@@ -112,13 +115,13 @@ void Tcp::send_what_is_due(Tick now, bool pushes) {
   if (receiver_.due() <= now) send_acknowledgement(now);
 }
 
-// ---- Packets arrive.
+// ---- Receiving packets.
 
 void Tcp::receive(const Packet& packet, Tick now) {
   if (state_ == State::closed) return;
   if (packet.rst) return receive_reset(packet);
   if (state_ == State::syn_sent) return receive_first(packet, now);
-  if (packet.syn)  // our answer got lost, or the other side has forgotten the connection
+  if (packet.syn)  // The SYN-ACK was lost, or the peer has forgotten the connection.
     return state_ == State::syn_received ? send(recovery_.resend_syn(now), now) : send_acknowledgement(now);
   if (packet.sequence - peer_first_ >= kApart || packet.acknowledged <= first_ ||
       packet.acknowledged > sender_.next())
@@ -152,7 +155,7 @@ void Tcp::receive_acknowledgement(const Packet& packet, Tick now) {
   recovery_.recall(recalled_);
 }
 
-// ---- The program reads, writes and closes.
+// ---- Reading, writing and closing.
 
 std::size_t Tcp::write(std::string_view bytes, bool more, Tick now) {
   if (unacknowledged() == 0) waits_since_ = now;
@@ -215,7 +218,8 @@ void Tcp::fail(int error) {
 
 // ---- Timers.
 
-/// TCP_USER_TIMEOUT runs while bytes wait for their acknowledgement, or for room at the other side.
+/// Returns when TCP_USER_TIMEOUT expires, or `kNever`. It runs while bytes are unacknowledged, or blocked by
+/// the peer's window.
 Tick Tcp::user_deadline() const {
   const bool waits = !recovery_.is_empty() || (window_probes_ > 0 && sender_.unsent() > 0);
   return options_.user_timeout > 0 && waits ? waits_since_ + options_.user_timeout : kNever;
@@ -248,7 +252,8 @@ void Tcp::recover(Tick now) {
   send(recovery_.time_out(now, !is_linear), now);
 }
 
-/// An open connection gives up after the time that its retries would take from the shortest timeout.
+/// Whether to give up retransmitting. The handshake has a fixed number of retries. An established connection
+/// gives up after the time that its retries would take if the backoff started at the minimum timeout.
 bool Tcp::has_tried_enough(Tick now) const {
   if (state_ == State::syn_sent) return recovery_.timeouts() >= kLinearSynTimeouts + kSynRetries;
   if (state_ == State::syn_received) return recovery_.timeouts() >= kSynAckRetries;
@@ -258,8 +263,8 @@ bool Tcp::has_tried_enough(Tick now) const {
   return now - waits_since_ >= all;
 }
 
-/// A probe asks for an acknowledgement: because the other side had no room, or to see whether it is alive.
-/// The same timer ends the wait of corked bytes.
+/// Returns when the next zero-window probe or keepalive probe is due. The same timer also flushes corked
+/// bytes.
 Tick Tcp::next_probe() const {
   if (state_ != State::open || !recovery_.is_empty()) return kNever;
   if (sender_.unsent() > 0)
@@ -272,7 +277,7 @@ void Tcp::probe(Tick now) {
   send_what_is_due(now, true);
   if (!recovery_.is_empty()) return;
   const bool is_window_full = sender_.unsent() > 0;
-  if (is_window_full && is_orphan_ &&  // It gives up even if the other side answers.
+  if (is_window_full && is_orphan_ &&  // An orphan gives up even if the peer answers its probes.
       backed_off(recovery_.round_trip().timeout(), window_probes_) == RoundTrip::kMaxTimeout)
     return fail(ETIMEDOUT);
   const bool is_overdue =

@@ -1,7 +1,7 @@
 #pragma once
 
-// One end of a TCP connection, as a state machine without I/O. This file opens, probes and ends it. The
-// sender, the receiver and the recovery do the rest, as Linux does by default.
+// One end of a TCP connection, as a state machine without I/O. `Tcp` handles the handshake, probes and
+// teardown. `TcpSender`, `TcpReceiver` and `TcpRecovery` do the rest. All follow the defaults of Linux.
 
 #include <algorithm>
 #include <cstddef>
@@ -22,45 +22,46 @@ class Tcp {
  public:
   static constexpr Duration kTimeWait = 60 * kSecond;
 
-  /// The sequence numbers of two connections must differ by at least this.
+  /// The minimum distance between the initial sequence numbers of two connections, so that packets of an old
+  /// connection can be recognized.
   static constexpr std::uint64_t kApart = std::uint64_t{1} << 40;
 
   struct Options {
     bool keeps_alive = false;
-    Duration idle = 2 * kHour;  ///< before the first probe
+    Duration idle = 2 * kHour;  ///< The idle time before the first keepalive probe.
     Duration interval = 75 * kSecond;
     int probes = 9;
-    Duration user_timeout = 0;       ///< TCP_USER_TIMEOUT; 0: none
-    std::size_t send_buffer = 0;     ///< SO_SNDBUF; 0: it grows with the congestion window
-    std::size_t receive_buffer = 0;  ///< SO_RCVBUF; 0: it grows while the program reads
-    bool has_no_delay = false;       ///< TCP_NODELAY
-    bool is_corked = false;          ///< TCP_CORK
+    Duration user_timeout = 0;       ///< TCP_USER_TIMEOUT, or 0 for none.
+    std::size_t send_buffer = 0;     ///< SO_SNDBUF. If 0, the buffer grows with the congestion window.
+    std::size_t receive_buffer = 0;  ///< SO_RCVBUF. If 0, the buffer grows with the program's read rate.
+    bool has_no_delay = false;       ///< TCP_NODELAY.
+    bool is_corked = false;          ///< TCP_CORK.
   };
 
-  /// `blank` has the addresses of all packets that it sends. A packet carries at most `segment` bytes. If
-  /// the connection `is_direct`, neither a short segment nor an acknowledgement waits.
+  /// `blank` is the template for all outgoing packets, and holds the addresses. `segment` is the maximum
+  /// segment size. `is_direct` disables Nagle's algorithm and delayed acknowledgements.
   Tcp(Packet blank, std::uint64_t first_sequence, std::size_t segment, bool is_direct);
 
-  // ---- The network.
+  // ---- Interface to the network stack.
 
-  /// The round-trip time of earlier connections to that machine, which Linux keeps as tcp_metrics.
+  /// Sets the round-trip time of earlier connections to the same machine, like Linux's tcp_metrics.
   void recall(Duration round_trip) { recalled_ = round_trip; }
 
-  /// Call one of these first.
+  /// Opens the connection: `connect` actively, and `answer` in response to a SYN. Call one of them first.
   void connect(Tick now);
   void answer(const Packet& syn, Tick now);
 
   void receive(const Packet& packet, Tick now);
 
-  /// Call `expire` at the time that `next` returns.
+  /// `next` returns when the next timer is due. Call `expire` at that time.
   Tick next() const;
   void expire(Tick now);
 
   std::vector<Packet> take_packets() { return std::exchange(packets_, {}); }
 
-  // ---- The program.
+  // ---- Interface to the socket.
 
-  /// Takes at most `space` bytes, and returns how many. `more` is MSG_MORE.
+  /// Queues at most `space()` bytes, and returns how many. `more` is MSG_MORE.
   std::size_t write(std::string_view bytes, bool more, Tick now);
   std::size_t space() const { return send_buffer() - std::min(send_buffer(), unacknowledged()); }
   std::size_t send_buffer() const { return options_.send_buffer > 0 ? options_.send_buffer : grown_buffer_; }
@@ -70,18 +71,20 @@ class Tcp {
   void read(std::size_t count, Tick now);
   std::size_t receive_buffer() const { return receiver_.buffer(); }
 
-  /// Sends FIN after the last byte.
+  /// Sends a FIN after the last queued byte.
   void finish(Tick now);
 
-  /// The program closed its socket. That resets the connection if bytes are unread, or if more come.
+  /// Call this when the program closes its socket. The connection is reset if it has unread bytes, or if more
+  /// arrive.
   void close(Tick now);
 
-  /// Sends RST.
+  /// Sends an RST, and closes the connection.
   void abort();
 
   void set(const Options& options);
 
-  /// Sends what a cork or MSG_MORE has held back, and with TCP_NODELAY all else.
+  /// Sends the bytes that TCP_CORK or MSG_MORE has held back. With TCP_NODELAY, it sends all other held
+  /// bytes, too.
   void flush(Tick now);
 
   bool has_quick_acknowledgements() const { return receiver_.is_quick(); }
@@ -89,28 +92,29 @@ class Tcp {
 
   enum class State { syn_sent, syn_received, open, time_wait, closed };
   State state() const { return state_; }
-  Duration round_trip() const {
-    return recovery_.round_trip().smoothed();
-  }  ///< negative: it is not known yet
+  /// The smoothed round-trip time. It is negative until the first sample.
+  Duration round_trip() const { return recovery_.round_trip().smoothed(); }
   std::size_t segment() const { return segment_; }
   std::int64_t congestion_window() const { return recovery_.window(); }
-  std::uint64_t expected() const { return receiver_.expected(); }  ///< It has all bytes before this one.
-  Tick last_received() const { return last_received_; }            ///< when the other side last sent a packet
+  /// The next sequence number to receive. All earlier bytes have arrived.
+  std::uint64_t expected() const { return receiver_.expected(); }
+  Tick last_received() const { return last_received_; }  ///< When the peer's last packet arrived.
   bool has_opened() const { return has_opened_; }
   bool is_finished() const { return sender_.is_finished(); }
   bool peer_has_finished() const { return receiver_.is_finished(); }
 
-  /// Both sides pass through `time_wait` here. But Linux frees the port of the side that has closed second.
+  /// Whether the connection still occupies its local port. In this implementation, both sides enter
+  /// `time_wait`. On Linux only the side that closed first does, so only that side keeps its port.
   bool holds_port() const { return state_ == State::time_wait ? has_closed_first_ : state_ != State::closed; }
 
-  /// The errno with which the connection broke, until somebody takes it.
+  /// The errno with which the connection failed. It is 0 if there is none, or after `take_error`.
   int error() const { return error_; }
   int take_error() { return std::exchange(error_, 0); }
 
-  /// Forgets a connection that is over.
+  /// Closes the connection silently, without a packet or an error.
   void end() { fail(0); }
 
-  /// Whether a SYN is the one that began this connection.
+  /// Whether `syn` is the SYN that opened this connection, or a copy of it.
   bool began_with(const Packet& syn) const { return syn.sequence == peer_first_; }
 
  private:
@@ -135,7 +139,7 @@ class Tcp {
   Options options_;
   State state_ = State::closed;
   bool has_opened_ = false;
-  bool is_orphan_ = false;  // the program has closed it
+  bool is_orphan_ = false;  // Whether the program has closed the socket.
   bool has_closed_first_ = false;
   int error_ = 0;
   std::vector<Packet> packets_;
@@ -146,15 +150,15 @@ class Tcp {
   TcpReceiver receiver_;
   TcpRecovery recovery_;
   Duration recalled_ = 0;
-  bool awaits_more_ = false;  // by MSG_MORE
+  bool awaits_more_ = false;  // Whether the last write had MSG_MORE.
   std::size_t grown_buffer_;
 
-  Tick ends_ = kNever;    // TIME_WAIT ends, or an orphan stops waiting for FIN
-  Tick waits_since_ = 0;  // for an acknowledgement, or for room in the window
+  Tick ends_ = kNever;    // When TIME_WAIT ends, or an orphan stops waiting for the peer's FIN.
+  Tick waits_since_ = 0;  // When the wait for an acknowledgement, or for the peer's window, began.
   Tick last_received_ = 0;
   Tick probed_ = 0;
-  int probes_ = 0;         // without an answer
-  int window_probes_ = 0;  // since the last bytes have left
+  int probes_ = 0;         // The number of unanswered probes.
+  int window_probes_ = 0;  // The number of zero-window probes since data was last sent.
 };
 
 }  // namespace hearsay::host::net

@@ -1,7 +1,7 @@
 #pragma once
 
-// How many segments may be under way. The window grows as in Reno (RFC 5681). After a loss, it shrinks by
-// CUBIC's factor (RFC 9438), and in proportion to what arrives (RFC 6937).
+// TCP's congestion window: how many segments may be in flight. It grows as in Reno (RFC 5681). After a loss,
+// it shrinks by CUBIC's factor (RFC 9438), using proportional rate reduction (RFC 6937).
 
 #include <algorithm>
 #include <cmath>
@@ -13,7 +13,8 @@ class CongestionWindow {
  public:
   std::int64_t size() const { return static_cast<std::int64_t>(size_); }
 
-  /// Only a window that is in use grows. `used` is the most that was under way in this round.
+  /// Grows the window for `delivered` newly acknowledged segments, but only if it is being used. `used` is
+  /// the largest number of segments in flight during this round trip.
   void grow(std::int64_t delivered, std::int64_t used) {
     const auto more = static_cast<double>(delivered);
     if (size_ < threshold_ && size() < 2 * used)
@@ -22,12 +23,13 @@ class CongestionWindow {
       size_ += more / std::floor(size_);
   }
 
-  /// A connection has been idle for so many timeouts: RFC 2861.
+  /// Halves the window for each of the `timeouts` retransmission timeouts that the connection was idle (RFC
+  /// 2861).
   void restart(std::int64_t timeouts) {
     for (; timeouts > 0 && size_ > kFirst; --timeouts) size_ = std::max(size_ / 2, kFirst);
   }
 
-  /// Lowers the threshold after a loss. `undo` takes that back.
+  /// `note_loss` lowers the slow start threshold after a loss. `undo` reverts that if the loss was spurious.
   void note_loss() {
     size_before_ = std::floor(size_);
     threshold_before_ = threshold_;
@@ -39,7 +41,8 @@ class CongestionWindow {
     threshold_ = threshold_before_;
   }
 
-  /// Sets the window during a recovery. If it `is_progressing`, that may send one more segment.
+  /// Sets the window during fast recovery. Both counts are in segments. `is_progressing` may allow one extra
+  /// segment.
   void reduce(std::int64_t delivered, std::int64_t in_flight_bytes, bool is_progressing) {
     delivered_ += delivered;
     const std::int64_t room = static_cast<std::int64_t>(threshold_) - in_flight_bytes;
@@ -56,13 +59,13 @@ class CongestionWindow {
   void set(std::int64_t size) { size_ = static_cast<double>(size); }
 
  private:
-  static constexpr double kFirst = 10;  // RFC 6928
+  static constexpr double kFirst = 10;  // The initial window (RFC 6928).
   static constexpr double kDecrease = 0.7;
 
   double size_ = kFirst;
   double threshold_ = 1e9;
 
-  // Before and since the last loss.
+  // The window and the threshold before the last loss, and the segments delivered and sent since then.
   double size_before_ = kFirst;
   double threshold_before_ = 1e9;
   std::int64_t delivered_ = 0;

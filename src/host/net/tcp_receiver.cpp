@@ -12,13 +12,13 @@ void TcpReceiver::begin(const Packet& syn) {
 
 void TcpReceiver::receive(const Packet& packet, Tick now, const RoundTrip& round_trip) {
   const std::uint64_t end = end_of(packet);
-  if (packet.sequence <= acknowledged_ && acknowledged_ <= end) echo_ = packet.timestamp;  // RFC 7323
+  if (packet.sequence <= acknowledged_ && acknowledged_ <= end) echo_ = packet.timestamp;  // RFC 7323.
   if (end == packet.sequence) {
-    if (end < expected_) due_ = now;  // It is a probe.
+    if (end < expected_) due_ = now;  // An empty packet with an old sequence number is a probe.
     return;
   }
   has_duplicate_ = packet.sequence < expected_ || early_.contains(packet.sequence);
-  if (end <= expected_) {  // The other side has missed an acknowledgement.
+  if (end <= expected_) {  // A retransmission of old data: the peer has missed an acknowledgement.
     quick_left_ = kMaxQuick;
     is_interactive_ = false;
     delay_ = kMinDelay;
@@ -36,7 +36,7 @@ void TcpReceiver::receive(const Packet& packet, Tick now, const RoundTrip& round
   while (!early_.empty() && early_.begin()->first <= expected_) take(early_.extract(early_.begin()).mapped());
   if (const std::size_t bytes = packet.bytes.size() + packet.vanished; bytes > 0)
     learn_pace(bytes, now, round_trip);
-  is_interactive_ |= is_finished_;  // Its own FIN may follow.
+  is_interactive_ |= is_finished_;  // This side's FIN may follow, and carry the acknowledgement.
 
   const Duration delay = std::min({delay_, std::max(round_trip.smoothed(), kMinDelay), kMaxDelay});
   const bool is_urgent = fills_gap || (quick_left_ > 0 && !is_interactive_) ||
@@ -44,7 +44,8 @@ void TcpReceiver::receive(const Packet& packet, Tick now, const RoundTrip& round
   due_ = is_urgent ? now : std::min(due_, now + delay);
 }
 
-/// A retransmission may join several segments, so its beginning may be old.
+/// Appends the new bytes of `packet` to the stream. A retransmission may merge several segments, so its first
+/// bytes may be duplicates.
 void TcpReceiver::take(const Packet& packet) {
   if (end_of(packet) <= expected_) return;
   const std::string_view bytes = packet.bytes;
@@ -53,8 +54,8 @@ void TcpReceiver::take(const Packet& packet) {
   is_finished_ = packet.fin;
 }
 
-/// The delay follows the gaps between packets. At the start, and after a pause, the sender's window is small,
-/// so it needs quick acknowledgements.
+/// Adapts the acknowledgement delay to the gaps between packets. At the start and after an idle period, it
+/// switches to quick acknowledgements, since the sender's window is small then.
 void TcpReceiver::learn_pace(std::size_t bytes, Tick now, const RoundTrip& round_trip) {
   short_segments_ += bytes < full_size_ ? 1 : 0;
   full_size_ = std::max(full_size_, bytes);
@@ -71,19 +72,21 @@ void TcpReceiver::read(std::size_t count, Tick now) {
   buffer_.note_read(count, unread_.size(), now);
   acknowledge_if_read(now);
 
-  // The other side hears at once that a small window has doubled: tcp_cleanup_rbuf.
+  // Send a window update immediately if a small window has doubled, like tcp_cleanup_rbuf in Linux.
   if (!is_finished_ && 2 * offered() <= buffer_.capacity() && room() > 0 && room() >= 2 * offered())
     due_ = now;
 }
 
-/// A little room counts as none, so that a slow reader gets no tiny segments: RFC 1122.
+/// Returns the window to advertise. A small amount of free space counts as none, to avoid the silly window
+/// syndrome (RFC 1122).
 std::size_t TcpReceiver::room() const {
   const std::size_t capacity = buffer_.capacity();
   const std::size_t free = capacity - std::min(capacity, unread_.size());
   return free < std::min(capacity / 2, std::max(capacity / 16, full_size_)) ? 0 : free;
 }
 
-/// The sender may hold back its next short segment, while the program has nothing left to read.
+/// Acknowledges short segments immediately once the program has read everything. The sender may be holding
+/// back its next short segment until then (Nagle's algorithm).
 void TcpReceiver::acknowledge_if_read(Tick now) {
   if (unread_.size() == 0 && short_segments_ > (is_interactive_ ? 1 : 0)) hurry(now);
 }
@@ -95,14 +98,16 @@ void TcpReceiver::set_quick(bool is_quick, Tick now) {
   acknowledge_if_read(now);
 }
 
-/// No answer has come in time.
+/// The program sent no reply in time to carry the acknowledgement. So leave the interactive mode, or else
+/// double the delay.
 void TcpReceiver::expire(const RoundTrip& round_trip) {
   delay_ = std::exchange(is_interactive_, false) ? kMinDelay : std::min(2 * delay_, round_trip.timeout());
 }
 
 void TcpReceiver::acknowledge(Packet& packet, Tick now) {
   packet.acknowledged = acknowledged_ = expected_;
-  packet.window = static_cast<std::uint32_t>(std::max(room(), offered()));  // It takes no offer back.
+  // An advertised window never shrinks.
+  packet.window = static_cast<std::uint32_t>(std::max(room(), offered()));
   packet.echo = echo_;
   packet.reports_duplicate = std::exchange(has_duplicate_, false);
   for (const auto& [sequence, early] : early_) {

@@ -1,7 +1,7 @@
 #pragma once
 
-// Puts the bytes that arrive in order, and decides when to acknowledge them: RFC 1122, with Linux's quick
-// acknowledgements.
+// The receiving half of a TCP connection. It reassembles the stream, and decides when to acknowledge it:
+// delayed as in RFC 1122, with Linux's quick acknowledgements.
 
 #include <algorithm>
 #include <cstddef>
@@ -24,29 +24,31 @@ class TcpReceiver {
   void begin(const Packet& syn);
   void receive(const Packet& packet, Tick now, const RoundTrip& round_trip);
 
-  /// The program reads.
+  /// The bytes that the program can read, and the call that consumes `count` of them.
   std::string_view unread() const { return unread_.view(); }
   void read(std::size_t count, Tick now);
 
-  /// SO_RCVBUF; 0 lets the buffer grow.
+  /// Sets SO_RCVBUF. A size of 0 lets the buffer grow.
   void fix_buffer(std::size_t size) { buffer_.fix(size); }
   std::size_t buffer() const { return buffer_.size(); }
 
-  /// TCP_QUICKACK. As in Linux, it lasts only until the traffic suggests the other mode.
+  /// Sets TCP_QUICKACK. As in Linux, the setting lasts only until the traffic suggests the other mode.
   void set_quick(bool is_quick, Tick now);
   bool is_quick() const { return !is_interactive_; }
 
-  /// When an acknowledgement must leave, unless another packet has taken it along.
+  /// When the pending acknowledgement must be sent, unless a data packet carries it earlier. `kNever` if none
+  /// is pending.
   Tick due() const { return due_; }
   void hurry(Tick now) { due_ = due_ == kNever ? kNever : now; }
 
-  /// Call this if that time has come by a timer.
+  /// Call this when the delayed acknowledgement timer, `due()`, has expired.
   void expire(const RoundTrip& round_trip);
 
-  /// Puts the acknowledgement into a packet that leaves.
+  /// Fills in the acknowledgement, the window and the SACK blocks of an outgoing packet.
   void acknowledge(Packet& packet, Tick now);
 
-  std::uint64_t expected() const { return expected_; }  ///< 0 before the SYN
+  /// The next sequence number to receive, or 0 before the SYN.
+  std::uint64_t expected() const { return expected_; }
   bool is_finished() const { return is_finished_; }
 
  private:
@@ -66,20 +68,20 @@ class TcpReceiver {
   std::map<std::uint64_t, Packet> early_;
   bool is_finished_ = false;
 
-  // What the next acknowledgement says, and what the last one has said.
+  // The content of the next acknowledgement (the first two fields), and of the last one (the other two).
   Tick echo_ = 0;
   bool has_duplicate_ = false;
   std::uint64_t acknowledged_ = 0;
   std::uint64_t offered_end_ = 0;
 
   Tick due_ = kNever;
-  Duration delay_ = 0;  // It is 0 until the first bytes have come.
+  Duration delay_ = 0;  // The delayed acknowledgement timeout. It is 0 until the first bytes arrive.
   Tick last_bytes_ = 0;
   int quick_left_ = 0;
-  bool is_interactive_ =
-      false;  // The program answers soon, so its answer can take the acknowledgement along.
-  std::size_t full_size_ = 536;  // of the other side's segments, as far as it is known
-  int short_segments_ = 0;       // since the last acknowledgement
+  // Whether the program usually replies quickly, so that its reply can carry the acknowledgement.
+  bool is_interactive_ = false;
+  std::size_t full_size_ = 536;  // The estimate of the peer's maximum segment size.
+  int short_segments_ = 0;       // The number of short segments since the last acknowledgement.
 };
 
 }  // namespace hearsay::host::net

@@ -11,7 +11,7 @@ constexpr std::int64_t kDuplicateThreshold = 3;
 
 }  // namespace
 
-// ---- Segments leave.
+// ---- Sending segments.
 
 void TcpRecovery::set_lost(Segment& segment, bool is_lost) {
   lost_ += (is_lost ? 1 : 0) - (segment.is_lost ? 1 : 0);
@@ -43,7 +43,8 @@ const Segment& TcpRecovery::send_new(Segment segment, Tick now) {
   return sent;
 }
 
-/// Linux joins the short segments that follow to it: tcp_retrans_collapse.
+/// Retransmits the segment at `index`. The following segments are merged into it while they fit, like
+/// tcp_retrans_collapse in Linux.
 const Segment& TcpRecovery::resend(std::size_t index, Tick now) {
   while (index + 1 < segments_.size() && !segments_[index].syn && !segments_[index + 1].is_selected &&
          segments_[index].bytes.size() + segments_[index + 1].bytes.size() <= max_bytes_) {
@@ -80,7 +81,7 @@ void TcpRecovery::discard() {
   next_ = kNever;
 }
 
-// ---- Acknowledgements arrive.
+// ---- Processing acknowledgements.
 
 bool TcpRecovery::acknowledge(const Packet& packet, Tick now) {
   const std::uint64_t arrived_before = arrived_;
@@ -100,8 +101,9 @@ bool TcpRecovery::acknowledge(const Packet& packet, Tick now) {
   const bool has_lost = arrived_ != arrived_before && find_losses(now);
   if (state_ == State::recovery && news.delivered > 0)
     window_.reduce(news.delivered, under_way(), news.advances && !has_lost);
+  // The SYN was lost more than once (RFC 6928).
   else if (opens && timeouts > 1)
-    window_.set(1);  // RFC 6928
+    window_.set(1);
   else if (news.advances && !opens)
     window_.grow(news.delivered, used_);
   const bool waits_for_reordering = timer_ == Timer::reordering && next_ != reordering;
@@ -110,7 +112,8 @@ bool TcpRecovery::acknowledge(const Packet& packet, Tick now) {
   return news.advances;
 }
 
-/// Only the timestamp can time a segment that was sent twice.
+/// Removes the segments that `packet` acknowledges cumulatively. If one of them was retransmitted, its send
+/// time is ambiguous, so only the echoed timestamp can give a round-trip sample.
 TcpRecovery::News TcpRecovery::take_acknowledged(const Packet& packet, Tick now) {
   News news;
   bool has_resent = false;
@@ -145,14 +148,16 @@ void TcpRecovery::take_selected(const Packet& packet, Tick now, News& news) {
   }
 }
 
-/// An answer that comes too soon after a retransmission is for the original.
+/// Updates the RACK state for a delivered segment. An acknowledgement that comes too soon after a
+/// retransmission is for the original, and is ignored.
 void TcpRecovery::note_arrival(const Segment& segment, Tick now) {
   if (segment.order < arrived_ || (segment.is_resent && now - segment.sent < round_trip_.shortest())) return;
   arrived_ = segment.order;
   time_of_arrived_ = now - segment.sent;
 }
 
-/// A probe has mended a loss, unless the other side has got it twice.
+/// Ends an outstanding tail loss probe. A retransmitted probe has repaired a real loss, which shrinks the
+/// window, unless the peer received the segment twice.
 void TcpRecovery::process_probe_ack(const Packet& packet, const News& news) {
   if (probe_end_ == 0 || packet.acknowledged < probe_end_) return;
   const bool is_repeated = !news.advances && packet.bytes.empty() && packet.selected.empty();
@@ -165,8 +170,8 @@ void TcpRecovery::process_probe_ack(const Packet& packet, const News& news) {
   }
 }
 
-/// An episode was needless if the original has arrived (RFC 3522), or all that was resent has arrived twice
-/// (RFC 3708).
+/// Ends the recovery episode once its data is acknowledged. Also undoes the window reduction if the episode
+/// was spurious: the original segment arrived (RFC 3522), or every retransmission was a duplicate (RFC 3708).
 void TcpRecovery::end_episode(const Packet& packet, const News& news) {
   const bool is_over = packet.acknowledged >= episode_end_;
   if (state_ == State::recovery && is_over) window_.end_reduction();
@@ -181,8 +186,8 @@ void TcpRecovery::end_episode(const Packet& packet, const News& news) {
   for (Segment& segment : segments_) set_lost(segment, false);
 }
 
-/// A segment is lost if a later one has arrived, and it has had as much time, and a little more. Returns
-/// whether it has found one.
+/// RACK loss detection. A segment is lost if a later one has arrived, and it has been in flight for as long
+/// as that one took, plus a reordering window. Returns whether any segment was newly marked as lost.
 bool TcpRecovery::find_losses(Tick now) {
   if (segments_.empty() || (state_ == State::open && segments_.front().order > arrived_ && selected_ == 0))
     return false;
@@ -212,21 +217,23 @@ void TcpRecovery::begin_episode(State state) {
   probe_end_ = 0;
 }
 
-// ---- The timer.
+// ---- The loss timer.
 
 void TcpRecovery::set_timer(Timer timer, Tick at) {
   timer_ = timer;
   next_ = at;
 }
 
-/// The time that another timer has taken counts for the timeout.
+/// Restarts the retransmission timeout. Time that was spent on the probe or reordering timer counts towards
+/// it.
 void TcpRecovery::restart_timeout(Tick now) {
   if (segments_.empty()) return set_timer(Timer::timeout, kNever);
   const Tick since = timer_ == Timer::timeout ? now : segments_.front().sent;
   set_timer(Timer::timeout, std::max(since + round_trip_.timeout(), now + kMinTimer));
 }
 
-/// The acknowledgement of a single segment may be delayed. The probe comes no later than the `timeout` would.
+/// Schedules a tail loss probe, no later than `timeout`, and returns whether it did. With a single segment in
+/// flight, it allows for a delayed acknowledgement.
 bool TcpRecovery::schedule_probe(Tick now, Tick timeout) {
   if (segments_.empty() || segments_.front().syn || state_ != State::open || selected_ > 0) return false;
   const Tick at =

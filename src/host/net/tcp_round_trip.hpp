@@ -1,6 +1,7 @@
 #pragma once
 
-// The round-trip time of a TCP connection, and the retransmission timeout that follows from it: RFC 6298.
+// Estimates the round-trip time of a TCP connection, and derives the retransmission timeout from it (RFC
+// 6298).
 
 #include <algorithm>
 #include <cstdlib>
@@ -16,20 +17,21 @@ class RoundTrip {
   static constexpr Duration kMaxTimeout = 120 * kSecond;
 
   bool is_known() const { return smoothed_ >= 0; }
-  Duration smoothed() const { return smoothed_; }  ///< negative if it is not known
+  Duration smoothed() const { return smoothed_; }  ///< Negative until the first sample.
   Duration shortest() const { return shortest_; }
   Duration timeout() const { return timeout_; }
 
   void back_off() { timeout_ = std::min(2 * timeout_, kMaxTimeout); }
 
-  /// A handshake says little. So until the next sample, a longer time of earlier connections sets the
-  /// timeout.
+  /// Raises the timeout until the next sample if `earlier`, the round-trip time of previous connections, is
+  /// longer than the estimate. A sample from the handshake alone is unreliable.
   void recall(Duration earlier) {
     if (earlier > smoothed_) timeout_ = std::min(earlier + std::max(2 * earlier, kMinTimeout), kMaxTimeout);
   }
 
-  /// Unlike the RFC, Linux puts its minimum on the margin, and not on the whole timeout. A short sample
-  /// hardly widens the margin, and the margin narrows only if the sample `ends_round`.
+  /// Adds a round-trip sample. Unlike the RFC, Linux applies the minimum to the variance margin, and not to
+  /// the whole timeout. A sample below the average hardly widens the margin, and the margin narrows only at
+  /// the end of a round trip (`ends_round`).
   void measure(Duration sample, bool ends_round) {
     shortest_ = std::min(shortest_, sample);
     if (is_known()) {
@@ -52,8 +54,8 @@ class RoundTrip {
  private:
   Duration smoothed_ = -1;
   Duration shortest_ = kNever;
-  Duration spread_ = 0;            // four times the mean deviation
-  Duration widest_ = kMinTimeout;  // the largest spread of this round
+  Duration spread_ = 0;            // Four times the mean deviation.
+  Duration widest_ = kMinTimeout;  // The largest `spread_` in this round trip.
   Duration margin_ = kMinTimeout;
   Duration timeout_ = kFirstTimeout;
 };

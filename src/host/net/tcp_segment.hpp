@@ -10,29 +10,31 @@
 
 namespace hearsay::host::net {
 
-/// What TCP has sent, and the other side has not acknowledged.
+/// A TCP segment, which the sender keeps until the peer acknowledges it.
 struct Segment {
   std::uint64_t sequence = 0;
   std::string bytes = {};
   bool syn = false;
   bool fin = false;
-  std::uint64_t order = 0;  ///< counts the transmissions of the connection; 0 before its first
+  /// The serial number of its latest transmission on the connection, or 0 if unsent.
+  std::uint64_t order = 0;
   Tick sent = 0;
   bool is_resent = false;
-  bool is_selected = false;  ///< A selective acknowledgement has it.
-  bool is_lost = false;      ///< It waits to be sent again.
+  bool is_selected = false;  ///< Whether a SACK block has covered it.
+  bool is_lost = false;      ///< Whether it is waiting to be retransmitted.
 
   std::uint64_t end() const { return sequence + bytes.size() + (syn || fin ? 1 : 0); }
 };
 
-/// The bytes of a stream that wait for their turn.
+/// A FIFO queue of bytes, stored contiguously.
 class ByteQueue {
  public:
   std::string_view view() const { return std::string_view(bytes_).substr(from_); }
   std::size_t size() const { return bytes_.size() - from_; }
   void push(std::string_view bytes) { bytes_ += bytes; }
 
-  /// It moves the rest only once that is cheap.
+  /// Removes `count` bytes from the front. The storage is compacted only once half of it is consumed, which
+  /// amortizes the cost.
   void pop(std::size_t count) {
     from_ += count;
     if (2 * from_ >= bytes_.size()) bytes_.erase(0, std::exchange(from_, 0));

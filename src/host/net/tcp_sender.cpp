@@ -2,8 +2,8 @@
 
 namespace hearsay::host::net {
 
-/// As in Linux, a short segment waits only for an earlier short one. So the end of a long write leaves at
-/// once.
+/// As in Linux, Nagle's algorithm holds a short segment only while an earlier short one is unacknowledged. So
+/// the tail of a long write is sent immediately.
 std::optional<Segment> TcpSender::take(Waits waits) {
   const std::size_t size = std::min({max_bytes_, unsent(), window_end_ - std::min(window_end_, next_)});
   const bool is_last = size == unsent();

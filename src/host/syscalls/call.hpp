@@ -1,6 +1,7 @@
 #pragma once
 
-// A trapped call, as its handler sees it. A handler either ends the call, or says what the call waits for.
+// A trapped system call, as its handler sees it. A handler either completes the call, or returns what the
+// call waits for.
 
 #include <cstdint>
 #include <memory>
@@ -21,7 +22,8 @@ class Syscall {
   std::uint64_t argument(int which) const { return thread.call.data.args[which]; }
   int integer(int which) const { return static_cast<int>(argument(which)); }
 
-  /// The value that an argument points to, and the reverse. Both ignore a null pointer.
+  /// `get` reads the value that argument number `which` points to, and `put` writes it. For a null pointer,
+  /// `get` returns zero and `put` does nothing.
   template <class T>
   T get(int which) const {
     return argument(which) == 0 ? T{} : process.at<T>(argument(which));
@@ -31,36 +33,40 @@ class Syscall {
     process.put(argument(which), value);
   }
 
-  /// The time on the thread's clock.
+  /// Returns the time on the process's clock, and advances the machine's clock to it.
   Nanos now() const;
 
-  /// The end of a timeout that begins now.
+  /// Returns the deadline of a timeout of length `span` that begins now.
   Nanos after(Nanos span) const { return span == kForever ? kForever : later(now(), span); }
 
-  /// The time that is left of the timeout of a call that waits.
+  /// Returns the time until the deadline of a blocked call.
   Nanos time_left() const;
 
-  /// The file that a descriptor refers to; null if it is not open.
+  /// Returns the file that `descriptor` refers to, or null if it is not open.
   std::shared_ptr<File> file(int descriptor) const { return process.files.find(process.id(), descriptor); }
 
-  /// A path by which we reach the file that the process means by `path`, or by that of an argument.
+  /// `reachable` translates a path of the process into one through /proc that Hearsay can open. `path` does
+  /// the same for the string in argument number `which`.
   std::string reachable(std::string path) const;
   std::string path(int which) const { return reachable(process.text_at(argument(which))); }
 
-  /// The signals that are pending for the thread.
+  /// Returns the mask of the signals that are pending for the thread.
   std::uint64_t pending_signals() const;
 
-  /// Ends the call at once if `wait.attempt` succeeds. Else the call waits at most for `timeout`. With a
-  /// timeout of 0, it polls.
+  /// Completes the call immediately if `wait.attempt` succeeds. Otherwise the call blocks for at most
+  /// `timeout`. A timeout of 0 counts as a poll: see `polled`.
   SyscallResult wait_for(SyscallWait wait, Nanos timeout) const;
 
-  /// A thread that polls or reads the clock in a loop waits for something. Each such call `takes` some time,
-  /// which moves the node's clock ahead. Returns nothing while the clock is only a little ahead. Else returns
-  /// until when the thread has to wait: a little longer each time. With a `pause`, it waits at least so long.
+  /// Accounts for one poll, and throttles a thread that busy-waits by polling or by reading the clock in a
+  /// loop.
+  ///
+  /// Each poll advances the node's clock by `takes`. Returns nothing while that clock is only a little ahead
+  /// of the start of the current `Supervisor::run`. Otherwise returns the time until which the thread must
+  /// sleep, which is a little longer each time. A nonzero `pause` forces a sleep of at least that length.
   std::optional<Nanos> polled(Nanos takes, Nanos pause = 0) const;
 
-  /// Gives the process a descriptor for a file, and returns its number or a negative error. `flags` may have
-  /// O_CLOEXEC. With `as`, the descriptor gets this number.
+  /// Installs a descriptor for `added` in the process, and returns its number or a negative errno. `flags`
+  /// may contain O_CLOEXEC. If `as` is set, the descriptor gets that number.
   int add_file(const std::shared_ptr<File>& added, int flags, std::optional<int> as = {}) const;
 
   Machine& machine;
@@ -68,7 +74,8 @@ class Syscall {
   Process& process;
 };
 
-/// The result of a call that this process made in place of the node.
+/// Converts the return value of a system call that Hearsay made on the node's behalf, and `errno`, into the
+/// node's result.
 SyscallResult syscall_result_of(long result);
 
 }  // namespace hearsay::host

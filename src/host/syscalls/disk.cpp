@@ -1,4 +1,4 @@
-// Calls that write to open files, or sync them.
+// Handlers for the calls that write to open files, or sync them.
 
 #include "host/syscalls/disk.hpp"
 
@@ -40,7 +40,8 @@ long flags_of(const Syscall& call, int descriptor) {
 
 // ---- Writes.
 
-/// Stamps the regular file that has this descriptor. Returns false if there is none.
+/// Updates the virtual timestamps of the regular file with this descriptor. Returns false if it is not a
+/// regular file, or if the node has no disk.
 bool stamp_written(const Syscall& call, int descriptor) {
   if (call.machine.disk == nullptr) return false;
   std::shared_ptr<File> file = call.process.files.known(descriptor);
@@ -59,9 +60,9 @@ bool stamp_written(const Syscall& call, int descriptor) {
 
 struct Write {
   int descriptor;
-  std::optional<off_t> offset;  // nothing: the position of the descriptor
+  std::optional<off_t> offset;  // If unset, the descriptor's current offset.
   std::uint64_t size;
-  int flags = 0;  // those of pwritev2
+  int flags = 0;  // The flags of `pwritev2`.
 };
 
 std::uint64_t size_of(const std::vector<Buffer>& buffers) {
@@ -70,7 +71,8 @@ std::uint64_t size_of(const std::vector<Buffer>& buffers) {
   return size;
 }
 
-/// Linux writes at most 2 GiB in one call.
+/// Reports the byte range of `write` to the page cache. The size is capped, since Linux writes at most 2 GiB
+/// in one call.
 void notify_page_cache(const Syscall& call, PageCache& cache, const Write& write) {
   const long flags = flags_of(call, write.descriptor);
   const std::filesystem::path place = place_at(call, write.descriptor);
@@ -85,7 +87,7 @@ void notify_page_cache(const Syscall& call, PageCache& cache, const Write& write
     call.machine.syncs.push_back({place, from, from + size});
 }
 
-/// The descriptor to which a call writes; -1: none.
+/// Returns the descriptor to which the call writes, or -1 if it is not a write.
 int written_descriptor(const Syscall& call) {
   switch (call.number()) {
     case SYS_write:
@@ -122,7 +124,8 @@ Write write_in(const Syscall& call, int descriptor) {
   }
 }
 
-/// fallocate may also zero some bytes, or move all that follow.
+/// Handles `ftruncate` and `fallocate`. Besides resizing the file, `fallocate` may zero a range, or shift all
+/// bytes after an offset.
 SyscallResult on_resize(Syscall& call) {
   if (!stamp_written(call, call.integer(0))) return SyscallResult::go_on();
   if (call.number() == SYS_ftruncate && call.argument(1) == 0)
@@ -147,7 +150,8 @@ SyscallResult on_resize(Syscall& call) {
   return SyscallResult::go_on();
 }
 
-/// Only a shared mapping of a file is trapped. mprotect may make it writable later.
+/// Only shared mappings are trapped. Any mapping of a descriptor that is open for writing counts as a write
+/// for the page cache, since `mprotect` may make it writable later.
 SyscallResult on_mmap(Syscall& call) {
   const int descriptor = call.integer(4);
   if ((call.integer(3) & MAP_ANONYMOUS) != 0) return SyscallResult::go_on();
@@ -203,7 +207,8 @@ SyscallResult on_msync(Syscall& call) {
   return SyscallResult::give(0);
 }
 
-/// Asynchronous I/O may write or sync. Such a sync follows the writes before it.
+/// Handles asynchronous writes and syncs. A sync is deferred until the next trapped call, so that it covers
+/// the writes submitted before it.
 SyscallResult on_io_submit(Syscall& call) {
   constexpr std::uint64_t kMaxRequests = 65'536;
   PageCache* const cache = cache_of(call);
@@ -238,7 +243,7 @@ void track_write(const Syscall& call) {
   const int descriptor = written_descriptor(call);
   if (descriptor < 0 || !stamp_written(call, descriptor)) return;
   const Write write = write_in(call, descriptor);
-  const bool copies =  // Such a call names only an upper bound of its size.
+  const bool copies =  // For these calls, the size argument is only an upper bound.
       call.number() == SYS_sendfile || call.number() == SYS_copy_file_range || call.number() == SYS_splice;
   check_space_to_write(call, descriptor, copies ? 1 : std::min<std::uint64_t>(write.size, INT32_MAX));
   if (PageCache* const cache = cache_of(call)) notify_page_cache(call, *cache, write);

@@ -25,7 +25,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-/// A file system that reports no size has no limit.
+/// Whether the file system of `path` has room for `bytes`. One that reports no size counts as unlimited.
 bool has_free_space(const std::string& path, std::uint64_t bytes, bool needs_inode) {
   struct statvfs space = {};
   if (statvfs(path.c_str(), &space) != 0 || space.f_blocks == 0 || (space.f_flag & ST_RDONLY) != 0)
@@ -52,8 +52,9 @@ bool has_free_space(const std::string& path, std::uint64_t bytes, bool needs_ino
       disk.owner(), short_name_of(seen))));
 }
 
-/// Call this before the overlay copies a real file. A mapping, and a descriptor that is mapped later, keep
-/// the original.
+/// Call this before the overlay copies up a real file. Existing mappings and descriptors keep referring to
+/// the original. So this refuses an existing shared mapping, and marks the open descriptors in case they are
+/// mapped later.
 void check_users_of_original(const Syscall& call, const fs::path& seen) {
   for (Process* const process : processes_of_node(call.machine)) {
     std::ifstream maps(fmt::format("/proc/{}/maps", process->id()));
@@ -66,7 +67,8 @@ void check_users_of_original(const Syscall& call, const fs::path& seen) {
   }
 }
 
-/// An overlay marks a directory that hides a real one with an extended attribute.
+/// Whether the overlay needs an extended attribute for this change. It uses one to mark a directory that
+/// hides a real one.
 bool needs_extended_attribute(const Syscall& call, const fs::path& seen, Change change) {
   const NodeDirectory& directory = call.machine.disk->directory();
   const int number = call.number();
@@ -91,7 +93,7 @@ void check_change_is_supported(const Syscall& call, const fs::path& seen, Change
   if (!place) return;
   if (!has_free_space(directory.of_run(), 1, true)) refuse_full_disk(disk, seen);
   if (directory.area_of(seen) != Area::layer) return;
-  // Docker's overlay has stale mappings, too, so an image keeps them.
+  // Docker's overlay has stale mappings, too, so they are not refused in an image.
   if ((change == Change::opens || change == Change::writes) && !directory.is_in_image() &&
       !is_taken(*place) && is_taken(seen))
     check_users_of_original(call, seen);

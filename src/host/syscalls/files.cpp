@@ -1,4 +1,4 @@
-// Calls that open, copy and close descriptors. They keep the table of files.hpp true.
+// Handlers for the calls that open, duplicate and close descriptors. They keep `Process::files` up to date.
 
 #include <fcntl.h>
 #include <fmt/format.h>
@@ -32,16 +32,18 @@
 namespace hearsay::host {
 namespace {
 
-// ---- Files that have a path.
+// ---- Opening files by path.
 
+/// Completes an `open` with an in-memory file that contains `text`.
 SyscallResult open_text(Syscall& call, const std::string& text, int flags) {
   Descriptor file(memfd_create("text", MFD_CLOEXEC));
   if (file && pwrite(file.number(), text.data(), text.size(), 0) < 0) return SyscallResult::give(-errno);
   return give_file(call, PlainFile{}, std::move(file), flags);
 }
 
-/// The real text, without the flags that recommend the processor's own clock. That clock is real, and cannot
-/// be trapped, since Go reads it all the time. The speed of a processor would differ from run to run.
+/// Returns /proc/cpuinfo without the flags that advertise a reliable TSC, so that programs do not use it as a
+/// clock. The TSC shows real time, and cannot be trapped, since Go reads it constantly. The CPU frequency is
+/// replaced by a constant, since it differs between runs.
 const std::string& text_of_processors() {
   static const std::string text = [] {
     std::ifstream real("/proc/cpuinfo");
@@ -57,14 +59,15 @@ const std::string& text_of_processors() {
   return text;
 }
 
-/// Returns a line with a UUID of version 4.
+/// Formats `bits` as a version 4 UUID, followed by a newline.
 std::string text_of_uuid(const RandomBlock& bits) {
   return fmt::format("{:08x}-{:04x}-4{:03x}-{:04x}-{:04x}{:08x}\n", bits[0], bits[1] >> 16, bits[1] & 0xfff,
                      0x8000 | bits[2] >> 18, bits[2] & 0xffff, bits[3]);
 }
 
-/// Most libraries empty the file of assertions when their program starts. So the file of an earlier process
-/// gets a number, and that process keeps it.
+/// Preserves the assertions of earlier processes. Most SDKs truncate the assertion file when their program
+/// starts. So before such an `open`, the file is renamed with a numeric suffix, and a process that has it
+/// open keeps writing to it.
 void keep_assertions(Machine& machine, const std::string& path, int flags) {
   const bool empties = (flags & O_TRUNC) != 0 || (flags & (O_ACCMODE | O_APPEND)) == O_RDWR;
   if (!path.starts_with(machine.directory) || path != assertions_of(machine.directory)) return;
@@ -74,8 +77,8 @@ void keep_assertions(Machine& machine, const std::string& path, int flags) {
     ++machine.moved_assertions;
 }
 
-/// Opens /proc/ID/… for a program. Below the root or the current folder of a process, a link must lead where
-/// it does for that process. For us it would pass its private paths by.
+/// Opens /proc/ID/… on behalf of a program. Below /proc/ID/root or /proc/ID/cwd, symbolic links are resolved
+/// within the root of that process. In Hearsay's root, they would bypass the node's private paths.
 Descriptor open_in_proc(const std::string& path, int flags) {
   const std::string process = path.substr(0, path.find('/', sizeof "/proc"));
   for (const std::string& top : {process + "/root", process + "/cwd"}) {
@@ -90,7 +93,8 @@ Descriptor open_in_proc(const std::string& path, int flags) {
   return Descriptor(open(path.c_str(), flags | O_CLOEXEC, 0));
 }
 
-/// A sanitizer or a race detector writes its reports to `log_path`, with the id of the process after it.
+/// Whether the call creates the report file of a sanitizer or a race detector. Its name is the `log_path`
+/// option, followed by the process id.
 bool is_file_of_reports(const Syscall& call, const std::string& path, int flags) {
   if ((flags & O_CREAT) == 0 || !path.contains(fmt::format(".{}", call.process.shown_id))) return false;
   std::ifstream variables(fmt::format("/proc/{}/environ", call.process.id()));
@@ -109,7 +113,8 @@ bool opens_file_of_log(const Syscall& call, const std::string& path) {
          std::filesystem::is_regular_file(path_of_file(call.process.id(), STDERR_FILENO), error);
 }
 
-/// Gives the process its standard error once more. If that is the file of the log, it must keep its lines.
+/// Completes an `open` with another descriptor for the process's standard error. If that is the log file, it
+/// is opened for appending, so that its lines are preserved.
 SyscallResult open_standard_error(Syscall& call, int flags) {
   const std::shared_ptr<File> known = call.file(STDERR_FILENO);
   return known && !known->is<PlainFile>() && !known->is_reopened
@@ -120,7 +125,8 @@ SyscallResult open_standard_error(Syscall& call, int flags) {
                          flags);
 }
 
-/// gcov adds its counters to a file beside the program's objects. With coverage, it gets the real one.
+/// Opens the real .gcda file, bypassing the node's overlay. gcov adds its counters to that file, next to the
+/// program's object files.
 SyscallResult open_counters(Syscall& call, const std::filesystem::path& path, int flags) {
   if (std::error_code reported_by_open; (flags & O_CREAT) != 0)
     std::filesystem::create_directories(path.parent_path(), reported_by_open);
@@ -185,7 +191,8 @@ SyscallResult on_open(Syscall& call) {
   return open_on_disk(call, named, flags);
 }
 
-// ---- Files that we make for the process. O_CLOEXEC has the same value in the flags of all these calls.
+// ---- Files that Hearsay creates for the process. O_CLOEXEC has the same value in the flags of all these
+// calls.
 
 SyscallResult on_pipe(Syscall& call) {
   const int flags = call.number() == SYS_pipe2 ? call.integer(1) : 0;
@@ -219,15 +226,16 @@ SyscallResult on_pidfd_open(Syscall& call) {
                    O_CLOEXEC);
 }
 
-/// Programs do without it, since older kernels and containers refuse it, too.
+/// Refuses io_uring. Programs have a fallback, since older kernels and containers refuse it, too.
 SyscallResult on_io_uring_setup(Syscall& call) {
   call.machine.refused_io_uring = call.machine.calls;
   return SyscallResult::give(-ENOSYS);
 }
 
-// ---- Descriptors are copied and closed.
+// ---- Duplicating and closing descriptors.
 
-/// dup, and fcntl with F_DUPFD. We make the copy, because only then do we learn its number.
+/// Handles `dup`, and `fcntl` with F_DUPFD. Hearsay installs the duplicate itself, since it would not
+/// otherwise learn its number.
 SyscallResult on_dup(Syscall& call) {
   const std::shared_ptr<File> file = call.process.files.known(call.integer(0));
   if (!file || !file->ours || file->is_reopened) return SyscallResult::go_on();

@@ -1,6 +1,6 @@
 #pragma once
 
-// What the handlers of files, streams, polls and sockets share.
+// Helpers that the handlers for files, streams, polls and sockets share.
 
 #include <array>
 #include <cstddef>
@@ -13,23 +13,26 @@
 
 namespace hearsay::host {
 
-/// An iovec of the process.
+/// A buffer in the memory of the process, with the layout of an `iovec`.
 struct Buffer {
   std::uint64_t address;
   std::uint64_t size;
 };
 
-/// The buffers of a call that reads, writes, sends or receives one message, and those in an array of iovec.
+/// `buffers_of` returns the buffers of a call that reads, writes, sends or receives one message. `buffers_at`
+/// reads an array of `iovec` from the process.
 std::vector<Buffer> buffers_of(const Syscall& call);
 std::vector<Buffer> buffers_at(const Syscall& call, std::uint64_t address, std::uint64_t count);
 
-/// The flags of a call that sends or receives; 0 if it reads or writes.
+/// Returns the MSG_ flags of a send or a receive, or 0 for a plain read or write.
 int flags_of_transfer(const Syscall& call);
 
-/// Ends a call that returns a new descriptor: `ours`, or the error in errno if that is not open.
+/// Completes a call that returns a new descriptor, by installing `ours` in the process. If `ours` is not
+/// open, the call fails with the current `errno`.
 SyscallResult give_file(Syscall& call, File::Kind kind, Descriptor ours, int flags);
 
-/// The same for two descriptors, which it takes over. Writes their numbers to where `argument` points.
+/// Like `give_file`, for a pair of descriptors, of which it takes ownership. Writes their numbers in the
+/// process to the array that argument number `argument` points to.
 template <typename Kind>
 SyscallResult give_pair(Syscall& call, const std::array<int, 2>& ours, int flags, int argument) {
   std::array<Descriptor, 2> files = {Descriptor(ours[0]), Descriptor(ours[1])};
@@ -43,40 +46,41 @@ SyscallResult give_pair(Syscall& call, const std::array<int, 2>& ours, int flags
   return SyscallResult::give(0);
 }
 
-/// Which of the `events` of poll the file has now.
+/// Returns which of the `poll` events in `events` the file has now.
 short events_of(const Syscall& call, const File& file, short events);
 
-/// For a call that reads from the descriptor in its first argument. Lets `attempt` end the call, as soon as
-/// it can. Unless `may_wait`, or if the file is non-blocking, the call fails instead of waiting.
+/// Blocks a read from the descriptor in the first argument until `attempt` completes it. If `may_wait` is
+/// false or the file is non-blocking, the call fails with EAGAIN instead of blocking.
 SyscallResult wait_to_read(Syscall& call, const File& file, std::optional<SyscallResult> (*attempt)(Syscall&),
                            bool may_wait = true);
 
-/// For a call that writes to the descriptor in its first argument. It waits for room in a pipe or a Unix
-/// socket.
+/// Handles a write to the descriptor in the first argument. It blocks in virtual time while a pipe or a Unix
+/// socket is full.
 SyscallResult wait_to_write(Syscall& call);
 
-/// Of the descriptor in the first argument.
+/// Whether `file`, the descriptor in the call's first argument, has O_NONBLOCK.
 bool is_non_blocking(const Syscall& call, const File& file);
 
-/// The value of SO_RCVTIMEO or SO_SNDTIMEO; kForever if it is not set, or the file is no real socket.
+/// Returns the timeout `option`, SO_RCVTIMEO or SO_SNDTIMEO, of a kernel socket. Returns `kForever` if it is
+/// not set, or for any other file.
 Nanos timeout_of_real(const File& file, int option);
 
-/// What a call that opens a file asks for; nothing: it is no such call.
+/// The arguments of a call that opens a file. `opening_of` returns nothing for any other call.
 struct OpenRequest {
-  int directory;  ///< a descriptor, or AT_FDCWD
+  int directory;  ///< A descriptor, or AT_FDCWD.
   std::uint64_t path;
   int flags;
 };
 std::optional<OpenRequest> opening_of(const Syscall& call);
 
-/// Call this before each handler. Notes the file of a socket that the last call bound.
+/// Records the socket file that the previous call has bound, if any. Call this before each handler.
 void note_bound_socket(Machine& machine);
 
-/// The usual `attempt`: the kernel executes the call once its file is readable.
+/// The default `SyscallWait::attempt` for reads: it passes the call to the kernel once its file is readable.
 std::optional<SyscallResult> go_on_if_readable(Syscall& call);
 
-/// Call this at the first call of a program. It occupies kEpollOfGo if the program will need it. Once a
-/// process has threads, the kernel waits some 10 ms whenever its table of descriptors grows.
+/// Reserves the descriptor `kEpollOfGo` if the program will need it. Call this at a program's first trapped
+/// call: once a process has threads, the kernel stalls for about 10 ms whenever its descriptor table grows.
 void keep_place_for_epoll(const Syscall& call);
 
 }  // namespace hearsay::host

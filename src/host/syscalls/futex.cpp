@@ -1,4 +1,5 @@
-// Futexes, on which locks, conditions and joins rest. We keep the threads that wait; the kernel keeps none.
+// Emulates futexes, which underlie mutexes, condition variables and joins. The host keeps the wait queues, so
+// no thread waits in the kernel.
 
 #include "host/syscalls/futex.hpp"
 
@@ -26,7 +27,7 @@ void wake_thread(Thread& thread) {
   thread.result = 0;
 }
 
-/// The threads of the process that wait for a futex, the longest first.
+/// Returns the threads of the calling process that wait on `futex`, the longest-waiting first.
 std::vector<Thread*> waiters_of(const Syscall& call, std::uint64_t futex) {
   std::vector<Thread*> waiters;
   for (const auto& thread : call.machine.threads)
@@ -38,7 +39,8 @@ std::vector<Thread*> waiters_of(const Syscall& call, std::uint64_t futex) {
   return waiters;
 }
 
-/// Another process may have a shared futex at another address. So its waiters wake if the value changed.
+/// Wakes at most `max` waiters on `futex`, and returns their number. Another process may map a shared futex
+/// at another address, so its waiters are woken if their futex's value has changed.
 int wake_futex(const Syscall& call, std::uint64_t futex, int max) {
   int woken = 0;
   for (Thread* thread : waiters_of(call, futex)) {
@@ -82,10 +84,12 @@ SyscallResult requeue_futex(Syscall& call) {
   return SyscallResult::give(woken + moved);
 }
 
-/// FUTEX_WAKE_OP changes a second futex, and wakes its waiters too if its old value passes a test.
+/// Emulates FUTEX_WAKE_OP, which changes a second futex, and also wakes its waiters if its old value passes a
+/// test.
 SyscallResult change_and_wake_futex(Syscall& call) {
   const int code = call.integer(5);
-  const auto field = [code](int shift) { return (code << (20 - shift)) >> 20; };  // 12 bits with a sign
+  // Sign-extends a 12-bit field.
+  const auto field = [code](int shift) { return (code << (20 - shift)) >> 20; };
   const int operand = code < 0 ? 1 << (field(12) & 31) : field(12);
   const int old = call.get<int>(4);
   const int sum = static_cast<int>(static_cast<unsigned>(old) + static_cast<unsigned>(operand));
@@ -101,7 +105,8 @@ SyscallResult change_and_wake_futex(Syscall& call) {
                              (passes[test] ? wake_futex(call, call.argument(4), call.integer(3)) : 0));
 }
 
-/// Futexes that inherit priority go to the kernel. A thread that has to wait for one ends virtual time.
+/// Priority-inheritance futexes are passed to the kernel. If a thread blocks on one, the watchdog throws
+/// `NotVirtual`.
 SyscallResult on_futex(Syscall& call) {
   switch (futex_operation(call.thread.call.data)) {
     case FUTEX_WAIT:

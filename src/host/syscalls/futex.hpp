@@ -4,8 +4,8 @@
 
 namespace hearsay::host {
 
-/// Wakes each thread whose futex no longer has the value that the thread saw. Call this where we cannot know
-/// which futex is meant.
+/// Wakes each thread that waits on a shared futex whose value has changed. Call this when it is unknown which
+/// futex was signalled, as after a wake from another process.
 void wake_changed_futexes(Machine& machine);
 
 }  // namespace hearsay::host

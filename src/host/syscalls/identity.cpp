@@ -14,12 +14,13 @@
 namespace hearsay::host {
 namespace {
 
-constexpr pid_t kFirstAlias = 5'000'000;  // Linux has at most 2^22 ids
+constexpr pid_t kFirstAlias = 5'000'000;  // Above all real ids, which Linux limits to 2^22.
 constexpr std::uint32_t kAliases = kAliasOfHearsay - kFirstAlias;
 constexpr pid_t kNoProcess = kAliasOfHearsay + 1;
 
-/// The C library cancels threads with signals of its own. Their handlers ignore a signal unless its sender is
-/// what getpid returns. A sender outside of the PID namespace has the id 0.
+/// The C library uses internal signals, for example to cancel threads. Their handlers ignore a signal unless
+/// its sender equals `getpid()`. If Hearsay sent such a signal for the process, the next `getpid` therefore
+/// returns Hearsay's id as the sender shows it. From outside a PID namespace, that is 0.
 SyscallResult on_getpid(Syscall& call) {
   if (!std::exchange(call.thread.asks_for_sender, false)) return SyscallResult::give(call.process.shown_id);
   return SyscallResult::give(call.machine.process_table != nullptr ? 0 : getpid());
@@ -34,7 +35,7 @@ SyscallResult on_getppid(Syscall& call) {
   return is_adopted ? SyscallResult::go_on() : SyscallResult::give(kAliasOfHearsay);
 }
 
-/// For calls that have only numbers as arguments, and a process id as the first one.
+/// Handles calls whose only argument is a process id, which may be an alias.
 SyscallResult on_call_about_process(Syscall& call) {
   if (!is_alias(call.machine, call.integer(0))) return SyscallResult::go_on();
   const pid_t process = real_id(call.machine, call.integer(0));
@@ -43,7 +44,7 @@ SyscallResult on_call_about_process(Syscall& call) {
   return syscall_result_of(syscall(call.number(), process));
 }
 
-/// A node leads its process group from the start.
+/// With an alias, the call succeeds without effect, since a node already leads its own process group.
 SyscallResult on_setpgid(Syscall& call) {
   return is_alias(call.machine, call.integer(0)) || is_alias(call.machine, call.integer(1))
              ? SyscallResult::give(0)
@@ -70,9 +71,9 @@ SyscallResult on_prlimit(Syscall& call) {
 
 }  // namespace
 
-/// Without `holds_signals`, a signal that we send for a thread could end the very call that sends it. The
-/// number is drawn with a process table, too, so that the program's later random numbers do not depend on the
-/// machine.
+/// Without `Machine::holds_signals`, no random alias is given: a signal that Hearsay sends on behalf of a
+/// thread could interrupt the very call that requested it. The random number is drawn even with a process
+/// table, so that the program's later random numbers do not depend on the real machine.
 void give_alias(const Machine& machine, Process& process) {
   if (std::exchange(process.has_run_program, true)) return;
   if (machine.container && !machine.container->has_init && !machine.is_client && process.parent() == 0) {

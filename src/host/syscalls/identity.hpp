@@ -1,12 +1,13 @@
 #pragma once
 
-// Process ids. A process has up to three:
+// Translates process ids. A process has up to three:
 //
 // - Its *real* id, in Hearsay's PID namespace. Hearsay uses only this one in its own system calls.
-// - Its *local* id, in the namespace of its machine. Without a ProcessTable, that is the real id.
-// - An *alias*, which getpid returns instead, and which the kernel does not know. Hearsay makes each call
-//   that names an alias on behalf of the program. The first process of a container has the alias 1. Without
-//   a ProcessTable, each program gets an alias from the seed, since some seed a generator with their id.
+// - Its *local* id, in the PID namespace of its machine. Without a `ProcessTable`, that is the real id.
+// - An *alias*, which `getpid` returns instead, and which the kernel does not know. Hearsay makes each call
+//   that names an alias on behalf of the program. The first process of a container has the alias 1. Without a
+//   `ProcessTable`, each program gets an alias from the seed, since some seed a random number generator with
+//   their id.
 
 #include <sys/types.h>
 
@@ -17,29 +18,31 @@
 
 namespace hearsay::host {
 
-/// The parent of a node's first process. With the id 1, a node would take itself for an orphan.
+/// The id that a node's first process sees as its parent. With a parent id of 1, it would consider itself an
+/// orphan.
 inline constexpr pid_t kAliasOfHearsay = 1'005'000'000;
 
-/// Call this when a process begins a program. A process that only forked keeps its local id, which its parent
-/// knows it by.
+/// Assigns an alias if the process needs one. Call this when a process executes a program. A process that has
+/// only forked keeps its local id, by which its parent knows it.
 void give_alias(const Machine& machine, Process& process);
 
-/// The processes of a program. For the command of a request, they include those of its server.
+/// Returns the processes of `machine`. For a client command, they include those of its server.
 std::vector<Process*> processes_of_node(const Machine& machine);
 
-/// In these two, a negative id names a process group. For an id that is not in the process table, `real_id`
-/// returns one that no process has.
+/// `real_id` converts an alias or a local id to the real id. For an id that is not in the process table, it
+/// returns one that no process has. In both functions, a negative id names a process group.
 bool is_alias(const Machine& machine, pid_t id);
 pid_t real_id(const Machine& machine, pid_t id);
 
-/// The real id of the thread with this local id, and the reverse.
+/// `real_thread_id` converts the local id of a thread to its real id, and `local_id_of` does the reverse.
 pid_t real_thread_id(const Machine& machine, pid_t id);
 pid_t local_id_of(const Machine& machine, pid_t real);
 
-/// If the path names an alias in /proc, returns Hearsay's path for that file. Otherwise returns `path`.
+/// If `path` is below /proc/ALIAS, returns the same path with the real id. Otherwise returns `path`.
 std::string real_path(const Machine& machine, const std::string& path);
 
-/// Call this when we send a signal to a thread in the name of its own process. `thread` is a real id.
+/// Call this when Hearsay sends a signal to a thread on behalf of the thread's own process. `thread` is a
+/// real id. See `on_getpid` for the reason.
 void note_sender(Machine& machine, pid_t thread, int signal);
 
 }  // namespace hearsay::host

@@ -1,7 +1,7 @@
-// Locks on files, and objects of System V. They belong to one machine.
+// Handlers for file locks and System V objects, both of which must stay within one simulated machine.
 //
-// Only the process can take a lock. So we open its file once more, look whether another one is in the way,
-// and let the kernel have the call once none is.
+// Only the process itself can take a lock. So Hearsay opens the file separately, tests for a conflicting
+// lock, and passes the call to the kernel once there is none.
 
 #include <fcntl.h>
 #include <fmt/format.h>
@@ -28,12 +28,12 @@ namespace {
 
 constexpr off_t kEndOfFile = std::numeric_limits<off_t>::max();
 
-/// A line of /proc/locks or of a descriptor's fdinfo.
+/// A lock, parsed from /proc/locks or from a descriptor's fdinfo.
 struct Lock {
-  std::string kind;  // "FLOCK", "POSIX" or "OFDLCK"
-  std::string mode;  // "READ" or "WRITE"
+  std::string kind;  // "FLOCK", "POSIX" or "OFDLCK".
+  std::string mode;  // "READ" or "WRITE".
   pid_t process = 0;
-  std::string file = {};  // "MAJOR:MINOR:INODE"
+  std::string file = {};  // "MAJOR:MINOR:INODE".
   off_t first = 0;
   off_t last = kEndOfFile;
 
@@ -44,7 +44,8 @@ struct Lock {
   friend bool operator==(const Lock&, const Lock&) = default;
 };
 
-/// A request that waits has an arrow after its number, and is left out.
+/// Returns the held locks that the file at `path` lists. Blocked requests, which have an arrow after their
+/// number, are skipped.
 std::vector<Lock> locks_in(const std::string& path) {
   std::vector<Lock> all;
   std::ifstream words(path);
@@ -58,8 +59,9 @@ std::vector<Lock> locks_in(const std::string& path) {
   return all;
 }
 
-/// Call this if some lock is in the way. It may be the caller's own, which the call would replace. A lock of
-/// POSIX belongs to a process, and the others to a descriptor.
+/// Whether a lock that is not the caller's conflicts with `wanted`. Call this after a test has found some
+/// conflict, which may be with the caller's own lock that the call would replace. A POSIX lock belongs to a
+/// process, and the other kinds to an open file description.
 bool is_taken_by_another(const Syscall& call, const Descriptor& file, Lock wanted) {
   std::vector<Lock> others = locks_in("/proc/locks");
   std::vector<Lock> own =
@@ -102,8 +104,8 @@ bool is_lock_taken(const Syscall& call) {
        .last = range.l_len == 0 ? kEndOfFile : range.l_start + (std::max<off_t>(range.l_len, 0) - 1)});
 }
 
-/// A request may have the lock, and nothing tells its server when it lets go. So the call also looks again
-/// after a while.
+/// Blocks the call until the lock is free. It also retries every 50 ms, since a client command may hold the
+/// lock, and nothing notifies the server when that command releases it.
 SyscallResult wait_for_lock(Syscall& call) {
   return SyscallResult::wait({.until = call.after(50 * kNanosInMillisecond),
                               .attempt =
@@ -114,7 +116,8 @@ SyscallResult wait_for_lock(Syscall& call) {
                               .on_timeout = on_lock});
 }
 
-/// Without a namespace, a key names one object for all nodes and runs.
+/// Handles `shmget`, `semget` and `msgget` with a key. Without an IPC namespace they are refused, since the
+/// key would name the same object for all nodes and runs.
 SyscallResult on_get_object(Syscall& call) {
   const Disk* const disk = call.machine.disk;
   if (disk == nullptr || disk->isolation() != nullptr ||
@@ -125,7 +128,8 @@ SyscallResult on_get_object(Syscall& call) {
 
 }  // namespace
 
-/// Another run may have the lock of a shared file. It lets go in real time, so the kernel must wait for that.
+/// A lock on a real or shared file is left to the kernel. Another run may hold it, and releases it in real
+/// time.
 SyscallResult on_lock(Syscall& call) {
   const bool is_flock = call.number() == SYS_flock;
   if (const Disk* const disk = call.machine.disk) {

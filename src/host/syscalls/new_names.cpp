@@ -1,4 +1,4 @@
-// rename and link, and their forms with folders.
+// Handlers for `rename`, `link` and their variants with directory descriptors.
 
 #include <fcntl.h>
 #include <fmt/format.h>
@@ -25,10 +25,11 @@ namespace {
 
 namespace fs = std::filesystem;
 
-/// An open regular file, and its path below the one that moves.
+/// Open regular files, each with its path relative to the file or directory that is being renamed.
 using OpenFiles = std::vector<std::pair<std::shared_ptr<File>, std::string>>;
 
-/// Throws CannotRun if the process uses the path in a way that would stay behind.
+/// Adds to `all` the files that `process` has open at or below `moved`. Throws `CannotRun` if the process
+/// uses that path in a way that an emulated rename would break, such as through a lock or a mapping.
 void add_open_files(const Machine& machine, Process& process, const fs::path& moved, OpenFiles& all) {
   const auto refuse_if = [&](bool is_so, std::string_view use) {
     if (is_so)
@@ -54,7 +55,7 @@ void add_open_files(const Machine& machine, Process& process, const fs::path& mo
   }
 }
 
-/// /proc no longer shows the paths of these files, so each gets a handle.
+/// Sets `File::moved` for open files after an emulated rename, since /proc no longer shows their paths.
 void follow(const Syscall& call, const OpenFiles& files, const fs::path& moved_to) {
   for (const auto& [file, below] : files)
     if (Descriptor handle(open(place_of(call.machine, call.process.id(), moved_to.native() + below).c_str(),
@@ -63,8 +64,9 @@ void follow(const Syscall& call, const OpenFiles& files, const fs::path& moved_t
       file->moved = std::make_shared<const Descriptor>(std::move(handle));
 }
 
-/// A file from O_TMPFILE has no name to link from, only a descriptor or its link in /proc. It gets a first
-/// name in the folder in which it was made, for as long as it takes to link that.
+/// Links a file from O_TMPFILE, which has only a descriptor and its link in /proc, but no name for `Mover` to
+/// link from. The file gets a temporary name in the directory where it was created, until the real link is
+/// made.
 SyscallResult give_first_name(const Syscall& call, const Mover& mover, const NamedPath& from,
                               const fs::path& next) {
   const std::optional<int> descriptor = from.text.empty() ? from.directory
@@ -86,7 +88,8 @@ SyscallResult give_first_name(const Syscall& call, const Mover& mover, const Nam
   return SyscallResult::give(-error);
 }
 
-/// Makes the new name if the kernel cannot.
+/// Emulates the rename or link with a `Mover` if the kernel would refuse it. Otherwise passes the call to the
+/// kernel.
 SyscallResult give_new_name(const Syscall& call, const NamedPath& from, const NamedPath& to,
                             Mover::Mode mode) {
   if (call.machine.disk == nullptr) return SyscallResult::go_on();
@@ -114,7 +117,8 @@ SyscallResult give_new_name(const Syscall& call, const NamedPath& from, const Na
   return SyscallResult::give(-error);
 }
 
-/// The old name is copied into the layer as if it changed.
+/// Handles all variants of `rename` and `link`. The source counts as changed, too, since the overlay copies
+/// it to the upper layer.
 SyscallResult on_new_name(Syscall& call) {
   const int number = call.number();
   const bool has_dir_arguments = number != SYS_rename && number != SYS_link;

@@ -1,4 +1,4 @@
-// Calls that change the names or the attributes of files.
+// Handlers for the calls that create or remove files, or change their attributes.
 
 #include "host/syscalls/paths.hpp"
 
@@ -33,7 +33,8 @@ fs::path target_of(const std::string& link) {
   return fs::read_symlink(link, error);
 }
 
-/// Where we read a link in /proc/self for the process. Its standard streams may lead to Hearsay's own files.
+/// Translates a link in the process's /proc/self into a path that Hearsay can read. Returns an empty path for
+/// links that must not be followed, including the standard streams, which may lead to Hearsay's own files.
 fs::path link_in_proc(const Syscall& call, const fs::path& at) {
   const fs::path inside = at.lexically_relative("/proc/self");
   const bool leads_to_a_file =
@@ -42,7 +43,8 @@ fs::path link_in_proc(const Syscall& call, const fs::path& at) {
   return leads_to_a_file ? fmt::format("/proc/{}", call.process.id()) / inside : fs::path();
 }
 
-/// An argument is -1 if the call lacks it.
+/// The indices of a call's directory and path arguments, each -1 if the call has none, and what it does to
+/// the path.
 struct PathArgument {
   int directory = -1;
   int path = -1;
@@ -60,14 +62,14 @@ SyscallResult on_path(Syscall& call) {
   return before(call, {DirArgument, Path, What, Follows}).value_or(SyscallResult::go_on());
 }
 
-/// `Flags` is the argument that may have AT_SYMLINK_NOFOLLOW.
+/// `Flags` is the index of the argument that may contain AT_SYMLINK_NOFOLLOW.
 template <int Flags>
 SyscallResult on_attributes_at(Syscall& call) {
   return before(call, {0, 1, Change::attributes, (call.integer(Flags) & AT_SYMLINK_NOFOLLOW) == 0})
       .value_or(SyscallResult::go_on());
 }
 
-/// The files of a container have one owner.
+/// In a container, `chown` succeeds without effect, since all files have the same owner.
 template <SyscallResult (*Handle)(Syscall&)>
 SyscallResult on_chown(Syscall& call) {
   return call.machine.container ? SyscallResult::give(0) : Handle(call);
@@ -79,7 +81,7 @@ SyscallResult on_truncate(Syscall& call) {
       .value_or(SyscallResult::go_on());
 }
 
-/// The times of access and of modification that a call sets.
+/// Returns the access and modification times that the call sets, in the format of `utimensat`.
 std::array<timespec, 2> times_to_set(const Syscall& call) {
   const int number = call.number();
   const int argument = number == SYS_utime || number == SYS_utimes ? 1 : 2;
@@ -100,6 +102,8 @@ SyscallResult on_set_times(Syscall& call) {
   return SyscallResult::go_on();
 }
 
+/// Updates the virtual timestamps of a file and its parent directory after the kernel has made the change
+/// `path`.
 void stamp(FileTimes& all, const ChangedPath& path) {
   struct stat is = {};
   const bool exists = lstat(path.place.c_str(), &is) == 0 && !is_removal(is);

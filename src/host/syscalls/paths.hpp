@@ -1,6 +1,7 @@
 #pragma once
 
-// What the handlers of calls on files share: which file a call means, and what precedes a change.
+// Helpers that the handlers for file calls share. They resolve the path that a call names, and prepare the
+// disk for a change.
 
 #include <fcntl.h>
 
@@ -15,49 +16,56 @@
 
 namespace hearsay::host {
 
-/// Java keeps counters there that only its tools read, and does without them. So no node gets that folder.
+/// The prefix of the JVM's directory for performance counters. Only Java's tools read them, and the JVM works
+/// without them, so nodes are denied access.
 inline constexpr std::string_view kCountersOfJava = "/tmp/hsperfdata_";
 
-/// A path as a call names it. An empty one means the descriptor `directory` itself.
+/// A path as a system call names it: `text`, relative to the descriptor `directory`. An empty `text` means
+/// that descriptor itself.
 struct NamedPath {
   int directory = AT_FDCWD;
   std::string text = {};
   bool follows_link = true;
 };
 
-/// Reads the arguments with these numbers. -1: the call has no such argument.
+/// Reads a `NamedPath` from the arguments with the given indices. An index of -1 means that the call has no
+/// such argument.
 NamedPath named_path(const Syscall& call, int directory_argument, int path_argument, bool follows_link);
 
-/// Hearsay sees below this path what the process sees.
+/// Returns /proc/PID/root, below which Hearsay sees the file system as the process does.
 std::string root_of(pid_t process);
 
-/// The path that the file of a descriptor has now, as /proc shows it on Linux.
+/// Returns the current path of the file behind `descriptor`, taking emulated renames into account.
 std::filesystem::path path_of_descriptor(const Machine& machine, const Process& process, int descriptor);
 
-/// The descriptors of a process that refer to the file with this canonical path.
+/// Returns the descriptors of `process` that refer to the file with the canonical path `seen`.
 std::vector<int> descriptors_for(const Process& process, const std::filesystem::path& seen);
 
-/// The canonical path, as the machine sees it: a process may have another root.
+/// Returns the canonical path of `named` in the node's file system, even if the process has used `chroot`.
+/// Returns nothing if the file has no path.
 std::optional<std::filesystem::path> seen_path(const Syscall& call, const NamedPath& named);
 
-/// The path from the root, with its links. It is empty if the descriptor has no path.
+/// Makes `path` absolute, without resolving symbolic links. The result is empty if its descriptor has no
+/// path.
 std::filesystem::path absolute_path(const Syscall& call, const NamedPath& path);
 
-/// Where Hearsay finds the file that has this canonical path, or this descriptor of a process. That is its
-/// place on the node's disk if it has one.
+/// Return the path at which Hearsay finds a node's file: `place_of` for the canonical path `seen`, and
+/// `place_at` for a descriptor. That is the file's backing path on the node's disk, if it has one.
 std::filesystem::path place_of(const Machine& machine, pid_t process, const std::filesystem::path& seen);
 std::filesystem::path place_at(const Syscall& call, int descriptor);
 
-/// Call this before the kernel gets a call that changes a path. Returns the answer if it must not get it, and
-/// throws CannotRun for a real file. The change then is the last of Machine::changed_paths, if it has a
-/// place.
+/// Checks and records a change of `path`, before the call is passed to the kernel. Returns a result if the
+/// call must fail instead, and throws `CannotRun` if it would change a real file. A change that will take
+/// effect is appended to `Machine::changed_paths`.
 std::optional<SyscallResult> before_change(Syscall& call, const NamedPath& path, Change change,
                                            std::optional<off_t> new_length = {});
 
-/// Call this before each handler. Only now is it known what the last call has changed.
+/// Updates the virtual timestamps for `Machine::changed_paths`. Call this before each handler, since only
+/// then is the outcome of the previous call visible.
 void note_changed_paths(Machine& machine);
 
-/// Ends a call that takes a lock on a file, as soon as no other process has it.
+/// Handles a call that locks a file. It blocks in virtual time while another process holds a conflicting
+/// lock.
 SyscallResult on_lock(Syscall& call);
 
 }  // namespace hearsay::host

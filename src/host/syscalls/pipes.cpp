@@ -1,5 +1,5 @@
-// Writes to pipes and Unix sockets. In the kernel, a write that finds no room would wait in real time. So if
-// it may have to wait, we write in place of the process, piece by piece.
+// Handles writes to pipes and Unix sockets. In the kernel, a write to a full buffer would block in real time.
+// So if a write may block, Hearsay performs it on behalf of the process, piece by piece.
 
 #include <fcntl.h>
 #include <poll.h>
@@ -18,9 +18,10 @@
 namespace hearsay::host {
 namespace {
 
-/// The bytes that the call has not yet written, or the first of them. Empty if they cannot be read.
+/// Returns the next piece of the bytes that the call has not yet written. Returns an empty string if they
+/// cannot be read.
 std::string next_piece(const Syscall& call, const std::vector<Buffer>& buffers) {
-  constexpr std::uint64_t kMax = 1 << 18;  // more than a datagram can have by default
+  constexpr std::uint64_t kMax = 1 << 18;  // Larger than the default limit for a datagram, so none is split.
   std::string bytes;
   std::uint64_t from = call.thread.moved;
   for (const Buffer& buffer : buffers) {
@@ -33,7 +34,7 @@ std::string next_piece(const Syscall& call, const std::vector<Buffer>& buffers) 
   return bytes;
 }
 
-/// Returns a count, or a negative errno.
+/// Writes `bytes` without blocking. Returns the byte count or a negative errno.
 long write_in_one_call(const File& file, const std::string& bytes) {
   const int number = file.ours.number();
   const int flags = fcntl(number, F_GETFL);
@@ -50,7 +51,8 @@ std::optional<SyscallResult> give_written(Syscall& call) {
   return SyscallResult::give(static_cast<std::int64_t>(call.thread.moved));
 }
 
-/// The kernel itself gives an error, with its signal. It also passes descriptors.
+/// Writes as much as fits, and returns nothing if the call must keep waiting. The call is left to the kernel
+/// if it fails, so that the process also gets any SIGPIPE, and if it passes descriptors.
 std::optional<SyscallResult> write_what_fits(Syscall& call) {
   const std::shared_ptr<File> file = call.file(call.integer(0));
   if (!file) return give_written(call);
@@ -67,7 +69,7 @@ std::optional<SyscallResult> write_what_fits(Syscall& call) {
     const long count = piece.empty() ? -EFAULT : write_in_one_call(*file, piece);
     if (count == -EAGAIN && std::exchange(has_drained, true)) return {};
     if (count == -EAGAIN) {
-      call.machine.standard.drain();  // the pipe may be /dev/stdout
+      call.machine.standard.drain();  // The pipe may be the node's standard output, opened as /dev/stdout.
       continue;
     }
     if (count < 0) break;

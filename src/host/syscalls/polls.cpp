@@ -1,4 +1,4 @@
-// Calls that wait until one of several files is ready: poll, select and epoll.
+// Handlers for the calls that wait until one of several files is ready: `poll`, `select` and epoll.
 
 #include <fmt/format.h>
 #include <poll.h>
@@ -20,7 +20,8 @@ namespace {
 
 constexpr std::uint64_t kMaxPolled = 1 << 16;
 
-/// The timeout of a call, from its argument `which`. Negative if it is invalid.
+/// This function and the next return the timeout in argument number `which`. The result is negative if the
+/// timeout is invalid.
 Nanos timeout_in_milliseconds(const Syscall& call, int which) {
   return call.integer(which) < 0 ? kForever : call.integer(which) * kNanosInMillisecond;
 }
@@ -31,7 +32,8 @@ Nanos timeout_in_timespec(const Syscall& call, int which) {
   return is_valid(time) ? nanos(time) : -1;
 }
 
-/// Where the signals are that the call blocks while it waits; 0: it blocks those that the thread blocks.
+/// Returns the address of the signal mask that the call installs while it waits, or 0 if it keeps the
+/// thread's mask.
 std::uint64_t mask_address(const Syscall& call) {
   switch (call.number()) {
     case SYS_ppoll:
@@ -46,21 +48,23 @@ std::uint64_t mask_address(const Syscall& call) {
   }
 }
 
-/// Whether the call unblocks a signal that is pending.
+/// Whether the call's signal mask unblocks a pending signal.
 bool lets_signal_in(const Syscall& call) {
   const std::uint64_t mask = call.machine.has_had_signals ? mask_address(call) : 0;
   return mask != 0 && (call.pending_signals() & ~call.process.at<std::uint64_t>(mask)) != 0;
 }
 
-/// Lets the kernel make the call, since only it can change the mask and deliver the signal. It does so only
-/// if it finds none of the files ready.
+/// Passes the call to the kernel, since only the kernel can change the mask and deliver the signal. It
+/// delivers the signal only if no file is ready, so the virtual sockets among `descriptors` are made to
+/// appear not ready.
 SyscallResult go_on_to_signal(const Syscall& call, const std::vector<int>& descriptors) {
   for (const int descriptor : descriptors)
     if (const std::shared_ptr<File> socket = virtual_socket(call, descriptor)) appear_idle(*socket);
   return SyscallResult::go_on();
 }
 
-/// A call with a mask of its own has seen all signals that it lets in already.
+/// Fails a blocked call with EINTR when a signal arrives. A call with its own mask keeps waiting, since
+/// `lets_signal_in` has already checked for the signals that it unblocks.
 std::optional<SyscallResult> interrupt_poll(Syscall& call) {
   if (mask_address(call) != 0) return {};
   return SyscallResult::give(-EINTR);
@@ -74,7 +78,7 @@ void poll_files(const Syscall& call, std::vector<pollfd>& files) {
   }
 }
 
-/// A call without a timeout has found nothing to read from this descriptor.
+/// Records that a call without a timeout waits to read from `descriptor`, if that is a virtual socket.
 void note_endless_wait(const Syscall& call, int descriptor) {
   if (const std::shared_ptr<File> file = virtual_socket(call, descriptor)) socket_of(*file).note_wait();
 }
@@ -85,7 +89,7 @@ Nanos timeout_of_poll(const Syscall& call) {
   return call.number() == SYS_poll ? timeout_in_milliseconds(call, 2) : timeout_in_timespec(call, 2);
 }
 
-/// Returns nothing if no file is ready, unless the call `ends` anyway.
+/// Tries to complete a `poll`. Returns nothing if no file is ready, unless `ends` forces a result.
 std::optional<SyscallResult> try_poll(Syscall& call, bool ends) {
   std::vector<pollfd> files(call.argument(1));
   if (!call.process.read(call.argument(0), files.data(), files.size() * sizeof(pollfd)))
@@ -115,7 +119,7 @@ SyscallResult on_poll(Syscall& asked) {
                          .on_timeout = [](Syscall& call) { return *try_poll(call, true); },
                          .on_signal =
                              [](Syscall& call) {
-                               try_poll(call, true);  // clears the events of an earlier call
+                               try_poll(call, true);  // Clears the `revents` left by an earlier call.
                                return interrupt_poll(call);
                              }},
                         timeout);
@@ -123,7 +127,7 @@ SyscallResult on_poll(Syscall& asked) {
 
 // ---- select
 
-/// Linux writes how much of the timeout is left.
+/// Writes the remaining time to the timeout argument, as Linux does.
 void write_remaining_timeout(const Syscall& call) {
   if (call.thread.wait.until == kForever) return;
   if (call.number() == SYS_select)
@@ -140,7 +144,7 @@ std::optional<SyscallResult> try_select(Syscall& call, bool ends) {
   std::array<std::vector<std::uint64_t>, 3> sets;
   std::int64_t ready = 0;
   std::vector<int> descriptors;
-  std::vector<int> awaited;  // The call waits to read from these, without a timeout.
+  std::vector<int> awaited;  // The descriptors on which the call waits for input without a timeout.
   for (std::size_t which = 0; which < 3; ++which) {
     const std::uint64_t address = call.argument(static_cast<int>(which) + 1);
     if (address == 0) continue;
@@ -188,8 +192,8 @@ SyscallResult on_select(Syscall& asked) {
 
 // ---- epoll
 
-/// Whether the epoll file of the call may have a signalfd that is ready. In this process, that would show our
-/// own signals.
+/// Whether the call's epoll instance may watch a signalfd that is ready. Hearsay cannot find out by polling
+/// it, since a signalfd reports the signals of the process that polls.
 bool watches_pending_signal(const Syscall& call) {
   const Files& files = call.process.files;
   const std::uint64_t pending = files.signals() == 0 ? 0 : files.signals() & call.pending_signals();
@@ -205,7 +209,8 @@ bool watches_pending_signal(const Syscall& call) {
   return false;
 }
 
-/// An epoll file is readable if it has events.
+/// Tries to complete an `epoll_wait`. For kernel files, it relies on an epoll instance being readable exactly
+/// when it has events.
 std::optional<SyscallResult> try_epoll(Syscall& call) {
   call.machine.standard.flush();
   if (watches_pending_signal(call) || lets_signal_in(call)) return SyscallResult::go_on();
@@ -217,7 +222,8 @@ std::optional<SyscallResult> try_epoll(Syscall& call) {
   return go_on_if_readable(call);
 }
 
-/// Go rounds its timeout down, wakes too early, and waits another millisecond. We spare it the first wake.
+/// Go rounds its timeout down, wakes too early, and then waits another millisecond. Adding that millisecond
+/// to its timeout saves the first wake-up.
 SyscallResult on_epoll_wait(Syscall& call) {
   Nanos timeout =
       call.number() == SYS_epoll_pwait2 ? timeout_in_timespec(call, 3) : timeout_in_milliseconds(call, 3);

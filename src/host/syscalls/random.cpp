@@ -1,4 +1,4 @@
-// Random numbers come from the seed.
+// Handles `getrandom` with bytes that are derived from the seed.
 
 #include "host/syscalls/random.hpp"
 
@@ -18,7 +18,7 @@ SyscallResult on_getrandom(Syscall& call) {
 }  // namespace
 
 std::uint64_t draw_into(Process& process, std::uint64_t address, std::uint64_t max) {
-  constexpr std::uint64_t kMax = 32 << 20;  // as in Linux before 5.18
+  constexpr std::uint64_t kMax = 32 << 20;  // The limit of Linux before 5.18.
   const std::uint64_t size = std::min(max, kMax);
   std::vector<RandomBlock> blocks(size / sizeof(RandomBlock) + 1);
   for (RandomBlock& block : blocks) block = process.draw();

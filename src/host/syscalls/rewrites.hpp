@@ -1,7 +1,9 @@
 #pragma once
 
-// Many servers rewrite a status file in place: they truncate it, and write it again. A request that read the
-// file in between would show that the node has lost its data. So the command of a request waits to open a
+// Keeps client commands from reading half-written files.
+//
+// Many servers rewrite a status file in place: they truncate it, and write it again. A command that read the
+// file in between would suggest that the node has lost its data. So a client command waits before it opens a
 // file that its server has truncated and still has open. It waits at most one second, since a server may
 // never close the file.
 
@@ -12,14 +14,15 @@
 
 namespace hearsay::host {
 
-/// Call this before the file with this canonical path is created or truncated by its name.
+/// Records the start of a rewrite. Call this before the file with the canonical path `seen` is created or
+/// truncated by name.
 void note_rewrite(const Syscall& call, const std::filesystem::path& seen);
 
-/// Call this before an open descriptor of the file is truncated. That descriptor usually stays open, so the
-/// rewrite also ends when the file reaches its old size.
+/// Like `note_rewrite`, for a truncation through an open descriptor. That descriptor usually stays open, so
+/// the rewrite also ends when the file reaches its old size.
 void note_rewrite_in_place(const Syscall& call, const std::filesystem::path& seen);
 
-/// Whether the call must wait before it opens this path.
+/// Whether the call must wait before it opens `path`, because the server is rewriting that file.
 bool is_being_rewritten(const Syscall& call, const NamedPath& path);
 
 }  // namespace hearsay::host

@@ -1,4 +1,5 @@
-// Calls that send signals, or wait for them. The kernel keeps and delivers signals; we only decide when.
+// Handlers for the calls that send signals or wait for them. The kernel queues and delivers the signals, and
+// the host only decides when.
 
 #include <fcntl.h>
 #include <sys/signalfd.h>
@@ -20,8 +21,8 @@
 namespace hearsay::host {
 namespace {
 
-/// Whether the thread or process with this real id belongs to the node. In real time, a child is unknown
-/// until its first trapped call, so its ancestors count, too.
+/// Whether the thread or process with the real id `id` belongs to the node. Its ancestors are checked, too,
+/// since in real time a child is unknown until its first trapped call.
 bool belongs_to_node(const std::vector<Process*>& processes, pid_t id) {
   for (; id > 1; id = status_of(id).parent)
     if (std::ranges::contains(processes, id, &Process::id) ||
@@ -30,8 +31,8 @@ bool belongs_to_node(const std::vector<Process*>& processes, pid_t id) {
   return false;
 }
 
-/// Without a process table, the kernel would deliver a signal to any process of the user. `target` is a real
-/// id as `kill` takes it, but not -1.
+/// Whether `target` belongs to the node. Without a PID namespace, the kernel would deliver the signal to any
+/// process of the user. `target` is a real id in the form that `kill` takes, but not -1.
 bool may_signal(const Syscall& call, pid_t target) {
   const std::vector<Process*> processes = processes_of_node(call.machine);
   if (target > 0) return belongs_to_node(processes, target);
@@ -41,7 +42,7 @@ bool may_signal(const Syscall& call, pid_t target) {
          (std::ranges::any_of(processes, is_member) || belongs_to_node(processes, -target));
 }
 
-/// Emulates `kill(-1, ...)` without a process table.
+/// Emulates `kill(-1, ...)` without a PID namespace.
 SyscallResult signal_whole_node(const Syscall& call) {
   int result = -ESRCH;
   for (const Process* const process : processes_of_node(call.machine))
@@ -49,8 +50,8 @@ SyscallResult signal_whole_node(const Syscall& call) {
   return SyscallResult::give(result);
 }
 
-/// The descriptor is a pidfd, or a directory /proc/ID. Returns 0 for anything else, and -1 for a reaped
-/// process.
+/// Returns the process that the call's first argument refers to, which is a pidfd or a directory /proc/ID.
+/// Returns 0 for any other file, and -1 for a reaped process.
 pid_t process_of_descriptor(const Syscall& call) {
   if (const long process = file_info(call.process.id(), call.integer(0), "Pid:", 10))
     return static_cast<pid_t>(process);
@@ -75,8 +76,8 @@ SyscallResult signal_on_behalf(Syscall& call, pid_t process) {
   return syscall_result_of(syscall(SYS_rt_tgsigqueueinfo, process, thread, call.integer(2), &info));
 }
 
-/// No signal leaves the node: other processes seem not to exist. Hearsay, the node's parent, exists but
-/// ignores signals, as init does.
+/// Handles all calls that send a signal. No signal leaves the node: other processes appear not to exist.
+/// Hearsay, the node's parent, appears to exist but ignores signals, like init.
 SyscallResult on_kill(Syscall& call) {
   Machine& machine = call.machine;
   machine.signalled();
@@ -99,7 +100,8 @@ SyscallResult on_kill(Syscall& call) {
 
 SyscallResult on_pause(Syscall& call) { return call.wait_for({}, kForever); }
 
-/// The call has a mask of its own, so it ends for other signals than those that wake its thread.
+/// `sigsuspend` installs its own mask, so `Thread::has_signal` does not say when it ends. The pending signals
+/// are compared with that mask instead.
 SyscallResult on_sigsuspend(Syscall& asked) {
   const auto attempt = [](Syscall& call) -> std::optional<SyscallResult> {
     if ((call.pending_signals() & ~call.get<std::uint64_t>(0)) == 0) return {};
@@ -121,7 +123,8 @@ SyscallResult on_sigtimedwait(Syscall& asked) {
       asked.argument(2) == 0 ? kForever : nanos(timeout));
 }
 
-/// A signalfd shows the signals of the process that reads it, whoever made it.
+/// Records the mask of a signalfd. Hearsay can create the file for the process, since a signalfd reports the
+/// signals of its reader, whoever created it.
 SyscallResult on_signalfd(Syscall& call) {
   const auto signals = call.get<std::uint64_t>(1);
   const int flags = call.number() == SYS_signalfd4 ? call.integer(3) : 0;

@@ -1,5 +1,5 @@
-// Real sockets within one node. The world outside has real time, so a node that reaches it cannot have
-// virtual time. On a virtual network, such a node is refused instead.
+// Handlers for real kernel sockets, which may be used only within one node. The outside world runs in real
+// time, so contacting it throws `NotVirtual`. On a virtual network, the connection is refused instead.
 
 #include <fcntl.h>
 #include <fmt/format.h>
@@ -33,7 +33,8 @@
 namespace hearsay::host {
 namespace {
 
-/// A netlink socket takes the id of its process as its address, so the process must make it.
+/// Creates the socket for the process. A netlink socket is the exception: it takes its address from the id of
+/// its process, so the process must create it.
 SyscallResult on_socket(Syscall& call) {
   if (call.integer(0) == AF_NETLINK) return SyscallResult::go_on();
   const int type = call.integer(1);
@@ -48,14 +49,15 @@ SyscallResult on_socketpair(Syscall& call) {
   return give_pair<KernelSocket>(call, pair, call.integer(1), 3);
 }
 
-/// One spelling for each path, whichever folder the process is in.
+/// Returns a canonical form of `path`, which does not depend on the working directory of the process.
 std::string resolved(const Syscall& call, const std::string& path) {
   std::error_code error;
   const std::filesystem::path found = std::filesystem::weakly_canonical(call.reachable(path), error);
   return error ? path : found.string();
 }
 
-/// What tells a file from all others, under any name. Empty if there is no such file.
+/// Returns a string that identifies the file at `path` under any of its names, or an empty string if there is
+/// no such file.
 std::string identity_of(const std::string& path) {
   struct statx is = {};
   if (statx(AT_FDCWD, path.c_str(), 0, STATX_INO | STATX_BTIME, &is) != 0) return "";
@@ -63,7 +65,7 @@ std::string identity_of(const std::string& path) {
                      is.stx_btime.tv_nsec);
 }
 
-/// Whether some socket has this abstract name.
+/// Whether any socket on the real machine is bound to the abstract name `local`.
 bool is_taken(const std::string& local) {
   std::string ending = ' ' + local;
   std::ranges::replace(ending, '\0', '@');
@@ -73,7 +75,8 @@ bool is_taken(const std::string& local) {
   return false;
 }
 
-/// The path or the abstract name in a sockaddr; empty: it is no local one.
+/// Returns the path or the abstract name in the `sockaddr` at `at`, or an empty string if its family is not
+/// AF_UNIX.
 std::string local_address(const Syscall& call, std::uint64_t at, std::uint64_t given) {
   constexpr std::uint64_t kFamily = offsetof(sockaddr_un, sun_path);
   sockaddr_un address = {};
@@ -103,7 +106,8 @@ SyscallResult bind_free_port(const Syscall& call) {
   return syscall_result_of(bind(file->ours.number(), reinterpret_cast<sockaddr*>(&address), size));
 }
 
-/// A name that is taken cannot be bound, so it stays that of another program.
+/// Records the names that the node binds as its own. A name that is already in use is not recorded, since the
+/// `bind` will fail and the name still belongs to another program.
 SyscallResult on_bind(Syscall& call) {
   const std::string local = local_address(call, call.argument(1), call.argument(2));
   if (local.starts_with('\0')) {
@@ -121,8 +125,9 @@ bool is_elsewhere(const Syscall& call, std::uint64_t address) {
   return family != AF_NETLINK && family != AF_UNSPEC;
 }
 
-/// For a call that connects or sends to a sockaddr. Some functions of the C library connect to a path, to
-/// find out whether a system service runs.
+/// Checks the destination of a connect or a send. The node's own sockets are allowed. So is a path that does
+/// not exist, since the C library connects to such paths to find out whether a system service runs. Any other
+/// destination is refused on a virtual network, and otherwise throws `NotVirtual` with the reason `what`.
 SyscallResult reach(const Syscall& call, std::uint64_t address, std::uint64_t size, const char* what) {
   if (!is_elsewhere(call, address)) return SyscallResult::go_on();
   const std::string path = local_address(call, address, size);
@@ -147,9 +152,10 @@ int socket_option(const File& file, int option) {
   return value;
 }
 
-/// Connects a socket of ours to a path or an abstract name of the process. Returns 0 or an errno.
+/// Connects Hearsay's socket `probe` to a path or an abstract name that the process uses. Returns 0 or an
+/// errno.
 int connect_probe(const Syscall& call, const Descriptor& probe, std::string name) {
-  Descriptor place;  // our path to it may be too long for a sockaddr
+  Descriptor place;  // The path through /proc may be too long for a `sockaddr`, so a descriptor is used.
   if (!name.starts_with('\0')) {
     place = Descriptor(open(call.reachable(name).c_str(), O_PATH | O_CLOEXEC));
     if (!place) return ENOENT;
@@ -161,8 +167,8 @@ int connect_probe(const Syscall& call, const Descriptor& probe, std::string name
   return connect(probe.number(), reinterpret_cast<sockaddr*>(&address), size) == 0 ? 0 : errno;
 }
 
-/// Whether the listener that a connect names has a full queue. We try to connect a socket that is connected
-/// already. That changes nothing, and Linux fails with EAGAIN for a full queue before it fails with EISCONN.
+/// Whether the listener that a `connect` names has a full backlog. The test connects a socket that is already
+/// connected. That has no effect, and Linux reports EAGAIN for a full backlog before it reports EISCONN.
 bool finds_full_queue(const Syscall& call, const File& file) {
   const std::string name = local_address(call, call.argument(1), call.argument(2));
   const int type = socket_option(file, SO_TYPE);
@@ -173,8 +179,8 @@ bool finds_full_queue(const Syscall& call, const File& file) {
   return connect_probe(call, ends[0], name) == EAGAIN;
 }
 
-/// Whether a datagram to `name` would block: the sender's buffer is full, or the receiver's queue. A probe
-/// that is connected to the receiver is writable only while that queue has room.
+/// Whether a datagram to `name` would block, because the sender's buffer or the receiver's queue is full. A
+/// probe socket that is connected to the receiver is writable only while that queue has room.
 bool would_block_datagram(const Syscall& call, const File& file, const std::string& name) {
   if (name.empty() || socket_option(file, SO_TYPE) != SOCK_DGRAM) return false;
   if (int queued = 0;
@@ -185,7 +191,8 @@ bool would_block_datagram(const Syscall& call, const File& file, const std::stri
   return connect_probe(call, probe, name) == 0 && poll(&room, 1, 0) == 0;
 }
 
-/// The process connects by itself, so that the listener sees its credentials.
+/// Passes a `connect` to the kernel once the listener's backlog has room. The process must make the call
+/// itself, so that the listener sees its credentials.
 std::optional<SyscallResult> connect_if_space(Syscall& call) {
   const SyscallResult answer = reach(call, call.argument(1), call.argument(2), "it connects to a server");
   const std::shared_ptr<File> file = call.process.files.known(call.integer(0));
@@ -199,14 +206,16 @@ SyscallResult on_connect(Syscall& call) {
               : connect_if_space(call).value_or(SyscallResult::go_on());
 }
 
-/// The address to which a call sends its first message, and its size. The address is 0 if there is none.
+/// Returns the address and the size of the `sockaddr` for the call's first message. The address is 0 if there
+/// is none.
 Buffer destination_of_send(const Syscall& call) {
   if (call.number() == SYS_sendto) return {call.argument(4), call.argument(5)};
   const auto header = call.get<msghdr>(1);
   return {reinterpret_cast<std::uint64_t>(header.msg_name), header.msg_namelen};
 }
 
-/// The process sends by itself, so that the receiver sees its credentials.
+/// Passes a send to the kernel once it would not block. The process must make the call itself, so that the
+/// receiver sees its credentials.
 std::optional<SyscallResult> send_if_space(Syscall& call) {
   const auto [name, size] = destination_of_send(call);
   const SyscallResult answer = reach(call, name, size, "it sends network packets");
@@ -243,7 +252,8 @@ std::optional<SyscallResult> accept_connection(Syscall& call) {
   return give_file(call, KernelSocket{}, std::move(ours), flags);
 }
 
-/// The kernel answers a netlink socket at once.
+/// Handles `accept` and receives. A socket that the host did not create is passed to the kernel: it is a
+/// netlink socket, which the kernel answers immediately.
 SyscallResult on_receive(Syscall& call) {
   const std::shared_ptr<File> file = call.process.files.known(call.integer(0));
   if (!file || !file->is<KernelSocket>()) return SyscallResult::go_on();

@@ -1,4 +1,4 @@
-// Calls that read the status of a file. They show the times of FileTimes.
+// Handlers for the `stat` family. They report the virtual timestamps from `FileTimes`.
 
 #include <fcntl.h>
 #include <fmt/format.h>
@@ -24,7 +24,8 @@
 namespace hearsay::host {
 namespace {
 
-/// Finds the file as the process would. For us, a link would lead to the real machine.
+/// Opens a file with O_PATH, resolving symbolic links within the root of the process. In Hearsay's root, a
+/// link would lead to the real machine's files.
 Descriptor open_as_process(const Syscall& call, const NamedPath& named) {
   const std::filesystem::path path = absolute_path(call, named);
   if (call.machine.network != nullptr && !call.machine.container &&
@@ -39,15 +40,16 @@ Descriptor open_as_process(const Syscall& call, const NamedPath& named) {
   return Descriptor(syscall(SYS_openat2, root.number(), path.c_str(), &how, sizeof how));
 }
 
-/// Python's cached bytecode and Java's class data archives are valid only if their source has exactly the
-/// recorded time.
+/// Whether the file must keep its real timestamps. Python's cached bytecode and Java's class data archives
+/// are valid only if their source has exactly the recorded time.
 bool is_source_of_cache(const Syscall& call, const std::filesystem::path& seen) {
   return seen.extension() == ".jar" ||
          (seen.extension() == ".py" &&
           is_taken(root_of(call.process.id()) + (seen.parent_path() / "__pycache__").native()));
 }
 
-/// An overlay shows a device of its own. But all names of a file must show one inode, in whichever area.
+/// Reports the device and inode of the backing file, for a file with several hard links. An overlay reports
+/// its own device, but all names of a file must show the same inode, on whichever mount they are.
 void show_inode_of_place(const std::filesystem::path& place, struct statx& is) {
   struct stat own = {};
   if (!S_ISREG(is.stx_mode) || is.stx_nlink < 2 || lstat(place.c_str(), &own) != 0) return;
@@ -56,7 +58,7 @@ void show_inode_of_place(const std::filesystem::path& place, struct statx& is) {
   is.stx_ino = own.st_ino;
 }
 
-/// Returns nothing if the kernel's answer is right.
+/// Returns the emulated status of a file, or nothing if the kernel's result is already correct.
 std::optional<struct statx> own_status(const Syscall& call, const NamedPath& named, unsigned mask) {
   if (call.machine.network != nullptr && named.text == "/etc/hosts")
     return status_of_hosts(*call.machine.network);
@@ -75,8 +77,8 @@ std::optional<struct statx> own_status(const Syscall& call, const NamedPath& nam
   const bool is_recent = disk.times().is_recent(is);
   const auto place = is_recent && seen.is_absolute() ? disk.directory().place_on_disk(seen) : std::nullopt;
   const FileTimes::Times* own = place ? disk.times().of(*place, false) : nullptr;
-  if (own == nullptr && is_recent)
-    own = disk.times().find(identity_in(is));  // by what the process sees of it
+  // Fall back on the inode that the process sees.
+  if (own == nullptr && is_recent) own = disk.times().find(identity_in(is));
   if (own == nullptr && (!seen.is_absolute() || S_ISCHR(is.stx_mode) || is_source_of_cache(call, seen)))
     return {};
   if (own != nullptr && place) show_inode_of_place(*place, is);
@@ -109,7 +111,7 @@ struct stat in_old_form(const struct statx& is) {
   return old;
 }
 
-/// Each parameter is the number of an argument, or -1.
+/// Each template parameter is the index of an argument, or -1 if the call has no such argument.
 template <int DirArgument, int Path, int Flags, int Result>
 SyscallResult on_status(Syscall& call) {
   const int flags = Flags >= 0 ? call.integer(Flags) : call.number() == SYS_lstat ? AT_SYMLINK_NOFOLLOW : 0;
@@ -122,7 +124,8 @@ SyscallResult on_status(Syscall& call) {
       named.text.empty() ? status_of_terminal(call, named.directory) : std::nullopt;
   if (!is) is = own_status(call, named, is_new_form ? static_cast<unsigned>(call.argument(3)) : 0);
   if (!is) return SyscallResult::go_on();
-  if (call.machine.container && is->stx_uid == geteuid()) is->stx_uid = is->stx_gid = 0;  // as it maps us
+  // The container's user namespace maps Hearsay's user to root.
+  if (call.machine.container && is->stx_uid == geteuid()) is->stx_uid = is->stx_gid = 0;
   is_new_form ? call.put(Result, *is) : call.put(Result, in_old_form(*is));
   return SyscallResult::give(0);
 }

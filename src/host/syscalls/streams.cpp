@@ -1,4 +1,5 @@
-// Calls that read and write. We copy the node's standard input and output straight to and from its memory.
+// Handlers for reads and writes. The node's standard input and output are copied directly to and from its
+// memory, bypassing the pipes.
 
 #include <fcntl.h>
 #include <poll.h>
@@ -73,7 +74,7 @@ SyscallResult on_read(Syscall& call) {
   return answer;
 }
 
-/// Returns nothing if the process has no such memory.
+/// Returns at most `max` of the bytes that the call writes. Returns nothing if its buffers cannot be read.
 std::optional<std::string> bytes_to_write(const Syscall& call, std::uint64_t max) {
   std::string bytes;
   bool fails = false;
@@ -93,8 +94,8 @@ void note_output(Syscall& call, std::string_view bytes, bool is_relayed) {
     machine.traces.add(call.thread.id, call.thread.printing, machine.now, bytes, is_relayed);
 }
 
-/// Whether the call writes standard output or error to a wrapper or a file, or has opened them again by their
-/// names. What a user sends to /dev/null is no evidence.
+/// Whether the call writes standard output or error that is redirected to a wrapper or a file, or was
+/// reopened by name. Output that the user sends to /dev/null does not count, since it is not evidence.
 bool writes_output_elsewhere(Syscall& call) {
   const int number = call.integer(0);
   const std::shared_ptr<File> file = call.file(number);
@@ -107,7 +108,7 @@ bool writes_output_elsewhere(Syscall& call) {
 }
 
 SyscallResult on_write(Syscall& call) {
-  constexpr std::uint64_t kMax = 64 << 20;  // bytes in one call; the program writes the rest again
+  constexpr std::uint64_t kMax = 64 << 20;  // The most bytes in one call. The program retries with the rest.
   constexpr std::uint64_t kMaxRelayed = 1 << 20;
   Machine& machine = call.machine;
   const bool notes_output = machine.traces.begins != nullptr;
@@ -117,7 +118,8 @@ SyscallResult on_write(Syscall& call) {
       note_output(call, bytes_to_write(call, kMaxRelayed).value_or(""), true);
     return wait_to_write(call);
   }
-  if (file.use_count() > 2) machine.standard.drain();  // what came through other descriptors goes first
+  // Bytes that were written to the pipe through other descriptors must come first.
+  if (file.use_count() > 2) machine.standard.drain();
   const std::optional<std::string> written = bytes_to_write(call, kMax);
   if (!written) return SyscallResult::give(-EFAULT);
   const std::string& bytes = *written;

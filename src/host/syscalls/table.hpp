@@ -1,6 +1,7 @@
 #pragma once
 
-// All trapped calls. Each file of this folder has the handlers of one family, and their rows.
+// The table of trapped system calls. Each file in this directory has the handlers for one family of calls,
+// and their rows of the table.
 
 #include <cstddef>
 #include <cstdint>
@@ -12,38 +13,50 @@
 
 namespace hearsay::host {
 
-/// A call is trapped only if the lower half of an argument has one of these values, or `unless` it has.
-/// Without values and bits, it is always trapped.
+/// Restricts trapping by the lower 32 bits of one argument. The call is trapped only if that argument has one
+/// of the `values`, or, with `unless`, only if it has none of them. Without `values` and `bits`, it is always
+/// trapped.
 struct TrapCondition {
   std::size_t argument = 0;
   std::vector<std::uint32_t> values = {};
   bool unless = false;
-  std::uint32_t family = 0;  ///< if not 0: also all values that differ from this one only in their last byte
-  std::uint32_t bits = 0;    ///< If this is not 0, the call is trapped if the argument has one of these bits.
+  /// If not 0, all values that differ from this one only in the lowest byte match, too.
+  std::uint32_t family = 0;
+  std::uint32_t bits = 0;  ///< If not 0, the call is trapped only if the argument has one of these bits.
 };
 
-/// The disk must see the calls on files. But they never wait, so most are *quiet*: they are answered at once,
-/// no thread loses its turn there, and they are no work of the node. With Machine::traps_files, those that
-/// change files are calls like any other, and on a network also those that look. There `names` always is,
-/// since the file may be a new socket.
+/// How a call on files is scheduled.
+///
+/// The disk model must see these calls, but they never block. So most are *immediate*: they are completed
+/// without a chance of preemption, and do not count as work of the node. The values are:
+///
+/// - `none`: not a call on files.
+/// - `immediate`: always immediate.
+/// - `inspects`: immediate, except with `Machine::traps_files` on a virtual network.
+/// - `changes`: immediate, except with `Machine::traps_files`.
+/// - `names`: like `changes`, but never immediate on a virtual network, since the new name may be a socket's.
 enum class OnFiles : std::uint8_t { none, immediate, inspects, changes, names };
 
+/// One row of the table: a system call, when it is trapped, and its handler.
 struct TrappedCall {
   int number;
   std::string_view name;
-  SyscallResult (*handle)(
-      Syscall& call);  ///< null: the call does nothing, and returns 0 without being trapped
+  /// The handler. If null, the filter makes the call return 0 without any effect or trap.
+  SyscallResult (*handle)(Syscall& call);
   TrapCondition when = {};
-  bool is_write = false;  ///< without a network, one to the output is trapped only if the node asks
+  /// Whether the call writes. Without a virtual network, a write to standard output or error is trapped only
+  /// with `Traps::output`.
+  bool is_write = false;
 
-  /// If each of these arguments has its value, the call returns 0 without being trapped.
+  /// Pairs of an argument's index and a value. If all of them match, the call returns 0 without being
+  /// trapped.
   std::vector<std::pair<std::size_t, std::uint32_t>> is_skipped_if = {};
 
   OnFiles files = OnFiles::none;
-  bool is_of_containers = false;  ///< Only programs in an image have this row.
+  bool is_of_containers = false;  ///< Whether the call is trapped only for programs in an image.
 };
 
-/// The number and the name of a call, for its row.
+/// Expands to the number and the name of a system call, the first two fields of its `TrappedCall`.
 #define HEARSAY_CALL(name) SYS_##name, #name
 
 inline SyscallResult go_on(Syscall&) { return SyscallResult::go_on(); }
@@ -54,17 +67,18 @@ inline TrappedCall about_files(int number, std::string_view name, OnFiles files,
 
 using SyscallFamily = std::vector<TrappedCall>;
 
-/// Sorted by number. With a virtual network, the rows of syscalls/network come in, and replace others.
+/// Returns the table, sorted by number. With a virtual network, the rows from syscalls/network are added, and
+/// replace those with the same number.
 const std::vector<TrappedCall>& trapped_calls(bool has_network);
 const TrappedCall& trapped_call(int number, bool has_network);
 
-/// See OnFiles.
+/// Whether the call can be completed without scheduling. See `OnFiles`.
 bool is_immediate(const Machine& machine, const TrappedCall& row, const seccomp_data& call);
 
-/// Handles a call as in a node without a virtual network.
+/// Runs the handler that the call has on a node without a virtual network.
 SyscallResult handle_without_network(Syscall& call);
 
-/// Counts the trapped calls of all nodes of this process, for the benchmark.
+/// Count the trapped calls of all nodes in this Hearsay process, for the benchmark.
 void count_call(int number);
 std::uint64_t count_of_call(int number);
 

@@ -19,11 +19,11 @@
 namespace hearsay::host {
 namespace {
 
-/// What decides whether a program keeps its standard output in a buffer.
+/// How a program decides whether to buffer its standard output.
 enum class Buffering : std::uint8_t {
   by_c_library,
-  by_attributes,  ///< Ruby and Perl ask once for those of a terminal, when they start.
-  none,           ///< The runtime writes each line, and would only log in another form to a terminal.
+  by_attributes,  ///< Ruby and Perl query the terminal attributes once, at startup.
+  none,           ///< The runtime writes each line anyway, and a terminal would only change its log format.
 };
 
 Buffering buffering_in(const ElfFile& program) {
@@ -51,7 +51,8 @@ bool is_of_assertions(const Syscall& call, int descriptor) {
              .starts_with(assertions_of(machine.directory));
 }
 
-/// A wrapper may read a pipe.
+/// Whether `descriptor` is a server's standard output. With `may_be_pipe`, that may also be a pipe to a
+/// wrapper.
 bool is_needed_output(const Syscall& call, int descriptor, bool may_be_pipe = true) {
   const std::shared_ptr<File> file = call.process.files.known(descriptor);
   return call.machine.is_server() && descriptor == STDOUT_FILENO && file &&
@@ -77,8 +78,9 @@ bool is_terminal_query(int request) {
   return std::ranges::contains(kTerminalQueries, static_cast<std::uint32_t>(request));
 }
 
-/// musl asks for the size. A program asks for the attributes of its output to choose colours and formats, so
-/// it gets the true answer. Only the question of its interpreter does not.
+/// Handles the terminal queries of `ioctl`. musl chooses its buffering by asking for the window size, so that
+/// query succeeds. Programs ask for the attributes to choose colours and formats, so they get the true
+/// result. Only the first such query of Ruby or Perl, which chooses the buffering, is faked.
 SyscallResult on_terminal(Syscall& call) {
   constexpr std::size_t kBytesOfAttributes = 36;
   const int descriptor = call.integer(0);

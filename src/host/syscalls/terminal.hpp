@@ -1,8 +1,8 @@
 #pragma once
 
-// Most libraries keep output in a buffer unless it goes to a terminal, and a kill or the end of the run takes
-// that buffer. So the log of a server, and the file of assertions, seem to be terminals, as far as it takes
-// to get each line.
+// Makes programs flush their output after each line. Most libraries buffer output unless it goes to a
+// terminal, and a kill or the end of the run would lose that buffer. So a server's log and the assertion file
+// appear to be terminals, but only as far as is needed for line buffering.
 
 #include <sys/ioctl.h>
 #include <sys/stat.h>
@@ -15,10 +15,11 @@
 
 namespace hearsay::host {
 
-/// Returns the status of a terminal, if this descriptor must show one. That decides for glibc.
+/// Returns the status of a terminal if `descriptor` must appear to be one, and otherwise nothing. glibc
+/// chooses its buffering from this status.
 std::optional<struct statx> status_of_terminal(Syscall& call, int descriptor);
 
-/// The requests of ioctl for the attributes and the size of a terminal. The second is TCGETS2.
+/// The `ioctl` requests for a terminal's attributes and its size. The second is TCGETS2.
 inline constexpr std::array<std::uint32_t, 3> kTerminalQueries = {TCGETS, 0x802C542A, TIOCGWINSZ};
 bool is_terminal_query(int request);
 

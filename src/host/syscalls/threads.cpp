@@ -1,4 +1,4 @@
-// Calls that start and end threads and programs, or wait for a child.
+// Handlers for the calls that start and end threads and programs, or wait for a child.
 
 #include "host/syscalls/threads.hpp"
 
@@ -36,7 +36,7 @@ SyscallResult on_clone(Syscall& call) {
 }
 
 SyscallResult on_execve(Syscall& call) {
-  call.now();  // the new program gets a new clock
+  call.now();  // Save the process's time in the machine, since `execve` discards the process's clock.
   if (const int path = call.number() == SYS_execveat ? 1 : 0; call.machine.disk != nullptr && watches_build())
     note_execution(call.machine.disk->directory(),
                    absolute_path(call, named_path(call, path - 1, path, true)));
@@ -54,15 +54,16 @@ SyscallResult on_thread_exit(Syscall& call) {
   return {.kind = call.number() == SYS_exit ? SyscallResult::Kind::exit : SyscallResult::Kind::exit_all};
 }
 
-/// A thread whose call is trapped cannot stop for a tracer, which would then wait for ever. The check for
-/// leaks of the sanitizers is such a tracer. Containers refuse the call in the same way.
+/// Refuses to attach with `ptrace`, as containers do. A thread in a trapped call cannot stop for a tracer,
+/// which would then wait forever. LeakSanitizer is such a tracer.
 SyscallResult on_ptrace(Syscall& call) {
   if (call.machine.network != nullptr)
     call.machine.network->note_unsupported("ptrace, as the sanitizers' check for leaks needs it");
   return SyscallResult::give(-EPERM);
 }
 
-/// The local id of the child that the call waits for; below -1: those of a group; else any.
+/// Returns the local id of the child that the call waits for. A value below -1 names a process group, and 0
+/// or -1 means any child.
 pid_t awaited_child(const Syscall& call) {
   constexpr int kByDescriptor = 3;  // P_PIDFD
   if (call.number() == SYS_wait4) return call.integer(0);
@@ -77,7 +78,8 @@ SyscallResult on_wait(Syscall& call) {
                        (options_of_wait(call) & WNOHANG) != 0 ? 0 : kForever);
 }
 
-/// All machines look alike. With one processor, runtimes do not start more threads than can run.
+/// Reports a fixed number of CPUs, so that runs do not depend on the real machine. It is one, except for Go,
+/// so that runtimes do not start more threads than can run.
 SyscallResult on_sched_getaffinity(Syscall& call) {
   const int count = call.process.is_go ? processors_of_go(call.machine) : 1;
   const std::uint64_t processors = (std::uint64_t{1} << count) - 1;
@@ -119,7 +121,8 @@ SyscallFamily thread_calls() {
           {HEARSAY_CALL(waitid), on_wait},
           {HEARSAY_CALL(ptrace), on_ptrace, {0, {PTRACE_ATTACH, PTRACE_SEIZE}}},
           {HEARSAY_CALL(sched_getaffinity), on_sched_getaffinity},
-          // A new thread or program makes one of these calls first, so it stops before it does anything.
+          // A new thread or program makes one of these calls first, so it is trapped before it does anything
+          // else.
           {HEARSAY_CALL(first_of_program), on_first_call},
           {HEARSAY_CALL(set_robust_list), on_first_call},
           {HEARSAY_CALL(sigaltstack), on_first_call}};

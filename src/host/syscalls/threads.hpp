@@ -1,6 +1,6 @@
 #pragma once
 
-// What virtual and real time share of wait4 and waitid.
+// The handling of `wait4` and `waitid` that virtual and real time share.
 
 #include <optional>
 
@@ -10,10 +10,11 @@ namespace hearsay::host {
 
 int options_of_wait(const Syscall& call);
 
-/// Returns nothing if the call would block: it has children to wait for, and none is in Machine::ended.
+/// Passes the call to the kernel, unless it would block. Returns nothing if it has children to wait for, and
+/// none of them is in `Machine::ended`.
 std::optional<SyscallResult> go_on_if_child_ended(Syscall& call);
 
-/// Ends a call with WNOHANG that would block.
+/// Completes a call with WNOHANG that has found no ended child.
 SyscallResult no_child_has_ended(Syscall& call);
 
 }  // namespace hearsay::host

@@ -1,4 +1,4 @@
-// Calls that read the clock, or sleep.
+// Handlers for the calls that read the clock or sleep.
 
 #include <sys/sysinfo.h>
 #include <sys/times.h>
@@ -15,13 +15,13 @@
 namespace hearsay::host {
 namespace {
 
-/// Notes that a call stands for so many reads of the clock. Returns how long the thread then has to wait
-/// because it makes no other calls, or 0.
+/// Counts `reads` clock reads for the calling thread. Returns how long the thread must sleep because it has
+/// done nothing but read the clock, or 0.
 ///
-/// Such a thread may compute until a time has come, and each of its reads may cost much. While its program
-/// starts, it therefore waits four times as long after each batch of reads, until about 0.1 s has passed. But
-/// it may also just have much work, and later its peers would miss it. So any other batch takes no longer
-/// than it might on a slow machine.
+/// Such a thread may be spinning until a deadline, and each iteration may be expensive. During the program's
+/// first second, it therefore sleeps four times as long after each batch of `kReadsToYield` reads, until
+/// about 0.1 s has passed. But the thread may also just have a lot of work, and later in the run its peers
+/// would notice its absence. So any other batch costs only 1 ms, as it might on a slow machine.
 Nanos pause_after_reads(Syscall& call, std::uint64_t reads) {
   constexpr std::array<Nanos, 7> kMicroseconds = {0, 400, 1'600, 6'400, 25'600, 102'400, 1'000};
   const std::uint64_t all = call.thread.clock_reads = call.thread.earlier_clock_reads + reads;
@@ -32,7 +32,8 @@ Nanos pause_after_reads(Syscall& call, std::uint64_t reads) {
 
 std::optional<SyscallResult> wait_on(Syscall&) { return {}; }
 
-/// Ends a call that reads the clock, by `read_time`. A thread that does so in a loop has to wait first.
+/// Completes a call that reads the clock, using `read_time`. A thread that reads the clock in a loop must
+/// sleep first.
 SyscallResult read_clock(Syscall& call, SyscallResult (*read_time)(Syscall&)) {
   const std::optional<Nanos> until = call.polled(kToReadClock, pause_after_reads(call, 1));
   return until ? SyscallResult::wait({.until = *until, .on_timeout = read_time, .on_signal = wait_on})
@@ -51,7 +52,7 @@ SyscallResult on_clock_gettime(Syscall& asked) {
 SyscallResult on_gettimeofday(Syscall& asked) {
   return read_clock(asked, [](Syscall& call) {
     call.put(0, timeval_of(call.now() + call.machine.date_of_boot));
-    call.put(1, std::uint64_t{0});  // the time zone
+    call.put(1, std::uint64_t{0});  // The time zone.
     return SyscallResult::give(0);
   });
 }
@@ -76,7 +77,7 @@ SyscallResult on_sysinfo(Syscall& asked) {
   return read_clock(asked, [](Syscall& call) {
     struct sysinfo real = {};
     sysinfo(&real);
-    struct sysinfo about = {};  // The real load and the free memory would differ from run to run.
+    struct sysinfo about = {};  // Uses constants, since the real load and free memory differ between runs.
     about.mem_unit = real.mem_unit;
     about.totalram = real.totalram;
     about.freeram = real.totalram / 2;
@@ -88,7 +89,7 @@ SyscallResult on_sysinfo(Syscall& asked) {
   });
 }
 
-/// The code that reads the clock makes this call after each batch of reads.
+/// Besides programs, the patched vDSO calls `sched_yield`, after each batch of `kReadsToYield` clock reads.
 SyscallResult on_sched_yield(Syscall& call) {
   const bool reads_clock = call.process.is_in_vdso(call.thread.call.data.instruction_pointer);
   const Nanos pause = reads_clock ? pause_after_reads(call, kReadsToYield) : 0;
@@ -96,7 +97,7 @@ SyscallResult on_sched_yield(Syscall& call) {
   return SyscallResult::wait({.until = call.polled(kToYield, pause).value(), .on_signal = wait_on});
 }
 
-/// A sleep that a signal ends tells how much of it is left, unless it is absolute.
+/// Fails a sleep with EINTR when a signal arrives. A relative sleep also reports its remaining time.
 std::optional<SyscallResult> interrupt_sleep(Syscall& call) {
   if (call.number() == SYS_nanosleep)
     call.put(1, timespec_of(call.time_left()));
@@ -128,7 +129,7 @@ SyscallResult on_clock_nanosleep(Syscall& call) {
   return answer;
 }
 
-/// The kernel would go on with a timed wait on the real clock.
+/// Fails with EINTR, since the kernel would resume the interrupted wait on the real clock.
 SyscallResult on_restart_syscall(Syscall&) { return SyscallResult::give(-EINTR); }
 
 }  // namespace

@@ -1,4 +1,5 @@
-// Alarms, POSIX timers and timerfds. The kernel never sees them: they are timers of the machine.
+// Emulates alarms, POSIX timers and timerfds. They are kept in `Machine::timers`, and the kernel never sees
+// them.
 
 #include "host/syscalls/timers.hpp"
 
@@ -23,10 +24,12 @@
 namespace hearsay::host {
 namespace {
 
-/// The kernel numbers the timers of processor time, from 0.
+/// The first id of an emulated POSIX timer. Lower ids are left to the kernel, which numbers CPU-time timers
+/// from 0.
 constexpr int kFirstTimerId = 1 << 20;
 
-/// The kernel keeps the timers of processor time, and refuses those of any other clock.
+/// Whether timers on `clock` are emulated. The others are left to the kernel, which runs CPU-time timers and
+/// refuses the rest.
 bool has_virtual_timers(clockid_t clock) {
   return std::ranges::contains(std::array{CLOCK_REALTIME, CLOCK_MONOTONIC, CLOCK_BOOTTIME,
                                           CLOCK_REALTIME_ALARM, CLOCK_BOOTTIME_ALARM, CLOCK_TAI},
@@ -42,7 +45,8 @@ bool is_signal_pending(const Timer& timer) {
           signal_bit(timer.signal)) != 0;
 }
 
-/// A POSIX timer has at most one signal pending. It counts the others.
+/// Sends the signal of an expired timer. A POSIX timer has at most one signal pending, and counts further
+/// expirations as overruns.
 void send_timer_signal(Timer& timer, std::int64_t expirations) {
   const pid_t process = timer.process->id();
   if (timer.id == 0) return static_cast<void>(kill(process, SIGALRM));
@@ -66,7 +70,8 @@ itimerspec setting_of(const Syscall& call, const Timer& timer) {
   return {timespec_of(timer.every), timespec_of(left)};
 }
 
-/// Sets a timer as the argument `wanted` says, and writes its old setting to the next argument.
+/// Sets `timer` from the `itimerspec` in argument number `wanted`, and writes its old setting to the next
+/// argument.
 SyscallResult set_timer(Syscall& call, Timer& timer, int wanted, bool is_absolute) {
   const auto setting = call.get<itimerspec>(wanted);
   if (call.argument(wanted) == 0 || !is_valid_setting(setting)) return SyscallResult::give(-EINVAL);
@@ -97,7 +102,7 @@ itimerval interval_of(const Syscall& call, const Timer& timer) {
   return {timeval_of(timer.every), timeval_of(left == 0 ? 0 : std::max<Nanos>(left, 1000))};
 }
 
-/// Returns the seconds that were left: rounded, but not to 0.
+/// Returns the seconds that were left on the previous alarm: rounded to the nearest, but never down to 0.
 SyscallResult on_alarm(Syscall& call) {
   Timer& timer = alarm_of(call);
   const Nanos left = nanos(setting_of(call, timer).it_value);
@@ -128,7 +133,7 @@ SyscallResult on_getitimer(Syscall& call) {
 // ---- POSIX timers.
 
 SyscallResult on_timer_create(Syscall& call) {
-  struct Event {  // the beginning of sigevent
+  struct Event {  // The first fields of `sigevent`.
     std::uint64_t value;
     int signal;
     int notify;
@@ -174,7 +179,7 @@ SyscallResult on_posix_timer(Syscall& call) {
   return SyscallResult::give(0);
 }
 
-// ---- Timers that are files.
+// ---- Timerfds.
 
 SyscallResult on_timerfd_create(Syscall& call) {
   if (!has_virtual_timers(call.integer(0)) || call.integer(0) == CLOCK_TAI ||
@@ -230,7 +235,7 @@ void step_timers(Machine& machine, Nanos step) {
 void fire_timers(Machine& machine) {
   std::erase_if(machine.timers,
                 [](const Timer& timer) { return timer.process == nullptr && timer.file.expired(); });
-  // Timers may share a signal, so we look before any of them sends it.
+  // Timers may share a signal, so check which signals are pending before any timer sends one.
   for (Timer& timer : machine.timers) timer.is_queued = timer.is_queued && is_signal_pending(timer);
   for (Timer& timer : machine.timers) {
     if (timer.at > machine.now) continue;

@@ -1,5 +1,7 @@
-// The calls about users. In a container they are emulated: entry points ask again who they are after a
-// change, so each process keeps its ids. Files have one owner, and no permission is checked. Outside of a
+// Handlers for the calls on user and group ids.
+//
+// In a container, they are emulated. Entry point scripts check their ids after changing them, so each process
+// remembers the ids that it has set. All files have one owner, and permissions are not checked. Outside a
 // container, a change of the user is real.
 
 #include <fmt/format.h>
@@ -22,15 +24,16 @@
 namespace hearsay::host {
 namespace {
 
-/// Adds permissions to a directory of Hearsay, without following a link that a node may have left.
+/// Adds permission `bits` to one of Hearsay's directories, without following a link that a node may have
+/// left.
 void add_permissions(const std::filesystem::path& directory, mode_t bits) {
   if (const Descriptor handle = open_directory(directory))
     chmod(handle.path().c_str(), (status_of_file(handle.path()).st_mode & ALLPERMS) | bits);
 }
 
-/// The directory of the run is private to root. Once a node drops root, other users may pass through it, and
-/// may write to the node's $TMPDIR as to /tmp. A directory of the user above it changes only in the node's
-/// layer.
+/// Gives a node that switches from root to `user` access to its files. The run's directory is private to
+/// root, so other users are allowed to traverse it, and to write to the node's TMPDIR as to /tmp. If a parent
+/// directory belongs to the person who runs Hearsay, it is opened only in the node's overlay.
 void admit_other_user(const Syscall& call, uid_t user) {
   constexpr mode_t kSearch = S_IXGRP | S_IXOTH;
   Disk& disk = *call.machine.disk;
@@ -60,7 +63,8 @@ void admit_other_user(const Syscall& call, uid_t user) {
   }
 }
 
-/// `Effective` is the argument that has the effective id. -1 leaves it as it is.
+/// Handles `setuid` and its variants. `Effective` is the index of the argument with the effective id. An id
+/// of -1 means no change.
 template <std::uint32_t UserIds::* Which, int Effective>
 SyscallResult on_set_id(Syscall& call) {
   const int id = call.integer(Effective);

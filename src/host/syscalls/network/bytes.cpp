@@ -1,5 +1,5 @@
-// Calls that send and receive on virtual sockets. We copy the bytes straight from and to the process's
-// memory.
+// Handlers for the calls that send and receive on virtual sockets. They copy the bytes directly from and to
+// the memory of the process.
 
 #include <fcntl.h>
 #include <poll.h>
@@ -23,12 +23,13 @@
 namespace hearsay::host {
 namespace {
 
-/// What a call says about one message, in whichever form.
+/// The arguments for one message, in a common form for all variants of send and receive.
 struct Transfer {
   std::vector<Buffer> buffers;
-  std::uint64_t name = 0;       // the address of a sockaddr
-  std::uint64_t name_size = 0;  // to send: its size. To receive: the address of its size
-  std::uint64_t header = 0;     // the address of its msghdr, if it has one
+  std::uint64_t name = 0;  // The address of the `sockaddr`, or 0.
+  // For a send, the size of the `sockaddr`. For a receive, the address of that size.
+  std::uint64_t name_size = 0;
+  std::uint64_t header = 0;  // The address of the `msghdr`, or 0 if the call has none.
 
   std::uint64_t size() const {
     std::uint64_t sum = 0;
@@ -53,7 +54,8 @@ Transfer transfer_of(const Syscall& call, std::uint64_t index, bool sends) {
           sends ? header.msg_namelen : at + offsetof(msghdr, msg_namelen), at};
 }
 
-/// Calls `copy(address, done, count)` for the pieces of memory that hold `size` bytes from `from` on.
+/// Calls `copy(address, done, count)` for each piece of memory that holds the `size` bytes at offset `from`
+/// of the message. Returns false if a copy fails.
 bool for_each_piece(const Transfer& transfer, std::uint64_t from, std::uint64_t size, auto copy) {
   std::uint64_t done = 0;
   for (const Buffer& buffer : transfer.buffers) {
@@ -66,12 +68,13 @@ bool for_each_piece(const Transfer& transfer, std::uint64_t from, std::uint64_t 
   return true;
 }
 
-/// Sends what fits of a message, from its byte `from` on.
+/// Sends as much of a message as fits, starting at offset `from`. Returns the byte count or a negative errno.
 std::int64_t send_part(Syscall& call, File& file, const Transfer& transfer, std::uint64_t from) {
   net::Socket& socket = socket_of(file);
   if ((flags_of_transfer(call) & MSG_OOB) != 0) call.machine.network->note_unsupported("urgent data of TCP");
   const bool is_datagram = socket.protocol() == net::Protocol::udp;
-  if (from > 0 && socket.tcp() != nullptr && socket.tcp()->error() != 0) return 0;  // The next call gets it.
+  // After a partial send, the socket's error is left for the next call.
+  if (from > 0 && socket.tcp() != nullptr && socket.tcp()->error() != 0) return 0;
   std::optional<net::Address> to;
   if (is_datagram && transfer.name != 0)
     if (const int error = read_address(call, socket, transfer.name, transfer.name_size, to.emplace()))
@@ -86,7 +89,8 @@ std::int64_t send_part(Syscall& call, File& file, const Transfer& transfer, std:
              : -EFAULT;
 }
 
-/// Receives into a message, from its byte `from` on.
+/// Receives into the buffers of `transfer`, starting at offset `from`. Returns the byte count or a negative
+/// errno.
 std::int64_t receive_part(Syscall& call, File& file, const Transfer& transfer, std::uint64_t from) {
   net::Socket& socket = socket_of(file);
   const int flags = flags_of_transfer(call);
@@ -122,7 +126,8 @@ std::int64_t receive_part(Syscall& call, File& file, const Transfer& transfer, s
   return static_cast<std::int64_t>((flags & MSG_TRUNC) != 0 ? received.size : received.bytes.size());
 }
 
-/// sendmmsg and recvmmsg. The thread counts the messages that have moved.
+/// Makes progress on `sendmmsg` or `recvmmsg`. `Thread::moved` counts the messages transferred so far.
+/// Returns nothing if the call must keep waiting.
 std::optional<SyscallResult> move_many(Syscall& call, File& file, bool sends) {
   std::uint64_t& count = call.thread.moved;
   const bool waits_for_all =
@@ -139,8 +144,8 @@ std::optional<SyscallResult> move_many(Syscall& call, File& file, bool sends) {
   return SyscallResult::give(static_cast<std::int64_t>(count));
 }
 
-/// Adds the result of one step to what the call has moved. The call ends if that is `enough`, or if the step
-/// failed or found the end.
+/// Adds the `result` of one partial transfer to `Thread::moved`. Completes the call if the total reaches
+/// `enough`, or on an error or the end of the stream. Otherwise returns nothing.
 std::optional<SyscallResult> add_step(Syscall& call, std::int64_t result, std::uint64_t enough) {
   std::uint64_t& moved = call.thread.moved;
   if (result == -EAGAIN) return {};
@@ -157,7 +162,8 @@ void break_pipe(Syscall& call) {
   call.machine.signalled();
 }
 
-/// Goes on while the socket takes bytes: on the same machine, it has room again at once.
+/// Repeats `step` while the socket accepts bytes. On a connection within one machine, the send buffer has
+/// room again immediately.
 std::optional<SyscallResult> send_all(Syscall& call, std::uint64_t size, auto step) {
   for (;;) {
     const std::int64_t result = step(call.thread.moved);
@@ -203,8 +209,9 @@ SyscallResult on_receive_bytes(Syscall& call, File& file) {
                         (flags_of_transfer(call) & (MSG_DONTWAIT | MSG_ERRQUEUE)) == 0);
 }
 
-/// Where we may not share the open file, the process gets another descriptor in its place, and its duplicates
-/// keep the old position. With O_NOFOLLOW or O_TMPFILE, the link in /proc would not open.
+/// Sets the offset of the source file of `sendfile`. If Hearsay may not duplicate the descriptor, it reopens
+/// the file and replaces the process's descriptor, whose duplicates then keep the old offset. O_NOFOLLOW and
+/// O_TMPFILE are cleared, since the link in /proc would not open with them.
 void move_position(Syscall& call, const std::string& path, off_t position) {
   if (const Descriptor shared = duplicate_of(call.process.id(), call.integer(1))) {
     lseek(shared.number(), position, SEEK_SET);
@@ -239,8 +246,9 @@ SyscallResult on_sendfile(Syscall& call, File& file) {
   return wait_on_socket(call, file, SO_SNDTIMEO, attempt_on_socket<send_file>);
 }
 
-/// We cannot fill the pipes of a process. Programs fall back on read and write after EINVAL, since Linux
-/// gives that for some files, too. Go does so only for its first call, which may read from a Unix socket.
+/// Fails `splice` on sockets with EINVAL, since Hearsay cannot fill the pipes of a process. Programs then
+/// fall back on `read` and `write`, because Linux gives EINVAL for some files, too. Go falls back only at its
+/// first `splice`, which may read from a Unix socket, so those are refused as well.
 SyscallResult on_splice(Syscall& call) {
   const auto is_socket = [&](int descriptor) {
     const std::shared_ptr<File> file = call.process.files.known(descriptor);

@@ -37,7 +37,7 @@ SyscallResult list_interfaces(Syscall& call) {
   return SyscallResult::give(0);
 }
 
-/// Returns false for a request that it does not know.
+/// Fills `entry` with the result of a SIOCGIF request. Returns false if the request is unknown.
 bool describe_interface(const Interface& it, int request, ifreq& entry) {
   switch (request) {
     case SIOCGIFNAME:
@@ -87,7 +87,7 @@ std::array<Interface, 2> interfaces_of(const net::Stack& stack) {
 }
 
 SyscallResult handle_interface_ioctl(Syscall& call) {
-  constexpr int kFirstOfDevices = 0x890B;  // the earlier ones are about the socket itself
+  constexpr int kFirstOfDevices = 0x890B;  // Lower request numbers concern the socket itself.
   const int request = call.integer(1);
   if (request < kFirstOfDevices) return SyscallResult::go_on();
   if (request == SIOCGIFCONF) return list_interfaces(call);

@@ -1,6 +1,7 @@
 #pragma once
 
-// The interfaces of a virtual machine: lo, and eth0 with its address. Programs cannot change them.
+// The network interfaces of a simulated machine: lo, and eth0 with the machine's address. Programs cannot
+// change them.
 
 #include <array>
 #include <cstdint>
@@ -17,7 +18,7 @@ std::string bytes_of_value(const T& value) {
   return {reinterpret_cast<const char*>(&value), sizeof value};
 }
 
-inline constexpr int kLoopback = 1;  // their indices
+inline constexpr int kLoopback = 1;  // The interface indices of lo and eth0.
 inline constexpr int kEthernet = 2;
 inline constexpr int kMtuOfEthernet = 1'500;
 
@@ -31,7 +32,7 @@ struct Interface {
   unsigned short type;
   std::array<std::uint8_t, 6> hardware;
   Ip address;
-  std::uint8_t prefix;  ///< its bits
+  std::uint8_t prefix;  ///< The length of the network prefix, in bits.
 
   Ip mask() const { return ip_of(~(~0U >> prefix)); }
   Ip broadcast() const { return ip_of(net::Address::v4(address).number() | ~0U >> prefix); }
@@ -44,10 +45,11 @@ struct Interface {
 
 std::array<Interface, 2> interfaces_of(const net::Stack& stack);
 
-/// Handles an ioctl of the family SIOC. None reaches the real kernel.
+/// Handles an `ioctl` of the SIOC family. No request about interfaces or routes reaches the real kernel.
 SyscallResult handle_interface_ioctl(Syscall& call);
 
-/// The text of a file in /proc/net or /sys/class/net that describes them; nothing: it is none.
+/// Returns the emulated content of a file in /proc/net or /sys/class/net that describes the interfaces.
+/// Returns nothing for any other path.
 std::optional<std::string> text_of_interfaces(const net::Stack& stack, const std::string& path);
 
 }  // namespace hearsay::host

@@ -1,5 +1,5 @@
-// What a server learns about its machine. Servers tell each other such facts, so none of them may come from
-// the real machine's load.
+// Emulates the calls and files from which a server learns about its machine, such as its host name and its
+// load. Servers send such facts to each other, so none of them may depend on the real machine's load.
 
 #include <fcntl.h>
 #include <fmt/format.h>
@@ -43,18 +43,21 @@ SyscallResult on_getrusage(Syscall& call) {
   return SyscallResult::give(0);
 }
 
-/// The resolver of musl knows no nsswitch.conf, and asks DNS only for names that it does not find here. It
-/// skips a line that begins with a space, and only musl passes O_LARGEFILE with O_CLOEXEC. So for musl the
-/// lines of other machines are indented.
+/// Returns the content of /etc/hosts for a program that opens it with `flags`.
+///
+/// The resolver of musl ignores nsswitch.conf, and queries DNS only for names that are not in this file. It
+/// skips a line that begins with a space, and only musl passes O_LARGEFILE with O_CLOEXEC. So for musl, the
+/// lines of other machines are indented, which makes it query DNS for them.
 std::string text_of_hosts(const net::Stack& stack, int flags) {
-  constexpr int kLargeFile = (0100000 | 0400000) & ~O_NOFOLLOW;  // x86-64 and arm64 swap these two
+  // O_LARGEFILE. x86-64 and arm64 swap its value with that of O_NOFOLLOW.
+  constexpr int kLargeFile = (0100000 | 0400000) & ~O_NOFOLLOW;
   const net::NameServer::Hosts& hosts = stack.name_server->hosts_of(stack);
   std::string text = hosts.own;
   for (const std::string& line : hosts.others) text += (flags == (O_CLOEXEC | kLargeFile) ? " " : "") + line;
   return text;
 }
 
-/// /proc/self/stat of a process that has used no time, and always the same memory.
+/// Returns a deterministic /proc/self/stat, which shows no CPU time and a constant amount of memory.
 std::string stat_of(const Syscall& call) {
   constexpr std::uint64_t kBytes = 16 << 20;
   std::string text =
@@ -77,9 +80,9 @@ struct statx status_of_hosts(const net::Stack& stack) {
   return about;
 }
 
-/// Without "search", resolvers would try each name in the domain of the host, too. They ask only DNS, so
-/// that the name server learns which names a program needs. If glibc read /etc/hosts afterwards, it would
-/// report a timeout as a missing name.
+/// resolv.conf has "search ." for a host name with a domain, since resolvers would otherwise also try each
+/// name in that domain. nsswitch.conf lists only DNS, so that the name server sees which names a program
+/// needs. If glibc fell back on /etc/hosts, it would report a timeout as an unknown name.
 std::optional<std::string> text_of_machine(const Syscall& call, const std::string& path, int flags) {
   if (path == "/etc/hosts") return text_of_hosts(*call.machine.network, flags);
   if (path == "/etc/resolv.conf")

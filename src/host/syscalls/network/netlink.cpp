@@ -23,9 +23,10 @@
 namespace hearsay::host {
 namespace {
 
-constexpr std::uint32_t kNetlinkPort = 1'000;  // of each socket; no other one can send to it
+// The port id of every socket. It need not be unique, since the sockets cannot send to each other.
+constexpr std::uint32_t kNetlinkPort = 1'000;
 
-/// The answer to one request.
+/// Builds the reply to one netlink request.
 class NetlinkReply {
  public:
   explicit NetlinkReply(const nlmsghdr& request) : request_(request) {}
@@ -46,7 +47,8 @@ class NetlinkReply {
               body;
   }
 
-  /// A dump ends in any case. Another request gets `error` unless it has its answer.
+  /// Finishes the reply, and returns its bytes. A dump always ends with NLMSG_DONE. Any other request fails
+  /// with `error` if no message was added.
   std::string end(int error) {
     if (is_dump())
       add(NLMSG_DONE, bytes_of_value(0));
@@ -82,7 +84,7 @@ std::string address_message(const Interface& it) {
          NetlinkReply::attribute(IFA_LABEL, it.name + '\0');
 }
 
-/// The only route leads everywhere.
+/// Returns the machine's only route: a default route through the interface `it`.
 std::string route_message(const Interface& it) {
   return bytes_of_value(rtmsg{AF_INET, 0, 0, 0, RT_TABLE_MAIN, RTPROT_BOOT, RT_SCOPE_LINK, RTN_UNICAST, 0}) +
          NetlinkReply::attribute(RTA_OIF, bytes_of_value(it.index)) +
@@ -168,8 +170,9 @@ std::optional<SyscallResult> receive_netlink(Syscall& call) {
 
 SyscallResult open_netlink(Syscall& call) {
   if (call.integer(2) != NETLINK_ROUTE) {
+    // NETLINK_AUDIT is not worth reporting, since sudo routinely tries it.
     if (call.integer(2) != NETLINK_AUDIT)
-      call.machine.network->note_unsupported("netlink for anything but routes");  // sudo asks that
+      call.machine.network->note_unsupported("netlink for anything but routes");
     return SyscallResult::give(-EPROTONOSUPPORT);
   }
   std::array<int, 2> pair = {};

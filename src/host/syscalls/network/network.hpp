@@ -1,7 +1,8 @@
 #pragma once
 
-// What the handlers share for a node on a virtual network. Its sockets of UDP and TCP are those of host/net.
-// The process holds an unconnected Unix socket in the place of each, which only keeps the flags.
+// Helpers that the handlers share for a node on a virtual network. The node's UDP and TCP sockets are those
+// of host/net. For each of them, the process holds an unconnected Unix socket as a placeholder, which only
+// stores the file's flags.
 
 #include <sys/socket.h>
 #include <sys/stat.h>
@@ -19,27 +20,30 @@
 
 namespace hearsay::host {
 
-/// The virtual socket that a descriptor refers to; null if it is anything else.
+/// Returns the file of `descriptor` if it is a virtual socket, and otherwise null.
 std::shared_ptr<File> virtual_socket(const Syscall& call, int descriptor);
 
 /// Returns the network stack's socket. `file` must be a virtual socket.
 inline net::Socket& socket_of(const File& file) { return *file.as<VirtualSocket>().socket; }
 
-/// Makes the kernel take a virtual socket for idle, before it polls the socket itself.
+/// Makes the placeholder of a virtual socket appear not ready. Call this before the kernel itself executes a
+/// `poll` or `select` on it.
 void appear_idle(const File& socket);
 
-/// Handles a call whose first argument is no virtual socket. It may be one of netlink, or have an abstract
-/// name.
+/// Handles a call whose first argument is not a virtual socket. It may be a netlink socket, or a Unix socket
+/// with an abstract name.
 SyscallResult handle_other_file(Syscall& call);
 
-/// Changes a real abstract name to the one that a program of this machine wrote. Returns whether it was such
-/// a name.
+/// If `address` is the real name of an abstract Unix socket of this machine, replaces it with the name that
+/// the program used. Returns whether it did.
 bool show_abstract_name(const Syscall& call, sockaddr_storage& address, socklen_t& size);
 
-/// An `attempt` for a call that receives on a real socket. It hides the real name of the sender.
+/// A `SyscallWait::attempt` for a receive on a kernel socket. If the sender has an abstract name, it reports
+/// the name that the program used, and not the real one.
 std::optional<SyscallResult> receive_from_abstract_name(Syscall& call);
 
-/// A handler for calls whose first argument is a virtual socket.
+/// Adapts `kHandle` into a handler. It is called if the first argument is a virtual socket, and
+/// `handle_other_file` otherwise.
 template <SyscallResult (*kHandle)(Syscall&, File&)>
 SyscallResult for_socket(Syscall& call) {
   const std::shared_ptr<File> file = virtual_socket(call, call.integer(0));
@@ -47,59 +51,68 @@ SyscallResult for_socket(Syscall& call) {
   return file ? kHandle(call, *file) : handle_other_file(call);
 }
 
-/// The same for `Wait::attempt`. Another thread may have closed the socket.
+/// Adapts `kAttempt` into a `SyscallWait::attempt`. The call fails with EBADF if another thread has closed
+/// the socket in the meantime.
 template <std::optional<SyscallResult> (*kAttempt)(Syscall&, File&)>
 std::optional<SyscallResult> attempt_on_socket(Syscall& call) {
   const std::shared_ptr<File> file = virtual_socket(call, call.integer(0));
   return file ? kAttempt(call, *file) : SyscallResult::give(-EBADF);
 }
 
-/// Lets `attempt` end the call, and waits as long as the socket allows: `timeout` is SO_RCVTIMEO or
-/// SO_SNDTIMEO. A call that has `moved` something returns that when it has to end.
+/// Blocks a call on a virtual socket until `attempt` completes it, or the socket's timeout expires. `timeout`
+/// names that option: SO_RCVTIMEO or SO_SNDTIMEO. A call that ends early after a partial transfer returns
+/// `Thread::moved`.
 SyscallResult wait_on_socket(Syscall& call, const File& file, int timeout,
                              std::optional<SyscallResult> (*attempt)(Syscall&), bool may_wait = true);
 
-/// The errno of a call that waits on a socket when a signal comes.
+/// Returns the errno for a blocked socket call that a signal interrupts.
 int error_at_signal(const Syscall& call);
 
-/// For a connect or a send of a real socket. `attempt` returns nothing while the queue of its peer is full.
+/// Blocks a connect or a send on a kernel socket. `attempt` returns nothing while the peer's queue is full.
 SyscallResult wait_for_queue(Syscall& call, const File& file,
                              std::optional<SyscallResult> (*attempt)(Syscall&));
 
-/// The value of SO_RCVTIMEO or SO_SNDTIMEO; kForever if it is not set.
+/// Returns the timeout `option`, SO_RCVTIMEO or SO_SNDTIMEO, of a virtual socket, or `kForever` if it is not
+/// set.
 Nanos timeout_of(const File& file, int option);
 
-/// The control messages that the options of a socket ask for.
+/// Returns the control messages for a received `datagram` that the socket's options request, such as
+/// IP_PKTINFO.
 std::string control_messages(const Syscall& call, const File& file, const net::Socket::Received& datagram);
 
-/// Reads a sockaddr. Returns 0 or a negative errno.
+/// Reads the `sockaddr` at `at` in the process into `address`. Returns 0 or a negative errno.
 int read_address(const Syscall& call, const net::Socket& socket, std::uint64_t at, std::uint64_t size,
                  net::Address& address);
 
-/// Writes a sockaddr, and its size to the socklen_t at `size_at`. Does nothing if `at` is null.
+/// Writes a `sockaddr` to `at` in the process, and its size to the `socklen_t` at `size_at`. Does nothing if
+/// `at` is null.
 void write_address(const Syscall& call, const net::Socket& socket, const net::Address& meant,
                    std::uint64_t at, std::uint64_t size_at);
 
-/// Whether an epoll file has an event of a virtual socket.
+/// Whether an epoll instance has a pending event of a virtual socket.
 bool has_virtual_events(const EpollFile& epoll);
 
-/// Ends a call of epoll_wait with its events, if a virtual socket has one. `file` must be an epoll file.
+/// Completes an `epoll_wait` if a virtual socket has an event, and otherwise returns nothing. `file` must be
+/// an epoll instance.
 std::optional<SyscallResult> give_virtual_events(Syscall& call, File& file);
 
-/// Call these before each trapped call, and the second also when packets have come.
+/// `take_passed_files` identifies the sockets that a process has just received through SCM_RIGHTS.
+/// `signal_owners` sends SIGIO for virtual sockets with new input. Call both before each handler, and
+/// `signal_owners` also when packets have arrived.
 void take_passed_files(Machine& machine);
 void signal_owners(Machine& machine);
 
-/// Refuses to open a file through which a program could change the real machine, and notes those that it
-/// reads.
+/// Returns an error for an `open` through which a program could change the real machine, such as a write to
+/// /proc/sys. Otherwise returns nothing, and records a path that is read in `net::Remarks`.
 std::optional<SyscallResult> intercept_open(const Syscall& call, const std::string& path,
                                             const OpenRequest& opening);
 
-/// Programs read /etc/hosts again only if its time or its size has changed.
+/// Returns the status of the emulated /etc/hosts. Its timestamp changes with its content, since programs
+/// reread the file only if its timestamp or size has changed.
 struct statx status_of_hosts(const net::Stack& stack);
 
-/// The text of a file that describes the machine, such as /etc/hosts; nothing: the real file serves.
-/// The program opens it with `flags`.
+/// Returns the emulated content of a file that describes the machine, such as /etc/hosts. Returns nothing if
+/// the real file should be used. `flags` are those of the program's `open`.
 std::optional<std::string> text_of_machine(const Syscall& call, const std::string& path, int flags);
 
 }  // namespace hearsay::host

@@ -1,4 +1,5 @@
-// The options of virtual sockets. Every option reads back as it was set; only some have an effect.
+// Handlers for the options of virtual sockets. Every option reads back as it was set, but only some have an
+// effect.
 
 #include <linux/sockios.h>
 #include <netinet/in.h>
@@ -21,11 +22,11 @@
 namespace hearsay::host {
 namespace {
 
-using Option = std::pair<int, int>;  // its level and its name
+using Option = std::pair<int, int>;  // The level and the name of an option.
 
 constexpr int kUsualBuffer = 212'992;
-constexpr int kMaxBuffer = 4 << 20;    // Linux's rmem_max and wmem_max
-constexpr socklen_t kMaxOption = 256;  // bytes
+constexpr int kMaxBuffer = 4 << 20;    // Linux's rmem_max and wmem_max.
+constexpr socklen_t kMaxOption = 256;  // The maximum size of a value, in bytes.
 constexpr std::size_t kMaxOptions = 100;
 
 const VirtualSocket::Options& options_of(const File& file) { return file.as<VirtualSocket>().options; }
@@ -39,19 +40,20 @@ T option_of(const File& file, Option option, T usual = {}) {
   return value;
 }
 
-/// Linux doubles what a program asks for.
+/// Returns the effective SO_SNDBUF or SO_RCVBUF. As on Linux, it is twice what the program asked for.
 int buffer_of(const File& file, int name) {
   const int min = name == SO_SNDBUF ? 2'304 : 1'152;
   const int asked = option_of(file, {SOL_SOCKET, name}, kUsualBuffer / 2);
   return 2 * (asked < 0 ? kMaxBuffer : std::clamp(asked, min, kMaxBuffer));
 }
 
-/// 0 if the program leaves the size to TCP.
+/// Returns the buffer size that the program has set, or 0 if it lets TCP tune the size.
 std::size_t fixed_buffer_of(const File& file, int name) {
   return options_of(file).contains({SOL_SOCKET, name}) ? static_cast<std::size_t>(buffer_of(file, name)) : 0;
 }
 
-/// The interface that has this index, or else this address. 0 if both are 0, and -1 if there is none.
+/// Returns the index of the interface that `index` names, or `address` if `index` is 0. Returns 0 if both are
+/// 0, and -1 if there is no such interface.
 int interface_named(const net::Stack& stack, int index, in_addr address) {
   const net::Address named = net::Address::of_number(ntohl(address.s_addr));
   if (index != 0) return index == kLoopback || index == kEthernet ? index : -1;
@@ -60,7 +62,8 @@ int interface_named(const net::Stack& stack, int index, in_addr address) {
   return named.is_loopback() && !stack.address_book().is_for_machines(named) ? kLoopback : -1;
 }
 
-/// The value of IP_MULTICAST_IF is an in_addr, an ip_mreq or an ip_mreqn.
+/// Like `interface_named`, for a value of IP_MULTICAST_IF, which is an `in_addr`, an `ip_mreq` or an
+/// `ip_mreqn`.
 int interface_to_send(const net::Stack& stack, const std::string& value) {
   ip_mreqn request = {};
   std::memcpy(value.size() < sizeof(ip_mreq) ? static_cast<void*>(&request.imr_address) : &request,
@@ -105,22 +108,28 @@ net::Socket::Options effects_of(const net::Stack& stack, const File& file) {
                           discovery != IP_PMTUDISC_INTERFACE};
 }
 
-/// Programs do without these, since older kernels lack them, too.
+/// Whether the option should fail with ENOPROTOOPT. Programs have fallbacks for those in `kUnknown`, since
+/// older kernels do not support them either.
 bool is_unknown(const File& file, Option option) {
   constexpr Option kUnknown[] = {{SOL_SOCKET, SO_ZEROCOPY},
                                  {SOL_TCP, TCP_FASTOPEN_CONNECT},
                                  {SOL_TCP, TCP_ULP},
                                  {SOL_UDP, UDP_SEGMENT},
                                  {SOL_UDP, UDP_GRO}};
-  constexpr Option kLast[] = {
-      {SOL_SOCKET, 75}, {SOL_IP, 50}, {SOL_IPV6, 78}, {SOL_TCP, 37}, {SOL_UDP, 104}};  // of Linux 6.1
+  constexpr Option kLast[] = {// The highest option of each level in Linux 6.1.
+                              {SOL_SOCKET, 75},
+                              {SOL_IP, 50},
+                              {SOL_IPV6, 78},
+                              {SOL_TCP, 37},
+                              {SOL_UDP, 104}};
   const Option* const last = std::ranges::find(kLast, option.first, &Option::first);
   return last == std::end(kLast) || option.second < 0 || option > *last ||
          std::ranges::contains(kUnknown, option) || (option.first == SOL_IPV6 && !socket_of(file).is_v6()) ||
          (option.first == SOL_TCP && socket_of(file).protocol() != net::Protocol::tcp);
 }
 
-/// The group of an ip_mreq, an ipv6_mreq or a group_req. Nothing if the option has none.
+/// Returns the multicast group in `value`, which is an `ip_mreq`, an `ipv6_mreq` or a `group_req`. Returns
+/// nothing if `option` does not join or leave a group.
 std::optional<net::Address> group_in(Option option, std::string value) {
   value.resize(sizeof(group_req));
   const bool is_request = (option.first == SOL_IP || option.first == SOL_IPV6) &&
@@ -139,7 +148,7 @@ std::optional<net::Address> group_in(Option option, std::string value) {
   return group;
 }
 
-/// The interface in the same three, or in an ip_mreqn.
+/// Like `interface_named`, for the value of an option that joins or leaves a multicast group.
 int interface_to_join(const net::Stack& stack, Option option, std::string value) {
   value.resize(sizeof(group_req));
   ip_mreqn request = {};
@@ -152,7 +161,7 @@ int interface_to_join(const net::Stack& stack, Option option, std::string value)
   return interface_named(stack, request.imr_ifindex, request.imr_address);
 }
 
-/// Options that read back, but lack their effect.
+/// Records the use of an option that the host accepts but does not implement.
 void note_unsupported_option(const Syscall& call, const File& file, Option option) {
   const std::map<Option, const char*> unsupported = {
       {{SOL_SOCKET, SO_RCVLOWAT}, "SO_RCVLOWAT"},
@@ -196,7 +205,8 @@ SyscallResult set_option(Syscall& call, File& file) {
   return SyscallResult::give(0);
 }
 
-/// The options that tell the state of the socket, or that are not 0 at first.
+/// Returns the value of an integer option that is computed from the socket's state, or has a nonzero default.
+/// Returns nothing for other options.
 std::optional<int> number_of_option(File& file, Option option) {
   constexpr int kSegment = 1'448;
   constexpr int kBufferBeforeConnect = 16'384;

@@ -1,4 +1,4 @@
-// The owners of files, and SIGIO for virtual sockets.
+// Handles F_SETOWN, and sends SIGIO for virtual sockets.
 
 #include <fcntl.h>
 #include <sys/syscall.h>

@@ -1,4 +1,4 @@
-// Calls that make virtual sockets, and connect them.
+// Handlers for the calls that create, bind, connect and accept virtual sockets.
 
 #include <fmt/format.h>
 #include <netinet/in.h>
@@ -33,7 +33,8 @@ SyscallResult give_socket(Syscall& call, std::shared_ptr<net::Socket> made, int 
   return SyscallResult::give(call.add_file(file, flags));
 }
 
-/// Other families and raw sockets could reach the real network.
+/// Handles `socket`. Only UDP, TCP, Unix and netlink sockets are allowed, since other families and raw
+/// sockets could reach the real network.
 SyscallResult on_new_socket(Syscall& call) {
   const int family = call.integer(0);
   const auto note_unsupported = [&](std::string what, int error) {
@@ -92,7 +93,8 @@ SyscallResult connect_socket(Syscall& call, File& file) {
   return answer;
 }
 
-/// As in Linux, the connection stays in the queue if the process has no free descriptor.
+/// Tries to complete an `accept`. As in Linux, the connection stays in the backlog if the process has no free
+/// descriptor.
 std::optional<SyscallResult> take_connection(Syscall& call, File& listener) {
   if (!socket_of(listener).is_listening())
     return SyscallResult::give(socket_of(listener).protocol() == net::Protocol::tcp ? -EINVAL : -EOPNOTSUPP);
@@ -134,13 +136,15 @@ std::shared_ptr<File> virtual_socket(const Syscall& call, int descriptor) {
   return file && file->is<VirtualSocket>() ? file : nullptr;
 }
 
-/// The stand-in of a virtual socket is not connected, so it is always ready. One that listens never is.
+/// The placeholder is an unconnected socket, which always polls as ready. So this turns it into a listener
+/// without connections, which never does.
 void appear_idle(const File& socket) {
   const sockaddr any_name = {AF_UNIX, {}};
   if (bind(socket.ours.number(), &any_name, sizeof any_name.sa_family) == 0) listen(socket.ours.number(), 0);
 }
 
-/// The kernel turns ERESTARTSYS into EINTR, or makes the call again, as the handler of the signal wants it.
+/// A call without a timeout gets ERESTARTSYS. The kernel then restarts it or returns EINTR, depending on the
+/// signal handler's SA_RESTART.
 int error_at_signal(const Syscall& call) {
   constexpr int kRestart = 512;
   return call.thread.wait.until == kForever ? kRestart : EINTR;

@@ -1,5 +1,5 @@
-// Unix sockets on a virtual network: abstract names that belong to one machine, and sockets that a process
-// passes on.
+// Unix sockets of nodes on a virtual network. This file gives each machine its own abstract names, and tracks
+// the sockets that processes pass to each other.
 
 #include <fcntl.h>
 #include <fmt/format.h>
@@ -33,8 +33,8 @@ namespace {
 
 constexpr std::size_t kBeforeName = offsetof(sockaddr_un, sun_path);
 
-/// All abstract names of the real machine share one space. So each of a virtual machine has another, real
-/// one.
+/// Maps an abstract socket name to a real one that is unique to this simulated machine, since the real
+/// machine has a single namespace for them.
 std::string real_name(const Syscall& call, const std::string& name) {
   static const std::uint32_t of_process = std::random_device()();
   const auto of_machine = reinterpret_cast<std::uintptr_t>(call.machine.network);
@@ -42,8 +42,8 @@ std::string real_name(const Syscall& call, const std::string& name) {
          fmt::format("{:08x}{:012x}{:016x}", of_process, of_machine, XXH3_64bits(name.data(), name.size()));
 }
 
-/// The abstract name that the call binds, connects or sends to, with its first zero. Nothing if there is
-/// none.
+/// Returns the abstract name that the call binds, connects or sends to, including its leading NUL. Returns
+/// nothing if the call has none.
 std::optional<std::string> abstract_name(const Syscall& call) {
   const int number = call.number();
   const auto header = number == SYS_sendmsg ? call.get<msghdr>(1) : msghdr{};
@@ -74,7 +74,8 @@ long send_in_place(const Syscall& call, const File& file, sockaddr_un& address, 
                 reinterpret_cast<sockaddr*>(&address), size);
 }
 
-/// We bind, connect or send in place of the process, and never wait. An empty name asks for any one.
+/// Binds, connects or sends on behalf of the process, using the real name. It never blocks. An empty `name`
+/// requests an automatic one.
 SyscallResult use_abstract_name(Syscall& call, const File& file, std::string name) {
   net::Stack& stack = *call.machine.network;
   sockaddr_un address = {AF_UNIX, {}};
@@ -99,12 +100,13 @@ SyscallResult use_abstract_name(Syscall& call, const File& file, std::string nam
 std::optional<SyscallResult> reach_abstract_name(Syscall& call) {
   const std::shared_ptr<File> file = call.process.files.known(call.integer(0));
   const std::optional<std::string> name = abstract_name(call);
-  if (!file || !name) return SyscallResult::give(file ? -EFAULT : -EBADF);  // another thread has changed them
+  // Another thread has changed the arguments in the meantime.
+  if (!file || !name) return SyscallResult::give(file ? -EFAULT : -EBADF);
   const SyscallResult answer = use_abstract_name(call, *file, *name);
   return answer.result == -EAGAIN ? std::nullopt : std::optional(answer);
 }
 
-/// A socket shows its own name, and that of its peer, as the program wrote it.
+/// Handles `getsockname` and `getpeername`, which must report an abstract name as the program gave it.
 SyscallResult name_unix_socket(Syscall& call, const File& file) {
   sockaddr_storage address = {};
   socklen_t size = sizeof address;
@@ -117,7 +119,8 @@ SyscallResult name_unix_socket(Syscall& call, const File& file) {
   return SyscallResult::give(0);
 }
 
-/// The kernel passes our stand-in for a virtual socket. That must stay open until its receiver has it.
+/// Records the sockets that a `sendmsg` passes with SCM_RIGHTS. For a virtual socket, the kernel passes only
+/// the placeholder, so the host must keep the socket open until the receiver has it.
 void note_passed_files(Syscall& call, const msghdr& header) {
   constexpr std::size_t kMax = 4'096;
   std::string control(std::min(header.msg_controllen, kMax), '\0');
@@ -151,7 +154,8 @@ bool show_abstract_name(const Syscall& call, sockaddr_storage& address, socklen_
   return true;
 }
 
-/// Only the kernel can give descriptors or credentials to the process. It then sees the real name.
+/// A message with descriptors or credentials is left to the kernel, since only the kernel can deliver those.
+/// The process then sees the sender's real name.
 std::optional<SyscallResult> receive_from_abstract_name(Syscall& call) {
   constexpr std::uint64_t kMax = 1 << 20;
   const std::shared_ptr<File> file = call.file(call.integer(0));

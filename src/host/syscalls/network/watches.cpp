@@ -1,6 +1,6 @@
-// epoll for virtual sockets. The kernel's epoll file keeps all other files.
+// Emulates epoll for virtual sockets. All other files are registered with the kernel's epoll instance.
 //
-// As in Linux, a call looks only at a list of the files that may be ready. So idle sockets cost nothing.
+// As in Linux, a call scans only a list of the files that may be ready, so idle sockets cost nothing.
 
 #include <sys/epoll.h>
 
@@ -17,7 +17,7 @@
 namespace hearsay::host {
 namespace {
 
-/// The events that a watch would report now.
+/// Returns the events that `watch` would report now.
 std::uint32_t events_of_watch(const EpollFile::Watch& watch) {
   const std::shared_ptr<File> file = watch.file.lock();
   if (!file || watch.is_spent) return 0;
@@ -33,8 +33,8 @@ std::uint32_t events_of_watch(const EpollFile::Watch& watch) {
 
 using ReadyEntry = std::set<int>::iterator;
 
-/// Returns the events of an entry in the ready list, and moves `entry` to the next one. Removes an entry
-/// without events, unless it is an inner epoll file, which does not report its changes.
+/// Returns the events of an entry in the ready list, and advances `entry`. An entry without events is
+/// removed, unless it is a nested epoll instance, which cannot add itself back when it changes.
 std::uint32_t take_events(const EpollFile& epoll, ReadyEntry& entry) {
   const auto watch = epoll.watches.find(*entry);
   const std::shared_ptr<File> file = watch == epoll.watches.end() ? nullptr : watch->second.file.lock();
@@ -54,8 +54,8 @@ void note_reported(EpollFile::Watch& watch) {
   }
 }
 
-/// An epoll file in another one is watched twice: here for its virtual sockets, and by the kernel. So deep
-/// nesting, which could be a circle, is left to the kernel alone.
+/// A nested epoll instance is watched twice: by the host for its virtual sockets, and by the kernel for other
+/// files. Deeper nesting could form a cycle, so it is left to the kernel alone.
 SyscallResult on_epoll_ctl(Syscall& call) {
   const std::shared_ptr<File> outer = call.process.files.known(call.integer(0));
   const std::shared_ptr<File> file = call.process.files.known(call.integer(2));
@@ -95,7 +95,7 @@ bool has_virtual_events(const EpollFile& epoll) {
   return false;
 }
 
-/// Goes on after the socket that it reported last, so none has to wait for ever.
+/// The scan starts after the descriptor that was reported last, so that no socket starves.
 std::optional<SyscallResult> give_virtual_events(Syscall& call, File& file) {
   constexpr std::size_t kMaxEvents = 1'024;
   auto& epoll = file.as<EpollFile>();
