@@ -7,11 +7,9 @@
 #include <optional>
 #include <set>
 #include <string>
-#include <vector>
 
 #include "harness/cluster.hpp"
 #include "history/history_event.hpp"
-#include "host/descriptor.hpp"
 #include "scenario/scenario.hpp"
 
 namespace hearsay::harness {
@@ -39,9 +37,7 @@ class LogVisibility final : public history::Observer {
     bool has_line = false;
     bool has_line_while_ready = false;
     bool is_redirected = false;
-    bool has_written_a_file = false;  // Whether a past incarnation wrote its output to a file.
-    // Handles of the redirected outputs of each ready node.
-    std::map<NodeId, std::vector<host::Descriptor>> redirected;
+    bool is_in_file = false;  // Standard output or error is a regular file.
   };
 
   const scenario::ProgramConfig& programs_;
