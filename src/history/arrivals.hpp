@@ -1,6 +1,7 @@
 #pragma once
 
-// Tells where the last writes have arrived. Those come after the last read, and are no versions of the run.
+// Tracks which nodes have received the new writes. Clients make these writes after the final read, to test
+// that the cluster still replicates data. They do not count among the versions of the run.
 
 #include <cstdint>
 #include <map>
@@ -13,12 +14,13 @@
 
 namespace hearsay::history {
 
-/// Each pair has a writer, and a node that lacks some of its last writes.
+/// The (writer, reader) pairs in which the reader is missing some of the writer's new writes.
 using MissedWrites = std::set<std::pair<NodeId, NodeId>>;
 
 class Arrivals {
  public:
-  /// A node whose writes do not all arrive gets so many in each wait. Its share is unknown with fewer.
+  /// The number of writes that a node gets in each wait if some of its writes do not arrive. With fewer
+  /// writes, the fraction that arrives cannot be estimated.
   static constexpr std::uint32_t kSample = 20;
 
   /// `node_requirements` must outlive this object.
@@ -29,39 +31,42 @@ class Arrivals {
 
   bool has(Version version) const { return writes_.contains(version); }
   NodeId writer_of(Version version) const { return writes_.at(version).writer; }
+  /// The current wait, without the nodes that have gone down since it began. Empty before the first wait.
   const std::optional<ArrivalWait>& wait() const { return wait_; }
 
-  /// Returns how many last writes a node was sent, and how many it acknowledged.
+  /// Returns how many new writes clients have sent to `writer`. `taken` returns how many it has acknowledged.
   std::uint32_t sent(NodeId writer) const {
     return static_cast<std::uint32_t>(writers_[writer].writes.size());
   }
   std::uint32_t taken(NodeId writer) const { return writers_[writer].taken; }
 
-  /// Returns how many acknowledged writes a reader has shown. In a map, a write stands for the earlier ones
-  /// of its node.
+  /// Returns how many acknowledged new writes of `writer` the reads of `reader` have shown. In a map, a
+  /// visible write also counts for the earlier writes of the same node, since it has overwritten them.
   std::uint32_t shown(NodeId writer, NodeId reader) const;
 
-  /// Returns the misses among the nodes of the wait. Each of their writers has acknowledged a write.
+  /// Returns the pairs of nodes in the current wait between which new writes are missing. Each writer in the
+  /// result has acknowledged at least one write.
   const MissedWrites& misses() const { return misses_; }
   bool misses_from(NodeId writer) const;
   bool misses_at(NodeId reader) const;
 
-  /// Returns how many writes a node should have taken by the end of this wait.
+  /// Returns how many new writes `writer` should have acknowledged by the end of the current wait.
   std::uint32_t wanted(NodeId writer) const;
 
-  /// Whether a node has taken enough writes to be judged.
+  /// Whether `writer` has acknowledged enough new writes to evaluate the fraction that arrives.
   bool has_share(NodeId writer) const {
     return taken(writer) >= (misses_from(writer) ? std::min(kSample, wanted(writer)) : 1);
   }
   ArrivedShares shares() const;
 
-  /// When a node has last shown a write for the first time.
+  /// The latest time at which a node showed a new write that it had not shown before.
   Tick last_arrival() const { return last_arrival_; }
 
-  /// Whether a client may have missed a write, because its subscription was broken off.
+  /// Whether a client may have missed a new write because its subscription to a node was interrupted.
   bool has_observation_gap() const { return has_observation_gap_; }
 
-  /// A reader showed none of the last writes of a writer in this time, and then showed one.
+  /// The interval from the first new write that `writer` acknowledged until `reader` first showed any of its
+  /// new writes.
   struct Delay {
     NodeId writer = 0;
     NodeId reader = 0;
@@ -74,7 +79,7 @@ class Arrivals {
     }
   };
 
-  /// Returns the longest delay among the nodes of the wait.
+  /// Returns the longest `Delay` among the nodes of the wait.
   const Delay& longest_delay() const { return longest_delay_; }
 
  private:

@@ -9,9 +9,11 @@
 namespace hearsay::history {
 namespace {
 
+/// Finds the stranded nodes: those that cannot reach the cluster through their seed nodes.
 class SeedChains {
  public:
-  /// At first each node with seeds counts as stranded, since such nodes may name each other.
+  /// Starts with every node that has seeds marked as stranded, and then removes the nodes that can rejoin
+  /// until nothing changes. Nodes that name only each other therefore stay stranded.
   SeedChains(const std::vector<std::vector<NodeId>>& seeds, const History& history)
       : seeds_(seeds), history_(history) {
     for (NodeId node = 0; node < seeds.size(); ++node)
@@ -39,7 +41,8 @@ class SeedChains {
     return other != node && history_.is_up(node) && history_.is_up(other) && history_.sees_alive(node, other);
   }
 
-  /// A node must join a seed that is up, even a stranded one.
+  /// Whether `node` has a way into the cluster: it sees a peer alive that is not stranded, or it has a usable
+  /// seed. A seed that is up is usable until `node` has met it, even if that seed is stranded itself.
   bool can_rejoin(NodeId node) const {
     for (NodeId other = 0; other < history_.nodes(); ++other)
       if (knows(node, other) && !stranded_.contains(other)) return true;
@@ -49,7 +52,8 @@ class SeedChains {
     });
   }
 
-  /// Stranded nodes that have all met are the cluster, and need no excuse.
+  /// Whether `node` does not see some running member alive, or sees no peer at all. If the stranded nodes
+  /// have all met each other and no other member is up, they are the cluster, and need no tolerance.
   bool is_apart(NodeId node) const {
     bool knows_any = false;
     for (NodeId other = 0; other < history_.nodes(); ++other) {

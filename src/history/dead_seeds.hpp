@@ -6,8 +6,9 @@
 
 namespace hearsay::history {
 
-/// Finds the nodes that cannot join, since each chain of their seeds ends at a dead node. For each node that
-/// has started during the run, `seeds` has those that its command names.
+/// Returns a hint for each node that cannot join the cluster because every chain of its seed nodes ends at a
+/// dead node. A seed node is a peer that a node contacts in order to join. For each node that has started
+/// during the run, `seeds` lists the peers that its command names.
 std::vector<Hint> hints_on_dead_seeds(const std::vector<std::vector<NodeId>>& seeds, const History& history);
 
 }  // namespace hearsay::history

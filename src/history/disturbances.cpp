@@ -14,12 +14,12 @@ void Disturbances::observe(const HistoryEvent& record) {
     for (const FaultId step : open_) note(step, windows->at);
   }
   if (!enters(record, Phase::wait)) return;
-  for (const NodeId node : down_)  // No fault starts a node any more.
+  for (const NodeId node : down_)  // The faults have ended, so none will restart a node that is down.
     if (away_.erase(node) > 0) note(causes_[node], std::get<PhaseChange>(record).at);
 }
 
-/// A pause has a window. A change that no step has made, such as getting ready, belongs to the step before
-/// it.
+/// Records a change of a node. Pauses are skipped, since `OpenFaults` reports their windows. A change that no
+/// step has caused, such as becoming ready, is attributed to the step that last changed the node.
 void Disturbances::take(const NodeChange& change) {
   using Type = NodeChange::Type;
   if (change.what == Type::paused || change.what == Type::resumed) return;

@@ -10,20 +10,23 @@
 
 namespace hearsay::history {
 
-/// The errors of jq filters for whole answers.
+/// Tracks the errors that the jq filters of a description raise when they are applied to a node's complete
+/// response. `request` is always the key of a request in [nodes].
 class FilterErrors {
  public:
   void observe(const HistoryEvent& record);
 
-  /// Whether the filter has failed for the last answer of the node's present incarnation.
+  /// Whether the filter of `request` failed on the latest response of the node's current incarnation.
   bool has(std::string_view request, NodeId node) const {
     return open_.contains({std::string(request), node});
   }
 
-  /// Describes such an error on any node. Returns nothing if there is none.
+  /// Describes the error of the filter of `request` if it is currently failing on any node. Otherwise returns
+  /// nothing.
   std::optional<std::string> open_error(std::string_view request) const;
 
-  /// The same for the first error after time 0, even if later answers had none.
+  /// Describes the first error of the filter of `request` after the load began, even if the filter has
+  /// succeeded since. Returns nothing if there was none.
   std::optional<std::string> first_error(std::string_view request) const;
 
   static std::string text_of(const FilterError& error);

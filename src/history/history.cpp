@@ -71,7 +71,7 @@ void History::take(const NodeChange& change) {
   if (change.what == NodeChange::Type::starts && !lifecycles_.of(change.node).has_joined) {
     members_ += node_requirements_[change.node].is_member ? 1U : 0U;
     reporting_nodes_ += node_requirements_[change.node].reports_members ? 1U : 0U;
-    // Others may have listed it before it started.
+    // Other nodes may have listed this node as alive before it started.
     for (NodeId other = 0; !has_begun() && other < nodes(); ++other)
       alive_entries_ += sees_alive(other, change.node) ? 1U : 0U;
   }

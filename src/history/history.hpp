@@ -1,7 +1,8 @@
 #pragma once
 
-// The history of a run of programs. Clients, transports and faults add records, and checks observe them. It
-// does not keep the records, but only what several observers need to know.
+// The history of one run of the user's programs. Clients, transports and faults add events, and checks
+// observe them. `History` does not store the events. It keeps only the derived state that several observers
+// need.
 
 #include <algorithm>
 #include <cstdint>
@@ -26,44 +27,51 @@ namespace hearsay::history {
 
 class History {
  public:
-  /// In virtual time, computing takes no time.
+  /// `is_virtual` says whether the run uses virtual time, in which computing takes no time.
   History(const scenario::Scenario& scenario, bool is_virtual);
 
-  /// Each observer hears all later records, in the order in which the observers came. It must outlive them.
+  /// Registers an observer for all later events. Observers are notified in the order of their registration,
+  /// and must stay alive as long as events are added.
   void add_observer(Observer& observer) { observers_.push_back(&observer); }
 
-  /// Takes a record in, and then tells it. An observer may add a record while it hears one.
+  /// Updates the derived state with an event, and then notifies the observers. An observer may add another
+  /// event while it is being notified.
   void add(const HistoryEvent& record);
 
   bool is_virtual() const { return is_virtual_; }
 
-  /// The latest change of the phase. While a round settles, its times are those of the latest look.
+  /// The latest phase change. During the recovery period after a round, its times are those of the latest
+  /// poll of the cluster.
   const PhaseChange& phase() const { return phase_; }
+  /// Whether the load has begun. That moment is time 0 of the run.
   bool has_begun() const { return phase_.phase >= Phase::load; }
   bool has_formed() const { return phase_.phase != Phase::start; }
 
-  /// Whether the faults have ended, for this round or for good.
+  /// Whether the faults have ended, either for the current round or for the whole run.
   bool is_waiting() const { return is_settling_ || phase_.phase >= Phase::wait; }
 
-  /// Returns the text of the first Ambiguity, or "".
+  /// Returns the text of the first `Ambiguity` event, or "" if there was none.
   const std::string& ambiguity() const { return ambiguity_; }
 
   bool awaits_earlier_writes() const { return awaits_earlier_writes_; }
 
-  /// Whether some step has an action with "calm", and no fault acts now.
+  /// Whether no fault is active now, and the scenario has an action with the key `calm`. Such an action is
+  /// timed only if the cluster has been fault-free and correct for a while, so the cluster must be watched.
   bool watches_fault_free() const {
     return has_fault_free_actions_ && disturbances_.fault_free_since() != kNever;
   }
 
-  /// Whether something depends on the cluster being right now. Nodes are then asked for all their state.
+  /// Whether something depends on knowing if the cluster is correct now: the recovery period, a tolerance
+  /// that may expire, or an action with `calm`. If so, clients poll the complete state of the nodes.
   bool needs_state() const { return is_waiting() || tolerances_.may_end() || watches_fault_free(); }
 
-  /// Whether nodes are asked for "agree" and the invariants. Their times count from the end of the faults.
+  /// Whether clients send the `agree` request and the invariant requests now. They also do so whenever no
+  /// fault is active any more, since recovery times are measured from the end of the faults.
   bool queries_state() const {
     return phase_.phase < Phase::end && (needs_state() || disturbances_.fault_free_since() != kNever);
   }
 
-  /// How many operations have been invoked.
+  /// The number of client operations invoked so far.
   std::uint64_t operations() const { return operations_; }
 
   // ---- Nodes.
@@ -72,28 +80,31 @@ class History {
 
   const scenario::NodeRequirements& node_requirements(NodeId node) const { return node_requirements_[node]; }
 
-  /// Whether a node is ready, and takes requests.
+  /// Whether `node` is ready, and accepts requests.
   bool is_up(NodeId node) const { return states_[node] == State::up; }
   bool serves_versions(NodeId node) const { return is_up(node) && node_requirements_[node].holds_versions; }
   bool takes_writes(NodeId node) const {
     return is_up(node) && !lifecycles_.of(node).is_leaving && !lifecycles_.of(node).is_joining;
   }
   bool is_starting(NodeId node) const { return states_[node] == State::starting; }
-  /// Whether a node has gone down, and has not started again.
+  /// Whether some node has gone down, and has not started again. A node that has finished its job does not
+  /// count.
   bool is_any_down() const;
   bool has_any_gone_down() const;
   bool is_any_starting() const { return std::ranges::contains(states_, State::starting); }
 
-  /// The nodes that are up, and whose versions are known.
+  /// Returns the nodes that are up, store versions, and can currently be read.
   std::vector<NodeId> readable_nodes() const;
 
+  /// Whether the membership view of `node` has `about` as alive.
   bool sees_alive(NodeId node, NodeId about) const { return views_[std::size_t{node} * nodes() + about]; }
 
-  /// Before time 0: whether all members that have joined are believed alive by all that tell.
+  /// Whether every node that reports its members sees all other members alive. Counts only nodes that have
+  /// started, and is valid only before the load begins.
   bool do_all_see_all() const { return alive_entries_ == reporting_nodes_ * (members_ - 1); }
 
-  /// Returns the members that are up, and that no chain of delivered packets has connected with most nodes
-  /// since this time.
+  /// Returns the running members outside the largest connected group of nodes. Two nodes are connected if a
+  /// packet was delivered between them at `since` or later.
   std::vector<NodeId> islands_since(Tick since) const;
 
   const Arrivals& arrivals() const { return arrivals_; }
@@ -108,12 +119,13 @@ class History {
 
   const LastLines& last_lines(NodeId node) const { return last_lines_[node]; }
 
-  /// How long a node may take to crash after the cause: computing takes time only in real time.
+  /// The longest delay between a crash and its cause, such as a message. It is one tick in virtual time,
+  /// where computing takes no time.
   Duration crash_within() const { return is_virtual_ ? 1 : 500 * kMillisecond; }
 
-  // ---- For the sentences of findings.
+  // ---- For the text of findings.
 
-  /// Null if there is none.
+  /// Returns the first hint about this node and topic, or null.
   const Hint* hint(NodeId node, Hint::About about) const;
 
  private:
@@ -146,8 +158,8 @@ class History {
   Disturbances disturbances_;
   FilterErrors filter_errors_;
   bool has_fault_free_actions_ = false;
-  std::vector<Tick> delivered_ =
-      std::vector<Tick>(views_.size(), kEver);  // It has the last packet of each link.
+  // By link (`from * nodes() + to`): when a packet was last delivered, or `kEver`.
+  std::vector<Tick> delivered_ = std::vector<Tick>(views_.size(), kEver);
 };
 
 }  // namespace hearsay::history

@@ -1,6 +1,10 @@
 #pragma once
 
-// The records of a run of programs: what clients asked and saw, and what happened to nodes and messages.
+// The events of a run of the user's programs: what clients requested and saw, and what happened to nodes and
+// messages.
+//
+// A "version" is a write of the load. The "final read" queries every node after the recovery period. The "new
+// writes" follow the final read, and test that the cluster still accepts and replicates writes.
 
 #include <nlohmann/json_fwd.hpp>
 
@@ -21,65 +25,72 @@
 
 namespace hearsay::history {
 
-/// Why a client asks.
+/// Why a client sends a request.
 enum class Purpose : std::uint8_t {
-  load,   ///< the generator wants it
-  probe,  ///< to see what the node serves
-  last,   ///< to see what it serves in the end
-  after,  ///< to see whether it still takes writes. Such a write is no version of the run
+  load,   ///< The request is part of the workload.
+  probe,  ///< A poll of what the node serves.
+  last,   ///< The final read.
+  after,  ///< A new write, after the final read. It does not count among the versions of the run.
 };
 
-/// A request of a client. The history has it twice: when it is invoked, and when it is completed. It may
-/// never be completed.
+/// A request of a client. It is added to the history twice: when it is invoked, and when it completes. It may
+/// never complete.
 struct Operation {
   enum class Function : std::uint8_t { write, read };
   enum class Result : std::uint8_t {
     open,
     ok,
-    failed,   ///< the node refused it. A write may have happened all the same
-    unknown,  ///< no answer can come or count any more
+    failed,   ///< The node refused the request. A write may still have taken effect.
+    unknown,  ///< No response can arrive any more, or it would no longer count.
   };
 
   Function function;
   NodeId node;
   Purpose purpose = Purpose::load;
-  std::uint32_t client = 0;  ///< the clients below the number of nodes also introduce and probe the nodes
-  std::uint64_t number = 0;  ///< counts the operations of a run, from 1
-  Version version = 0;       ///< of a write
-  std::int64_t value = 0;    ///< that stands for the version: an element of a set, or a delta
+  /// The client's id. Ids below the number of nodes also initialize and probe the nodes.
+  std::uint32_t client = 0;
+  std::uint64_t number = 0;  ///< The operation's sequence number in the run, from 1.
+  Version version = 0;       ///< The version that a write creates, from 1.
+  std::int64_t value = 0;    ///< The value that represents the version: a set element, or a counter delta.
   Tick invoked = 0;
   Tick completed = kNever;
   Result result = Result::open;
-  std::string error = {};  ///< if it failed: what the node said
-  std::uint32_t key = 0;   ///< of a map, from 1
-  bool deletes = false;    ///< this write takes its key away
-  std::string name = {};   ///< The program has made this write itself, and calls it so.
+  std::string error = {};  ///< The node's error message, if the request failed.
+  std::uint32_t key = 0;   ///< The key in a map, from 1. It is 0 in other workloads.
+  bool deletes = false;    ///< Whether the write deletes its key.
+  /// The program's name for a write that it made itself. Empty if a client made the write.
+  std::string name = {};
 
   bool writes() const { return function == Function::write; }
 };
 
-/// What a node showed of its versions.
+/// One observation of the versions that a node has, from a read, a log or a subscription.
 struct Sample {
   Tick at;
   NodeId node;
-  std::vector<VersionIndex> versions;  ///< each as often as the node showed it
-  bool is_complete;  ///< the node has no others; false: they are only news, as a log tells them
+  std::vector<VersionIndex> versions;  ///< The versions shown, including any repeats.
+  /// True if `versions` is the node's complete state. False if it has only additions, as a log reports them.
+  bool is_complete;
   Purpose purpose = Purpose::probe;
   Tick asked = at;
-  Tick unchanged_until = at;       ///< the node did not serve the new ones before this
-  std::optional<double> sum = {};  ///< what a counter answered
-  bool follows = false;            ///< it was asked for after the node's previous answer had come
-  bool is_late = false;     ///< a later read of the node was answered first, so this one is out of date
-  bool is_implied = false;  ///< No read has shown it: the node has made the version itself.
+  /// A lower bound on when the node began to serve the versions that are new in this sample.
+  Tick unchanged_until = at;
+  std::optional<double> sum = {};  ///< The value that a counter returned.
+  bool follows = false;  ///< Whether the read was sent after the node's previous response had arrived.
+  /// Whether the sample is stale, because a later read of the node was answered first.
+  bool is_late = false;
+  /// Whether the sample is inferred without a read, because the node made the version itself.
+  bool is_implied = false;
 };
 
-/// From `since` on, clients see all news of a node; kNever: they see none now.
+/// Clients see every version that `node` receives from `since` on. `since` is `kNever` if their subscription
+/// is currently interrupted.
 struct Subscription {
   NodeId node;
   Tick since;
 };
 
-/// A node is up, but has not told in the end which versions it has, or whom it believes alive.
+/// A node is up at the end of the run, but has not reported its versions or its membership view.
 struct Silence {
   enum class About : std::uint8_t { versions, members };
 
@@ -87,189 +98,213 @@ struct Silence {
   About about;
 };
 
-/// The jq filter of a request has raised an error for a node's answer. That is a mistake of the description.
+/// The jq filter of a request raised an error on a node's response. The description is at fault, not the
+/// node.
 struct FilterError {
   Tick at;
   NodeId node;
-  std::string request;  ///< its key in [nodes]
-  std::string error;    ///< Empty: a later request has ended without such an error.
+  std::string request;  ///< The key of the request in [nodes].
+  std::string error;    ///< The error message. Empty if the filter has succeeded again.
 };
 
-/// The description may hide a lost write, as when a read cannot tell a write from other messages.
+/// The description may hide a lost write, for example because its `read` cannot distinguish a write from
+/// other messages.
 struct Ambiguity {
-  std::string text;  ///< It says what was seen, and how to mend the description.
+  std::string text;  ///< What was seen, and how to fix the description.
 };
 
-/// A node has changed its mind about another one. What a node believes is unknown until a read shows it.
+/// The membership view of `node` has changed: it now sees `about` as alive, or no longer does. A view is
+/// unknown until a read shows it.
 struct ViewChange {
   Tick at;
   NodeId node;
   NodeId about;
   bool is_alive;
-  bool is_outdated = false;  ///< It has declared nobody dead, but knows only an earlier life of the other.
+  /// Whether `node` knows only an earlier incarnation of `about`. It has then not declared `about` dead.
+  bool is_outdated = false;
 };
 
-/// A node that usually lists itself among its members no longer does, or does again.
+/// A node that normally lists itself among its members has stopped doing so, or has resumed.
 struct SelfViewChange {
   Tick at;
   NodeId node;
   bool is_alive;
 };
 
-/// What came of an action that has a bound. Its name is valid only while the record is told.
+/// The result of an operator action that has a time limit (`within`). `name` is valid only while observers
+/// are being notified.
 struct BoundAction {
   enum class Status : std::uint8_t { in_time, late, without_effect, not_evaluated };
 
-  Tick at;  ///< when it was asked for
+  Tick at;  ///< When the action was requested.
   NodeId node;
   std::string_view name;
   Status is;
-  std::string why = {};   ///< unless it is in time
-  bool overlaps = false;  ///< Another step told an action meanwhile, or just before.
+  std::string why = {};   ///< The reason for any status other than `in_time`.
+  bool overlaps = false;  ///< Whether another step requested an action during this one, or just before it.
 };
 
-/// What a node answered to `agree`.
+/// A node's response to the `agree` request.
 struct AgreementReply {
   Tick at;
   NodeId node;
   std::set<std::string> matches;
 };
 
-/// A node was asked whether an invariant holds. The texts are valid only while the record is told.
+/// The result of asking a node whether an invariant holds. The string views are valid only while observers
+/// are being notified.
 struct InvariantReply {
   Tick at;
   NodeId node;
   std::string_view invariant;
-  std::optional<bool> holds;  ///< nothing: no answer came
+  std::optional<bool> holds;  ///< Empty if the node did not respond.
   std::string_view response = {};
-  std::string_view failure = {};  ///< of the request
+  std::string_view failure = {};  ///< Why the request failed, if it did.
   Tick asked = at;
-  bool is_excepted = false;          ///< The cluster is not yet right after a step that "except" names.
-  bool follows_other_step = false;   ///< Since that step, there was one that it does not name: an action, or
-                                     ///< any fault beside a dead node.
-  bool has_filter_error = false;     ///< The node has answered, but the jq filter has failed.
-  std::string_view why_waived = {};  ///< It counts as holding only for this reason.
+  /// Whether the invariant is suspended, because the cluster has not yet recovered from a step that its
+  /// `except` key lists.
+  bool is_excepted = false;
+  /// Whether a step that `except` does not list has acted since the invariant was suspended. Such a step is
+  /// an action, or any fault while a node is dead.
+  bool follows_other_step = false;
+  bool has_filter_error = false;  ///< Whether the node responded, but the jq filter failed.
+  /// Set if the invariant counts as holding only because it is waived: the reason for the waiver.
+  std::string_view why_waived = {};
 };
 
-/// A fault that waited for a line of a log, or for roles, opens at this time.
+/// A fault with a trigger, such as a log line or a node's role, becomes active.
 struct FaultOpened {
   Tick at;
   FaultId fault;
 };
 
-/// A line that a program wrote to its file of assertions. Its text is valid only while the record is told.
+/// A line that a program wrote to its assertion file. `line` is valid only while observers are being
+/// notified.
 struct Assertion {
   Tick at;
   NodeId node;
   std::string_view line;
 };
 
-/// What the same cluster does without faults. A run is told this after its end, if a check is in doubt.
+/// Measurements of the same cluster in a reference run, which has no faults. This event is added after the
+/// end of a run if a check is still undecided.
 struct FaultFreeReference {
   static constexpr Duration kWindow = 10 * kSecond;
 
-  bool has_writes;            ///< the same as the run; else it has none
-  std::uint64_t packets = 0;  ///< in the busiest window of a minute at rest
-  Duration spread = kNever;   ///< the longest time from a write until a node showed it
+  bool has_writes;  ///< Whether the reference run had the same writes as this run. Otherwise it had none.
+  std::uint64_t packets = 0;  ///< The packets in the busiest `kWindow` of one idle minute.
+  Duration spread = kNever;   ///< The longest time from a write until a node showed it.
   std::vector<metrics::ResourceUsage> usage = {};
-  bool loses_writes = false;  ///< Some node never showed some write. `spread` covers the others.
-  bool is_connected = false;  ///< Packets connect all members in each half of that minute.
+  /// Whether some node never showed some write. `spread` then covers only the writes that arrived.
+  bool loses_writes = false;
+  bool is_connected = false;  ///< Whether packets connected all members in each half of the idle minute.
 };
 
-/// The lasting faults that are open have changed.
+/// The set of active lasting faults, such as partitions and drops, has changed.
 struct OpenFaults {
   Tick at;
   std::set<FaultId> faults;
-  std::set<FaultId> steady = {};  ///< Those of them that are part of the network.
+  /// The subset of `faults` that is steady: mild, without an end, and treated as part of the network.
+  std::set<FaultId> steady = {};
 };
 
-/// A node shows one of the writes that came after the last read.
+/// A node shows one of the new writes.
 struct Arrival {
   NodeId node;
   Version version;
   Tick at = 0;
 };
 
-/// Clients now repeat the workload at these nodes, and wait for its writes.
+/// Clients now send new writes to `nodes`, and wait for these writes to arrive.
 struct ArrivalWait {
   Tick at;
   std::set<NodeId> nodes;
-  Duration length;               ///< They do not give up sooner.
-  std::uint32_t min_writes = 1;  ///< Each node gets so many, even if all of them arrive.
-  bool needs_all = true;         ///< If false, a node need only show one write of each other node.
-  bool retries = true;           ///< Whether a node gets more writes if some do not arrive.
+  Duration length;               ///< The least time that clients wait before they give up.
+  std::uint32_t min_writes = 1;  ///< The number of writes that each node gets even if all of them arrive.
+  /// Whether all writes must arrive. If false, a node need show only one write of each other node.
+  bool needs_all = true;
+  bool retries = true;  ///< Whether a node gets more writes if some do not arrive.
 };
 
-/// The part of some last writes that has arrived.
+/// The fraction of new writes that has arrived, for one node. `writes` is the size of the sample.
 struct ArrivedShare {
   double value = 0;
   NodeId node = 0;
   std::uint32_t writes = 0;
 };
 
-/// Each list has one share for each node, the lowest first.
+/// Three measures of how well the new writes have arrived. Each list has one entry for each node, sorted by
+/// ascending fraction.
 struct ArrivedShares {
-  std::vector<ArrivedShare> at_any_peer = {};  ///< of its writes, at any other node
-  std::vector<ArrivedShare> spread = {};       ///< of its writes, at the average other node
-  std::vector<ArrivedShare> received = {};     ///< of the writes of the average other node that is heard
+  /// The fraction of the node's writes that reached at least one other node.
+  std::vector<ArrivedShare> at_any_peer = {};
+  /// The fraction of the node's writes that reached another node, averaged over the other nodes.
+  std::vector<ArrivedShare> spread = {};
+  /// The fraction of another node's writes that reached this node, averaged over the nodes whose writes
+  /// reached anyone.
+  std::vector<ArrivedShare> received = {};
 };
 
-/// The same seed delivers its last writes so well without faults.
+/// How well the new writes arrive in a reference run with the same seed and no faults.
 struct FaultFreeWrites {
   ArrivedShares shares;
   bool loses_any = false;
-  Duration longest_delay = 0;  ///< A node shows the first write of another one after at most so long.
+  Duration longest_delay = 0;  ///< The longest time until a node showed any new write of another node.
 };
 
+/// A node has changed its state, or an operator or a fault has acted on it.
 struct NodeChange {
   enum class Type : std::uint8_t {
     starts,
     ready,
     crashed,
     hung,
-    killed,  ///< a fault took it down, in some `stop_mode`; or it exited under a restart policy
-    wiped,   ///< the same, and its folder is empty
+    killed,  ///< A fault took the node down (see `stop_mode`), or it exited under a restart policy.
+    wiped,   ///< Like `killed`, and its data directory was emptied.
     paused,
     resumed,
-    leaves,   ///< it is asked to go
-    joins,    ///< it is told to join
-    joined,   ///< that command has succeeded
-    asked,    ///< for an action of an operator
-    stepped,  ///< its wall clock
+    leaves,   ///< The node is asked to leave the cluster.
+    joins,    ///< The node is sent the command to join.
+    joined,   ///< The command to join has succeeded.
+    asked,    ///< The node is asked to run an operator action.
+    stepped,  ///< The node's wall clock has jumped.
   };
   enum class StopMode : std::uint8_t { kill, stop, power_off };
 
   Tick at;
   NodeId node;
   Type what;
-  FaultId by = kNoFault;  ///< the fault that killed or paused it
-  bool was_up = false;    ///< before it went down; false: it was still starting
+  FaultId by = kNoFault;  ///< The fault that caused the change, if any.
+  bool was_up = false;    ///< Whether the node was ready before it went down, and not still starting.
 
-  // Of a program that ended by itself. If it held several nodes, only the first has these.
+  // The next fields describe a program that ended by itself. If it hosted several nodes, they are set only
+  // for the first one.
   std::optional<ProcessExit> exit = {};
 
-  std::string last_words = {};  ///< from its log, as the end of a sentence
+  std::string last_words = {};  ///< A quote from the log, worded to end a sentence.
   std::vector<std::string> log = {};
 
-  bool is_restarted = false;  ///< a restart policy starts it again
+  bool is_restarted = false;  ///< Whether a restart policy will start the node again.
 
-  // Of a node that a fault took down.
+  // The next fields describe a node that a fault took down.
   StopMode stop_mode = StopMode::kill;
-  bool moves = false;       ///< it comes back at another address
-  bool is_overdue = false;  ///< it was asked to leave, and outlasted the grace
-  std::string lost = {};    ///< what a loss of power took from its folder
+  bool moves = false;       ///< Whether the node comes back at another address.
+  bool is_overdue = false;  ///< Whether the node was asked to leave, and outlasted the grace period.
+  std::string lost = {};    ///< Describes the data that a power loss destroyed. Empty if it destroyed none.
 
-  std::optional<NodeId> removes = {};  ///< of an action: the node that it is told to remove
-  std::string words = {};              ///< for people, unless `what` says all: "is asked to leave"
-  bool has_files = true;               ///< It had written a file into its data directory.
-  bool comes_back = false;             ///< The fault that took it down will start it again.
+  std::optional<NodeId> removes = {};  ///< For an action: the peer that the node is asked to remove.
+  /// A description for people, such as "is asked to leave". Empty if `what` says it all.
+  std::string words = {};
+  bool has_files = true;    ///< Whether the node had written a file into its data directory.
+  bool comes_back = false;  ///< Whether the fault that took the node down will restart it.
 
   bool is_killed() const { return what == Type::killed || what == Type::wiped; }
+  /// Whether the program exited by itself under a restart policy, which is not a crash.
   bool is_supervised_exit() const { return is_killed() && exit; }
   bool goes_down() const { return is_killed() || what == Type::crashed || what == Type::hung; }
 };
 
-/// Faults have cut one or both directions between two nodes, or have healed both.
+/// Faults have cut one or both directions between two nodes, or have restored both.
 struct LinkChange {
   Tick at;
   NodeId one;
@@ -277,52 +312,55 @@ struct LinkChange {
   bool is_cut;
 };
 
-/// A message or packet has left or ended. Its views are valid only while the record is told.
+/// A message or packet was sent, or has reached its final state. The spans, views and pointers are valid only
+/// while observers are being notified.
 struct Message {
   enum class Type : std::uint8_t {
     sent,
     delivered,
-    dropped,  ///< or damaged so that its receiver rejects it
-    refused,  ///< its receiver was down
+    dropped,  ///< A fault dropped the message, or damaged it so that its receiver rejects it.
+    refused,  ///< The receiver was down.
   };
 
   Tick at;
-  NodeId from;  ///< kInitiator: it is not known
-  NodeId to;    ///< kInitiator: a service, such as lin-kv
+  NodeId from;  ///< `kInitiator` if the sender is unknown.
+  NodeId to;    ///< `kInitiator` if the receiver is a Maelstrom service, such as lin-kv.
   Type what;
   FaultId by = kNoFault;
 
-  // Hints. They may explain a failure, but never decide whether there is one.
-  std::span<const VersionIndex> carried = {};  ///< the versions that it seems to tell
-  bool is_ambiguous = false;                   ///< it had other numbers, too, so these may be no versions
-  std::string_view line = {};                  ///< if it is delivered: the whole message as JSON
-  const nlohmann::json* body = nullptr;        ///< if it is sent, and the transport can read it
-  std::size_t bytes = 0;                       ///< of a packet that is sent, without headers
-  bool opens = false;                          ///< that packet opens a connection
-  Traffic traffic = {};                        ///< It has the protocol and the ports of that packet.
+  // The next fields are hints. They may explain a failure, but never decide whether there is one.
+  std::span<const VersionIndex> carried = {};  ///< The versions that the message seems to carry.
+  bool is_ambiguous = false;             ///< Whether it also had other numbers, so `carried` may be wrong.
+  std::string_view line = {};            ///< For `delivered`: the whole message as JSON.
+  const nlohmann::json* body = nullptr;  ///< For `sent`: the body, if the transport can parse it.
+  std::size_t bytes = 0;                 ///< For `sent`: the size of the packet, without headers.
+  bool opens = false;                    ///< For `sent`: whether the packet opens a connection.
+  Traffic traffic = {};                  ///< For `sent`: the protocol and the ports of the packet.
 
-  FaultId damaged_by = kNoFault;  ///< if it is delivered: the fault that changed its bytes
+  FaultId damaged_by = kNoFault;  ///< For `delivered`: the fault that corrupted the bytes, if any.
 };
 
-/// Its text is valid only while the record is told.
+/// A line of a node's log. `text` is valid only while observers are being notified.
 struct LogLine {
   Tick at;
   NodeId node;
   std::string_view text;
-  bool is_about_reads = false;  ///< the node had got nothing but reads of clients when it wrote this
+  /// Whether the node had received nothing but client reads when it wrote the line.
+  bool is_about_reads = false;
 };
 
-/// A line that may belong to a trace, as its thread wrote it. Its text is valid only while the record is
-/// told.
+/// A line that may belong to a stack trace or a sanitizer report, exactly as its thread wrote it. `text` is
+/// valid only while observers are being notified.
 struct PrintedLine {
   Tick at;
   NodeId node;
   std::string_view text;
-  int thread = 0;           ///< It is 0 if the writer is not known.
-  bool is_relayed = false;  ///< A wrapper may print a copy of the line.
+  int thread = 0;  ///< The thread that wrote the line, or 0 if it is unknown.
+  /// Whether the line went to a pipe or a file, so that a wrapper process may print a copy of it.
+  bool is_relayed = false;
 };
 
-/// What a transport saw that may explain a failure of a node.
+/// An observation of the transport that may explain a failure of a node, such as truncated datagrams.
 struct Hint {
   enum class About : std::uint8_t { versions, answers, seeds };
 
@@ -330,59 +368,63 @@ struct Hint {
   About about;
   std::string text;
   metrics::FindingKind kind = {};
-  std::vector<NodeId> seeds = {};  ///< The node could join only through these dead nodes.
+  /// For `About::seeds`: the dead nodes that were the node's only way to join.
+  std::vector<NodeId> seeds = {};
 };
 
+/// The phases of a run, in order.
 enum class Phase : std::uint8_t {
-  start,  ///< the cluster forms
-  idle,   ///< clients have not begun. Times count from the start, and begin anew at 0 with the next phase
+  start,  ///< The nodes start, and the cluster forms.
+  /// The cluster has formed, and clients have not begun. Until now, times count from the start of the nodes.
+  /// They restart at 0 with `load`.
+  idle,
   load,
-  done,  ///< clients have sent all, and wait for nothing. Faults may still act
-  wait,  ///< the faults have ended
+  done,  ///< Clients have sent all requests, and await no response. Faults may still be active.
+  wait,  ///< The faults have ended: the recovery period.
   read,
-  end,    ///< checks conclude, and all metrics are taken
-  rest,   ///< the cluster is watched on, if a check is in doubt
-  after,  ///< clients write again
+  end,    ///< The checks conclude, and all metrics are taken.
+  rest,   ///< The idle cluster is observed further, because a check is undecided.
+  after,  ///< Clients make the new writes.
 };
 
 struct PhaseChange {
   Tick at;
   Phase phase;
-  Tick until = kNever;        ///< of a wait whose length is fixed
-  Tick fault_free_since = 0;  ///< at the end: when a fault last acted
+  Tick until = kNever;        ///< For a `wait` of fixed length: its end. Otherwise `kNever`.
+  Tick fault_free_since = 0;  ///< For `end`: when a fault was last active.
 
-  NodeId writers = 0;  ///< after it: how many nodes take writes in a run without faults
+  NodeId writers = 0;  ///< For `after`: how many nodes accept writes in a run without faults.
 };
 
-/// A round has ended, and the cluster settles; or the next round begins. The run repeats the former before
-/// each look at the cluster.
+/// With `is_settling`, a round has ended and the cluster is recovering; the run repeats this event before
+/// each poll of the cluster. Without it, the next round begins.
 struct Round {
   Tick at;
   bool is_settling;
-  Tick fault_free_since = 0;  ///< when the faults healed
+  Tick fault_free_since = 0;  ///< When the faults of the round ended.
 };
 
-/// The rates and the latencies have got their writes. From now on, the run also waits for the writes from
-/// before the last end of a node.
+/// The writes that count for the rates and latencies have arrived. From now on, the run also waits for the
+/// writes from before a node last went down. This matters only for programs that are not durable.
 struct EarlierWritesAwaited {};
 
-/// No check has had a complaint from `since` until `at`.
+/// No check has seen a violation from `since` until `at`.
 struct ClusterRecovered {
   Tick at;
   Tick since;
 };
 
-/// All records of one step of the run have been told.
+/// All events up to the time `at` have been added. The run adds this each time that it has advanced.
 struct InstantEnd {
   Tick at;
 };
 
-/// A node has told its identity.
+/// A node has reported its identity.
 struct Identified {
   NodeId node;
 };
 
-/// A node has begun or has ceased to believe an earlier identity of another one alive.
+/// `node` has started or stopped seeing `identity` as alive, which is an earlier identity of `about`.
 struct GhostViewChange {
   Tick at;
   NodeId node;
@@ -391,7 +433,8 @@ struct GhostViewChange {
   bool is_alive;
 };
 
-/// A `metrics::Finding` is a mistake that a client or a transport saw by itself, such as a malformed answer.
+/// Any event of a run. A `metrics::Finding` is a violation that a client or a transport detected by itself,
+/// such as a malformed response.
 using HistoryEvent =
     std::variant<Operation, Sample, Subscription, Silence, ViewChange, NodeChange, LinkChange, Message,
                  LogLine, Hint, PhaseChange, InstantEnd, metrics::Finding, AgreementReply, Assertion,
@@ -399,18 +442,19 @@ using HistoryEvent =
                  FaultOpened, SelfViewChange, BoundAction, PrintedLine, OpenFaults, Arrival, ArrivalWait,
                  FaultFreeWrites, Identified, GhostViewChange, FilterError, Ambiguity, EarlierWritesAwaited>;
 
-/// Whether the run enters this phase with the record.
+/// Whether `record` is the change to `phase`.
 inline bool enters(const HistoryEvent& record, Phase phase) {
   const auto* const change = std::get_if<PhaseChange>(&record);
   return change != nullptr && change->phase == phase;
 }
 
-/// The record, if a node goes down with it; else null.
+/// Returns `record` as a `NodeChange` if it says that a node goes down. Otherwise returns null.
 inline const NodeChange* going_down(const HistoryEvent& record) {
   const auto* const change = std::get_if<NodeChange>(&record);
   return change != nullptr && change->goes_down() ? change : nullptr;
 }
 
+/// Receives the events of a `History`.
 class Observer {
  public:
   virtual ~Observer() = default;

@@ -9,8 +9,8 @@ constexpr Duration kToBeTakenIn = 10 * kSecond;
 
 }  // namespace
 
-// A set shows which writes have passed between two nodes. A map overwrites that evidence, so its nodes get a
-// fixed time.
+// In a set, the stored writes show when data first passed between two nodes. A map overwrites that evidence,
+// so a joiner of a map counts as a member once `kToBeTakenIn` has passed.
 
 bool Joiners::is_new_reader(VersionIndex index, NodeId reader) const {
   return observed_.write(index).key == 0 ? is_older(index, reader, reader) : is_recent(reader, index);
@@ -46,8 +46,9 @@ bool Joiners::is_by_recent_node(VersionIndex index) const {
   return is_recent(write.node, index) && write.asked >= lifecycles_.of(write.node).started;
 }
 
-/// A newcomer is a member once the writer believes the reader alive, or an earlier version has passed between
-/// the two. `joiner` is one of them.
+/// Whether write `index` predates the membership of `joiner`, which is either `reader` or the writer. A
+/// joiner is a member once the writer sees the reader alive, or once an earlier write has passed between the
+/// two.
 bool Joiners::is_older(VersionIndex index, NodeId reader, NodeId joiner) const {
   const ObservedVersions::Write& write = observed_.write(index);
   const NodeLifecycles::Lifecycle& lifecycle = lifecycles_.of(joiner);
@@ -61,8 +62,9 @@ bool Joiners::is_older(VersionIndex index, NodeId reader, NodeId joiner) const {
                                     : !is_shut_out(joiner, joiner == reader);
 }
 
-/// Whether nothing at all has reached the newcomer, or has come from it. That must not be just the first
-/// moments: clients wrote for some time, or after a version had passed the other way.
+/// Whether no write at all has reached `joiner` (with `as_reader`), or none of its writes has reached another
+/// node (without). Writes in the first moments after the join do not prove that. So clients must also have
+/// written after the joiner had time to be admitted, or after a write had passed in the opposite direction.
 bool Joiners::is_shut_out(NodeId joiner, bool as_reader) const {
   const NodeLifecycles::Lifecycle& lifecycle = lifecycles_.of(joiner);
   Tick taken_in = lifecycle.has_trace ? lifecycle.entered + kToBeTakenIn : lifecycle.entered;

@@ -1,6 +1,8 @@
 #pragma once
 
-// Nobody tells when a new node has become a member. This infers whether it was one at the time of a write.
+// Infers whether a joiner was already a member of the cluster at the time of a write, since no program
+// reports that moment. A joiner is a node that the others must admit anew, for example after a late start or
+// a wipe.
 
 #include "history/node_lifecycles.hpp"
 #include "history/observed_versions.hpp"
@@ -9,11 +11,12 @@ namespace hearsay::history {
 
 class Joiners {
  public:
-  /// Both must outlive this object.
+  /// `observed` and `lifecycles` must outlive this object.
   Joiners(const ObservedVersions& observed, const NodeLifecycles& lifecycles)
       : observed_(observed), lifecycles_(lifecycles) {}
 
-  /// Whether the reader or the writer may not have been a member yet.
+  /// Whether `reader`, or the node that received write `index`, may not have been a member yet at the time of
+  /// that write.
   bool were_not_yet_members(VersionIndex index, NodeId reader) const {
     return is_new_reader(index, reader) || has_new_writer(index, reader);
   }
@@ -21,7 +24,8 @@ class Joiners {
   bool is_new_reader(VersionIndex index, NodeId reader) const;
   bool has_new_writer(VersionIndex index, NodeId reader) const;
 
-  /// Whether the writer believed the reader alive all the same, so that it should have sent the write.
+  /// Whether the writer saw `reader` as alive at the time of the write, and so should have sent it the write
+  /// even though one of them is a joiner.
   bool was_seen_alive(VersionIndex index, NodeId reader) const;
 
  private:

@@ -17,7 +17,8 @@ std::string timed_line(Tick at, std::string_view object) {
   return fmt::format("{{\"t_us\":{},{}\n", at, object.substr(1));
 }
 
-/// Logs may be long, so a line that needs no escapes is quoted without the library.
+/// Formats a log line as a JSON object. Logs can be long, so a line that needs no escaping bypasses the JSON
+/// library.
 std::string object_of(const LogLine& line) {
   const auto is_plain = [](char letter) {
     return letter >= ' ' && letter <= '~' && letter != '"' && letter != '\\';
@@ -80,7 +81,7 @@ void JsonLines::observe(const HistoryEvent& record) {
     began_ = step->at;
 }
 
-/// A read has only the line of its answer.
+/// Records a write. Reads are skipped here, since the `Sample` with the response is their only line.
 void JsonLines::take(const Operation& operation) {
   constexpr std::array kResults = {"invoke", "ok", "fail", "unknown"};
   if (!operation.writes()) return;

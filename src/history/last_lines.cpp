@@ -4,7 +4,8 @@
 
 namespace hearsay::history {
 
-/// Times begin anew when the cluster has formed, so a line may also be older than those before it.
+/// Also drops the stored lines whose time is later than `at`. They exist because times restart at 0 when the
+/// load begins.
 void LastLines::add(Tick at, std::string_view text) {
   constexpr std::size_t kMaxBytes = 300;
   for (std::deque<Line>* lines : {&first_, &last_})

@@ -10,12 +10,13 @@
 
 namespace hearsay::history {
 
-/// What one node has logged last. If the node crashes, these lines may say why.
+/// The most recent log lines of one node. If the node crashes, they may say why.
 class LastLines {
  public:
   void add(Tick at, std::string_view text);
 
-  /// The lines of the second before `now`. Of very many, it has the first and the last ones.
+  /// Returns the lines of the second before `now`. If there are too many, it keeps the first and the last
+  /// `kMax`.
   std::vector<std::string_view> before(Tick now) const;
 
  private:
@@ -26,7 +27,7 @@ class LastLines {
     std::string text;
   };
 
-  std::deque<Line> first_;  // the oldest ones, once `last_` is full
+  std::deque<Line> first_;  // The oldest lines, which have overflowed from `last_`.
   std::deque<Line> last_;
 };
 

@@ -37,8 +37,9 @@ void NodeLifecycles::observe(const HistoryEvent& record) {
     note_touch(arrival->node, arrivals_.writer_of(arrival->version));
 }
 
-/// A node may have changed its mind at any time since the previous poll. If the other one has a new identity,
-/// the node has never known that incarnation.
+/// Records a change of a membership view. The view may have changed at any time since the previous poll, so a
+/// death is backdated by one poll period. If the peer has a new identity (`is_outdated`), the node has never
+/// known the peer's current incarnation.
 void NodeLifecycles::take(const ViewChange& peer_view) {
   Knowledge& known = knows_[index_of(peer_view.node, peer_view.about)];
   if (!peer_view.is_alive) {
@@ -68,7 +69,7 @@ void NodeLifecycles::take(const Sample& sample) {
     if (write.node == sample.node) continue;
     const bool is_new = write.asked >= std::max(reader.started, lifecycles_[write.node].started);
     if (is_new) trace(sample.node, write.node);
-    // A node that starts with an empty disk can have an older write only from a peer.
+    // A node that started with an empty disk can have got an older write only from a peer.
     if (is_new || reader.emptied == ends_[sample.node].at) note_touch(sample.node, write.node);
   }
 }

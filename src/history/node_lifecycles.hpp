@@ -1,7 +1,8 @@
 #pragma once
 
-// How each node came to be where it is: late, emptied, moved or removed. That decides which versions it must
-// have. A plain `kill` changes nothing of that, even if it wipes the folder.
+// Tracks how each node came to be in the cluster: whether it joined late, lost its data, moved to a new
+// address or was removed. This decides which writes the node must have. A plain `kill` fault changes none of
+// it, even if the kill wipes the data directory.
 
 #include <functional>
 #include <string>
@@ -18,33 +19,44 @@ namespace hearsay::history {
 class NodeLifecycles {
  public:
   struct Lifecycle {
-    bool has_joined = false;  ///< it has started at least once
+    bool has_joined = false;  ///< Whether the node has started at least once.
     bool is_leaving = false;
-    bool is_joining = false;      ///< its command to join has not succeeded yet
-    bool needs_join = false;      ///< it last started late, with an empty folder, or after it was removed
-    bool is_given_up = false;     ///< a stop or a loss of power keeps it down
-    bool has_been_ready = false;  ///< in this incarnation, or in an earlier one
-    bool has_finished = false;    ///< it has done its job: it exited with 0, and no policy starts it again
-    bool has_gone_down = false;   ///< That has happened since the cluster formed.
-    bool has_lost_its_place = false;  ///< It has been emptied, moved, removed or asked to leave.
+    bool is_joining = false;  ///< Whether its command to join is still pending.
+    /// Whether its latest start was a late one, had an empty data directory, or followed its removal.
+    bool needs_join = false;
+    bool is_given_up = false;     ///< Whether it is down because of a stop or a power loss.
+    bool has_been_ready = false;  ///< Whether any incarnation of the node has been ready.
+    /// Whether it has done its job: it exited with 0, and no restart policy starts it again.
+    bool has_finished = false;
+    bool has_gone_down = false;       ///< Whether it has gone down since the cluster formed.
+    bool has_lost_its_place = false;  ///< Whether it has ever been wiped, moved, removed or asked to leave.
     Tick started = 0;
-    Tick emptied = -1;  ///< when it last lost its folder, by other means than a plain kill
+    /// When it last lost its data directory, other than by a plain kill. -1 if it never has.
+    Tick emptied = -1;
 
-    // Of a newcomer: a node that the others must take in anew.
-    Tick entered = kNever;     ///< when it was ready, and its join was done; kNever: it is no newcomer
-    std::string novelty = {};  ///< "joined at 5s"
-    bool may_miss_earlier_writes = false;  ///< it need not have what was written before
-    bool owes_past = false;                ///< It is durable, and has lost its disk since it became a member.
-    Tick member_since = 0;                 ///< It last joined late, or after its removal, at this time.
-    bool has_rejoined = false;  ///< Since it started, it has been in touch with a node that kept its place.
-    bool may_stay_outside = false;  ///< it has been moved, emptied, or removed while it ran
-    bool has_trace = false;         ///< a belief or a version has passed between it and another node
-    bool has_given_in = false;      ///< it exited without a trace, while faults took its packets
+    // The next fields describe a joiner: a node that the others must admit anew.
+    Tick entered = kNever;  ///< When it was ready and had completed its join. `kNever` if it is not a joiner.
+    std::string novelty = {};  ///< How it became a joiner, for the text of findings: "joined at 5s".
+    bool may_miss_earlier_writes = false;  ///< Whether it need not have the writes from before it joined.
+    /// Whether it must get the earlier writes back: the program is durable, and the node has lost its disk
+    /// since it became a member.
+    bool owes_past = false;
+    Tick member_since = 0;  ///< When it last became a new member, as by a late start or after its removal.
+    /// Whether, since its start, it has been in contact with a node that is certainly still a member.
+    bool has_rejoined = false;
+    /// Whether it may fail to rejoin without being at fault: it was moved, wiped, or removed while it ran.
+    bool may_stay_outside = false;
+    /// Whether, since its start, it and a peer have exchanged a write, or one has seen the other alive.
+    bool has_trace = false;
+    /// Whether it gave up joining: it exited before any contact with a peer, while faults dropped its
+    /// packets.
+    bool has_given_in = false;
   };
 
   using SeesAlive = std::function<bool(NodeId node, NodeId about)>;
 
-  /// `observed`, `arrivals` and `outages` must outlive this object, and hear each record before it.
+  /// `observed`, `arrivals` and `outages` must outlive this object, and must receive each event before this
+  /// object does.
   NodeLifecycles(const scenario::Scenario& scenario, const ObservedVersions& observed,
                  const Arrivals& arrivals, const Outages& outages, SeesAlive sees_alive);
 
@@ -52,37 +64,39 @@ class NodeLifecycles {
 
   const Lifecycle& of(NodeId node) const { return lifecycles_[node]; }
 
-  /// How the node last went down.
+  /// The event with which `node` last went down.
   const NodeChange& last_end(NodeId node) const { return ends_[node]; }
 
-  /// False as long as all nodes must have all versions.
+  /// Whether some node may be exempt from having some write. False as long as all nodes must have all writes.
   bool has_changes() const { return has_changes_; }
 
-  /// Whether a version belongs to the node that acknowledged it.
+  /// Whether each write is owned by the node that acknowledged it (`owned = true`).
   bool are_owners() const { return are_owners_; }
   bool runs(NodeId node) const { return runs_[node]; }
 
-  /// The versions from before this time have expired.
+  /// Writes that began before this time have expired.
   Tick expired_before() const { return expires_ ? now_ - *expires_ : 0; }
 
-  /// When a node last went down or came back, if the data is neither durable nor owned. Otherwise 0.
+  /// When a node last went down or came back, if the program `is_volatile`. Otherwise 0.
   Tick last_gap() const { return last_gap_; }
 
-  /// Whether the program may lose its data whenever a node goes down.
+  /// Whether the program may lose data whenever a node goes down, because its data is neither durable nor
+  /// owned.
   bool is_volatile() const { return !is_durable_ && !are_owners_; }
 
-  /// Since when a node has believed another one alive, in the present lives of both; kNever: it has not.
+  /// Returns when `node` first saw `about` alive, in the current incarnations of both. `kNever` if it has
+  /// not.
   Tick knows_since(NodeId node, NodeId about) const { return knows_[index_of(node, about)].since; }
 
-  /// Whether both nodes were ready at this time, and `node` had believed the other one alive all through its
-  /// last restart.
+  /// Whether both nodes were ready at time `at`, and `node` had kept seeing `about` as alive throughout the
+  /// latest restart of `about`.
   bool has_missed_restart(NodeId node, NodeId about, Tick at) const;
 
  private:
-  /// What one node knows of the present life of another one.
+  /// What one node knows about the current incarnation of another node.
   struct Knowledge {
     Tick since = kNever;
-    Tick unaware_until = kEver;  // Until then, it went on believing the earlier incarnation alive.
+    Tick unaware_until = kEver;  // Until when the node kept seeing the previous incarnation as alive.
   };
 
   std::size_t index_of(NodeId node, NodeId about) const {
@@ -92,6 +106,7 @@ class NodeLifecycles {
   void take(const NodeChange& change);
   void start(NodeId node, Tick now);
   void take(const Sample& sample);
+  /// Records a contact with `peer`. It shows that `node` has rejoined, unless `peer` may be detached itself.
   void note_touch(NodeId node, NodeId peer) {
     lifecycles_[node].has_rejoined |= !lifecycles_[peer].may_stay_outside;
   }
@@ -110,8 +125,8 @@ class NodeLifecycles {
   Tick now_ = 0;
   Tick last_gap_ = 0;
   std::vector<Lifecycle> lifecycles_;
-  std::vector<NodeChange> ends_;  // by node: how it last went down
-  std::vector<bool> is_removed_;  // since it last started
+  std::vector<NodeChange> ends_;  // By node: how it last went down.
+  std::vector<bool> is_removed_;  // By node: whether it has been removed since it last started.
   std::vector<bool> runs_;
   std::vector<Knowledge> knows_;
 };

@@ -18,7 +18,7 @@ void ObservedVersions::observe(const HistoryEvent& record) {
   if (enters(record, Phase::load)) begin();
 }
 
-/// Times begin anew.
+/// Resets the state of each node when the load begins, since times restart at 0.
 void ObservedVersions::begin() {
   for (Holder& holder : holders_) holder = {.shows_all = holder.shows_all};
 }

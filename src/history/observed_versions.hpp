@@ -1,12 +1,12 @@
 #pragma once
 
-// Which node showed which version, and when. Beside these facts it keeps hints: which messages seemed to tell
-// a version, and what became of them.
+// Records which node showed which version (write) in a read, and when. Besides these facts it keeps hints:
+// which messages seemed to carry a version, and whether they arrived.
 //
-// A read that follows a log or a subscription shows only news. It cannot show that a node forgot a version,
-// so a version that it once showed counts as held. And it cannot show what a node got while nobody followed
-// it, or kept on disk. So a node need not show the versions that were written before the read last began to
-// follow it.
+// A read that follows a log or a subscription is incremental: it shows only additions. It cannot show that a
+// node has lost a version, so a version that it has shown once counts as held. Nor can it show what a node
+// received while no client was following it, or what the node kept on disk. So a node need not show the
+// versions that were written before the current subscription began.
 
 #include <algorithm>
 #include <cstdint>
@@ -21,61 +21,65 @@ namespace hearsay::history {
 
 class ObservedVersions {
  public:
-  /// The write of one version.
+  /// The write that created one version.
   struct Write {
-    NodeId node;  ///< the node that a client asked
+    NodeId node;  ///< The node to which the client sent the write.
     std::int64_t value;
     Tick asked;
     Tick acknowledged = kNever;
-    bool sent = false;  ///< hint: some node sent the version to another one
+    bool sent = false;  ///< A hint: whether some node sent the version to another node.
     std::uint32_t key = 0;
     bool deletes = false;
-    std::string name = {};  ///< of a message that the program has made itself
+    /// The program's name for a write that it made itself. Empty if a client made the write.
+    std::string name = {};
   };
 
-  /// One version at one node.
+  /// What is known about one version at one node. A time is `kNever` if its event has not happened.
   struct Trail {
-    Tick seen = kNever;        ///< when a read showed it first
-    Tick absent_until = 0;     ///< the node did not serve it before this
-    Tick kept = kNever;        ///< when the node last showed it
-    Tick missing_at = kNever;  ///< when a read first lacked it after that, though the node had stayed up
-    Tick had = kNever;         ///< when the node first showed or acknowledged it
-    Tick killed = kNever;      ///< when a fault first killed the node after that
-    Tick changed = 0;          ///< A read last changed `held` at this time, or showed it anew after a kill.
-    bool held = false;         ///< at the last read
+    Tick seen = kNever;     ///< When a read first showed the version.
+    Tick absent_until = 0;  ///< A lower bound on when the node began to serve it.
+    Tick kept = kNever;     ///< When a read last showed it.
+    /// When a later read first missed it, although the node had stayed up. Reset if the version returns.
+    Tick missing_at = kNever;
+    Tick had = kNever;     ///< When the node first showed or acknowledged it.
+    Tick killed = kNever;  ///< When a fault first killed the node after `had`.
+    Tick changed = 0;   ///< When a read last changed `held`, or first showed the version again after a kill.
+    bool held = false;  ///< Whether the node has the version, as of its latest read.
 
-    // Hints:
-    bool by_several = false;  ///< other faults than `by` dropped some, too
+    // The next fields are hints. They describe the messages to this node that seemed to carry the version.
+    bool by_several = false;  ///< Whether faults other than `by` also dropped such messages.
     bool is_sent_again = false;
-    FaultId by = kNoFault;        ///< the fault that dropped the last message
-    NodeId from = kInitiator;     ///< who told it first
-    Tick first_sent_at = kNever;  ///< when a message first told it
-    Tick last_sent_at = kNever;   ///< when one last did
-    Tick missed = kNever;         ///< when a message to the node was last dropped or refused
-    std::uint32_t dropped = 0;    ///< messages to the node that faults dropped
-    std::uint32_t refused = 0;    ///< messages that came while the node was down
+    FaultId by = kNoFault;        ///< The fault that dropped the latest dropped message.
+    NodeId from = kInitiator;     ///< The sender of the first message that arrived.
+    Tick first_sent_at = kNever;  ///< When the first message arrived.
+    Tick last_sent_at = kNever;   ///< When the latest message arrived.
+    Tick missed = kNever;         ///< When a message was last dropped or refused.
+    std::uint32_t dropped = 0;    ///< The number of messages that faults dropped.
+    std::uint32_t refused = 0;    ///< The number of messages that came while the node was down.
   };
 
-  /// One node.
+  /// What is known about one node.
   struct Holder {
-    Tick killed = kNever;           ///< when a fault last killed it
-    bool wiped = false;             ///< that fault emptied its folder
-    Tick sent = -1;                 ///< when it last sent another node anything
-    Tick missed = -1;               ///< when a message to it was last dropped or refused
-    VersionIndex held = 0;          ///< how many versions its last read showed
-    VersionIndex acknowledged = 0;  ///< how many of these are acknowledged
-    bool shows_all = false;         ///< each of its samples is its whole state
+    Tick killed = kNever;           ///< When a fault last killed the node, or `kNever`.
+    bool wiped = false;             ///< Whether that kill emptied its data directory.
+    Tick sent = -1;                 ///< When it last sent anything to another node, or -1.
+    Tick missed = -1;               ///< When a message to it was last dropped or refused, or -1.
+    VersionIndex held = 0;          ///< The number of versions that it has, as of its latest read.
+    VersionIndex acknowledged = 0;  ///< The number of acknowledged versions among those.
+    bool shows_all = false;         ///< Whether its reads return its complete state, and not only additions.
 
-    /// It need not show versions that were written before this. kNever: nobody knows what it holds.
+    /// The node need not show versions that were written before this time, since no client was following it.
+    /// `kNever` if the node cannot be read, so that its state is unknown.
     Tick unobserved_until = 0;
   };
 
-  /// What the latest sample changed.
+  /// What the latest `Sample` changed.
   struct Change {
     bool is_news = false;
-    std::optional<VersionIndex> lost = {};  ///< a version that the node's sample before it showed
-    std::map<VersionIndex, Tick> regained =
-        {};  ///< The node shows these again, and had lacked them since these times.
+    /// The lowest version that the node's previous sample had and this one is missing.
+    std::optional<VersionIndex> lost = {};
+    /// The versions that the node shows again, each with the time since which it had been missing.
+    std::map<VersionIndex, Tick> regained = {};
   };
 
   explicit ObservedVersions(NodeId nodes) : holders_(nodes), held_(nodes) {}
@@ -94,30 +98,31 @@ class ObservedVersions {
 
   bool is_acknowledged(VersionIndex index) const { return writes_[index].acknowledged != kNever; }
 
-  /// Whether the node holds the version, and has shown it since a fault last killed the node.
+  /// Whether `node` has the version, and has shown it since a fault last killed the node.
   bool is_shown_since_kill(VersionIndex index, NodeId node) const {
     const Holder& own = holders_[node];
     return trail(index, node).held &&
            (own.shows_all || own.killed == kNever || trail(index, node).kept > own.killed);
   }
 
-  /// Whether the node has not shown some acknowledged version that was written at `since` or later.
+  /// Whether `node` is missing an acknowledged version that was written at `since` or later.
   bool is_missing_any(NodeId node, Tick since) const;
 
-  /// Which of some nodes lack a version.
+  /// Which nodes of a given set are missing a version.
   struct MissingReplicas {
-    std::vector<NodeId> sure = {};  ///< These lack it, though they would show it.
-    bool is_held = false;           ///< by one of them
+    std::vector<NodeId> sure = {};  ///< The nodes that certainly miss it, since a read would have shown it.
+    bool is_held = false;           ///< Whether any node of the set has it.
   };
   MissingReplicas missing_replicas_of(VersionIndex index, const std::vector<NodeId>& among) const;
 
-  /// Whether one answer or line has had the same number twice.
+  /// Whether a single response or log line has ever listed the same version twice.
   bool has_repeats() const { return has_repeats_; }
 
   // ---- Hints.
 
-  /// Whether nothing speaks against the hints, and they agree with the reads: some message seemed to tell a
-  /// version, and every version that a node served had come from a client or in such a message.
+  /// Whether the hints can be trusted. That requires that no message was ambiguous, that some message seemed
+  /// to carry a version, and that every version that a node served had first reached it from a client or in
+  /// such a message.
   bool hints_fit() const;
 
   bool may_know(VersionIndex index, NodeId node) const {
@@ -125,17 +130,17 @@ class ObservedVersions {
            std::min(trail(index, node).first_sent_at, trail(index, node).seen) != kNever;
   }
 
-  /// Which node seems to have told the version to `node` first. kInitiator: a client did. `node` itself: no
-  /// message was seen.
+  /// Returns the node that seems to have first sent the version to `node`. Returns `kInitiator` if a client
+  /// did, and `node` itself if no such message was seen.
   NodeId first_sender(VersionIndex index, NodeId node) const {
     if (node == writes_[index].node) return kInitiator;
     return trail(index, node).from == kInitiator ? node : trail(index, node).from;
   }
 
-  /// Whether some message seemed to tell several versions.
+  /// Whether some message seemed to carry several versions.
   bool share_messages() const { return share_messages_; }
 
-  /// Whether each message went from a known node to another, and none to a service.
+  /// Whether every message went from a known node to another node, and none went to a Maelstrom service.
   bool are_all_direct() const { return are_all_direct_; }
 
  private:
@@ -149,12 +154,12 @@ class ObservedVersions {
   void begin();
 
   std::vector<Holder> holders_;
-  std::vector<std::vector<VersionIndex>>
-      held_;                             // by node: all that it holds, and some that it no longer does
-  std::vector<std::uint64_t> shown_in_;  // by version: the number of the last sample that had it
+  // By node: all versions that it has, and possibly some that it no longer has.
+  std::vector<std::vector<VersionIndex>> held_;
+  std::vector<std::uint64_t> shown_in_;  // By version: the sequence number of the latest sample that had it.
   std::uint64_t samples_ = 0;
   std::vector<Write> writes_;
-  std::vector<Trail> trails_;  // by version and node
+  std::vector<Trail> trails_;  // By version, and then by node.
   VersionIndex acknowledged_ = 0;
   Change change_;
   bool has_repeats_ = false;

@@ -18,8 +18,9 @@ void Outages::observe(const HistoryEvent& record) {
       losses_[{message->from, Direction::from, message->by - 1U}].push_back(message->at);
   }
   if (const auto* windows = std::get_if<OpenFaults>(&record)) windows_.push_back(*windows);
+  // Times restart at 0, so exits before the load are dropped.
   if (enters(record, Phase::load))
-    for (std::vector<Absence>& own : absences_)  // times begin anew
+    for (std::vector<Absence>& own : absences_)
       std::erase_if(own, [](const Absence& each) { return each.has_exited; });
   const auto* change = std::get_if<NodeChange>(&record);
   if (change == nullptr) return;

@@ -1,6 +1,7 @@
 #pragma once
 
-// What faults did: when nodes did not work, and when their messages were lost.
+// Records what the faults did: when each node was down or paused, and when its messages were dropped. It also
+// words these facts for the text of findings.
 
 #include <map>
 #include <set>
@@ -16,52 +17,54 @@ namespace hearsay::history {
 
 class Outages {
  public:
-  /// A time in which a node did not work.
+  /// An interval in which a node was down or paused.
   struct Absence {
     NodeChange::Type why;
     FaultId by;
     Tick from;
     NodeChange::StopMode stop_mode = NodeChange::StopMode::kill;
     Tick until = kNever;
-    bool has_exited = false;  ///< by itself, under a restart policy
+    bool has_exited = false;  ///< Whether the node exited by itself, under a restart policy.
 
-    /// What the fault did: "killed it".
+    /// Describes what the fault did to `whom`, such as "killed it".
     std::string deed(const std::string& whom) const;
   };
 
-  /// `faults` has the names of the faults.
+  /// `faults` has the names of the scenario's faults, in order.
   Outages(NodeId nodes, std::vector<std::string> faults) : absences_(nodes), faults_(std::move(faults)) {}
 
   void observe(const HistoryEvent& record);
 
-  /// The first absence of a node that had not ended at `since`; null: there is none.
+  /// Returns the first absence of `node` that had not ended at `since`, or null. Pauses count only with
+  /// `or_pause`.
   const Absence* absence(NodeId node, Tick since, bool or_pause = false) const;
 
-  // Each of these sentences names at most one fault, and adds it to `attributed_faults`.
+  // The functions below add each fault that their text names to `attributed_faults`. A clause names at most
+  // one.
 
-  /// `"crash" killed it at 5s`, or `it crashed at 5s`. `whom` replaces "it".
+  /// Describes an absence: `"crash" killed it at 5s`, or `it crashed at 5s`. `whom` takes the place of "it".
   std::string text_of(const Absence& absence, const std::string& whom,
                       std::set<FaultId>& attributed_faults) const;
 
   enum class Direction { to, from };
 
-  /// What the fault that took most did to the messages of a node in a span of time: `"split" took 12 messages
-  /// to node 4 from 3s to 9s`. Empty: no fault took any.
+  /// Describes the fault that dropped the most messages to or from `node` in an interval: `"split" dropped 12
+  /// messages to node 4 between 3s and 9s`. Returns "" if no fault dropped any.
   std::string losses(NodeId node, Direction direction, Tick since, std::set<FaultId>& attributed_faults,
                      Tick until = kNever) const;
 
   /// The name of a fault, in quotes.
   std::string name_of(FaultId fault, std::set<FaultId>& attributed_faults) const;
 
-  /// The faults that have taken messages to or from a node since a time.
+  /// Returns the faults that have dropped messages to or from `node` at `since` or later.
   std::vector<FaultId> faults_that_took(NodeId node, Tick since) const;
 
-  /// Returns one clause for each fault that took down one of two nodes in a span of time, or took messages
-  /// from the sender or to the receiver.
+  /// Returns one clause for each fault that, in the interval, took down or paused one of the two nodes, or
+  /// dropped messages to or from one of them.
   std::vector<std::string> all_that_hit(NodeId sender, NodeId receiver, Tick since, Tick until,
                                         std::set<FaultId>& attributed_faults) const;
 
-  /// The lasting faults that were open at some time of a span.
+  /// Returns the lasting faults that were active at some time in the interval.
   std::set<FaultId> open_within(Tick since, Tick until) const;
 
  private:
@@ -71,9 +74,9 @@ class Outages {
                       std::set<FaultId>& attributed_faults) const;
 
   std::vector<OpenFaults> windows_;
-  std::vector<std::vector<Absence>> absences_;  // by node
-  std::map<std::tuple<NodeId, Direction, std::size_t>, std::vector<Tick>>
-      losses_;  // by fault, in order of time
+  std::vector<std::vector<Absence>> absences_;  // By node.
+  // The times of dropped messages in ascending order, by node, direction and fault index.
+  std::map<std::tuple<NodeId, Direction, std::size_t>, std::vector<Tick>> losses_;
   std::vector<std::string> faults_;
 };
 

@@ -9,7 +9,7 @@
 namespace hearsay::history {
 namespace {
 
-/// No election times out for so short a delay or outage.
+/// A delay or an outage up to this length is too short to trigger an election timeout.
 constexpr Duration kTooShortToUnseat = 100 * kMillisecond;
 
 bool is_short_delay(const scenario::Fault& fault) {
@@ -22,6 +22,7 @@ bool is_short_delay(const scenario::Fault& fault) {
           std::max(delay.low, delay.mean + 5 * spread) <= kTooShortToUnseat);
 }
 
+/// Whether the selected nodes are known in advance, and not chosen at random or by role.
 bool is_fixed(const scenario::Selector& nodes) {
   return !nodes.random() && nodes.kind != scenario::Selector::Kind::role;
 }
@@ -34,7 +35,7 @@ bool has_fixed_links(const scenario::Fault& fault) {
   return sides.empty() ? are_fixed({fault.from, fault.to}) : std::ranges::all_of(sides, are_fixed);
 }
 
-/// Whether a fault with fixed links hits either direction between two nodes.
+/// Whether `fault` affects either direction between two nodes. Requires `has_fixed_links(fault)`.
 bool hits_link(const scenario::Fault& fault, NodeId one, NodeId other) {
   const auto hits = [&fault, pairs = fault.traits().sides](NodeId from, NodeId to) {
     if (pairs.empty()) return scenario::selects(fault.from, from) && scenario::selects(fault.to, to);
@@ -46,8 +47,9 @@ bool hits_link(const scenario::Fault& fault, NodeId one, NodeId other) {
   return one != other && (hits(one, other) || hits(other, one));
 }
 
-/// Whether a fault hits none of the deciders, and no link between them. A voter that is cut from only some of
-/// them may still lead, and drop those before it is lost.
+/// Whether `fault` affects none of the `deciders` (the nodes that take part in a failover) and no link
+/// between them. It must also not cut a `lost` voter off from only some deciders: that voter may still be the
+/// leader, and may remove those deciders from the cluster before it is lost.
 bool spares(const scenario::Fault& fault, const std::vector<NodeId>& deciders,
             const std::vector<NodeId>& lost, const NodeLifecycles& lifecycles) {
   if (const scenario::Selector* const nodes = fault.traits().nodes; !fault.is_on_messages)
@@ -66,7 +68,8 @@ bool spares(const scenario::Fault& fault, const std::vector<NodeId>& deciders,
          std::ranges::none_of(lost, may_drop_voters);
 }
 
-/// Mild faults cannot: duplicates, up to 10% of random loss or damage, and a short delay or single outage.
+/// Whether `fault` can keep a quorum from forming. Mild faults cannot: duplicates, up to 10% of random loss
+/// or corruption, a short delay, and a single short outage.
 bool can_block_quorum(const scenario::Fault& fault) {
   using scenario::Effect;
   const bool is_brief = fault.window.every == 0 && fault.window.length <= kTooShortToUnseat;
@@ -105,10 +108,12 @@ std::optional<std::string> why_waived(const scenario::RequestSpec& invariant, No
     return lifecycles.of(each).has_lost_its_place ||
            (lifecycles.of(each).has_gone_down && !lifecycles.runs(each));
   };
-  // A selector may name only nodes that this cluster lacks. Nothing has happened to those.
+  // A selector may name only nodes that this cluster does not have. Such nodes were never lost, so nothing is
+  // waived.
   for (const auto* needed : {&invariant.needs_any, &invariant.needs_quorum})
     if (*needed && count(**needed, [](NodeId) { return true; }) == 0) return std::nullopt;
-  // Consul elects its first leader only when all its voters have joined.
+  // The invariant is waived until the nodes that it needs have started. For example, Consul elects its first
+  // leader only when all its voters have joined.
   const auto is_awaited = [&lifecycles](NodeId each) { return !lifecycles.of(each).has_joined; };
   for (const auto* needed : {&invariant.needs_all, &invariant.needs_any, &invariant.needs_quorum})
     if (*needed && count(**needed, is_awaited) > 0) return "a node that it needs has not joined yet";
@@ -123,12 +128,15 @@ std::optional<std::string> why_waived(const scenario::RequestSpec& invariant, No
   if (invariant.needs_quorum && is_lost(node)) return "that node has lost its place in the cluster";
   if (!invariant.needs_any && !invariant.needs_quorum) return std::nullopt;
 
-  // After a long partition, Consul has dropped a voter, and Sentinel distrusts a replica.
+  // Enough nodes are left. But if one is lost, a second fault may have disqualified those that could take
+  // over. For example, after a long partition Consul has removed a voter, and Redis Sentinel distrusts a
+  // replica.
   std::vector<NodeId> lost;
   for (NodeId each = 0; each < history.nodes(); ++each)
     if (is_lost(each) && (!invariant.needs_quorum || scenario::selects(*invariant.needs_quorum, each)))
       lost.push_back(each);
-  std::vector<NodeId> deciders;  // Without a quorum, any node may take part in a failover.
+  // The nodes that take part in a failover: the remaining voters, or all nodes with `needs_any`.
+  std::vector<NodeId> deciders;
   for (NodeId each = 0; each < history.nodes(); ++each)
     if (invariant.needs_any || (scenario::selects(*invariant.needs_quorum, each) && !is_lost(each)))
       deciders.push_back(each);

@@ -1,7 +1,8 @@
 #pragma once
 
-// A cluster can keep some promises only while enough of it is left. For example, Raft elects a leader only
-// with a quorum.
+// Some invariants can hold only while enough of the cluster is left. For example, Raft elects a leader only
+// with a quorum. The keys `needs_all`, `needs_any` and `needs_quorum` of an invariant state such
+// preconditions.
 
 #include <optional>
 #include <string>
@@ -10,7 +11,7 @@
 
 namespace hearsay::history {
 
-/// Returns why the invariant need not hold on this node now, or nothing if it must.
+/// Returns why `invariant` need not hold on `node` now, or nothing if it must hold.
 std::optional<std::string> why_waived(const scenario::RequestSpec& invariant, NodeId node,
                                       const scenario::Scenario& scenario, const History& history);
 

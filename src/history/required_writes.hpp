@@ -1,6 +1,7 @@
 #pragma once
 
-// What the list of write_rules.hpp means for the checks: which nodes lack a write that they must have.
+// Applies the rules of write_rules.hpp for the checks: it reports which nodes are missing a write that they
+// must have.
 
 #include <optional>
 #include <vector>
@@ -11,25 +12,28 @@
 
 namespace hearsay::history {
 
-/// Which of some nodes lack a version. `sure` has only those that must have it.
+/// The nodes of a given set that are missing one write, grouped by their `Requirement`. `sure` has only those
+/// that certainly miss the write and must have it.
 struct NodesMissingWrite {
   std::vector<NodeId> sure = {};
-  std::optional<NodeId> unsure = {};  ///< No read can show whether this one has it.
-  std::vector<NodeId> unshown =
-      {};                  ///< These must have it, but their logs or subscriptions have not shown that.
-  bool is_held = false;    ///< One of the nodes has it, or may have it unseen.
-  bool is_counted = true;  ///< It is false if some node lacks a version that the rates do not count.
+  std::optional<NodeId> unsure = {};  ///< A node for which no read can show whether it has the write.
+  /// The nodes that must have the write, but whose log or subscription has not shown it.
+  std::vector<NodeId> unshown = {};
+  bool is_held = false;  ///< Whether some node has the write, or may have it unobserved.
+  /// False if some node is missing the write, and the rates and latencies leave the write out.
+  bool is_counted = true;
 
-  /// These lack it because it was written before they and its writer knew each other.
+  /// The nodes that are missing the write because it was made before they and the writer knew each other.
   std::vector<NodeId> behind = {};
-  NodeId joiner = kInitiator;  ///< the one of them, or the writer, that came later
+  NodeId joiner = kInitiator;  ///< The node that joined late: one of `behind`, or the writer.
 
-  std::vector<NodeId> to_refill = {};  ///< Those of `behind` that must have it once they have rejoined.
+  /// The nodes of `behind` that must get the write once they have rejoined.
+  std::vector<NodeId> to_refill = {};
 };
 
 class RequiredWrites {
  public:
-  /// Both must outlive this object.
+  /// `observed` and `lifecycles` must outlive this object.
   RequiredWrites(const ObservedVersions& observed, const NodeLifecycles& lifecycles)
       : observed_(observed), lifecycles_(lifecycles) {}
 
@@ -37,40 +41,43 @@ class RequiredWrites {
     return rule_for(facts_of(index), node).requirement;
   }
 
-  /// Whether the version has a keeper, and has not expired.
+  /// Whether the write must still exist in the cluster: it has not expired, and some node had to keep it.
   bool is_owed(VersionIndex index) const {
     return !facts_of(index).has_expired() && facts_of(index).has_keeper();
   }
 
-  /// Whether a node of a program that is not durable went down or came back after the write. That node may
-  /// have been a relay, so only a control run can show that a lack is a bug.
+  /// Whether the program is not durable, and a node went down or came back after the write. That node may
+  /// have been needed to relay the write, so only a control run can show that a missing write is a bug.
   bool predates_end(VersionIndex index) const { return facts_of(index).predates_end(); }
 
-  /// Whether the rates and the latencies count the version.
+  /// Whether the write counts for the rates and the latencies.
   bool is_counted(VersionIndex index) const { return !predates_end(index) && is_owed(index); }
 
-  /// Whether the version is owned, and its owner went down after the write and has not served it since.
+  /// Whether the write has an owner, which went down after the write and does not serve it now.
   bool is_orphan(VersionIndex index) const { return facts_of(index).is_orphan(); }
 
-  /// Whether the node has not shown an acknowledged version that it should get, and that was written at
-  /// `since` or later.
+  /// Whether `node` has not shown some acknowledged write that it should get, and that was made at `since` or
+  /// later.
   bool is_missing_any(NodeId node, Tick since) const;
 
+  /// Returns which of the nodes in `among` are missing the write.
   NodesMissingWrite of(VersionIndex index, const std::vector<NodeId>& among) const;
 
-  /// Returns those of the nodes that have some duty for the version.
+  /// Returns those of `nodes` whose requirement for the write is not `Requirement::none`.
   std::vector<NodeId> bound_among(VersionIndex index, std::vector<NodeId> nodes) const;
 
-  /// Whether each of these nodes has shown the version at some time.
+  /// Whether each of `nodes` has shown the write at some time.
   bool has_reached(VersionIndex index, const std::vector<NodeId>& nodes) const;
 
-  /// Returns the running nodes that have shown the version since their last restart, and still have it.
+  /// Returns the running nodes that have shown the write since their last restart, and still have it.
   std::vector<NodeId> sources_of(VersionIndex index) const;
 
-  /// The scope of the finding that some nodes lack a version. The other side are those that have had it.
+  /// Returns the scope for a finding that the nodes in `missing` do not have the write. Its two sides are the
+  /// nodes that have had the write, and `missing`.
   metrics::FindingScope scope_of(VersionIndex index, std::vector<NodeId> missing) const;
 
-  /// Returns what a finding predates if these nodes lack the version.
+  /// Returns the event after the write, such as a wipe, that may explain why the nodes in `missing` do not
+  /// have it.
   metrics::FindingScope::Predates predates(VersionIndex index, const std::vector<NodeId>& missing) const;
 
  private:

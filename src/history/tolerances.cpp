@@ -11,7 +11,8 @@
 namespace hearsay::history {
 namespace {
 
-/// A clock stays wrong, and a dead node stays dead.
+/// Whether `tolerance` is active and will end when the cluster recovers. Tolerances for a wrong clock or a
+/// dead node never end, since the clock stays wrong and the node stays dead.
 bool awaits_its_end(const Tolerance& tolerance) {
   return tolerance.until == kNever && tolerance.cause != Tolerance::Cause::wrong_clock &&
          tolerance.cause != Tolerance::Cause::death && tolerance.cause != Tolerance::Cause::dead_seed;
@@ -195,7 +196,8 @@ void Tolerances::add_dead_seeds(const Hint& hint) {
   all_.push_back(std::move(tolerance));
 }
 
-/// A program with a consensus inside, such as Consul, then elects no leader. So the other nodes wait, too.
+/// Adds a tolerance if some node is detached, and at least half of the nodes are detached or down. A program
+/// that uses consensus, such as Consul, then elects no leader, so the remaining nodes stall, too.
 void Tolerances::add_lost_quorum() {
   Tolerance lost = {
       Tolerance::Cause::no_quorum, {}, {}, "half of the nodes are outside or down, and ", kNever, kNever,
@@ -213,7 +215,8 @@ void Tolerances::add_lost_quorum() {
   if (2 * away.size() >= written_.size()) all_.push_back(std::move(lost));
 }
 
-/// As long as clients write, a node has shown that it is back only when it has taken a write.
+/// Ends the tolerances from which the cluster has recovered. While clients still write, a tolerance for one
+/// node ends only after that node has acknowledged a write, which shows that it is back.
 void Tolerances::take(const ClusterRecovered& recovered) {
   for (Tolerance& tolerance : all_) {
     const bool is_shown =

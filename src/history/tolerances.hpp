@@ -1,7 +1,7 @@
 #pragma once
 
-// The excuses of a run. After some faults, even a correct program may show certain findings. An excuse says
-// which ones, on which nodes, and for how long. checks/evaluation/apply_tolerances.hpp applies them.
+// The tolerances of a run. After some faults, even a correct program may show certain findings. A tolerance
+// says which findings, on which nodes, and for how long. checks/evaluation/apply_tolerances.hpp applies them.
 
 #include <algorithm>
 #include <optional>
@@ -17,37 +17,44 @@ namespace hearsay::history {
 
 struct Tolerance {
   enum class Cause : std::uint8_t {
-    lost_data,      ///< a loss of power took what a node had not synced
-    detached_node,  ///< a node has a new address or an empty folder, or was removed while it ran
-    failed_join,    ///< faults took the packets of a node that was joining
-    damage,         ///< a damaged datagram has arrived
+    lost_data,      ///< A power loss destroyed data that a node had not synced.
+    detached_node,  ///< A node has a new address or an empty data directory, or was removed while it ran.
+    failed_join,    ///< Faults dropped the packets of a node that was joining.
+    damage,         ///< A corrupt datagram has arrived.
     wrong_clock,
-    death,        ///< a node is down for good
-    no_quorum,    ///< in the end, half of the nodes are outsiders or down for good
-    failure,      ///< a failure has taken a node out of the cluster. Only the judge makes these
-    deadlock,     ///< A node is blocked. This only finds the symptoms of a deadlock, and excuses nothing.
-    dead_seed,    ///< A node has started when all peers that it names were down for good.
-    lost_memory,  ///< A node of a program that is not durable went down, maybe before it passed a write on.
+    death,      ///< A node is permanently down.
+    no_quorum,  ///< At the end, at least half of the nodes are detached or permanently down.
+    /// A failure has taken a node out of the cluster. Only `checks::evaluate` creates this cause, to find the
+    /// consequences of the failure.
+    failure,
+    /// A node is blocked. This cause only matches the symptoms of a deadlock, and tolerates nothing.
+    deadlock,
+    dead_seed,  ///< A node started when all peers that it names were permanently down.
+    /// A node of a program that is not durable went down, perhaps before it had relayed a write.
+    lost_memory,
   };
 
   Cause cause;
   std::vector<FaultId> faults;
-  std::optional<NodeId> node;  ///< nothing: all nodes
-  std::string text;            ///< the words before those of a finding
+  std::optional<NodeId> node;  ///< The node that the tolerance covers. Empty if it covers all nodes.
+  std::string text;            ///< The prefix for the text of a tolerated finding.
   Tick from;
   Tick until = kNever;
-  std::string mark = {};      ///< for the signature of its warnings
-  bool has_rejoined = false;  ///< The outsider has got in touch with the cluster again.
+  std::string mark = {};      ///< The `mark` for the signature of a tolerated finding.
+  bool has_rejoined = false;  ///< Whether the detached node has been in contact with the cluster again.
 
+  /// Whether this cause can produce `symptom` in a correct program.
   bool explains(metrics::Symptom symptom) const;
 };
 
+/// Derives the tolerances from the events of a run, and ends them when the cluster has recovered.
 class Tolerances {
  public:
-  /// An excuse ends when the cluster has been right, and no fault has hit it, for so long.
+  /// A tolerance ends once the cluster has been correct, and no fault has hit it, for this long.
   static constexpr Duration kToEnd = 30 * kSecond;
 
-  /// `lifecycles` and `outages` must outlive this object, and hear each record before it.
+  /// `lifecycles` and `outages` must outlive this object, and must receive each event before this object
+  /// does.
   Tolerances(const scenario::Scenario& scenario, const NodeLifecycles& lifecycles, const Outages& outages);
 
   void observe(const HistoryEvent& record);
@@ -56,7 +63,7 @@ class Tolerances {
 
   bool has(Tolerance::Cause cause) const { return std::ranges::contains(all_, cause, &Tolerance::cause); }
 
-  /// Whether some excuse would end if the cluster were found right.
+  /// Whether some tolerance is active that would end if the cluster were found to be correct.
   bool may_end() const;
 
  private:
@@ -73,8 +80,8 @@ class Tolerances {
   const NodeLifecycles& lifecycles_;
   const Outages& outages_;
   std::vector<Tolerance> all_;
-  std::vector<Tolerance> awaiting_trigger_;  // of faults that have not opened yet
-  std::vector<Tick> written_;                // by node: when the last write began that it acknowledged
+  std::vector<Tolerance> awaiting_trigger_;  // The tolerances of faults whose trigger has not fired yet.
+  std::vector<Tick> written_;  // By node: when the latest write that it acknowledged began, or -1.
   NodeId paused_ = 0;
   Tick last_hit_ = 0;
   Phase phase_ = Phase::start;

@@ -1,6 +1,7 @@
 #pragma once
 
-// Partial views, as in HyParView and Cyclon: a node knows only some others.
+// Connectivity of partial membership views, as in HyParView and Cyclon, where each node knows only some
+// peers.
 
 #include <functional>
 #include <vector>
@@ -9,8 +10,8 @@
 
 namespace hearsay::history {
 
-/// Of the nodes that `is_in` accepts, those that views do not connect with the largest part. One node that
-/// has another in its view connects the two.
+/// Returns, for each node, whether `is_in` accepts it and it lies outside the largest connected component of
+/// the accepted nodes. Two nodes are connected if either has the other in its view.
 std::vector<bool> apart_from_most(NodeId count, const std::function<bool(NodeId node)>& is_in,
                                   const std::function<bool(NodeId node, NodeId about)>& has_in_view);
 

@@ -25,7 +25,8 @@ bool were_not_yet_members(const WriteFacts& facts, NodeId node) {
          !joiners_in(facts).was_seen_alive(facts.index, node);
 }
 
-/// A log or a subscription shows only what a node gets while Hearsay follows it.
+/// Whether reads cannot tell if `node` has the write now. A log or a subscription shows only what a node
+/// receives while Hearsay follows it.
 bool is_hidden(const WriteFacts& facts, NodeId node) {
   const ObservedVersions::Holder& holder = facts.observed.holder(node);
   return facts.write().key == 0 && !facts.is_shown(node) &&
@@ -36,6 +37,7 @@ bool must_get_past(const NodeLifecycles::Lifecycle& lifecycle) {
   return lifecycle.owes_past && lifecycle.has_rejoined;
 }
 
+/// Whether `node` lost its disk, must get the write back, and can get it from a peer.
 bool can_refill(const WriteFacts& facts, NodeId node) {
   const NodeLifecycles::Lifecycle& lifecycle = facts.lifecycles.of(node);
   return lifecycle.owes_past &&
@@ -44,20 +46,21 @@ bool can_refill(const WriteFacts& facts, NodeId node) {
          (facts.write().key != 0 || is_any_node(facts, [&](NodeId other) { return facts.is_source(other); }));
 }
 
-// ---- When each rule fits.
+// ---- The conditions of the rules in `kWriteRules`.
 
 bool expired(const WriteFacts& facts, NodeId /*node*/) { return facts.has_expired(); }
 
 bool no_keeper(const WriteFacts& facts, NodeId /*node*/) { return !facts.has_keeper(); }
 
-/// The node has dropped a write that it had shown since its own start. No restart explains that.
+/// Matches if the node has dropped a write that it had shown since its latest start. No restart explains
+/// that.
 bool showed_it(const WriteFacts& facts, NodeId node) {
   const ObservedVersions::Trail& trail = facts.observed.trail(facts.index, node);
   return facts.predates_end() && !trail.held && trail.kept != kNever &&
          trail.kept >= facts.lifecycles.of(node).started;
 }
 
-/// The write has an owner, and the node has lost its disk since.
+/// Matches if the write has an owner, and the node has lost its disk since the write.
 bool lost_its_copy(const WriteFacts& facts, NodeId node) {
   return facts.lifecycles.are_owners() && facts.write().asked < facts.lifecycles.of(node).entered &&
          can_refill(facts, node);
@@ -74,7 +77,9 @@ bool lost_its_disk(const WriteFacts& facts, NodeId node) {
          !joiners_in(facts).has_new_writer(facts.index, node);
 }
 
-/// A new member begins with an empty log, so even that shows its lack of an older write.
+/// Matches if the node or the writer was not yet a member at the time of the write. This also applies to a
+/// new member that is read through its log: the log starts empty, so it does show that an older write is
+/// missing.
 bool joined_later(const WriteFacts& facts, NodeId node) {
   const NodeLifecycles::Lifecycle& lifecycle = facts.lifecycles.of(node);
   return were_not_yet_members(facts, node) &&
@@ -82,14 +87,16 @@ bool joined_later(const WriteFacts& facts, NodeId node) {
                                       joiners_in(facts).is_new_reader(facts.index, node)));
 }
 
-/// A new or emptied node has not rejoined, and its log or subscription began too late to show the write.
+/// Matches if the node is new or wiped and has not rejoined, and its log or subscription began too late to
+/// show the write.
 bool not_followed_yet(const WriteFacts& facts, NodeId node) {
   const NodeLifecycles::Lifecycle& lifecycle = facts.lifecycles.of(node);
   return is_hidden(facts, node) && lifecycle.may_miss_earlier_writes &&
          lifecycle.entered >= lifecycle.started && !must_get_past(lifecycle);
 }
 
-/// The node that went down may have had to pass the write on. A run in which none goes down decides.
+/// Matches if a node that went down may have been needed to relay the write. A control run in which no node
+/// goes down then decides whether a missing write is a bug.
 bool may_need_a_relay(const WriteFacts& facts, NodeId /*node*/) { return facts.predates_end(); }
 
 bool member(const WriteFacts& /*facts*/, NodeId /*node*/) { return true; }

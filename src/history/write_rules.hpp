@@ -1,8 +1,8 @@
 #pragma once
 
-// Which node must have which write: one ordered list of named rules. The first rule that fits a write and a
-// node decides. Sets, maps, rates and the wait for recovery all read that answer. docs/rules/checks.md says
-// what they mean for users.
+// Decides which node must have which write, by one ordered list of named rules. The first rule that matches a
+// write and a node decides. The checks of sets and maps, the rates, and the wait for recovery all use this
+// result. docs/rules/checks.md describes the rules for users.
 
 #include <cstdint>
 #include <string_view>
@@ -12,17 +12,17 @@
 
 namespace hearsay::history {
 
-/// What a rule asks of one node for one write.
+/// What a rule requires of one node for one write.
 enum class Requirement : std::uint8_t {
   none,
-  catch_up,  ///< A lack only warns.
+  catch_up,  ///< The node should get the write, but a missing write only warns.
   unknown,   ///< No read can show whether the node has the write, and it need not have it.
   show,      ///< The node must have the write, but its log or subscription has not shown that.
-  refill,    ///< The node must get the write again once it has rejoined. Until then, a lack only warns.
+  refill,  ///< The node must get the write back once it has rejoined. Until then, a missing write only warns.
   have,
 };
 
-/// What is known of one write in a run so far.
+/// What the run has shown about one write so far.
 struct WriteFacts {
   const ObservedVersions& observed;
   const NodeLifecycles& lifecycles;
@@ -32,22 +32,23 @@ struct WriteFacts {
 
   bool has_expired() const { return write().asked < lifecycles.expired_before(); }
 
-  /// Whether the write is owned, and its owner went down after it and has not served it since.
+  /// Whether the write has an owner, which went down after the write and does not serve it now.
   bool is_orphan() const;
 
-  /// Whether some node has had the write, and no fault was allowed to take it there.
+  /// Whether some node had to keep the write: the node has had it, and no fault has legitimately destroyed
+  /// that copy.
   bool has_keeper() const;
 
-  /// Whether a node of a program that is not durable went down or came back after the write.
+  /// Whether the program is not durable, and a node went down or came back after the write.
   bool predates_end() const { return write().asked < lifecycles.last_gap(); }
 
-  /// Whether the node has the write, and has shown it since it last started.
+  /// Whether `node` has the write, and has shown it since it last started.
   bool is_shown(NodeId node) const {
     const ObservedVersions::Trail& trail = observed.trail(index, node);
     return trail.held && (observed.holder(node).shows_all || trail.kept >= lifecycles.of(node).started);
   }
 
-  /// Whether the node runs, has shown the write since its last restart, and still has it.
+  /// Whether `node` is running, has shown the write since its last restart, and still has it.
   bool is_source(NodeId node) const {
     return lifecycles.runs(node) && observed.is_shown_since_kill(index, node);
   }
@@ -58,11 +59,12 @@ struct WriteRule {
   bool (*fits)(const WriteFacts& facts, NodeId node);
   Requirement requirement;
 
-  /// What came after the write. It decides which excuses may explain a lack.
+  /// The event after the write on which the rule depends. It decides which tolerances may explain a missing
+  /// write.
   metrics::FindingScope::Predates predates = metrics::FindingScope::Predates::nothing;
 };
 
-/// Returns the first rule that fits. The last one always does.
+/// Returns the first rule that matches. The last rule matches everything.
 const WriteRule& rule_for(const WriteFacts& facts, NodeId node);
 
 }  // namespace hearsay::history
