@@ -1,4 +1,5 @@
-// Maelstrom's "broadcast": clients send values to nodes, and every node must have all of them in the end.
+// Maelstrom's "broadcast" workload: clients send values to nodes, and every node must eventually have all of
+// them.
 
 #include "workload/kinds.hpp"
 

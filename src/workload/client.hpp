@@ -1,6 +1,7 @@
 #pragma once
 
-// How operations reach nodes, and how Hearsay learns what nodes hold. Each transport has its own client.
+// The interface through which operations reach the nodes, and through which Hearsay learns their state. Each
+// transport (servers, or Maelstrom programs) has an implementation.
 
 #include <cstdint>
 #include <map>
@@ -11,68 +12,73 @@
 
 namespace hearsay::workload {
 
-/// It hears all records, so it knows when nodes start and end. It adds its own: that a node is ready, the
-/// operations, and what nodes showed. All times are those of the run.
+/// A client observes all events of the history, so it knows when nodes start and go down. It also adds
+/// events: that a node is ready, the operations, and what the nodes showed. All times are on the clock of the
+/// run.
 class Client : public history::Observer {
  public:
-  /// From when on the cluster has formed, unless something changes; kNever: it has not. Throws CannotRun if
-  /// it never can.
+  /// Returns the time from which the cluster counts as formed if nothing changes, or `kNever` if it has not
+  /// formed. Throws `CannotRun` if it never can.
   virtual Tick forms() const = 0;
 
-  /// The error for a cluster that did not form in time.
+  /// Returns the error message for a cluster that did not form in time.
   virtual std::string why_not_formed() const = 0;
 
-  /// The finding for a node that was restarted, and did not get ready in time.
+  /// Returns the text of the finding for a restarted node that did not become ready in time.
   virtual std::string why_not_back(NodeId node) const = 0;
 
-  /// When it next has something to do, besides after each work of a node.
+  /// Returns when the client's next timer is due. The client also runs whenever a node has done some work.
   virtual Tick next() const = 0;
 
-  /// In each step, the run calls `prepare`, then `invoke` for each operation of the generator, then `work`.
-  /// That returns the steps of work.
+  /// Each time that the run advances, it calls `prepare`, then `invoke` for each operation that is due, and
+  /// then `work`. `work` returns the work done, in the units of the run's budget.
   virtual void prepare() = 0;
   virtual void invoke(const history::Operation& operation) = 0;
   virtual std::uint64_t work() { return 0; }
 
-  /// Reads the answers to writes that a node has already sent. Call it before the history records that the
-  /// node goes down, since that cancels all its requests.
+  /// Reads the responses to writes that a node has already sent. Call this before the history records that
+  /// the node goes down, since that event cancels all of the node's requests.
   virtual void read_sent_responses(NodeId /*node*/) {}
 
-  /// What an operator does. `ask_to_leave` returns false if the program has no way but SIGTERM.
+  /// Operator actions. `ask_to_leave` returns false if the program has no request for leaving, so that only
+  /// SIGTERM remains.
   virtual bool ask_to_leave(NodeId /*node*/) { return false; }
   virtual void act(NodeId /*node*/, const std::string& /*action*/, std::optional<NodeId> /*target*/) {}
 
-  /// The nodes that have a role, each with the node whose role it is, if it names one.
+  /// The nodes that hold a role. If a node's response names another node that the role refers to, that node
+  /// is the value.
   using Holders = std::map<NodeId, std::optional<NodeId>>;
 
-  /// Asks each node that can answer whether it has a role. `holders` is null until all have answered.
+  /// Asks each node that can respond whether it holds a role. `holders` returns null until all have
+  /// responded.
   virtual void ask_for(const std::string& /*role*/) {}
   virtual const Holders* holders(const std::string& /*role*/) const { return nullptr; }
 
-  /// Whether some node that is up cannot be asked now, so that the run must not end.
+  /// Whether some node is up but cannot be queried now. The run must not end while that is so.
   virtual bool misses_a_node() const { return false; }
 
-  /// Whether it still times an action, so that the run must not end.
+  /// Whether the client is still timing an action. The run must not end while that is so.
   virtual bool is_timing() const { return false; }
 
-  /// A round has ended. Asks each node for its present state.
+  /// Queries the current state of each node. Called when a round has ended.
   virtual void ask_all() = 0;
 
-  /// Repeats at once the requests that have a period.
+  /// Sends the periodic requests immediately, without waiting for their period.
   virtual void ask_again() {}
 
-  /// Asks each node for its final state, unless it has given that. The run may ask a few times, until
-  /// `has_last_responses`. Then `end_last_read` adds which nodes stayed silent.
+  /// The final read: queries the state of each node that has not yet reported its final state. The run may
+  /// call this a few times, until `has_last_responses` is true. `end_last_read` then records which nodes did
+  /// not respond.
   virtual void ask_last() = 0;
   virtual bool has_last_responses() const = 0;
   virtual void end_last_read() = 0;
 
-  /// Whether no read has ever shown a version, so that the description of the program may be wrong. If a run
-  /// without faults ends like that, `why_nothing_observed` is its error, if there is one.
+  /// Whether no read has ever shown a write, which suggests that the description is wrong. If a run without
+  /// faults ends that way, `why_nothing_observed` gives its error message, if there is one.
   virtual bool has_observed_nothing() const { return false; }
   virtual std::optional<std::string> why_nothing_observed() const { return std::nullopt; }
 
-  /// See WritesFail.
+  /// Whether the servers have neither acknowledged a write over HTTP nor denied access. See `WritesFail`.
   virtual bool do_writes_fail() const { return false; }
 };
 

@@ -1,4 +1,4 @@
-// Maelstrom's "g-counter": clients add to a sum that only grows.
+// Maelstrom's "g-counter" workload: clients add to a counter that only grows.
 
 #include "workload/kinds.hpp"
 
@@ -7,7 +7,7 @@ namespace hearsay::workload {
 Kind g_counter() {
   return {.name = "g-counter",
           .words = {.write = "add", .value = "delta", .result = "value"},
-          .usual_versions = 30,  // distinct deltas then fit into a sum of 32 bits
+          .usual_versions = 30,  // With 30 distinct powers of two as deltas, the sum fits into 32 bits.
           .deltas = Deltas{0, 4},
           .checks = {"answers", "sum", "retries", "maelstrom"}};
 }

@@ -1,4 +1,4 @@
-// Maelstrom's "g-set": clients add elements to a set that only grows.
+// Maelstrom's "g-set" workload: clients add elements to a set that only grows.
 
 #include "workload/kinds.hpp"
 

@@ -9,15 +9,17 @@
 namespace hearsay::workload {
 namespace {
 
-constexpr std::uint64_t kUsualReads = 1'000;  // a read of a set costs as much as all writes before it
-constexpr Duration kLatestRead =
-    2 * kSecond;  // a later one is dropped: unanswered reads must not hold up writes
+// The default limit on reads. Reading a set costs as much as all the writes before it.
+constexpr std::uint64_t kUsualReads = 1'000;
+// A read that is overdue by more than this is dropped, so that unanswered reads do not delay the writes.
+constexpr Duration kLatestRead = 2 * kSecond;
 
 bool has_jitter(const scenario::Scenario& scenario) {
   return is_timed(kind_of(scenario), scenario) && !aims_at_writes(scenario);
 }
 
-/// Returns the times of the faults that default writes must meet. The one that ends first comes last.
+/// Returns the windows of the faults that must each overlap a write. This applies only if the scenario leaves
+/// the number of writes at its default. The window that ends first is last.
 std::vector<Generator::FaultSpan> spans_to_meet(const scenario::Scenario& scenario) {
   std::vector<Generator::FaultSpan> spans;
   for (const scenario::Fault& fault : scenario.faults)
@@ -38,9 +40,9 @@ bool aims_at_writes(const scenario::Scenario& scenario) {
   });
 }
 
-/// Writes without jitter need a wait of up to one interval to meet all phases of a timer.
+/// Writes without jitter need a wait of up to one write interval to cover all phases of a timer.
 Duration idle_time(const scenario::Scenario& scenario) {
-  constexpr Duration kUnit = 5 * kSecond;  // the periods of most timers divide it
+  constexpr Duration kUnit = 5 * kSecond;  // A multiple of the periods of most timers.
   constexpr Duration kMax = kMinute;
   constexpr std::uint64_t kGoldenRatio = 0x9E3779B97F4A7C15;
   const auto within = [&](Duration range) {
@@ -81,11 +83,13 @@ Generator::Generator(const scenario::Scenario& scenario, const history::History&
   std::ranges::sort(reads_, std::greater<>());
 }
 
+/// Whether the next write of a map is concurrent with the previous one, on the same key.
 bool Generator::races_next() const {
   return scenario::is_map(scenario_) && access_of(scenario_, Version{written_} + 1).races;
 }
 
-/// After how many intervals the next write is due. One that races is due with the one before it.
+/// Returns when the next write is due, in units of the write interval. A racing write is due at the same time
+/// as the previous write.
 double Generator::place_of_write() const {
   const VersionIndex next = written_ + (races_next() ? 0 : 1);
   return next - (has_jitter_ ? key_.block(next, 3, 0, 0)[0] * 0x1p-32 : 0);
@@ -93,7 +97,8 @@ double Generator::place_of_write() const {
 
 bool Generator::reads_next() const { return !reads_.empty() && reads_.back() < place_of_write(); }
 
-/// Returns the next operation as the schedule has it, if the run follows one and that is a write.
+/// Returns the next write as it was recorded, if the run replays a schedule and the next operation is a
+/// write. Otherwise returns null.
 const Schedule::Write* Generator::scheduled() const {
   const std::optional<Schedule>& schedule = scenario_.plan.follows;
   return schedule && written_ < schedule->writes.size() && !reads_next() ? &schedule->writes[written_]
@@ -109,14 +114,15 @@ Tick Generator::due() const {
   Tick own = static_cast<Tick>((reads_next() ? reads_.back() : place_of_write()) *
                                static_cast<double>(scenario_.publish.interval)) +
              std::min(lag, scenario_.publish.interval);
-  // The next write comes earlier if a fault would otherwise end without one.
+  // Move the next operation forward if a fault would otherwise end without overlapping a write.
   if (!unmet_.empty() && own >= unmet_.back().until)
     own = std::midpoint(unmet_.back().from, unmet_.back().until);
   own += delay_;
   return scheduled() == nullptr ? own : std::max(own, scheduled()->at);
 }
 
-/// The first place in `asked_` from `first` on whose node is up and has a free client.
+/// Returns the first index in `asked_` whose node accepts writes and has an idle client. The search starts at
+/// `first`, and wraps around.
 std::optional<NodeId> Generator::free_place(NodeId first) const {
   for (std::size_t i = 0; i < asked_.size(); ++i)
     if (const auto place = static_cast<NodeId>((first + i) % asked_.size());
@@ -125,7 +131,8 @@ std::optional<NodeId> Generator::free_place(NodeId first) const {
   return {};
 }
 
-/// Returns when the run stops waiting for a message of the program.
+/// Returns when the run stops waiting for the next write of a program that makes its writes itself, or
+/// `kNever`.
 Tick Generator::silent_at() const {
   return awaits_messages() && history_.has_begun() && !is_paused_
              ? last_message_ + wait_for_message(scenario_)
@@ -138,7 +145,8 @@ Tick Generator::next() const {
   return std::min(gives_up, due() != kNever && free_place(0) ? due() : kNever);
 }
 
-/// A write without an answer may still happen. So Maelstrom replaces its client by a new one.
+/// Times out the requests that have waited for `kClientWaits`. A write that timed out may still take effect,
+/// so its client is replaced by a new one, as in Maelstrom.
 void Generator::give_up(Tick now) {
   while (!waiting_.empty() && waiting_.begin()->second.invoked + kClientWaits <= now) {
     const Operation open = waiting_.extract(waiting_.begin()).mapped();

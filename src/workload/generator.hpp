@@ -1,7 +1,8 @@
 #pragma once
 
-// When clients write and read, and which client does. As in Maelstrom, a client always asks the same node,
-// has one open request, and gives up on it after some time. A request waits until a client is free.
+// Generates the load: it decides when clients write and read, and which client does. As in Maelstrom, a
+// client always talks to the same node, has at most one request in flight, and gives up on it after a
+// timeout. An operation that is due waits until a client is free.
 
 #include <algorithm>
 #include <cstdint>
@@ -17,13 +18,13 @@
 
 namespace hearsay::workload {
 
-/// How long a client waits for an answer.
+/// The timeout of a client's request.
 inline constexpr Duration kClientWaits = 5 * kSecond;
 
-/// How long Maelstrom waits, after its clients are done, before the last read.
+/// How long Maelstrom waits between the last operation of its clients and the final read.
 inline constexpr Duration kMaelstromWaits = 10 * kSecond;
 
-/// How long a run waits for the next message of a program that makes its own.
+/// Returns how long a run waits for the next write of a program that makes its writes (messages) itself.
 inline Duration wait_for_message(const scenario::Scenario& scenario) {
   return std::max(5 * kMinute, 2 * scenario.publish.interval);
 }
@@ -35,32 +36,34 @@ class Generator final : public history::Observer {
     Tick until;
   };
 
-  /// Both must outlive it.
+  /// `scenario` and `history` must outlive this object.
   Generator(const scenario::Scenario& scenario, const history::History& history);
 
   void observe(const history::HistoryEvent& record) override;
 
-  /// When `take` next has something to do.
+  /// Returns when `take` should be called next, or `kNever`.
   Tick next() const;
 
-  /// The operation that is due, if a client is free for it. Invoke it before you call this again.
+  /// Returns the operation that is due, if a client is free for it. Invoke the operation before calling this
+  /// again.
   std::optional<history::Operation> take(Tick now);
 
-  /// Drops the operations that are left.
+  /// Drops the remaining operations.
   void stop() { is_stopped_ = true; }
 
-  /// Whether clients have sent all their requests, and wait for no answer.
+  /// Whether the clients have sent all their requests, and await no response.
   bool is_done() const { return due() == kNever && waiting_.empty() && !awaits_messages(); }
 
-  /// Whether the program makes its own messages, and the run still waits for some.
+  /// Whether the program makes its writes itself, and the run is still waiting for some of them.
   bool awaits_messages() const {
     return makes_messages_ && !is_stopped_ && written_ < scenario_.publish.versions;
   }
 
-  /// When such a program last made one that counts.
+  /// When a program that makes its writes itself last made one that counts for the run.
   Tick last_message() const { return last_message_; }
 
-  /// Between two rounds, clients begin nothing. Afterwards all their times are later by that pause.
+  /// Keeps clients from starting operations between two rounds. `resume` delays all remaining operations by
+  /// the length of the pause.
   void pause() { is_paused_ = true; }
   void resume(Duration pause) {
     is_paused_ = false;
@@ -82,16 +85,17 @@ class Generator final : public history::Observer {
   const scenario::Scenario& scenario_;
   const history::History& history_;
   RandomKey key_;
-  bool has_jitter_;  // each write falls anywhere in its interval, and not at its end
+  bool has_jitter_;  // Whether each write falls at a random time in its interval, and not at the end.
   std::uint32_t next_client_;
-  std::vector<NodeId> asked_;                            // the nodes that have clients
-  std::vector<std::deque<std::uint32_t>> free_;          // clients, by node
-  std::map<std::uint64_t, history::Operation> waiting_;  // by number
-  std::vector<double> reads_;     // each after how many writes, with a fraction; the next is last
-  std::vector<FaultSpan> unmet_;  // These faults have met no write yet.
+  std::vector<NodeId> asked_;                            // The nodes that have clients.
+  std::vector<std::deque<std::uint32_t>> free_;          // By node: the ids of its idle clients.
+  std::map<std::uint64_t, history::Operation> waiting_;  // The operations in flight, by `Operation::number`.
+  // The remaining reads, as times in units of the write interval. The next read is last.
+  std::vector<double> reads_;
+  std::vector<FaultSpan> unmet_;  // The faults during which no write has begun yet.
   KeyChooser keys_{scenario_, asked_.size()};
   VersionIndex written_ = 0;
-  NodeId last_place_ = 0;  // of the node that got a write
+  NodeId last_place_ = 0;  // The index in `asked_` of the node that got the latest write.
   bool is_stopped_ = false;
   bool is_paused_ = false;
   Duration delay_ = 0;
@@ -99,17 +103,18 @@ class Generator final : public history::Observer {
   Tick last_message_ = 0;
 };
 
-/// How long clients wait after the cluster has formed. Else their writes would fall in step with the timers
-/// of a program. Consecutive seeds spread evenly over the range, and seed 1 has its low end.
+/// Returns how long clients wait after the cluster has formed. Without this wait, their writes would always
+/// have the same phase relative to the program's timers. Consecutive seeds are spread evenly over the range
+/// of waits, and seed 1 gets the shortest.
 Duration idle_time(const scenario::Scenario& scenario);
 
-/// Whether a fault has times of its own, and so may aim at one write. Writes then have no jitter.
+/// Whether some fault has explicit times, and so may target a particular write. Writes then have no jitter.
 bool aims_at_writes(const scenario::Scenario& scenario);
 
-/// The nodes to which clients write.
+/// Returns the nodes to which clients write.
 std::vector<NodeId> nodes_with_clients(const scenario::Scenario& scenario);
 
-/// How many clients a Maelstrom program has.
+/// Returns the number of clients of a Maelstrom program.
 inline std::uint32_t clients_of(const scenario::Scenario& scenario) {
   return scenario.clients.count.value_or(scenario.cluster.nodes);
 }

@@ -10,7 +10,8 @@
 namespace hearsay::workload {
 namespace {
 
-constexpr std::uint64_t kMaxDistinct = 52;  // numbers are exact up to 2^53 in every language
+// The most writes with distinct deltas. Integers up to 2^53 are exact in every language.
+constexpr std::uint64_t kMaxDistinct = 52;
 
 }  // namespace
 

@@ -1,6 +1,6 @@
 #pragma once
 
-// The workloads that a scenario may name. Each has one file, and one row in the table of kinds.cpp.
+// The workloads that a scenario may name. Each has one source file, and one row in the table in kinds.cpp.
 
 #include <cstdint>
 #include <optional>
@@ -13,27 +13,31 @@
 
 namespace hearsay::workload {
 
-/// The words of a workload in Maelstrom's protocol.
+/// The message types and JSON keys of a workload in Maelstrom's protocol.
 struct MaelstromNames {
-  std::string_view write;   ///< the type of a write; its answer has this type and "_ok"
-  std::string_view value;   ///< the key of the value in a write
-  std::string_view result;  ///< the key of the result in the answer to a read
-  bool topology = false;    ///< nodes are told who their neighbours are
+  std::string_view write;   ///< The message type of a write. The response has this type plus "_ok".
+  std::string_view value;   ///< The key of the value in a write.
+  std::string_view result;  ///< The key of the result in the response to a read.
+  bool topology = false;    ///< Whether nodes get a "topology" message that lists their neighbours.
 };
 
-/// The range of what clients add to a sum.
+/// The range of the deltas that clients add to a counter.
 struct Deltas {
   std::int64_t min;
   std::int64_t max;
 };
 
+/// The definition of one workload.
 struct Kind {
   std::string_view name;
-  MaelstromNames words = {};                  ///< empty: Maelstrom has no such workload
-  Version usual_versions = 50;                ///< that a scenario of `try` publishes
-  std::optional<Deltas> deltas = {};          ///< nothing: nodes hold the values themselves, not their sum
-  std::int64_t first_value = 0;               ///< of a set: what clients write for version 1
-  std::vector<std::string_view> checks = {};  ///< by name; besides those that apply to all programs
+  MaelstromNames words = {};    ///< Empty if Maelstrom has no such workload.
+  Version usual_versions = 50;  ///< The number of writes in a scenario that `try` generates.
+  /// Set for a counter. Empty if nodes store the values themselves, and not their sum.
+  std::optional<Deltas> deltas = {};
+  /// The value that clients write for version 1, unless the workload is a counter.
+  std::int64_t first_value = 0;
+  /// The names of the checks that apply in addition to those for all programs.
+  std::vector<std::string_view> checks = {};
 
   bool is_sum() const { return deltas.has_value(); }
   bool only_grows() const { return !deltas || deltas->min >= 0; }
@@ -41,24 +45,25 @@ struct Kind {
 
 const std::vector<Kind>& kinds();
 
-/// The names of those that Maelstrom has. Users choose among these.
+/// Returns the names of the workloads that Maelstrom has. Users choose among these.
 std::vector<std::string> maelstrom_names();
 
-/// The kind must exist.
+/// Returns the workload with this name, which must exist.
 const Kind& kind_named(std::string_view name);
 const Kind& kind_of(const scenario::Scenario& scenario);
 
-/// What the reader of scenarios must know of the kinds.
+/// Returns what the scenario reader needs to know about the Maelstrom workloads.
 std::vector<scenario::KnownWorkload> known_workloads();
 
-/// Whether the delta of version n is 2^(n - 1) or its negative. Then a sum shows which versions it counts.
+/// Whether the delta of version n is 2^(n - 1) or its negative. A sum then identifies the versions that it
+/// includes.
 bool has_distinct_deltas(const Kind& kind, const scenario::Scenario& scenario);
 
-/// Whether a run has extra reads that measure latency. A sum of small deltas that rises and falls may be
-/// right by chance, so reads cannot time it.
+/// Whether the run has extra reads that measure latency. A counter with small positive and negative deltas
+/// may have the correct sum by chance, so reads cannot time it.
 bool is_timed(const Kind& kind, const scenario::Scenario& scenario);
 
-/// What a client writes for a version: a value of a set, or a delta.
+/// Returns the value that a client writes for `version`: a set element, or a counter delta.
 std::int64_t value_of(const Kind& kind, const scenario::Scenario& scenario, Version version);
 
 }  // namespace hearsay::workload

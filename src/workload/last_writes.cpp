@@ -22,22 +22,25 @@ NodeId LastWrites::accepting_nodes() const {
   return static_cast<NodeId>(std::ranges::count_if(asked_, [this](NodeId node) { return has_taken(node); }));
 }
 
-/// Returns 0 unless the server is a map. Nodes share a key if their numbers differ by a multiple of the
-/// number of keys. An owner takes its first key.
+/// Returns the key to which the new writes of `node` go, or 0 unless the server is a map. Two nodes share a
+/// key if their ids differ by a multiple of the number of keys. With owned keys, each node uses the first key
+/// that it owns.
 std::uint32_t LastWrites::key_of(NodeId node) const {
   if (!scenario::is_map(scenario_)) return 0;
   const auto writer = static_cast<NodeId>(std::ranges::lower_bound(asked_, node) - asked_.begin());
   return 1 + (scenario_.programs.owned ? writer : node % scenario_.publish.keys);
 }
 
-/// A node may refuse some of its writes, so it gets up to twice as many.
+/// Whether `node` accepts writes, but has acknowledged fewer than wanted. A node may refuse some writes, so
+/// it is sent up to twice the wanted number.
 bool LastWrites::has_too_few(NodeId node) const {
   const history::Arrivals& arrivals = history_.arrivals();
   return has_taken(node) && arrivals.taken(node) < arrivals.wanted(node) &&
          arrivals.sent(node) <= 2 * arrivals.wanted(node);
 }
 
-/// Nodes that share a key would overwrite each other, so they take turns.
+/// Whether `node` should get another write now. Nodes that share a key would overwrite each other's values,
+/// so they take turns in the order of their ids.
 bool LastWrites::repeats(NodeId node) const {
   return has_too_few(node) && (key_of(node) == 0 || std::ranges::none_of(asked_, [&](NodeId other) {
                                  return other < node && key_of(other) == key_of(node) &&
@@ -95,8 +98,8 @@ void LastWrites::observe(const history::HistoryEvent& record) {
                                ? kClientWaits
                                : std::max(kSecond, wait->length / 2 / history::Arrivals::kSample);
   own.open = 0;
-  // The first few writes follow each other quickly, since most runs need no more. A map may order its values
-  // by whole seconds.
+  // The first few writes follow each other quickly, since most runs need no more. Writes to a map do not,
+  // since a map may order its values by timestamps in whole seconds.
   constexpr std::uint32_t kQuickWrites = 4;
   const bool is_quick =
       ++own.tries < kQuickWrites && write->result == Operation::Result::ok && write->key == 0;

@@ -1,7 +1,7 @@
 #pragma once
 
-// After the last read, clients write again: a node that a fault has left read-only or mute shows no other
-// sign.
+// Generates the new writes that clients make after the final read. Only such writes reveal a node that a
+// fault has left read-only, or unable to send its writes to others.
 
 #include <cstdint>
 #include <optional>
@@ -12,32 +12,33 @@
 
 namespace hearsay::workload {
 
-/// Each node that has a client gets one write after the other, until it takes one. During an ArrivalWait, it
-/// gets as many as `Arrivals::wanted` says.
+/// Sends writes to each node that has a client, one at a time, until the node accepts one. During an
+/// `ArrivalWait`, a node gets as many writes as `Arrivals::wanted` returns.
 class LastWrites final : public history::Observer {
  public:
-  /// Both must outlive it.
+  /// `scenario` and `history` must outlive this object.
   LastWrites(const scenario::Scenario& scenario, const history::History& history);
 
   void observe(const history::HistoryEvent& record) override;
 
-  /// When `take` next has something to do.
+  /// Returns when `take` should be called next, or `kNever`.
   Tick next() const;
   std::optional<history::Operation> take(Tick now);
 
-  /// How many nodes have a client, and are up.
+  /// Returns the number of nodes that have a client and are up.
   NodeId nodes() const;
   NodeId accepting_nodes() const;
 
-  /// Whether some node has had too few writes in this wait.
+  /// Whether some node still needs more writes in the current wait.
   bool needs_more() const;
 
-  /// How many writes have ended at each node that has taken none, at least.
+  /// Returns the smallest number of finished attempts among the running nodes that have accepted no write.
+  /// Returns the maximum value if there is no such node.
   std::uint32_t tries() const;
 
  private:
   struct Node {
-    Tick due = 0;  // Its next write comes no sooner.
+    Tick due = 0;  // The earliest time for the node's next write.
     std::uint64_t open = 0;
     std::uint32_t tries = 0;
   };

@@ -7,8 +7,8 @@ namespace hearsay::workload {
 
 Kind map() { return {.name = scenario::kWorkloadOfMaps, .usual_versions = 40, .first_value = 1}; }
 
-/// The first versions never delete: they show that the description is right. Of the others, a third are
-/// deletes, and a quarter race with the write before them.
+/// The first few writes are never deletes, so that they can show that the description works. Of the later
+/// ones, a third are deletes, and a quarter race with the previous write.
 MapOperation access_of(const scenario::Scenario& scenario, Version version) {
   constexpr Version kOnlyWrite = 4;
   const auto drawn = [key = RandomKey(scenario.seed, "keys")](Version of) {
@@ -22,8 +22,8 @@ MapOperation access_of(const scenario::Scenario& scenario, Version version) {
           .races = races};
 }
 
-/// Of n owners, the first has the keys 1, 1 + n, 1 + 2n, and so on. An owner deletes only a key that it has
-/// set, so that each delete leaves a tombstone.
+/// With n owners, the first one owns the keys 1, 1 + n, 1 + 2n, and so on. An owner deletes only a key that
+/// it has set, so that each delete leaves a tombstone.
 void KeyChooser::give_key(history::Operation& write, NodeId writer) {
   if (!scenario::is_map(scenario_)) return;
   const MapOperation access = access_of(scenario_, write.version);

@@ -1,7 +1,8 @@
 #pragma once
 
-// The workload of a server with keys: clients overwrite and delete a few keys, and all nodes must serve the
-// same in the end. In a registry, each key belongs to one node, which gets all its writes.
+// The workload of a key-value server: clients overwrite and delete a few keys, and all nodes must eventually
+// serve the same values. In a registry (`owned = true`), each key belongs to one node, which gets all writes
+// to that key.
 
 #include <cstdint>
 #include <set>
@@ -12,29 +13,32 @@
 
 namespace hearsay::workload {
 
-/// What a version does to a map.
+/// What one write does to a map.
 struct MapOperation {
   std::uint32_t key;
   bool deletes;
-  bool races;  ///< it follows the version before it at once, with the same key; at another node, unless that
-               ///< key has an owner
+  /// Whether the write immediately follows the previous one, with the same key. It goes to another node,
+  /// unless the key has an owner.
+  bool races;
 };
 
 MapOperation access_of(const scenario::Scenario& scenario, Version version);
 
+/// Assigns keys to the writes of a map, and decides which of them are deletes.
 class KeyChooser {
  public:
-  /// Clients write to so many nodes. The scenario must outlive this object.
+  /// `writers` is the number of nodes to which clients write. `scenario` must outlive this object.
   KeyChooser(const scenario::Scenario& scenario, std::size_t writers)
       : scenario_(scenario), present_(writers) {}
 
-  /// Completes a write, if the workload is a map. `writer` is the index of its node among the writers.
+  /// Sets `key` and `deletes` of `write`, if the workload is a map. `writer` is the index of the write's node
+  /// among the nodes with clients.
   void give_key(history::Operation& write, NodeId writer);
 
  private:
   const scenario::Scenario& scenario_;
-  std::vector<std::set<std::uint32_t>>
-      present_;  // Each owner has set these keys, and not deleted them since.
+  // By owner: the keys that it has set, and not deleted since.
+  std::vector<std::set<std::uint32_t>> present_;
 };
 
 }  // namespace hearsay::workload

@@ -1,4 +1,4 @@
-// Maelstrom's "pn-counter": clients add to a sum, and subtract from it.
+// Maelstrom's "pn-counter" workload: clients add to a counter, and subtract from it.
 
 #include "workload/kinds.hpp"
 
@@ -7,7 +7,7 @@ namespace hearsay::workload {
 Kind pn_counter() {
   return {.name = "pn-counter",
           .words = {.write = "add", .value = "delta", .result = "value"},
-          .usual_versions = 30,  // distinct deltas then fit into a sum of 32 bits
+          .usual_versions = 30,  // With 30 distinct powers of two as deltas, the sum fits into 32 bits.
           .deltas = Deltas{-5, 4},
           .checks = {"answers", "sum", "retries", "maelstrom"}};
 }

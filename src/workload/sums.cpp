@@ -5,15 +5,20 @@
 namespace hearsay::workload {
 namespace {
 
-/// Whether some of the small deltas add up to `sum`. `counts` says how often each is there.
+/// Whether some subset of the small deltas adds up to `sum` (a bounded subset-sum problem). `counts` maps
+/// each delta to the number of times that it is available.
 bool is_sum_of_some(const std::map<std::int64_t, std::int64_t>& counts, std::int64_t sum) {
   std::int64_t max = 0;
-  for (const auto& [delta, count] : counts) {  // to take a negative delta is not to take its opposite
+  // Make all deltas positive: first take every negative delta, and then treat leaving one out as adding its
+  // absolute value.
+  for (const auto& [delta, count] : counts) {
     max += std::abs(delta) * count;
     if (delta < 0) sum -= delta * count;
   }
   if (sum < 0 || sum > max) return false;
-  std::vector<std::int64_t> left(static_cast<std::size_t>(sum) + 1, -1);  // of this delta; -1: no such sum
+  // `left[i]` is the number of unused copies of the current delta once the sum `i` is reached, or -1 if `i`
+  // is unreachable.
+  std::vector<std::int64_t> left(static_cast<std::size_t>(sum) + 1, -1);
   left[0] = 0;
   for (const auto& [delta, count] : counts) {
     const auto step = static_cast<std::size_t>(std::abs(delta));

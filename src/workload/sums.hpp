@@ -1,7 +1,8 @@
 #pragma once
 
-// Which versions a sum counts. With distinct deltas, a sum shows that. With small ones it is only right or
-// wrong: a right sum shows all versions, and a wrong one none.
+// Infers which writes the value of a counter includes. If the deltas are distinct powers of two, the sum
+// identifies them. With small deltas, a sum is only correct or wrong: a correct sum counts as showing all
+// writes, and a wrong one as showing none.
 
 #include <cstdint>
 #include <map>
@@ -11,25 +12,26 @@
 
 namespace hearsay::workload {
 
-/// What clients have added to a counter.
+/// The totals of the deltas that clients have sent to a counter.
 struct Totals {
   std::int64_t acknowledged = 0;
-  std::int64_t min = 0;                              ///< all negative deltas
-  std::int64_t max = 0;                              ///< all positive ones
-  std::map<std::int64_t, std::int64_t> unsure = {};  ///< how many adds of each delta nobody acknowledged
+  std::int64_t min = 0;                              ///< The sum of all negative deltas.
+  std::int64_t max = 0;                              ///< The sum of all positive deltas.
+  std::map<std::int64_t, std::int64_t> unsure = {};  ///< By delta: the number of unacknowledged adds.
 };
 
 Totals totals_of(const history::ObservedVersions& observed);
 
-/// The versions whose distinct deltas give this sum. None if no versions do.
+/// Returns the versions whose distinct deltas add up to `sum`. The result is empty if no set of versions
+/// does.
 std::vector<VersionIndex> parts_of(std::int64_t sum, const history::ObservedVersions& observed);
 
-/// What is known of a sum that a node answered.
+/// A sum that a node returned, with the facts that are needed to interpret it.
 struct SumReading {
   double sum;
   bool has_distinct_deltas;
   bool only_grows;
-  bool is_final;  ///< it will not change any more if it is right
+  bool is_final;  ///< Whether the sum can no longer change if it is correct.
 };
 
 std::vector<VersionIndex> versions_in(const SumReading& reading, const history::ObservedVersions& observed);

@@ -1,4 +1,5 @@
-// The workload of servers: clients write versions, and every node must have all of them in the end.
+// The default workload of servers: clients write numbered versions, and every node must eventually have all
+// of them.
 
 #include "workload/kinds.hpp"
 
