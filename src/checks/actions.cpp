@@ -1,5 +1,5 @@
-// An action with `within` must succeed in that time, and so must its effect. servers/action_bounds.hpp times
-// it.
+// Checks that an operator action with the key `within` succeeds, and takes effect, in that time.
+// harness/servers/action_bounds.hpp takes the measurements.
 
 #include <fmt/format.h>
 
@@ -17,7 +17,8 @@ namespace {
 constexpr std::string_view kLateActions = "late_actions";
 constexpr std::string_view kSlowActions = "slow_actions";
 
-/// Returns the actions with a bound of this severity that some step asks for.
+/// Returns the names of the actions that have a time limit and that some step requests. `warns` selects
+/// either those that only warn or those that fail the run.
 std::set<std::string> timed_actions_in(const scenario::Scenario& scenario, bool warns) {
   std::set<std::string> names;
   for (const scenario::RequestSpecs::value_type* action : scenario::requested_actions(scenario))

@@ -1,5 +1,5 @@
-// Counts what servers send in the first half minute of the quiet time. Many exchange their whole state only
-// that often, so a short load does not show it.
+// Counts the traffic that servers send in the first 30 s of the recovery period. Many servers exchange their
+// whole state only that often, so a short load would miss this traffic.
 
 #include "checks/after_load.hpp"
 

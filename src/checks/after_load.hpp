@@ -4,7 +4,7 @@
 
 namespace hearsay::checks {
 
-/// The traffic after the load is counted for so long.
+/// How long the traffic after the load is counted, from the start of the recovery period.
 inline constexpr Duration kTimeAfterLoad = 30 * kSecond;
 
 }  // namespace hearsay::checks

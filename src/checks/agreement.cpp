@@ -1,4 +1,5 @@
-// In the end, all nodes that are up and get the same request for `agree` give the same matches.
+// Checks that nodes agree at the end of a run. All running nodes that get the same `agree` request must
+// return the same set of matches of its pattern.
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -23,7 +24,8 @@
 namespace hearsay::checks {
 namespace {
 
-/// The nodes that must agree with each other.
+/// A group of nodes that get the same `agree` request, and so must agree with each other. `first_` is its
+/// lowest node.
 class Circle {
  public:
   Circle(const history::History& history, NodeId first) : history_(history), first_(first) {}
@@ -58,8 +60,9 @@ class Circle {
     for (const auto& [node, matches] : matches_)
       for (const std::string& match : matches) givers[match].push_back(node);
     std::erase_if(givers, [this](const auto& each) { return each.second.size() == matches_.size(); });
-    std::map<std::string, Givers>
-        topics;  // by the first word of their matches; a lone word is a value, and no topic
+    // The disputed matches, grouped by their first word. A match of a single word is only a value, so all
+    // such matches share one group.
+    std::map<std::string, Givers> topics;
     for (const auto& [match, nodes] : givers) {
       const std::vector<std::string> words = words_of(match);
       topics[words.size() > 1 ? words.front() : ""][match] = nodes;
@@ -79,11 +82,12 @@ class Circle {
   }
 
  private:
-  using Givers = std::map<std::string, std::vector<NodeId>>;  // of each match that some node lacks
+  // For each match that some node is missing: the nodes that return it.
+  using Givers = std::map<std::string, std::vector<NodeId>>;
 
   bool has(NodeId node) const { return history_.node_requirements(node).agrees_with == first_; }
 
-  /// The masked words of a match. There is at least one.
+  /// Splits a match into words, after masking what varies between runs. Returns at least one word.
   static std::vector<std::string> words_of(const std::string& match) {
     static const scenario::Pattern word(R"(\S[^ =:]*[ =:]*)");
     const std::string mask = masked(match);
@@ -92,7 +96,7 @@ class Circle {
                          : std::vector<std::string>(words.begin(), words.end());
   }
 
-  /// The words with which all matches begin.
+  /// Returns the words with which all disputed matches begin. They distinguish the finding in its signature.
   static std::string mark_of(const Givers& givers) {
     std::vector<std::string> common = words_of(givers.begin()->first);
     for (const auto& [match, nodes] : givers)
@@ -100,7 +104,7 @@ class Circle {
     return std::string(trimmed(fmt::format("{}", fmt::join(common, ""))));
   }
 
-  /// The groups of nodes that give the same of these matches.
+  /// Partitions the nodes by which of the disputed matches they return.
   std::vector<std::vector<NodeId>> sides(const Givers& givers) const {
     std::map<std::set<std::string>, std::vector<NodeId>> by_response;
     for (auto [node, matches] : matches_) {
@@ -145,7 +149,8 @@ class Circle {
             .mark = mark_of(givers)};
   }
 
-  /// A newcomer, if only newcomers lack anything, and an older member gives each of those matches.
+  /// Returns a node that joined late, if only such nodes are missing a match, and an older member returns
+  /// each missing match. The disagreement then only warns.
   std::optional<NodeId> joiner_missing_data(const Givers& givers) const {
     const auto is_new = [this](NodeId node) {
       return history_.lifecycles().of(node).may_miss_earlier_writes;
@@ -163,7 +168,8 @@ class Circle {
 
   const history::History& history_;
   NodeId first_;
-  std::map<NodeId, std::set<std::string>> matches_;  // of the last answer in each node's present incarnation
+  // By node: the matches in the latest response of its current incarnation.
+  std::map<NodeId, std::set<std::string>> matches_;
   bool are_alike_ = true;
 };
 
@@ -182,7 +188,8 @@ class Agreement final : public Check {
                         std::ranges::all_of(circles_, &Circle::is_correct));
   }
 
-  /// Nodes are asked only after the faults, or to end an excuse.
+  /// Always satisfied while `needs_state` is false: nodes are queried only after the faults, or to end a
+  /// tolerance.
   Tick settles() const override {
     if (!history_.needs_state()) return 0;
     return std::ranges::all_of(circles_, &Circle::is_correct) ? 0 : kNever;

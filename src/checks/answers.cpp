@@ -1,5 +1,5 @@
-// A request without an answer may or may not have happened, so it only warns. But a program that accepts no
-// write at all, though no fault hinders it, fails.
+// Checks that nodes respond to client requests. A request without a response may or may not have taken
+// effect, so it only warns. But a program fails if it accepts no write at all in a run without faults.
 
 #include <fmt/format.h>
 
@@ -82,9 +82,10 @@ class ResponseCheck final : public Check {
          .at = first.invoked});
   }
 
-  std::map<std::uint64_t, Operation> open_;    // by number
-  std::string refusal_;                        // the first answer that refused a write
-  std::map<NodeId, std::string> last_errors_;  // of the latest last read of each node
+  std::map<std::uint64_t, Operation> open_;  // The operations without a response, by `Operation::number`.
+  std::string refusal_;                      // Describes the first response that refused a write.
+  // By node: the error of its latest attempt at the final read, or "".
+  std::map<NodeId, std::string> last_errors_;
 };
 
 }  // namespace

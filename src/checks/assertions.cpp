@@ -1,4 +1,5 @@
-// A program must keep its own assertions. It writes them as lines of JSON, as the libraries of Antithesis do.
+// Checks the assertions in the user's program. The program reports them as lines of JSON, in the format of
+// the Antithesis SDKs.
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -25,8 +26,8 @@ namespace {
 
 constexpr std::size_t kMaxDepthOfAssertion = 100;
 
-/// Returns the details of an assertion, and leaves null in their place. They need not be JSON: Python writes
-/// NaN, and C++ writes inf.
+/// Returns the "details" value of an assertion, and replaces it by null in `line`. The value may be invalid
+/// JSON, which would make the whole line unreadable: Python writes NaN, and C++ writes inf.
 std::string cut_details(std::string& line) {
   static const scenario::Pattern key(R"(("details"\s*:\s*))");
   const auto found = key.groups_in(line);
@@ -39,7 +40,9 @@ std::string cut_details(std::string& line) {
   return parsed.is_discarded() ? details : parsed.empty() ? "" : parsed.dump();
 }
 
-/// A program may report only the assertions that fail. After its fix, it then writes none.
+/// Whether the scenario is a regression test with an explicit expectation on assertions. Such a test may pass
+/// without any assertion line: a program may report only the assertions that fail, and so writes none once it
+/// is fixed.
 bool guards_an_assertion(const scenario::Scenario& scenario) {
   const scenario::Expectation* const own = scenario::expectation_on(kViolations, scenario);
   return scenario::is_regression_test(scenario) && own != nullptr &&
@@ -59,8 +62,8 @@ class Assertions final : public Check {
                          ? Json()
                          : Json::parse(printable(text, "\t\r"), nullptr, false);
 
-    if (all.is_object() && !all.contains("antithesis_assert"))
-      return;  // the libraries also tell other things
+    // The SDKs also write other kinds of lines.
+    if (all.is_object() && !all.contains("antithesis_assert")) return;
     try {
       take(all.at("antithesis_assert"), details, *line);
     } catch (const Json::exception&) {
@@ -79,7 +82,7 @@ class Assertions final : public Check {
  private:
   using Json = nlohmann::json;
 
-  /// A line without a hit only declares its assertion.
+  /// Evaluates one assertion line. A line with "hit": false only declares its assertion.
   void take(const Json& assertion, const std::string& details, const history::Assertion& line) {
     constexpr std::size_t kKeptOfMessage = 400;
     const std::string whole = assertion.at("message").get<std::string>();
@@ -127,7 +130,7 @@ class Assertions final : public Check {
                     fmt::format("node {} wrote an assertion {}", line.node, why));
   }
 
-  std::set<std::string> messages_;  // of those that are broken
+  std::set<std::string> messages_;  // The messages of the failed assertions that have been reported.
   std::map<std::string, bool> sometimes_;
   bool has_any_ = false;
 };

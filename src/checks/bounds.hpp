@@ -1,7 +1,7 @@
 #pragma once
 
-// Keeps account of the bounds that a run has judged. A metric may cover several actions or invariants, and
-// must not speak for one that nobody looked at.
+// Tracks which time limits (`within`) of actions and invariants a run has evaluated. One metric may cover
+// several of these bounds, and its pass must not vouch for a bound that was never evaluated.
 
 #include <map>
 #include <string>
@@ -11,7 +11,7 @@
 
 namespace hearsay::checks {
 
-/// Return the names under which metrics::ProgramResult::bounds has them.
+/// Both return the key of a bound in `metrics::ProgramResult::bounds`.
 std::string bound_of_action(std::string_view name);
 std::string bound_of_invariant(std::string_view name);
 
@@ -19,10 +19,11 @@ class EvaluatedBounds {
  public:
   void mark_evaluated(const std::string& bound) { why_not_[bound].clear(); }
 
-  /// The last reason stays, unless the bound is judged at some other time.
+  /// Records why `bound` could not be evaluated. The latest reason is kept, unless the bound is evaluated at
+  /// some other time of the run.
   void miss(const std::string& bound, const std::string& why);
 
-  /// The metric is not judged if none of its bounds was.
+  /// Adds the bounds to `run_result`. Marks `metric` as not evaluated if none of its bounds was evaluated.
   void report(std::string_view metric, metrics::ProgramResult& run_result) const;
 
  private:

@@ -1,4 +1,5 @@
-// While one node reaches only a part of the cluster, the healthy nodes must not declare each other dead.
+// Checks that healthy nodes do not declare each other dead while a partition lets one other node reach only a
+// part of the cluster.
 
 #include <fmt/format.h>
 
@@ -58,14 +59,15 @@ class Bystanders final : public Check {
   }
 
  private:
-  std::set<NodeId> troubled_;  // the nodes that are an end of every link that was ever cut
-  NodeId cut_ = 0;             // links
+  std::set<NodeId> troubled_;  // The nodes that are an endpoint of every link that has ever been cut.
+  NodeId cut_ = 0;             // The number of links that are cut now.
   bool was_half_cut_ = false;
   std::uint64_t deaths_ = 0;
   std::optional<std::pair<history::ViewChange, NodeId>> first_;
 };
 
-/// Another fault might be the reason.
+/// Whether all faults are complete partitions, and nodes report full membership views. Any other fault could
+/// itself explain a false death.
 bool has_only_partitions(const scenario::Scenario& scenario) {
   return scenario::has_members(scenario) && !scenario::has_partial_views(scenario) &&
          !scenario.faults.empty() && std::ranges::all_of(scenario.faults, [](const scenario::Fault& fault) {

@@ -1,3 +1,5 @@
+// Checks that a node exits when it is asked to leave. Also declares the metrics that count tolerated
+// findings, such as `unsynced`, and marks each one as inapplicable if its cause did not occur in the run.
 
 #include <fmt/format.h>
 
@@ -64,7 +66,7 @@ class Changes final : public Check {
   bool has_lost_power_ = false;
 };
 
-/// A plain kill changes nothing that this check knows.
+/// Whether this check applies. For a durable program, a plain kill affects none of its metrics.
 bool changes_cluster(const scenario::Scenario& scenario) {
   return !scenario.programs.durable || std::ranges::any_of(scenario.faults, [](const scenario::Fault& fault) {
     return fault.changes_cluster || fault.effect == scenario::Effect::damages;

@@ -1,7 +1,7 @@
 #pragma once
 
-// A check observes the history of a run, and says what the program did wrong. It knows no process, and
-// excuses nothing.
+// The interface of a check. A check observes the history of a run, and reports what the program did wrong. It
+// has no access to processes, and applies no tolerances.
 
 #include <memory>
 #include <string_view>
@@ -15,13 +15,14 @@ namespace hearsay::checks {
 
 using scenario::MetricSpec;
 
-/// What a check is made from. All outlive it. The history has taken a record in before the check hears it.
+/// The inputs of a check, which all outlive it. `history` has processed each event before the check observes
+/// it.
 struct Context {
   const scenario::Scenario& scenario;
   const history::History& history;
 
-  /// Takes at once what is wrong whenever it happens. A metric without findings has held, unless the check
-  /// calls `cannot_judge`.
+  /// Receives findings, which a check may add as soon as it detects them. A metric without findings has held,
+  /// unless the check calls `cannot_evaluate`.
   metrics::ProgramResult& run_result;
 };
 
@@ -31,30 +32,31 @@ class Check : public history::Observer {
 
   void observe(const history::HistoryEvent& /*record*/) override {}
 
-  /// From when on the run may end, unless something changes. kNever: something is not right now. The run
-  /// goes on until the check has been content for a stretch of time.
+  /// Returns the time from which the run may end if nothing changes, or `kNever` if the check currently sees
+  /// a violation. The run continues until the check has been satisfied for a whole stability window.
   virtual Tick settles() const { return 0; }
 
-  /// Whether it waits for a bound to pass. Neither a round nor the run then ends before its quiet time is
-  /// over.
+  /// Whether the check is waiting for a time limit (`within`) to expire. While it is, neither a round nor the
+  /// run ends before its recovery period is over.
   virtual bool is_timing() const { return false; }
 
-  /// Adds what is wrong in the end, and the metrics that only measure. A run that was broken off does not
-  /// call it. `run_result` has the findings of the checks before it in the table.
+  /// Adds the violations that exist at the end of the run, and the metrics that only measure. It is also
+  /// called on a scratch result, to see what would be wrong if the run ended now. An aborted run gets no
+  /// final call. The result already has the findings of the earlier checks in the table.
   virtual void conclude(metrics::ProgramResult& /*found*/) const {}
 
-  /// After the end: until when it wants to see the cluster without writes.
+  /// Returns until when the check wants to observe the idle cluster after the end of the run (`Phase::end`).
   virtual Tick watches_until() const { return 0; }
 
-  /// After the end: whether it needs to know what the cluster does without faults, or to watch it longer. If
-  /// it is still in doubt when the run is over, it has judged nothing.
+  /// Whether, after `Phase::end`, the check needs a fault-free reference run or a longer observation. If it
+  /// is still undecided when the run is over, its metrics count as not evaluated.
   virtual bool is_undecided() const { return false; }
 
-  /// After the end: whether it needs to know what the cluster does without faults, even if the run cannot go
-  /// on.
+  /// Whether, after `Phase::end`, the check needs a fault-free reference run even if this run cannot
+  /// continue.
   virtual bool needs_reference() const { return false; }
 
-  /// Adds what it has learned after the end. Every run calls it last.
+  /// Adds what the check has learned after `Phase::end`. Every run calls this last, even an aborted one.
   virtual void finish(metrics::ProgramResult& /*found*/) const {}
 
  protected:
@@ -65,29 +67,32 @@ class Check : public history::Observer {
   metrics::ProgramResult& run_result_ = context_.run_result;
 };
 
+/// The declaration of a check: its metrics, when it applies, and how to create it.
 struct Kind {
   std::string_view name;
   std::vector<MetricSpec> metrics = {};
-  std::vector<Parameter> keys = {};  ///< of [nodes]; `scenario.programs.checks` has their values
+  /// The check's keys in [nodes]. `scenario.programs.checks` has their values.
+  std::vector<Parameter> keys = {};
 
-  /// Whether it judges the programs of a scenario. Null: it does if their workload names it.
+  /// Whether the check applies to a scenario. If null, the check applies if the workload lists it by name.
   bool (*applies)(const scenario::Scenario& scenario) = nullptr;
 
-  /// The error for an expectation on one of its metrics where it does not apply. Empty: such an expectation
-  /// is only inconclusive.
+  /// The error message for an expectation on one of the metrics in a scenario to which the check does not
+  /// apply. If empty, such an expectation is only inconclusive.
   std::string_view needs = {};
 
   std::unique_ptr<Check> (*make)(const Context& context) = nullptr;
 
-  /// What it looks for, in the list of what `try` has checked: "lost versions". Empty: it is not listed.
+  /// The check's entry in the list of what `try` has checked, such as "lost versions". If empty, it is not
+  /// listed.
   std::string_view subject = {};
 
-  /// The request in [nodes] whose answers it judges. It judges nothing while the jq filter of that request
-  /// fails.
+  /// The key in [nodes] of the request whose responses the check evaluates. While the jq filter of that
+  /// request fails, the check evaluates nothing.
   std::string_view request = {};
 };
 
-/// A metric that counts findings which only warn.
+/// Returns the spec of a metric that counts findings which only warn.
 inline MetricSpec advisory(std::string_view name, std::string_view meaning, std::string_view plain,
                            std::string_view title, std::string_view none = {}) {
   return {.name = name,
@@ -98,18 +103,19 @@ inline MetricSpec advisory(std::string_view name, std::string_view meaning, std:
           .none = none};
 }
 
-/// The same metric, whose findings are about what nodes send or use over time.
+/// Returns `metric` with a timeline that shows what nodes send or use over time.
 inline MetricSpec of_usage(MetricSpec metric) {
   metric.timeline = MetricSpec::TimelineKind::usage;
   return metric;
 }
 
-/// The time in which a count was taken. It only serves the metrics that name it in `per`.
+/// Returns the spec of a helper metric: the length of the interval in which something was counted. Other
+/// metrics name it in `MetricSpec::per` to compute a rate.
 inline MetricSpec time_of_count(std::string_view name) {
   return {.name = name, .meaning = "", .unit = MetricSpec::Unit::time, .zero = MetricSpec::Zero::never};
 }
 
-/// For Kind::make.
+/// The factory function for `Kind::make`.
 template <typename Concrete>
 std::unique_ptr<Check> make(const Context& context) {
   return std::make_unique<Concrete>(context);

@@ -1,4 +1,5 @@
-// A command of the user judges the history. harness/checker.cpp runs it, and adds its finding.
+// Declares the metric and the key of the user's checker, a command that evaluates the history of a run.
+// harness/checker.cpp runs the command, and adds its finding.
 
 #include "checks/check.hpp"
 #include "checks/finding_kinds.hpp"

@@ -69,8 +69,8 @@ Tick Checks::content_since() const {
   return latest;
 }
 
-/// Whether the error of a jq filter hides the answers that a check needs. If so, this notes that in
-/// `run_result`.
+/// Whether a failing jq filter hides the responses that the check needs. If so, marks its metrics as not
+/// evaluated in `run_result`.
 bool Checks::is_blinded(const Kind& kind, metrics::ProgramResult& run_result) const {
   const std::optional<std::string> error = history_.filter_errors().open_error(kind.request);
   if (!error) return false;
@@ -88,8 +88,9 @@ void Checks::conclude(metrics::ProgramResult& run_result) const {
   for (metrics::Finding& finding : std::span(run_result.findings).subspan(earlier)) {
     finding.scope.until = std::min(finding.scope.until, history_.phase().at);
     if (const MetricSpec* const metric = metric_named(finding.metric);
+        // Assumed until a control run without faults shows the same finding.
         metric != nullptr && metric->is_symptom)
-      finding.needs_a_fault = has_faults;  // until a run without faults shows it, too
+      finding.needs_a_fault = has_faults;
   }
   limit_repairs(scenario_, history_.tolerances().all(), run_result.findings);
 }
@@ -185,7 +186,8 @@ void Checks::mark_unevaluated(const Kind& kind, const std::string& why) {
     if (metric.counts_findings() || !has_concluded_) run_result_.cannot_evaluate(metric.name, why);
 }
 
-/// While a jq filter failed, no answer could show a change. So the times of a check may be far too long.
+/// Discards the time metrics of a check if its jq filter has ever failed. No response could show a change
+/// during that failure, so the measured times may be far too long.
 void Checks::drop_unobserved_times(const Kind& kind) {
   const std::optional<std::string> error = history_.filter_errors().first_error(kind.request);
   for (const MetricSpec& metric : kind.metrics)
@@ -209,8 +211,8 @@ void Checks::finish(const std::optional<std::string>& why_broken_off) {
   if (!has_concluded_ && std::ranges::any_of(run_result_.findings, is_flood)) warn_of_open_violations();
 }
 
-/// A flood ends a run before its recovery period is over. What is wrong by then might still have mended, so
-/// it only warns.
+/// Reports the violations that were open when a flood of packets ended the run. The recovery period was not
+/// over, and the cluster might still have recovered, so they only warn.
 void Checks::warn_of_open_violations() {
   const Tick fault_free_since = history_.disturbances().fault_free_since();
   if (fault_free_since == kNever) return;

@@ -1,7 +1,7 @@
 #pragma once
 
-// The checks of one run. This gives each of them the last stretch, and its result: held, broken or not
-// judged.
+// Runs all checks of one run. It tracks how long each check has been satisfied (its stability window), and
+// derives the result of each metric: held, violated or not evaluated.
 
 #include <memory>
 #include <optional>
@@ -12,76 +12,82 @@
 
 namespace hearsay::checks {
 
-/// What is wrong with a cluster while a run waits for it.
+/// What is currently wrong with a cluster while the run waits for it to recover.
 struct OpenProblems {
-  std::vector<EvaluatedFinding> failures =
-      {};  ///< new or known, that time may mend. Those of earlier rounds are left out
-  bool has_lasting_failure = false;  ///< a new one that no time mends
+  /// The failures, new or known, from which the cluster may still recover. Those that an earlier round has
+  /// already recorded are left out.
+  std::vector<EvaluatedFinding> failures = {};
+  bool has_lasting_failure = false;  ///< Whether there is a new failure that waiting cannot fix.
 };
 
 class Checks {
  public:
-  /// Makes the checks that apply, and lets them observe the history. All arguments must outlive this object.
+  /// Creates the checks that apply to `scenario`, and registers them with `history`. All arguments must
+  /// outlive this object.
   Checks(const scenario::Scenario& scenario, history::History& history, metrics::ProgramResult& run_result);
 
-  /// From when on all checks let the run end; kNever: some check does not yet.
+  /// Returns the time from which all checks let the run end, or `kNever` if some check sees a violation.
   Tick settles() const;
 
-  /// Whether some check waits for a bound to pass.
+  /// Whether some check is waiting for a time limit (`within`) to expire.
   bool are_timing() const;
 
-  // ---- Stretches of time.
+  // ---- Stability windows.
 
-  /// Notes which checks are content now. A complaint begins the stretch of its check anew.
+  /// Records which checks are satisfied at `now`. A violation restarts the stability window of its check.
   void take_sample(Tick now);
 
-  /// Begins all stretches anew.
+  /// Restarts the stability windows of all checks.
   void reset_stability_windows();
 
-  /// Since when all checks have been content; kNever: some check is not.
+  /// Returns since when all checks have been satisfied, or `kNever` if one is not.
   Tick correct_since() const;
 
-  /// When the last of the checks that are content now became so; 0 if none is.
+  /// Like `correct_since`, but ignores the checks that are not satisfied. Returns 0 if none is satisfied.
   Tick content_since() const;
 
-  /// How often a check was content, and then no longer.
+  /// How often a check went from satisfied to violated.
   std::uint64_t relapses() const { return relapses_; }
 
-  /// Whether a check has complained for less than `stability_window`, after it had been content for at least
-  /// as long.
+  /// Whether some check has been violated for less than `stability_window`, after it had been satisfied for
+  /// at least that long.
   bool has_recent_violation(Tick now, Duration stability_window) const;
 
-  /// Judges all that would be wrong if the run ended now.
+  /// Evaluates the findings that the run would have if it ended now.
   EvaluatedFindings evaluate_now() const;
 
   // ---- Rounds.
 
   OpenProblems open() const;
 
-  /// The quiet time of a round is over, so these count, even if a later round mends them.
+  /// Records the open failures when the recovery period of a round is over. They count even if the cluster
+  /// recovers in a later round.
   void keep_open_failures();
 
-  // ---- The end.
+  // ---- The end of the run.
 
-  /// Whether the limits ask for a full ending, or a short one would lose something now: a warning that no
-  /// full ending has had, the test of an excuse, or the verdict of a checker on a cluster that is not right.
+  /// Whether the run must complete its full stability window, and may not end as soon as the cluster has
+  /// settled (see `scenario::RunEnding`). That is so if the run's limits demand it, or if a short ending
+  /// would lose something: a warning that no earlier full ending has reported, the control run for a
+  /// tolerance, or the verdict of the user's checker on a cluster that is not correct.
   bool needs_full_ending() const;
 
-  /// Call this after the record of the end, unless the run was broken off. A short ending concludes only
-  /// failures.
+  /// Lets each check add its final findings. Call this after the `Phase::end` event, unless the run was
+  /// aborted. After a short ending, only the findings of failing metrics are kept.
   void conclude();
 
-  /// Until when some check wants to see the cluster after the end.
+  /// Returns until when some check wants to observe the cluster after `Phase::end`.
   Tick watch_until() const;
 
   bool are_undecided() const;
   bool need_reference() const;
 
-  /// Call this after the last record. `why_broken_off` is unset if the run has done all that it should.
+  /// Lets each check finish. Call this after the last event. `why_broken_off` is the reason if the run was
+  /// aborted, and empty otherwise.
   void finish(const std::optional<std::string>& why_broken_off);
 
-  /// Call this after the excuses. Counts the findings of each metric that was judged, and adds a plain
-  /// warning for each kind of finding that no expectation is about.
+  /// Counts the findings of each evaluated metric. Also adds one plain warning for each kind of advisory
+  /// finding that no expectation covers. Call this after `apply_tolerances`.
   void count();
 
  private:
@@ -90,7 +96,7 @@ class Checks {
     std::unique_ptr<Check> check;
     Tick content_since = kNever;
     Tick relapsed_at = kEver;
-    Duration was_content_for = 0;  // before that relapse
+    Duration was_content_for = 0;  // How long the check had been satisfied before `relapsed_at`.
   };
 
   void conclude(metrics::ProgramResult& run_result) const;
@@ -105,7 +111,7 @@ class Checks {
   const history::History& history_;
   metrics::ProgramResult& run_result_;
   std::vector<Entry> all_;
-  std::vector<metrics::Finding> kept_;  // the failures of earlier rounds
+  std::vector<metrics::Finding> kept_;  // The failures of earlier rounds.
   std::uint64_t relapses_ = 0;
   bool has_concluded_ = false;
 };

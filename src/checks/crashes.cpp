@@ -1,4 +1,4 @@
-// A node must keep running. This check also reports the mistakes that clients and transports saw by
+// Checks that nodes keep running. It also reports the violations that clients and transports have detected by
 // themselves.
 
 #include <fmt/format.h>
@@ -40,13 +40,14 @@ class Crashes final : public Check {
         change != nullptr && change->what == history::NodeChange::Type::starts)
       panics_.erase(change->node);
     const auto* operation = std::get_if<history::Operation>(&record);
+    // The client's request is now a likelier cause of a crash than the last message.
     if (operation != nullptr && operation->result == history::Operation::Result::open &&
         history_.is_virtual())
-      last_.erase(operation->node);  // the request is a likelier reason now
+      last_.erase(operation->node);
   }
 
  private:
-  /// The last message that a node got. If the node crashes, that message may be the reason.
+  /// The last message that a node received. If the node crashes, that message may be the cause.
   struct Last {
     NodeId from = 0;
     std::string line = {};
@@ -59,8 +60,9 @@ class Crashes final : public Check {
     context_.run_result.findings.push_back(std::move(finding));
   }
 
-  /// Names a crash by what its process has printed, or else by how it ended. A forbidden line of that report
-  /// is a part of the crash. An end that quotes a broken assertion is a part of that.
+  /// Sets the signature of a crash from what its process printed, or else from how it ended. Also links
+  /// related findings: a forbidden log line inside the crash report becomes a part of the crash, and a crash
+  /// that quotes a failed assertion becomes a part of that assertion's finding.
   void name(metrics::Finding& crash, const ProcessExit& exit) {
     const std::vector<std::string_view> log = history_.last_lines(crash.node).before(crash.at);
     crash.mark = exit.words;
@@ -75,7 +77,8 @@ class Crashes final : public Check {
         for (const std::string_view line : report->lines) reported.insert(masked(line));
       reported.erase("");
     }
-    // `resume_unwind` prints nothing, and neither does an exit with that status. So the name keeps the exit.
+    // A Rust thread may only propagate an earlier panic, and `resume_unwind` then prints nothing. A plain
+    // exit with status 101 looks the same. So the signature names the earlier panic, but also keeps the exit.
     const bool is_passed_on = LastPanicOfRust::passes_on(crash.mark);
     if (is_passed_on || (exit.has_status(kStatusOfRust) && !crash.frame))
       if (const std::optional<Trace> cause = panics_[crash.node].cause()) {
@@ -97,7 +100,8 @@ class Crashes final : public Check {
     }
   }
 
-  /// A wrapper may have kept the report from the log.
+  /// Replaces the log excerpt of `crash` by the report if the excerpt does not have it. A wrapper script may
+  /// have kept the report out of the log.
   static void quote(const CrashReport& report, metrics::Finding& crash) {
     constexpr std::size_t kMaxLines = 20;
     const auto has_heading = [&](const std::string& line) { return line.contains(report.lines.front()); };
@@ -106,12 +110,14 @@ class Crashes final : public Check {
     crash.log.assign(first.begin(), first.end());
   }
 
-  /// A command that exits before its node was ever ready is wrong. The client tells that.
+  /// Whether `end` points to a wrong description, and not to a bug: the command exited before its node was
+  /// ever ready. The client reports that case.
   bool is_of_description(const history::NodeChange& end) const {
     return !history_.has_formed() && !end.was_up && !end.exit.value().is_crash();
   }
 
-  /// A repeated version is a likelier reason than a new one, so new ones do not replace it at once.
+  /// Remembers `message` as the possible cause of a crash of its receiver. A duplicate write is a likelier
+  /// cause than a new one, so a new one replaces it only after `History::crash_within`.
   void note(const history::Message& message) {
     if (message.line.empty()) return;
     Last& last = last_[message.to];
@@ -122,7 +128,8 @@ class Crashes final : public Check {
       last = {message.from, std::string(message.line), message.at, is_again};
   }
 
-  /// The text quotes the message that the node got just before, if there is one.
+  /// Returns the finding for a crash. Its text quotes the message that the node received just before, if
+  /// there was one.
   metrics::Finding finding_of(const history::NodeChange& crash) const {
     metrics::Finding finding = finding_of_end(history_, "", crash);
     finding.takes_out = crash.node;
@@ -146,7 +153,8 @@ class Crashes final : public Check {
 
 }  // namespace
 
-/// A server may listen first, and then read its files. So an end soon after the start is also a failed start.
+/// An exit soon after the start also counts as a failed start, since a server may begin to listen before it
+/// reads its files.
 metrics::Finding finding_of_end(const history::History& history, std::string_view who,
                                 const history::NodeChange& end) {
   constexpr Duration kToRead = 10 * kSecond;

@@ -1,6 +1,6 @@
-// Data recovers in time. This measures how long data stays wrong after the faults. It warns of what the last
-// read does not show: a version that was gone for long, a deleted one that was back, and new writes that are
-// slow.
+// Checks that data recovers promptly, and measures how long it stays wrong after the faults. It warns about
+// three problems that the final read cannot show: a write that was missing for a long time, a deleted value
+// that came back temporarily, and new writes that spread slowly.
 
 #include <fmt/format.h>
 
@@ -65,14 +65,16 @@ class DataRecovery final : public Check {
 
   bool is_undecided() const override { return gone_ && !fault_free_; }
 
-  /// A program that spreads news slowly may also repair slowly.
+  /// Compares the delays with a fault-free reference run, since a program that always spreads writes slowly
+  /// may also repair slowly.
   void finish(metrics::ProgramResult& run_result) const override {
     if (!has_complete_reads_)
       run_result.cannot_evaluate(kSlowData, R"(this needs a fault, and a "read" with "every")");
     if (const auto& back = returning_.back_after_a_fault()) run_result.add(kSlowData, *back);
     if (gone_ && fault_free_ && fault_free_->spread <= longest_gap_ / 3) run_result.add(kSlowData, *gone_);
     if (!fault_free_ || fault_free_->loses_writes) return;
-    // The usual time is the longer one without faults: that of the workload, or that of the same new writes.
+    // The normal latency is the longer of two that were measured without faults: that of the load, and that
+    // of the new writes after the final read.
     const Duration usual = std::max(fault_free_->spread, fault_free_delay_);
     if (const history::Arrivals::Delay& delay = history_.arrivals().longest_delay();
         delay.is_long_beside(usual))
@@ -98,15 +100,17 @@ class DataRecovery final : public Check {
         .scope = {{metrics::Symptom::missing_data}, {{kInitiator}}, delay.from, delay.until}};
   }
 
-  /// A node that restarts with its files need not log their data again.
+  /// Whether `node` may have data that its log does not show. A node that restarts with its files intact need
+  /// not log their contents again.
   bool may_hide_its_data(NodeId node) const {
     const history::NodeChange& end = history_.lifecycles().last_end(node);
     return !observed_.holder(node).shows_all && end.what != history::NodeChange::Type::wiped &&
            end.lost.empty() && end.has_files;
   }
 
-  /// A program that is not durable owes no older write. A comparison still shows if a restarted node no
-  /// longer gets them. A run does not wait for them.
+  /// Measures whether each restarted node has got the older writes back. A program that is not durable need
+  /// not get them, and the run does not wait for them. But a comparison of two builds can still show that a
+  /// restarted node no longer gets them.
   void measure_refills(metrics::ProgramResult& run_result) const {
     const history::RequiredWrites required_writes = history_.required_writes();
     for (const NodeId node : history_.readable_nodes()) {
@@ -132,7 +136,8 @@ class DataRecovery final : public Check {
     }
   }
 
-  /// A version that a node has never had is a lost message, and no slow recovery.
+  /// Whether `finding` is about data that was once correct, and is wrong at the end. A write that a node has
+  /// never had points to a lost message, and not to slow recovery.
   bool is_lasting_relapse(const metrics::Finding& finding) const {
     if (finding.metric == kMissing && finding.version > 0 && finding.node < history_.nodes())
       return observed_.trail(static_cast<VersionIndex>(finding.version - 1), finding.node).seen != kNever;
@@ -140,14 +145,16 @@ class DataRecovery final : public Check {
            finding.metric == kUndone;
   }
 
-  /// Partial views may change for ever, so they do not say when the membership has recovered.
+  /// Whether view changes show when the membership has recovered. Partial views do not, since they may keep
+  /// changing forever.
   bool has_full_views() const { return !scenario::has_partial_views(scenario_); }
 
   Tick fault_free_since() const { return history_.disturbances().fault_free_since(); }
 
-  /// Returns when a node last got a version from before the end of the faults, or dropped an orphan.
-  /// A version counts even if it arrives after its delete, or if a restarted node only logs it again. With
-  /// polled reads, the result may be too late by the time between two reads.
+  /// Returns the latest repair: a node received a write from before the end of the faults, or dropped an
+  /// orphan (a write that its owner no longer serves). A write counts even if it arrives after its delete, or
+  /// if a restarted node only logs it again. If reads are polled, the time may be too late by one poll
+  /// interval.
   Repair last_repair() const {
     Repair last;
     for (const NodeId node : history_.readable_nodes())
@@ -165,7 +172,8 @@ class DataRecovery final : public Check {
                     (scenario::is_map(scenario_) ? keys_agreed_ : last_repair().at) - fault_free_since());
   }
 
-  /// Returns "" if nothing needed a repair after the last faults, or if an earlier round needed longer.
+  /// Describes the slowest repair. Returns "" if nothing needed a repair after the last faults, or if an
+  /// earlier round took longer.
   std::string last_repair_in_words() const {
     if (longest_recovery() == longest_) return "";
     const std::string ended = ". The faults ended at " + format_time(fault_free_since());
@@ -180,8 +188,9 @@ class DataRecovery final : public Check {
                        format_time(at), ended);
   }
 
-  /// A key is wrong if nodes differ in it before its first write after the faults, or since an older value
-  /// has reached one of them late. It is right again when they agree, or all serve such a write.
+  /// Tracks which keys of a map still need repair. A key needs it if nodes differ in it before its first
+  /// write after the faults, or when an older value has just reached one of them late. It is repaired once
+  /// the nodes agree, or all serve a write from after the faults.
   void follow_keys(Tick now) {
     const std::vector<NodeId> nodes = history_.readable_nodes();
     const auto is_new = [this](VersionIndex write) {
@@ -215,7 +224,8 @@ class DataRecovery final : public Check {
         note_gap(index, missing_at, sample);
   }
 
-  /// Only the time after the faults counts, and only as far as reads have shown the gap.
+  /// Records that a node was missing a write which it had served before, if this is the longest such gap.
+  /// Only the part after the faults counts, and only as far as reads prove it.
   void note_gap(VersionIndex index, Tick missing_at, const history::Sample& sample) {
     if (fault_free_since() == kNever) return;
     const Duration of_members = std::max<Duration>(last_view_change_ - fault_free_since(), 0);
@@ -244,15 +254,16 @@ class DataRecovery final : public Check {
 
   bool has_complete_reads_ = false;
   Tick last_view_change_ = 0;
-  Duration longest_ = 0;  // An earlier round has needed so long.
+  Duration longest_ = 0;  // The longest recovery in the earlier rounds.
   std::set<std::uint32_t> wrong_keys_;
   Tick keys_agreed_ = 0;
-  std::uint32_t last_key_ = 0;  // The nodes have agreed on this key last.
+  std::uint32_t last_key_ = 0;  // The key on which the nodes agreed last, at `keys_agreed_`.
   ReturningValues returning_{scenario_, history_};
   std::optional<metrics::Finding> gone_;
   Duration longest_gap_ = 0;
   std::optional<history::FaultFreeReference> fault_free_;
-  Duration fault_free_delay_ = kNever;  // The last writes take so long without faults.
+  // The longest delay of the new writes in the fault-free reference run.
+  Duration fault_free_delay_ = kNever;
 };
 
 }  // namespace

@@ -1,4 +1,5 @@
-// In the end, every node that is up must have every version that a node acknowledged.
+// Checks that, at the end of a run, every running node has every acknowledged write that it is required to
+// have.
 
 #include <fmt/format.h>
 
@@ -25,7 +26,7 @@ class Delivery final : public Check {
  public:
   using Check::Check;
 
-  /// Returns 0 once each node has shown all writes that it owes, else kNever.
+  /// Returns 0 once each node has shown all writes that it must have, and `kNever` until then.
   Tick settles() const override {
     if (observed_.acknowledged() == 0) return kNever;
     const Tick first = history_.awaits_earlier_writes() ? 0 : history_.lifecycles().last_gap();
@@ -37,11 +38,13 @@ class Delivery final : public Check {
   }
 
   void conclude(metrics::ProgramResult& run_result) const override {
-    const bool is_sum = workload::kind_of(context_.scenario).is_sum();  // the check "sum" tells what is wrong
+    // For a counter, sum.cpp reports the findings.
+    const bool is_sum = workload::kind_of(context_.scenario).is_sum();
     const LossAttribution attribution(context_);
     const history::RequiredWrites required_writes = context_.history.required_writes();
     const std::vector<NodeId> readable_nodes = context_.history.readable_nodes();
-    std::map<NodeId, std::vector<VersionIndex>> older;  // by the newcomer
+    // By joiner: the missing writes that predate its membership.
+    std::map<NodeId, std::vector<VersionIndex>> older;
     DeliveryGaps gaps(context_);
     bool has_evaluated = false;
     for (VersionIndex index = 0; index < observed_.versions(); ++index) {
@@ -74,14 +77,16 @@ class Delivery final : public Check {
     for (const std::string_view metric : {kGone, kMissing}) run_result.cannot_evaluate(metric, why);
   }
 
-  /// Often only the new writes show that a node has rejoined, and therefore needs the older ones.
+  /// Looks again for required writes that a node has not shown. Often only the new writes after the final
+  /// read show that a node has rejoined, and therefore must have the older writes.
   void finish(metrics::ProgramResult& run_result) const override {
     if (history_.phase().phase > history::Phase::end && history_.ambiguity().empty())
       note_unshown(run_result);
   }
 
  private:
-  /// Returns nothing unless each node that had the version showed it last before a kill.
+  /// Returns each node that had the write, with the time at which it was killed. The result is empty unless
+  /// kills explain the loss of every copy.
   std::vector<std::pair<NodeId, Tick>> ends_of_copies(VersionIndex index) const {
     std::vector<std::pair<NodeId, Tick>> ends;
     for (NodeId node = 0; node < observed_.nodes(); ++node) {
@@ -95,7 +100,7 @@ class Delivery final : public Check {
     return ends;
   }
 
-  /// Whether a version without a finding shows that delivery works, since all nodes had to get it.
+  /// Whether a write without a finding is evidence that delivery works, because all nodes had to get it.
   bool shows_delivery(VersionIndex index, const history::NodesMissingWrite& missing_nodes,
                       const std::vector<NodeId>& readable_nodes) const {
     const history::RequiredWrites required_writes = context_.history.required_writes();
@@ -103,7 +108,7 @@ class Delivery final : public Check {
            (context_.scenario.programs.expires && required_writes.has_reached(index, readable_nodes));
   }
 
-  /// Whether the run would fail if the nodes that have not shown the version lacked it.
+  /// Whether the run would fail if the nodes that have not shown the write really did not have it.
   bool must_be_shown(VersionIndex index, const history::NodesMissingWrite& missing_nodes) const {
     if (missing_nodes.unshown.empty()) return false;
     const metrics::Finding finding = {
@@ -120,11 +125,11 @@ class Delivery final : public Check {
            tolerances_for(finding, tolerances).empty();
   }
 
-  /// Makes the run inconclusive if a node needs writes that its log or subscription has not shown. Returns
-  /// whether there is such a node.
+  /// Makes the run inconclusive if a node must have writes that its log or subscription has not shown.
+  /// Returns whether there is such a node.
   bool note_unshown(metrics::ProgramResult& run_result) const {
     const std::vector<NodeId> readable_nodes = history_.readable_nodes();
-    std::map<NodeId, std::size_t> unshown;  // the number of such writes, by node
+    std::map<NodeId, std::size_t> unshown;  // By node: the number of required writes that it has not shown.
     for (VersionIndex index = 0; index < observed_.versions(); ++index) {
       if (!observed_.is_acknowledged(index)) continue;
       const history::NodesMissingWrite missing_nodes = history_.required_writes().of(index, readable_nodes);
@@ -158,8 +163,9 @@ class Delivery final : public Check {
     return !context_.scenario.programs.durable && !context_.history.lifecycles().of(node).needs_join;
   }
 
-  /// A restarted node need not have what was written while the writer believed it dead. Without `members`,
-  /// nobody knows that time.
+  /// Warns that `node` joined late or restarted, and that the writes `indices` never passed between it and
+  /// the others. A restarted node need not have what was written while the writer saw it as dead, so it gets
+  /// no warning. Without `members`, that interval is unknown, and it does get one.
   void add_behind(NodeId node, const std::vector<VersionIndex>& indices,
                   metrics::ProgramResult& run_result) const {
     if (has_only_restarted(node) && scenario::has_members(context_.scenario)) return;

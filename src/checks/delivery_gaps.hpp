@@ -1,6 +1,8 @@
 #pragma once
 
-// Compares the sentences of "gone" and "missing" with what the nodes have shown, whoever owes a write.
+// Counts the writes for which the metrics `gone` and `missing` pass although their claim did not hold, or
+// could not be checked (see gaps.hpp). It uses only what the nodes have shown, whether or not they were
+// required to have a write.
 
 #include "checks/check.hpp"
 #include "checks/finding_kinds.hpp"
@@ -12,7 +14,8 @@ class DeliveryGaps {
  public:
   explicit DeliveryGaps(const Context& context) : history_(context.history) {}
 
-  /// Looks at an acknowledged version. A version with a finding counts there.
+  /// Classifies one acknowledged write. With `has_finding`, the write is already reported, so it is not
+  /// counted as tolerated.
   void add(VersionIndex index, bool has_finding);
 
   void report(metrics::ProgramResult& run_result) const;

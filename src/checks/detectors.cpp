@@ -1,5 +1,5 @@
-// A detector of races or of memory errors must report nothing. The node may live on, so a run can have
-// several reports.
+// Checks that no race detector or sanitizer reports a bug. The node may survive a report, so a run can have
+// several.
 
 #include <fmt/format.h>
 
@@ -18,7 +18,7 @@
 namespace hearsay::checks {
 namespace {
 
-constexpr std::size_t kQuotedOfReport = 200;  // lines
+constexpr std::size_t kQuotedOfReport = 200;  // The most lines of a report that a finding quotes.
 
 std::string words_of(const DetectorReport::Place& place) {
   if (place.function.empty()) return "a place that the report does not name";
@@ -46,20 +46,20 @@ class Detectors final : public Check {
   }
 
  private:
-  /// A node and one of its threads.
+  /// The source of printed lines: a node and one of its threads.
   using Writer = std::pair<NodeId, int>;
 
-  /// The lines of a report so far.
+  /// A report that is still being printed.
   struct Pending {
     Tick at;
     Tick last_at;
-    bool is_early;  // clients had not begun
+    bool is_early;  // Whether it began before the load.
     std::string prefix;
     bool is_copy;
     std::vector<std::string> lines = {};
   };
 
-  /// The report that a node has made last, as long as it may still end the node.
+  /// The latest report of a node, kept for as long as it may still be the reason for the node's exit.
   struct Last {
     std::string signature;
     Tick at;
@@ -92,8 +92,8 @@ class Detectors final : public Check {
     if (has_gone_on || is_complete_report(open->second.lines)) close(writer);
   }
 
-  /// Whether a wrapper may be printing a report that another thread has given it. The wrapper may have
-  /// changed it.
+  /// Whether `line` may be a wrapper's copy of a report that another thread has already printed. The wrapper
+  /// may have altered the text.
   bool is_copy(const history::PrintedLine& line, std::string_view heading) {
     constexpr std::size_t kMaxRelayed = 100;
     std::vector<std::pair<int, std::string>>& relayed = relayed_[line.node];
@@ -124,13 +124,14 @@ class Detectors final : public Check {
                              finding->kind.name == kMemoryError.name, writer.second};
   }
 
-  /// Adds the report unless this node has made one with its signature. Its forbidden lines become a part of
-  /// it.
+  /// Adds a finding for a report, unless the node already has one with the same signature. Findings for
+  /// forbidden log lines inside the report become parts of it.
   std::optional<metrics::Finding> add(NodeId node, const Pending& open) const {
     const std::optional<DetectorReport> report = read_report(open.lines);
     if (!report) return {};
     metrics::Finding finding = finding_of(*report, node, open);
-    // Two threads may also write different reports with one heading.
+    // A suspected copy is dropped only if it is incomplete or already known, since two threads may also print
+    // different reports with the same heading.
     if (open.is_copy && (!has_all_places(*report) || report_with(signature_of(finding), node) != nullptr))
       return {};
     std::set<std::string> marks;
@@ -185,8 +186,8 @@ class Detectors final : public Check {
     return found == run_result_.findings.end() ? nullptr : &*found;
   }
 
-  /// A detector ends its program by a status or by SIGABRT, right after its report. That end is a part of the
-  /// report.
+  /// Makes the exit of `node` a part of its latest report. A detector ends its program with an exit status or
+  /// SIGABRT right after a report, and that is not a separate crash.
   void note_end(NodeId node, Tick at) {
     for (auto each = open_.lower_bound({node, 0}); each != open_.end() && each->first.first == node;)
       close(each++->first);
@@ -198,12 +199,13 @@ class Detectors final : public Check {
       if (end.exit && end.node == node && (end.at == at || !history_.has_begun()) && !end.exit->is_panic &&
           (end.exit->by == ProcessExit::Cause::status || end.exit->has_signal(SIGABRT))) {
         end.part_of.emplace(kReports, node);
-        end.frame = "";  // the report has the stack
+        end.frame = "";  // The report already has the stack.
       }
   }
 
   std::map<Writer, Pending> open_;
-  std::map<NodeId, std::vector<std::pair<int, std::string>>> relayed_;  // headings that a wrapper may copy
+  // By node: the (thread, heading) pairs of the reports that a wrapper may still copy.
+  std::map<NodeId, std::vector<std::pair<int, std::string>>> relayed_;
   std::map<NodeId, Last> last_;
 };
 

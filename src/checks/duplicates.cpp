@@ -1,4 +1,4 @@
-// Within one incarnation, a node delivers each version once.
+// Checks that a node delivers each write only once within one incarnation.
 
 #include <fmt/format.h>
 
@@ -29,8 +29,8 @@ class Duplicates final : public Check {
 
   void observe(const history::HistoryEvent& record) override {
     if (const auto* change = history::going_down(record)) forget(change->node);
-    if (const auto* follows = std::get_if<history::Subscription>(&record))
-      forget(follows->node);  // it may be told all anew
+    // A new subscription may replay all writes.
+    if (const auto* follows = std::get_if<history::Subscription>(&record)) forget(follows->node);
     if (const auto* finding = std::get_if<metrics::Finding>(&record))
       has_strays_ |= finding->kind.name == kStrayNumber.name;
     const auto* sample = std::get_if<history::Sample>(&record);
@@ -47,8 +47,8 @@ class Duplicates final : public Check {
     }
   }
 
-  /// A pattern may fit each delivery in several lines. So only a version counts that shows more often than
-  /// others.
+  /// The pattern of `read` may match several log lines for each delivery. So a write counts as duplicated
+  /// only if it shows more often than other writes do.
   void conclude(metrics::ProgramResult& run_result) const override {
     constexpr std::uint64_t kOften = 3;
     if (full_states_ >= kOften)
@@ -89,7 +89,8 @@ class Duplicates final : public Check {
 
   struct Instant {
     Tick at = kNever;
-    std::size_t repeated = 0;  // the versions that the node had shown before, and has shown again
+    // The number of writes that the node had shown earlier, and shows again at this instant.
+    std::size_t repeated = 0;
   };
 
   struct Range {
@@ -97,7 +98,8 @@ class Duplicates final : public Check {
     Shown max = {};
   };
 
-  /// The node that took a write may say more about it than the others.
+  /// Adds the counts of one node to `ranges`. Writes that the node accepted itself have a separate range,
+  /// since it may log more about them than the other nodes do.
   void add(const std::map<VersionIndex, Shown>& all, std::array<Range, 2>& ranges) const {
     for (const auto& [index, own] : all) {
       Range& range = ranges.at(observed_.write(index).node == own.node ? 1 : 0);
@@ -106,8 +108,8 @@ class Duplicates final : public Check {
     }
   }
 
-  /// A pattern for any number may also fit a count or the id of a node. But these do not make several
-  /// versions show again in the last answer of a node.
+  /// Whether some node currently shows several writes more than once. A pattern that accepts any number may
+  /// also match a counter or a node id, but those would not make several writes look duplicated.
   bool has_several() const {
     constexpr std::ptrdiff_t kSeveral = 3;
     return std::ranges::any_of(shown_, [](const std::map<VersionIndex, Shown>& all) {
@@ -117,16 +119,17 @@ class Duplicates final : public Check {
 
   void forget(NodeId node) { add(std::exchange(shown_[node], {}), ranges_); }
 
-  std::vector<std::map<VersionIndex, Shown>>
-      shown_;                                     // by node: in its last whole read, or since it is followed
-  std::vector<Instant> instants_{shown_.size()};  // by node: when it last showed a version
-  std::uint64_t full_states_ = 0;                 // how often a node has repeated all its versions at once
+  // By node: the writes in its latest complete read, or since its subscription began.
+  std::vector<std::map<VersionIndex, Shown>> shown_;
+  std::vector<Instant> instants_{shown_.size()};  // By node: the latest instant at which it showed a write.
+  std::uint64_t full_states_ = 0;  // How often a node has repeated all its writes at one instant.
   std::array<Range, 2> ranges_;
   bool takes_any_number_ = context_.scenario.programs.server.value().read.value().takes_any_number;
   bool has_strays_ = false;
 };
 
-/// The wire has each copy that the network made.
+/// Whether the check applies. A `read` of the form `wire` watches packets, so it would also see each
+/// duplicate that the network has made.
 bool can_show_duplicates(const scenario::Scenario& scenario) {
   const std::optional<scenario::Server>& server = scenario.programs.server;
   return server && server->read && scenario.publish.versions > 0 && !scenario::is_map(scenario) &&

@@ -1,5 +1,7 @@
-// With `owned`, an owner may lose its versions when it goes down. If a scenario expects `forgotten == 0`, as
-// those of `try --crash` do, an owner that comes back with its folder must serve them again.
+// Checks that an owner keeps its writes across a restart. With `owned = true`, a write belongs to the node
+// that acknowledged it, and that node may normally lose it when it goes down. If a scenario expects
+// `forgotten == 0`, as those of `try --crash` do, an owner that restarts with its data directory must serve
+// its writes again.
 
 #include <fmt/format.h>
 
@@ -53,7 +55,7 @@ class DurableOwners final : public Check {
   }
 
  private:
-  /// Whether the owner has shown the version after a restart. It may have overwritten it since.
+  /// Whether the owner has shown the write after a restart. It may have overwritten the write since.
   bool has_survived(VersionIndex index) const {
     const history::ObservedVersions::Trail& own = observed_.trail(index, observed_.write(index).node);
     return own.kept != kNever && own.kept > own.killed && !wiped_.contains(observed_.write(index).node);
@@ -66,8 +68,8 @@ class DurableOwners final : public Check {
                : history_.required_writes().is_orphan(index);
   }
 
-  /// Whether the owner of the version has been down since the write, and can show it now. Of a key, only the
-  /// last write counts.
+  /// Whether the owner must serve the write now: it has been down since the write, has kept its data
+  /// directory, and can be read. Only the last write of each key counts.
   bool must_survive(VersionIndex index) const {
     const history::ObservedVersions::Write& write = observed_.write(index);
     if (write.key != 0 && history_.entries().keys().at(write.key).writes.back() != index) return false;

@@ -23,9 +23,10 @@ namespace {
 
 using metrics::Finding;
 
-constexpr std::size_t kMaxBytes = 1'000;  // of a quoted line
+constexpr std::size_t kMaxBytes = 1'000;  // The longest quoted line.
 
-/// Python begins a trace with a heading. Others print the reason, and then the stack.
+/// Whether `line` is the heading of a Python traceback. Other runtimes have no heading: they print the
+/// reason, and then the stack.
 bool begins_traceback(std::string_view line) { return line.contains("Traceback (most recent"); }
 
 bool is_frame(std::string_view line) {
@@ -33,7 +34,7 @@ bool is_frame(std::string_view line) {
   return frame.is_in(line);
 }
 
-/// The reason may follow the frames. Later lines are about something else.
+/// Drops the lines after a stack trace. The line after the last frame is kept, since it may hold the reason.
 std::vector<std::string> until_end_of_trace(std::vector<std::string> lines) {
   const auto frame = std::ranges::find_if(lines.rbegin(), lines.rend(), is_frame);
   if (frame != lines.rbegin()) lines.erase(std::next(frame.base()), lines.end());
@@ -48,7 +49,8 @@ bool is_error(std::string_view line) {
 
 bool has_frames(const Logged::Printed& trace) { return std::ranges::any_of(trace.lines, is_frame); }
 
-/// Turns each word with a digit into "0". Each line of each run needs that, and `masked` would be too dear.
+/// Sets `form` to `line`, with each word that has a digit replaced by "0". This runs on every log line of
+/// every run, for which `masked` would be too expensive.
 void make_form(std::string_view line, std::string& form) {
   form.clear();
   std::size_t word = 0;
@@ -68,15 +70,16 @@ void make_form(std::string_view line, std::string& form) {
   }
 }
 
-/// The messages of one run and of its controls.
+/// Selects log messages by comparing one run with its control runs, and failing nodes with healthy ones.
 class Contrast {
  public:
-  /// `failing` has the nodes that any failure is about.
+  /// `failing` has all nodes that some failure is about.
   Contrast(const Logged& logged, std::span<const LoggedControl* const> controls, std::set<NodeId> failing)
       : logged_(logged), controls_(controls), failing_(std::move(failing)) {}
 
-  /// It prefers an uncaught exception of any node, then what the node of the failure has logged, then the
-  /// others that fail with it, and the writer of its version.
+  /// Adds the best quote to `failure`. In order of preference, that is an uncaught exception of any node, or
+  /// a line from the node of the failure, from the other nodes that fail with it, or from the node that
+  /// received the write in question.
   void quote(Finding& failure) {
     const Tick seen = failure.scope.until == kNever ? failure.at : failure.scope.until;
     std::vector<NodeId> nodes = nodes_of(failure, logged_.nodes);
@@ -102,7 +105,8 @@ class Contrast {
     }
   }
 
-  /// The nodes that a failure is about, with its own first, or that of the failure that it accompanies.
+  /// Returns the nodes that `failure` is about, or all nodes if it names none. First comes the node of the
+  /// finding, or of the finding that it is a part of.
   static std::vector<NodeId> nodes_of(const Finding& failure, NodeId count) {
     std::vector<NodeId> nodes = {failure.part_of ? failure.part_of->second : failure.node};
     if (!failure.scope.sides.empty()) nodes.append_range(failure.scope.sides.back());
@@ -112,7 +116,7 @@ class Contrast {
   }
 
  private:
-  using Printers = std::map<std::string, std::set<NodeId>>;  // by the message
+  using Printers = std::map<std::string, std::set<NodeId>>;  // By message: the nodes that logged it.
 
   const std::string& message_of(std::string_view line) {
     std::string form;
@@ -130,8 +134,8 @@ class Contrast {
     return known->second;
   }
 
-  /// Whether the message of a line comes with the failure: each control run that has the failure has it, too,
-  /// and no other control run does, nor any other node that is well.
+  /// Whether the message in `line` correlates with the failure: exactly the control runs that show the
+  /// failure have logged it, and no healthy node other than `node` has.
   bool is_relevant(const std::string& line, NodeId node, const Finding& failure) {
     const std::string& message = message_of(line);
     const Printers& printers = printers_in(logged_);
@@ -147,7 +151,7 @@ class Contrast {
     });
   }
 
-  /// Whether a control run lacks the failure, and could have logged a message at this time.
+  /// Whether some control run does not have the failure, and was still recording messages at time `at`.
   bool has_passed(const Finding& failure, Tick at) const {
     return std::ranges::any_of(controls_, [&](const LoggedControl* each) {
       return each->result.reproduction_of(failure) == ControlResult::Reproduction::failure_gone &&
@@ -162,8 +166,9 @@ class Contrast {
     failure.log = until_end_of_trace(trace.lines);
   }
 
-  /// Errors come first, and then what is nearest to the moment that matters. Without any contrast, only an
-  /// error that repeats is worth a quote.
+  /// Quotes the most relevant messages of `node`, and returns whether there were any. Errors rank first, and
+  /// then the messages nearest to the time of the failure. Without a passing control run, only errors
+  /// qualify; if no node is healthy either, they must also repeat.
   bool quote_messages(NodeId node, Tick seen, Finding& failure) {
     constexpr std::int64_t kRepeats = 3;
     constexpr std::size_t kMaxMessages = 3;
@@ -183,7 +188,7 @@ class Contrast {
     if (ranked.empty()) return false;
 
     std::set<std::string> shown;
-    std::map<std::size_t, std::vector<std::string>> quoted;  // in the order of the log
+    std::map<std::size_t, std::vector<std::string>> quoted;  // Keyed by their order in the log.
     for (const Logged::Message* message : ranked | std::views::values) {
       if (quoted.size() == kMaxMessages || shown.contains(message_of(message->lines.front()))) continue;
       for (const std::string& line : message->lines)
@@ -205,11 +210,12 @@ class Contrast {
   const Logged& logged_;
   std::span<const LoggedControl* const> controls_;
   std::set<NodeId> failing_;
-  std::map<std::string, std::string> messages_;  // by the form
+  std::map<std::string, std::string> messages_;  // A cache of the masked message for each form.
   std::map<const Logged*, Printers> printers_;
 };
 
-/// A line is cut only once it is masked, so that no part of a secret stays.
+/// Masks the secrets in the log lines of `findings`. A line is truncated only after masking, so that no part
+/// of a secret survives.
 void hide_secrets(std::span<Finding> findings) {
   const SecretMask mask = secret_mask();
   for (Finding& finding : findings)
@@ -239,7 +245,7 @@ void ErrorLines::observe(const history::HistoryEvent& record) {
   const bool is_uncaught = begins_panic(text);
   const bool follows_reason = stack.is_in(text);
   Logged::Traces& traces = logged_.traces[line.node];
-  // What a program catches while it starts is seldom the cause of a later failure.
+  // Skip the exceptions that a program catches during its startup. They seldom cause a later failure.
   if (Logged::Printed& trace = is_uncaught ? traces.uncaught : traces.caught;
       (is_uncaught || (at != kEver && (follows_reason || begins_traceback(text)))) && !has_frames(trace)) {
     trace = {at, {std::string(line.text)}};
@@ -251,7 +257,8 @@ void ErrorLines::observe(const history::HistoryEvent& record) {
   writing.last_line = line.text;
 }
 
-/// A heading such as "=ERROR REPORT====" says nothing without the lines that are written with it.
+/// Counts `line` under its form. The first line of each form also keeps the lines that directly follow it,
+/// since a heading such as "=ERROR REPORT====" says nothing by itself.
 void ErrorLines::count(const history::LogLine& line, bool is_in_trace, Writing& writing) {
   constexpr std::size_t kMaxForms = 2'000;
   constexpr std::size_t kMaxLines = 5;

@@ -1,9 +1,11 @@
 #pragma once
 
-// Finds what a program itself has said about its trouble. That is a hint for people, and changes no verdict.
+// Selects the log lines of a program that may explain a failure, to quote them in the finding. They are a
+// hint for people, and never change a verdict.
 //
-// A message is quoted by contrast: a node that fails has logged it, and neither a node that does not fail nor
-// a control run that passes has. Where nothing passes, only its words can tell that it is about trouble.
+// A message is selected by contrast: a failing node has logged it, but no healthy node and no passing control
+// run has. If there is no healthy node and no passing run, only error words in the message can show that it
+// is relevant.
 
 #include <cstdint>
 #include <map>
@@ -23,45 +25,48 @@ namespace hearsay::checks {
 struct Logged {
   /// The lines of one node that differ only in their numbers.
   struct Message {
-    std::int64_t count = 0;  ///< since clients began
-    std::size_t order = 0;   ///< of its first line among those of the run
+    std::int64_t count = 0;  ///< The number of these lines since the load began.
+    std::size_t order = 0;   ///< The rank of the first line among the messages of the run.
     Tick first = 0;
     Tick last = 0;
-    std::vector<std::string> lines = {};  ///< the first one, and those that the node wrote with it
+    /// The first line, and the lines that the node wrote together with it.
+    std::vector<std::string> lines = {};
   };
 
   struct Printed {
-    Tick at = 0;  ///< kEver: clients had not begun.
+    Tick at = 0;  ///< `kEver` if the load had not begun.
     std::vector<std::string> lines = {};
   };
 
   struct Traces {
-    Printed uncaught;  ///< the first panic, or exception that has ended a thread
+    Printed uncaught;  ///< The first panic, or the first exception that ended a thread.
     Printed caught;
   };
 
-  std::unordered_map<std::string, std::map<NodeId, Message>> messages = {};  ///< by their forms
+  /// By the form of a line (its text with all numbers masked), and then by node.
+  std::unordered_map<std::string, std::map<NodeId, Message>> messages = {};
   std::map<NodeId, Traces> traces = {};
-  std::vector<NodeId> writers = {};  ///< of each version
+  std::vector<NodeId> writers = {};  ///< By version index: the node that received the write.
   NodeId nodes = 0;
-  Tick until = kNever;  ///< It has no message that came first after this time.
+  Tick until = kNever;  ///< Messages that first appeared after this time are not recorded.
 };
 
+/// Collects the log lines of a run into a `Logged`.
 class ErrorLines final : public history::Observer {
  public:
-  /// The history must outlive this object.
+  /// `history` must outlive this object.
   explicit ErrorLines(history::History& history) : history_(history) { history.add_observer(*this); }
 
   void observe(const history::HistoryEvent& record) override;
 
-  /// Hands over what the run has logged until now, and forgets it.
+  /// Returns what the run has logged until `now`, and clears it.
   Logged take(Tick now);
 
  private:
   struct Writing {
-    Logged::Printed* trace = nullptr;  // It may still get lines.
+    Logged::Printed* trace = nullptr;  // The stack trace that may still get more lines.
     Tick opened = 0;
-    std::vector<Logged::Message*> new_messages;  // These may, too.
+    std::vector<Logged::Message*> new_messages;  // The messages that may still get more lines.
     std::string last_line;
   };
 
@@ -74,21 +79,22 @@ class ErrorLines final : public history::Observer {
   std::size_t lines_ = 0;
 };
 
-/// A run of the same seed with fewer faults.
+/// The result and the log of a control run, which has the same seed and fewer faults.
 struct LoggedControl {
   ControlResult result;
   Logged logged;
 };
 
-/// Gives the first failure of each metric a quote, unless some failure has the log of a crash. It masks the
-/// secrets in the lines of all findings.
+/// Adds a log quote to the first failure of each metric, unless some failure already has the log of a crash.
+/// Also masks the secrets in the log lines of all findings.
 void add_quotes(const scenario::Scenario& scenario, const Logged& logged,
                 std::span<const LoggedControl* const> controls, std::vector<metrics::Finding>& findings);
 
-/// Gives a failure of all nodes its quote, if there is one.
+/// Adds a log quote, if there is a suitable one, to a failure that concerns all nodes.
 void add_quote(const Logged& logged, metrics::Finding& failure);
 
-/// Cuts a long log down to the beginning and the end of its trace. A quote begins with its trace.
+/// Shortens a long log excerpt to the first and the last lines of its stack trace. With `is_quote`, the lines
+/// come from `add_quotes`, and already begin with the trace.
 std::vector<std::string> gist_of(std::vector<std::string> lines, bool is_quote);
 
 }  // namespace hearsay::checks

@@ -1,6 +1,7 @@
 #pragma once
 
-// The kinds of mistakes that programs make. Stores keep the names of the kinds, so a name never changes.
+// The kinds of findings, and the metric names that several files share. Stores keep these names, so they must
+// never change.
 
 #include <string_view>
 
@@ -8,7 +9,7 @@
 
 namespace hearsay::checks {
 
-// The metrics that several checks add their findings to.
+// The metrics that more than one file refers to.
 inline constexpr std::string_view kGone = "gone";
 inline constexpr std::string_view kMissing = "missing";
 inline constexpr std::string_view kCrashes = "crashes";
@@ -40,29 +41,31 @@ inline constexpr std::string_view kAgreementTime = "agreement_time";
 inline constexpr std::string_view kInvariantTime = "invariant_time";
 inline constexpr std::string_view kNotRefilled = "not_refilled";
 inline constexpr std::string_view kPacketsSinceFault = "packets_since_fault";
-inline constexpr std::string_view kWarning;  ///< no metric
+inline constexpr std::string_view kWarning;  ///< The empty name: a plain warning, which no metric counts.
 
-// These statistics only serve comparisons.
-inline constexpr std::string_view kIdlePackets = "idle_packets";  ///< Nodes sent them before time 0.
-inline constexpr std::string_view kStormPackets =
-    "storm_packets";  ///< Nodes had sent them when a storm ended the run.
-inline constexpr std::string_view kShortenedWait =
-    "shortened_wait";  ///< The run ended so long after its faults.
+// Statistics that only comparisons use.
+/// The packets that nodes sent before the load.
+inline constexpr std::string_view kIdlePackets = "idle_packets";
+/// The packets that nodes had sent when a traffic storm ended the run.
+inline constexpr std::string_view kStormPackets = "storm_packets";
+/// Set if the run cut its recovery period short: the time that it waited after the faults.
+inline constexpr std::string_view kShortenedWait = "shortened_wait";
 
-/// The gaps of the rates and the latencies have this name.
+/// The name under which `GapCount` counts the writes that the rates and latencies leave out.
 inline constexpr std::string_view kCommits = "commits";
 
-/// The name of the worst case among the writes of a run.
+/// The names in `ProgramResult::worst_cases` of the slowest write of a run, and of a write that a node never
+/// showed.
 inline constexpr std::string_view kSlowestWrite = "commit_latency";
 inline constexpr std::string_view kUnseenWrite = "coverage";
 
-/// The signatures of all lost versions begin with this, whatever their kind of finding.
+/// The prefix of the signatures of all lost writes, whatever their kind of finding.
 inline constexpr std::string_view kLostVersion = "lost-version";
 
-/// The mark of each finding on the sum of a counter.
+/// The `mark` of each finding about the value of a counter.
 inline constexpr std::string_view kMarkOfSums = "a wrong sum";
 
-/// The mark of each finding on a write that a node has lacked only for some time.
+/// The `mark` of each finding about a write that a node was missing only temporarily.
 inline constexpr std::string_view kMarkOfLapses = "for a while";
 
 inline constexpr const char* kLateOverlap = "late-overlap";
@@ -136,7 +139,7 @@ inline const metrics::FindingKind kCrash = {"crash", "a node should keep running
 
 inline const metrics::FindingKind kObjected = {"objected", "the history of a run should pass \"check\""};
 
-// Of membership.
+// Findings about membership.
 inline const metrics::FindingKind kNeverSeenDead = {
     "never-seen-dead", "a node should declare a peer dead that no longer answers"};
 inline const metrics::FindingKind kStaysDead = {
@@ -154,7 +157,7 @@ inline const metrics::FindingKind kComesBack = {"comes-back",
 inline const metrics::FindingKind kEvictsItself = {"evicts-itself",
                                                    "a node that is up should count itself among the members"};
 
-// Of detectors.
+// Findings of sanitizers and race detectors.
 inline const metrics::FindingKind kDataRace = {
     "data-race", "threads should synchronize when they share data that changes"};
 inline const metrics::FindingKind kThreadError = {
@@ -164,7 +167,7 @@ inline const metrics::FindingKind kMemoryError = {"memory-error",
 inline const metrics::FindingKind kUndefined = {
     "undefined-behaviour", "a program should do nothing that its language leaves undefined"};
 
-// These only warn.
+// Findings that only warn.
 inline const metrics::FindingKind kGivesUpJoining = {"gives-up-joining", "a node should try again to join"};
 inline const metrics::FindingKind kTrustsBytes = {"trusts-bytes",
                                                   "a node should reject a datagram that is damaged"};

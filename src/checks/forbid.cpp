@@ -1,4 +1,4 @@
-// No line of a log may fit the pattern `forbid`.
+// Checks that no log line matches the pattern in the key `forbid`.
 
 #include <fmt/format.h>
 
@@ -24,16 +24,18 @@ namespace {
 
 class Forbid final : public Check {
  public:
-  static constexpr std::size_t kMaxMebibytes = 16;  // of one node
-  static constexpr std::size_t kMaxMessages = 100;  // of one node
+  static constexpr std::size_t kMaxMebibytes = 16;  // The most log text kept for each node.
+  // The most distinct forbidden messages reported for each node.
+  static constexpr std::size_t kMaxMessages = 100;
 
   explicit Forbid(const Context& context)
       : Check(context), pattern_(context.scenario.programs.checks.get<std::string>("forbid")) {}
 
   void observe(const history::HistoryEvent& record) override {
     const auto* line = std::get_if<history::LogLine>(&record);
+    // The earlier findings may be tolerated, so the same lines must be reported again.
     if (std::holds_alternative<history::ClusterRecovered>(record) && !history_.tolerances().may_end())
-      have_logged_.clear();  // the earlier lines may be excused
+      have_logged_.clear();
     if (line == nullptr || is_of_backtrace(*line)) return;
     Log& log = logs_[line->node];
     const std::optional<Tick> at = history_.has_begun() ? std::optional(line->at) : std::nullopt;
@@ -52,11 +54,13 @@ class Forbid final : public Check {
   }
 
  private:
-  /// The window finds a short match at once. A longer one is in the lines since the last match.
+  /// The state for a pattern that spans lines. `window` finds a short match immediately. A longer match is
+  /// searched for later in `text`, which has all lines since the last match.
   struct Log {
     scenario::LineWindow window;
     std::string text;
-    std::vector<std::optional<Tick>> times;  // of each line; none: before the run began
+    // The time of each line in `text`. Empty for a line from before the load.
+    std::vector<std::optional<Tick>> times;
   };
 
   void keep(NodeId node, std::string_view line, std::optional<Tick> at) {
@@ -81,7 +85,7 @@ class Forbid final : public Check {
            log.times.at(static_cast<std::size_t>(std::ranges::count(before, '\n'))));
   }
 
-  /// A match ends in this line.
+  /// Adds a finding for a match that ends in `line`, unless the node has logged the same message before.
   void report(NodeId node, std::string_view line, std::optional<Tick> at) const {
     std::set<std::string>& marks = have_logged_[node];
     const std::string mark = masked(line);
@@ -103,8 +107,8 @@ class Forbid final : public Check {
                                  .mark = mark});
   }
 
-  /// Hearsay asks Rust for backtraces, so their lines are not the program's own. Their frames count from 0,
-  /// and each may have a place.
+  /// Whether `line` belongs to a Rust backtrace. Hearsay enables these backtraces itself, so the pattern does
+  /// not apply to them. Their frames are numbered from 0, and each may be followed by a source location.
   bool is_of_backtrace(const history::LogLine& line) {
     static const scenario::Pattern frame(R"((?:^\s|\s\s)(\d+): \S)");
     static const scenario::Pattern place(R"(\s\sat \S+:\d+)");
@@ -118,9 +122,11 @@ class Forbid final : public Check {
     return line.text.contains("note: Some details are omitted");
   }
 
-  std::map<NodeId, std::size_t> frames_;  // so far, of each backtrace that is being printed
+  // By node: the number of frames so far in the backtrace that it is printing.
+  std::map<NodeId, std::size_t> frames_;
   scenario::Pattern pattern_;
-  mutable std::map<NodeId, std::set<std::string>> have_logged_;  // the marks of the lines
+  // By node: the masked lines that have been reported.
+  mutable std::map<NodeId, std::set<std::string>> have_logged_;
   std::map<NodeId, Log> logs_;
 };
 

@@ -17,7 +17,7 @@ Forgetting forgetting_in(const scenario::Scenario& scenario, const history::Hist
       const history::ObservedVersions::Trail& own = observed.trail(index, node);
       if (own.had == kNever || history.outages().absence(node, own.had) == nullptr) continue;
       most = Forgetting::possible;
-      // A write that the node has shown since it started did not go with its memory.
+      // If the node has shown the write since its restart, the restart did not lose it.
       const bool was_shown_again = own.kept != kNever && own.kept >= history.lifecycles().of(node).started;
       if (!own.held && !was_shown_again && !is_replaced && history.serves_versions(node) &&
           history.required_writes().requirement_of(index, node) != history::Requirement::none)

@@ -1,6 +1,7 @@
 #pragma once
 
-// What a run shows of nodes that forget. Only that justifies the advice `durable = false`.
+// Detects whether nodes lose writes when they go down. Only such evidence justifies the suggestion to set
+// `durable = false`.
 
 #include <cstdint>
 
@@ -12,7 +13,7 @@ namespace hearsay::checks {
 enum class Forgetting : std::uint8_t {
   none,
   possible,  ///< A node went down after it had shown or acknowledged a write.
-  seen,      ///< It is up again, and lacks that write.
+  seen,      ///< Such a node is up again, and is missing that write.
 };
 
 Forgetting forgetting_in(const scenario::Scenario& scenario, const history::History& history);

@@ -1,7 +1,8 @@
 #pragma once
 
-// A check may pass although its sentence did not hold in full. Its gaps say for how many writes it did not
-// hold, and for how many nobody knows. An excuse changes the verdict, and never these facts.
+// A check may pass although its claim, such as "every node has every write", did not hold for everything. A
+// gap is one such exception: either a tolerated violation, or an item that could not be checked. Gaps are
+// reported beside the verdict. A tolerance changes the verdict, but never hides these facts.
 
 #include <cstdint>
 #include <string>
@@ -12,15 +13,16 @@
 
 namespace hearsay::checks {
 
-/// Counts the gaps of one kind in one run. They are statistics of the run, so stores keep them.
+/// Counts the gaps of one kind for one metric in one run. The count becomes a statistic of the run, so stores
+/// keep it.
 class GapCount {
  public:
   enum class Kind : std::uint8_t { tolerated, unchecked };
 
-  /// The name of the metric must outlive this object.
+  /// The string behind `metric` must outlive this object.
   GapCount(std::string_view metric, Kind kind) : metric_(metric), kind_(kind) {}
 
-  /// Calls `describe` only for the first gap, which serves as the example.
+  /// Counts `gaps` more. `describe` is called only for the first gap, whose text serves as the example.
   void add(auto describe, std::uint64_t gaps = 1) {
     if (count_ == 0) example_ = describe();
     count_ += gaps;
@@ -35,7 +37,8 @@ class GapCount {
   std::string example_;
 };
 
-/// The gaps of a metric in all runs. A tolerated finding is a gap of the metric that it would have broken.
+/// The gaps of a metric in all runs. A tolerated finding counts as a gap of the metric that it would have
+/// violated.
 struct Gaps {
   std::uint64_t tolerated = 0;
   std::uint64_t unchecked = 0;
@@ -45,7 +48,8 @@ struct Gaps {
 
 Gaps gaps_of(std::string_view metric, const metrics::ProgramResult& run_result);
 
-/// Returns "nodes lack 3 writes, which is tolerated", or "" if the metric has no gaps.
+/// Describes the gaps of `metric`, such as "nodes lack 3 writes, which is tolerated". Returns "" if it has
+/// none.
 std::string gaps_in_words(const scenario::MetricSpec& metric, const metrics::ProgramResult& run_result,
                           bool has_examples);
 

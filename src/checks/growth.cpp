@@ -1,4 +1,5 @@
-// If a fault repeats, nothing that a node uses or sends grows with each repeat.
+// Checks for leaks: while a fault repeats, neither the resources that a node uses nor its traffic may grow
+// with each repeat.
 
 #include <fmt/format.h>
 
@@ -28,16 +29,17 @@ constexpr std::string_view kLeaks = "leaks";
 constexpr std::string_view kBloat = "bloat";
 constexpr std::uint64_t kMebibyte = 1 << 20;
 
+/// A quantity that may leak, with the thresholds from which its growth counts.
 struct Resource {
   std::uint64_t metrics::ResourceUsage::* amount;
   std::string_view metric;
-  std::string_view what;  // "its … grow"
-  double min_step;        // in each repeat
-  std::uint64_t min = 0;  // in all
+  std::string_view what;  // Its name in the text of a finding.
+  double min_step;        // The least growth in each repeat.
+  std::uint64_t min = 0;  // The least total growth.
   double min_factor = 1;
 };
 
-// A collector may let the heap double before it runs.
+// Memory must at least double, since a garbage collector may let the heap double before it runs.
 constexpr std::array<Resource, 6> kResources = {
     {{&metrics::ResourceUsage::sockets, kLeaks, "open sockets", 0.5},
      {&metrics::ResourceUsage::files, kLeaks, "open files", 0.5},
@@ -85,8 +87,8 @@ class Growth final : public Check {
   }
 
  private:
-  /// Five amounts, evenly spread over the repeats. Each is taken over two of them, since some work is
-  /// periodic.
+  /// Five measurements of a resource, spread evenly over the repeats of the fault. Each covers two repeats,
+  /// since some work is periodic.
   using Marks = std::array<std::uint64_t, 5>;
 
   struct Grown {
@@ -116,7 +118,8 @@ class Growth final : public Check {
     return marks;
   }
 
-  /// A pool or a cache that fills grows less in the end, or not at all.
+  /// Whether the measurements grow steadily. The last step must not flatten, which rules out a pool or a
+  /// cache that is filling up.
   static bool grows(const Marks& marks, const Resource& resource, std::size_t repeats) {
     const auto step = [&](std::size_t i) {
       return static_cast<double>(marks[i]) - static_cast<double>(marks[i - 1]);
@@ -129,7 +132,7 @@ class Growth final : public Check {
            static_cast<double>(marks.back()) >= resource.min_factor * static_cast<double>(marks.front());
   }
 
-  /// Looks at the first fault that has repeated often enough.
+  /// Selects the first fault that has repeated often enough, and finds the resources that grow with it.
   void find_growth() {
     const std::vector<scenario::Fault>& faults = context_.scenario.faults;
     for (std::size_t i = 0; i < faults.size() && fault_ == nullptr; ++i) {
@@ -144,7 +147,8 @@ class Growth final : public Check {
     for (const Resource& resource : kResources) add_first_to_grow(resource);
   }
 
-  /// Writes make packets grow, too. A detector keeps the memory that its program has freed.
+  /// Records the first node on which `resource` grows. Traffic is skipped in a run with writes, since they
+  /// make packets grow, too. Memory is skipped under a sanitizer, which retains freed memory.
   void add_first_to_grow(const Resource& resource) {
     if (resource.metric == kBloat && history_.observed_versions().versions() > 0) return;
     if (resource.amount == &metrics::ResourceUsage::memory &&
@@ -157,7 +161,8 @@ class Growth final : public Check {
         return grown_.push_back({&resource, node, *marks});
   }
 
-  /// Whether nothing grows without faults, or the node still grows once that is taken off.
+  /// Whether the fault explains the growth: either the resource does not grow in the fault-free reference
+  /// run, or it still grows after that growth is subtracted.
   bool is_beyond_fault_free(const Grown& grown) const {
     const Marks fault_free =
         marks_of(fault_free_[fault_free_[grown.node].empty() ? 0 : grown.node], *grown.resource)
@@ -199,9 +204,10 @@ class Growth final : public Check {
             .at = fault_->window.at};
   }
 
-  std::vector<std::vector<metrics::ResourceUsage>> usage_;       // by node
-  std::vector<Tick> last_hits_;                                  // by FaultId
-  std::vector<std::vector<metrics::ResourceUsage>> fault_free_;  // by node; empty: it is not known
+  std::vector<std::vector<metrics::ResourceUsage>> usage_;  // By node.
+  std::vector<Tick> last_hits_;                             // By `FaultId`: when the fault last hit.
+  // By node: the usage in the reference run. Empty until that has run.
+  std::vector<std::vector<metrics::ResourceUsage>> fault_free_;
   const scenario::Fault* fault_ = nullptr;
   std::size_t repeats_ = 0;
   bool has_steady_node_ = false;

@@ -1,4 +1,5 @@
-// Each invariant holds on each node that is up: in the end, or with `always` at any time.
+// Checks that each of the user's invariants holds on each running node: at the end of the run or, with the
+// key `always`, at all times.
 
 #include <fmt/format.h>
 
@@ -31,8 +32,8 @@ bool has_invariants(const scenario::Scenario& scenario,
   return false;
 }
 
-/// A command says why it fails, and so does an answer of plain words. Any other answer is state, which
-/// differs from run to run, and is no part of the signature.
+/// The signature includes the response only if that states a reason: the output of a failed command, or a
+/// response of mostly plain words. Any other response is state, which differs from run to run.
 metrics::Finding finding_of(const history::InvariantReply& reply, const scenario::RequestSpec& request,
                             const std::string& when) {
   const std::string_view first = reply.response.substr(0, reply.response.find('\n'));
@@ -67,7 +68,8 @@ std::string why_unanswered(const history::InvariantReply& reply) {
 
 constexpr std::string_view kLapses = "lapses";
 
-/// An exception does not last beyond the end of a run.
+/// Whether the invariant is checked at the end of the run. That includes an `always` invariant with `except`,
+/// since its suspension must not last beyond the end.
 bool must_hold_in_the_end(const scenario::RequestSpec& request) {
   return !request.only_warns && (!request.is_always || !request.except.empty());
 }
@@ -77,7 +79,7 @@ bool must_always_hold(const scenario::RequestSpec& request) {
   return request.is_always && request.only_warns == kWarns;
 }
 
-/// The invariants that must hold when the cluster has settled.
+/// Checks the invariants that must hold once the cluster has recovered.
 class Settled final : public Check {
  public:
   explicit Settled(const Context& context) : Check(context), time_(context) {}
@@ -107,10 +109,12 @@ class Settled final : public Check {
     }
   }
 
-  /// What broke once after the faults may break again with a timer.
+  /// An invariant that was violated during the recovery period may be violated again when a timer fires, so
+  /// it is watched for `kToRelapse`.
   Tick watches_until() const override { return broken_at_ && settles() == 0 ? *broken_at_ + kToRelapse : 0; }
 
-  /// A late violation has had no recovery period, so it does not fail. But one that lasts is no pass.
+  /// A violation after the end of the run has had no recovery period, so it only warns. But if it lasts until
+  /// Hearsay stops watching, the run is inconclusive.
   void finish(metrics::ProgramResult& run_result) const override {
     for (const auto& [name, relapse] : relapses_) run_result.add(kWarning, relapse);
     for (const auto& [key, finding] : still_broken_)
@@ -125,7 +129,7 @@ class Settled final : public Check {
  private:
   struct Last {
     std::optional<metrics::Finding> broken = {};
-    std::string why_not = {};  // it gave no answer
+    std::string why_not = {};  // Set if the node did not respond: the reason.
   };
 
   bool all_hold() const {
@@ -154,7 +158,7 @@ class Settled final : public Check {
                     const scenario::RequestSpec& request) {
     if (reply.holds == true) still_broken_.erase({name, reply.node});
     if (reply.holds != false || history_.phase().phase != history::Phase::end || settles() != 0) return;
-    if (request.is_always && !reply.is_excepted) return;  // That is a breach.
+    if (request.is_always && !reply.is_excepted) return;  // The check `Always` reports this case.
     still_broken_.insert_or_assign({name, reply.node}, finding_of(reply, request, "at the end"));
     metrics::Finding finding =
         finding_of(reply, request,
@@ -166,13 +170,16 @@ class Settled final : public Check {
   }
 
   TimeToHold time_;
-  std::optional<Tick> broken_at_;                          // The last violation in the recovery period.
-  std::map<std::string_view, metrics::Finding> relapses_;  // the first of each invariant
-  std::map<std::pair<std::string_view, NodeId>, metrics::Finding> still_broken_;  // after a relapse
-  std::map<std::pair<std::string_view, NodeId>, Last> last_;  // of each node's present incarnation
+  std::optional<Tick> broken_at_;  // The time of the last violation in the recovery period.
+  // By invariant: its first violation after the end of the run.
+  std::map<std::string_view, metrics::Finding> relapses_;
+  // The violations after the end of the run that have not gone away.
+  std::map<std::pair<std::string_view, NodeId>, metrics::Finding> still_broken_;
+  // By invariant and node: the latest result in the node's current incarnation.
+  std::map<std::pair<std::string_view, NodeId>, Last> last_;
 };
 
-/// The invariants with `always`.
+/// Checks the invariants with the key `always`. `kWarns` selects those that only warn.
 template <bool kWarns>
 class Always final : public Check {
  public:
@@ -184,8 +191,9 @@ class Always final : public Check {
   }
 
   void observe(const history::HistoryEvent& record) override {
+    // The earlier findings may be tolerated, so the same violations must be reported again.
     if (std::holds_alternative<history::ClusterRecovered>(record) && !context_.history.tolerances().may_end())
-      have_broken_.clear();  // the earlier findings may be excused
+      have_broken_.clear();
     if (const auto* change = history::going_down(record))
       std::erase_if(silent_, [&](const auto& each) { return each.first.second == change->node; });
     const auto* reply = std::get_if<history::InvariantReply>(&record);
@@ -229,14 +237,16 @@ class Always final : public Check {
       context_.run_result.add(kMetric, std::move(finding));
   }
 
-  /// No other check waits for an invariant that only warns.
+  /// Keeps the run waiting while a suspended invariant that only warns is still violated. No other check
+  /// waits for such an invariant.
   bool is_timing() const override {
     return context_.history.phase().phase == history::Phase::wait &&
            std::ranges::any_of(
                excepted_, [this](const auto& each) { return context_.history.is_up(each.first.second); });
   }
 
-  /// A node that is up, and no longer answers, has not shown that the invariant holds.
+  /// If a running node no longer responds, the invariant is not evaluated, since the node has not shown that
+  /// it holds.
   void conclude(metrics::ProgramResult& run_result) const override {
     for (auto [key, finding] : excepted_) {
       finding.mark += ", in the end";
@@ -260,17 +270,19 @@ class Always final : public Check {
   static constexpr std::size_t kMax = 1'000;
   static constexpr std::string_view kMetric = kWarns ? kLapses : kBreaches;
 
-  /// Tells the user that the invariant was not judged, since no expectation shows that.
+  /// Reports that the invariant was not evaluated. An invariant that only warns has no expectation that would
+  /// show this to the user.
   static void note_inconclusive(metrics::ProgramResult& run_result, std::string_view name,
                                 const std::string& why) {
     run_result.bounds.try_emplace("the invariant " + quote(name), why);
   }
 
-  std::map<std::string_view, std::string> unevaluated_;                // why, by name
-  std::map<std::pair<std::string_view, NodeId>, std::string> silent_;  // why the last request got no answer
-  std::set<std::pair<std::string, NodeId>> have_broken_;               // by mark
-  std::map<std::pair<std::string_view, NodeId>, metrics::Finding>
-      excepted_;  // These only warn, and are broken now.
+  std::map<std::string_view, std::string> unevaluated_;  // By invariant: why no node has given a result yet.
+  // By invariant and node: why the latest request gave no usable result, or "".
+  std::map<std::pair<std::string_view, NodeId>, std::string> silent_;
+  std::set<std::pair<std::string, NodeId>> have_broken_;  // The (`mark`, node) pairs that have been reported.
+  // The warn-only invariants that are currently suspended by `except`, and violated.
+  std::map<std::pair<std::string_view, NodeId>, metrics::Finding> excepted_;
 };
 
 }  // namespace

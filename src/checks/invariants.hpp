@@ -1,6 +1,6 @@
 #pragma once
 
-// What the checks of invariants share.
+// Helpers that the checks of the user's invariants share.
 
 #include <algorithm>
 #include <string>
@@ -11,19 +11,20 @@ namespace hearsay::checks {
 
 const scenario::RequestSpecs& invariants_of(const scenario::Scenario& scenario, NodeId node);
 
-/// Whether some node has such an invariant.
+/// Whether some node has an invariant that satisfies the predicate `is_such`.
 bool has_invariants(const scenario::Scenario& scenario,
                     bool (*is_such)(const scenario::RequestSpec& request));
 
-/// Returns the finding for an answer that breaks its invariant. `when` is a part of the sentence.
+/// Returns the finding for a response that violates its invariant. `when` is a phrase for its text, such as
+/// "at the end".
 metrics::Finding finding_of(const history::InvariantReply& reply, const scenario::RequestSpec& request,
                             const std::string& when);
 
-/// So long a watch shows an invariant that a timer breaks. Most timers fire at least once a minute.
+/// How long to keep watching an invariant that a periodic timer may violate again. Most timers fire at least
+/// once a minute.
 inline constexpr Duration kToRelapse = 70 * kSecond;
 
-/// Returns the name of the statistic that counts the violations which a metric leaves out, since they are
-/// waived.
+/// Returns the name of the statistic that counts the waived violations, which `metric` itself leaves out.
 inline std::string stats_of_waivers(std::string_view metric) { return "waived_" + std::string(metric); }
 
 inline bool has_waivers(std::string_view metric, const metrics::ProgramResult& run_result) {

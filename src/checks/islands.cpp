@@ -1,6 +1,7 @@
-// No islands: if packets connect all members of a cluster at rest, they do so again after the faults. This
-// needs no request. Most runs need no yardstick, since their last packets connect all.
-// It sees only that a packet passes, and not whether a node accepts it.
+// Checks that the cluster does not stay split: if packets connect all members of an idle cluster without
+// faults, they must do so again after the faults. The check needs no request in the description. Most runs
+// need no fault-free reference run either, since their last packets connect all members. It sees only that a
+// packet is delivered, and not whether the node accepts it.
 
 #include <fmt/format.h>
 
@@ -28,16 +29,17 @@ class Islands final : public Check {
     if (const auto* fault_free = std::get_if<history::FaultFreeReference>(&record))
       is_silent_at_rest_ |= !fault_free->is_connected;
     if (history::enters(record, history::Phase::end)) {
-      // Packets right after the faults may be the last ones, so only the later half of that time counts.
+      // The packets right after the faults may be the last that ever pass, so only the later half of the
+      // recovery period counts.
       since_ = std::max(std::midpoint(history_.phase().fault_free_since, history_.phase().at),
                         history_.phase().at - kFinalWindow);
       take_sample(history_.phase().at);
     }
     const auto* step = std::get_if<history::InstantEnd>(&record);
     if (step == nullptr || apart_.empty()) return;
-    if (history_.phase().phase == history::Phase::rest)
-      take_sample(step->at);
-    else if (history_.islands_since(since_).empty())  // The split may still heal while clients write again.
+    if (history_.phase().phase == history::Phase::rest) take_sample(step->at);
+    // The split may still heal during the new writes after the final read.
+    else if (history_.islands_since(since_).empty())
       apart_.clear();
   }
 

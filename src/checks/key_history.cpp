@@ -19,7 +19,7 @@ std::string values_in_words(std::vector<VersionIndex> values) {
   return fmt::format("the value{} {}", values.size() == 1 ? "" : "s", fmt::join(values, " and "));
 }
 
-/// Returns "nodes 1 and 2 serve the value 7".
+/// Returns a clause such as "nodes 1 and 2 serve the value 7".
 std::string who_serves(const std::vector<NodeId>& nodes, const std::vector<VersionIndex>& values) {
   return fmt::format("{} serve{} {}", nodes_in_words(nodes), nodes.size() == 1 ? "s" : "",
                      values_in_words(values));
@@ -34,7 +34,8 @@ std::string KeyHistory::deed(VersionIndex write) const {
                      format_time(own.asked), observed_.is_acknowledged(write) ? "" : ", unacknowledged");
 }
 
-/// As a further sentence; empty if no fault hit the node since then.
+/// Describes a fault that has hit `node` since `since`, as a sentence to append. Returns "" if there was
+/// none.
 std::string KeyHistory::what_hit(NodeId node, Tick since, std::set<FaultId>& attributed_faults) const {
   const history::Outages& outages = history_.outages();
   if (const auto* absence = outages.absence(node, since, true))
@@ -89,7 +90,8 @@ metrics::Finding KeyHistory::unlike_owner(
                                   : "an old value stays"};
 }
 
-/// The node that has served the value for longest brought it back, as far as reads show.
+/// Describes who brought `value` back after `write` had replaced it. As far as reads can show, that is the
+/// node that has served the value for the longest time.
 std::string KeyHistory::who_kept(VersionIndex value, VersionIndex write,
                                  std::set<FaultId>& attributed_faults) const {
   const Tick written = observed_.write(write).asked;

@@ -1,6 +1,7 @@
 #pragma once
 
-// What happened to one key of a map, in words: who wrote what, who deleted it, and who brought it back.
+// Builds the findings about one key of a map. Their text says who wrote which value, who deleted it, and who
+// brought it back.
 
 #include <cstdint>
 #include <map>
@@ -14,27 +15,29 @@ namespace hearsay::checks {
 
 class KeyHistory {
  public:
-  /// The history must outlive it.
+  /// `history` must outlive this object. `name` is the key.
   KeyHistory(const history::History& history, std::uint32_t name)
       : history_(history),
         observed_(history.observed_versions()),
         name_(name),
         key_(history.entries().keys().at(name)) {}
 
-  /// These nodes serve different values.
+  /// Returns the finding that nodes serve different values. `by_values` groups the nodes by what they serve.
   metrics::Finding diverged(const std::map<std::vector<VersionIndex>, std::vector<NodeId>>& by_values) const;
 
-  /// Some of these nodes serve other values than the owner of the key.
+  /// Returns the finding that some nodes in `by_values` serve other values than the owner of the key.
   metrics::Finding unlike_owner(
       const std::map<std::vector<VersionIndex>, std::vector<NodeId>>& by_values) const;
 
-  /// All serve `values`, though `write` replaced `value`, which is one of them.
+  /// Returns the finding that all nodes serve `values`, although `write` replaced `value`, which is one of
+  /// them.
   metrics::Finding came_back(std::vector<VersionIndex> values, VersionIndex value, VersionIndex write) const;
 
-  /// All serve these values, though their owner has acknowledged `write` after them.
+  /// Returns the finding that all nodes serve `values`, although the owner of the key acknowledged `write`
+  /// after them.
   metrics::Finding ignored(const std::vector<VersionIndex>& values, VersionIndex write) const;
 
-  /// No node serves the key, though no delete can have followed `write`.
+  /// Returns the finding that no node serves the key, although no delete can have followed `write`.
   metrics::Finding lost(VersionIndex write) const;
 
  private:

@@ -12,7 +12,7 @@
 namespace hearsay::checks {
 
 const std::vector<Kind>& kinds() {
-  // A new row goes last: stores keep facts by their places.
+  // Append new rows at the end. The table decides the order of a run's findings, which stores keep.
   static const std::vector<Kind> table = {ROW(delivery),
                                           ROW(sum),
                                           ROW(monotonic),

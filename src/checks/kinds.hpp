@@ -1,6 +1,7 @@
 #pragma once
 
-// The table of checks: one file each, and one row in kinds.cpp.
+// The table of all checks, and lookups of their metrics. Each check has one source file, and one row in
+// kinds.cpp.
 
 #include <cmath>
 #include <optional>
@@ -15,13 +16,13 @@ const std::vector<Kind>& kinds();
 
 bool applies(const Kind& kind, const scenario::Scenario& scenario);
 
-/// The metrics that expectations may name, in the order of the table.
+/// Returns the metrics that expectations may name, in the order of the table.
 const std::vector<const MetricSpec*>& metric_specs();
 
-/// Null if there is none.
+/// Returns the metric with this name, or null.
 const MetricSpec* metric_named(std::string_view name);
 
-/// The field of `stats` that is the value of the metric. Of a share, this is the count; see `share_of`.
+/// Returns the value of `metric` from its statistics. For a fraction this is the numerator; see `share_of`.
 inline std::int64_t value_of(const MetricSpec& metric, const metrics::MetricStats& stats) {
   if (metric.total == MetricSpec::Total::mean && stats.count > 1)
     return std::llround(static_cast<double>(stats.sum) / static_cast<double>(stats.count));
@@ -31,29 +32,29 @@ inline double share_of(const metrics::MetricStats& stats) {
   return stats.count == 0 ? 0 : static_cast<double>(stats.sum) / static_cast<double>(stats.count);
 }
 
-/// When a finding shows, in a run that ended at `end`. What time may mend shows only when the wait is over;
-/// its own moment is that of its cause.
+/// Returns when `finding` became visible in a run that ended at `end`. A finding from which the cluster might
+/// have recovered shows only when the wait is over, since its `at` is the time of its cause.
 Tick shows_at(const metrics::Finding& finding, Tick end);
 
-/// Says in a few words what is wrong, and names no cause: "Node 2 lacks version 7".
+/// Returns a short title that says what is wrong and names no cause, such as "Node 2 lacks write 7".
 std::string title_of(const metrics::Finding& finding);
 
-/// Why the scenario cannot have an expectation on this metric, or nothing if it can.
+/// Returns why `scenario` cannot have an expectation on `metric`, or nothing if it can.
 std::optional<std::string_view> why_not(const MetricSpec& metric, const scenario::Scenario& scenario);
 
-/// The metrics of a scenario that must be 0 in this case.
+/// Returns the metrics that apply to `scenario`, and whose `MetricSpec::zero` equals `zero`.
 std::vector<const MetricSpec*> metrics_that_are(MetricSpec::Zero zero, const scenario::Scenario& scenario);
 
-/// Returns the warning of a run that has ended at its traffic limit, or null.
+/// Returns the warning about a traffic storm if the run ended at its traffic limit, or else null.
 const metrics::Finding* storm_in(const metrics::Outcome& outcome);
 
-/// Returns how many packets or messages had been sent when a storm ended the last run.
+/// Returns how many packets or messages had been sent when a traffic storm ended the last run.
 std::int64_t size_of_storm(const metrics::ProgramResult& run_result);
 
-/// Says why a run with `cut_short` has no verdict: a storm has ended it, or its budget.
+/// Returns why a run with `cut_short` has no verdict: either a traffic storm or its work budget ended it.
 const char* why_cut_short(const metrics::ProgramResult& run_result);
 
-/// How many findings tell of a version that did not arrive.
+/// Returns the number of findings about writes that did not arrive.
 std::uint64_t losses_in(const metrics::ProgramResult& run_result);
 
 }  // namespace hearsay::checks

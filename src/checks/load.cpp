@@ -1,6 +1,7 @@
-// Counts what servers send under load. The scenario decides for how long, so the counts do not depend on how
-// soon a run could end. If a program makes its own messages, the load lasts until it has made them.
-// The cost of the writes also has what follows the load, since loss postpones their traffic.
+// Counts the traffic that servers send under load. The scenario fixes the interval, so the counts do not
+// depend on how soon a run can end. If the program makes its writes itself, the load lasts until it has made
+// them all. `kBytesUntilDelivery` also includes traffic after the load, since packet loss postpones the
+// traffic of writes.
 
 #include "checks/load.hpp"
 
@@ -21,8 +22,8 @@ constexpr std::string_view kTimeOfLoad = "load_time";
 
 constexpr Duration kAfterLastWrite = 5 * kSecond;
 
-/// The length of the run, or five seconds after the last write if that is later.
-/// A `settle` postpones the writes, but not this end.
+/// Returns the end of the counted interval: the length of the run, or five seconds after the last write if
+/// that is later. A `settle` step postpones the writes, but not this time.
 Tick end_of_load(const scenario::Scenario& scenario) {
   const auto writes = static_cast<Tick>(scenario.publish.versions);
   return std::max(scenario.run.length,

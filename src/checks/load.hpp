@@ -4,8 +4,8 @@
 
 namespace hearsay::checks {
 
-/// The bytes that servers send under load, and on until 5 s after a node last got a write. Only runs with
-/// writes have this statistic. Stores keep its name.
+/// The statistic for the bytes that servers send during the load, and afterwards until 5 s after a write last
+/// reached a node. Only runs with writes have it. Stores keep its name.
 inline constexpr std::string_view kBytesUntilDelivery = "bytes_until_delivery";
 
 }  // namespace hearsay::checks

@@ -1,4 +1,4 @@
-// The metrics that Maelstrom prints, computed by its rules.
+// Computes the metrics that Maelstrom prints, by Maelstrom's rules.
 
 #include <algorithm>
 #include <cstdint>
@@ -19,9 +19,10 @@ class MaelstromMetrics final : public Check {
   void observe(const history::HistoryEvent& record) override {
     if (history::enters(record, history::Phase::end)) conclude_metrics();
     if (const auto* message = std::get_if<history::Message>(&record);
+        // A message to a service also counts the service's response.
         message != nullptr && message->what == history::Message::Type::sent && message->at <= counts_until_ &&
         history_.phase().phase != history::Phase::idle)
-      metrics_.messages += message->to == kInitiator ? 2U : 1U;  // a service always answers
+      metrics_.messages += message->to == kInitiator ? 2U : 1U;
     if (const auto* change = std::get_if<history::PhaseChange>(&record)) {
       if (change->phase == history::Phase::done) counts_until_ = change->at + workload::kMaelstromWaits;
       has_last_read_ |= change->phase == history::Phase::read;
@@ -33,7 +34,8 @@ class MaelstromMetrics final : public Check {
   }
 
  private:
-  /// In Maelstrom each client has a last read. Here one read of each node stands for those of its clients.
+  /// Stores the metrics in the result. In Maelstrom each client makes a final read. Here the single final
+  /// read of a node counts for all its clients.
   void conclude_metrics() const {
     metrics::MaelstromMetrics& metrics = context_.run_result.maelstrom = metrics_;
     for (std::uint32_t client = 0; has_last_read_ && client < workload::clients_of(context_.scenario);
@@ -45,8 +47,8 @@ class MaelstromMetrics final : public Check {
   }
 
   struct Value {
-    Tick shown = kNever;  // when a read first showed it
-    Tick missed = 0;      // when the last read that missed it was sent
+    Tick shown = kNever;  // When a read first showed the value.
+    Tick missed = 0;      // When the last read that missed the value was sent.
   };
 
   void count(const history::Operation& operation) {
@@ -69,9 +71,9 @@ class MaelstromMetrics final : public Check {
         value.missed = std::max(value.missed, sample.asked);
   }
 
-  /// By the rule of Jepsen's checker "set-full". The latency runs from when a value is first known to exist
-  /// until the last read that missed it was sent. So it depends on how often clients read, and it is shorter
-  /// than the time until the last node has the value.
+  /// Computes the latencies by the rule of Jepsen's "set-full" checker. A latency runs from when a value is
+  /// first known to exist until the last read that missed it was sent. So it depends on how often clients
+  /// read, and is shorter than the time until the last node has the value.
   void add_latencies(metrics::MaelstromMetrics& metrics) const {
     std::vector<NodeId> nodes = history_.readable_nodes();
     std::erase_if(nodes, [&](NodeId node) { return !observed_.holder(node).shows_all; });
@@ -99,8 +101,8 @@ class MaelstromMetrics final : public Check {
   metrics::MaelstromMetrics metrics_;
   Tick counts_until_ = kNever;
   bool has_last_read_ = false;
-  std::vector<bool> is_final_;  // by node
-  std::vector<Value> values_;   // by the index of the version
+  std::vector<bool> is_final_;  // By node: whether it has responded to the final read.
+  std::vector<Value> values_;   // By version index.
 };
 
 }  // namespace

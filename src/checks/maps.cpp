@@ -1,5 +1,5 @@
-// In the end, all nodes of a map serve the same values, and none that was overwritten or deleted. If a key
-// has an owner, the values of that node are the right ones.
+// Checks a key-value map: at the end, all nodes must serve the same values, and none that was overwritten or
+// deleted. If a key has an owner, the values on that node are the correct ones.
 
 #include <fmt/format.h>
 
@@ -82,16 +82,18 @@ class Maps final : public Check {
   using Key = history::Entries::Key;
   using ByValues = std::map<std::vector<VersionIndex>, std::vector<NodeId>>;
 
-  /// Which writes must not be undone.
+  /// Which writes must not be undone: only those that the cluster had to keep, or all acknowledged ones.
   enum class Writes : std::uint8_t { owed, acknowledged };
 
-  /// A later write, and the value that it should have replaced. A lost write has no such value.
+  /// A write that was undone, and the older value that it should have replaced. `value` is empty if the key
+  /// is absent.
   struct Undoing {
     VersionIndex write;
     std::optional<VersionIndex> value = {};
   };
 
-  /// Adds what is wrong with a key among these nodes. Returns the metric that fails, or "".
+  /// Adds a finding if the key `name` is wrong on `nodes`. `last` is its last write. Returns the metric that
+  /// fails, or "".
   std::string_view check_key(std::uint32_t name, VersionIndex last, const std::vector<NodeId>& nodes,
                              metrics::ProgramResult& run_result) const {
     const Key& key = entries_.keys().at(name);
@@ -124,7 +126,8 @@ class Maps final : public Check {
   bool has_owners() const { return history_.lifecycles().are_owners(); }
   NodeId owner_of(const Key& key) const { return observed_.write(key.writes.front()).node; }
 
-  /// This leaves out a node that serves an orphan, since the check "owners" reports that.
+  /// Groups `nodes` by the values that they serve for `key`. A node that serves an orphan (a write that its
+  /// owner has lost) is left out, since owners.cpp reports that.
   ByValues by_values(const Key& key, const std::vector<NodeId>& nodes) const {
     const auto is_orphan = [this](VersionIndex value) {
       return observed_.is_acknowledged(value) && required_.is_orphan(value);
@@ -151,9 +154,9 @@ class Maps final : public Check {
     });
   }
 
-  /// The last one that is known to have happened, and that did not end with a node that is not durable.
-  /// Nothing if nobody owes it: the key is then not judged. A key with an owner is judged as long as that
-  /// node can be read.
+  /// Returns the last write of `key` that is known to have taken effect, skipping those that a non-durable
+  /// node may have lost when it went down. Returns nothing if no node had to keep that write; the key is then
+  /// not checked. A key with an owner is checked as long as the owner can be read.
   std::optional<VersionIndex> last_write(const Key& key, const std::vector<NodeId>& nodes) const {
     if (has_owners())
       return std::ranges::contains(nodes, owner_of(key)) &&
@@ -174,7 +177,8 @@ class Maps final : public Check {
     return observed_.is_acknowledged(write) && (writes == Writes::acknowledged || required_.is_owed(write));
   }
 
-  /// Judges each value by itself, so only the values of concurrent writes may stay side by side.
+  /// Returns a write that is undone if the nodes serve `values`. Each value is tested separately, so only the
+  /// values of concurrent writes may coexist.
   std::optional<Undoing> undone(const Key& key, const std::vector<VersionIndex>& values,
                                 Writes writes) const {
     if (values.empty()) {
@@ -189,14 +193,16 @@ class Maps final : public Check {
     return {};
   }
 
-  /// Returns a later write whose node had shown the value.
+  /// Returns a later write that should have replaced `value`, because its node had already shown that value.
   std::optional<VersionIndex> replaced(const Key& key, VersionIndex value, Writes writes) const {
     for (auto write = key.writes.rbegin(); *write != value; ++write)
       if (counts(*write, writes) && entries_.shown_before(value, *write) != kNever) return *write;
     return {};
   }
 
-  /// The acknowledged writes of one owner have a sure order. One without an answer may take effect later.
+  /// Returns the owner's acknowledged write that should have replaced `value`, or the absence of the key if
+  /// `value` is empty. The acknowledged writes of one owner are totally ordered. An unacknowledged write may
+  /// take effect at any later time.
   std::optional<VersionIndex> undone_by_owner(const Key& key, std::optional<VersionIndex> value,
                                               Writes writes) const {
     if (value && !observed_.is_acknowledged(*value)) return {};
@@ -208,9 +214,10 @@ class Maps final : public Check {
     return {};
   }
 
-  /// Any delete may explain that a key is absent, unless its own node has taken a write since.
+  /// Returns the write that is lost if `key` is absent, or nothing if a delete explains the absence. Any
+  /// delete can do so, unless the same node accepted a write to the key clearly after it.
   std::optional<VersionIndex> lost(const Key& key, Writes writes) const {
-    std::map<NodeId, VersionIndex> last;  // write of each node
+    std::map<NodeId, VersionIndex> last;  // By node: its last write to the key.
     std::optional<VersionIndex> latest;
     for (auto write = key.writes.rbegin(); write != key.writes.rend(); ++write) {
       const history::ObservedVersions::Write& own = observed_.write(*write);
@@ -236,7 +243,9 @@ class Maps final : public Check {
     run_result.add(kDiverged, std::move(finding));
   }
 
-  /// A difference fails if it is left among the nodes that must have the last write. Returns whether it does.
+  /// Reports that nodes differ in a key. That is a failure if the nodes that must have the last write differ
+  /// among themselves. A difference that only a joiner causes may just warn. Returns whether a failure was
+  /// added.
   bool add_diverged(metrics::Finding finding, VersionIndex last, const ByValues& served,
                     metrics::ProgramResult& run_result) const {
     using history::Requirement;
@@ -262,7 +271,7 @@ class Maps final : public Check {
     const history::NodeLifecycles::Lifecycle& lifecycle = history_.lifecycles().of(joiner);
     const std::string why_behind = fmt::format("node {} {}, and a key from before {} never spreads: ", joiner,
                                                lifecycle.novelty, needs_refill ? "that" : "it was a member");
-    // A map does not show when a restarted node was back among its peers. A control run decides.
+    // A map does not show when a restarted node had rejoined its peers, so a control run decides.
     if (history_.lifecycles().is_volatile() && history_.observed_versions().holder(joiner).killed != kNever &&
         !lifecycle.may_stay_outside && !required_.predates_end(last)) {
       finding.scope.predates = metrics::FindingScope::Predates::rejoin;
@@ -279,7 +288,8 @@ class Maps final : public Check {
     return needs_refill;
   }
 
-  /// Returns the nodes that serve no value, unless a delete may explain that.
+  /// Returns the nodes that serve no value for the key, if a non-durable node went down after the write
+  /// `last`. The result is empty if a delete may explain the absence.
   std::vector<NodeId> emptied_in(VersionIndex last, const ByValues& served) const {
     const auto deletes = [this](VersionIndex write) { return observed_.write(write).deletes; };
     const auto none = served.find({});
@@ -289,7 +299,8 @@ class Maps final : public Check {
                : none->second;
   }
 
-  /// Returns the writer if it was new, or else a new node that differs from all members.
+  /// Returns the joiner that explains a difference: the writer of `last` if it had just joined, or else a new
+  /// node that differs from all established members.
   NodeId joiner_in(VersionIndex last, const ByValues& served) const {
     const history::Joiners joiners(observed_, history_.lifecycles());
     NodeId joiner = observed_.write(last).node;
@@ -304,7 +315,7 @@ class Maps final : public Check {
   const history::Entries& entries_;
   history::RequiredWrites required_ = history_.required_writes();
   ReturningValues returning_{scenario_, history_};
-  mutable std::optional<bool> is_correct_;  // nothing: something has changed
+  mutable std::optional<bool> is_correct_;  // The cached result of `is_correct`. Empty after any change.
 };
 
 }  // namespace

@@ -1,4 +1,5 @@
-// In the end, nodes must believe alive exactly those that are.
+// Checks membership: at the end, each node must see exactly the running nodes as alive. This file feeds the
+// events of the history into `MembershipViews`.
 
 #include <fmt/format.h>
 
@@ -76,7 +77,8 @@ class Membership final : public Check {
  private:
   bool is_member(NodeId node) const { return context_.history.node_requirements(node).is_member; }
 
-  /// A single member can be wrong about nobody, so it does not count.
+  /// Whether every member is down. A cluster with a single member does not count, since that member has no
+  /// peer to be wrong about.
   bool are_all_members_down() const {
     NodeId members = 0;
     for (NodeId node = 0; node < context_.history.nodes(); ++node) {
@@ -86,7 +88,8 @@ class Membership final : public Check {
     return members > 1;
   }
 
-  /// An earlier identity that is still believed alive is a dead member.
+  /// Reports the earlier identities of restarted nodes that a peer still sees as alive. Each counts as an
+  /// undetected dead member.
   void add_ghosts(Tick end, metrics::ProgramResult& run_result) const {
     std::set<NodeId> reported;
     for (const history::GhostViewChange& ghost : ghosts_)
@@ -104,7 +107,8 @@ class Membership final : public Check {
              .mark = "an earlier identity"});
   }
 
-  /// Whether no fault but steps of clocks begins until then. Any other might cause a false death, too.
+  /// Whether clock jumps are the only faults that begin until `end`. Any other fault might cause a false
+  /// death, too.
   bool are_only_steps_until(Tick end) const {
     return std::ranges::all_of(context_.scenario.faults, [end](const scenario::Fault& each) {
       return each.effect == scenario::Effect::steps || each.effect == scenario::Effect::settles ||

@@ -10,7 +10,7 @@
 
 namespace hearsay::checks {
 
-// ---- The truth changes.
+// ---- Changes of the true state.
 
 void MembershipViews::restarted(NodeId node, Tick now) {
   Node& own = nodes_[node];
@@ -43,7 +43,7 @@ void MembershipViews::leaves(NodeId node, Tick now) {
 
 void MembershipViews::went_down(NodeId node, Tick now) {
   const Node before = nodes_[node];
-  if (!has_begun_) {  // it starts anew
+  if (!has_begun_) {  // A restart before the load only resets the node.
     nodes_[node] = {};
     for (NodeId about = 0; about < count(); ++about) pair(node, about) = {};
     return;
@@ -91,7 +91,7 @@ void MembershipViews::end_unnoticed_pause(NodeId node, Tick now) {
   unnoticed_long_pauses_.add(nodes_[node].is_paused || time >= kGrace ? time : 0);
 }
 
-/// Only the nodes that could notice a pause count.
+/// Whether all peers that could notice a pause of `about` already see it as dead.
 bool MembershipViews::is_dead_to_all(NodeId about) const {
   for (NodeId node = 0; node < count(); ++node)
     if (nodes_[node].watches() && !is_silent_[node] &&
@@ -112,7 +112,8 @@ void MembershipViews::set_cut(NodeId one, NodeId other, bool is_cut, Tick now) {
   healed("the partition healed", now);
 }
 
-/// Nodes cannot all see each other while some are still cut off or paused.
+/// Begins to measure a merge, unless some link is still cut or some node is still paused. The nodes cannot
+/// all see each other before then.
 void MembershipViews::healed(const std::string& cause, Tick now) {
   end_merge(now);
   if (hindrances_ == 0) merge_ = {.from = now, .cause = cause};
@@ -127,6 +128,8 @@ void MembershipViews::end_merge(Tick now) {
   add(*std::move(merge), is_broken_off, waits_.merges, waits_.merge);
 }
 
+/// Adds a wait to `times`, and keeps it in `longest` if it is the longest so far. An interrupted wait
+/// (`is_broken_off`) is a censored observation: only a lower bound.
 void MembershipViews::add(Case wait, bool is_broken_off, metrics::MetricStats& times,
                           std::optional<Case>& longest) {
   const Duration time = wait.time();
@@ -135,7 +138,7 @@ void MembershipViews::add(Case wait, bool is_broken_off, metrics::MetricStats& t
   is_broken_off ? times.censor(time) : times.add(time);
 }
 
-// ---- Beliefs change.
+// ---- Changes of the views.
 
 bool MembershipViews::is_tolerated(NodeId node, NodeId about, Tick now) const {
   const Pair& between = pair(node, about);
@@ -151,7 +154,8 @@ void MembershipViews::update_view(NodeId node, NodeId about, bool is_alive, Tick
   const bool missed_new_incarnation = std::exchange(between.misses_new_incarnation, false);
   if (!has_begun_ || (are_partial_ && !is_alive && nodes_[about].runs)) return;
   if (is_alive) {
-    // A peer that had marked a live node as dead may learn only just after its death that it was alive.
+    // An observer may have wrongly marked a live node as dead, and get the refutation only just after the
+    // node really died. That does not count as a dead node coming back.
     constexpr Duration kToSpread = 2 * kSecond;
     const bool is_late_news =
         missed_new_incarnation || now - poll_period_ - kToSpread <= nodes_[about].killed;
@@ -162,7 +166,8 @@ void MembershipViews::update_view(NodeId node, NodeId about, bool is_alive, Tick
       ++returns_;
     }
     if (nodes_[about].is_new) nodes_[about].last_to_see = node;
-    if (merge_ && !was_known && nodes_[about].runs) merge_->until = kNever;  // it lasted until now
+    // The view was unknown, so the merge has lasted until now.
+    if (merge_ && !was_known && nodes_[about].runs) merge_->until = kNever;
     if (merge_ && merge_->until == kNever) merge_->node = node, merge_->about = about;
     return;
   }
@@ -190,7 +195,8 @@ void MembershipViews::update_self_view(NodeId node, bool is_alive, Tick now) {
   has_changed_ = true;
 }
 
-/// After a fault, nodes get the whole quiet time. After an exit, they must have had half of it.
+/// Whether `node` went down by itself too shortly before `end` for its peers to notice. After a fault, they
+/// get the whole recovery period. After an exit, they must have had half of it, and at least `kGrace`.
 bool MembershipViews::has_just_ended(NodeId node, Tick end, Tick fault_free_since) const {
   const auto ended = ended_.find(node);
   return ended != ended_.end() && ended->second > fault_free_since &&
@@ -211,8 +217,9 @@ std::vector<NodeId> MembershipViews::wrong_about(NodeId about) const {
   return nodes;
 }
 
-/// Call this when all nodes that are awake are right about a node. Ends the wait, and returns true, unless a
-/// paused node is still wrong. Its pause then does not count, but the time that it needs afterwards does.
+/// Ends the wait for the death or the join of `about` to be noticed. Call this when all unpaused nodes have
+/// the correct view of it. Returns false, and keeps waiting, if a paused node is still wrong. The pause of
+/// that node does not count for the wait, but the time that it needs afterwards does.
 bool MembershipViews::end_wait(NodeId about, Tick from, Tick now, metrics::MetricStats& times,
                                std::optional<Case>& longest) {
   std::optional<Case>& of_awake = nodes_[about].of_awake;
@@ -228,7 +235,7 @@ bool MembershipViews::end_wait(NodeId about, Tick from, Tick now, metrics::Metri
   return true;
 }
 
-/// Ends a wait, since the node that it is about has changed again.
+/// Interrupts the wait for `about` to be noticed, because that node has restarted or gone down again.
 void MembershipViews::break_off(NodeId about, Tick from, Tick now, metrics::MetricStats& times,
                                 std::optional<Case>& longest) {
   const std::optional<Case> of_awake = std::exchange(nodes_[about].of_awake, std::nullopt);
@@ -271,10 +278,10 @@ void MembershipViews::take_sample(Tick now) {
   }
   correct_since_ = all_are_correct ? std::min(correct_since_, now) : kNever;
   if (!merge_) return;
-  if (all_see_all)
-    merge_->until = std::min(merge_->until, now);
+  if (all_see_all) merge_->until = std::min(merge_->until, now);
+  // An old suspicion has taken effect, so the merge is not over.
   else if (now < merge_->from + kGrace)
-    merge_->until = kNever;  // an old suspicion has come true
+    merge_->until = kNever;
 }
 
 Tick MembershipViews::settles() const {

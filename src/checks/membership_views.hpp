@@ -1,6 +1,9 @@
 #pragma once
 
-// Membership: whom each server believes alive, held against the truth.
+// Compares the membership view of each server (which peers it sees as alive) with the truth. It measures
+// three kinds of wait: until all nodes have detected a death, until all know a new node, and until all see
+// each other again after a fault (a merge). A false death is a live, reachable node that a peer declares
+// dead.
 
 #include <cstddef>
 #include <map>
@@ -23,19 +26,22 @@ inline constexpr std::string_view kMembershipErrors = "mistaken";
 inline constexpr std::string_view kReturns = "returns";
 inline constexpr std::string_view kDeaths = "declared_deaths";
 inline constexpr std::string_view kUnnoticedPause = "unnoticed_pause";
-/// The same, but a pause that ends unnoticed within 30 s counts as 0.
+/// Like `kUnnoticedPause`, but a pause that ends unnoticed within 30 s counts as 0.
 inline constexpr std::string_view kUnnoticedLongPause = "unnoticed_long_pause";
-/// This statistic counts the false positives that come more than a minute after the last fault.
+/// The statistic that counts the false deaths which occur more than a minute after the last fault.
 inline constexpr std::string_view kLateFalseDeaths = "late_false_deaths";
 
 class MembershipViews {
  public:
-  /// A node may be declared dead this long after it came back or was cut off: the suspicion may be older.
+  /// For this long after a node came back or a link healed, declaring the node dead is no false death, since
+  /// the suspicion may be older.
   static constexpr Duration kGrace = 30 * kSecond;
 
-  /// All nodes are starting, and believe nobody alive. `sees_only_news`: a read does not show what a
-  /// restarted node remembers, so that is unknown until the node tells it. `are_partial`: a node knows only
-  /// some others, and may drop any of them; the views need only connect all.
+  /// Initially all nodes are starting, and see no peer alive.
+  ///
+  /// With `sees_only_news`, reads show only changes of a view, so the view of a restarted node is unknown
+  /// until the node reports it. With `are_partial`, a node knows only some peers and may drop any of them, so
+  /// the views need only connect all nodes.
   explicit MembershipViews(NodeId nodes, bool sees_only_news = false, bool are_partial = false)
       : nodes_(nodes),
         pairs_(std::size_t{nodes} * nodes),
@@ -46,68 +52,72 @@ class MembershipViews {
 
   std::int64_t false_deaths() const { return false_deaths_; }
 
-  /// Hearsay sees a belief up to so long after it has changed.
+  /// Sets the interval at which views are polled. Hearsay sees a change of a view up to that much later.
   void set_poll_period(Duration period) { poll_period_ = period; }
 
-  /// Time 0 has come. What nodes believed before does not count.
+  /// Starts the measurements when the load begins. Earlier view changes do not count.
   void begin() { has_begun_ = has_changed_ = true; }
 
-  // ---- The truth.
+  // ---- The true state of the cluster.
 
-  /// The node is no part of the cluster yet. Its first start is then a join.
+  /// Marks `node` as not yet a part of the cluster. Its first start then counts as a join.
   void set_absent(NodeId node) { nodes_[node] = {.runs = false, .is_absent = true}; }
 
-  /// Others must see the node, but nobody asks what it believes.
+  /// Marks `node` as one whose view is never queried. The other nodes must still see it.
   void set_silent(NodeId node) { is_silent_[node] = true; }
   void restarted(NodeId node, Tick now);
   void ready(NodeId node, Tick now);
   void leaves(NodeId node, Tick now);
   void went_down(NodeId node, Tick now);
 
-  /// No fault has caused that end, so it may come too late for the others to notice.
+  /// Records that `node` went down without a fault. That may happen too late in the run for its peers to
+  /// notice.
   void ended_by_itself(NodeId node, Tick now) { ended_[node] = now; }
-  /// The wall clock of the node has jumped. A false death within kAfterStep gives a warning that blames this.
+  /// A false death within this time after a jump of a wall clock (see `stepped`) gives a warning that names
+  /// the jump as its cause.
   static constexpr Duration kAfterStep = 10 * kSecond;
   void stepped(NodeId node, Tick now) { nodes_[node].stepped = now; }
   void set_paused(NodeId node, bool is_paused, Tick now);
 
-  /// Whether a partition separates two nodes, in either direction.
+  /// Records whether a partition separates two nodes, in either direction.
   void set_cut(NodeId one, NodeId other, bool is_cut, Tick now);
 
-  /// A packet of one node reached another.
+  /// Records that a packet from one node has reached another.
   void passed(NodeId from, NodeId to, Tick now) { pair(from, to).passed = pair(to, from).passed = now; }
 
-  // ---- What nodes believe.
+  // ---- The views that the nodes report.
 
   void update_view(NodeId node, NodeId about, bool is_alive, Tick now);
 
-  /// The node believes an earlier life of the other alive, and does not know the new one. That is no death.
+  /// Records that `node` sees an earlier incarnation of `about` as alive, and does not know the new one. This
+  /// does not count as declaring `about` dead.
   void misses_new_incarnation(NodeId node, NodeId about, Tick now);
   void update_self_view(NodeId node, bool is_alive, Tick now);
 
-  /// Call this when all changes of an instant are told.
+  /// Compares the views with the truth. Call this after all changes of an instant have been recorded.
   void take_sample(Tick now);
 
-  /// From when on the run may end, unless something changes: all beliefs have been right for a while, so no
-  /// old suspicion or rumor can still come true. kNever: some belief is wrong.
+  /// Returns the time from which the run may end if nothing changes, or `kNever` if some view is wrong. All
+  /// views must have been correct for a while, so that no old suspicion or rumor can still take effect.
   Tick settles() const;
 
-  /// Adds the metrics, and what is still wrong at `end`. The beliefs of nodes that are `unresponsive_nodes`
-  /// are not known. No fault has acted since `fault_free_since`.
+  /// Adds the metrics, and a finding for each error that remains at `end`. The views of `unresponsive_nodes`
+  /// are unknown. No fault has been active since `fault_free_since`.
   void conclude(const history::Outages& outages, const std::vector<NodeId>& unresponsive_nodes, Tick end,
                 metrics::ProgramResult& run_result, Tick fault_free_since = 0) const;
 
  private:
   static constexpr Tick kLongAgo = -kGrace;
 
-  /// A wait, or a false death.
+  /// One measured wait (a detection, a join or a merge), or one false death. `node` is the observer, and
+  /// `about` is the observed node.
   struct Case {
     NodeId node = kInitiator;
     NodeId about = kInitiator;
     Tick from = 0;
     Tick until = kNever;
-    std::string cause = {};  // of a merge
-    Duration paused = 0;     // for so long of that time, `node` could see nothing
+    std::string cause = {};  // For a merge: the event that began it.
+    Duration paused = 0;     // The part of the wait in which `node` was paused, and could see nothing.
 
     Duration time() const { return until == kNever ? kNever : until - from - paused; }
   };
@@ -116,40 +126,45 @@ class MembershipViews {
     bool runs = true;
     bool is_ready = false;
     bool is_paused = false;
-    Tick back = kLongAgo;     // when it last was ready again, or went on after a pause
-    Tick killed = kNever;     // when it last went down
-    bool is_awaited = false;  // not all have seen that yet
+    Tick back = kLongAgo;     // When the node last became ready again, or resumed after a pause.
+    Tick killed = kNever;     // When it last went down.
+    bool is_awaited = false;  // Whether some peer has not yet detected that it is down.
     NodeId last_to_see = kInitiator;
-    Tick left = kNever;            // when it was asked to leave, or else went down
-    bool is_absent = false;        // it has not joined yet
-    Tick joined = kNever;          // when it started, if it came late and has not gone down since
-    bool is_new = false;           // not all have seen that yet
-    bool is_stale = true;          // A belief about it has changed since the last look.
-    bool is_seen_correct = false;  // at the last look
+    Tick left = kNever;            // When it was asked to leave, or else when it went down.
+    bool is_absent = false;        // Whether it has not joined yet.
+    Tick joined = kNever;          // When it started, if it joined late and has not gone down since.
+    bool is_new = false;           // Whether it joined late, and some peer does not know it yet.
+    bool is_stale = true;          // Whether a peer's view of it has changed since the last sample.
+    bool is_seen_correct = false;  // Whether all views of it were correct at the last sample.
     Tick stepped = kLongAgo;
-    Tick evicted = kNever;              // since when it no longer lists itself
-    Tick paused = kLongAgo;             // when its last pause began
-    std::optional<Case> of_awake = {};  // the wait until all had seen it but paused nodes
-    bool is_unnoticed = false;          // It is paused, and no node has marked it as dead yet.
+    Tick evicted = kNever;   // Since when it no longer lists itself as a member.
+    Tick paused = kLongAgo;  // When its latest pause began.
+    // The wait until all nodes except paused ones had noticed its death or join.
+    std::optional<Case> of_awake = {};
+    bool is_unnoticed = false;  // Whether it is paused, and no peer has marked it as dead yet.
 
     bool is_leaving() const { return runs && left != kNever; }
     bool watches() const { return is_ready && !is_paused && !is_leaving(); }
   };
 
-  /// What one node believes about another, and what lies between them.
+  /// One node's view of another node, and the state of the link between them.
   struct Pair {
     bool is_alive = false;
     bool is_cut = false;
-    Tick declared = kNever;  // dead; kNever: not since the node started
+    // When the observer last declared the peer dead. `kNever` if it has not since it started.
+    Tick declared = kNever;
     Tick healed = kLongAgo;
     Tick passed = kLongAgo;
     bool is_known = true;
-    bool misses_new_incarnation = false;  // If so, `declared` is the time at which that began.
-    std::vector<Tick> returns = {};       // when it took the dead node for alive again
-    bool was_early = false;  // It had marked that node as dead before it died, and then as alive.
+    // Whether the observer knows only an earlier incarnation of the peer. If so, `declared` is when that
+    // began.
+    bool misses_new_incarnation = false;
+    std::vector<Tick> returns = {};  // The times at which the observer marked the dead peer as alive again.
+    // Whether the observer had marked the peer as dead before it died, and as alive afterwards.
+    bool was_early = false;
   };
 
-  /// The metrics, and the longest case of each wait.
+  /// The statistics of each kind of wait, and its longest case.
   struct Waits {
     metrics::MetricStats detections = {};
     metrics::MetricStats merges = {};
@@ -173,7 +188,8 @@ class MembershipViews {
   }
   bool has_just_ended(NodeId node, Tick end, Tick fault_free_since) const;
 
-  /// Whether a restarted node has not yet told if it sees some node that is up. No merge is seen to end then.
+  /// Whether a restarted node has not yet reported if it sees some running peer. The end of a merge cannot be
+  /// observed then.
   bool has_unknown_view() const;
   bool is_dead_to_all(NodeId about) const;
   void find_parts();
@@ -198,25 +214,30 @@ class MembershipViews {
   bool sees_only_news_;
   bool are_partial_;
   Duration poll_period_ = 0;
-  std::vector<bool> is_apart_;  // from the largest part that partial views connect
+  // By node: whether it is outside the largest group that the partial views connect.
+  std::vector<bool> is_apart_;
   std::vector<bool> is_silent_;
-  std::map<NodeId, Tick> ended_;  // when each last ended by itself
-  std::size_t hindrances_ = 0;    // how many pairs are cut, and nodes paused
+  std::map<NodeId, Tick> ended_;  // By node: when it last went down without a fault.
+  std::size_t hindrances_ = 0;    // The number of cut links plus the number of paused nodes.
   bool has_begun_ = false;
   bool has_changed_ = true;
-  bool has_view_change_ = false;  // This changes only the view of one node.
-  Tick correct_since_ = kNever;   // all beliefs
-  std::optional<Case> merge_;     // since the last healing
+  // Whether a view has changed since the last sample. Unlike `has_changed_`, this needs only the nodes with
+  // `is_stale` to be checked again.
+  bool has_view_change_ = false;
+  Tick correct_since_ = kNever;  // Since when all views have been correct.
+  std::optional<Case> merge_;    // The merge that began when the last fault healed.
   Waits waits_;
   std::int64_t deaths_ = 0;
   metrics::MetricStats unnoticed_pauses_;
   metrics::MetricStats unnoticed_long_pauses_;
-  std::string longest_pause_;  // It is empty if some node has noticed that pause in the end.
+  // Describes the longest unnoticed pause. Empty if some node did notice that pause eventually.
+  std::string longest_pause_;
   std::int64_t returns_ = 0;
-  bool could_return_ = false;  // Some node has seen another one dead while that was down.
+  bool could_return_ = false;  // Whether some node has seen a peer as dead while that peer was down.
   std::int64_t false_deaths_ = 0;
   std::optional<Case> first_false_death_;
-  std::optional<Case> death_after_step_;  // from the step until the death
+  // The first false death after a clock jump. It spans from the jump to the death.
+  std::optional<Case> death_after_step_;
 };
 
 }  // namespace hearsay::checks

@@ -1,4 +1,4 @@
-// What is wrong with the beliefs in the end, in words.
+// The part of `MembershipViews` that builds the findings about wrong membership views at the end of a run.
 
 #include <fmt/format.h>
 
@@ -35,7 +35,8 @@ std::string kill_of(NodeId node, const history::Outages& outages, std::set<Fault
 
 }  // namespace
 
-/// How a node went before another one got it wrong. A restart counts only if the mistake began with it.
+/// Returns the `mark` of a finding: how `about` went down before `node` got a wrong view of it, such as
+/// "after a kill". If `about` has restarted, its downtime counts only if the wrong view began with it.
 std::string MembershipViews::how_it_went(NodeId about, NodeId node, const history::Outages& outages) const {
   const Tick declared = pair(node, about).declared;
   if (nodes_[about].runs && declared == kNever) return "";
@@ -48,7 +49,8 @@ std::string MembershipViews::how_it_went(NodeId about, NodeId node, const histor
   return has_crashed ? "after a crash" : kWays.at(static_cast<std::size_t>(down->stop_mode));
 }
 
-/// For a live node that another one has never known, since one of them came late.
+/// Returns the finding that `node` has never known the live node `about`, if one of the two joined late.
+/// Otherwise returns nothing.
 std::optional<metrics::Finding> MembershipViews::never_seen_error(NodeId about, NodeId node,
                                                                   const history::Outages& outages,
                                                                   Tick end) const {
@@ -173,7 +175,8 @@ metrics::Finding MembershipViews::membership_error_about(NodeId about, const std
           .observed = observed + packets};
 }
 
-/// Of the first node that has taken a dead one for alive again at least so often since that time.
+/// Returns a finding for the first node that has marked the dead node `about` as alive again at least `min`
+/// times since `since`.
 std::optional<metrics::Finding> MembershipViews::returns_of(NodeId about, Tick since, std::size_t min,
                                                             const history::Outages& outages) const {
   for (NodeId node = 0; node < count(); ++node) {
@@ -276,8 +279,8 @@ void MembershipViews::add_deaths(const history::Outages& outages, metrics::Progr
          .at = death->until});
 }
 
-/// A rumor from before the death may still be on its way, or may wait behind a partition. So one return only
-/// warns.
+/// If a dead node is marked as alive again only once, that is just a warning. A rumor from before its death
+/// may still have been in flight, or held up behind a partition.
 void MembershipViews::conclude(const history::Outages& outages, const std::vector<NodeId>& unresponsive_nodes,
                                Tick end, metrics::ProgramResult& run_result, Tick fault_free_since) const {
   Waits waits = waits_;
@@ -296,7 +299,8 @@ void MembershipViews::conclude(const history::Outages& outages, const std::vecto
     });
     if (has_evicted_itself(about) && !is_too_soon && !std::ranges::contains(unresponsive_nodes, about))
       run_result.add(kMembershipErrors, eviction_of(about, nodes_[about].evicted, end));
-    const bool is_starting = nodes_[about].runs && !nodes_[about].is_ready;  // that has a finding of its own
+    // A node that never becomes ready gets a separate finding.
+    const bool is_starting = nodes_[about].runs && !nodes_[about].is_ready;
 
     std::optional<metrics::Finding> violation = returns_of(about, fault_free_since + kGrace, 2, outages);
     if (violation)

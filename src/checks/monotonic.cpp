@@ -1,5 +1,5 @@
-// Judges each read of a set, and not only the last: a node that stays up must keep what it has served.
-// Maelstrom allows stale reads, so its programs only get a warning.
+// Checks every read of a set, and not only the final one: a node that stays up must keep the writes that it
+// has served. Maelstrom allows stale reads, so its programs only get a warning.
 
 #include <fmt/format.h>
 
@@ -41,8 +41,9 @@ class Monotonic final : public Check {
   }
 
  private:
-  /// A fault may make a correct node load its data anew, and an owned write goes while its owner seems dead.
-  /// A write that never comes back belongs to the check "delivery".
+  /// Handles a write that a node was missing temporarily. After a fault this is tolerated, since a correct
+  /// node may reload its data. Owned writes are skipped, since a node drops them while their owner seems
+  /// dead. A write that never comes back is left to delivery.cpp.
   void take_lapse(VersionIndex index, Tick missing_at, const history::Sample& sample) {
     if (missing_at < history_.lifecycles().of(sample.node).started || !observed_.is_acknowledged(index) ||
         !history_.required_writes().is_counted(index) || history_.lifecycles().are_owners())

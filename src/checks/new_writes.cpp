@@ -16,7 +16,8 @@
 namespace hearsay::checks {
 namespace {
 
-/// In a map, a write may also lose against an older one.
+/// Returns the symptoms of a new write that does not arrive. In a map, the write may also have lost a
+/// conflict with an older one.
 std::vector<metrics::Symptom> symptoms_of_a_miss(const scenario::Scenario& scenario) {
   if (scenario::is_map(scenario)) return {metrics::Symptom::missing_data, metrics::Symptom::order};
   return {metrics::Symptom::missing_data};
@@ -57,8 +58,9 @@ class NewWrites final : public Check {
   }
 
  private:
-  /// A loss that needs no fault is blamed on none, and may only be slow. But it breaks no promise in silence.
-  /// In a map, another write may have overwritten the value.
+  /// Makes the run inconclusive if new writes are missing, and some are also lost without faults. No fault
+  /// caused that loss, and the writes may only be slow. But the scenario promises delivery, so the run must
+  /// not pass silently. Maps are skipped, since another write may have overwritten the value.
   void flag_lossy_writes(metrics::ProgramResult& run_result) const {
     if (!fault_free_ || !fault_free_->loses_any || arrivals_.misses().empty() ||
         arrivals_.has_observation_gap() || scenario::is_map(scenario_) || !promises_delivery(scenario_))
@@ -85,7 +87,8 @@ class NewWrites final : public Check {
       run_result.cannot_evaluate(kUndelivered, "no node showed a new write of another one");
   }
 
-  /// An entry of [[known]] for a lost version accepts our findings, but must not hide them.
+  /// Adds a warning if a finding of this check is only the consequence of a lost write that [[known]]
+  /// accepts. The finding then does not fail the run, but must stay visible.
   void warn_beside_known_loss(metrics::ProgramResult& run_result) const {
     const EvaluatedFindings evaluated_findings =
         evaluate(scenario_, run_result.findings, history_.tolerances().all());
@@ -96,11 +99,12 @@ class NewWrites final : public Check {
       run_result.add(kWarning, hidden->finding);
   }
 
-  /// Any node may have had to pass the writes on, so the excuse of any node applies.
+  /// Returns the scope of a finding. Any node may have had to relay the writes, so the tolerance of any node
+  /// applies.
   metrics::FindingScope scope() const {
     metrics::FindingScope made = {symptoms_of_a_miss(scenario_), {{kInitiator}}, began_, now_, true};
-    if (history_.is_any_down() &&
-        !history_.islands_since(began_).empty())  // The dead node may have been a relay.
+    // The dead node may have been a relay.
+    if (history_.is_any_down() && !history_.islands_since(began_).empty())
       made.symptoms.push_back(metrics::Symptom::refusal);
     return made;
   }
@@ -137,14 +141,15 @@ class NewWrites final : public Check {
         .kind = kNeverDelivers,
         .node = writer,
         .scope = scope()};
-    // If lost versions fail, or are known, a node that lacks them has this failure already.
+    // If the reader is already reported for missing writes, as a failure or a known bug, this finding is a
+    // part of that one.
     finding.part_of.emplace(kMissing, readers.front());
     if (!fault_free_) finding.needs_a_fault = false;
     return finding;
   }
 
-  /// Nobody reads a Maelstrom program after its last read. So only a run without faults is judged, by its
-  /// versions.
+  /// Evaluates a Maelstrom program, which gets no new writes because it is not read after the final read. So
+  /// only a run without faults is checked, and the writes of the load are used instead.
   void evaluate_versions(metrics::ProgramResult& run_result) const {
     constexpr std::uint32_t kSeveral = 5;
     if (!scenario_.faults.empty() || history_.readable_nodes().size() < 2)
@@ -188,9 +193,10 @@ std::set<NodeId> nodes_to_await(const Context& context) {
     if (scope.symptoms.front() == metrics::Symptom::peer_view || finding.kind.name == kReadUnanswered.name)
       nodes.erase(scope.sides.empty() ? finding.node : scope.sides.front().front());
   }
-  // Most programs survive a damaged datagram. If writes then do not arrive, a control run tests that excuse.
+  // The tolerance for a corrupt datagram excludes no node, since most programs survive one. If writes then do
+  // not arrive, a control run tests that tolerance.
   using Cause = history::Tolerance::Cause;
-  // New writes show whether a node with an empty disk has rejoined, if nothing else has.
+  // A wiped node stays in the wait if only the new writes can still show whether it has rejoined.
   const auto is_undecided = [&context](const history::Tolerance& tolerance) {
     return tolerance.cause == Cause::detached_node && !tolerance.has_rejoined &&
            std::ranges::any_of(context.run_result.findings, [&tolerance](const metrics::Finding& each) {

@@ -1,6 +1,7 @@
 #pragma once
 
-// New writes arrive: after the faults, clients repeat the workload. evaluation/shortfall.hpp has the rule.
+// Checks that the new writes arrive, which clients make after the faults and the final read.
+// evaluation/shortfall.hpp has the rule.
 
 #include <set>
 
@@ -8,8 +9,8 @@
 
 namespace hearsay::checks {
 
-/// Returns the nodes whose last writes are worth waiting for. It leaves out a node whose trouble has a
-/// finding or an excuse already.
+/// Returns the nodes whose new writes the run should wait for. It leaves out the nodes whose problems already
+/// have a finding or a tolerance.
 std::set<NodeId> nodes_to_await(const Context& context);
 
 }  // namespace hearsay::checks

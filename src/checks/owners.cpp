@@ -1,5 +1,6 @@
-// With `owned`, no node may serve a version in the end that its owner no longer serves. The checks "delivery"
-// and "maps" see to those that the owner does serve.
+// Checks for orphans. With `owned = true`, a write belongs to the node that acknowledged it, and at the end
+// no node may serve a write that its owner no longer serves. delivery.cpp and maps.cpp check the writes that
+// the owner does serve.
 
 #include <fmt/format.h>
 
@@ -30,7 +31,8 @@ class Owners final : public Check {
   }
 
  private:
-  /// The nodes that serve the version, though it is an orphan. None if its owner runs, but cannot be read.
+  /// Returns the nodes that serve the write although it is an orphan. The result is empty if the owner is
+  /// running but cannot be read.
   std::vector<NodeId> keepers_of(VersionIndex index) const {
     const NodeId owner = observed_.write(index).node;
     if (!observed_.is_acknowledged(index) || observed_.write(index).deletes ||

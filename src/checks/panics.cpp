@@ -1,5 +1,6 @@
-// A program may survive a panic, as Go does in a handler of net/http, or lose only one thread to an
-// exception. That is a bug, but the program may still do its work. So it only warns.
+// Reports the panics and uncaught exceptions that a program survives. For example, Go recovers from a panic
+// in a handler of net/http, and an exception may end only one thread. That is a bug, but the program may
+// still do its job, so it only warns.
 
 #include <fmt/format.h>
 
@@ -47,7 +48,7 @@ class Panics final : public Check {
   /// What a thread has printed since a line that may begin a panic.
   struct Pending {
     Tick at;
-    bool is_early;  // Clients had not begun.
+    bool is_early;  // Whether that line came before the load.
     std::vector<std::string> lines = {};
   };
 
@@ -58,13 +59,15 @@ class Panics final : public Check {
     if (begins) open_.try_emplace(writer, Pending{line.at, !context_.history.has_begun()});
     const auto open = open_.find(writer);
     if (open == open_.end()) return;
-    // Ruby ends its line with the class of the exception.
+    // Long lines are truncated, unless their end matters. For example, Ruby ends a line with the class of the
+    // exception.
     const std::string_view text = line.text.substr(0, kOfName);
     const bool is_needed_whole = text.contains(":in ") || (begins && !begins_panic(text));
     open->second.lines.emplace_back(is_needed_whole ? line.text : text);
   }
 
-  /// A panic that ends a process is a crash, and no warning.
+  /// Discards the pending panics of `node` if a panic has ended its process. crashes.cpp reports that as a
+  /// crash.
   void note_end(NodeId node, const ProcessExit& exit) {
     if (exit.is_panic || exit.has_signal(SIGABRT))
       std::erase_if(open_, [node](const auto& each) { return each.first.first == node; });
@@ -89,7 +92,7 @@ class Panics final : public Check {
     }
   }
 
-  std::map<std::pair<NodeId, int>, Pending> open_;  // by the node and its thread
+  std::map<std::pair<NodeId, int>, Pending> open_;  // By node and thread.
   mutable std::set<std::string> signatures_;
 };
 

@@ -1,4 +1,4 @@
-// Healthy nodes get news while another one is frozen.
+// Checks that healthy nodes keep receiving writes while another node is paused.
 
 #include <fmt/format.h>
 
@@ -43,7 +43,8 @@ class Progress final : public Check {
 
   bool is_undecided() const override { return longest_.length >= kLong && !spread_; }
 
-  /// Slow is not wrong.
+  /// A program may just be slow. So a stall is reported only if it is at least twice the latency of a
+  /// fault-free reference run.
   void finish(metrics::ProgramResult& run_result) const override {
     if (std::ranges::none_of(pauses_, [](const Pause& each) { return each.until - each.from >= kLong; }))
       return run_result.cannot_evaluate(kStalled, "no pause lasted 15s");
@@ -68,12 +69,12 @@ class Progress final : public Check {
   struct Pause {
     NodeId node;
     Tick from;
-    VersionIndex first;  // of the writes during it
+    VersionIndex first;  // The writes during the pause are those from `first` up to `end`.
     Tick until = kNever;
     VersionIndex end = 0;
   };
 
-  /// From a write until a node showed it, or any later one.
+  /// The time from a write until a node showed that write or any later one.
   struct Stall {
     Duration length = 0;
     NodeId frozen = 0;
@@ -88,7 +89,7 @@ class Progress final : public Check {
       return absence == nullptr || absence->from >= pause.until;
     };
     for (NodeId node = 0; node < observed_.nodes(); ++node) {
-      Tick news = kNever;  // the earliest time at which the node may have had one of the later writes
+      Tick news = kNever;  // The earliest time at which the node may have had this write or a later one.
       for (VersionIndex version_index = pause.end; is_healthy(node) && version_index-- > pause.first;) {
         const history::ObservedVersions::Write& write = observed_.write(version_index);
         const history::ObservedVersions::Trail& trail = observed_.trail(version_index, node);
@@ -107,10 +108,11 @@ class Progress final : public Check {
   std::vector<Pause> pauses_;
   Stall longest_;
   bool has_news_to_wait_for_ = false;
-  std::optional<Duration> spread_;  // without faults
+  std::optional<Duration> spread_;  // The longest latency of a write in the fault-free reference run.
 };
 
-/// Another fault might be the reason.
+/// Whether the scenario has servers with writes, and pauses are its only faults. Any other fault could itself
+/// explain a stall.
 bool only_pauses(const scenario::Scenario& scenario) {
   return scenario.programs.server && scenario.publish.versions > 0 && !scenario.faults.empty() &&
          std::ranges::all_of(scenario.faults, [](const scenario::Fault& fault) {

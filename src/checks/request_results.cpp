@@ -11,7 +11,8 @@
 namespace hearsay::checks {
 namespace {
 
-/// The statistic with this prefix and the key of a request is 1 if that has succeeded in the run.
+/// The prefix of the statistic of a request. The statistic is 1 if the request has succeeded in the run, and
+/// 0 if not.
 constexpr std::string_view kSuccessPrefix = "succeeds.";
 
 std::string name_of_success(std::string_view key) { return fmt::format("{}{}", kSuccessPrefix, key); }
@@ -39,7 +40,7 @@ std::map<std::string, std::string> broken_requests(const metrics::ProgramResult&
     const std::string key = name.substr(kSuccessPrefix.size());
     const auto why =
         std::ranges::find(run_result.worst_cases, name, &metrics::ProgramResult::WorstCase::metric);
-    // A store keeps the statistic, but not its reason.
+    // A store keeps the statistic, but not the reason for the failure.
     broken[key] =
         why != run_result.worst_cases.end() ? why->text : quote(key) + " in [nodes] never succeeded";
   }

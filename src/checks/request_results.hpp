@@ -1,8 +1,8 @@
 #pragma once
 
-// A request such as `delete` or an action may fail in one run for a good reason. The description is wrong
-// only if the request succeeds in no run of a command. So each run records its result as a statistic, which
-// merged runs and stores keep.
+// Detects requests in a description that never work. A request such as `delete` or an action may fail in one
+// run for a good reason. The description is wrong only if the request succeeds in none of the runs of a
+// command. So each run records its result as a statistic, which merged runs and stores keep.
 
 #include <map>
 #include <string>

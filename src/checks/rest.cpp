@@ -1,9 +1,10 @@
-// After the faults, the traffic of servers returns to what it is without them. Each window of three minutes
-// must be far busier than the busiest one of a fault-free run, so a periodic exchange is no storm. Most runs
-// need no fault-free run: they end as quiet as they were before their first fault.
+// Checks that the traffic of servers returns to its normal level after the faults. Traffic is counted in
+// windows of 10 s. It is a storm only if every window for three minutes is far busier than the busiest window
+// of a fault-free reference run, so a periodic exchange is no storm. Most runs need no reference run, since
+// they end with as little traffic as they had before their first fault.
 //
-// A correct node may keep calling a peer that is down or has moved. So only the packets among the other nodes
-// count.
+// A correct node may keep contacting a peer that is down or has moved. So only the packets among the other
+// nodes count.
 
 #include <fmt/format.h>
 
@@ -70,8 +71,8 @@ class Rest final : public Check {
 
   bool needs_reference() const override { return exchange_ && !fault_free_; }
 
-  /// A run that fails or spends its budget is not watched for minutes. It still names two nodes that alone
-  /// send more than the whole cluster does without faults.
+  /// A run that fails or exhausts its budget is not observed for minutes. It still gets a warning if two
+  /// nodes alone exchange more packets than the whole cluster sends without faults.
   void finish(metrics::ProgramResult& run_result) const override {
     if (why_not_) run_result.cannot_evaluate(kRestless, *why_not_);
     if (detached_node_)
@@ -94,7 +95,7 @@ class Rest final : public Check {
     NodeId to;
   };
 
-  /// Two nodes that have sent each other so many packets in each window since the faults.
+  /// Two nodes that have sent each other at least `each_way` packets in each recent window since the faults.
   struct Exchange {
     std::pair<NodeId, NodeId> nodes;
     std::size_t each_way;
@@ -123,7 +124,7 @@ class Rest final : public Check {
     return absent_.empty() || (!absent_.contains(packet.from) && !absent_.contains(packet.to));
   }
 
-  /// Returns why the traffic cannot be compared, or nothing if it can.
+  /// Returns why the traffic cannot be compared with that of a fault-free run, or nothing if it can.
   std::optional<std::string> why_not_evaluated() const {
     const std::vector<scenario::Fault>& faults = context_.scenario.faults;
     if (faults.empty()) return "the run has no faults";
@@ -135,8 +136,8 @@ class Rest final : public Check {
     return std::nullopt;
   }
 
-  /// Adds up what each node has sent in its quietest of the last three windows. The phase of a slower timer
-  /// does not change that.
+  /// Returns the sum, over all nodes, of the fewest packets that the node sent in any of the last three
+  /// windows. The phase of a slow timer does not affect this number.
   std::int64_t steady_packets() const {
     constexpr Duration kWindows = 3;
     std::map<NodeId, std::array<std::int64_t, kWindows>> by_sender;
@@ -171,13 +172,15 @@ class Rest final : public Check {
             .at = end_.at};
   }
 
-  /// Only the quietest window counts, so a slow timer is no exchange.
+  /// Returns the pair of nodes that exchange the most packets, if that is many. Each pair is rated by its
+  /// least busy window, so a burst from a slow timer does not count.
   std::optional<Exchange> busiest_exchange() const {
     constexpr std::size_t kMinEachWay = 100;
     const Tick fault_free_since = history_.disturbances().fault_free_since();
     if (fault_free_since > now_ - kWindow) return {};
     const auto windows = static_cast<std::size_t>(std::min<Duration>((now_ - fault_free_since) / kWindow, 3));
-    std::map<std::pair<NodeId, NodeId>, std::array<std::size_t, 6>> by_pair;  // by window and direction
+    // By pair of nodes: the packets in each window and direction.
+    std::map<std::pair<NodeId, NodeId>, std::array<std::size_t, 6>> by_pair;
     for (const std::deque<Sent>* packets : {&sent_, &earlier_})
       for (const Sent& each : *packets)
         if (const auto window = static_cast<std::size_t>(std::max<Duration>(now_ - each.at, 0) / kWindow);
@@ -201,17 +204,17 @@ class Rest final : public Check {
             .node = exchange.nodes.first};
   }
 
-  std::deque<Sent> sent_;                // in the last window
-  std::deque<Sent> earlier_;             // in the two windows before it
-  std::set<NodeId> absent_;              // These are down at the end, or may be outside.
-  std::optional<NodeId> detached_node_;  // one of them that is up
-  NodeId changed_ = 0;                   // So many nodes are down, or have lost their place.
-  std::size_t counted_ = 0;              // the packets of `sent_` among the other nodes
+  std::deque<Sent> sent_;     // The packets of the latest window.
+  std::deque<Sent> earlier_;  // The packets of the two windows before that.
+  std::set<NodeId> absent_;   // The nodes that are down at the end, or may be detached from the cluster.
+  std::optional<NodeId> detached_node_;  // A node of `absent_` that is up, if there is one.
+  NodeId changed_ = 0;       // The number of nodes that are down, or were moved, wiped or removed.
+  std::size_t counted_ = 0;  // The number of packets in `sent_` between nodes that are not in `absent_`.
   std::optional<history::FaultFreeReference> fault_free_;
   history::PhaseChange end_ = {0, history::Phase::end};
   Tick now_ = 0;
   Tick first_fault_ = kNever;
-  std::size_t before_ = 0;  // the packets of a window, at the rate just before the first fault
+  std::size_t before_ = 0;  // The packets per window just before the first fault.
   std::optional<std::string> why_not_;
   bool has_rested_ = false;
   std::optional<metrics::Finding> storm_;

@@ -1,4 +1,4 @@
-// Under a restart policy, an exit is no crash. But in the end a node must stay up.
+// Detects restart loops. Under a restart policy an exit is no crash, but a node must eventually stay up.
 
 #include <fmt/format.h>
 
@@ -65,8 +65,9 @@ class Restarts final : public Check {
   }
 
  private:
-  /// A node has left a loop when it has stayed up far longer than between its last exits. Its lives may be
-  /// long and short in turn, so the gap before the last one counts, too, unless a fault may have begun it.
+  /// Returns until when the node may still be in a restart loop. It has left the loop once it has stayed up
+  /// for three times the interval between its last exits. Long and short incarnations may alternate, so the
+  /// interval before the last one also counts, unless it may have begun with a fault.
   Tick may_exit_until(const std::vector<history::NodeChange>& exits) const {
     if (exits.size() < 2) return 0;
     const auto last = exits.rbegin();
@@ -76,7 +77,8 @@ class Restarts final : public Check {
     return last[0].at + 3 * gap;
   }
 
-  std::map<NodeId, std::vector<history::NodeChange>> exits_;  // since a fault last took the node down
+  // By node: its exits since a fault last took it down.
+  std::map<NodeId, std::vector<history::NodeChange>> exits_;
   bool has_warned_ = false;
 };
 

@@ -1,6 +1,6 @@
-// Warns of retries that never end. It looks at the second half of a quiet time, when all nodes have long had
-// everything. Heartbeats and anti-entropy then repeat a few messages on each link, or none exactly. A node
-// whose retries never end repeats many.
+// Warns about retries that never end, in Maelstrom programs. It inspects the second half of the recovery
+// period, when all nodes have long had all writes. By then, heartbeats and anti-entropy repeat at most a few
+// identical messages on each link. A node whose retries never end repeats many.
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -35,12 +35,12 @@ class Retries final : public Check {
         !history_.is_up(message->to) || message->body->contains("in_reply_to"))
       return;
     nlohmann::json body = *message->body;
-    if (body.is_object()) body.erase("msg_id");  // a retry may have a new one
+    if (body.is_object()) body.erase("msg_id");  // A retry may have a new id.
     Link& link = links_[{message->from, message->to}];
     if (++link.times[std::hash<nlohmann::json>()(body)] == kTimes) ++link.repeated;
   }
 
-  /// A program that fails may have a reason to go on.
+  /// There is no warning if the run fails, since the program may then have a reason to keep retrying.
   void conclude(metrics::ProgramResult& run_result) const override {
     const auto link =
         std::ranges::find_if(links_, [](const auto& each) { return each.second.repeated >= kMany; });
@@ -59,8 +59,10 @@ class Retries final : public Check {
   static constexpr std::uint32_t kMany = 8;
 
   struct Link {
-    std::unordered_map<std::size_t, std::uint32_t> times;  // by the hash of a body; never iterated
-    std::uint32_t repeated = 0;                            // bodies that were sent kTimes
+    // How often each message body was sent, by its hash. The map is never iterated, so its order does not
+    // matter.
+    std::unordered_map<std::size_t, std::uint32_t> times;
+    std::uint32_t repeated = 0;  // The number of bodies that were sent at least `kTimes` times.
   };
 
   Duration recovery_period_ = 0;

@@ -59,7 +59,8 @@ void ReturningValues::follow_deleted(const history::Sample& sample) {
   });
 }
 
-/// A value that only one read has shown again may have crossed its delete on the way.
+/// Records that `node` served a deleted value again from `from` on, and has now dropped it. A return shorter
+/// than `kToTakeIn` is ignored, since the value and its delete may have crossed in flight.
 void ReturningValues::note_dropped_again(VersionIndex value, NodeId node, Tick from) {
   const history::ObservedVersions& observed = history_.observed_versions();
   const history::ObservedVersions::Trail& trail = observed.trail(value, node);
@@ -80,8 +81,8 @@ void ReturningValues::note_dropped_again(VersionIndex value, NodeId node, Tick f
           {metrics::Symptom::missing_data}, {{observed.write(value).node}, {node}}, from, trail.missing_at}};
 }
 
-/// Whether `write` surely came after `value`, and no node was allowed to forget it. The acknowledged writes
-/// of one owner have a sure order.
+/// Whether `write` certainly came after `value`, and no node was allowed to lose `write`. The acknowledged
+/// writes of one owner are totally ordered.
 bool ReturningValues::overwrites(VersionIndex write, VersionIndex value) const {
   const history::ObservedVersions& observed = history_.observed_versions();
   const history::RequiredWrites required = history_.required_writes();
@@ -113,8 +114,8 @@ void ReturningValues::follow_keys(const history::Sample& sample) {
   }
 }
 
-/// Whether no fault can explain that a value comes back: it was written after the last one, and all nodes had
-/// served it by `until`. So none was still catching up.
+/// Whether no fault can explain that `value` comes back: it was written after the last fault, and all nodes
+/// had served it by `until`. So no node was still catching up.
 bool ReturningValues::has_spread_after_faults(VersionIndex value, Tick until) const {
   const history::ObservedVersions::Write& write = history_.observed_versions().write(value);
   const history::Entries::Key& key = history_.entries().keys().at(write.key);
@@ -127,7 +128,8 @@ bool ReturningValues::has_spread_after_faults(VersionIndex value, Tick until) co
          });
 }
 
-/// The node has served no value since `emptied`, and those of `earlier` before.
+/// Handles a node that serves `value` after a time without any value for the key. The node served the values
+/// of `earlier` first, and none since `emptied`.
 void ReturningValues::take_after_gap(const history::Sample& sample, VersionIndex value,
                                      const history::Entries::Span& earlier, Tick emptied) {
   const history::ObservedVersions& observed = history_.observed_versions();

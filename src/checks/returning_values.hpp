@@ -1,7 +1,7 @@
 #pragma once
 
-// Follows the values that come back. It judges each read, and not only the last: a node must not go back to a
-// value that was overwritten or deleted, or that has gone with its owner.
+// Detects old values that come back. It checks every read, and not only the final one: a node must not return
+// to a value that was overwritten or deleted, or whose owner has lost it.
 
 #include <cstdint>
 #include <map>
@@ -15,8 +15,9 @@
 
 namespace hearsay::checks {
 
-/// What to append to a finding on a value that reads have lacked for a while. A command may read a file, and
-/// Hearsay cannot tell a half-written one from a node that has dropped the value.
+/// Returns advice to append to a finding about a value that reads missed temporarily, or "". If `read` is a
+/// command, it may read a file, and Hearsay cannot distinguish a half-written file from a node that has
+/// dropped the value.
 std::string_view advice_on_lapses(const scenario::Scenario& scenario);
 
 class ReturningValues {
@@ -27,17 +28,20 @@ class ReturningValues {
 
   void observe(const history::HistoryEvent& record);
 
-  /// By key: the first time that a node went back to an old value, or to none.
+  /// By key: the finding for the first time that a node went back to an old value, or temporarily served
+  /// none.
   const std::map<std::uint32_t, metrics::Finding>& findings() const { return findings_; }
 
-  /// A node has served an overwritten or deleted value of these keys again, after it had served none. A fault
-  /// may have made it drop the key, as by the seeming death of its owner.
+  /// The keys for which a node served no value, and then an overwritten or deleted one. This is tolerated,
+  /// since a fault may have made the node drop the key, for example because its owner seemed dead.
   const std::set<std::uint32_t>& uncertain_keys() const { return uncertain_keys_; }
 
-  /// The first deleted value that a node has served again for a while after a fault, and then dropped again.
+  /// The finding for the first deleted value that a node served again for a while after a fault, and then
+  /// dropped again.
   const std::optional<metrics::Finding>& back_after_a_fault() const { return back_after_a_fault_; }
 
-  /// When a client deleted the value, or when its owner went down and lost it. Else it is kNever.
+  /// Returns when a client deleted `value`, or when its owner went down and lost it. Returns `kNever` if
+  /// neither happened.
   Tick deleted_at(VersionIndex value) const;
 
  private:
@@ -54,7 +58,8 @@ class ReturningValues {
   const history::History& history_;
   std::map<std::uint32_t, metrics::Finding> findings_;
   std::set<std::uint32_t> uncertain_keys_;
-  std::map<std::pair<VersionIndex, NodeId>, Tick> back_since_;  // the deleted values that nodes serve again
+  // By (deleted value, node): since when the node has been serving the value again.
+  std::map<std::pair<VersionIndex, NodeId>, Tick> back_since_;
   std::optional<metrics::Finding> back_after_a_fault_;
 };
 

@@ -1,5 +1,5 @@
-// Counts what servers send from the first fault to the end of the run. A storm as a partition heals lies
-// outside of the fixed times in which the other checks count.
+// Counts the traffic that servers send from the first fault to the end of the run. The other traffic metrics
+// count in fixed intervals, and so can miss a storm that occurs when a partition heals.
 
 #include <algorithm>
 
@@ -21,7 +21,7 @@ class TrafficSinceFault final : public Check {
     if (context.scenario.faults.empty()) begin_ = 0;
   }
 
-  /// The phases after the end have a load that depends on what the checks have found.
+  /// The phases after `Phase::end` are not counted, since their load depends on what the checks have found.
   void observe(const history::HistoryEvent& record) override {
     if (!history_.has_begun() || history_.phase().phase > history::Phase::end) return;
     if (const auto* opened = std::get_if<history::FaultOpened>(&record))

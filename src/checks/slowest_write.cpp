@@ -1,5 +1,5 @@
-// Names the write of a run that took longest to commit, and one that a node never showed. They explain a
-// worse latency, commit rate or share of nodes reached.
+// Describes the write of a run that took longest to commit, and one that some node never showed. A comparison
+// uses them to explain a worse latency, commit rate or fraction of nodes reached.
 
 #include <algorithm>
 #include <optional>
@@ -19,7 +19,8 @@ class SlowestWrite final : public Check {
 
   void conclude(metrics::ProgramResult& run_result) const override {
     const std::vector<NodeId> nodes = context_.history.readable_nodes();
-    const bool is_map = scenario::is_map(context_.scenario);  // It need not show a replaced value.
+    // A map need not show a value that was overwritten.
+    const bool is_map = scenario::is_map(context_.scenario);
     std::optional<Arrival> slowest;
     std::optional<Arrival> unseen;
     for (VersionIndex index = 0; index < observed_.versions(); ++index) {
@@ -48,7 +49,8 @@ class SlowestWrite final : public Check {
     return seen(arrival) == kNever ? kNever : seen(arrival) - observed_.write(arrival.index).asked;
   }
 
-  /// Returns the last arrival that the commit had to wait for. It is empty if the write does not count.
+  /// Returns the last arrival of the write that its commit had to wait for. Returns nothing if the write does
+  /// not count for the latencies.
   std::optional<Arrival> commit_of(VersionIndex index, std::vector<NodeId> nodes, bool is_map) const {
     const history::RequiredWrites required = context_.history.required_writes();
     const history::NodesMissingWrite missing_nodes = required.of(index, nodes);

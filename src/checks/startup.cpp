@@ -1,5 +1,5 @@
-// Measures how long a node needs to get ready. Convergence times include that, so a comparison must tell the
-// two apart.
+// Measures how long a node takes to become ready. Convergence times include the startup, so a comparison
+// needs this metric to tell a slower start from slower convergence.
 
 #include <map>
 
@@ -13,7 +13,7 @@ class Startup final : public Check {
  public:
   using Check::Check;
 
-  /// The least time is a microsecond, since no ratio compares with 0.
+  /// A time is recorded as at least one microsecond, since a comparison cannot form a ratio with 0.
   void observe(const history::HistoryEvent& record) override {
     using Type = history::NodeChange::Type;
     const auto* const change = std::get_if<history::NodeChange>(&record);

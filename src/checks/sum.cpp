@@ -1,5 +1,5 @@
-// In the end, every node of a counter must have the sum of all acknowledged adds, and perhaps of some others.
-// At no time may it have a sum that the adds cannot give.
+// Checks a counter. At the end, each node's sum must include all acknowledged adds, and may include some
+// unacknowledged ones. At no time may a node have a sum that the adds cannot produce.
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -62,9 +62,10 @@ class Sums final : public Check {
       wrong[node].mark = kMarkOfSums;
       wrong[node].missing = static_cast<std::uint64_t>(std::min(distance, kMaxCounted));
       wrong[node].scope = {{metrics::Symptom::missing_data},
-                           {{kInitiator}}};  // the adds of any node may be lacking
+                           {{kInitiator}}};  // The missing adds may be those of any node.
     }
-    // If the node still has such a sum in the end, the finding on that says more.
+    // Skip the impossible sum if the node still has one at the end, since the finding about the final sum is
+    // more informative.
     if (impossible_ && !(wrong.contains(impossible_->node) && demands_delivery(scenario_) &&
                          !is_possible(sums_.at(impossible_->node).value, all)))
       run_result.add(kCrashes, *impossible_);
@@ -90,10 +91,10 @@ class Sums final : public Check {
   using Totals = workload::Totals;
 
   struct Sum {
-    double value = 0;    // at the last read
-    Tick read = 0;       // when that was sent
-    double before = 0;   // what the sum was before it last fell
-    Tick fell = kNever;  // when a read showed that
+    double value = 0;    // The sum at the latest read.
+    Tick read = 0;       // When that read was sent.
+    double before = 0;   // The sum before it last decreased.
+    Tick fell = kNever;  // When a read showed that decrease.
   };
 
   bool is_all_owed() const {
@@ -167,8 +168,8 @@ class Sums final : public Check {
     return finding;
   }
 
-  /// Names the adds whose distinct deltas make up the error of a sum, as the end of a sentence. Empty if none
-  /// do.
+  /// Names the adds whose distinct deltas make up `excess`, the error of a sum, as the end of a sentence.
+  /// Returns "" if no adds do.
   std::string adds_worth(double excess, const Totals& all) const {
     constexpr std::size_t kMaxNamed = 4;
     if (!is_distinct_ || std::abs(excess) > static_cast<double>(all.max - all.min) ||
@@ -190,9 +191,9 @@ class Sums final : public Check {
 
   bool only_grows_;
   bool is_distinct_;
-  std::map<NodeId, Sum> sums_;  // since each node came up
+  std::map<NodeId, Sum> sums_;  // By node, for its current incarnation.
   std::optional<metrics::Finding> first_fall_;
-  std::optional<metrics::Finding> impossible_;  // the first sum that the adds cannot give
+  std::optional<metrics::Finding> impossible_;  // The finding for the first sum that the adds cannot produce.
 };
 
 }  // namespace

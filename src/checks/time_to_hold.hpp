@@ -1,7 +1,8 @@
 #pragma once
 
-// Measures how long after the faults something holds for good. A steady fault is part of the network. If
-// there is no other fault, the time begins when Hearsay ends that one.
+// Measures the time from the end of the faults until a condition holds permanently. A steady fault (a mild
+// one without an end) counts as part of the network. If the run has only steady faults, the time begins when
+// Hearsay ends them.
 
 #include <algorithm>
 #include <string_view>
@@ -20,7 +21,8 @@ class TimeToHold {
     if (history::enters(record, history::Phase::wait)) healed_ = std::min(healed_, history_.phase().at);
   }
 
-  /// A node has answered. `is_correct` needs the answers of all nodes, and `is_wrong` does not.
+  /// Records the state after a node has responded. `is_correct` says that all nodes have responded and the
+  /// condition holds. `is_wrong` says that the responses so far violate it. Both may be false.
   void take_sample(Tick at, bool is_wrong, bool is_correct) {
     const Tick fault_free = history_.disturbances().fault_free_since();
     const Tick start = fault_free != kNever ? fault_free : healed_;

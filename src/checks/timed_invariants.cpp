@@ -1,5 +1,5 @@
-// An invariant with `within` holds again on each node that is up, at most so long after the last fault has
-// ended. servers/invariants.hpp asks the nodes at that moment.
+// Checks the invariants with the key `within`: each must hold again on every running node at most that long
+// after the last fault has ended. harness/servers/invariants.hpp queries the nodes at that deadline.
 
 #include <fmt/format.h>
 
@@ -57,8 +57,8 @@ class TimedInvariants final : public Check {
   using Findings = std::map<Asked, metrics::Finding>;
   static constexpr std::string_view kMetric = kWarns ? kSlowInvariants : kLateInvariants;
 
-  /// Returns when the bounds began to run, or kNever. No other check looks at an invariant that only warns,
-  /// so its bound also runs from time 0.
+  /// Returns the time from which `within` is measured, or `kNever`. For an invariant that only warns, that is
+  /// time 0 until the first fault, since no other check covers such an invariant.
   Tick start() const {
     return kWarns && !history_.disturbances().has_any() ? 0 : history_.disturbances().fault_free_since();
   }
@@ -67,21 +67,24 @@ class TimedInvariants final : public Check {
     return history_.is_up(asked.second) && decided_.at(asked) < start();
   }
 
-  /// A death may break the invariant some time after the members have agreed on it. Without "members", only
-  /// the invariant shows that a node has noticed a death. So a round waits until it has broken and holds
-  /// again, or until `within` is up.
+  /// Whether an invariant that holds now may still be violated as a result of a node's death. That can happen
+  /// some time after the members have agreed on the death. Without `members`, only the invariant shows that a
+  /// node has noticed a death at all. So a round waits until the invariant has been violated and holds again,
+  /// or until `within` has expired.
   bool may_break_later(const Asked& asked) const {
     return history_.is_any_down() && (has_new_death_ || !scenario::has_members(context_.scenario)) &&
            !(broken_.contains(asked) && broken_.at(asked) >= start());
   }
 
-  /// A node that gives no answer at the bound is late, once an answer has shown that the request can work.
+  /// Evaluates one result of an invariant. A node that does not respond at the deadline counts as late only
+  /// once a later response has shown that the request can work.
   void take(const history::InvariantReply& reply) {
     const auto own = decided_.find({reply.invariant, reply.node});
     if (own == decided_.end() || !history_.has_begun() || reply.asked < start()) return;
     const scenario::RequestSpec& request =
         invariants_of(context_.scenario, reply.node).find(reply.invariant)->second;
-    if (history_.phase().phase >= history::Phase::end && !request.is_always) return;  // A relapse only warns.
+    // A violation after the end of the run only warns; invariants.cpp reports it.
+    if (history_.phase().phase >= history::Phase::end && !request.is_always) return;
     const bool is_due = reply.asked >= start() + request.within;
     if (reply.holds == false) broken_[own->first] = reply.asked;
     own->second = is_due || (reply.holds == true && !may_break_later(own->first)) ? reply.asked : kEver;
@@ -110,7 +113,7 @@ class TimedInvariants final : public Check {
     return fmt::format("node {} gave no answer to the invariant {}", asked.second, quote(asked.first));
   }
 
-  /// Notes which bounds the wait of a round, or the last one, has judged on all nodes that are up.
+  /// Records which deadlines were evaluated on all running nodes during the recovery period that now ends.
   void end_wait() {
     std::set<std::string> evaluated;
     std::map<std::string, std::string> misses;
@@ -137,14 +140,19 @@ class TimedInvariants final : public Check {
     has_new_death_ = false;
   }
 
-  std::map<Asked, Tick> decided_;  // The last question came then, if it held or was due. Else this is kEver.
-  std::set<std::pair<Asked, Tick>> late_;  // Each wait gives one finding for each node and invariant.
-  std::map<Asked, Tick> broken_;           // The last question that found it broken came at this time.
+  // When the latest query was sent, if it was conclusive: the invariant held, or the deadline had passed.
+  // Otherwise `kEver`.
+  std::map<Asked, Tick> decided_;
+  // The violations reported so far, by `start()`, so that each recovery period gives one finding per node and
+  // invariant.
+  std::set<std::pair<Asked, Tick>> late_;
+  std::map<Asked, Tick> broken_;  // When the latest query that found a violation was sent.
   Findings silences_;
-  std::map<Asked, std::string> unknown_;  // A jq filter has failed at the bound.
+  // The reason for each result that is unknown because a jq filter failed at the deadline.
+  std::map<Asked, std::string> unknown_;
   EvaluatedBounds bounds_;
   std::string why_unsure_;
-  bool has_new_death_ = false;  // A node has died for good in this round.
+  bool has_new_death_ = false;  // Whether a node has died permanently in this round.
 };
 
 template <bool kWarns>

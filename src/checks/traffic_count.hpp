@@ -1,7 +1,7 @@
 #pragma once
 
-// Counts the traffic of one window of a run. Which timers fire in it depends on their phases, so `check`
-// gives each run its own age.
+// Counts the traffic in one interval of a run. Which timers fire in the interval depends on their phases, so
+// the command `check` lets the cluster idle for a different time before each run's load.
 
 #include <cstdint>
 #include <variant>
@@ -10,12 +10,12 @@
 
 namespace hearsay::checks {
 
-/// Each packet that counts has one set of headers, also a datagram that IP splits. A lost HTTP request stands
-/// for a packet of TCP.
+/// Returns the header bytes of one packet. Each counted packet has one set of headers, even a datagram that
+/// IP would fragment. A lost HTTP request counts as one TCP packet.
 constexpr std::int64_t bytes_of_headers(Traffic::Unit unit) {
   constexpr std::int64_t kIp = 20;
   constexpr std::int64_t kUdp = 8;
-  constexpr std::int64_t kTcp = 32;  // with timestamps
+  constexpr std::int64_t kTcp = 32;  // Including the timestamp option.
   if (unit == Traffic::Unit::message) return 0;
   return kIp + (unit == Traffic::Unit::datagram ? kUdp : kTcp);
 }
@@ -31,7 +31,7 @@ struct TrafficCount {
     connections += message.opens ? 1 : 0;
   }
 
-  /// A packet counts if it is sent from `begin` until before `end`.
+  /// Counts `record` if it is a packet that was sent at or after `begin`, and before `end`.
   void observe(const history::HistoryEvent& record, Tick begin, Tick end) {
     const auto* message = std::get_if<history::Message>(&record);
     if (message != nullptr && message->what == history::Message::Type::sent && begin <= message->at &&

@@ -48,7 +48,9 @@ class TrafficParts final : public Check {
     return steps.fault_free_since() == kNever ? TrafficTime::during_faults : TrafficTime::after_faults;
   }
 
-  /// Of two ports, the lower one is that of the server, unless Linux may have chosen it.
+  /// Returns the kind of traffic: the type of a Maelstrom message, or the protocol and the server port of a
+  /// packet. Unless one port is the description's, the lower one is taken as the server port. An ephemeral
+  /// port is left out.
   std::string kind_of_message(const history::Message& message) const {
     constexpr std::uint16_t kFirstChosenPort = 32'768;
     if (!scenario_.programs.server) {
@@ -67,7 +69,7 @@ class TrafficParts final : public Check {
 
   std::map<std::pair<TrafficTime, std::string>, TrafficCount> counts_;
   std::map<TrafficTime, Duration> lengths_;
-  TrafficTime time_ = TrafficTime::before_faults;  // It has lasted since `now_`.
+  TrafficTime time_ = TrafficTime::before_faults;  // The current period. Its length is counted up to `now_`.
   Tick now_ = 0;
 };
 

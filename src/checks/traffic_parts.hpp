@@ -1,6 +1,7 @@
 #pragma once
 
-// Splits the traffic of a run by its kind and its time, so that a comparison can say what has grown.
+// Splits the traffic of a run by its kind, and by whether it was sent before, during or after the faults. A
+// comparison uses these statistics to say which traffic has grown.
 
 #include <array>
 #include <cstdint>
@@ -13,14 +14,14 @@ enum class TrafficTime : std::uint8_t { before_faults, during_faults, after_faul
 inline constexpr std::array kTrafficTimes = {TrafficTime::before_faults, TrafficTime::during_faults,
                                              TrafficTime::after_faults};
 
-/// The names of all these statistics begin so. Baselines keep the names, so they never change.
+/// The prefix of the names of all these statistics. Baselines keep the names, so they must never change.
 inline constexpr std::string_view kTrafficPart = "part.";
 
-/// Returns the name of the statistic that has the length of that time.
+/// Returns the name of the statistic that has the duration of the period `time`.
 std::string metric_of_length(TrafficTime time);
 
-/// The statistic of one kind of traffic has this name, and then the kind: "UDP port 7946", or the type of a
-/// message. `counted` is that of a MetricSpec.
+/// Returns the name prefix of the statistics for one period. The kind of traffic follows it, such as "UDP
+/// port 7946" or the type of a message. `counted` is a value of `MetricSpec::counted`, such as "bytes".
 std::string prefix_of_part(TrafficTime time, std::string_view counted);
 
 }  // namespace hearsay::checks

@@ -1,7 +1,7 @@
 #pragma once
 
-// What Hearsay did not see is no pass. Each check that meets a limit of Hearsay, output that cannot be read,
-// or a description that leaves the answer open, says so here.
+// A run must not pass on what Hearsay could not observe. A check calls these functions when it hits a limit
+// of Hearsay, cannot read some output, or finds that the description leaves the result open.
 
 #include <string>
 #include <string_view>
@@ -11,18 +11,20 @@
 
 namespace hearsay::checks {
 
-/// Makes the run inconclusive, unless it fails. `why` names the key that decides. The first reason stays.
+/// Makes the run inconclusive, unless it fails. `why` should name the key of the description that resolves
+/// the problem. Only the first reason is kept.
 void note_unobserved(metrics::ProgramResult& run_result, const std::string& why);
 
-/// Marks a metric as not judged. That makes the run inconclusive if a finding of it would fail the run.
+/// Marks `metric` as not evaluated. If a finding of that metric would fail the run, this also makes the run
+/// inconclusive.
 void note_unobserved(metrics::ProgramResult& run_result, const scenario::Scenario& scenario,
                      std::string_view metric, const std::string& why);
 
-/// Whether the description says that a loss of power may take acknowledged writes.
+/// Whether the description says that a power loss may destroy acknowledged writes.
 bool may_lose_unsynced_writes(const scenario::Scenario& scenario);
 
-/// Makes the run inconclusive if a power failure has permanently destroyed a node or an acknowledged write,
-/// and the description does not say whether that is acceptable. Call it after `apply_excuses`.
+/// Makes the run inconclusive if a power loss has permanently destroyed a node or an acknowledged write, and
+/// the description does not say whether that is acceptable. Call this after `apply_tolerances`.
 void note_power_failure_damage(const scenario::Scenario& scenario, metrics::ProgramResult& run_result);
 
 }  // namespace hearsay::checks

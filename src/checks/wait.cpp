@@ -33,7 +33,7 @@ void RecoveryWait::take_sample(Duration waited, const OpenProblems& open, bool i
   if (waited >= recovery_period_ && limits_.may_extend_wait) extend(open, work);
 }
 
-/// Notes how long each failure lasts.
+/// Tracks how long each failure has lasted, and whether those from earlier runs count again.
 void RecoveryWait::follow(const std::vector<EvaluatedFinding>& failures) {
   std::map<std::string, Duration> since;
   std::size_t repeated = 0;
@@ -51,7 +51,8 @@ void RecoveryWait::follow(const std::vector<EvaluatedFinding>& failures) {
   repeats_all_ = repeated > 0 && repeated == open_since_.size();
 }
 
-/// Waits longer for new failures, unless the run has one that no time mends.
+/// Extends the recovery period if new failures remain, unless the run already has a failure that waiting
+/// cannot fix.
 void RecoveryWait::extend(const OpenProblems& open, std::uint64_t work) {
   WaitExtension::State state = {recovery_period_, work, 0};
   for (const EvaluatedFinding& each : open.failures)

@@ -1,7 +1,7 @@
 #pragma once
 
-// One wait of a run for its cluster: between two rounds, or in the end. It follows what is still wrong, and
-// says when the run need not wait any more, or must wait longer than its quiet time.
+// Tracks one recovery period, either between two rounds or at the end of a run. It follows which failures
+// remain, and decides when the run may stop waiting, or must wait longer than planned.
 
 #include <cstdint>
 #include <map>
@@ -14,43 +14,44 @@
 
 namespace hearsay::checks {
 
-/// Whether a run with `ends_at_failure` has shown the failure that it was made for.
+/// Whether a run with `ends_at_failure` has shown the failure that it was started to find.
 bool has_what_it_wants(const scenario::RunLimits& limits, const EvaluatedFindings& evaluated_findings);
 
 class RecoveryWait {
  public:
-  /// A short ending needs a cluster that has been right for so long. So does a round, unless the scenario has
-  /// "recheck".
+  /// How long the cluster must have been correct before a run may end early (`RunEnding::brief`). The same
+  /// applies to the end of a round, unless the scenario sets `recheck`.
   static constexpr Duration kShortStabilityWindow = 3 * kSecond;
 
-  /// `busy`: how long the round has lasted. `limits` must outlive this object.
+  /// `busy` is how long the round lasted before this wait. `limits` must outlive this object.
   RecoveryWait(const scenario::RunLimits& limits, Duration recovery_period, Duration busy)
       : limits_(limits), recovery_period_(recovery_period), busy_(busy) {}
 
-  /// How long the wait lasts at most. A look at that time may extend it.
+  /// The maximum length of the wait. A sample taken at that time may extend it.
   Duration recovery_period() const { return recovery_period_; }
 
-  /// Whether a look is worth its cost after this time. Looks get rarer as the wait goes on.
+  /// Whether another sample is worth its cost after `waited`. Samples get rarer as the wait continues.
   bool is_due(Duration waited) const;
 
-  /// Takes in what is wrong after this time. `is_busy`: nodes are starting or leaving, or clients still work.
-  /// `work`: the steps since the round began.
+  /// Records the problems that are open after `waited`. `is_busy` says that nodes are starting or leaving, or
+  /// that clients are still active. `work` is the work done since the round began, in the units of the run's
+  /// budget.
   void take_sample(Duration waited, const OpenProblems& open, bool is_busy, std::uint64_t work);
 
-  /// Whether the looks of so long a time have shown no failure, up to the last one.
+  /// Whether all samples in the `stability_window` up to the latest one have shown no failure.
   bool is_correct_for(Duration stability_window) const {
     return correct_since_ <= waited_ - stability_window;
   }
 
-  /// Whether failures of earlier runs have lasted long enough to count again: the wanted one, or all that are
-  /// left.
+  /// Whether the run may stop waiting, because failures from earlier runs (`RunLimits::seen`) have lasted
+  /// long enough to count again. That must hold for the wanted failure, or for all remaining ones.
   bool repeats() const { return repeats_wanted_ || repeats_all_; }
   bool repeats_wanted() const { return repeats_wanted_; }
 
-  /// The work that the run may do beyond its budget. 0 until the wait is extended.
+  /// The work that the run may do beyond its budget. It is 0 until the wait is extended.
   std::uint64_t extra_budget() const { return extension_ ? extension_->budget() : 0; }
 
-  /// Adds what the wait has shown.
+  /// Adds the recovery times and any extension of this wait to `waits`.
   void report(metrics::RecoveryWaits& waits) const;
 
  private:
@@ -60,17 +61,18 @@ class RecoveryWait {
   const scenario::RunLimits& limits_;
   Duration recovery_period_;
   Duration busy_;
-  Duration waited_ = 0;    // at the last look
-  Duration wrong_at_ = 0;  // the last look that was not right
+  Duration waited_ = 0;    // The time waited at the latest sample.
+  Duration wrong_at_ = 0;  // The time waited at the latest incorrect sample.
   Duration correct_since_ = kNever;
 
-  std::map<std::string, Duration> open_since_;  // by the stems of the failures that are left
+  // By signature stem: when each remaining failure was first seen.
+  std::map<std::string, Duration> open_since_;
   std::map<std::string, Duration> recovered_after_;
   std::optional<WaitExtension> extension_;
 
   bool repeats_wanted_ = false;
   bool repeats_all_ = false;
-  bool is_outlasted_ = false;  // by a new failure, in spite of patience
+  bool is_outlasted_ = false;  // Whether a new failure has outlasted even the extended wait.
 };
 
 }  // namespace hearsay::checks

@@ -5,12 +5,14 @@
 namespace hearsay::checks {
 namespace {
 
-constexpr Duration kMinWait = 75 * kSecond;  // a node may sync once a minute
+constexpr Duration kMinWait = 75 * kSecond;  // A node may sync only once a minute.
 constexpr Duration kFullWait = 300 * kSecond;
-constexpr Duration kCheapWait = 3'600 * kSecond;  // at most
+// The longest wait that is granted only because it is cheap.
+constexpr Duration kCheapWait = 3'600 * kSecond;
 constexpr Duration kMaxWait = 3 * kCheapWait;
 constexpr std::uint64_t kCheapWork = 8'000;
-constexpr std::uint64_t kMaxExtensionWork = 80'000;  // Waiting may add so many steps: seconds of Python.
+// The work that waiting may add. For a Python program, it takes a few seconds of real time.
+constexpr std::uint64_t kMaxExtensionWork = 80'000;
 
 }  // namespace
 
@@ -25,7 +27,7 @@ WaitExtension::WaitExtension(Duration busy, const State& first, Duration needed)
   if (min_ > first_) budget_ = std::max(budget_, 2 * (times + 1) * first.work);
 }
 
-/// The quiet time that `work` steps pay for, at the pace so far.
+/// Returns the recovery period that `work` is enough for, at the rate of work so far.
 Duration WaitExtension::paid_by(std::uint64_t work) const {
   const auto busy = static_cast<double>(busy_);
   const double share =
@@ -37,7 +39,7 @@ Duration WaitExtension::paid_by(std::uint64_t work) const {
 std::optional<Duration> WaitExtension::next() const {
   if (last_.violations == 0) return {};
   const Duration now = last_.recovery_period;
-  // A node that backs off may wait some times as long as the faults lasted.
+  // A node that backs off may wait several times as long as the faults lasted.
   const Duration full = std::max({kFullWait, 3 * busy_, 3 * first_});
   const Duration wanted =
       std::max({full, overtime_.is_progressing ? 3 * now : 0, std::min(kCheapWait, paid_by(kCheapWork))});

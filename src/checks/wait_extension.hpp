@@ -1,7 +1,7 @@
 #pragma once
 
-// Slow is not wrong. This decides how much longer to wait if a failure that time may mend outlasts the quiet
-// time.
+// Decides how much longer to wait if a failure outlasts the recovery period but may still go away. A slow
+// program must not be reported as incorrect.
 
 #include <cstdint>
 #include <optional>
@@ -11,27 +11,30 @@
 
 namespace hearsay::checks {
 
-/// Waits five minutes where its budget allows, and longer while that shows progress or costs little. A
-/// program that was slow before gets three times as long as it needed then, whatever that costs.
+/// Extends the wait to five minutes if the work budget allows, and further while the cluster makes progress
+/// or waiting is cheap. A program that was slow in an earlier run gets three times the time that it needed
+/// then, whatever that costs.
 class WaitExtension {
  public:
-  /// A cluster after some time without faults.
+  /// The state of a cluster after it has had `recovery_period` without faults.
   struct State {
     Duration recovery_period;
-    std::uint64_t work;        ///< of the faults and of that time
-    std::uint64_t violations;  ///< that are left
+    std::uint64_t work;        ///< The work done during the faults and the recovery period.
+    std::uint64_t violations;  ///< The number of violations that remain.
   };
 
-  /// `busy`: how long the faults lasted. `needed` is the longest wait that the program has needed before.
+  /// `busy` is how long the faults lasted. `first` is the state after the planned recovery period. `needed`
+  /// is the longest recovery period that the program has needed in earlier runs.
   WaitExtension(Duration busy, const State& first, Duration needed);
 
-  /// The most work of the faults and the whole wait together.
+  /// The limit on the work of the faults and the whole wait together.
   std::uint64_t budget() const { return budget_; }
 
-  /// The next quiet time. Nothing if a longer wait is not needed, or too dear.
+  /// Returns the next, longer recovery period. Returns nothing if a longer wait is unnecessary or too
+  /// expensive.
   std::optional<Duration> next() const;
 
-  /// Call this when that time is over.
+  /// Records the state when the period that `next` returned is over.
   void note(const State& state);
 
   const metrics::ExtendedWait& overtime() const { return overtime_; }
@@ -40,8 +43,8 @@ class WaitExtension {
   Duration paid_by(std::uint64_t work) const;
 
   Duration busy_;
-  Duration first_;  // quiet time
-  Duration min_;    // No failure counts before this quiet time.
+  Duration first_;  // The planned recovery period.
+  Duration min_;    // The shortest recovery period after which a failure counts.
   std::uint64_t budget_;
   State last_;
   metrics::ExtendedWait overtime_;

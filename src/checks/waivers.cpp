@@ -1,5 +1,6 @@
-// Records the violations that "needs_all", "needs_any" and "needs_quorum" waive. They fail no run. But a
-// cluster that survived the same faults in the baseline has regressed.
+// Records the violations of invariants that the keys `needs_all`, `needs_any` and `needs_quorum` waive,
+// because nodes that the invariant needs were lost. Waived violations fail no run. But a comparison reports a
+// regression if the baseline survived the same faults.
 
 #include <fmt/format.h>
 

@@ -1,4 +1,5 @@
-// Nodes may refuse writes while faults act. Afterwards, as many must take them as without faults.
+// Checks that nodes accept writes. They may refuse writes while faults are active. Afterwards, as many nodes
+// must accept writes as in a run without faults.
 
 #include <fmt/format.h>
 
@@ -50,8 +51,8 @@ class Writes final : public Check {
     if (context_.scenario.publish.versions == 0) return;
     const std::uint64_t taken = history_.observed_versions().acknowledged();
     run_result.unanswered = context_.scenario.publish.versions - taken;
-    const std::uint64_t all =
-        context_.scenario.publish.versions - failed_deletes_.size();  // the key may have been absent
+    // Failed deletes do not count, since the key may have been absent.
+    const std::uint64_t all = context_.scenario.publish.versions - failed_deletes_.size();
     if (has_deleted_)
       note_request_succeeded(run_result, "delete");
     else if ((had_to_delete_ || failed_deletes_.size() > 3) && taken > 0)
@@ -77,7 +78,7 @@ class Writes final : public Check {
     if (taken > 0 && first_refusal_ && context_.scenario.faults.empty()) run_result.add(kWarning, finding);
   }
 
-  /// Another node may have become the one that takes writes, so only their number counts.
+  /// Only the number of nodes that accept writes counts, since a failover may have changed which nodes do.
   void finish(metrics::ProgramResult& run_result) const override {
     if (history_.phase().phase != history::Phase::after || errors_.empty() || run_result.cut_short ||
         context_.scenario.faults.empty()) {
@@ -125,10 +126,10 @@ class Writes final : public Check {
   std::optional<history::Operation> first_refusal_;
   std::vector<history::Operation> failed_deletes_;
   bool has_deleted_ = false;
-  bool had_to_delete_ = false;    // A delete has failed without any fault, at a node that served its key.
-  std::map<NodeId, Tick> taken_;  // when each node last took a write
+  bool had_to_delete_ = false;    // Whether a delete failed before any fault, at a node that served its key.
+  std::map<NodeId, Tick> taken_;  // By node: when it last accepted a write.
 
-  // Of the last writes.
+  // The next fields describe the new writes, which clients make after the final read.
   std::set<NodeId> accepting_nodes_;
   std::map<NodeId, std::string> errors_;
   Tick last_ = 0;

@@ -12,7 +12,8 @@
 namespace hearsay::checks {
 namespace {
 
-/// Its statistic is 1 in a run in which the fault has met a write, and 0 if it has acted without one.
+/// Returns the name of the statistic for `fault`. It is 1 in a run in which the fault overlapped a write, and
+/// 0 if the fault was active without one.
 std::string name_of_meeting(const scenario::Fault& fault) { return "meets_a_write." + fault.name; }
 
 class WritesUnderFaults final : public Check {

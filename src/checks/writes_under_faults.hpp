@@ -1,7 +1,7 @@
 #pragma once
 
-// A partition or a drop tests delivery only if a write is under way while it acts. Hearsay checks that,
-// unless it has planned the writes itself.
+// A partition or a drop tests delivery only if a write is in flight while the fault is active. Hearsay checks
+// that such a write exists, unless it has planned the writes itself.
 
 #include <optional>
 #include <string>
@@ -16,8 +16,8 @@ inline bool must_meet_a_write(const scenario::Fault& fault) {
          !fault.is_optional;
 }
 
-/// Names a fault that has met no write in any run, and says what would help. Returns nothing if there is
-/// none.
+/// Names a fault that overlapped no write in any run, and suggests a fix. Returns nothing if there is no such
+/// fault.
 std::optional<std::string> why_no_write_met(const metrics::ProgramResult& run_result,
                                             const scenario::Scenario& scenario);
 

@@ -19,7 +19,7 @@ namespace {
 using history::Tolerance;
 using metrics::Finding;
 
-/// The metric and the kind of the warning that an excuse gives.
+/// Returns the metric and the kind of the warning that `tolerance` turns a finding into.
 std::pair<std::string_view, const metrics::FindingKind*> warning_of(const Tolerance& tolerance) {
   switch (tolerance.cause) {
     case Tolerance::Cause::lost_data:
@@ -44,6 +44,7 @@ std::pair<std::string_view, const metrics::FindingKind*> warning_of(const Tolera
   return {kFewerWriters, &kNeedsTheDead};
 }
 
+/// Whether `tolerance` covers the time and a symptom of `finding`. The nodes are not compared here.
 bool reaches(const Tolerance& tolerance, const Finding& finding) {
   using Predates = metrics::FindingScope::Predates;
   const bool predates_wipe = finding.scope.predates == Predates::wipe;
@@ -57,7 +58,7 @@ bool reaches(const Tolerance& tolerance, const Finding& finding) {
                              [&](metrics::Symptom each) { return tolerance.explains(each); });
 }
 
-/// An excuse of each node; nothing if some node has none.
+/// Returns one tolerance for each node of `side`, or nothing if some node has none.
 std::optional<std::vector<const Tolerance*>> tolerances_of_side(
     const std::vector<NodeId>& side, const std::vector<const Tolerance*>& tolerances) {
   std::vector<const Tolerance*> used;
@@ -71,14 +72,16 @@ std::optional<std::vector<const Tolerance*>> tolerances_of_side(
   return used;
 }
 
-/// A plain warning without a moment is advice about the description.
+/// Whether `finding` is a violation by the program. A plain warning without a time is only advice about the
+/// description.
 bool is_violation(const Finding& finding) {
   const MetricSpec* const metric = metric_named(finding.metric);
   return metric == nullptr ? finding.at != kNever : metric->counts_findings();
 }
 
-/// A warning names the likeliest cause. If another one explains the finding, too, a control run must show
-/// that the finding needs the first.
+/// Returns `valid` without the causes that `finding` does not need. A warning names only the likeliest cause.
+/// So if another cause explains the finding too, a control run must show that the finding disappears without
+/// the likeliest one.
 std::vector<Tolerance> without_needless_causes(const Finding& finding, std::vector<Tolerance> valid,
                                                const RunWithout& run_without) {
   const auto is_alike = [&finding](Finding other) {
@@ -98,6 +101,8 @@ std::vector<Tolerance> without_needless_causes(const Finding& finding, std::vect
   }
 }
 
+/// Rewrites `finding` as the warning of the tolerances in `used`. `Finding::tolerated` keeps its original
+/// metric and kind.
 void tolerance(Finding& finding, const std::vector<const Tolerance*>& used,
                const scenario::Scenario& scenario) {
   std::set<std::string> faults;
@@ -106,7 +111,7 @@ void tolerance(Finding& finding, const std::vector<const Tolerance*>& used,
       if (fault != kNoFault) faults.insert(scenario.faults.at(fault - 1U).name);
   finding.tolerated = {finding.metric, finding.kind.name, {faults.begin(), faults.end()}};
   const bool is_behind = finding.scope.predates == metrics::FindingScope::Predates::rejoin;
-  // One fault may hit many nodes. The text then begins with the node of the finding.
+  // One fault may give tolerances to many nodes. Begin the text with the tolerance of the finding's node.
   const auto own = std::ranges::find_if(used, [&](const Tolerance* each) {
     return each->cause == used.front()->cause && each->node == finding.node;
   });
@@ -129,12 +134,14 @@ void tolerance(Finding& finding, const std::vector<const Tolerance*>& used,
 
 }  // namespace
 
-/// A difference is explained if at most one side is left once the excused nodes are taken out.
+/// A finding lists the groups of nodes that differ from each other (its sides). It is explained if tolerances
+/// cover every node of all sides but one.
 std::vector<const Tolerance*> tolerances_for(const Finding& finding, std::span<const Tolerance> tolerances) {
   std::vector<const Tolerance*> reaching;
   for (const Tolerance& each : tolerances)
     if (reaches(each, finding)) reaching.push_back(&each);
-  // The likeliest comes first: the next one after the moment of the finding, or else the last one before it.
+  // Sort the likeliest cause first: the earliest that begins at or after the time of the finding, or else the
+  // latest before it.
   std::ranges::stable_sort(reaching, {}, [&](const Tolerance* each) {
     return std::pair(each->from < finding.at, std::abs(each->from - finding.at));
   });
@@ -171,11 +178,12 @@ std::string control_key_for(const Finding& finding, std::span<const Tolerance> t
 void apply_tolerances(const scenario::Scenario& scenario, std::span<const Tolerance> tolerances,
                       const RunWithout& run_without, metrics::ProgramResult& run_result) {
   if (tolerances.empty()) return;
-  std::set<std::string_view> failing;  // the metrics that would fail without any excuse
+  std::set<std::string_view> failing;  // The metrics that would fail without any tolerance.
   for (const EvaluatedFinding& evaluated_finding : evaluate(scenario, run_result.findings).all)
     if (evaluated_finding.status <= FindingStatus::follows) failing.insert(evaluated_finding.spec->name);
   for (Finding& finding : run_result.findings) {
-    // Whoever writes an expectation on the writers means it also beside a dead node.
+    // A user's explicit expectation, such as one on the nodes that accept writes, also applies while a node
+    // is dead. So the tolerance for a dead node does not apply to it.
     const scenario::Expectation* const expectation = expectation_on(finding.metric, scenario);
     const bool is_written = expectation != nullptr &&
                             expectation->source == scenario::Expectation::Source::written &&
@@ -198,7 +206,8 @@ void apply_tolerances(const scenario::Scenario& scenario, std::span<const Tolera
       valid = without_needless_causes(finding, std::move(valid), run_without);
       run_result.confirmed_causes.insert(control_key_for(finding, valid));
     }
-    // Without an answer, a program gets the benefit of the doubt, but a warning names no cause.
+    // If the control run gave no result, a failure is still tolerated, in favour of the program. A warning
+    // stays as it is, so that it names no untested cause.
     if (would_fail || !is_tested || answer == Reproduction::failure_gone)
       tolerance(finding, tolerances_for(finding, valid), scenario);
   }

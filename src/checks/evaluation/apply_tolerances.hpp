@@ -1,6 +1,7 @@
 #pragma once
 
-// The one place that applies excuses. An excused finding becomes a warning that names its excuse.
+// The only place that applies tolerances. A tolerated finding becomes a warning that names the fault which
+// explains it.
 
 #include <functional>
 #include <span>
@@ -12,24 +13,27 @@
 
 namespace hearsay::checks {
 
-/// The excuses that explain a finding together. Empty if it lies outside of their scopes.
+/// Returns the tolerances that together explain `finding`. The result is empty if they do not cover it.
 std::vector<const history::Tolerance*> tolerances_for(const metrics::Finding& finding,
                                                       std::span<const history::Tolerance> tolerances);
 
-/// Leaves `is_repairable` set only where it takes the excuse of a power loss away. Nobody need repair a node
-/// if a lost write is no failure.
+/// Clears `scope.is_repairable` of each finding, except where that flag alone keeps a power loss from
+/// explaining the finding. Also clears it if a lost write is no failure in this scenario, since peers then
+/// need not repair a node.
 void limit_repairs(const scenario::Scenario& scenario, std::span<const history::Tolerance> tolerances,
                    std::span<metrics::Finding> findings);
 
-/// Names a finding for scenario::RunLimits: by its signature, and by the kind of the likeliest excuse that
-/// explains it.
+/// Returns the key under which `scenario::RunLimits` remembers `finding`: the stem of its signature, plus the
+/// cause of the likeliest tolerance that explains it.
 std::string control_key_for(const metrics::Finding& finding, std::span<const history::Tolerance> tolerances);
 
-/// Runs the same seed without these excuses.
+/// Runs the same seed without the faults behind `tolerances`, as a control run.
 using RunWithout = std::function<const ControlResult&(std::span<const history::Tolerance> tolerances)>;
 
-/// Excuses each finding that lies in the scope of excuses, unless a run without them has one like it.
-/// It tests no excuse that the limits uphold. If they want one failure, it asks only about that.
+/// Turns each finding that tolerances explain into a warning, unless a control run without their faults shows
+/// a similar finding. The control run is skipped for a tolerance that earlier runs have confirmed
+/// (`RunLimits::confirmed_causes`). If the run looks for one failure (`RunLimits::wanted`), only that failure
+/// gets a control run.
 void apply_tolerances(const scenario::Scenario& scenario, std::span<const history::Tolerance> tolerances,
                       const RunWithout& run_without, metrics::ProgramResult& run_result);
 

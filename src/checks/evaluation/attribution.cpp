@@ -27,8 +27,9 @@ LossAttribution::LossAttribution(const Context& context)
       has_initiator_(scenario::makes_messages(context.scenario) &&
                      scenario::has_one_process(context.scenario)) {}
 
-/// Clients of some workloads write another number than that of the version. `noun_of_number` is for those
-/// that write the number itself, which a description calls {version}.
+/// Names a write for the text of a finding. If the value written differs from the version number, as in some
+/// workloads, the name has both. If they are equal, the name is `noun_of_number` and the number, which a
+/// description calls {version}.
 std::string LossAttribution::name_of(VersionIndex index, std::string_view noun_of_number) const {
   if (const std::string& name = observed_.write(index).name;
       !name.empty() && name != std::to_string(index + 1))
@@ -38,7 +39,8 @@ std::string LossAttribution::name_of(VersionIndex index, std::string_view noun_o
                             : fmt::format("write {} (value {})", index + 1, value);
 }
 
-/// Returns "node 2 acknowledged". One log for all nodes does not show which of them made a message.
+/// Returns the subject and the verb for a write, such as "node 2 acknowledged". If all nodes share one
+/// process and one log, the node that made a write is unknown.
 std::string LossAttribution::who_took(const ObservedVersions::Write& write) const {
   return has_initiator_ ? "the program made"
                         : fmt::format("node {} {}", write.node, write.name.empty() ? "acknowledged" : "made");
@@ -50,7 +52,8 @@ metrics::Finding LossAttribution::why_gone(VersionIndex index) const {
     return finding(fmt::format("the program made {} at {}, and it reached no node", name_of(index),
                                format_time(write.asked)),
                    {"", kNotReached, write.asked}, index, write.node);
-  // Nobody reads a gateway, so a node that should have got the write tells more.
+  // A gateway accepts writes but is never read. For its writes, a node that should have received the write is
+  // more informative.
   const std::vector<NodeId> readable_nodes = history_.readable_nodes();
   const NodeId node = history_.node_requirements(write.node).holds_versions || readable_nodes.empty()
                           ? write.node
@@ -99,8 +102,8 @@ metrics::Finding LossAttribution::finding(const std::string& text, const Seen& s
                                            : "it never arrives"};
 }
 
-/// A node that had the version, or was told it, may be why others never got it. Next comes a node to which
-/// messages were lost.
+/// Returns the node of `missing` that best explains the loss. A node that once had the write, or was sent it,
+/// may be why the others never got it. The next best is a node to which messages were lost.
 NodeId LossAttribution::first_missing_node(VersionIndex index, const std::vector<NodeId>& missing) const {
   return *std::ranges::min_element(missing, {}, [&](NodeId node) {
     const ObservedVersions::Trail& own = observed_.trail(index, node);
@@ -109,7 +112,8 @@ NodeId LossAttribution::first_missing_node(VersionIndex index, const std::vector
   });
 }
 
-/// Whether killed nodes kept no version that nobody told them again, not even old ones.
+/// Whether the program seems to store nothing: after a kill, no node kept any write that was not sent to it
+/// again, not even one that it had had for a while.
 bool LossAttribution::forgets_all() const {
   constexpr Duration kLong = 300 * kMillisecond;
   bool had_for_long = false;
@@ -144,7 +148,7 @@ LossAttribution::Seen LossAttribution::what_was_seen(VersionIndex index, NodeId 
   return unexplained(index, node);
 }
 
-/// For a node that had a version, was killed, and lacks it.
+/// Explains the case of a node that had the write, was killed, and no longer has it.
 LossAttribution::Seen LossAttribution::forgotten(VersionIndex index, NodeId node) const {
   const ObservedVersions::Trail& own = observed_.trail(index, node);
   const bool took_write = node == observed_.write(index).node;
@@ -175,8 +179,9 @@ LossAttribution::Seen LossAttribution::forgotten(VersionIndex index, NodeId node
   return seen;
 }
 
-/// A message with the value may only have announced it. So the node is to blame only if nothing else was
-/// lost.
+/// Explains the case of a node that a message with the value has reached, but that never showed the write.
+/// The message may only have announced the write. So the loss is attributed to this node only if no other
+/// message was lost.
 LossAttribution::Seen LossAttribution::sent_without_effect(VersionIndex index, NodeId node) const {
   const ObservedVersions::Trail& own = observed_.trail(index, node);
   const ObservedVersions::Holder& holder = observed_.holder(node);
@@ -210,7 +215,8 @@ LossAttribution::Seen LossAttribution::never_sent(VersionIndex index, NodeId nod
   return {fate + ", and nobody sent it again", kNotRetried, own.missed, attributed_faults};
 }
 
-/// Where no message is known to have had the version, a loss shows only what may have happened.
+/// Explains the case in which no message is known to have carried the write. Lost messages then show only
+/// what may have happened.
 LossAttribution::Seen LossAttribution::unexplained(VersionIndex index, NodeId node) const {
   const ObservedVersions::Write& write = observed_.write(index);
   Seen seen = {fmt::format("{} it at {}", who_took(write), format_time(write.acknowledged)), kNotReached,
@@ -241,7 +247,8 @@ LossAttribution::Seen LossAttribution::unexplained(VersionIndex index, NodeId no
   return seen;
 }
 
-/// Whether a node that stayed up has dropped the version after its writer went down.
+/// Whether writes seem to have owners although the description does not say so: a node that stayed up dropped
+/// the write after its writer went down.
 bool LossAttribution::may_be_owned(VersionIndex index) const {
   const Tick killed = observed_.trail(index, observed_.write(index).node).killed;
   for (NodeId node = 0; programs_.server && !programs_.owned && node < observed_.nodes(); ++node)
@@ -257,7 +264,8 @@ bool LossAttribution::has_spread(VersionIndex index) const {
   return false;
 }
 
-/// A version that no other node got was lost on its way out, not on its way in.
+/// Describes the dropped messages that may explain why `node` is missing the write. If no other node got the
+/// write, it was probably lost on its way out of the writer, so those messages are tried first.
 std::string LossAttribution::losses_of(VersionIndex index, NodeId node,
                                        std::set<FaultId>& attributed_faults) const {
   const ObservedVersions::Write& write = observed_.write(index);
@@ -295,7 +303,8 @@ std::string arrival_in_words(const Context& context, VersionIndex index, NodeId 
   const Outages& outages = history.outages();
   std::set<FaultId> named;
   std::vector<std::string> clauses = outages.all_that_hit(write.node, node, write.asked, at, named);
-  // The history does not show which nodes the other faults have touched.
+  // Also name the active faults that neither drop messages nor take nodes down. The history does not show
+  // which nodes they hit, so this relies on their selectors.
   for (const FaultId id : outages.open_within(write.asked, at))
     if (const scenario::Fault& fault = context.scenario.faults.at(id - 1U);
         !named.contains(id) && !fault.may_drop() && fault.effect != scenario::Effect::pauses &&

@@ -1,7 +1,7 @@
 #pragma once
 
-// Says from a history what was seen of a version that was acknowledged, and that nodes lack. It names a cause
-// only if the run shows it. It uses the hints of messages only if they agree with all reads.
+// Explains why nodes are missing an acknowledged write, from what the history shows. It names a cause only if
+// the run shows it. It uses hints from the contents of messages only if they are consistent with all reads.
 
 #include <set>
 #include <string>
@@ -14,17 +14,17 @@ namespace hearsay::checks {
 
 class LossAttribution {
  public:
-  /// The history must be complete.
+  /// The history in `context` must be complete.
   explicit LossAttribution(const Context& context);
 
-  /// For a version that no node holds in the end.
+  /// Returns the finding for a write that no node has at the end.
   metrics::Finding why_gone(VersionIndex index) const;
 
-  /// For a version that these nodes lack, though others hold it.
+  /// Returns the finding for a write that the nodes in `missing` do not have, although other nodes do.
   metrics::Finding why_missing(VersionIndex index, const std::vector<NodeId>& missing) const;
 
  private:
-  /// What was seen, as a clause, and the moment that matters.
+  /// One explanation: a clause for the text of the finding, its kind, and the time of the decisive event.
   struct Seen {
     std::string text;
     metrics::FindingKind kind;
@@ -55,8 +55,8 @@ class LossAttribution {
   bool has_initiator_;
 };
 
-/// Tells when a node showed a version, and names each fault that hit it or the writer meanwhile. With kNever,
-/// it never did.
+/// Describes when `node` showed a write, and names each fault that hit it or the writer in the meantime. `at`
+/// is `kNever` if the node never showed the write.
 std::string arrival_in_words(const Context& context, VersionIndex index, NodeId node, Tick at);
 
 }  // namespace hearsay::checks

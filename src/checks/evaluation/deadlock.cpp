@@ -22,7 +22,8 @@ namespace {
 using scenario::Pattern;
 using Functions = std::set<std::string>;
 
-/// Many programs take all their locks in one function of their own, which would name all deadlocks alike.
+/// Whether `function` is only a wrapper around a lock. Many programs take all locks through one such
+/// function, which would give all their deadlocks the same signature.
 bool only_takes_a_lock(std::string_view function) {
   static const Pattern wrapper(
       R"((?:^|[_:.])(?i:[rw]?lock|acquire)(?:_shared|_slow|_contended|_exclusive)?$|[a-z]Lock$|)"
@@ -42,9 +43,10 @@ bool waits_for_a_lock(const ThreadStack& thread) {
          std::ranges::any_of(thread.frames, [](const Frame& frame) { return lock.is_in(frame.function); });
 }
 
-/// Other threads queue up behind a deadlock by chance. So only those in a cycle name it, if there is one.
-/// Idle workers may wait for a lock, too. So without a cycle, the node must also leave its input unread.
-/// Go and Rust do not record who holds a lock, so their signatures may also name threads that only queue.
+/// Returns the functions in which threads wait for a lock, from native stacks. If some threads form a wait
+/// cycle, only they count, since others queue up behind a deadlock by chance. Without a cycle, the node must
+/// also be ignoring its input, since idle workers may wait for a lock, too. Go and Rust do not record who
+/// holds a lock, so their signatures may include threads that only queue.
 Functions locking_threads_of(const SilentNode& silent) {
   const std::vector<ThreadStack>& threads = silent.stacks.threads;
   Functions all;
@@ -61,9 +63,9 @@ Functions locking_threads_of(const SilentNode& silent) {
   return cycle.empty() && silent.ignores_input ? all : cycle;
 }
 
-/// Reads the stacks that Go or Java has printed. An empty line ends each, and so does the name of a thread of
-/// Java. Returns the functions of those in which some line matches `waits`, and that
-/// `is_meant` accepts.
+/// Parses the thread dump that Go or Java has printed. A stack ends at an empty line, or at the name of the
+/// next Java thread. For each stack that has a line matching `waits` and that `is_meant` accepts, returns the
+/// innermost function of the user's code.
 Functions printed_threads_in(Lines lines, const Pattern& waits, const std::function<bool(Lines)>& is_meant) {
   Functions functions;
   while (!lines.empty()) {
@@ -84,7 +86,8 @@ Functions printed_threads_in(Lines lines, const Pattern& waits, const std::funct
   return functions;
 }
 
-/// Java finds a cycle by itself, names the threads that hold its locks, and prints those last.
+/// Returns the functions in which threads are blocked, from a thread dump of Go or Java. Java detects a wait
+/// cycle by itself: it names the threads that hold the locks, and prints their stacks last.
 Functions printed_threads_of(const SilentNode& silent) {
   static const Pattern cycle(R"(^Java stack information for the threads listed above)");
   static const Pattern lock(
@@ -119,7 +122,8 @@ metrics::Finding finding_of_deadlock(const SilentNode& silent, const std::string
 
 }  // namespace
 
-/// A program with one thread is blocked wherever it waits, if it leaves its input unread.
+/// A single-threaded program that ignores its input counts as blocked wherever it waits, even if not for a
+/// lock.
 std::string blocked_in(const SilentNode& silent) {
   constexpr std::size_t kMaxFunctions = 6;
   const std::vector<ThreadStack>& threads = silent.stacks.threads;
@@ -159,7 +163,7 @@ void name_deadlocks(const scenario::Scenario& scenario, const std::vector<Silent
     const auto part = std::ranges::find_if(
         run_result.findings, [](const metrics::Finding& each) { return each.part_of.has_value(); });
     std::rotate(part, run_result.findings.end() - 1,
-                run_result.findings.end());  // A cause comes before its parts.
+                run_result.findings.end());  // A cause must come before the findings that are its parts.
   }
 }
 

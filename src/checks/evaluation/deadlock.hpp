@@ -1,7 +1,7 @@
 #pragma once
 
-// A deadlock shows only by its symptoms: a node falls silent, lacks versions, and is believed dead. Its
-// stacks tell one deadlock from another.
+// Diagnoses deadlocks. Checks see only the symptoms of one: a node stops responding, misses writes, and is
+// declared dead. The stacks of that node distinguish one deadlock from another.
 
 #include <string>
 #include <vector>
@@ -12,20 +12,20 @@
 
 namespace hearsay::checks {
 
-/// A node that ran, but no longer answered or sent anything, when the cluster should have been right.
+/// A node that was running, but no longer responded or sent anything, when the cluster should have recovered.
 struct SilentNode {
   NodeId node;
-  Tick started;        ///< When this life of the node began.
-  Tick since;          ///< When it last sent something.
-  bool ignores_input;  ///< Connections or datagrams wait for it, or a request got no answer.
+  Tick started;        ///< When the node's current incarnation began.
+  Tick since;          ///< When the node last sent something.
+  bool ignores_input;  ///< Whether connections or datagrams are waiting unread, or a request got no response.
   Stacks stacks = {};
 };
 
-/// The functions in which the node is blocked. Empty if its stacks do not show that.
+/// Returns the names of the functions in which the node is blocked, or "" if its stacks show no deadlock.
 std::string blocked_in(const SilentNode& silent);
 
-/// Adds one finding for each blocked node that explains a failure, and makes that failure a part of it. Call
-/// this after the excuses. It lets no run fail that would pass without it.
+/// Adds a deadlock finding for each blocked node that explains a failure, and makes that failure a part of
+/// the new finding. Call this after `apply_tolerances`. It never fails a run that would otherwise pass.
 void name_deadlocks(const scenario::Scenario& scenario, const std::vector<SilentNode>& silent,
                     metrics::ProgramResult& run_result);
 

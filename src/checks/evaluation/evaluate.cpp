@@ -19,7 +19,8 @@ namespace {
 using history::Tolerance;
 using metrics::Finding;
 
-/// `evaluated_findings` are those of one metric in one run, without the excused ones.
+/// Sets the status of each finding from the expectations and the [[known]] entries. `evaluated_findings` has
+/// the findings of one metric in one run, without the tolerated ones.
 void apply_bounds(const std::vector<EvaluatedFinding*>& evaluated_findings,
                   const scenario::Scenario& scenario) {
   metrics::FindingCount all;
@@ -38,17 +39,19 @@ void apply_bounds(const std::vector<EvaluatedFinding*>& evaluated_findings,
                                                                  : of_all;
 }
 
-/// A program for Maelstrom needs all its nodes. A server needs a majority, its only contact, and what
-/// `destroys` says.
+/// Whether the cluster cannot work without the `crashed` nodes. A Maelstrom program needs all its nodes. A
+/// cluster of servers needs a majority, needs node 0 if all others depend on it, and may lose at most as many
+/// nodes as the key `destroys` allows.
 bool cannot_go_on(const scenario::Scenario& scenario, const std::set<NodeId>& crashed) {
   const NodeId minority = scenario.programs.server ? (scenario.cluster.nodes - 1) / 2 : 0;
   return crashed.size() > std::min(minority, scenario.search.destroys.value_or(minority)) ||
          (crashed.contains(0) && scenario::has_one_contact(scenario.programs));
 }
 
-/// A failure explains what a node lacks or withholds that it has taken out of the cluster. Once the cluster
-/// cannot go on, it explains that of all nodes. `evaluated_findings` are those of one run. Returns when that
-/// was.
+/// Gives the status `follows` to the findings that are consequences of another failure. If a failure takes a
+/// node out of the cluster, it explains that node's missing data, refusals and silence. Once the cluster
+/// cannot continue, it explains those of all nodes. `evaluated_findings` has the findings of one run. Returns
+/// the time from which the cluster could not continue, if there was one.
 std::optional<Tick> find_consequences(const std::vector<EvaluatedFinding*>& evaluated_findings,
                                       const scenario::Scenario& scenario) {
   std::set<std::pair<std::string_view, NodeId>> causes;

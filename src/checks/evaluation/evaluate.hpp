@@ -1,7 +1,7 @@
 #pragma once
 
-// The one place that says whether a finding fails a run. Rounds, second runs, the minimizer and `try` all ask
-// it. It never reads the text of a finding.
+// The only place that decides whether a finding fails a run. Rounds, follow-up runs, the minimizer and `try`
+// all call it. It never reads the text of a finding.
 
 #include <cstdint>
 #include <optional>
@@ -15,57 +15,59 @@
 
 namespace hearsay::checks {
 
-/// The gravest comes first. `run` fails by the first three, and `try` only by the first.
+/// The result for one finding, with the most severe first. The command `run` fails on the first three, and
+/// `try` only on the first.
 enum class FindingStatus : std::uint8_t {
   fails,
-  known,      ///< an entry of [[known]] accepts it, or its expectation is weakened
-  follows,    ///< a finding that fails or is known has caused it
-  tolerated,  ///< it lies in the scope of an excuse
-  allowed,    ///< the bound of an expectation allows so many
+  known,      ///< An entry of [[known]] accepts the finding, or its expectation is weakened.
+  follows,    ///< The finding is a consequence of another one that fails or is known.
+  tolerated,  ///< A tolerance explains the finding.
+  allowed,    ///< An expectation allows this many findings of the metric.
   warns,
 };
 
 struct EvaluatedFinding {
   metrics::Finding finding;
-  const scenario::MetricSpec* spec;  ///< that counts it
+  const scenario::MetricSpec* spec;  ///< The metric that counts the finding.
   FindingStatus status;
-  std::string entry = {};  ///< the signature of the entry that accepts it
+  std::string entry = {};  ///< The signature of the [[known]] entry that accepts the finding, if any.
 };
 
 struct EvaluatedFindings {
-  std::vector<EvaluatedFinding>
-      all;  ///< by the gravity of their metrics, and then in the order in which they came
+  /// Sorted by descending priority of the metric, and then in the order of reporting.
+  std::vector<EvaluatedFinding> all;
 
-  /// When failures had ended so many nodes that the cluster could not go on, if they did. It is kNever if
-  /// the time is not known, as that of a deadlock may be.
+  /// Set if failures took down so many nodes that the cluster could not continue: the time at which that
+  /// happened. The value is `kNever` if the time is unknown, as it may be for a deadlock.
   std::optional<Tick> fell_at;
 
-  /// The gravest status; `warns` if there is no judged finding.
+  /// Returns the most severe status, or `warns` if there are no findings.
   FindingStatus most_severe() const;
 
   bool has_new_failure() const { return most_severe() == FindingStatus::fails; }
 
-  /// The findings by which `run` fails. Causes come before what follows from them.
+  /// Returns the findings that fail the command `run`. Causes come before their consequences.
   std::vector<metrics::Finding> failures() const;
 };
 
-/// Judges each finding that a metric counts. It takes the excused and the known ones out before it applies a
-/// bound. A metric without an expectation gets its default. Findings of several runs are judged run by run.
+/// Assigns a status to each finding that a metric counts. Tolerated and known findings are taken out before
+/// the bound of an expectation is applied. A metric without an expectation gets its default. The findings of
+/// merged runs are evaluated separately for each run.
 EvaluatedFindings evaluate(const scenario::Scenario& scenario, std::span<const metrics::Finding> findings,
                            std::span<const history::Tolerance> tolerances = {});
 
-/// What so many findings of a metric are, by the expectations of the scenario.
+/// Returns the status that `count` findings of `metric` get under the expectations of `scenario`.
 FindingStatus status_of_count(std::uint64_t count, const scenario::MetricSpec& metric,
                               const scenario::Scenario& scenario);
 
-/// Judges all findings of an outcome; none if it is that of a model.
+/// Evaluates all findings of `outcome`. An outcome of the built-in nodes has none.
 EvaluatedFindings evaluate(const scenario::Scenario& scenario, const metrics::Outcome& outcome);
 
-/// The findings that are failures by default, whatever a scenario allows or accepts.
+/// Returns the findings that are failures by default, regardless of what a scenario allows or lists as known.
 std::vector<metrics::Finding> violations_in(const metrics::ProgramResult& run_result);
 
-/// The signature of the entry of [[known]] that accepts a finding; empty: none does.
-/// An entry that names kinds of fault needs all of them among the `faults` of the run.
+/// Returns the signature of the [[known]] entry that accepts `finding`, or "" if none does. An entry that
+/// names kinds of fault matches only if all these kinds are among the run's `faults`.
 std::string entry_for(const metrics::Finding& finding, const scenario::SearchConfig& search,
                       std::span<const scenario::Fault> faults = {});
 

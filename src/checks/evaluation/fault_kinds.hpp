@@ -1,8 +1,8 @@
 #pragma once
 
-// Many bugs have one symptom. So a search adds to such a signature the kinds of fault that its smallest run
-// has: "lost-version: it never arrives, after a fault (with drop, kill)". A single run knows only the
-// symptom.
+// Many bugs share one symptom. To tell them apart, a search appends to the signature of a symptom the kinds
+// of fault in its smallest failing run: "lost-version: it never arrives, after a fault (with drop, kill)". A
+// single run knows only the symptom.
 
 #include <set>
 #include <string>
@@ -14,8 +14,8 @@ namespace hearsay::checks {
 
 using FaultKinds = std::set<std::string>;
 
-/// Each action is a kind of its own. A restart at a new address or with an empty folder also has that kind.
-/// An upgrade is a stop or a kill.
+/// Adds the kinds of `fault` to `kinds`. Each operator action is a separate kind. A restart at a new address
+/// or with an empty data directory adds a second kind that says so. An upgrade counts as a stop or a kill.
 void add_kinds_of(const scenario::Fault& fault, FaultKinds& kinds);
 
 FaultKinds kinds_in(const auto& faults) {
@@ -26,12 +26,13 @@ FaultKinds kinds_in(const auto& faults) {
 
 std::string with_kinds(const std::string& symptom, const FaultKinds& kinds);
 
-/// These two take a signature apart. It need not have kinds.
+/// These two functions split a signature into its symptom and its kinds of fault. The signature may have no
+/// kinds.
 std::string_view without_kinds(std::string_view signature);
 FaultKinds kinds_named_by(std::string_view signature);
 
-/// Whether a signature that a user or a search has written is the `own` one of a finding, apart from its
-/// kinds and its masked secrets.
+/// Whether `written`, a signature from a user or a search, matches the signature `own` of a finding. Kinds of
+/// fault and masked secrets are ignored.
 bool is_signature(std::string_view written, std::string_view own);
 
 }  // namespace hearsay::checks

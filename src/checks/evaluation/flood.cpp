@@ -35,8 +35,8 @@ void FloodMeter::observe(const history::HistoryEvent& record) {
 
 bool FloodMeter::has_become_plain(Tick now) {
   constexpr std::uint64_t kPollInterval = 2'000;
-  constexpr std::uint64_t kFast = 1'000;  // packets in a second
-  constexpr std::int64_t kLong = 30;      // seconds
+  constexpr std::uint64_t kFast = 1'000;  // Packets per second.
+  constexpr std::int64_t kLong = 30;      // In seconds.
   if (arrivals_since_poll_ < kPollInterval) return false;
   arrivals_since_poll_ = 0;
   std::uint64_t arrived = arrivals_in(now / kSecond);
@@ -50,27 +50,31 @@ std::uint64_t FloodMeter::arrivals_in(std::int64_t second) const {
   return second >= 0 && second < std::ssize(arrivals_) ? arrivals_[static_cast<std::size_t>(second)] : 0;
 }
 
-/// Counts the window that ends with this second.
+/// Returns the packets delivered in the window of `kSecondsOfWindow` that ends with `second`.
 std::uint64_t FloodMeter::arrivals_up_to(std::int64_t second) const {
   std::uint64_t sum = 0;
   for (std::int64_t age = 0; age < kSecondsOfWindow; ++age) sum += arrivals_in(second - age);
   return sum;
 }
 
-/// Returns the last second of the latest window with a flood.
+/// Returns the last second of the latest window with a flood. `usual` is the normal number of packets in a
+/// window.
 ///
-/// A cluster may catch up on all writes at once. Each of them may then pass each link, and get an answer. A
-/// snapshot is a burst, too. So a flood must be huge, multiply, or have gone on for five seconds. A fault may
-/// interrupt it. So an earlier window counts, too, if the nodes are busy again, and such seconds had most
-/// packets of the run.
+/// Some bursts are legitimate. A cluster may catch up on all writes together, so that each write crosses each
+/// link and gets a response. A snapshot is a burst, too. So a flood must exceed that allowance, and must be
+/// huge, be multiplying, or have lasted for five seconds.
+///
+/// A fault may interrupt a flood. So an earlier window also counts if the nodes are busy again, and most
+/// packets of the run arrived in busy seconds.
 std::optional<std::int64_t> FloodMeter::last_flood(std::uint64_t usual, Tick now) const {
   constexpr std::uint64_t kMinPackets = 2'000;
-  constexpr std::uint64_t kMultiplying = 10'000;  // So many have arrived, and as many are under way again.
+  // Traffic is multiplying if this many packets have arrived, and as many are in flight.
+  constexpr std::uint64_t kMultiplying = 10'000;
   constexpr std::uint64_t kTimesOfUsual = 30;
   const std::uint64_t links = std::uint64_t{history_.nodes()} * history_.nodes();
   const std::uint64_t max = std::max(kMinPackets, kTimesOfUsual * usual);
   const auto is_busy = [max](std::uint64_t in_second) { return in_second > max / kSecondsOfWindow; };
-  std::array<std::uint64_t, 2> packets = {};  // in quiet seconds, and in busy ones
+  std::array<std::uint64_t, 2> packets = {};  // The packets in idle seconds, and those in busy seconds.
   for (const std::uint64_t each : arrivals_) packets.at(is_busy(each) ? 1 : 0) += each;
   const bool continues = is_busy(arrivals_in(now / kSecond)) || is_busy(arrivals_in(now / kSecond - 1));
   const std::int64_t first = continues && packets[1] > packets[0] ? 0 : now / kSecond;

@@ -1,7 +1,7 @@
 #pragma once
 
-// Tells a flood from a budget that is only too small. In a flood, nodes keep each other busy. So only the
-// packets count that arrive.
+// Distinguishes a flood of packets from a work budget that is merely too small. In a flood, nodes keep each
+// other busy, so only delivered packets count.
 
 #include <algorithm>
 #include <cstdint>
@@ -17,23 +17,24 @@ bool is_flood(const metrics::Finding& finding);
 
 class FloodMeter final : public history::Observer {
  public:
-  /// `messages` is the run's balance. Both must outlive this object.
+  /// `messages` has the live message counts of the run. Both arguments must outlive this object.
   FloodMeter(const history::History& history, const metrics::MessageCounts& messages)
       : history_(history), messages_(messages) {}
 
   void observe(const history::HistoryEvent& record) override;
 
-  /// Whether so many packets have arrived that a run without faults should serve as a yardstick.
+  /// Whether so many packets have arrived that the run should be compared with a fault-free reference run.
   bool is_high(Tick now) const { return last_flood(0, now).has_value(); }
 
-  /// Whether a flood is plain before the budget is spent: it is large, far above the cluster's traffic before
-  /// time 0, and it has lasted or still multiplies. A snapshot does neither. It is cheap to ask at each step.
+  /// Whether a flood is obvious before the budget is spent: the traffic is large, is far above the cluster's
+  /// traffic before the load, and has either lasted or is still multiplying. The transfer of a snapshot does
+  /// neither. This is cheap enough to call each time that the run advances.
   bool has_become_plain(Tick now);
 
-  /// The present traffic is no flood, so only far more can become a plain one.
+  /// Accepts the current traffic as normal, so that only far more traffic counts as an obvious flood.
   void accept(Tick now) { usual_ = std::max(usual_, arrivals_up_to(now / kSecond)); }
 
-  /// Returns nothing unless far more packets have arrived than in that run.
+  /// Returns a finding if far more packets have arrived than in the reference run `fault_free`.
   std::optional<metrics::Finding> flood_beside(const history::FaultFreeReference& fault_free, Tick now) const;
 
  private:
@@ -43,10 +44,11 @@ class FloodMeter final : public history::Observer {
 
   const history::History& history_;
   const metrics::MessageCounts& messages_;
-  std::vector<std::uint64_t> arrivals_;    // by second of the run
-  std::uint64_t arrivals_since_poll_ = 0;  // arrivals
+  std::vector<std::uint64_t> arrivals_;  // The delivered packets in each second of the run.
+  // The delivered packets since `has_become_plain` last did its full test.
+  std::uint64_t arrivals_since_poll_ = 0;
   std::uint64_t before_begin_ = 0;
-  std::uint64_t usual_ = 0;  // in a window
+  std::uint64_t usual_ = 0;  // The normal number of packets in one `FaultFreeReference::kWindow`.
 };
 
 }  // namespace hearsay::checks

@@ -10,8 +10,9 @@
 namespace hearsay::checks {
 namespace {
 
-/// Best-effort gossip loses some write in any run. So a run without the ends of nodes must lose the same
-/// write at the same node, and must have no end of its own that explains it.
+/// Whether `other`, from a control run in which no node was taken down, reproduces the missing data of
+/// `finding`. Best-effort gossip loses some write in any run, so it must be the same write at the same node.
+/// Also, no node may have gone down by itself in a way that explains `other`.
 bool is_same_missing_data(const metrics::Finding& finding, const metrics::Finding& other) {
   if (!is_same_symptom(finding, other) || other.version != finding.version || other.scope.may_need_an_end())
     return false;

@@ -1,6 +1,6 @@
 #pragma once
 
-// The three ways in which two runs can show the same failure, from the narrowest to the widest.
+// Three ways to decide whether two runs show the same failure, from the strictest to the loosest.
 
 #include <cstdint>
 #include <optional>
@@ -12,31 +12,32 @@
 
 namespace hearsay::checks {
 
-/// For a repeat of one run: whether both findings are the same crash or hang of the same node. Two hangs
-/// differ only by their moments.
+/// For a replay of one run: whether both findings are the same crash or hang of the same node. Hangs are
+/// compared only by their times.
 bool is_same_event(const metrics::Finding& one, const metrics::Finding& other);
 
-/// For any run: whether the finding is the bug with this signature. A crash whose stack is not known may be
-/// any crash of its kind.
+/// For any run: whether `finding` is the bug with this signature. A crash whose stack is unknown matches the
+/// signature whatever frame that names.
 bool has_signature(const metrics::Finding& finding, std::string_view signature);
 
-/// Returns the first finding with a signature that a user has written, or null. `run` limits the search to
-/// one run.
+/// Returns the first finding that matches a signature which a user has written, or null. `run` limits the
+/// search to one of several merged runs.
 const metrics::Finding* finding_with(std::string_view signature, std::span<const metrics::Finding> findings,
                                      std::optional<std::size_t> run = {});
 
-/// For a control run: whether both findings show the same kind of trouble, whatever cause they name.
+/// For a control run: whether both findings have the same symptom, whatever cause they name.
 bool is_same_symptom(const metrics::Finding& one, const metrics::Finding& other);
 
-/// What a run with one thing changed has shown.
+/// The result of a control run, which repeats a seed with some faults removed.
 struct ControlResult {
   enum class Reproduction : std::uint8_t { same_failure, failure_gone, unknown };
 
-  bool has_run = false;          ///< It is false if the cluster did not form, or if the run spent its budget.
-  Duration recovery_period = 0;  ///< The run needed this quiet time, if it waited longer.
+  bool has_run = false;          ///< False if the cluster did not form, or if the run exhausted its budget.
+  Duration recovery_period = 0;  ///< The recovery period that the run needed, if it had to be extended.
   std::vector<metrics::Finding> findings = {};
 
-  /// Returns the finding with the same symptom, or null. It prefers one with the same mark.
+  /// Returns a finding of the control run with the same symptom as `finding`, or null. It prefers one with
+  /// the same `mark`.
   const metrics::Finding* counterpart_of(const metrics::Finding& finding) const;
 
   Reproduction reproduction_of(const metrics::Finding& finding) const;

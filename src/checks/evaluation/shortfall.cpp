@@ -10,7 +10,8 @@
 namespace hearsay::checks {
 namespace {
 
-/// A one-sided z-test of two proportions. Chance passes it about once in 4,000 times.
+/// Whether `now` is significantly lower than `usual`, by a one-sided z-test of two proportions. The chance of
+/// a false positive is about 1 in 4,000.
 bool is_clearly_lower(const history::ArrivedShare& now, const history::ArrivedShare& usual) {
   constexpr double kStandardErrors = 3.5;
   const double pooled = (now.value * now.writes + usual.value * usual.writes) / (now.writes + usual.writes);
@@ -25,7 +26,7 @@ bool demands_delivery(const scenario::Scenario& scenario) {
   const auto fails = [&scenario](std::string_view metric) {
     return status_of_count(1, *metric_named(metric), scenario) == FindingStatus::fails;
   };
-  // A scenario without versions has no expectation on them, so it demands nothing.
+  // A scenario without writes has no expectation on them, so it demands nothing.
   return scenario.publish.versions > 0 && fails(kMissing) && fails(kDiverged) && !scenario.programs.expires;
 }
 
@@ -35,8 +36,8 @@ bool promises_delivery(const scenario::Scenario& scenario) {
          });
 }
 
-/// Faults may swap the roles of nodes. So the lowest share is compared with the lowest one without faults,
-/// and so on.
+/// Faults may swap the roles of nodes. So fractions are compared by rank, and not by node: the lowest one
+/// with the lowest one without faults, and so on.
 Shortfall shortfall_of(const scenario::Scenario& scenario, const history::Arrivals& arrivals,
                        const std::optional<history::FaultFreeWrites>& fault_free) {
   using history::ArrivedShares;

@@ -1,7 +1,8 @@
 #pragma once
 
-// The rule for new writes. If delivery is promised, all must arrive. Otherwise each node's share is compared
-// with the run without faults.
+// The rule for the new writes that clients make after the final read. If the scenario promises delivery, all
+// of them must arrive. Otherwise, the fraction that arrives for each node is compared with a fault-free
+// reference run.
 
 #include <optional>
 #include <set>
@@ -11,7 +12,7 @@
 
 namespace hearsay::checks {
 
-/// How the last writes of a run fall short.
+/// The ways in which the new writes of a run failed to arrive.
 struct Shortfall {
   struct LowerShare {
     history::ArrivedShare now;
@@ -19,20 +20,24 @@ struct Shortfall {
     bool is_of_reader;
   };
 
-  history::MissedWrites wrong =
-      {};  ///< These break the promise, or have a node that has become mute or deaf.
-  std::optional<LowerShare> lower = {};  ///< The lowest share that is clearly lower, but not 0.
-  std::set<NodeId> cut_off =
-      {};  ///< These are mute or deaf, but a node does not do clearly better without faults.
+  /// The (writer, reader) pairs that fail: delivery was promised, or none of the writer's writes get out, or
+  /// none get in to the reader.
+  history::MissedWrites wrong = {};
+  /// The lowest fraction that is significantly lower than without faults, but not 0.
+  std::optional<LowerShare> lower = {};
+  /// The nodes for which no writes get out or none get in, but for which that is not significantly worse than
+  /// without faults.
+  std::set<NodeId> cut_off = {};
 };
 
-/// Whether a lost version is a failure.
+/// Whether a lost write is a failure in this scenario.
 bool demands_delivery(const scenario::Scenario& scenario);
 
-/// Whether a lost version is a new failure.
+/// Whether a lost write is a failure, and no entry of [[known]] accepts it.
 bool promises_delivery(const scenario::Scenario& scenario);
 
-/// Without `fault_free`, it compares with a run that loses nothing.
+/// Applies the rule to the new writes in `arrivals`. If `fault_free` is empty, it compares with a run that
+/// loses nothing.
 Shortfall shortfall_of(const scenario::Scenario& scenario, const history::Arrivals& arrivals,
                        const std::optional<history::FaultFreeWrites>& fault_free);
 

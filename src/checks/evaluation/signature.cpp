@@ -23,7 +23,7 @@ namespace {
 
 using scenario::Pattern;
 
-/// The field with the message, if the line is logfmt or JSON. Else the whole line.
+/// Returns the message field if `line` is logfmt or JSON, and otherwise the whole line.
 std::string_view message_of(std::string_view line) {
   static const Pattern field(
       R"re((?:^|[\s{,])"?@?(?:msg|message)(?:"\s*:\s*|=)(?:"((?:[^"\\]|\\.)+)"|'([^']+)'|([^\s"'].*?)(?:\s+[\w.]+=|$)))re");
@@ -31,7 +31,7 @@ std::string_view message_of(std::string_view line) {
   return found.empty() ? line : found.front();
 }
 
-/// Puts # in the place of each word with a digit. The label of an assertion, such as "I2", stays.
+/// Replaces each word that has a digit by #. The label of an assertion, such as "I2", is kept.
 std::string without_numbers(std::string_view text) {
   static const Pattern word(R"(\w*\d\w*(?:µs)?)");
   static const Pattern label(R"(^[A-Z]{1,2}\d{1,2}$)");
@@ -44,7 +44,7 @@ std::string without_numbers(std::string_view text) {
   return result.append(done, text.data() + text.size());
 }
 
-/// Keeps only the last of several equal groups of words that follow each other.
+/// Collapses consecutive repeats of a group of words into the last repeat.
 std::string folded(std::string_view text) {
   constexpr std::size_t kMaxWords = 6;
   static const Pattern word(R"([^\s,;()\[\]{}"']+)");
@@ -66,7 +66,8 @@ std::string folded(std::string_view text) {
   return result;
 }
 
-/// A word with a number may also be the place of an assertion, such as "cluster.c:#". That stays.
+/// Removes the timestamp from the start of a line whose numbers are already masked. A source location, such
+/// as "cluster.c:#", also has a number, but is kept.
 std::string_view without_stamp(std::string_view text) {
   static const Pattern stamp(
       R"(^(?:(?:\S*#\S*|[[:punct:]]+|Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec|Mon|Tue|Wed|Thu|Fri|Sat|Sun) )+)");
@@ -91,7 +92,8 @@ std::string on_one_line(std::string_view text) {
   return printable(blanks.replaced(text, " "));
 }
 
-/// Returns the mask for the registered secrets, and for what `masked` leaves of each: "made-up-#-token".
+/// Returns a mask that hides the registered secrets, and also the form that each has after `masked`, such as
+/// "made-up-#-token".
 SecretMask mask_of_signatures() {
   const auto begins_letter = [](unsigned char byte) { return std::isalnum(byte) != 0 || byte >= 0xC0; };
   static std::mutex mutex;
@@ -110,7 +112,8 @@ SecretMask mask_of_signatures() {
   return mask;
 }
 
-/// Whether the mark quotes a node or a checker. All other marks are Hearsay's own words.
+/// Whether the `mark` of `finding` quotes a node or a checker, and so may contain a secret. All other marks
+/// are Hearsay's words.
 bool has_quoted_mark(const metrics::Finding& finding) {
   if (finding.mark.empty() || (finding.exit && finding.mark == finding.exit->words)) return false;
   return !names_only_a_symptom(finding) || finding.exit || finding.metric == kBroken ||
@@ -170,8 +173,9 @@ std::string_view phrase_of(std::string_view line) {
   for (std::size_t begin = 0, end = 0; begin < line.size(); begin = end + 1) {
     for (end = begin; end < line.size() && is_plain(line[end]);) ++end;
     std::string_view words = line.substr(begin, end - begin);
+    // Drop the last word, since it is the start of an id.
     if (end < line.size() && line[end] >= '0' && line[end] <= '9')
-      words = words.substr(0, words.rfind(' ') + 1);  // an id begins
+      words = words.substr(0, words.rfind(' ') + 1);
     if (trimmed(words).size() > longest.size()) longest = trimmed(words);
   }
   return longest.size() < kMin ? "" : longest.substr(0, kMax);

@@ -19,8 +19,8 @@ std::string symptom_in_words(const metrics::Finding& finding) {
 
 using metrics::Finding;
 
-/// Gives a finding the cause of its counterpart in a run with fewer faults. That run is not saved, so the
-/// text first says what this run has shown.
+/// Gives `finding` the cause of its `counterpart` in a control run with fewer faults. The control run is not
+/// saved, so the text first says what the main run has shown.
 void take_cause_of(const Finding& counterpart, bool has_no_faults, Finding& finding) {
   const char* const fewer = has_no_faults ? "without faults" : "with fewer faults";
   finding.has_new_kind = finding.kind.name != counterpart.kind.name;
@@ -35,9 +35,9 @@ void take_cause_of(const Finding& counterpart, bool has_no_faults, Finding& find
   finding.attributed_faults = counterpart.attributed_faults;
 }
 
-/// Verifies the warnings that blame the same faults as `first`. A best-effort program loses some version in
-/// any run. So the faults are innocent only of what the control run shows for the same node and version.
-/// Returns whether all warnings stay as they were.
+/// Verifies the warnings that are attributed to the same faults as `first`. A best-effort program loses some
+/// write in any run. So a warning loses its attribution only if the control run shows it for the same node
+/// and write. Returns whether all warnings are unchanged.
 bool verify_warnings(const Finding& first, const std::set<FaultId>& all, const RunWithoutFaults& run_without,
                      std::vector<Finding>& findings) {
   const ControlResult& control = run_without(first.attributed_faults);
@@ -54,7 +54,8 @@ bool verify_warnings(const Finding& first, const std::set<FaultId>& all, const R
   return stay;
 }
 
-/// No finding with this symptom names its cause any more.
+/// Removes the named faults from the text of each finding with the symptom of `first`, and marks its
+/// attribution as untested.
 void leave_untested(const Finding& first, std::vector<Finding>& findings) {
   for (Finding& finding : findings)
     if (is_same_symptom(finding, first) && !finding.attributed_faults.empty()) {
@@ -63,9 +64,12 @@ void leave_untested(const Finding& first, std::vector<Finding>& findings) {
     }
 }
 
-/// Verifies one failure, if the run `tests_attribution`. The findings of the run with fewer faults may name
-/// other faults, which are tested next. One run can clear all of them, but only a run of its own convicts
-/// one.
+/// Verifies the cause of one failure. Without `tests_attribution`, it only tests whether the failure needs
+/// any fault.
+///
+/// If the failure also occurs without the faults that it names, its counterpart may name other faults, which
+/// are tested next. One control run can clear several faults together, but a fault is confirmed as the cause
+/// only by a run that removes it specifically.
 void verify_cause(const Finding& failure, const std::set<FaultId>& all, bool tests_attribution,
                   const RunWithoutFaults& run_without, std::vector<Finding>& findings) {
   const Finding* without = failure.needs_a_fault == true ? run_without(all).counterpart_of(failure) : nullptr;
@@ -115,12 +119,14 @@ void verify_causes(const scenario::Scenario& scenario, const RunWithoutFaults& r
     const Finding& finding = evaluated_finding.finding;
     if (!limits.wanted.empty() && !has_signature(finding, limits.wanted)) continue;
     const std::string stem = stem_of(finding);
-    // The test may give a failure another kind. Only the signature of a loss does not have the kind.
+    // Verification may change the kind of a finding, and thus its signature. Only the signature of a lost
+    // write does not include the kind, so only there may the test be skipped.
     const bool is_failure = evaluated_finding.status <= FindingStatus::known;
     const bool tests_attribution = !evaluated_finding.spec->is_loss ||
                                    limits.follow_up_level >= (is_failure ? scenario::FollowUpLevel::causes
                                                                          : scenario::FollowUpLevel::all);
-    if (is_failure) {  // A result tells the first one of each metric.
+    // A result reports only the first failure of each metric, so one test for each stem is enough.
+    if (is_failure) {
       if (!limits.seen.contains(signature_of(finding)) && verified.insert(finding.metric + stem).second)
         verify_cause(finding, all, tests_attribution, run_without, run_result.findings);
     } else if (evaluated_finding.status == FindingStatus::warns && !finding.tolerated &&

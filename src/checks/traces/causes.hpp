@@ -1,6 +1,7 @@
 #pragma once
 
-// One error may wrap another, or arise in its handler. Any of them may be the bug, so all name the trace.
+// Names a stack trace that has a chain of errors. One error may wrap another, or be raised in its handler.
+// Any of them may be the bug, so the name includes them all.
 
 #include <optional>
 #include <span>
@@ -16,32 +17,37 @@ namespace hearsay::checks {
 
 inline constexpr std::string_view kBeforeCause = ", after ";
 
-/// Names a trace by each different error of its chain, which must not be empty. A wrapper without a frame of
-/// the program is left out. If the last error has none, the nearest wrapper gives it one.
+/// Sets `reason` and `frame` of `trace` from the distinct errors in its chain, which must not be empty. A
+/// wrapping error without a frame in the user's code is left out. If the innermost error has no such frame,
+/// it takes that of the nearest wrapper.
 ///
-/// `earlier_names` are those that earlier releases gave the trace, unless they are in the chain.
+/// `earlier_names` are the names that earlier releases of Hearsay gave the trace. They are appended to the
+/// chain, so that saved signatures still match.
 Trace named_by_chain(Trace trace, const std::vector<ErrorName>& earlier_names = {});
 
-/// If `absent` names an error of the chain, the finding takes that name. So a test that was kept for a
-/// wrapper or a cause fails on each bug that has it.
+/// If an `absent` expectation of the scenario names one error of `chain`, renames `finding` to that error. A
+/// regression test that was saved for a wrapper or for a cause then fails on every bug that includes that
+/// error.
 void keep_guarded_name(metrics::Finding& finding, std::span<const ErrorName> chain,
                        const scenario::Scenario& scenario);
 
+/// The exit status of a Rust program after a panic.
 inline constexpr int kStatusOfRust = 101;
 
-/// Rust prints a panic when it happens. Another thread may pass it on much later, and does not repeat it.
+/// Remembers the last panic of a Rust program. Rust prints a panic when it happens. Another thread may
+/// propagate it much later, without printing the original message again.
 class LastPanicOfRust {
  public:
   void add(int thread, std::string_view line);
 
-  /// The last panic that does not just pass on another.
+  /// Returns the last panic that does not merely propagate another one.
   std::optional<Trace> cause() const;
 
   static bool passes_on(std::string_view reason);
 
  private:
   int thread_ = 0;
-  std::vector<std::string> lines_;  // of the last panic
+  std::vector<std::string> lines_;  // The lines of the last panic.
   std::optional<Trace> earlier_;
 };
 

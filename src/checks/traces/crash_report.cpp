@@ -21,8 +21,8 @@ Report report_from(Lines lines, std::size_t first, std::string reason, std::opti
            {lines.begin() + static_cast<std::ptrdiff_t>(first), lines.end()}}};
 }
 
-/// Only the beginning of a message names a crash. But Python, Ruby and Rust end a line with what makes it a
-/// part of a trace.
+/// Returns the part of `line` that can name a crash, which is normally only its beginning. A line with a
+/// source location of Python, Ruby or Rust is kept whole, since its end is needed to parse the trace.
 std::string_view naming_part_of(std::string_view line) {
   constexpr std::size_t kOfName = 300;
   static const Pattern with_place(R"(  File "|:\d+:in [`']|thread '.* panicked at )");
@@ -36,7 +36,8 @@ std::vector<std::string_view> naming_parts_of(const auto& lines) {
   return parts;
 }
 
-/// The line of an assertion of C names its place. That of glibc and musl also names the function.
+/// Returns the report of a failed C assertion. Its line names the source location, and with glibc and musl
+/// also the function, so the report needs no frame.
 Report of_assertion(Lines lines) {
   static const Pattern failed(
       R"(' is not true|Guru Meditation|[Aa]ssertion\b.*\S.*fail|[Aa]ssertion failed:)");
@@ -60,7 +61,8 @@ Report of_terminate(Lines lines) {
                      {});
 }
 
-/// A program that gives up says so in one of its last lines. The very last one may just call it an error.
+/// Returns the report of a program that exits deliberately on a fatal error. One of its last lines says
+/// "fatal" or "unrecoverable". In the very last line, the word "error" or "exception" is enough.
 Report of_giving_up(Lines lines, const ProcessExit& exit) {
   static const Pattern fatal(R"((?i)^[^"]*\b(?:fatal|unrecoverable)\b)");
   static const Pattern error(R"((?i)^(?:\S.*)?(?:error|exception)\b)");
@@ -76,17 +78,20 @@ Report of_giving_up(Lines lines, const ProcessExit& exit) {
                      has_exited ? std::optional<std::string>("") : std::nullopt);
 }
 
-/// In a shared log, the trace of an exception cannot be that of a tool such as grep, which also exits with 1.
+/// Whether the process that exited may be the one that printed an exception. In a shared log, the trace
+/// cannot belong to a tool such as grep, although that also exits with 1.
 bool may_have_printed_exception(const ProcessExit& exit) {
   static const Pattern runtime(R"((?:python|pypy|ruby|node|java)[^/]*$)");
   return !exit.is_deliberate && (exit.output || exit.program.empty() || runtime.is_in(exit.program));
 }
 
-/// A trace has ended the process if the status is that of its runtime. So has one whose thread went straight
-/// on to exit, as a panic hook of Rust may.
-/// Two caught exceptions look uncaught: Ruby's `abort error.full_message`, and in real time one that the top
-/// level of a Python script prints before `sys.exit(1)`. If other threads keep Python alive for over a second
-/// after an exception in its main thread, only the exit is seen.
+/// Returns the report for the stack trace that ended the process. A trace did so if the exit status is that
+/// of its runtime, or if its thread went straight on to exit, as a Rust panic hook may.
+///
+/// Known limits: two kinds of caught exception look uncaught. One is Ruby's `abort error.full_message`. The
+/// other, in real time only, is an exception that the top level of a Python script prints before
+/// `sys.exit(1)`. Also, if other threads keep Python alive for over a second after an exception in its main
+/// thread, only the exit is seen.
 Report of_trace(const ProcessExit& exit, Lines lines, bool is_of_ending_thread) {
   for (const Trace& trace : uncaught_traces_in(lines)) {
     if (trace.is_of_a_thread && !is_of_ending_thread) continue;
@@ -103,7 +108,7 @@ Report of_trace(const ProcessExit& exit, Lines lines, bool is_of_ending_thread) 
   return {};
 }
 
-/// Whether the innermost frame of the program itself has called `abort`, and no library has.
+/// Whether the innermost frame of the user's code called `abort` directly, and not through a library.
 bool aborts_by_itself(std::span<const Frame> stack) {
   static const Pattern aborting(R"(abort|raise|gsignal|kill|^$)");
   const std::size_t inner = stack.size() - callers_of_own_frame(stack).size() - 1;
@@ -111,9 +116,11 @@ bool aborts_by_itself(std::span<const Frame> stack) {
                                           [](const Frame& frame) { return aborting.is_in(frame.function); });
 }
 
-/// Names a failed assertion, an uncaught exception of C++, or a program that says that it gives up.
+/// Returns the report for a failed assertion, an uncaught C++ exception, or a deliberate exit on a fatal
+/// error.
 Report report_without_trace(const ProcessExit& exit, Lines lines) {
-  static const Pattern on_purpose(R"(' is not true|Guru Meditation)");  // These assertions write to null.
+  // These assertions of Redis crash by writing to an invalid address.
+  static const Pattern on_purpose(R"(' is not true|Guru Meditation)");
   if (exit.by == ProcessExit::Cause::hang) return {};
   if (!may_have_trace(exit))
     return on_purpose.last_line_in(lines) < lines.size() ? of_assertion(lines) : std::nullopt;
@@ -145,7 +152,8 @@ std::optional<CrashReport> crash_report_of(const ProcessExit& exit, Lines log) {
 std::string place_of(const ProcessExit& exit) {
   static const Pattern helper(R"((?i)(?:^|[_:.])(?:die|must|bug|ensure|require|verify|expect)(?:$|[_:])|)"
                               R"(abort|assert|panic|fatal|crash|(?:^|[_:.])(?:check|fail(?:ed|ure)?)$)");
-  // Such a helper always prints its reason. It may also end the program by a write to null.
+  // A helper with one of these names always prints its reason. It may also end the program by writing to a
+  // null pointer.
   static const Pattern crasher(R"((?i)(?:^|[_:.])(?:die|bug)(?:$|[_:])|abort|assert|panic|fatal|crash)");
   static const Pattern error_line(
       R"((?i)fail|fatal|error|panic|abort|assert|\bbug\b|invalid|unexpected|corrupt)");

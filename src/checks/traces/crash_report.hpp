@@ -1,13 +1,14 @@
 #pragma once
 
-// Names a crash by the evidence of the process that crashed: what it printed last, and its stack.
+// Names a crash from the evidence of the crashed process: what it printed last, and its stack.
 //
-// For a server, the host records which thread writes each line, before any wrapper sees it. Hearsay names a
-// crash from what the process, or a script's children, wrote in the last second, not counting stalls. It
-// stalls no thread while a panic or a report is being printed.
+// For a server, the host records which thread writes each line, before any wrapper script sees it. A crash is
+// named from what the process, or the children of a script, wrote in the last second. Time in which the host
+// stalled the threads does not count, and the host stalls no thread while a panic or a report is being
+// printed.
 //
-// A Maelstrom program has one log for all its processes. Hearsay removes a prefix from its lines, and takes
-// only the trace of an uncaught exception for a crash.
+// A Maelstrom program has one log for all its processes. Hearsay strips any prefix from its lines, and
+// accepts a stack trace as the cause of a crash only if the exception was uncaught.
 
 #include <optional>
 #include <string>
@@ -19,28 +20,31 @@
 namespace hearsay::checks {
 
 struct CrashReport {
-  std::string reason;  ///< It is masked: "panic: close of closed channel".
+  std::string reason;  ///< The masked message, such as "panic: close of closed channel".
 
-  /// The first frame of the program itself in the printed trace. Empty if the reason names the place. Nothing
-  /// if only the stack can tell.
+  /// The innermost frame of the user's code in the printed trace. It is "" if `reason` already names the
+  /// location, and unset if only the process's stack can tell.
   std::optional<std::string> frame;
 
-  std::vector<std::string_view> lines;  ///< They begin with the line that announces the end.
+  std::vector<std::string_view> lines;  ///< The report, from the line that announces the crash.
 
-  bool is_panic = false;  ///< A panic or an uncaught exception has caused the exit status.
+  bool is_panic = false;  ///< Whether a panic or an uncaught exception caused the exit status.
 
-  std::vector<ErrorName> chain = {};  ///< That of its trace.
+  std::vector<ErrorName> chain = {};  ///< The `Trace::chain` of the report's stack trace.
 };
 
-/// Returns nothing if no line announces this ending. It reads `log`, the last lines of all processes of the
-/// node, only if the ending has no output of its own. The report points into both.
+/// Returns the report that explains `exit`, or nothing if no line announces it. `log` has the last lines of
+/// all processes of the node, and is used only if `exit.output` is null. The report points into these
+/// arguments.
 std::optional<CrashReport> crash_report_of(const ProcessExit& exit, Lines log);
 
-/// Whether a trace can be the cause of such an ending. A runtime ends a program by a status, or by SIGABRT.
+/// Whether a panic or an exception can have caused `exit`. A runtime ends the program with an exit status or
+/// with SIGABRT.
 bool may_have_trace(const ProcessExit& exit);
 
-/// Where the stack of an ending says that it happened; empty if it has no frame of the program itself. Many
-/// checks may abort in one helper, so this then also has their message or their caller.
+/// Returns the location of a crash according to its stack, or "" if the stack has no frame in the user's
+/// code. Many assertions may abort in the same helper function, so for such a helper the result also has the
+/// caller and the message.
 std::string place_of(const ProcessExit& exit);
 
 }  // namespace hearsay::checks

@@ -17,15 +17,17 @@ using Place = DetectorReport::Place;
 
 constexpr std::string_view kRaceOfGo = "WARNING: DATA RACE";
 
-/// The name of the sanitizer, and what it has found.
+/// Returns the pattern for the first line of a report. It captures the name of the sanitizer, and the kind of
+/// error.
 const Pattern& heading_of_sanitizer() {
   static const Pattern heading(R"((?:ERROR|WARNING): (\w+Sanitizer): (.*?)(?: on | at | \(|:|$))");
   return heading;
 }
 
-/// Finds the file, its line, and the kind of undefined behaviour. A time of day is no such place, and neither
-/// is a file of Go, which also speaks of runtime errors. Headers of C++ may have no extension. Without
-/// debug information, the place is an offset or unknown.
+/// Returns the pattern for a report of undefined behaviour. It captures the file, the line, and the kind of
+/// error. It must not take a time of day for a location, nor match a Go file, since Go also prints "runtime
+/// error". C++ headers may have no extension. Without debug information, the location is an offset or
+/// "<unknown>".
 const Pattern& heading_of_undefined() {
   static const Pattern heading(
       R"((?:([^\s/:]+\.(?:[chmy]|[ch](?:c|h|pp|xx|\+\+)|C|H|cppm|def|in[cl]|[it]pp|tcc|mm|cu|l|rl))[:(](\d+)(?:[:,]\d+)?\)?|)"
@@ -35,8 +37,9 @@ const Pattern& heading_of_undefined() {
 
 std::string file_name_of(std::string_view path) { return std::string(path.substr(path.rfind('/') + 1)); }
 
-/// Reads "#1 0x4f2 in merge /src/ring.c:12", "#1 merge ring.c:12 (server+0x4f2)" or "#1 0x4f2
-/// (/bin/server+0x4f2)". The frames of a sanitizer itself get no file, as code that lies in none.
+/// Parses a stack frame such as "#1 0x4f2 in merge /src/ring.c:12", "#1 merge ring.c:12 (server+0x4f2)" or
+/// "#1 0x4f2 (/bin/server+0x4f2)". A frame of the sanitizer itself gets an empty `file`, so that it does not
+/// count as the user's code.
 std::optional<Frame> frame_in(std::string_view line) {
   static const Pattern whole(
       R"(^\s*#\d+ (?:0x[[:xdigit:]]+ +)?(?:in )?(.*?)(?: (\S*[./]\S*?|[^\s:(]+)[:(](\d+)(?:[:,]\d+)?\)?| <null>)? ?(?:\((\S+)\+0x([[:xdigit:]]{1,16})\))?(?: \(BuildId: \w+\))?$)");
@@ -54,8 +57,8 @@ std::optional<Frame> frame_in(std::string_view line) {
   return {};
 }
 
-/// The place of the stack that comes first in these lines. A stack of Go has the source of each frame in the
-/// next line. If the program has no frame of its own, the first frame with a name counts.
+/// Returns the innermost frame of the user's code in the first stack in `lines`, or else the first frame with
+/// a name. In a Go stack, the source location of a frame is on the next line.
 Place place_in(ReportLines lines) {
   static const Pattern source_of_go(R"(([^\s/]+:\d+)(?: \+0x\w+)?$)");
   static const Pattern frame_of_go(R"(  (\S+)\(\)$)");
@@ -82,7 +85,8 @@ Place place_in(ReportLines lines) {
   return first;
 }
 
-/// Another thread may have written the beginning of a line, so no pattern needs that.
+/// Returns the places of the two accesses of a data race. The pattern is not anchored, since another thread
+/// may have written the beginning of a line.
 std::vector<Place> places_of_race(ReportLines lines) {
   static const Pattern access(R"((?i)(?:read|write)(?: of size \d+)? at 0x[[:xdigit:]]+ by )");
   std::vector<Place> places;
@@ -93,7 +97,8 @@ std::vector<Place> places_of_race(ReportLines lines) {
   return places;
 }
 
-/// Without a stack, the file stands for the function, and the report is its first line.
+/// Builds the report for undefined behaviour. Without a stack, the file name takes the place of the function,
+/// and the report has only its first line.
 DetectorReport report_of_undefined(const std::vector<std::string_view>& heading, ReportLines lines) {
   const Place place = place_in(lines);
   const bool has_stack = !place.function.empty();
@@ -107,8 +112,8 @@ DetectorReport report_of_undefined(const std::vector<std::string_view>& heading,
       has_stack ? lines.size() : 1};
 }
 
-/// The user may choose any format for frames. A report also shows by its summary, or by the id of its
-/// process.
+/// Whether `lines` are a real report, and not just an informational message. The user may configure any
+/// format for frames, so a summary line or a process id also counts as proof.
 bool is_more_than_a_remark(ReportLines lines) {
   static const Pattern of_process(R"(==\d+==ERROR: | \(pid=\d+\))");
   return of_process.is_in(lines.front()) || std::ranges::any_of(lines, [](const std::string& line) {

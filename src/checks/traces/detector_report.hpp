@@ -1,6 +1,6 @@
 #pragma once
 
-// Reads the reports of Go's race detector, and of the sanitizers of GCC and Clang.
+// Parses the reports of Go's race detector, and of the sanitizers of GCC and Clang.
 
 #include <optional>
 #include <span>
@@ -13,32 +13,33 @@
 namespace hearsay::checks {
 
 struct DetectorReport {
-  /// The first frame of the program itself in one stack.
+  /// The innermost frame of the user's code in one stack of the report.
   struct Place {
-    std::string function = {};  ///< empty: the stack is missing
-    std::string source = {};    ///< "ring.go:55"; may be empty
+    std::string function = {};  ///< Empty if the stack is missing.
+    std::string source = {};    ///< The source location, such as "ring.go:55". May be empty.
 
     friend auto operator<=>(const Place&, const Place&) = default;
   };
 
   const metrics::FindingKind* kind;
-  std::string detector;       ///< "AddressSanitizer"
-  std::string what;           ///< masked: "heap-use-after-free"
-  std::vector<Place> places;  ///< one; of a race two, sorted
-  std::size_t lines;          ///< how many of the given lines belong to it
+  std::string detector;       ///< The tool, such as "AddressSanitizer".
+  std::string what;           ///< The masked kind of error, such as "heap-use-after-free".
+  std::vector<Place> places;  ///< One place, or for a data race two, sorted.
+  std::size_t lines;          ///< How many of the given lines belong to the report.
 };
 
-/// A quick test that each line passes which begins a report, also in colours.
+/// A cheap prefilter that accepts every line which begins a report, even with colour codes.
 bool may_begin_report(std::string_view line);
 
-/// If the line begins a report, returns what a wrapper has put before it. Else returns nothing.
+/// If `line` begins a report, returns the prefix that a wrapper has put before it, which may be empty.
+/// Otherwise returns nothing.
 std::optional<std::string_view> prefix_of_report(std::string_view line);
 
-/// Whether the last of these lines ends the report that the first one begins.
+/// Whether the last of `lines` ends the report that the first one begins.
 bool is_complete_report(std::span<const std::string> lines);
 
-/// The first line must begin a report. Lines of the program may be among the others. Nothing if it is only a
-/// remark of a sanitizer.
+/// Parses a report. The first line must begin it, and other output of the program may be mixed into the rest.
+/// Returns nothing if the lines are only an informational message of a sanitizer.
 std::optional<DetectorReport> read_report(std::span<const std::string> lines);
 
 }  // namespace hearsay::checks

@@ -11,7 +11,7 @@ namespace {
 
 using scenario::Pattern;
 
-/// Returns the end of the stack if it has no frame of the program itself.
+/// Returns the innermost frame of the user's code, or `stack.end()` if there is none.
 std::span<const Frame>::iterator find_own_frame(std::span<const Frame> stack) {
   static const Pattern library(
       R"(^\[|^/(?:usr/)?lib\w*/.*\.so\b|/lib(?:c|m|gcc_s|stdc\+\+|c\+\+\w*|\wsan|ubsan)\.so\b)");
@@ -20,7 +20,8 @@ std::span<const Frame>::iterator find_own_frame(std::span<const Frame> stack) {
   const auto is_of_node = [](const Frame& frame) {
     return frame.function.starts_with("v8::") || frame.function.starts_with("node::Start");
   };
-  if (std::ranges::any_of(stack, is_of_node)) return stack.end();  // A user's program may be called "node".
+  // Node.js is recognized by its frames, since a user's program may also be called "node".
+  if (std::ranges::any_of(stack, is_of_node)) return stack.end();
   const auto own = std::ranges::find_if(stack, [](const Frame& frame) {
     return is_interpreter(frame.file) || !(frame.is_left || frame.file.empty() || library.is_in(frame.file) ||
                                            runtime.is_in(frame.function));

@@ -7,7 +7,8 @@
 namespace hearsay::checks {
 namespace {
 
-/// The length of the number at the start of a text, with the blanks that pad it. 0 if there is no number.
+/// Returns the length of the number at the start of `text`, including the spaces that pad it. Returns 0 if
+/// there is no number.
 std::size_t length_of_padded_number(std::string_view text) {
   const std::size_t first = std::min(text.find_first_not_of(' '), text.size());
   const std::size_t end = std::min(text.find_first_not_of("0123456789", first), text.size());
@@ -16,7 +17,7 @@ std::size_t length_of_padded_number(std::string_view text) {
 
 }  // namespace
 
-/// A wrapper may leave out the last blank of its prefix before an empty line.
+/// An empty line matches even without the trailing spaces of the prefix, since a wrapper may omit them.
 std::optional<std::string_view> after_prefix(std::string_view line, std::string_view prefix) {
   while (!prefix.empty()) {
     if (line.empty()) return trimmed(prefix).empty() ? std::optional(line) : std::nullopt;

@@ -11,11 +11,11 @@
 
 namespace hearsay::checks {
 
-/// Whether a line may be the first of a detector's report, or of a panic.
+/// Whether `line` may be the first line of a sanitizer or race report, or of a panic.
 inline bool begins_trace(std::string_view line) { return may_begin_report(line) || begins_panic(line); }
 
-/// Returns the line of a record if it may belong to a trace. For a server, the host knows which thread wrote
-/// it. Other programs have only their log.
+/// Returns the printed line in `record`, if it has one that may belong to a stack trace. For a server that is
+/// a `PrintedLine`, for which the host knows the thread. For a Maelstrom program it is any `LogLine`.
 inline std::optional<history::PrintedLine> printed_in(const history::HistoryEvent& record,
                                                       const scenario::Scenario& scenario) {
   if (const auto* printed = std::get_if<history::PrintedLine>(&record)) return *printed;

@@ -1,5 +1,5 @@
-// Python prints a cause before its wrapper, and links them by a sentence. It draws a group in a box, with a
-// box for each member.
+// Parses Python tracebacks. Python prints a cause before the exception that wraps it, and links the two by a
+// fixed sentence. It draws an exception group in a box of ASCII art, with a nested box for each member.
 
 #include <fmt/format.h>
 
@@ -34,12 +34,13 @@ std::string_view without_box(std::string_view line) {
 /// One exception, without its causes.
 struct RaisedInPython {
   ErrorName name = {};
-  std::size_t line = 0;         // that of its message
-  std::string_view first = {};  // its outermost frame
+  std::size_t line = 0;         // The index of the line with its message.
+  std::string_view first = {};  // The line of its outermost frame.
 };
 
-/// Reads the exception that begins in the first line. Lines of other threads may be anywhere in a traceback,
-/// so its message is the first line after its frames that looks like one. Nothing if it is no error.
+/// Parses the exception that begins in the first line. Output of other threads may be mixed into a traceback,
+/// so the message is the first line after the frames that looks like one. Returns nothing for an exception
+/// that is no error, such as `SystemExit`.
 std::optional<RaisedInPython> raised_in_python(Lines lines) {
   static const Pattern frame(R"re(^  File "(?:.*/)?(.*)", line \d+, in (.*))re");
   static const Pattern runtime(R"re(File "(?:<frozen |.*/lib/python[\d.]+t?/))re");
@@ -64,7 +65,8 @@ std::optional<RaisedInPython> raised_in_python(Lines lines) {
   return raised;
 }
 
-/// The lines of a group's first member, as if it stood alone. Empty if the lines have no group.
+/// Returns the lines of the first member of an exception group, without the box around them. The result is
+/// empty if `lines` has no group.
 std::vector<std::string_view> first_member_of_group(Lines lines) {
   std::vector<std::string_view> member;
   bool has_begun = false;
@@ -76,8 +78,8 @@ std::vector<std::string_view> first_member_of_group(Lines lines) {
   return member;
 }
 
-/// Where the last exception of the lines begins. One that was never raised has no traceback, so the last
-/// traceback may be that of an earlier one.
+/// Returns the index at which the last exception in `lines` begins. An exception that was never raised has no
+/// traceback, so the last traceback may belong to an earlier exception.
 std::size_t last_exception_of_python(Lines lines) {
   static const Pattern error(R"(^[\w.]*(?:Error|Exception|ExceptionGroup)(?:: |$))");
   const std::size_t traceback = heading_of_traceback().last_line_in(lines);
@@ -88,7 +90,8 @@ std::size_t last_exception_of_python(Lines lines) {
   return is_own ? later : traceback;
 }
 
-/// The place of the sentence that links the exception after these lines to its cause, or `lines.size()`.
+/// Returns the index of the sentence that links the exception after `lines` to its cause, or `lines.size()`
+/// if there is none.
 std::size_t link_of_python(Lines lines) {
   static const Pattern link(
       R"(^(?:The above exception was the direct|During handling of the above exception))");
@@ -99,8 +102,9 @@ std::size_t link_of_python(Lines lines) {
 
 }  // namespace
 
-/// The frames of a traceback begin where the exception was caught. So an uncaught one begins at the top of
-/// the program, or of a process of `multiprocessing`. For `python -m`, the top is in runpy.
+/// The frames of a traceback begin where the exception was caught. So an exception is uncaught if its frames
+/// begin at the top level of the program, or of a `multiprocessing` process. For `python -m`, the top level
+/// is in runpy.
 MaybeTrace trace_of_python(Lines lines) {
   static const Pattern top(R"(, in (?:<module>|_run_module_as_main|_bootstrap)$)");
   std::size_t first = heading_of_traceback().last_line_in(lines);

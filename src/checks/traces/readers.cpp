@@ -18,16 +18,17 @@ namespace {
 
 using scenario::Pattern;
 
-/// The first name that `own_function` finds in a line.
+/// Returns the first function name that `own_function` finds in any of `lines`, or "".
 std::string first_own_function(Lines lines, std::string_view (*own_function)(std::string_view)) {
   for (const std::string_view line : lines)
     if (const std::string_view name = own_function(line); !name.empty()) return std::string(name);
   return "";
 }
 
-/// A deferred function runs on top of the stack that has panicked. So the frames after each call of `panic`
-/// are those of an earlier panic. The lines begin inside of the stack. The reasons begin with the earliest,
-/// and Go prints one that is raised again only once.
+/// Returns the chain of panics in a Go stack, the latest first. A deferred function runs on top of the stack
+/// that panicked, so the frames after each call of `panic` belong to an earlier panic. `lines` begins inside
+/// the stack. `reasons` has the messages, the earliest first; Go prints a panic that is raised again only
+/// once.
 std::vector<ErrorName> panics_of_go(const std::vector<std::string>& reasons, Lines lines) {
   static const Pattern goroutine(R"(^goroutine \d+ )");
   std::vector<ErrorName> chain = {{reasons.back(), first_own_function(lines, own_function_of_go)}};
@@ -41,8 +42,10 @@ std::vector<ErrorName> panics_of_go(const std::vector<std::string>& reasons, Lin
   return chain;
 }
 
-/// Without debug information, the frame of the panic may be missing, since the compiler has inlined it. The
-/// file tells such functions apart, and the line stands in if the backtrace names none.
+/// Returns the innermost function of the user's code in a Rust backtrace. `file` and `line` are the location
+/// of the panic. Without debug information, the function that panicked may be missing because it was inlined,
+/// so the file is appended to tell such cases apart. If the backtrace names no function, the result is the
+/// location.
 std::string frame_of_rust(Lines lines, std::string_view file, std::string_view line) {
   static const Pattern frame(R"(^ +\d+: +(?:0x[[:xdigit:]]+ - )?(.+?)(?:::h[[:xdigit:]]{16})?$)");
   static const Pattern runtime(R"(^(?:<+(?:&|dyn )*)?(?:__|rust_|(?:std|core|alloc|backtrace)::|unknown>))");
@@ -64,13 +67,15 @@ std::string_view own_function_of_dotnet(std::string_view line) {
   return runtime.is_in(line) ? "" : frame.first_in(line);
 }
 
-/// Libraries come without the files that give a frame its line.
+/// Returns the function in a .NET frame that has a line number. That selects the user's code, since libraries
+/// ship without debug symbols.
 std::string_view function_with_line_of_dotnet(std::string_view line) {
   return !line.contains(":line ") ? "" : own_function_of_dotnet(line);
 }
 
-/// The compiler numbers lambdas, local functions and state machines, and an edit changes those numbers. So
-/// "Ring.<>c.<<Merge>b__4_2>d.MoveNext" becomes "Ring.Merge".
+/// Removes the compiler-generated parts of a .NET method name. The compiler numbers lambdas, local functions
+/// and state machines, and any edit changes those numbers. For example, "Ring.<>c.<<Merge>b__4_2>d.MoveNext"
+/// becomes "Ring.Merge".
 std::string without_generated_names(std::string_view method) {
   static const Pattern nested(R"(>g__|\+)");
   static const Pattern generated(R"(<>c[\w`]*\.|>b__[\d_]+|\|[\d_]+|>d[\d_`]*\.MoveNext|\[.*\]|[<>$])");
@@ -89,7 +94,7 @@ std::string_view own_function_of_node(std::string_view line) {
   return runtime.is_in(line) ? "" : frame.first_in(line);
 }
 
-/// The lines of the error that begins in the first line, and is indented so far.
+/// Returns the lines of the Node.js error that begins in the first line, and is indented by `indent` spaces.
 Lines error_of_node(Lines lines, std::size_t indent) {
   for (std::size_t i = 0; i < lines.size(); ++i) {
     const std::size_t own = lines[i].find_first_not_of(' ');
@@ -104,13 +109,14 @@ Lines error_of_node(Lines lines, std::size_t indent) {
   return lines;
 }
 
-/// The lines of each member of a group. The lines begin after its bracket, and members are indented so far.
+/// Splits a Node.js `AggregateError` into the lines of each member. `lines` begins after the opening bracket,
+/// and members are indented by `indent` spaces.
 std::vector<Lines> members_of_node(Lines lines, std::size_t indent) {
   std::vector<Lines> members;
   bool may_begin = true;
   for (std::size_t i = 0; i < lines.size(); ++i) {
     const std::size_t own = lines[i].find_first_not_of(' ');
-    if (own == 0 || own == std::string_view::npos) continue;  // Another thread has logged it.
+    if (own == 0 || own == std::string_view::npos) continue;  // This line is other output, or empty.
     if (own < indent) break;
     if (own == indent && may_begin) {
       if (!members.empty()) members.back() = members.back().first(members.back().size() - (lines.size() - i));
@@ -121,8 +127,9 @@ std::vector<Lines> members_of_node(Lines lines, std::size_t indent) {
   return members;
 }
 
-/// Adds what the last error of the chain wraps. An error has its cause or its members among its properties,
-/// which are indented by two more blanks. A cause may be only a text, but other values are data.
+/// Appends to `chain` the errors that its last error wraps. Node.js prints the cause or the members of an
+/// error among its properties, indented by two more spaces. A cause may also be a plain string. Any other
+/// value is data, and is skipped.
 void add_causes_of_node(Lines lines, std::size_t indent, std::vector<ErrorName>& chain) {
   static const Pattern link(
       R"(^( +)(?:(?:\[?cause\]?|\[suppressed\]): (?:<ref \*\d+> )?(.*)|\[errors\]: \[$))");
@@ -149,7 +156,8 @@ void add_causes_of_node(Lines lines, std::size_t indent, std::vector<ErrorName>&
         (heading.starts_with('{') || heading.starts_with('[') || frame.first_line_in(own) == own.size()))
       continue;
     chain[wrapper].frame = of_wrapper;
-    if (chain.back().frame.empty()) chain.back().frame = of_wrapper;  // An earlier member is no wrapper.
+    // A previous member of the group does not wrap this one, so it takes the wrapper's frame if it has none.
+    if (chain.back().frame.empty()) chain.back().frame = of_wrapper;
     chain.push_back({without_data(words.empty() ? heading : words),
                      is_text ? "" : first_own_function(own, own_function_of_node)});
     if (!is_text) add_causes_of_node(own, inner, chain);
@@ -163,7 +171,8 @@ std::vector<ErrorName> errors_of_node(Lines lines) {
   return chain;
 }
 
-/// Since Ruby 3.4, a frame names its class. A method that is written in C has the file of its caller.
+/// Returns the innermost frame of the user's code in a Ruby trace. A method that is written in C shows the
+/// file of its caller, so it is recognized by its class, which frames name since Ruby 3.4.
 std::string own_frame_of_ruby(Lines lines) {
   static const Pattern frame(R"(^(?:\tfrom )?(?:\S*/)?(\S+?):\d+:in [`'](.+?)'(?:: |$))");
   static const Pattern runtime(
@@ -178,7 +187,8 @@ std::string own_frame_of_ruby(Lines lines) {
 
 }  // namespace
 
-/// A trace may have several panics. The first one is the cause, and only it is not indented.
+/// A trace may list several panics. The first one is the root cause, and is the only one that is not
+/// indented.
 MaybeTrace trace_of_go(Lines lines) {
   static const Pattern panic(R"(^(?:panic: |fatal error: |SIG[A-Z]+: \w))");
   static const Pattern goroutine(R"(^goroutine \d+ )");
@@ -201,8 +211,8 @@ MaybeTrace trace_of_go(Lines lines) {
   return named_by_chain({first, "", "", 2, is_caught, false, std::move(chain)}, {earlier});
 }
 
-/// The stack has the frames of the handler first, and then the panic. Its heading may have addresses and
-/// labels, and has only the message of the last panic.
+/// The stack has the frames of the recovering handler first, and then those of the panic. The heading may
+/// include addresses and labels, and has the message of only the last panic.
 MaybeTrace recovered_trace_of_go(Lines lines) {
   static const Pattern message(R"((?i)panic(?: serving \S+|ked| recovered)?:? *(.*))");
   static const Pattern goroutine(R"(goroutine \d+ (?:\w+=\S+ )*\[running\b)");
@@ -218,7 +228,7 @@ MaybeTrace recovered_trace_of_go(Lines lines) {
   return named_by_chain({0, "", "", 2, true, false, std::move(chain)});
 }
 
-/// A later panic is often only that of a thread which has waited for the first one.
+/// Uses the first panic, since a later one often comes from a thread that only waited for the first.
 MaybeTrace trace_of_rust(Lines lines) {
   static const Pattern panic(
       R"(^thread '.*' .*panicked at (?:'(.*)', )?(?:/\S*/src/|src/)?(\S+?):(\d+):\d+:?$)");
@@ -232,7 +242,7 @@ MaybeTrace trace_of_rust(Lines lines) {
            .status = kStatusOfRust}};
 }
 
-/// Each cause follows its wrapper.
+/// Java prints each cause after the exception that wraps it.
 MaybeTrace trace_of_java(Lines lines) {
   static const Pattern uncaught(R"(^Exception in thread ".*?" (.*))");
   static const Pattern cause(R"(^Caused by: (.*))");
@@ -250,8 +260,8 @@ MaybeTrace trace_of_java(Lines lines) {
   return named_by_chain(std::move(trace), {earlier});
 }
 
-/// The headings come first, from the outermost on, and their stacks follow in reverse. Of a group, the first
-/// member counts.
+/// .NET prints all messages first, from the outermost exception inwards, and then their stacks in reverse
+/// order. Of an aggregate exception, only the first member counts.
 MaybeTrace trace_of_dotnet(Lines lines) {
   static const Pattern unhandled(R"(^Unhandled exception\. (.+))");
   static const Pattern inner(R"(^ ---> (.+))");
@@ -273,7 +283,7 @@ MaybeTrace trace_of_dotnet(Lines lines) {
   return named_by_chain(std::move(trace), {earlier});
 }
 
-/// Node.js ends the report of an uncaught exception with its version.
+/// Node.js ends the report of an uncaught exception with a line that has its version.
 MaybeTrace trace_of_node(Lines lines) {
   static const Pattern version(R"(^Node\.js v\d)");
   static const Pattern error(R"(^\w*(?:Error|Exception)\b)");
@@ -285,7 +295,8 @@ MaybeTrace trace_of_node(Lines lines) {
   static const Pattern place(R"(^\S+:\d+$)");
   const std::size_t arrow = caret.last_line_in(lines);
   const bool is_earlier = first < arrow && arrow < end && arrow >= 2 && place.is_in(lines[arrow - 2]);
-  if (first == end || is_earlier) first = arrow + 1;  // What it has thrown is not called an Error.
+  // The thrown value is not named like an error, so it is found after the caret line.
+  if (first == end || is_earlier) first = arrow + 1;
   while (first < end && trimmed(lines[first]).empty()) ++first;
   if (first >= end) return {};
   lines = lines.subspan(first);
@@ -293,8 +304,8 @@ MaybeTrace trace_of_node(Lines lines) {
   return named_by_chain({first, "", "", 1, false, false, errors_of_node(lines)}, {earlier});
 }
 
-/// Each cause follows the stack of its wrapper, and one that was never raised has no place. A few lines may
-/// be between them, such as a marked piece of the source.
+/// Ruby prints each cause after the stack of the exception that wraps it. A cause that was never raised has
+/// no source location. A few other lines may lie between the two, such as a highlighted source excerpt.
 MaybeTrace trace_of_ruby(Lines lines) {
   static const Pattern uncaught(R"(^(?:\S*/)?(\S+?):\d+:in [`'](.+?)': (.*) \(([\w:]+)\)$)");
   static const Pattern unraised(R"(^\S+\.rb: (.*) \(([A-Z][\w:]*)\)$)");

@@ -1,7 +1,7 @@
 #pragma once
 
-// One reader for each runtime. It takes lines without a prefix, and returns nothing if they have no such
-// trace.
+// One stack trace parser for each language runtime. Each takes lines without a log prefix, and returns
+// nothing if they have no trace of its runtime.
 
 #include <optional>
 
@@ -19,7 +19,7 @@ MaybeTrace trace_of_python(Lines lines);
 MaybeTrace trace_of_node(Lines lines);
 MaybeTrace trace_of_ruby(Lines lines);
 
-/// Reads what a program logs after `recover`. The first line has the message.
+/// Parses the trace that a Go program logs after `recover`. The first line must have the message.
 MaybeTrace recovered_trace_of_go(Lines lines);
 
 }  // namespace hearsay::checks

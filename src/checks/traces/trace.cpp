@@ -19,7 +19,8 @@ constexpr std::string_view kThreadOfRuby = "terminated with exception (report_on
 constexpr std::array kTraceReaders = {trace_of_go,     trace_of_rust, trace_of_java, trace_of_dotnet,
                                       trace_of_python, trace_of_node, trace_of_ruby};
 
-/// Python links two tracebacks by a sentence. Without it, the second one is that of another exception.
+/// Cuts `lines` off before a second, unrelated Python traceback. Python links the tracebacks of one chain by
+/// a fixed sentence, so one without that sentence belongs to another exception.
 Lines before_unchained_traceback(Lines lines) {
   bool may_begin = true;
   for (std::size_t i = 0; i < lines.size(); ++i) {
@@ -31,9 +32,10 @@ Lines before_unchained_traceback(Lines lines) {
   return lines;
 }
 
-/// What stands before the lines by which the readers know a trace. It counts as a prefix only if a line
-/// nearby has it, too, and goes on as a trace does. Else the program has only logged these words.
-/// The shortest comes first, since a longer one may include the indentation of a wrapper's panic.
+/// Returns the possible log prefixes: the text before a line that the parsers recognize as a part of a trace.
+/// Such text counts as a prefix only if a nearby line also has it, and continues like a trace. Otherwise the
+/// program has merely logged these words. The shortest prefix comes first, since a longer one may include the
+/// indentation with which a wrapper quotes a panic.
 std::vector<std::string_view> prefixes_of_traces(Lines lines) {
   constexpr std::size_t kNear = 3;
   static const Pattern heading(
@@ -56,7 +58,8 @@ std::vector<std::string_view> prefixes_of_traces(Lines lines) {
   return prefixes;
 }
 
-/// Returns what `read` finds in the lines as they are, or else in the lines without some prefix.
+/// Returns the traces that `read` finds in `lines`. If it finds none, it tries again with each possible
+/// prefix removed.
 std::vector<Trace> behind_any_prefix(Lines lines, std::vector<Trace> (*read)(Lines)) {
   std::vector<Trace> traces = read(lines);
   if (!traces.empty()) return traces;
@@ -70,7 +73,8 @@ std::vector<Trace> behind_any_prefix(Lines lines, std::vector<Trace> (*read)(Lin
 
 }  // namespace
 
-/// Another thread may log an exception while the program ends, so a caught trace does not end the search.
+/// A caught trace does not end the search, since another thread may log an exception while the program is
+/// exiting.
 std::vector<Trace> uncaught_traces_in(Lines lines) {
   return behind_any_prefix(lines, [](Lines bare) {
     std::vector<Trace> traces;
@@ -83,7 +87,8 @@ std::vector<Trace> uncaught_traces_in(Lines lines) {
   });
 }
 
-/// Each line of each log comes here, so a pattern sees only few. A counter such as "panics=0" begins nothing.
+/// This runs on every log line, so cheap substring tests come before the pattern. A counter such as
+/// "panics=0" does not match.
 bool begins_panic(std::string_view line) {
   static const Pattern word(R"((?i)(?:^|[^_a-z])panic(?:ked)?(?:$|[^_=a-z]))");
   if ((line.contains("panic") || line.contains("Panic") || line.contains("PANIC")) && word.is_in(line))
@@ -93,7 +98,8 @@ bool begins_panic(std::string_view line) {
           line.contains("Exception occurred during processing of request") || line.contains(kThreadOfRuby));
 }
 
-/// A peer that hangs up makes a handler of Python's socketserver fail. That is no bug of the program.
+/// Ignores the connection errors in handlers of Python's socketserver. They mean that a peer hung up, which
+/// is no bug of the program.
 std::vector<Trace> survived_traces_in(Lines lines) {
   return behind_any_prefix(lines, [](Lines bare) {
     static const Pattern of_stack(R"(^(?:\s|goroutine \d+ (?:\[|gp=)|\S+\(.*\)$))");
