@@ -199,7 +199,7 @@ bool FaultLayer::apply(MessageBatch& batch, std::size_t first_position) {
 void FaultLayer::find_open(Tick at) {
   if (at >= open_from_ && at < open_until_) return;
   open_.clear();
-  open_from_ = kEver;
+  open_from_ = kBeforeAllTime;
   open_until_ = kNever;
   for (MessageRule& rule : message_rules_) {
     const Window& window = rule.window();

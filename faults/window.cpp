@@ -21,7 +21,7 @@ Tick Window::change_after(Tick at) const {
 }
 
 Tick Window::changed(Tick at) const {
-  if (at < window_.at) return kEver;
+  if (at < window_.at) return kBeforeAllTime;
   const std::uint64_t k =
       window_.every == 0 ? 0 : static_cast<std::uint64_t>((at - window_.at) / window_.every);
   return opening(at) ? begin(k) : begin(k) + window_.length;

@@ -21,7 +21,7 @@ inline bool has_avx2() {
 }
 
 /// Returns `word` in the low half of each 64-bit lane.
-HEARSAY_AVX2 inline __m256i everywhere(std::uint32_t word) { return _mm256_set1_epi64x(word); }
+HEARSAY_AVX2 inline __m256i broadcast_word(std::uint32_t word) { return _mm256_set1_epi64x(word); }
 
 /// Loads four 32-bit words, each into the low half of a 64-bit lane.
 HEARSAY_AVX2 inline __m256i load_four(const std::uint32_t* words) {

@@ -24,7 +24,7 @@
 namespace hearsay {
 namespace {
 
-constexpr std::string_view kHeadOfBuild = "\n# The nodes executed or read these files:";
+constexpr std::string_view kTrailerHeading = "\n# The nodes executed or read these files:";
 constexpr std::size_t kDigitsOfHash = 16;
 
 std::string variable_or_empty(const char* name) {
@@ -120,7 +120,7 @@ std::string name_in_build(const std::filesystem::path& file) {
 
 std::string hash_in_build(const std::string& name) {
   if (name.starts_with('$')) return hash_of_variable(name.substr(1));
-  if (name.starts_with(kMarkOfServer)) return hash_in_build(name.substr(1));
+  if (name.starts_with(kServerPrefix)) return hash_in_build(name.substr(1));
   if (std::error_code error; name.starts_with('?'))
     return hash_of_text(
         fmt::to_string(std::to_underlying(std::filesystem::status(name.substr(1), error).type())));
@@ -145,21 +145,21 @@ std::optional<std::string> change_since(const BuildFiles& build, MissingFile mis
   return std::nullopt;
 }
 
-std::string lines_of_build(const BuildFiles& build) {
-  std::string text(kHeadOfBuild);
+std::string build_trailer(const BuildFiles& build) {
+  std::string text(kTrailerHeading);
   for (const auto& [name, hash] : build) text += fmt::format("\n# {} {}", hash, percent_encoded(name));
   return text;
 }
 
-std::optional<BuildFiles> take_build(std::string& text) {
-  const std::size_t begin = text.rfind(kHeadOfBuild);
+std::optional<BuildFiles> take_build_trailer(std::string& text) {
+  const std::size_t begin = text.rfind(kTrailerHeading);
   if (begin == std::string::npos) return {};
   BuildFiles build;
   const std::string_view lines = std::string_view(text).substr(begin);
   for (const auto each : lines | std::views::split('\n'))
-    if (const std::string_view line(each); line.size() > kDigitsOfHash + 3 && line != kHeadOfBuild.substr(1))
+    if (const std::string_view line(each); line.size() > kDigitsOfHash + 3 && line != kTrailerHeading.substr(1))
       build[percent_decoded(line.substr(kDigitsOfHash + 3))] = line.substr(2, kDigitsOfHash);
-  if (lines_of_build(build) != lines) return {};
+  if (build_trailer(build) != lines) return {};
   text.resize(begin);
   return build;
 }

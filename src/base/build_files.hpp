@@ -19,7 +19,7 @@ namespace hearsay {
 using BuildFiles = std::map<std::string, std::string>;
 
 /// In `BuildFiles`, the prefix of the path of a program that has bound a port.
-inline constexpr char kMarkOfServer = '@';
+inline constexpr char kServerPrefix = '@';
 
 /// Returns the hash of a file as 16 hexadecimal digits, or an empty string if the file cannot be read.
 std::string content_hash(const std::filesystem::path& file);
@@ -55,10 +55,10 @@ std::optional<std::string> change_since(const BuildFiles& build,
                                         MissingFile missing = MissingFile::is_change);
 
 /// Serializes `build` as ASCII comment lines, which are appended to a stored text.
-std::string lines_of_build(const BuildFiles& build);
+std::string build_trailer(const BuildFiles& build);
 
-/// Removes the comment lines of `lines_of_build` from the end of `text`, and returns the build that they
+/// Removes the comment lines of `build_trailer` from the end of `text`, and returns the build that they
 /// describe. Returns nothing if `text` does not end with such lines.
-std::optional<BuildFiles> take_build(std::string& text);
+std::optional<BuildFiles> take_build_trailer(std::string& text);
 
 }  // namespace hearsay

@@ -8,7 +8,7 @@ namespace {
 constexpr std::size_t kEight = sizeof(std::uint64_t);
 
 /// Returns the sum of the eight bytes of a word.
-std::uint64_t across(std::uint64_t eight) {
+std::uint64_t sum_of_word(std::uint64_t eight) {
   constexpr std::uint64_t kEven = 0x00FF00FF00FF00FF;
   constexpr std::uint64_t kOnes = 0x0001000100010001;
   return ((eight & kEven) + (eight >> 8 & kEven)) * kOnes >> 48;
@@ -29,7 +29,7 @@ std::uint64_t sum_of_bytes(std::span<const std::uint8_t> bytes) {
       std::memcpy(&eight, some.data() + i, kEight);
       sums += eight;
     }
-    sum += across(sums);
+    sum += sum_of_word(sums);
     for (; i < some.size(); ++i) sum += some[i];
   }
   return sum;

@@ -70,9 +70,9 @@ std::optional<double> memory_by_ulimit() {
   return is_set ? std::optional(static_cast<double>(limit.rlim_cur)) : std::nullopt;
 }
 
-double memory_unused() { return 1024 * number_in("/proc/meminfo", "MemAvailable:").value_or(kNoLimit); }
+double available_memory() { return 1024 * number_in("/proc/meminfo", "MemAvailable:").value_or(kNoLimit); }
 
 double memory_in_use(pid_t process) { return of_process(process, "VmRSS:"); }
-double memory_of_its_own(pid_t process) { return of_process(process, "RssAnon:"); }
+double anonymous_memory(pid_t process) { return of_process(process, "RssAnon:"); }
 
 }  // namespace hearsay

@@ -16,10 +16,10 @@ double memory_of_container();
 std::optional<double> memory_by_ulimit();
 
 /// Returns the memory that the machine can provide without swapping.
-double memory_unused();
+double available_memory();
 
-/// These return the resident set size of a process. `memory_of_its_own` excludes file-backed pages.
+/// These return the resident set size of a process. `anonymous_memory` excludes file-backed pages.
 double memory_in_use(pid_t process);
-double memory_of_its_own(pid_t process);
+double anonymous_memory(pid_t process);
 
 }  // namespace hearsay

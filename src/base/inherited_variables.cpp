@@ -8,19 +8,19 @@
 namespace hearsay {
 namespace {
 
-constexpr std::string_view kOfVariables = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_";
+constexpr std::string_view kVariableCharacters = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_";
 
 }  // namespace
 
 bool is_name_of_variable(std::string_view text) {
-  return !text.empty() && text.find_first_not_of(kOfVariables) == std::string_view::npos;
+  return !text.empty() && text.find_first_not_of(kVariableCharacters) == std::string_view::npos;
 }
 
 std::vector<std::string> inherited_variables(std::string_view script, const std::vector<std::string>& names) {
   std::set<std::string_view> named(names.begin(), names.end());
   for (std::size_t sign = script.find('$'); sign != std::string_view::npos; sign = script.find('$')) {
     script.remove_prefix(sign + (script.substr(sign).starts_with("${") ? 2 : 1));
-    named.insert(script.substr(0, script.find_first_not_of(kOfVariables)));
+    named.insert(script.substr(0, script.find_first_not_of(kVariableCharacters)));
   }
   for (const char* own : {"NODE_DIR", "PWD"}) named.erase(own);  // Hearsay sets these two for each node.
   std::vector<std::string> all;

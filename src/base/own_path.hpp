@@ -7,7 +7,7 @@ namespace hearsay {
 
 /// Returns the path with which to start Hearsay again, or an empty path if it is unknown. In the release
 /// archive, /proc/self/exe is the bundled loader, so the result is bin/hearsay instead.
-inline std::filesystem::path own_path() {
+inline std::filesystem::path hearsay_executable() {
   std::error_code error;
   const std::filesystem::path running = std::filesystem::read_symlink("/proc/self/exe", error);
   return running.parent_path().filename() == "loader" ? running.parent_path().parent_path() / "bin/hearsay"

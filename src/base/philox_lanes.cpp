@@ -25,7 +25,7 @@ struct Four {
 };
 
 HEARSAY_AVX2 Four load(const std::uint32_t* a, const std::uint32_t* b, std::uint32_t c, std::uint32_t d) {
-  return {{load_four(a), load_four(b), everywhere(c), everywhere(d)}};
+  return {{load_four(a), load_four(b), broadcast_word(c), broadcast_word(d)}};
 }
 
 struct RoundKeys {
@@ -38,15 +38,15 @@ HEARSAY_AVX2 RoundKeys round_keys(std::uint64_t key) {
   auto key0 = static_cast<std::uint32_t>(key);
   auto key1 = static_cast<std::uint32_t>(key >> 32);
   for (int round = 0; round < kRounds; ++round, key0 += kWeyl0, key1 += kWeyl1) {
-    keys.key0[round] = everywhere(key0);
-    keys.key1[round] = everywhere(key1);
+    keys.key0[round] = broadcast_word(key0);
+    keys.key1[round] = broadcast_word(key1);
   }
   return keys;
 }
 
 HEARSAY_AVX2 void step(Four& four, __m256i key0, __m256i key1) {
-  const __m256i product0 = _mm256_mul_epu32(four.word[0], everywhere(kMultiplier0));
-  const __m256i product1 = _mm256_mul_epu32(four.word[2], everywhere(kMultiplier1));
+  const __m256i product0 = _mm256_mul_epu32(four.word[0], broadcast_word(kMultiplier0));
+  const __m256i product1 = _mm256_mul_epu32(four.word[2], broadcast_word(kMultiplier1));
   four.word[0] = _mm256_xor_si256(_mm256_xor_si256(_mm256_srli_epi64(product1, 32), four.word[1]), key0);
   four.word[2] = _mm256_xor_si256(_mm256_xor_si256(_mm256_srli_epi64(product0, 32), four.word[3]), key1);
   four.word[1] = product1;

@@ -26,7 +26,7 @@ struct Frame {
   std::uint64_t offset = 0;   ///< The offset of the code in `file`.
   /// For a hang: whether the thread was seen to return from this frame. If so, the endless loop is in an
   /// outer frame.
-  bool is_left = false;
+  bool was_returned_from = false;
 
   /// Returns a description such as "clusterCron at cluster.c:4711 (redis-server)".
   std::string text() const;

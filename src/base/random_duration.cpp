@@ -22,10 +22,10 @@ constexpr unsigned kCellShift = 52 - RandomDuration::kCellBits;
 constexpr unsigned kPlaceShift = kCellShift - kPlaceBits;
 constexpr std::uint64_t kFirstCell = std::bit_cast<std::uint64_t>(1.0) >> kCellShift;
 
-// Table entries are in units of 1/256 microsecond. They are clamped to `kBeyond`, so that the difference of
+// Table entries are in units of 1/256 microsecond. They are clamped to `kMaxTableDuration`, so that the difference of
 // two entries times 2^`kPlaceBits` fits in 63 bits.
 constexpr unsigned kFractionBits = 8;
-constexpr Duration kBeyond = 2 * kHour;
+constexpr Duration kMaxTableDuration = 2 * kHour;
 
 /// Evaluates `quantile(below, above)` at every cell boundary. `below` and `above` are the probability masses
 /// on either side of the boundary. Both are exact, because one of them is a small integer times a power of
@@ -56,7 +56,7 @@ const Ends& standard_exponential() {
 }
 
 std::int64_t entry(double microseconds) {
-  constexpr auto kMax = static_cast<double>(kBeyond);
+  constexpr auto kMax = static_cast<double>(kMaxTableDuration);
   return static_cast<std::int64_t>(std::clamp(microseconds, -kMax, kMax) * (1 << kFractionBits));
 }
 

@@ -48,10 +48,10 @@ class Replacement {
   /// If `path` is a symbolic link, its target is replaced, and the link stays.
   explicit Replacement(const std::string& path) : target_(end_of_links(path)) {
     if (target_.has_parent_path()) directory_ = target_.parent_path();
-    if (access(kDescriptors, X_OK) == 0) descriptor_ = open(directory_.c_str(), O_TMPFILE | kHow, kMode);
+    if (access(kDescriptors, X_OK) == 0) descriptor_ = open(directory_.c_str(), O_TMPFILE | kOpenFlags, kMode);
     if (descriptor_ < 0)
       give_name([this](const char* name) {
-        descriptor_ = open(name, O_CREAT | O_EXCL | kHow, kMode);
+        descriptor_ = open(name, O_CREAT | O_EXCL | kOpenFlags, kMode);
         return descriptor_ >= 0;
       });
     if (descriptor_ < 0) error_ = last_error();
@@ -112,7 +112,7 @@ class Replacement {
   }
 
   static constexpr const char* kDescriptors = "/proc/self/fd";
-  static constexpr int kHow = O_WRONLY | O_CLOEXEC;
+  static constexpr int kOpenFlags = O_WRONLY | O_CLOEXEC;
   static constexpr mode_t kMode = 0666;
 
   fs::path target_;

@@ -98,7 +98,7 @@ bool is_whole_word(std::string_view text, std::size_t begin, std::size_t end) {
 
 /// Whether Hearsay itself can write this word. The read-only data of its executable contains all its
 /// messages, keys and formats, so no list of words is needed.
-bool is_own_word(std::string_view word) {
+bool is_word_in_executable(std::string_view word) {
   static const std::vector<std::string_view> segments = [] {
     std::vector<std::string_view> all;
     dl_iterate_phdr(
@@ -127,7 +127,7 @@ bool is_own_word(std::string_view word) {
 
 /// Whether the match at `begin`..`end` in a report may be text that Hearsay generated itself: its own words,
 /// a number, or part of an existing file's path.
-bool is_own_text(std::string_view text, std::size_t begin, std::size_t end) {
+bool is_generated_text(std::string_view text, std::size_t begin, std::size_t end) {
   static const RE2 figure(R"(\d{1,5}(?:\.\d+)?[a-z%]{0,2})");
   static const RE2 plain(R"([\w.:/=-]+)");
   static const RE2 number(R"([\d.]+)");
@@ -143,7 +143,7 @@ bool is_own_text(std::string_view text, std::size_t begin, std::size_t end) {
   if (std::ranges::all_of(std::views::split(match, ' '), [](const auto part) {
         const std::string_view word(part);
         return word.empty() || RE2::FullMatch(word, figure) ||
-               (RE2::FullMatch(word, plain) && is_own_word(word));
+               (RE2::FullMatch(word, plain) && is_word_in_executable(word));
       }))
     return true;
   const auto is_in_path = [&](std::size_t at) {
@@ -305,7 +305,7 @@ struct SecretMask::Index {
           begin < text.size())
         add_tails(text, begin, spans);
     if (scope == Scope::report)
-      std::erase_if(spans, [&](const SecretSpan& span) { return is_own_text(text, span.begin, span.end); });
+      std::erase_if(spans, [&](const SecretSpan& span) { return is_generated_text(text, span.begin, span.end); });
     std::ranges::sort(spans);
     return spans;
   }

@@ -17,7 +17,7 @@ class SparseNodeMap {
  public:
   explicit SparseNodeMap(NodeId nodes) : nodes_(nodes) {}
 
-  T operator[](NodeId node) const { return has(node) ? table_[place_of(node)].value : T(); }
+  T operator[](NodeId node) const { return has(node) ? table_[slot_of(node)].value : T(); }
   bool empty() const { return size_ == 0; }
   bool has(NodeId node) const { return !empty() && set_.test(node); }
 
@@ -27,22 +27,22 @@ class SparseNodeMap {
       set_.set(node);
       if (++size_ > table_.size() / 4 * 3) grow();
     }
-    table_[place_of(node)] = {node, value};
+    table_[slot_of(node)] = {node, value};
   }
 
  private:
   struct Entry {
-    NodeId node = kNobody;
+    NodeId node = kEmptySlot;
     T value = T();
   };
-  static constexpr NodeId kNobody = std::numeric_limits<NodeId>::max();
+  static constexpr NodeId kEmptySlot = std::numeric_limits<NodeId>::max();
   static constexpr std::size_t kMin = 16;
 
   /// Returns the slot that holds the entry of `node`, or the empty slot where it belongs.
-  std::size_t place_of(NodeId node) const {
+  std::size_t slot_of(NodeId node) const {
     const std::size_t mask = table_.size() - 1;
     std::size_t index = node * std::uint64_t{0x9E3779B97F4A7C15} >> 32 & mask;
-    while (table_[index].node != node && table_[index].node != kNobody) index = (index + 1) & mask;
+    while (table_[index].node != node && table_[index].node != kEmptySlot) index = (index + 1) & mask;
     return index;
   }
 
@@ -50,7 +50,7 @@ class SparseNodeMap {
     std::vector<Entry> before(table_.empty() ? kMin : 2 * table_.size());
     before.swap(table_);
     for (const Entry& entry : before)
-      if (entry.node != kNobody) table_[place_of(entry.node)] = entry;
+      if (entry.node != kEmptySlot) table_[slot_of(entry.node)] = entry;
   }
 
   NodeId nodes_;

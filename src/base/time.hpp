@@ -15,7 +15,7 @@ using Duration = std::int64_t;
 
 /// Later than any real instant. It also stands for an infinite duration.
 inline constexpr Tick kNever = std::numeric_limits<Tick>::max();
-inline constexpr Tick kEver = std::numeric_limits<Tick>::min();  ///< Earlier than any real instant.
+inline constexpr Tick kBeforeAllTime = std::numeric_limits<Tick>::min();  ///< Earlier than any real instant.
 
 inline constexpr Duration kMicrosecond = 1;
 inline constexpr Duration kMillisecond = 1'000;

@@ -33,7 +33,7 @@ HEARSAY_AVX2 void store_lanes(__m256i lanes, std::uint32_t* into) {
 
 HEARSAY_AVX2 std::size_t map_lanes(std::uint32_t range, std::uint32_t biased, std::size_t count,
                                    const std::uint32_t* drawn, std::uint32_t* mapped, std::uint32_t* again) {
-  const __m256i ranges = everywhere(range);
+  const __m256i ranges = broadcast_word(range);
   const __m256i fair = _mm256_set1_epi32(static_cast<std::int32_t>(biased));
   std::size_t i = 0;
   for (; i + kWide <= count; i += kWide) {
@@ -48,7 +48,7 @@ HEARSAY_AVX2 std::size_t map_lanes(std::uint32_t range, std::uint32_t biased, st
 
 HEARSAY_AVX2 std::size_t add_scaled_lanes(std::uint32_t range, std::uint32_t min, std::size_t count,
                                           const std::uint32_t* drawn, std::uint32_t* onto) {
-  const __m256i ranges = everywhere(range);
+  const __m256i ranges = broadcast_word(range);
   const __m256i leasts = _mm256_set1_epi32(static_cast<std::int32_t>(min));
   std::size_t i = 0;
   for (; i + kWide <= count; i += kWide) {
@@ -61,7 +61,7 @@ HEARSAY_AVX2 std::size_t add_scaled_lanes(std::uint32_t range, std::uint32_t min
 HEARSAY_AVX2 std::size_t add_marked_lanes(std::uint32_t range, std::uint32_t min, std::size_t count,
                                           const std::uint32_t* drawn, const std::uint8_t* marked,
                                           std::uint32_t* onto) {
-  const __m256i ranges = everywhere(range);
+  const __m256i ranges = broadcast_word(range);
   const __m256i leasts = _mm256_set1_epi32(static_cast<std::int32_t>(min));
   std::size_t i = 0;
   for (; i + kWide <= count; i += kWide) {

@@ -23,7 +23,7 @@ class TrafficAfterLoad final : public Check {
     if (history::enters(record, history::Phase::wait) && end_ == kNever)
       end_ = history_.phase().at + kTimeAfterLoad;
     const bool is_open = end_ != kNever && history_.phase().phase != history::Phase::after;
-    count_.observe(record, is_open ? kEver : kNever, end_);
+    count_.observe(record, is_open ? kBeforeAllTime : kNever, end_);
     if (!is_open) return;
     if (const auto* step = std::get_if<history::InstantEnd>(&record)) is_complete_ = step->at >= end_;
   }
@@ -65,7 +65,7 @@ Kind after_load() {
                   metric_after_load(kBytesAfterLoad,
                                     "the bytes of these packets, with the headers of IP and UDP or TCP",
                                     "bytes after load", "bytes")},
-      .applies = scenario::never_rests,
+      .applies = scenario::has_background_traffic,
       .needs = "only the packets of servers are counted; this needs a \"port\" in [nodes]",
       .make = make<TrafficAfterLoad>};
 }

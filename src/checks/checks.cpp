@@ -146,7 +146,7 @@ bool Checks::needs_full_ending() const {
              std::span(run_result.findings).subspan(run_result_.findings.size()),
              [&](const metrics::Finding& each) {
                return limits.wanted.empty()
-                          ? limits.ending == scenario::RunEnding::brief_unless_news &&
+                          ? limits.ending == scenario::RunEnding::brief_unless_new_finding &&
                                 !limits.concluded.contains(control_key_for(each, history_.tolerances().all()))
                           : has_signature(each, limits.wanted);
              });

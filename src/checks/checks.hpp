@@ -95,7 +95,7 @@ class Checks {
     const Kind* kind;
     std::unique_ptr<Check> check;
     Tick content_since = kNever;
-    Tick relapsed_at = kEver;
+    Tick relapsed_at = kBeforeAllTime;
     Duration was_content_for = 0;  // How long the check had been satisfied before `relapsed_at`.
   };
 

@@ -70,7 +70,7 @@ class Delivery final : public Check {
     for (const auto& [node, indices] : older) add_behind(node, indices, run_result);
     if (!context_.history.ambiguity().empty()) return note_ambiguity(run_result);
     if (note_unshown(run_result) || has_evaluated) return;
-    const char* const why = observed_.acknowledged() == 0 ? (scenario::makes_messages(context_.scenario)
+    const char* const why = observed_.acknowledged() == 0 ? (scenario::generates_own_writes(context_.scenario)
                                                                  ? "the program made no message"
                                                                  : "no node acknowledged a write")
                                                           : "no node is required to keep any write";

@@ -162,7 +162,7 @@ class Contrast {
   static void quote_trace(NodeId node, const Logged::Printed& trace, Finding& failure) {
     failure.heading_of_log =
         fmt::format("Node {} logged this {}", node,
-                    trace.at == kEver ? "while it started" : "at " + format_time(trace.at));
+                    trace.at == kBeforeAllTime ? "while it started" : "at " + format_time(trace.at));
     failure.log = until_end_of_trace(trace.lines);
   }
 
@@ -233,9 +233,9 @@ void ErrorLines::observe(const history::HistoryEvent& record) {
   if (whole == nullptr) return;
   history::LogLine line = *whole;
   line.text = line.text.substr(0, kMaxKept);
-  const Tick at = history_.has_begun() ? line.at : kEver;
+  const Tick at = history_.has_begun() ? line.at : kBeforeAllTime;
   Writing& writing = writing_[line.node];
-  if (writing.trace != nullptr && (writing.trace->at == kEver) == (at == kEver) &&
+  if (writing.trace != nullptr && (writing.trace->at == kBeforeAllTime) == (at == kBeforeAllTime) &&
       std::abs(line.at - writing.opened) < 100 * kMillisecond) {
     if (writing.trace->lines.size() < kMaxLines) writing.trace->lines.emplace_back(line.text);
     return count(line, true, writing);
@@ -247,7 +247,7 @@ void ErrorLines::observe(const history::HistoryEvent& record) {
   Logged::Traces& traces = logged_.traces[line.node];
   // Skip the exceptions that a program catches during its startup. They seldom cause a later failure.
   if (Logged::Printed& trace = is_uncaught ? traces.uncaught : traces.caught;
-      (is_uncaught || (at != kEver && (follows_reason || begins_traceback(text)))) && !has_frames(trace)) {
+      (is_uncaught || (at != kBeforeAllTime && (follows_reason || begins_traceback(text)))) && !has_frames(trace)) {
     trace = {at, {std::string(line.text)}};
     if (follows_reason) trace.lines.insert(trace.lines.begin(), writing.last_line);
     writing.trace = &trace;

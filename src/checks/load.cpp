@@ -34,7 +34,7 @@ class TrafficOfLoad final : public Check {
  public:
   explicit TrafficOfLoad(const Context& context)
       : Check(context),
-        end_(scenario::makes_messages(context.scenario) ? kNever : end_of_load(context.scenario)) {}
+        end_(scenario::generates_own_writes(context.scenario) ? kNever : end_of_load(context.scenario)) {}
 
   void observe(const history::HistoryEvent& record) override {
     if (const auto* write = std::get_if<history::Operation>(&record); write != nullptr && write->writes()) {
@@ -44,7 +44,7 @@ class TrafficOfLoad final : public Check {
     }
     if (end_ == kNever && history::enters(record, history::Phase::wait))
       end_ = std::max(std::get<history::PhaseChange>(record).at, last_write_ + kAfterLastWrite);
-    count_.observe(record, kEver, end_);
+    count_.observe(record, kBeforeAllTime, end_);
     count_until_delivery(record);
   }
 
@@ -58,7 +58,7 @@ class TrafficOfLoad final : public Check {
 
  private:
   void count_until_delivery(const history::HistoryEvent& record) {
-    all_.observe(record, kEver, kNever);
+    all_.observe(record, kBeforeAllTime, kNever);
     if (const auto* sample = std::get_if<history::Sample>(&record);
         sample != nullptr && std::ranges::any_of(sample->versions, [&](VersionIndex index) {
           return index < observed_.versions() && observed_.trail(index, sample->node).seen == sample->at;
@@ -109,7 +109,7 @@ Kind load() {
                                      "the connections that servers try to open to each other in that time",
                                      "connections under load", 5),
                       time_of_count(kTimeOfLoad)},
-          .applies = scenario::never_rests,
+          .applies = scenario::has_background_traffic,
           .needs = "only the packets of servers are counted; this needs a \"port\" in [nodes]",
           .make = make<TrafficOfLoad>};
 }

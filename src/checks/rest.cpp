@@ -239,7 +239,7 @@ Kind rest() {
                                     "traffic storm: 1 if servers send far more than without faults, for "
                                     "minutes after they have recovered",
                                     "no traffic storm", "A traffic storm does not end"))},
-      .applies = scenario::never_rests,
+      .applies = scenario::has_background_traffic,
       .needs = "only the packets of servers are counted; this needs a \"port\" in [nodes]",
       .make = make<Rest>,
       .subject = "storms"};

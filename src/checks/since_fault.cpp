@@ -68,7 +68,7 @@ Kind since_fault() {
                                          "the bytes of these packets, with the headers of IP and UDP or TCP",
                                          "bytes since the first fault", "bytes"),
                       time_of_count(kTimeSinceFault)},
-          .applies = scenario::never_rests,
+          .applies = scenario::has_background_traffic,
           .needs = "only the packets of servers are counted; this needs a \"port\" in [nodes]",
           .make = make<TrafficSinceFault>};
 }

@@ -28,7 +28,7 @@ class TimedInvariants final : public Check {
   explicit TimedInvariants(const Context& context) : Check(context) {
     for (NodeId node = 0; node < history_.nodes(); ++node)
       for (const auto& [name, ask] : invariants_of(context.scenario, node))
-        if (is_timed_invariant<kWarns>(ask)) decided_[{name, node}] = kEver;
+        if (is_timed_invariant<kWarns>(ask)) decided_[{name, node}] = kBeforeAllTime;
   }
 
   void observe(const history::HistoryEvent& record) override {
@@ -87,7 +87,7 @@ class TimedInvariants final : public Check {
     if (history_.phase().phase >= history::Phase::end && !request.is_always) return;
     const bool is_due = reply.asked >= start() + request.within;
     if (reply.holds == false) broken_[own->first] = reply.asked;
-    own->second = is_due || (reply.holds == true && !may_break_later(own->first)) ? reply.asked : kEver;
+    own->second = is_due || (reply.holds == true && !may_break_later(own->first)) ? reply.asked : kBeforeAllTime;
     if (auto silence = reply.holds ? silences_.extract(own->first) : Findings::node_type())
       context_.run_result.add(kMetric, std::move(silence.mapped()));
     if (is_due && reply.has_filter_error)
@@ -141,7 +141,7 @@ class TimedInvariants final : public Check {
   }
 
   // When the latest query was sent, if it was conclusive: the invariant held, or the deadline had passed.
-  // Otherwise `kEver`.
+  // Otherwise `kBeforeAllTime`.
   std::map<Asked, Tick> decided_;
   // The violations reported so far, by `start()`, so that each recovery period gives one finding per node and
   // invariant.

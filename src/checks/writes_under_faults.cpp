@@ -72,7 +72,7 @@ std::optional<std::string> why_no_write_met(const metrics::ProgramResult& run_re
     if (all.count > 0 && all.sum == 0)
       return fmt::format(
           "no write was under way while fault {} acted, so it has tested nothing. {}", quote(fault.name),
-          scenario::makes_messages(scenario)
+          scenario::generates_own_writes(scenario)
               ? R"(Give it a longer "for" than the program pauses between two messages, and let "versions" in [publish] count messages until then)"
               : R"(Raise "versions" in [publish], so that clients write until then. If the fault need meet no write, give it optional = true)");
   }
@@ -84,7 +84,7 @@ Kind writes_under_faults() {
           .applies =
               [](const scenario::Scenario& scenario) {
                 return scenario.programs.server && scenario.publish.versions > 0 &&
-                       (!scenario.publish.has_planned_versions || scenario::makes_messages(scenario));
+                       (!scenario.publish.has_planned_versions || scenario::generates_own_writes(scenario));
               },
           .make = make<WritesUnderFaults>};
 }

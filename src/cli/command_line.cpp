@@ -173,7 +173,7 @@ void set_up_signals() {
 int run_command_line(int argc, char** argv, const char* version, const char* commit) {
   reserve_closed_streams();
   set_up_signals();
-  keep_memory();
+  retain_freed_memory();
   std::set_terminate(exit_immediately);
   make_tables();
   runner::set_memory_alarm({.end = end_at_memory_limit, .warn = warn_of_memory});

@@ -22,7 +22,7 @@ void vary_ages(scenario::Scenario& scenario, std::vector<std::string>& settings)
     return fault.is_on_messages && window.at == 0 && window.length != kNever && window.every == 0;
   });
   if (!scenario.programs.server || scenario.programs.time == "real" || scenario.run.age || tests_cold_start ||
-      scenario.run.exact_seed || scenario::makes_messages(scenario))
+      scenario.run.exact_seed || scenario::generates_own_writes(scenario))
     return;
   scenario.run.age = DurationModel{.low = 0, .high = kOldest};
   settings.push_back("run.age=0s.." + format_duration(kOldest));

@@ -97,7 +97,7 @@ void Execution::start(Duration idle) try {
 /// exposes it.
 void Execution::detect_own_numbers() {
   const history::ObservedVersions& observed = world_.history().observed_versions();
-  if (!scenario_.programs.server || scenario::makes_messages(scenario_) || scenario::is_map(scenario_) ||
+  if (!scenario_.programs.server || scenario::generates_own_writes(scenario_) || scenario::is_map(scenario_) ||
       follow_ups::is_follow_up(scenario_) || !world_.history().ambiguity().empty())
     return;
   const Duration age = world_.cluster().began();

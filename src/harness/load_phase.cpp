@@ -77,7 +77,7 @@ void LoadPhase::postpone(Tick after, Duration pause) {
 /// Extends the phase for a program that generates its own writes, since its last one may come later than the
 /// scenario planned.
 void LoadPhase::follow_own_messages() {
-  if (!scenario::makes_messages(scenario_)) return;
+  if (!scenario::generates_own_writes(scenario_)) return;
   writes_end_ = world_.generator().last_message();
   const Tick last = std::max(last_, writes_end_ + scenario_.publish.deadline);
   if (fault_free_since_ == last_) fault_free_since_ = last;

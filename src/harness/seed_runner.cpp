@@ -235,7 +235,7 @@ class SeedRunner {
   /// not visible, and for a program that generates its own writes.
   std::optional<bool> stores_writes(BufferedExecution& failed) {
     if (!failed.run_result().has_changed_files) return false;
-    if (!is_virtual_ || scenario::makes_messages(scenario_)) return true;
+    if (!is_virtual_ || scenario::generates_own_writes(scenario_)) return true;
     const std::optional<UseOfDisk> with =
         follow_up_runs_.to(follow_ups::fault_free_files(scenario_, true)).measured.disks;
     if (!with || with->serves_again) return true;

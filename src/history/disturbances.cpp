@@ -39,7 +39,7 @@ void Disturbances::note(FaultId step, Tick at) {
 }
 
 Tick Disturbances::fault_free_since() const {
-  return last_ != kEver && away_.empty() && std::ranges::includes(steady_, open_) ? last_ : kNever;
+  return last_ != kBeforeAllTime && away_.empty() && std::ranges::includes(steady_, open_) ? last_ : kNever;
 }
 
 bool Disturbances::is_acting(const Which& which) const {
@@ -49,7 +49,7 @@ bool Disturbances::is_acting(const Which& which) const {
 }
 
 Tick Disturbances::last_change(const Which& which) const {
-  Tick last = kEver;
+  Tick last = kBeforeAllTime;
   for (const auto& [step, at] : changed_)
     if (at > last && which(step)) last = at;
   return last;

@@ -41,7 +41,7 @@ class Disturbances {
   /// Whether a step that `which` selects is active now, or has left a node down.
   bool is_acting(const Which& which) const;
 
-  /// Returns when a step that `which` selects last changed something, or `kEver` if none has.
+  /// Returns when a step that `which` selects last changed something, or `kBeforeAllTime` if none has.
   Tick last_change(const Which& which) const;
 
  private:
@@ -55,7 +55,7 @@ class Disturbances {
   std::set<NodeId> down_;             // Nodes that have no running process.
   std::map<NodeId, FaultId> causes_;  // By node: the step that changed it last.
   std::map<FaultId, Tick> changed_;
-  Tick last_ = kEver;
+  Tick last_ = kBeforeAllTime;
 };
 
 }  // namespace hearsay::history

@@ -158,8 +158,8 @@ class History {
   Disturbances disturbances_;
   FilterErrors filter_errors_;
   bool has_fault_free_actions_ = false;
-  // By link (`from * nodes() + to`): when a packet was last delivered, or `kEver`.
-  std::vector<Tick> delivered_ = std::vector<Tick>(views_.size(), kEver);
+  // By link (`from * nodes() + to`): when a packet was last delivered, or `kBeforeAllTime`.
+  std::vector<Tick> delivered_ = std::vector<Tick>(views_.size(), kBeforeAllTime);
 };
 
 }  // namespace hearsay::history

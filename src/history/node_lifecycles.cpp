@@ -44,7 +44,7 @@ void NodeLifecycles::take(const ViewChange& peer_view) {
   Knowledge& known = knows_[index_of(peer_view.node, peer_view.about)];
   if (!peer_view.is_alive) {
     known.unaware_until =
-        peer_view.is_outdated ? kEver : std::min(known.unaware_until, peer_view.at - period_of_members_);
+        peer_view.is_outdated ? kBeforeAllTime : std::min(known.unaware_until, peer_view.at - period_of_members_);
   } else if (runs_[peer_view.about]) {
     known.since = std::min(known.since, peer_view.at);
     trace(peer_view.node, peer_view.about);
@@ -135,7 +135,7 @@ void NodeLifecycles::start(NodeId node, Tick now) {
       !is_late && !is_emptied && !end.moves && !was_removed && !lifecycle.may_stay_outside;
   for (NodeId other = 0; other < lifecycles_.size(); ++other) {
     knows_[index_of(other, node)] = {.unaware_until =
-                                         keeps_its_place && sees_alive_(other, node) ? kNever : kEver};
+                                         keeps_its_place && sees_alive_(other, node) ? kNever : kBeforeAllTime};
     knows_[index_of(node, other)] = {};
   }
   if (is_emptied) lifecycle.emptied = end.at;

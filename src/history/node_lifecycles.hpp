@@ -96,7 +96,7 @@ class NodeLifecycles {
   /// What one node knows about the current incarnation of another node.
   struct Knowledge {
     Tick since = kNever;
-    Tick unaware_until = kEver;  // Until when the node kept seeing the previous incarnation as alive.
+    Tick unaware_until = kBeforeAllTime;  // Until when the node kept seeing the previous incarnation as alive.
   };
 
   std::size_t index_of(NodeId node, NodeId about) const {

@@ -146,7 +146,7 @@ std::optional<std::string> why_waived(const scenario::RequestSpec& invariant, No
     return step == kNoFault || (can_block_quorum(scenario.faults.at(step - 1U)) &&
                                 !spares(scenario.faults.at(step - 1U), deciders, lost, lifecycles));
   };
-  const bool has_other_faults = history.disturbances().last_change(may_unseat) != kEver;
+  const bool has_other_faults = history.disturbances().last_change(may_unseat) != kBeforeAllTime;
   if (lost.empty() || !has_other_faults) return std::nullopt;
   return "a node is lost, and other faults may have unseated those that could take over";
 }

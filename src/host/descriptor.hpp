@@ -23,7 +23,7 @@ class Descriptor {
   }
   ~Descriptor() {
     if (number_ < 0) return;
-    const std::scoped_lock lock(new_process());
+    const std::scoped_lock lock(new_process_mutex());
     close(number_);
   }
 

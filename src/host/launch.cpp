@@ -188,7 +188,7 @@ pid_t start(const std::vector<Launch>& launches, const std::array<int, 3>& files
   sigset_t all;
   sigset_t before;
   sigfillset(&all);
-  const std::scoped_lock lock(new_process());
+  const std::scoped_lock lock(new_process_mutex());
   pthread_sigmask(SIG_SETMASK, &all, &before);  // Hearsay's handlers must not run in the child.
   pid_t process = spawn(plan);
   const int error = plan.sibling != 0 ? plan.error : errno;
@@ -224,7 +224,7 @@ pid_t start_tool(const std::vector<std::string>& words, const ToolSetup& setup, 
   if (setup.has_own_group) posix_spawnattr_setflags(&how, POSIX_SPAWN_SETPGROUP);
   const auto start_process = setup.searches_path ? posix_spawnp : posix_spawn;
   char** const environment = setup.environment != nullptr ? setup.environment : environ;
-  const std::scoped_lock lock(new_process());
+  const std::scoped_lock lock(new_process_mutex());
   pid_t process = 0;
   error.assign(start_process(&process, arguments[0], &files, &how, arguments.data(), environment),
                std::generic_category());

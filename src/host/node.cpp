@@ -417,7 +417,7 @@ Node::Usage Node::usage() const {
     const std::size_t sockets = process->files.sockets();
     all.sockets += sockets;
     all.files += std::max(descriptors_of(process->id()), sockets) - sockets;
-    all.memory += static_cast<std::uint64_t>(memory_of_its_own(process->id()));
+    all.memory += static_cast<std::uint64_t>(anonymous_memory(process->id()));
   }
   return all;
 }

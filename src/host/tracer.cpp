@@ -124,7 +124,7 @@ bool Tracer::note_loop(pid_t thread) {
       return one.function == other.function && (!one.function.empty() || one.offset == other.offset);
     };
     auto frame = std::mismatch(stack_.rbegin(), stack_.rend(), frames.rbegin(), frames.rend(), is_same).first;
-    for (; frame != stack_.rend() && !frames.empty(); ++frame) frame->is_left = true;
+    for (; frame != stack_.rend() && !frames.empty(); ++frame) frame->was_returned_from = true;
   }
   return ++samples_ == kSamples;
 }

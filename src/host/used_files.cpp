@@ -284,7 +284,7 @@ bool notes_all_files() { return used_files().notes_all; }
 void note_server(const NodeDirectory& directory, pid_t process) {
   std::error_code error;
   const fs::path program = fs::read_symlink(fmt::format("/proc/{}/exe", process), error);
-  if (!error && !directory.is_in_image()) note_found(directory, program, kMarkOfServer + program.native());
+  if (!error && !directory.is_in_image()) note_found(directory, program, kServerPrefix + program.native());
 }
 
 void note_status_call(const NodeDirectory& directory, const fs::path& seen) {

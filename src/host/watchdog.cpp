@@ -117,7 +117,7 @@ Nanos Supervisor::computed() const {
 
 void Supervisor::enforce_memory_limit() const {
   double sum = 0;
-  for (const auto& process : machine_.processes) sum += memory_of_its_own(process->id());
+  for (const auto& process : machine_.processes) sum += anonymous_memory(process->id());
   if (sum > max_memory_of_node())
     throw OutOfMemory(
         fmt::format("uses more than {:.0f} MiB of memory, which is half of what Hearsay has here",

@@ -69,7 +69,7 @@ class Cluster final : private NodeHandler {
     // The engine's event for the HTTP response that the node is sending.
     std::optional<engine::Event> answer = {};
     bool has_dropped_response = false;
-    Tick restarted_at = kEver;
+    Tick restarted_at = kBeforeAllTime;
     // When a fault last held the node up. Its lag is only measured from this time on.
     Tick stalled_until = 0;
   };

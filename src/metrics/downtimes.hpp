@@ -30,8 +30,8 @@ class Downtimes {
 
  private:
   struct Downtime {
-    Tick from = kEver;
-    Tick until = kEver;
+    Tick from = kBeforeAllTime;
+    Tick until = kBeforeAllTime;
     std::uint32_t earlier = 0;  // The index of this node's previous downtime.
     FaultId by = kNoFault;
     bool wipes = false;

@@ -271,7 +271,7 @@ Change change_of(const Weighed& weighed, Range range, const ComparisonTerms& ter
 std::vector<Change> compare(const Samples& stored, const NewRuns& now, const ComparisonTerms& terms) {
   const Samples before = with_masked_signatures(stored, now.outcome);
   const NodeKind nodes = !now.outcome.programs                 ? NodeKind::built_in
-                         : scenario::never_rests(now.scenario) ? NodeKind::servers
+                         : scenario::has_background_traffic(now.scenario) ? NodeKind::servers
                                                                : NodeKind::programs;
   const auto weigh = [&](const metrics::Outcome& outcome, verdict::Verdict min_to_hold, Duration slack = 0) {
     const Samples samples = samples_after(before, now.scenario, outcome, min_to_hold, slack);

@@ -19,7 +19,7 @@ namespace {
 /// Returns 95% of the memory that other processes leave to this one, within the container's limit if there is
 /// one.
 double free_for_us() {
-  return 0.95 * std::min(memory_of_container(), memory_in_use(getpid()) + memory_unused());
+  return 0.95 * std::min(memory_of_container(), memory_in_use(getpid()) + available_memory());
 }
 
 std::optional<MemoryAlarm> memory_alarm;

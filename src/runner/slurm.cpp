@@ -138,7 +138,7 @@ class JobArray {
     write("job.sh", fmt::format(kJobScript, fmt::arg("variable", kMakerVariable),
                                 fmt::arg("maker", shell_word(plan_.maker)),
                                 fmt::arg("here", shell_word(std::filesystem::current_path())),
-                                fmt::arg("hearsay", shell_word(own_path())),
+                                fmt::arg("hearsay", shell_word(hearsay_executable())),
                                 fmt::arg("command", plan_.command), fmt::arg("shards", shards_),
                                 fmt::arg("folder", plan_.name), fmt::arg("last_words", plan_.last_words)));
   }

@@ -27,7 +27,7 @@ std::map<std::string, std::vector<Avoided>> avoided_by_groups(const std::vector<
 
 }  // namespace
 
-void keep_draws_apart(std::vector<Fault>& faults) {
+void make_draws_disjoint(std::vector<Fault>& faults) {
   std::vector<PartitionSides> opposites;
   std::vector<std::pair<std::string, Selector*>> joins;
   for (Fault& fault : faults) {

@@ -11,6 +11,6 @@ namespace hearsay::scenario {
 
 /// Fills in `avoids` for each random group and each random join in `faults`. A group avoids the same nodes in
 /// every fault that names it, so that it has the same members everywhere.
-void keep_draws_apart(std::vector<Fault>& faults);
+void make_draws_disjoint(std::vector<Fault>& faults);
 
 }  // namespace hearsay::scenario

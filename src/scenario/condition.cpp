@@ -169,7 +169,7 @@ void refuse_without_field(Cursor& cursor, const std::vector<MetricName>& metrics
   const std::string_view word = cursor.until(" \t\r\n(<>=");
   const Names known = names_of(metrics, &MetricName::name);
   if (word.contains('.') || !advice_for(word, known).empty()) return;
-  const auto meant = std::ranges::find(metrics, word_meant(word, known), &MetricName::name);
+  const auto meant = std::ranges::find(metrics, intended_word(word, known), &MetricName::name);
   if (meant != metrics.end() && meant->name != word && !meant->example.empty())
     cursor.fail(fmt::format("unknown metric {}; did you mean {}?", quote(word), quote(meant->example)));
 }

@@ -81,7 +81,7 @@ std::optional<ImageBuild> read_build(Fields& container, std::vector<InputProblem
 /// Whether the dependencies of the group `name` contain a cycle. `chain` is the path of the depth-first
 /// search, and ends with the cycle if there is one. `sound` holds the groups that are known to lead to no
 /// cycle.
-bool waits_in_a_circle(const ProgramConfig& programs, const std::string& name,
+bool has_dependency_cycle(const ProgramConfig& programs, const std::string& name,
                        std::vector<std::string>& chain, std::set<std::string>& sound) {
   const auto group = std::ranges::find(programs.groups, name, &Group::name);
   if (group == programs.groups.end() || !group->server || !group->server->container || sound.contains(name))
@@ -89,7 +89,7 @@ bool waits_in_a_circle(const ProgramConfig& programs, const std::string& name,
   chain.push_back(name);
   if (std::ranges::count(chain, name) > 1) return true;
   for (const auto& [other, dependency] : group->server->container->dependencies)
-    if (waits_in_a_circle(programs, other, chain, sound)) return true;
+    if (has_dependency_cycle(programs, other, chain, sound)) return true;
   chain.pop_back();
   sound.insert(name);
   return false;
@@ -223,7 +223,7 @@ void check_containers(const ProgramConfig& programs, NodeId nodes, const Locatio
       if (!std::ranges::contains(programs.groups, name, &Group::name))
         refuse(node, fmt::format("depends on {}, but no group has that name", quote(name)));
     if (std::vector<std::string> chain;
-        group != nullptr && waits_in_a_circle(programs, group->name, chain, sound))
+        group != nullptr && has_dependency_cycle(programs, group->name, chain, sound))
       refuse(node, fmt::format("waits for ever: {}", fmt::join(chain, " depends on ")));
   }
 }

@@ -60,7 +60,7 @@ class FaultReader {
       find_ramp(*kind);
       read_parameters(kind->declaration);
       read_selectors(*kind);
-      read_aim(*kind);
+      read_traffic_filter(*kind);
       read_window(lasts);
       for (const std::string_view end : {"for", "until"})
         if (!lasts)
@@ -136,7 +136,7 @@ class FaultReader {
   }
 
   // Reads `protocol`, `port` and `opened_by`, which select the traffic of servers.
-  void read_aim(const FaultKind& kind) {
+  void read_traffic_filter(const FaultKind& kind) {
     if (!kind.on_messages) {
       for (const std::string_view key : {"protocol", "port", "opened_by"})
         refuse_key(key, fault_.kind + " acts on nodes, not on messages", "\"nodes\"");
@@ -249,7 +249,7 @@ std::vector<Fault> read_faults(std::span<Node> tables, const FaultContext& conte
     faults.push_back(FaultReader(table, node.where, title_of(table, index), context, problems).read());
   }
   refuse_duplicates(tables, problems);
-  keep_draws_apart(faults);
+  make_draws_disjoint(faults);
   return faults;
 }
 

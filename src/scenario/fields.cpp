@@ -49,9 +49,9 @@ void Fields::finish() const {
     if (is_known(member.key) || std::ranges::contains(ignored_, member.key)) continue;
     // Stops early, but only after this table has added a problem.
     if (problems_.size() > kMaxProblems && !meant.empty()) return;
-    const std::string_view name = own_name(member.key, known_);
+    const std::string_view name = alias_target(member.key, known_);
     if (accepts_others_ && !std::ranges::contains(missing_, name, &Missing::key)) continue;
-    meant.push_back(word_meant(member.key, known_));
+    meant.push_back(intended_word(member.key, known_));
     const std::string_view path = name.empty() ? elsewhere(member.key, label_) : "";
     problems_.push_back(
         {member.where,

@@ -95,7 +95,7 @@ class Fields {
 /// Reads `node` as `type`. If that fails, tries `other_spellings`, and replaces `node` with the first one
 /// that is valid. If none is, returns the error for the original value.
 template <typename T>
-ParsedValue<T> read_as_meant(const ValueType<T>& type, Node& node) {
+ParsedValue<T> read_with_respelling(const ValueType<T>& type, Node& node) {
   ParsedValue<T> written = type.read(node);
   if (written) return written;
   for (Node& spelling : other_spellings(node)) {
@@ -111,7 +111,7 @@ template <typename T, typename Into>
 bool Fields::read_as(const DeclaredKey& key, const ValueType<T>& type, Into& into) {
   Member* member = take(key);
   if (member == nullptr) return false;
-  ParsedValue<T> reading = read_as_meant(type, member->node);
+  ParsedValue<T> reading = read_with_respelling(type, member->node);
   if (!reading) {
     problems_.append_range(reading.error().inside);
     if (!reading.error().why.empty()) refuse(*member, reading.error().why, type.allowed);

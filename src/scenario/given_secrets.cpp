@@ -41,14 +41,14 @@ std::string with_masked_references(std::string_view text) {
 
 /// A string or number in the tree that may contain a secret. `reaches_program` says whether the value is
 /// passed to the program under test.
-struct Spot {
+struct SecretSite {
   std::string key;
   std::string text;
   Node* node;
   bool reaches_program;
 };
 
-constexpr std::size_t kNoWord = 12;  // A secret of this length does not occur in a setting by chance.
+constexpr std::size_t kMinDistinctiveLength = 12;  // A secret of this length does not occur in a setting by chance.
 
 /// Returns the smallest number that counts as a secret under `key`. Except for passwords, a small number is
 /// probably a size or a count.
@@ -66,7 +66,7 @@ bool is_typed_number(const Node& node, const std::string& key, const std::string
   return !whole || *whole < min_secret_number(key);
 }
 
-void collect_spots(Node& node, const std::string& key, bool reaches, std::vector<Spot>& all) {
+void collect_secret_sites(Node& node, const std::string& key, bool reaches, std::vector<SecretSite>& all) {
   if (const auto text = node.as<Text>(); text != nullptr && !is_typed_number(node, key, text->text))
     all.push_back({key, text->text, &node, reaches});
   if (const auto number = node.as<std::int64_t>();
@@ -75,25 +75,25 @@ void collect_spots(Node& node, const std::string& key, bool reaches, std::vector
   if (auto* const array = std::get_if<Array>(&node.value)) {
     std::string option;  // The previous element. If it is an option, the current one is its value.
     for (Node& each : *array) {
-      collect_spots(each, option.starts_with('-') && !option.contains('=') ? option : key, reaches, all);
+      collect_secret_sites(each, option.starts_with('-') && !option.contains('=') ? option : key, reaches, all);
       option = !each.is<Text>() ? "" : each.text();
     }
   }
   if (auto* const table = std::get_if<Table>(&node.value))
     for (Member& each : table->members)
       if (reaches || each.key != "secrets")
-        collect_spots(each.node, each.key, reaches || is_for_program(each.key), all);
+        collect_secret_sites(each.node, each.key, reaches || is_for_program(each.key), all);
 }
 
-std::vector<Spot> spots_in(Table& tree) {
-  std::vector<Spot> all;
+std::vector<SecretSite> secret_sites_in(Table& tree) {
+  std::vector<SecretSite> all;
   if (tree.find("nodes") == nullptr) return all;
   for (const char* const key : kSectionsWithSecrets)
-    if (Member* const section = tree.find(key)) collect_spots(section->node, key, false, all);
+    if (Member* const section = tree.find(key)) collect_secret_sites(section->node, key, false, all);
   return all;
 }
 
-std::vector<std::string> secrets_at(const Spot& spot) {
+std::vector<std::string> secrets_at(const SecretSite& spot) {
   if (!spot.reaches_program) return {};
   std::vector<std::string> all = secrets_in_variable(spot.key, with_masked_references(spot.text));
   std::erase_if(all, [&](const std::string& each) { return !spot.text.contains(each); });
@@ -101,9 +101,9 @@ std::vector<std::string> secrets_at(const Spot& spot) {
 }
 
 /// Whether some text uses the placeholder of `value` where a secret would be, as in "--password {word}".
-bool is_used_as_secret(const Spot& value, const std::vector<Spot>& all) {
+bool is_used_as_secret(const SecretSite& value, const std::vector<SecretSite>& all) {
   const std::string placeholder = '{' + value.key + '}';
-  return std::ranges::any_of(all, [&](Spot user) {
+  return std::ranges::any_of(all, [&](SecretSite user) {
     if (!user.text.contains(placeholder)) return false;
     for (std::size_t at = 0; (at = user.text.find(placeholder, at)) != std::string::npos;
          at += value.text.size())
@@ -114,7 +114,7 @@ bool is_used_as_secret(const Spot& value, const std::vector<Spot>& all) {
 
 /// Adds `secret` to `named` unless it is there already. The name comes from the key: API_TOKEN if the secret
 /// is the whole value, or DB_URL_SECRET if it is a part.
-void name_secret(const Spot& spot, const std::string& secret, const Table& tree, NamedSecrets& named) {
+void name_secret(const SecretSite& spot, const std::string& secret, const Table& tree, NamedSecrets& named) {
   for (const auto& [name, value] : named)
     if (value == secret && can_name_secret(tree, name)) return;
   std::string stem;
@@ -131,14 +131,14 @@ void name_secret(const Spot& spot, const std::string& secret, const Table& tree,
 /// Replaces the `named` secrets in `spot` with references, and returns whether there were any. A short secret
 /// may also be an ordinary word. So it is replaced only if it is the whole value, if it is a whole word with
 /// a digit, or if its context marks it as a secret.
-bool conceal_spot(const Spot& spot, const Table& tree, NamedSecrets named) {
+bool conceal_site(const SecretSite& spot, const Table& tree, NamedSecrets named) {
   std::erase_if(named, [&](const auto& each) {
     const std::string& secret = each.second;
     const bool is_complete =
         secret == spot.text || (secret.find_first_of("0123456789") != std::string::npos &&
                                 (' ' + spot.text + ' ').contains(' ' + secret + ' '));
     return !spot.text.contains(secret) || !can_name_secret(tree, each.first) ||
-           (secret.size() < kNoWord && !(spot.reaches_program && is_complete) &&
+           (secret.size() < kMinDistinctiveLength && !(spot.reaches_program && is_complete) &&
             !std::ranges::contains(secrets_at(spot), secret));
   });
   if (named.empty()) return false;
@@ -155,7 +155,7 @@ NamedSecrets long_secrets_of_environment(const Table& tree) {
   for (char** variable = environ; *variable != nullptr; ++variable) {
     const std::string name(*variable, std::strcspn(*variable, "="));
     const char* const value = std::getenv(name.c_str());
-    if (value == nullptr || std::strlen(value) < kNoWord) continue;
+    if (value == nullptr || std::strlen(value) < kMinDistinctiveLength) continue;
     const bool is_passed = listed.text() == name || std::ranges::contains(listed.array(), name, &Node::text);
     if (is_passed ? is_passed_secret(name, value)
                   : std::ranges::contains(secrets_in_variable(name, value), value))
@@ -175,12 +175,12 @@ std::string conceal_setting(const std::string& setting, NamedSecrets& named) {
   std::optional<Node> value = parse_value(typed, {});
   if (!value) return setting;
   const bool is_bare = value->is<Text>() && value->text() == typed;
-  std::vector<Spot> spots;
-  collect_spots(*value, std::string(path.back()), std::ranges::any_of(path, is_for_program), spots);
+  std::vector<SecretSite> spots;
+  collect_secret_sites(*value, std::string(path.back()), std::ranges::any_of(path, is_for_program), spots);
   bool has_secret = false;
-  for (const Spot& spot : spots) {
+  for (const SecretSite& spot : spots) {
     for (const std::string& secret : secrets_at(spot)) name_secret(spot, secret, {}, named);
-    has_secret |= conceal_spot(spot, {}, named);
+    has_secret |= conceal_site(spot, {}, named);
   }
   return has_secret ? key + '=' + (is_bare ? value->text() : toml_value(*value)) : setting;
 }
@@ -223,21 +223,21 @@ NamedSecrets given_secrets() {
 }  // namespace
 
 void take_given_secrets(Table& tree) {
-  const std::vector<Spot> all = spots_in(tree);
+  const std::vector<SecretSite> all = secret_sites_in(tree);
   const NamedSecrets of_environment = long_secrets_of_environment(tree);
   const std::scoped_lock lock(secrets_of_process().mutex);
   NamedSecrets& named = secrets_of_process().all;
   // Loads existing references first, so that no new secret takes their names.
   for (const std::string& name : unlisted_references(tree)) unlisted_secret(name);
-  for (const Spot& spot : all) {
+  for (const SecretSite& spot : all) {
     if (!is_setting(spot.node->where)) continue;
     for (const auto& [name, value] : of_environment)
       if (spot.text.contains(value)) named.try_emplace(name, value);
     if (is_used_as_secret(spot, all)) name_secret(spot, spot.text, tree, named);
     for (const std::string& secret : secrets_at(spot)) name_secret(spot, secret, tree, named);
   }
-  for (const Spot& spot : all)
-    if (is_setting(spot.node->where)) conceal_spot(spot, tree, named);
+  for (const SecretSite& spot : all)
+    if (is_setting(spot.node->where)) conceal_site(spot, tree, named);
   // An error message may quote a secret.
   register_secrets(std::views::values(named) | std::ranges::to<std::vector>());
 }
@@ -252,8 +252,8 @@ std::optional<std::string> unlisted_secret(const std::string& name) {
 void conceal_commands(Table& tree) {
   const NamedSecrets named = given_secrets();
   if (named.empty()) return;
-  for (const Spot& spot : spots_in(tree))
-    if (spot.key == "command") conceal_spot(spot, tree, named);
+  for (const SecretSite& spot : secret_sites_in(tree))
+    if (spot.key == "command") conceal_site(spot, tree, named);
 }
 
 std::string concealed_setting(const std::string& setting) {
@@ -283,7 +283,7 @@ std::string concealed_scenario(const std::string& toml, std::string_view options
   if (named.empty()) return toml;
   Table tree = parse_toml(toml, "");
   bool has_secret = false;
-  for (const Spot& spot : spots_in(tree)) has_secret |= conceal_spot(spot, tree, named);
+  for (const SecretSite& spot : secret_sites_in(tree)) has_secret |= conceal_site(spot, tree, named);
   return has_secret ? to_readable_toml(tree) : toml;
 } catch (const InputError&) {
   return toml;  // The command that runs the scenario reports the syntax error.

@@ -33,7 +33,7 @@ Parameter as_in(const Preset* preset, Parameter parameter) {
 
 /// Returns the preset that a user means by `protocol = "serf"` or `"serf-lan"`. Returns null for other
 /// values.
-const Preset* preset_meant(const Member* protocol, const Registry& known) {
+const Preset* intended_preset(const Member* protocol, const Registry& known) {
   const auto name = protocol != nullptr ? protocol->node.as<Text>() : nullptr;
   if (name == nullptr) return nullptr;
   const Preset* preset = find(known.presets, word_in(*name));
@@ -48,7 +48,7 @@ Table* gossip_in(Table& tree) {
 /// Removes each key of `gossip` that satisfies `is_old` and does not apply to the protocol or preset which
 /// `later` selects.
 template <typename IsOld>
-void drop_overruled(Table& gossip, const Table& later, const Registry& known, IsOld is_old) {
+void drop_inapplicable_parameters(Table& gossip, const Table& later, const Registry& known, IsOld is_old) {
   const auto name = later.find_text("protocol");
   const Declaration* protocol = name != nullptr ? find(known.protocols, word_in(*name)) : nullptr;
   const bool like = later.find("like") != nullptr;
@@ -71,7 +71,7 @@ GossipConfig read_gossip(Fields fields, const Registry& known, const ClusterName
   const Member* written = fields.take(keys.protocol);
   if (written != nullptr && has_like)
     fields.refuse(*written, "cannot be combined with \"like\": remove one of them");
-  else if (const Preset* meant = preset_meant(written, known))
+  else if (const Preset* meant = intended_preset(written, known))
     fields.refuse(*written, "names a program, not a protocol; write like = " + quote(meant->name));
   else if (written != nullptr && !fields.read(keys.protocol, gossip.protocol, {.known = &known}))
     fields.accept_others();
@@ -82,22 +82,22 @@ GossipConfig read_gossip(Fields fields, const Registry& known, const ClusterName
   return gossip;
 }
 
-void drop_overruled(Table& tree, const Registry& known) {
+void drop_inapplicable_parameters(Table& tree, const Registry& known) {
   Table* gossip = gossip_in(tree);
   if (gossip == nullptr) return;
   Table set = *gossip;
   std::erase_if(set.members, [](const Member& each) { return !is_setting(each.where); });
-  drop_overruled(*gossip, set, known, [](const Member& each) { return !is_setting(each.where); });
+  drop_inapplicable_parameters(*gossip, set, known, [](const Member& each) { return !is_setting(each.where); });
 }
 
-void drop_overruled(Table& base, Table& over, const Registry& known) {
+void drop_inapplicable_parameters(Table& base, Table& over, const Registry& known) {
   Table* gossip = gossip_in(base);
   const Table* later = gossip_in(over);
   if (gossip == nullptr || later == nullptr) return;
   const auto was_like = gossip->find_text("like");
   const auto like = later->find_text("like");
   if (was_like != nullptr && like != nullptr && word_in(*was_like) == word_in(*like)) return;
-  drop_overruled(*gossip, *later, known, [](const Member&) { return true; });
+  drop_inapplicable_parameters(*gossip, *later, known, [](const Member&) { return true; });
 }
 
 }  // namespace hearsay::scenario

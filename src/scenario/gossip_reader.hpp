@@ -13,10 +13,10 @@ GossipConfig read_gossip(Fields fields, const Registry& known, const ClusterName
 
 /// If --set selects a protocol or a preset, removes the file's parameters that no longer apply. For a
 /// protocol, those are the parameters that it does not declare. For a preset, they are all parameters.
-void drop_overruled(Table& tree, const Registry& known);
+void drop_inapplicable_parameters(Table& tree, const Registry& known);
 
 /// Removes such parameters from `base`, if `over`, which will be merged over `base`, selects a protocol or
 /// another preset.
-void drop_overruled(Table& base, Table& over, const Registry& known);
+void drop_inapplicable_parameters(Table& base, Table& over, const Registry& known);
 
 }  // namespace hearsay::scenario

@@ -44,7 +44,7 @@ bool is_false(const Member& member) { return member.node.is_false(); }
 
 /// Returns the keys of `group` merged over those of `nodes`. The value `false` removes an inherited key or
 /// table entry.
-Table laid_over(Table nodes, Table group) {
+Table merged_with_group(Table nodes, Table group) {
   nodes.erase("group");
   nodes.erase("after");
   for (Member& member : group.members) {
@@ -106,7 +106,7 @@ class GroupsReader {
 
   void read_group(Node& node) {
     Table& own = std::get<Table>(node.value);
-    Table merged = laid_over(table_, own);
+    Table merged = merged_with_group(table_, own);
     Fields fields(merged, node.where, " in [[nodes.group]]", problems_);
     Group group = read_service(fields, has_images(table_), problems_);
     if (programs_.server) {
@@ -127,7 +127,7 @@ class GroupsReader {
     for (const Member& each : own.members)
       if (!fields.is_known(each.key) && nodes_.is_known(each.key))
         fields.refuse(each, "cannot differ between nodes; write it in [nodes]");
-      // `laid_over` drops a false key. Restoring it lets `finish` report it.
+      // `merged_with_group` drops a false key. Restoring it lets `finish` report it.
       else if (!fields.is_known(each.key))
         merged.put(each);
     for (const std::string_view key : nodes_.known()) fields.ignore(key);
@@ -216,7 +216,7 @@ class GroupsReader {
 };
 
 /// If groups differ, sets `programs.server` to the union of the requests of all nodes.
-void unite(ProgramConfig& programs, NodeId nodes) {
+void merge_group_requests(ProgramConfig& programs, NodeId nodes) {
   if (!programs.ungrouped) return;
   Server all = {.port = programs.ungrouped->port, .one_host = programs.ungrouped->one_host};
   for (NodeId node = 0; node < nodes; ++node) {
@@ -254,13 +254,13 @@ void complete_servers(ProgramConfig& programs, NodeId nodes, const Location& whe
   std::vector all = {programs.ungrouped ? &*programs.ungrouped : &programs.server.value()};
   for (Group& group : programs.groups)
     if (group.server) all.push_back(&*group.server);
-  unite(programs, nodes);
+  merge_group_requests(programs, nodes);
   const Server before = programs.server.value();
   for (Server* server : all) add_default_requests(*server, before, where);
-  unite(programs, nodes);
+  merge_group_requests(programs, nodes);
   const bool is_map = has_key(programs.server.value().write, programs.values);
   for (Server* server : all) read_map(*server, is_map, programs.values, problems);
-  unite(programs, nodes);
+  merge_group_requests(programs, nodes);
   programs.workload = is_map ? kWorkloadOfMaps : kWorkloadOfServers;
   if (const Server& whole = programs.server.value(); problems.empty() && nodes > 0) {
     if (whole.write.has_value() != whole.read.has_value())
@@ -268,7 +268,7 @@ void complete_servers(ProgramConfig& programs, NodeId nodes, const Location& whe
           {where, fmt::format("some nodes have \"{}\", so some must have \"{}\"",
                               whole.write ? "write" : "read", whole.write ? "read" : "write")});
     else if (std::ranges::any_of(all, [&whole](const Server* each) {
-               return each->write && makes_messages(*each) != makes_messages(whole);
+               return each->write && generates_own_writes(*each) != generates_own_writes(whole);
              }))
       problems.push_back({where, R"(either each "write" has "log", or none)"});
     else if (!whole.write && !has_other_checks(whole))

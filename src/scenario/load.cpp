@@ -126,8 +126,8 @@ class ChainLoader {
     if (is_old) upgrade_own_keys(tree);
     // If a format 1 file extends this one, its old defaults must not apply to a file that declares its own
     // `format`.
-    const bool keeps_its_defaults = has_old_heir_ && tree.find("format") != nullptr;
-    has_old_heir_ |= is_old;
+    const bool keeps_its_defaults = has_old_format_in_chain_ && tree.find("format") != nullptr;
+    has_old_format_in_chain_ |= is_old;
     const bool inherits_expect = take_inherit_expect(tree);
     take_services(tree);
     include_files(tree, [&](const std::string& file, const Location& where) {
@@ -141,7 +141,7 @@ class ChainLoader {
       for (const char* key : {"name", "format"}) base.erase(key);
       if (!inherits_expect) base.erase("expect");
       inherit_expectations(base, tree);
-      drop_overruled(base, tree, known_);
+      drop_inapplicable_parameters(base, tree, known_);
       merge(base, std::move(tree));
       tree = std::move(base);
     }
@@ -226,7 +226,7 @@ class ChainLoader {
   std::vector<fs::path> chain_;  // Each of these files extends the next one.
   std::vector<fs::path> included_;
   Table services_;
-  bool has_old_heir_ = false;  // Whether a file in `chain_` has format 1.
+  bool has_old_format_in_chain_ = false;  // Whether a file in `chain_` has format 1.
   // Whether a file in `chain_` sets `command`. The known server's own program then need not be installed.
   bool has_command_ = false;
 };

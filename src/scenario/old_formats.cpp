@@ -40,7 +40,7 @@ bool is_saved_with_a_failure(const std::filesystem::path& path) {
   std::error_code error;
   const std::filesystem::path file = std::filesystem::canonical(path, error);
   return is_output_directory(file.parent_path()) && (file.filename().string().starts_with("scenario.toml") ||
-                                                     read_file(file.parent_path() / kListOfFiles, error)
+                                                     read_file(file.parent_path() / kManifestFile, error)
                                                          .contains(' ' + file.filename().string() + '\n'));
 }
 

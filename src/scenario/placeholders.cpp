@@ -18,10 +18,10 @@
 namespace hearsay::scenario {
 namespace {
 
-constexpr std::string_view kOfWords = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_";
+constexpr std::string_view kWordCharacters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_";
 constexpr std::size_t kNowhere = std::string_view::npos;
 
-constexpr std::string_view kOfNumbers = "0123456789";
+constexpr std::string_view kDigitCharacters = "0123456789";
 constexpr std::string_view kBytes = "bytes";
 constexpr int kMaxNesting = 32;
 constexpr std::size_t kMaxFilled = 16 << 20;
@@ -70,7 +70,7 @@ bool takes_text(std::string_view word, std::string_view text) {
 /// placeholder.
 std::optional<Braces> braces_at(std::string_view text, std::size_t at, bool is_command) {
   if (text[at] != '{' || (is_command && at > 0 && text[at - 1] == '$')) return {};
-  std::size_t after = text.find_first_not_of(kOfWords, at + 1);
+  std::size_t after = text.find_first_not_of(kWordCharacters, at + 1);
   if (after == kNowhere || after == at + 1) return {};
   Braces braces = {text.substr(at + 1, after - at - 1)};
   const bool has_plus = text[after] == '+' && (braces.word == "id" || braces.word == "port");
@@ -130,7 +130,7 @@ class Filler {
 
   // Whether `braces` is a {founder:…} or {joiner:…} with several words. {peer} then repeats only a word
   // inside it.
-  static bool has_own_words(const Braces& braces) {
+  static bool has_multiple_words(const Braces& braces) {
     return (braces.word == kFounder || braces.word == kJoiner) && braces.text &&
            braces.text->find_first_of(" \t\r\n") != kNowhere;
   }
@@ -140,7 +140,7 @@ class Filler {
     for (std::size_t at = text.find('{'); at != kNowhere; at = text.find('{', at + 1))
       if (const std::optional<Braces> braces = braces_at(text, at, is_script_)) {
         if (braces->word == "peer") return at;
-        if (has_own_words(*braces)) at = braces->end - 1;
+        if (has_multiple_words(*braces)) at = braces->end - 1;
       }
     return kNowhere;
   }
@@ -205,7 +205,7 @@ class Filler {
     }
     if (with_.server != nullptr && braces.text && (braces.word == kFounder || braces.word == kJoiner)) {
       if (with_.is_founder == (braces.word == kFounder))
-        has_own_words(braces) ? add_words(*braces.text, node) : add(*braces.text, node);
+        has_multiple_words(braces) ? add_words(*braces.text, node) : add(*braces.text, node);
       return true;
     }
     const std::string* const own = braces.text ? nullptr : value_of(braces.word, node);
@@ -337,7 +337,7 @@ std::optional<PortAfterList> port_after_list(std::string_view text, bool is_comm
     const std::optional<Braces> placeholder = braces_at(text, list->end + 1, is_command);
     const std::size_t end = placeholder
                                 ? placeholder->end
-                                : std::min(text.find_first_not_of(kOfNumbers, list->end + 1), text.size());
+                                : std::min(text.find_first_not_of(kDigitCharacters, list->end + 1), text.size());
     if (end == list->end + 1) continue;
     return PortAfterList{
         .written = std::string(text.substr(at, end - at)),
@@ -355,15 +355,15 @@ bool has_target(const RequestSpec& request, const Values& values) {
          (request.effect && has_target(*request.effect, values));
 }
 
-std::string_view placeholder_meant(std::string_view word, const std::vector<std::string_view>& names) {
-  constexpr std::array<std::pair<std::string_view, std::string_view>, 6> kSaid = {{{"ip", "address"},
+std::string_view intended_placeholder(std::string_view word, const std::vector<std::string_view>& names) {
+  constexpr std::array<std::pair<std::string_view, std::string_view>, 6> kPlaceholderAliases = {{{"ip", "address"},
                                                                                    {"host", "address"},
                                                                                    {"addr", "address"},
                                                                                    {"node", "name"},
                                                                                    {"index", "id"},
                                                                                    {"folder", "dir"}}};
   const std::string small = lower_case(word);
-  for (const auto& [said, name] : kSaid)
+  for (const auto& [said, name] : kPlaceholderAliases)
     if (small == said && std::ranges::contains(names, name)) return name;
   const std::string_view near = nearest(word, names);
   if (near.empty() || small == near) return near;

@@ -106,7 +106,7 @@ bool has_target(const RequestSpec& request, const Values& values);
 
 /// Returns the placeholder in `names` of which `word` is probably a misspelling. Returns an empty string if
 /// `word` seems to be ordinary text.
-std::string_view placeholder_meant(std::string_view word, const std::vector<std::string_view>& names);
+std::string_view intended_placeholder(std::string_view word, const std::vector<std::string_view>& names);
 
 /// Returns the value of {here}: `programs.checkout` if it is set, and otherwise Hearsay's working directory.
 std::string value_of_here(const ProgramConfig& programs);

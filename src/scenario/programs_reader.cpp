@@ -26,7 +26,7 @@ namespace {
 constexpr Duration kServersStartWithin = 60 * kSecond;
 
 /// Reports the top-level keys that apply only to built-in nodes.
-void refuse_what_is_simulated(Fields& top) {
+void refuse_built_in_keys(Fields& top) {
   const Member* world = top.find("world");
   if (world != nullptr && world->node.text() == "sim" && !is_setting(world->node.where))
     top.refuse(*world, "cannot be \"sim\" if [nodes] has a \"command\": programs cannot be simulated");
@@ -63,7 +63,7 @@ void check_exceptions(const ProgramConfig& programs, const Registry& known,
 }
 
 /// Reports the keys of [nodes] that apply only to Maelstrom programs.
-void refuse_what_is_maelstroms(const ProgramConfig& programs, Fields& fields) {
+void refuse_maelstrom_keys(const ProgramConfig& programs, Fields& fields) {
   for (const std::string_view key : {"speaks", "workload", "topology"})
     if (const Member* member = fields.find(key))
       fields.refuse(*member,
@@ -123,7 +123,7 @@ ProgramConfig read_programs(Fields fields, Fields& top, const Registry& known, C
     programs.server = read_server(fields, false, has_image, problems);
     programs.transport = Transport::packets;
     programs.start_within = kServersStartWithin;
-    refuse_what_is_maelstroms(programs, fields);
+    refuse_maelstrom_keys(programs, fields);
   }
   for (const Parameter& key : known.keys_of_checks) read_parameter(key, members, fields, programs.checks);
   fields.read(keys.start_within, programs.start_within);
@@ -154,7 +154,7 @@ ProgramConfig read_programs(Fields fields, Fields& top, const Registry& known, C
   if (programs.owned && problems.empty()) check_owners(programs, fields);
   check_placeholders(programs, fields, top, problems);
   fields.finish();
-  refuse_what_is_simulated(top);
+  refuse_built_in_keys(top);
   return programs;
 }
 
@@ -175,7 +175,7 @@ ClientConfig read_clients(Fields fields, const Scenario& scenario, Fields& top, 
   if (fields.read(keys.last_writes, clients.last_writes) &&
       !(scenario.programs.server && scenario.programs.server->write))
     fields.refuse(*fields.find("last_writes"), R"(needs a server with "write" and "read" in [nodes])");
-  else if (clients.last_writes && makes_messages(scenario))
+  else if (clients.last_writes && generates_own_writes(scenario))
     fields.refuse(*fields.find("last_writes"), R"(needs a client, but "write" in [nodes] follows the log)");
   fields.read(keys.timed, clients.timed);
   fields.read(keys.precision, clients.precision);

@@ -299,7 +299,7 @@ class ScenarioReader {
 void apply(const std::vector<std::string>& settings, Table& tree, const Registry& known,
            std::vector<InputProblem>& problems) {
   scenario::apply(settings, tree, problems);
-  drop_overruled(tree, known);
+  drop_inapplicable_parameters(tree, known);
   decode_latin1(tree, problems);
 }
 
@@ -351,14 +351,14 @@ Scenario read(const std::filesystem::path& path, const Registry& known,
               const std::vector<std::string>& settings, std::string_view beneath) {
   Table tree = parse_toml(beneath, "the environment");
   LoadedFiles loaded = load(path, known);
-  drop_overruled(tree, loaded.tree, known);
+  drop_inapplicable_parameters(tree, loaded.tree, known);
   merge(tree, std::move(loaded.tree));
   Scenario scenario = read_tree(std::move(tree), path.string(), known, settings);
   for (const std::filesystem::path& file : loaded.files) scenario.files.push_back(file.string());
   return scenario;
 }
 
-std::string text_in_force(const std::filesystem::path& path, const Registry& known,
+std::string effective_toml(const std::filesystem::path& path, const Registry& known,
                           const std::vector<std::string>& settings, const std::optional<std::string>& text) {
   Table tree = text ? parse_toml(*text, path.string()) : load(path, known).tree;
   std::vector<InputProblem> problems;

@@ -73,7 +73,7 @@ std::vector<Fault> read_faults(Array& rules, const Scenario& scenario, const Reg
 /// Returns the file, all that it extends, and `settings` as one self-contained TOML text, which includes the
 /// scenario's name. `read_text` reads the same scenario from the result, except for locations. If `text` is
 /// set, it is used instead of the file's contents.
-std::string text_in_force(const std::filesystem::path& path, const Registry& known,
+std::string effective_toml(const std::filesystem::path& path, const Registry& known,
                           const std::vector<std::string>& settings,
                           const std::optional<std::string>& text = {});
 

@@ -48,7 +48,7 @@ enum class RunEnding : std::uint8_t {
   /// warned of.
   brief,
   /// Like `brief`, but the run continues if it has a finding that is not in `RunLimits::concluded`.
-  brief_unless_news,
+  brief_unless_new_finding,
 };
 
 /// What a reference run measures. A reference run has no faults, and exists only for that measurement. An

@@ -140,7 +140,7 @@ bool has_partial_views(const Scenario& scenario) {
   return has_members(scenario) && scenario.programs.server->members->is_partial;
 }
 
-bool never_rests(const Scenario& scenario) { return scenario.programs.server.has_value(); }
+bool has_background_traffic(const Scenario& scenario) { return scenario.programs.server.has_value(); }
 
 bool knows_only_listed_peers(const ProgramConfig& programs) {
   return programs.server && !programs.server->join &&
@@ -173,7 +173,7 @@ bool has_restart_policy(const ProgramConfig& programs) {
                              [](const Server* each) { return each->restart != RestartPolicy::never; });
 }
 
-bool has_one_contact(const ProgramConfig& programs) {
+bool depends_on_first_node(const ProgramConfig& programs) {
   return starts_with_placeholder(programs, "first") ||
          (programs.server && programs.server->write && programs.server->write->on_first);
 }

@@ -354,8 +354,8 @@ Duration period_of_members(const Scenario& scenario);
 bool repeats_faults_on_servers(const Scenario& scenario);
 
 /// Whether the program generates its writes itself, so that no client writes.
-inline bool makes_messages(const Scenario& scenario) {
-  return scenario.programs.server && makes_messages(*scenario.programs.server);
+inline bool generates_own_writes(const Scenario& scenario) {
+  return scenario.programs.server && generates_own_writes(*scenario.programs.server);
 }
 
 /// Returns the mean interval between the writes of a program that generates them itself, given that it has
@@ -366,7 +366,7 @@ inline Duration time_between_messages(std::uint64_t count, Tick last) {
 
 /// Whether clients write after the last read.
 inline bool has_last_writes(const Scenario& scenario) {
-  return !makes_messages(scenario) && (scenario.publish.versions > 0 || scenario.clients.last_writes);
+  return !generates_own_writes(scenario) && (scenario.publish.versions > 0 || scenario.clients.last_writes);
 }
 
 /// Returns the actions that some fault runs. An action appears once for each group that has it.
@@ -382,7 +382,7 @@ inline bool is_map(const Scenario& scenario) { return scenario.programs.workload
 /// Whether the writes form a set of numbers, and `read` treats any number in a response as a version.
 inline bool reads_any_number(const Scenario& scenario) {
   const std::optional<Server>& server = scenario.programs.server;
-  return server && server->read && server->read->takes_any_number && !makes_messages(scenario) &&
+  return server && server->read && server->read->takes_any_number && !generates_own_writes(scenario) &&
          !is_map(scenario);
 }
 
@@ -393,7 +393,7 @@ bool has_partial_views(const Scenario& scenario);
 
 /// Whether nodes may exchange messages continuously, as servers do. The run then ends when the cluster is
 /// correct, not when it is idle, so the total number of messages says little.
-bool never_rests(const Scenario& scenario);
+bool has_background_traffic(const Scenario& scenario);
 
 /// Whether the placeholder {`word`} occurs in a command, variable, file or setup request with which a server
 /// starts.
@@ -403,7 +403,7 @@ bool starts_with_placeholder(const ProgramConfig& programs, std::string_view wor
 bool knows_only_listed_peers(const ProgramConfig& programs);
 
 /// Whether the cluster depends on node 0: the others join through it, or only it accepts writes.
-bool has_one_contact(const ProgramConfig& programs);
+bool depends_on_first_node(const ProgramConfig& programs);
 
 /// Whether some server is restarted automatically when it exits.
 bool has_restart_policy(const ProgramConfig& programs);

@@ -24,7 +24,7 @@ namespace {
 
 constexpr const char* kKeyOfSecrets = "secrets";
 constexpr std::size_t kMaxSources = 16;
-constexpr std::size_t kUnmistakable = 8;  // A secret of this length is not part of another word by chance.
+constexpr std::size_t kMinDistinctiveLength = 8;  // A secret of this length is not part of another word by chance.
 
 std::optional<std::string> inherited_variable(const std::string& name) {
   const char* const value = std::getenv(name.c_str());
@@ -196,7 +196,7 @@ std::string respelled(std::string_view text, const std::vector<SecretSpelling>& 
     const auto found = std::ranges::find_if(all, [&](const SecretSpelling& each) {
       const std::size_t size = (each.*from).size();
       return size > 0 && text.substr(at).starts_with(each.*from) &&
-             (size >= kUnmistakable || (!is_of_word(at - 1) && !is_of_word(at + size)));
+             (size >= kMinDistinctiveLength || (!is_of_word(at - 1) && !is_of_word(at + size)));
     });
     result += found == all.end() ? text.substr(at, 1) : (*found).*to;
     at += found == all.end() ? 1 : ((*found).*from).size();
@@ -212,7 +212,7 @@ bool is_for_program(std::string_view key) {
   return of_program.is_in(key);
 }
 
-void declare_secrets(Table& tree, const std::vector<OuterVariable>& variables) {
+void declare_secrets(Table& tree, const std::vector<ExternalVariable>& variables) {
   std::vector<std::string> by_use;
   std::string arguments;
   for_each_text(tree.find("nodes")->node, "", false, [&](std::string_view key, const Text& text) {
@@ -228,7 +228,7 @@ void declare_secrets(Table& tree, const std::vector<OuterVariable>& variables) {
           by_use.push_back(keys["text"].text());
 
   std::map<std::string, int> uses;
-  for (const OuterVariable& variable : variables) {
+  for (const ExternalVariable& variable : variables) {
     const auto has_it = [&](const std::string& secret) {
       return secret == variable.value ||
              (variable.value.size() >= kMinSecret && secret.contains(variable.value));

@@ -23,17 +23,17 @@ inline constexpr std::array kSectionsWithSecrets = {"nodes", "fault"};
 bool is_for_program(std::string_view key);
 
 /// A variable whose value comes from outside the Compose file.
-struct OuterVariable {
+struct ExternalVariable {
   std::string name;
   std::string value;
   std::vector<std::string> sources;  ///< Where to look it up. The first source that has it is used.
 
-  friend auto operator<=>(const OuterVariable&, const OuterVariable&) = default;
+  friend auto operator<=>(const ExternalVariable&, const ExternalVariable&) = default;
 };
 
 /// Adds to the table `secrets` those `variables` that look like secrets, by their names or by their use in
 /// `tree`.
-void declare_secrets(Table& tree, const std::vector<OuterVariable>& variables);
+void declare_secrets(Table& tree, const std::vector<ExternalVariable>& variables);
 
 /// Sets `Text::concealed` for each string that contains a listed secret. Throws `InputError`.
 void conceal_secrets(Table& tree);

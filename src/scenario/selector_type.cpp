@@ -133,7 +133,7 @@ class SelectorReader {
     const auto text = node.as<Text>();
     if (text == nullptr || what_ == SelectorContext::group) return "";
     const std::vector<std::string_view> names = names_of(members_.groups, &Groups::value_type::first);
-    const std::string_view likely = word_meant(text->text, names);
+    const std::string_view likely = intended_word(text->text, names);
     if (!likely.empty()) return fmt::format("; did you mean {}?", quote(likely));
     return names.empty() ? "" : "; known groups: " + listed(names, "and");
   }

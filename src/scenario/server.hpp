@@ -181,7 +181,7 @@ inline bool is_private(const Server& server, std::string_view path) {
 }
 
 /// Whether the server generates its writes itself. `write` then only follows the log, and no client writes.
-inline bool makes_messages(const Server& server) {
+inline bool generates_own_writes(const Server& server) {
   return server.write && server.write->form == RequestSpec::Form::log;
 }
 
@@ -201,7 +201,7 @@ inline std::string cluster_of(const Server& server) {
 }
 
 /// Whether the server is part of the system under test, and not an auxiliary service such as Grafana.
-inline bool takes_part(const Server& server) {
+inline bool is_under_test(const Server& server) {
   return server.is_member || server.read || server.write || server.agree || is_recognized(server) ||
          !cluster_of(server).empty();
 }

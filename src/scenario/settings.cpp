@@ -20,7 +20,7 @@ constexpr std::string_view kPlace = "--set ";
 constexpr std::string_view kForm = "write KEY=VALUE, such as gossip.fanout=4 or fault.NAME.probability=30%";
 
 /// Thrown for a setting that cannot be applied.
-struct Misplaced {
+struct InvalidSetting {
   std::string why;
 };
 
@@ -28,7 +28,7 @@ struct Misplaced {
 Table& section(Table& tree, std::string_view key, const Location& where) {
   if (tree.find(key) == nullptr) tree.put({std::string(key), where, {where, Table{}}});
   Table* table = std::get_if<Table>(&tree.find(key)->node.value);
-  if (table == nullptr) throw Misplaced{fmt::format("{} is not a table; {}", quote(key), kForm)};
+  if (table == nullptr) throw InvalidSetting{fmt::format("{} is not a table; {}", quote(key), kForm)};
   return *table;
 }
 
@@ -36,14 +36,14 @@ Table& fault_named(Table& tree, std::string_view name) {
   Member* faults = tree.find("fault");
   Array* array = faults != nullptr ? std::get_if<Array>(&faults->node.value) : nullptr;
   if (array == nullptr || array->empty()) {
-    throw Misplaced{fmt::format("no fault is called {}: the scenario has no faults", quote(name))};
+    throw InvalidSetting{fmt::format("no fault is called {}: the scenario has no faults", quote(name))};
   }
   std::vector<std::string_view> names;
   for (Node& fault : *array) {
     names.push_back(fault["name"].text());
     if (names.back() == name && !name.empty()) return std::get<Table>(fault.value);
   }
-  throw Misplaced{
+  throw InvalidSetting{
       fmt::format("no fault is called {}; the scenario has {}", quote(name), listed(names, "and"))};
 }
 
@@ -67,7 +67,7 @@ Table& added_loss(Table& tree, const Location& where) {
 Table& added_expectation(Table& tree, const Location& where) {
   if (tree.find("expect") == nullptr) tree.put({"expect", where, {where, Array{}}});
   auto* const all = std::get_if<Array>(&tree.find("expect")->node.value);
-  if (all == nullptr) throw Misplaced{"\"expect\" is not a list of tables"};
+  if (all == nullptr) throw InvalidSetting{"\"expect\" is not a list of tables"};
   return std::get<Table>(all->emplace_back(Node{where, Table{}}).value);
 }
 
@@ -80,10 +80,10 @@ Table& place_of(Table& tree, const std::vector<std::string_view>& path, const Lo
   if (path.size() == 2 && path[0] != "fault") return section(tree, path[0], where);
   if (path.size() == 3 && path[0] == "nodes") return section(section(tree, path[0], where), path[1], where);
   if (path.size() > 3 && path[0] == "nodes")
-    throw Misplaced{
+    throw InvalidSetting{
         fmt::format("a key has at most three parts; set the whole table, as in nodes.{}.{}={{ {} = ... }}",
                     path[1], path[2], fmt::join(path.begin() + 3, path.end(), "."))};
-  throw Misplaced{std::string(kForm)};
+  throw InvalidSetting{std::string(kForm)};
 }
 
 /// Parses a value as TOML, or else as plain text. A value in `nodes.values` or `nodes.env` keeps its
@@ -98,17 +98,17 @@ void apply_one(const std::string& setting, Table& tree, std::vector<InputProblem
   name_faults(tree);
   try {
     const std::size_t equals = setting.find('=');
-    if (equals == std::string::npos) throw Misplaced{std::string(kForm)};
+    if (equals == std::string::npos) throw InvalidSetting{std::string(kForm)};
     const std::string_view key = trimmed(std::string_view(setting).substr(0, equals));
     const std::vector<std::string_view> path = split(key, '.');
     std::optional<Node> value =
         value_of_setting(key, after_space(std::string_view(setting).substr(equals + 1)), where);
-    if (!value) throw Misplaced{"the value is neither TOML nor plain text"};
+    if (!value) throw InvalidSetting{"the value is neither TOML nor plain text"};
     if (path.front() == "loss")
-      throw Misplaced{"loss has its own option; write --loss, and then what follows the ="};
-    if (path.front() == "extends") throw Misplaced{"\"extends\" cannot be set"};
+      throw InvalidSetting{"loss has its own option; write --loss, and then what follows the ="};
+    if (path.front() == "extends") throw InvalidSetting{"\"extends\" cannot be set"};
     place_of(tree, path, where).put({std::string(path.back()), where, *std::move(value)});
-  } catch (const Misplaced& misplaced) {
+  } catch (const InvalidSetting& misplaced) {
     problems.push_back({where, misplaced.why});
   }
 }

@@ -37,7 +37,7 @@ struct Describe {
 
 /// Merges `over` into `base`. With `of_sections`, every subtable is merged key by key, as at the top level.
 /// With `of_entries`, none is, because the keys are names that the user has chosen.
-void lay_over(Table& base, Table&& over, bool of_sections, bool of_entries = false) {
+void merge_tables(Table& base, Table&& over, bool of_sections, bool of_entries = false) {
   std::vector<Member> added;
   for (Member& member : over.members) {
     Member* same = base.find(member.key);
@@ -50,7 +50,7 @@ void lay_over(Table& base, Table&& over, bool of_sections, bool of_entries = fal
       added.push_back(std::move(member));
     } else if (is_section && !of_entries && std::holds_alternative<Table>(same->node.value) &&
                std::holds_alternative<Table>(member.node.value)) {
-      lay_over(std::get<Table>(same->node.value), std::move(std::get<Table>(member.node.value)), false,
+      merge_tables(std::get<Table>(same->node.value), std::move(std::get<Table>(member.node.value)), false,
                !of_sections && member.key != "container");
       same->where = member.where;
       same->node.where = member.node.where;
@@ -106,7 +106,7 @@ const std::string& Node::text() const {
   return is<Text>() ? std::get<Text>(value).text : none;
 }
 
-IfWritten<Text> Table::find_text(std::string_view key) const {
+CheckedPointer<Text> Table::find_text(std::string_view key) const {
   const Member* member = find(key);
   return member != nullptr ? member->node.as<Text>() : nullptr;
 }
@@ -148,9 +148,9 @@ bool is_merged_by_key(std::string_view key) {
   return std::ranges::contains(kSections, key);
 }
 
-void merge(Table& base, Table&& over) { lay_over(base, std::move(over), true); }
+void merge(Table& base, Table&& over) { merge_tables(base, std::move(over), true); }
 
-void merge_nodes(Table& base, Table&& over) { lay_over(base, std::move(over), false); }
+void merge_nodes(Table& base, Table&& over) { merge_tables(base, std::move(over), false); }
 
 std::string describe(const Node& node) { return std::visit(Describe{}, node.value); }
 

@@ -32,9 +32,9 @@ using NodeValue = std::variant<std::int64_t, double, bool, Text, Date, Array, Ta
 /// `*node.as<Table>()`, does not compile, which prompts the caller to store and test the pointer first.
 /// Dereferencing null throws `Bug`.
 template <typename T>
-class IfWritten {
+class CheckedPointer {
  public:
-  IfWritten(const T* value = nullptr) : value_(value) {}  // NOLINT(google-explicit-constructor)
+  CheckedPointer(const T* value = nullptr) : value_(value) {}  // NOLINT(google-explicit-constructor)
 
   explicit operator bool() const { return value_ != nullptr; }
   bool operator==(std::nullptr_t) const { return value_ == nullptr; }
@@ -59,7 +59,7 @@ struct Table {
   Member* find(std::string_view key);
 
   /// Returns the string at `key`, or null if the key is missing or has another type.
-  IfWritten<Text> find_text(std::string_view key) const;
+  CheckedPointer<Text> find_text(std::string_view key) const;
 
   /// Returns the value at `key`, or an empty table if the key is missing.
   const Node& operator[](std::string_view key) const;
@@ -108,7 +108,7 @@ struct Node {
   NodeValue value;
 
   template <typename T>
-  IfWritten<T> as() const {
+  CheckedPointer<T> as() const {
     return std::get_if<T>(&value);
   }
 

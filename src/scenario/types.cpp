@@ -175,7 +175,7 @@ ValueType<std::string> choice(std::vector<std::string_view> words) {
             const auto text = node.as<Text>();
             if (text == nullptr) return bad_value(mismatch(allowed, node));
             if (std::ranges::contains(words, text->text)) return text->text;
-            const std::string_view meant = word_meant(text->text, words);
+            const std::string_view meant = intended_word(text->text, words);
             return bad_value(mismatch(allowed, node) + (meant.empty() ? "" : hint_for(text->text, words)));
           },
           std::move(words)};

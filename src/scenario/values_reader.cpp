@@ -46,7 +46,7 @@ class PlaceholderCheck {
         if (word == kIdentity && key == "hostname" && has_identities_)
           refuse(", but a machine has its name before it starts");
         if (word == "version" && key != "write") refuse(", but only \"write\" has a version");
-      } else if (const std::string_view meant = placeholder_meant(word, names_); !meant.empty()) {
+      } else if (const std::string_view meant = intended_placeholder(word, names_); !meant.empty()) {
         used_.emplace(meant);
         refuse(fmt::format(", which is no placeholder; did you mean {{{}}}?", meant));
       }
@@ -84,7 +84,7 @@ class PlaceholderCheck {
 };
 
 /// Returns why `name` is invalid for a value or a knob, or nothing if it is valid.
-std::optional<std::string> why_no_name(const std::string& name) {
+std::optional<std::string> why_invalid_name(const std::string& name) {
   static const Pattern word(R"(^[A-Za-z]\w{0,63}$)");
   if (!word.is_in(name)) return "must have a name of 1 to 64 letters, digits and _ that begins with a letter";
   if (std::ranges::contains(placeholders_of_servers(), name))
@@ -170,7 +170,7 @@ Values valid_values(const Fields& nodes) {
   for (const TableOfValues& kind : kTablesOfValues)
     if (const Member* const member = nodes.find(kind.key))
       for (const Member& each : member->node.table().members)
-        if (ParsedValue<std::string> text = kind.read(each.node); text && !why_no_name(each.key))
+        if (ParsedValue<std::string> text = kind.read(each.node); text && !why_invalid_name(each.key))
           values[each.key] = *std::move(text);
   return values;
 }
@@ -183,7 +183,7 @@ Values read_values(Fields& nodes, std::vector<InputProblem>& problems) {
       nodes.refuse(*member, fmt::format("must be a table of {}", form));
     if (table == nullptr) continue;
     for (const Member& each : table->members) {
-      const std::optional<std::string> of_name = why_no_name(each.key);
+      const std::optional<std::string> of_name = why_invalid_name(each.key);
       const ParsedValue<std::string> text = read(each.node);
       if (of_name || !text)
         problems.push_back({each.where, fmt::format("{} {} in [nodes.{}] {}", noun, quote(each.key), key,
@@ -227,7 +227,7 @@ void check_placeholders(ProgramConfig& programs, Fields& nodes, Fields& top,
     }
     for (const auto& [name, role] : server->roles) check.inspect(role, "roles." + name);
     for (const auto& [name, invariant] : server->invariants) check.inspect(invariant, "invariants." + name);
-    if (server->write && !makes_messages(*server) && !check.is_used("version") && problems.empty())
+    if (server->write && !generates_own_writes(*server) && !check.is_used("version") && problems.empty())
       problems.push_back({server->write->where, "\"write\" in [nodes] must have the placeholder {version}"});
   }
   if (has_identities(programs) && programs.values.contains(kIdentity))

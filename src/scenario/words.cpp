@@ -11,7 +11,7 @@ namespace {
 
 /// One row of the alias table. `said` holds the aliases. Both `said` and `names` are lists separated by
 /// spaces.
-struct Meant {
+struct AliasRow {
   std::string_view said;
   // The row applies only where all these names are allowed. The first is the suggestion.
   std::string_view names;
@@ -22,7 +22,7 @@ struct Meant {
 
 /// The aliases, in lower case: natural guesses, and terms from Toxiproxy, Chaos Mesh and k6. The first row
 /// that applies is used.
-constexpr auto kOtherNames = std::to_array<Meant>({
+constexpr auto kAliases = std::to_array<AliasRow>({
     // Kinds of faults.
     {"loss lose packet_loss packet-loss", "drop"},
     {"timeout blackhole", "drop", R"(to let nothing through, write kind = "drop", probability = "100%")"},
@@ -107,11 +107,11 @@ constexpr auto kOtherNames = std::to_array<Meant>({
 });
 
 /// Returns the alias row for `written`. Returns null if none applies, or if `written` is itself a candidate.
-const Meant* row_for(std::string_view written, const std::vector<std::string_view>& candidates) {
+const AliasRow* row_for(std::string_view written, const std::vector<std::string_view>& candidates) {
   const std::string word = lower_case(written);
   const auto is_allowed = [&](std::string_view name) { return std::ranges::contains(candidates, name); };
   if (is_allowed(word)) return nullptr;
-  for (const Meant& row : kOtherNames)
+  for (const AliasRow& row : kAliases)
     if (std::ranges::contains(split(row.said, ' '), word) &&
         std::ranges::all_of(split(row.names, ' '), is_allowed))
       return &row;
@@ -138,23 +138,23 @@ std::string_view full_key(std::string_view key) {
   return "";
 }
 
-std::string_view own_name(std::string_view written, const std::vector<std::string_view>& candidates) {
-  const Meant* row = row_for(written, candidates);
+std::string_view alias_target(std::string_view written, const std::vector<std::string_view>& candidates) {
+  const AliasRow* row = row_for(written, candidates);
   return row != nullptr ? row->name() : "";
 }
 
 std::string advice_for(std::string_view written, const std::vector<std::string_view>& candidates) {
-  const Meant* row = row_for(written, candidates);
+  const AliasRow* row = row_for(written, candidates);
   return row != nullptr && !row->advice.empty() ? "; " + std::string(row->advice) : "";
 }
 
-std::string_view word_meant(std::string_view written, const std::vector<std::string_view>& candidates) {
-  const std::string_view name = own_name(written, candidates);
+std::string_view intended_word(std::string_view written, const std::vector<std::string_view>& candidates) {
+  const std::string_view name = alias_target(written, candidates);
   return name.empty() ? nearest(written, candidates) : name;
 }
 
 std::string hint_for(std::string_view written, const std::vector<std::string_view>& candidates) {
-  const Meant* row = row_for(written, candidates);
+  const AliasRow* row = row_for(written, candidates);
   if (row == nullptr) return suggestion(written, candidates);
   return row->advice.empty() ? suggestion(row->name(), candidates) : advice_for(written, candidates);
 }

@@ -29,14 +29,14 @@ std::string_view full_key(std::string_view key);
 
 /// Returns the candidate for which `written` is an alias, such as "drop" for "loss". Returns an empty string
 /// if there is none.
-std::string_view own_name(std::string_view written, const std::vector<std::string_view>& candidates);
+std::string_view alias_target(std::string_view written, const std::vector<std::string_view>& candidates);
 
 /// Returns the advice for the alias `written`, to append to an error. Empty if it is no alias, or if the
 /// correct name needs no explanation.
 std::string advice_for(std::string_view written, const std::vector<std::string_view>& candidates);
 
 /// Like `nearest`, but tries the aliases first.
-std::string_view word_meant(std::string_view written, const std::vector<std::string_view>& candidates);
+std::string_view intended_word(std::string_view written, const std::vector<std::string_view>& candidates);
 
 /// Like `suggestion`, but tries the aliases and their advice first.
 std::string hint_for(std::string_view written, const std::vector<std::string_view>& candidates);

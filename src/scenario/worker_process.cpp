@@ -124,7 +124,7 @@ WorkerProcess::WorkerProcess(const std::function<Message(const Message&)>& handl
   const rlim_t max_mapped_bytes = mapped_bytes() + limits.memory_bytes;
   std::array<int, 2> sockets = {};
   if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, sockets.data()) != 0) refuse_worker(errno);
-  const std::scoped_lock lock(new_process());
+  const std::scoped_lock lock(new_process_mutex());
   child_ = fork();
   if (child_ == 0) {
     isolate_worker(sockets[1], max_mapped_bytes);

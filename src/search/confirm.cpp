@@ -98,7 +98,7 @@ scenario::RunLimits Confirmer::limits_for(const Test& test, std::optional<RunEnd
                                 .ends_at_failure = early.has_value(),
                                 .writes_after_loss = false,
                                 .checks_overlapping_actions = true};
-  if (early == RunEnding::brief_unless_news) limits.concluded = learned_.concluded;
+  if (early == RunEnding::brief_unless_new_finding) limits.concluded = learned_.concluded;
   if (early) limits.seen = learned_.seen;
   if (!test.is_fixed()) limits.confirmed_causes = learned_.confirmed_causes;
   return limits;

@@ -170,10 +170,10 @@ void want_features_of(const ProgramUnderTest& program, const std::set<SanitizerB
   add(has_machines && !program.has_members(), "who is believed alive", R"("members" in [nodes])");
   add(program.has_versions() && server.read && server.read->every == 0, "whether a node forgets a write",
       R"(the key "every" in "read", which repeats reads)", "whether a node forgets a version");
-  const bool makes_messages = scenario::makes_messages(program.file);
-  add(makes_messages, "whether nodes take and spread new writes after the faults",
+  const bool generates_own_writes = scenario::generates_own_writes(program.file);
+  add(generates_own_writes, "whether nodes take and spread new writes after the faults",
       R"(a "write" that a client sends)");
-  add(is_server && program.has_versions() && !program.is_map() && !makes_messages,
+  add(is_server && program.has_versions() && !program.is_map() && !generates_own_writes,
       "values that replace others", R"({key} in "write")");
   add(program.is_map() && !server.erase, "deleted keys that come back", R"("delete" in [nodes])");
   add(has_machines && !faults::GeneratorContext{program.file.programs, 0, 0, 0}.can_join(),
@@ -194,7 +194,7 @@ void want_features_of(const ProgramUnderTest& program, const std::set<SanitizerB
           ? "nodes that die for good, or are emptied"
           : fmt::format("more than {} that die for good, or are emptied", search.destroys.value_or(0)),
       R"(a greater "destroys" in [search])");
-  add(has_machines && scenario::has_one_contact(program.file.programs),
+  add(has_machines && scenario::depends_on_first_node(program.file.programs),
       "node 0 alone dies for good, is emptied or moves", "nodes that can join and write without it");
   for (NodeId node = 0; has_machines && node < program.file.cluster.nodes; ++node)
     add(testgen::lost_group(program.file.programs, program.file.cluster.nodes, {node}).has_value(),

@@ -8,7 +8,7 @@
 namespace hearsay::search {
 
 MessagePace::MessagePace(const scenario::Scenario& scenario, const metrics::Outcome& fault_free) {
-  if (!scenario::makes_messages(scenario) || fault_free.versions.empty()) return;
+  if (!scenario::generates_own_writes(scenario) || fault_free.versions.empty()) return;
   const auto made = static_cast<std::uint64_t>(fault_free.versions.back().version);
   period_ = scenario::time_between_messages(made, fault_free.versions.back().published);
   if (made < scenario.publish.versions) max_ = made;  // The program generates only this many writes.

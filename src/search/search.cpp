@@ -100,7 +100,7 @@ std::optional<scenario::RunEnding> Turn::ending() const {
   constexpr std::uint64_t kFirstRuns = 16;
   if (!round) return {};
   if (test.test.has_full_ending) return scenario::RunEnding::full;
-  return round >= kFirstRuns ? scenario::RunEnding::brief_unless_news : scenario::RunEnding::brief;
+  return round >= kFirstRuns ? scenario::RunEnding::brief_unless_new_finding : scenario::RunEnding::brief;
 }
 
 /// Returns the generated test with this index, with its work limit. A program that works a lot even without

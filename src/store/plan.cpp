@@ -47,7 +47,7 @@ std::vector<std::string> lines_of(const std::string& text) {
 std::string shown(const std::string& line) { return line.empty() ? "nothing" : "`" + line + "`"; }
 
 std::string scenario_with_build(const SweepPlan& plan) {
-  return plan.build ? plan.scenario + lines_of_build(*plan.build) : plan.scenario;
+  return plan.build ? plan.scenario + build_trailer(*plan.build) : plan.scenario;
 }
 
 /// The checksum of everything that the results depend on.
@@ -81,7 +81,7 @@ StoredPlan read_plan(Database& database, Schema schema) {
   plan.command = sweep.take_text();
   plan.file = sweep.take_text();
   plan.scenario = sweep.take_text();
-  plan.build = take_build(plan.scenario);
+  plan.build = take_build_trailer(plan.scenario);
   plan.repeat = static_cast<std::uint32_t>(sweep.take_number());
   const std::string checksum = sweep.take_text();
   read_rows(database, stored);

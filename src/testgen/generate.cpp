@@ -272,7 +272,7 @@ class Generator {
                  ? destroys_ > 0 && !(is_death && generator->generator->has_length)
                  : generator->generator->place == Place::last_round && !is_death;
     });
-    const NodeId first = scenario::has_one_contact(catalog_.program.programs) ? 1 : 0;
+    const NodeId first = scenario::depends_on_first_node(catalog_.program.programs) ? 1 : 0;
     for (std::uint64_t i = 0; !all.empty() && first < members_ &&
                               i < (destroys_ > 1 && odds().two_endings.comes(random, "two") ? 2 : 1);
          ++i) {

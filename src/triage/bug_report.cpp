@@ -159,7 +159,7 @@ class BugReport {
     if (const scenario::PublishConfig& publish = scenario_.publish; publish.versions > 0)
       rows.insert(
           {publish.interval,
-           {scenario::makes_messages(scenario_)
+           {scenario::generates_own_writes(scenario_)
                 ? fmt::format("Watch the next {} of the program.", format_count(publish.versions, "message"))
                 : fmt::format("Make {}, one every {}.", format_count(publish.versions, "write"),
                               format_duration(publish.interval)),

@@ -77,7 +77,7 @@ std::string TimelineWording::sentence(const TimelinePassage& passage) const {
                        named(scenario_, {event.to}), passage.fate.empty() ? "it arrives" : passage.fate);
   const workload::Kind& kind = workload::kind_named(scenario_.programs.workload);
   if (passage.times > 1 && !carries_version(event))
-    return scenario::makes_messages(scenario_)            ? "the program makes a write"
+    return scenario::generates_own_writes(scenario_)            ? "the program makes a write"
            : kind.is_sum()                                ? "a client adds a number"
            : version_ == 0 || scenario::is_map(scenario_) ? "a client writes"
                                                           : "a client makes another write";
@@ -91,7 +91,7 @@ std::string TimelineWording::sentence(const TimelinePassage& passage) const {
   if (kind.is_sum())
     return fmt::format("a client adds {} at {}", workload::value_of(kind, scenario_, event.version),
                        named(scenario_, {event.to}));
-  if (scenario::makes_messages(scenario_))
+  if (scenario::generates_own_writes(scenario_))
     return fmt::format("{} makes write {}",
                        scenario::has_one_process(scenario_) ? "the program" : named(scenario_, {event.to}),
                        event.version);

@@ -296,7 +296,7 @@ std::optional<ShrinkResult> shrink(runner::Runner& runner, const scenario::Scena
   if (scenario.programs.server) runs.shorten_endings(test, outcome.programs.value().waits.has_settled);
   testgen::MinimalTestCase minimal =
       testgen::minimize(without_idle_steps(test, outcome, runs), runs,
-                        {scenario::never_rests(first), plan.keeps_nodes, outcome.programs.has_value(),
+                        {scenario::has_background_traffic(first), plan.keeps_nodes, outcome.programs.has_value(),
                          first.programs.groups_differ, first.programs});
   const bool is_spent = runs.is_spent();
   runs.confirm(minimal.thresholds);

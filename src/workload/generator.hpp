@@ -99,7 +99,7 @@ class Generator final : public history::Observer {
   bool is_stopped_ = false;
   bool is_paused_ = false;
   Duration delay_ = 0;
-  bool makes_messages_ = scenario::makes_messages(scenario_);
+  bool makes_messages_ = scenario::generates_own_writes(scenario_);
   Tick last_message_ = 0;
 };
 

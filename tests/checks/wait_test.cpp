@@ -117,7 +117,7 @@ TEST(AShortEnding, WaitsOnlyForAWarningThatTheSearchHasNotHad) {
   Written full(of_best_effort({}));
   const std::set<std::string> concluded = with_a_loss(full).end().concluded;
   for (const bool has_had_it : {false, true}) {
-    RunLimits limits = {.ending = scenario::RunEnding::brief_unless_news};
+    RunLimits limits = {.ending = scenario::RunEnding::brief_unless_new_finding};
     if (has_had_it) limits.concluded = concluded;
     Written run(of_best_effort(limits));
     EXPECT_EQ(with_a_loss(run).checks().needs_full_ending(), !has_had_it);

@@ -65,10 +65,10 @@ TEST(Written, SettingsInForceAreInTheText) {
     std::ofstream out(file);
     out << "cluster.nodes = 5\n[[fault]]\nname = \"x\"\nkind = \"drop\"\nprobability = 0.5\n";
   }
-  const std::string text = text_in_force(file, known(), {"fault.x.probability=25%", "seed=9"});
+  const std::string text = effective_toml(file, known(), {"fault.x.probability=25%", "seed=9"});
   EXPECT_THAT(text, HasSubstr("name = \"written_in_force\"\nseed = 9\n"));
   EXPECT_THAT(text, HasSubstr("probability = \"25%\""));
-  EXPECT_THROW(text_in_force(file, known(), {"fault.y.probability=1"}), InputError);
+  EXPECT_THROW(effective_toml(file, known(), {"fault.y.probability=1"}), InputError);
   std::remove(file.c_str());
 }
 

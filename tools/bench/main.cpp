@@ -157,7 +157,7 @@ int run(int argc, char** argv) {
 }  // namespace
 
 int main(int argc, char** argv) {
-  hearsay::keep_memory();
+  hearsay::retain_freed_memory();
   try {
     return run(argc, argv);
   } catch (const std::exception& error) {

@@ -24,7 +24,7 @@ LossAttribution::LossAttribution(const Context& context)
       outages_(history_.outages()),
       hints_fit_(observed_.hints_fit()),
       forgets_all_(forgets_all()),
-      has_initiator_(scenario::makes_messages(context.scenario) &&
+      has_initiator_(scenario::generates_own_writes(context.scenario) &&
                      scenario::has_one_process(context.scenario)) {}
 
 /// Names a write for the text of a finding. If the value written differs from the version number, as in some

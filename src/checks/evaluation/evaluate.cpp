@@ -45,7 +45,7 @@ void apply_bounds(const std::vector<EvaluatedFinding*>& evaluated_findings,
 bool cannot_go_on(const scenario::Scenario& scenario, const std::set<NodeId>& crashed) {
   const NodeId minority = scenario.programs.server ? (scenario.cluster.nodes - 1) / 2 : 0;
   return crashed.size() > std::min(minority, scenario.search.destroys.value_or(minority)) ||
-         (crashed.contains(0) && scenario::has_one_contact(scenario.programs));
+         (crashed.contains(0) && scenario::depends_on_first_node(scenario.programs));
 }
 
 /// Gives the status `follows` to the findings that are consequences of another failure. If a failure takes a

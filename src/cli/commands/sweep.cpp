@@ -55,7 +55,7 @@ struct SweepOptions : GridOptionsOfRuns {
 };
 
 std::string text_of_sweep(const std::string& path, const Overrides& overrides) {
-  return scenario::text_in_force(path, known_with_servers(), overrides.settings(), text_behind(path));
+  return scenario::effective_toml(path, known_with_servers(), overrides.settings(), text_behind(path));
 }
 
 /// Returns the command that resumes this sweep from any directory.

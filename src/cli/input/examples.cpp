@@ -21,7 +21,7 @@ std::string own_or_example(const std::string& path) {
   if ((directory != "scenarios" && directory != "examples") ||
       fs::exists(fs::symlink_status(directory, error)))
     return path;
-  const fs::path share = own_path().parent_path().parent_path() / "share/hearsay";
+  const fs::path share = hearsay_executable().parent_path().parent_path() / "share/hearsay";
   if (!fs::exists(share / plain, error)) return path;
   static std::mutex mutex;
   static std::set<std::string> notes;

@@ -158,7 +158,7 @@ void need_own_build(const std::string& checkout, const BuildFiles& found) {
   }
   if (unmatched_files.empty()) return;
   for (const fs::path& file : unmatched_files | std::views::values)
-    if (!uses_checkout || (found.contains(kMarkOfServer + file.native()) && !is_interpreter(file)))
+    if (!uses_checkout || (found.contains(kServerPrefix + file.native()) && !is_interpreter(file)))
       throw CannotRun(
           printable(fmt::format("its nodes use {}, which is not in {}. So both sides would run the same "
                                 "program. Put the program into each "

@@ -37,7 +37,7 @@ bool has_hash(const std::filesystem::path& file, const std::string& hash) {
 
 void remove_output_files(const std::filesystem::path& directory) {
   std::error_code error;
-  std::ifstream list(directory / kListOfFiles);
+  std::ifstream list(directory / kManifestFile);
   for (std::string hash, name; list >> hash >> name;)
     if (!name.contains('/') && has_hash(directory / name, hash))
       std::filesystem::remove(directory / name, error);
@@ -50,7 +50,7 @@ std::vector<std::filesystem::path> output_subdirectories(const std::filesystem::
   for (const auto& entry : std::filesystem::directory_iterator(directory, error))
     if ((entry.path().filename().string().find_first_not_of("0123456789") == std::string::npos ||
          entry.path().extension() == kEndingOfRun) &&
-        is_real_directory(entry.path()) && is_taken(entry.path() / kListOfFiles))
+        is_real_directory(entry.path()) && is_taken(entry.path() / kManifestFile))
       all.push_back(entry.path());
   return all;
 }
@@ -215,7 +215,7 @@ void fill_output_directory(const std::string& path, std::map<std::string, std::s
     files[kIgnoreFile] = kIgnoreAll;
   std::string list;
   for (const auto& [name, text] : files) list += fmt::format("{} {}\n", hash_of_text(text), name);
-  files[kListOfFiles] = list;
+  files[kManifestFile] = list;
   const auto check = [&](const std::string& name, const std::expected<void, std::string>& result) {
     if (!result) throw CannotRun(fmt::format("cannot write {}/{}: {}", path, name, result.error()));
   };
@@ -227,7 +227,7 @@ void fill_output_directory(const std::string& path, std::map<std::string, std::s
       remove_output_directory(subdirectory);
   remove_output_files(directory);
   for (const auto& [name, text] : files) {
-    if (name != kListOfFiles && name != kIgnoreFile && is_taken(directory / name))
+    if (name != kManifestFile && name != kIgnoreFile && is_taken(directory / name))
       move_aside(directory, name, path);
     check(name, staged.move_in(name));
   }
@@ -237,14 +237,14 @@ void append_to_output_file(const std::string& path, const std::string& name, con
   const std::filesystem::path directory = path;
   const host::Descriptor lock = locked(path);
   std::error_code error;
-  std::string list = read_file(directory / kListOfFiles, error);
+  std::string list = read_file(directory / kManifestFile, error);
   std::string whole = read_file(directory / name, error);
   const std::string hash = hash_of_text(whole);
   const std::size_t place = list.find(fmt::format("{} {}\n", hash, name));
   if (place == std::string::npos || whole.contains(text)) return;
   whole += report::masked_file(name.substr(name.rfind('.') + 1), text);
   list.replace(place, hash.size(), hash_of_text(whole));
-  for (const auto& [file, bytes] : {std::pair(directory / name, &whole), {directory / kListOfFiles, &list}})
+  for (const auto& [file, bytes] : {std::pair(directory / name, &whole), {directory / kManifestFile, &list}})
     if (const auto written = replace_file(file, *bytes); !written)
       throw CannotRun(fmt::format("cannot write {}: {}", file.string(), written.error()));
 }
@@ -254,10 +254,10 @@ void remove_output_directory(const std::string& path) {
   remove_output_files(path);
   // Other files remain, such as one that the user changed. Keep a manifest and a .gitignore, so that this
   // stays an output directory that Git ignores.
-  if (is_taken(path + '/' + kListOfFiles) &&
+  if (is_taken(path + '/' + kManifestFile) &&
       std::distance(std::filesystem::directory_iterator(path, error), {}) > 1)
     return fill_output_directory(path, {}, Subdirectories::keep);
-  if (std::filesystem::remove(std::filesystem::path(path) / kListOfFiles, error)) rmdir(path.c_str());
+  if (std::filesystem::remove(std::filesystem::path(path) / kManifestFile, error)) rmdir(path.c_str());
 }
 
 }  // namespace hearsay::cli

@@ -49,7 +49,7 @@ class MembershipView {
   Duration probe_;
   double suspicion_;
   Duration to_dead_;
-  Tick merged_ = kEver;
+  Tick merged_ = kBeforeAllTime;
   std::vector<Delays> delays_;  // By node: the cached last result of `delays`.
 };
 

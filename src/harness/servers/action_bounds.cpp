@@ -59,11 +59,11 @@ std::optional<std::string> ActionBounds::why_not_evaluated(const scenario::Reque
   const history::Disturbances& steps = history_.disturbances();
   const Duration fault_free_time = request.fault_free_time.value_or(scenario::kFaultFreeTimeBeforeAction);
   const Tick last =
-      std::max({round_began_, request.fault_free_time ? previous_action_at_ : kEver,
+      std::max({round_began_, request.fault_free_time ? previous_action_at_ : kBeforeAllTime,
                 steps.last_change([this](FaultId step) { return step != faults_.acting_fault(); })});
   if (request.fault_free_time > now())
     return fmt::format("the run had lasted less than {}", format_duration(fault_free_time));
-  if (last == kEver) return std::nullopt;
+  if (last == kBeforeAllTime) return std::nullopt;
   if (steps.has_open_window() || (request.fault_free_time && steps.fault_free_since() == kNever) ||
       last > now() - fault_free_time)
     return fmt::format("a fault had acted less than {} before", format_duration(fault_free_time));

@@ -64,11 +64,11 @@ class ActionBounds {
   std::function<bool()> is_correct_;
   std::map<std::uint64_t, Timed> timed_;
   std::uint64_t count_ = 0;
-  Tick round_began_ = kEver;
-  Tick last_action_at_ = kEver;      // When an action was last sent to any node.
-  Tick previous_action_at_ = kEver;  // The previous value of `last_action_at_`.
-  Tick last_polled_at_ = kEver;      // When `is_correct_` was last polled.
-  Tick wrong_at_ = kEver;            // When a poll last found the cluster incorrect.
+  Tick round_began_ = kBeforeAllTime;
+  Tick last_action_at_ = kBeforeAllTime;      // When an action was last sent to any node.
+  Tick previous_action_at_ = kBeforeAllTime;  // The previous value of `last_action_at_`.
+  Tick last_polled_at_ = kBeforeAllTime;      // When `is_correct_` was last polled.
+  Tick wrong_at_ = kBeforeAllTime;            // When a poll last found the cluster incorrect.
 };
 
 }  // namespace hearsay::harness

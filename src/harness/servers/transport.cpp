@@ -35,7 +35,7 @@ class Packets final : public Transport {
         lifecycles_(parts.history.lifecycles()),
         has_no_faults_(parts.scenario.faults.empty()),
         has_baseline_(parts.scenario.plan.has_baseline),
-        has_clients_(!scenario::makes_messages(parts.scenario)),
+        has_clients_(!scenario::generates_own_writes(parts.scenario)),
         has_containers_(scenario::has_containers(parts.scenario.programs)),
         shares_files_(!parts.scenario.programs.shared.empty()),
         causes_(parts.scenario.programs.server.value(), parts.cluster),

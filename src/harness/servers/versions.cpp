@@ -30,7 +30,7 @@ Versions::Versions(const scenario::Scenario& scenario, const Cluster& cluster, R
                 .is_stuck = [this] { return is_any_overdue(); },
                 .keys = scenario.publish.keys}),
       answered_(cluster.nodes(), -1) {
-  if (scenario::makes_messages(scenario))
+  if (scenario::generates_own_writes(scenario))
     own_.emplace(scenario, cluster, requests, history, [this] { mark_all_dirty(); });
 }
 

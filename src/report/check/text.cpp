@@ -27,7 +27,7 @@ constexpr std::string_view kLegend =
 std::string legend_of(const CheckResults& checks, const TextStyle& style) {
   if (!style.has_details) return "";
   const bool has_servers = std::ranges::any_of(
-      checks.all, [](const CheckResult& check) { return scenario::never_rests(check.result.scenario); });
+      checks.all, [](const CheckResult& check) { return scenario::has_background_traffic(check.result.scenario); });
   return '\n' + wrapped(kLegend, 0, style.width) + '\n' + (has_servers ? legend_of_servers() : "");
 }
 

@@ -135,7 +135,7 @@ Notes notes_of(const Result& result) {
                                 : ""});
   for (const std::string& bug : result.evaluation.bugs) all.push_back({Level::failure, bug_report(bug)});
   add_notes_of_programs(result.outcome, all);
-  if (scenario::makes_messages(result.scenario) && !result.scenario.faults.empty())
+  if (scenario::generates_own_writes(result.scenario) && !result.scenario.faults.empty())
     all.push_back(
         {.level = Level::not_checked,
          .text = "not tested without a client: whether nodes take and spread new writes after the faults",

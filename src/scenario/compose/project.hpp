@@ -34,8 +34,8 @@ class Project {
 
   /// Returns the variables that were read from the environment or from env files, which may be secrets.
   /// `variable` records its lookups automatically, and `note_outer` records others.
-  std::vector<OuterVariable> outer() const { return {outer_.begin(), outer_.end()}; }
-  void note_outer(OuterVariable variable) const { outer_.insert(std::move(variable)); }
+  std::vector<ExternalVariable> outer() const { return {outer_.begin(), outer_.end()}; }
+  void note_outer(ExternalVariable variable) const { outer_.insert(std::move(variable)); }
 
   /// Converts a path in the Compose file to one that is valid from the working directory.
   std::filesystem::path path_of(const std::string& written) const;
@@ -49,7 +49,7 @@ class Project {
   ReadFile read_;
   Variables of_file_;
   std::set<std::string> unset_;
-  mutable std::set<OuterVariable> outer_;
+  mutable std::set<ExternalVariable> outer_;
   std::size_t bytes_ = 0;
 };
 

@@ -95,7 +95,7 @@ struct OutageTests {
   NodeId any_mortal() const {
     const std::vector<NodeId> all = mortal_among(members, program, blank.nodes);
     const bool spares_first =
-        scenario::has_one_contact(program.file.programs) && all.front() == 0 && all.size() > 1;
+        scenario::depends_on_first_node(program.file.programs) && all.front() == 0 && all.size() > 1;
     return all[faults::RandomSource(RandomKey(blank.seed, "changes"))
                    .number("victim", spares_first ? 1 : 0, all.size() - 1)];
   }

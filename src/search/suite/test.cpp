@@ -102,7 +102,7 @@ std::string toml_of(const Test& entry, const ProgramUnderTest& program) {
       test.expectations.push_back(own);
 
   if (program.server() && program.has_versions() && test.versions == 0 &&
-      !scenario::makes_messages(program.file))
+      !scenario::generates_own_writes(program.file))
     test.set("clients", "last_writes", true);
   if (!program.server())
     test.deadline =

@@ -210,7 +210,7 @@ CoverageItem item_named(std::string_view key) {
 SearchIdentity identity_in(const Json& json) {
   auto identity = value_in<SearchIdentity>(json);
   if (identity.shards == 0) throw DamagedRecord("it has no shard");
-  identity.build = take_build(identity.maker).value_or(BuildFiles());
+  identity.build = take_build_trailer(identity.maker).value_or(BuildFiles());
   return identity;
 }
 
@@ -224,7 +224,7 @@ Json object_of(const SearchRecord& record) {
   Json json = written(record);
   json.update(written(record.identity));
   if (!record.identity.build.empty())
-    json["maker"] = record.identity.maker + lines_of_build(record.identity.build);
+    json["maker"] = record.identity.maker + build_trailer(record.identity.build);
   json["parts"] = Json::array();
   for (const auto& [shard, part] : record.parts) json["parts"].emplace_back(written(part))["shard"] = shard;
   return json;
