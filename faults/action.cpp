@@ -157,7 +157,7 @@ Kind action() {
       .generators = generators_of_action(),
       .length_key = "",
       .misfits = misfits_of_action,
-      .why_not_elsewhere = "other nodes take no operator commands",
+      .why_unsupported = "other nodes take no operator commands",
       .instruction = "Run the action {do} on {nodes}",
       .on_nodes = new_fault<Action>};
 }

@@ -8,7 +8,7 @@
 #include <optional>
 #include <vector>
 
-#include "faults/aim.hpp"
+#include "faults/traffic_filter.hpp"
 #include "faults/fault_layer.hpp"
 #include "faults/selection.hpp"
 #include "faults/window.hpp"

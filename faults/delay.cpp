@@ -135,7 +135,7 @@ Kind delay() {
                     .effect = Effect::delays,
                     .is_uniform = true},
           .generators = generators_of_delay(),
-          .outlasts = [](const scenario::Fault& rule,
+          .extra_duration = [](const scenario::Fault& rule,
                          NodeId) { return rule.ramps("delay") ? 0 : rule.get<DurationModel>("delay").low; },
           .longest_delay = [](const scenario::Fault& rule) -> LongestDuration {
             if (!rule.ramps("delay")) return LongestDuration::of(rule.get<DurationModel>("delay"));

@@ -35,8 +35,8 @@ class Dns final : public LastingFault {
   bool is_off() const override { return fault_.how == NameFault::Mode::slow && fault_.delay == 0; }
 
  private:
-  void begin(NodeId node, NodeControl& control) override { control.mislead(node, fault_, true); }
-  void end(NodeId node, NodeControl& control) override { control.mislead(node, fault_, false); }
+  void begin(NodeId node, NodeControl& control) override { control.set_dns_fault(node, fault_, true); }
+  void end(NodeId node, NodeControl& control) override { control.set_dns_fault(node, fault_, false); }
 
   NameFault fault_;
 };
@@ -111,8 +111,8 @@ Kind dns() {
                 .effect = Effect::misleads},
       .generators = generators_of_dns(),
       .milder = {{"delay", Duration{0}}},
-      .outlasts = [](const scenario::Fault& rule, NodeId) { return name_fault_of(rule).delay; },
-      .why_not_elsewhere = "other nodes look up no names",
+      .extra_duration = [](const scenario::Fault& rule, NodeId) { return name_fault_of(rule).delay; },
+      .why_unsupported = "other nodes look up no names",
       .blocks = true,
       .instruction = "Disrupt DNS lookups on {from}",
       .narration = "DNS lookups on {from} are disrupted",

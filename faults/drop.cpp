@@ -69,7 +69,7 @@ std::vector<FaultGenerator> generators_of_drop() {
            [](const GeneratorContext& generator_context) {
              return generator_context.program.server && generator_context.program.server->one_process;
            },
-       .may_last = true},
+       .suits_long_runs = true},
       {.name = "firewall",
        .noun = "a closed port",
        .keys = all_to_focus,

@@ -168,7 +168,7 @@ struct Kind {
 
   /// Returns how long a rule still has an effect after the duration in `length_key` has passed, in a cluster
   /// of `nodes` nodes. Null if the effect ends with that duration.
-  Duration (*outlasts)(const scenario::Fault& rule, NodeId nodes) = nullptr;
+  Duration (*extra_duration)(const scenario::Fault& rule, NodeId nodes) = nullptr;
   /// Returns the longest delay that a rule adds to a message. Null if the kind delays no messages.
   LongestDuration (*longest_delay)(const scenario::Fault& rule) = nullptr;
   /// The keys that determine `longest_delay`. An error about it points to the first one that the file sets.
@@ -180,7 +180,7 @@ struct Kind {
   std::vector<scenario::ParameterConflict> (*misfits)(const scenario::Fault& rule,
                                                       const scenario::Scenario& scenario) = nullptr;
   /// For error messages: why the kind needs the worlds that its declaration lists. May be empty.
-  std::string_view why_not_elsewhere = {};
+  std::string_view why_unsupported = {};
   /// Whether the fault stops some node, link or DNS name from working at all while it lasts.
   bool blocks = false;
   /// A template that describes a rule as an instruction for a bug report, such as "Pause {nodes}".

@@ -29,8 +29,8 @@ class Nodes final : public NodeControl {
   }
   void pause(NodeId) override {}
   void resume(NodeId) override {}
-  void slow(NodeId, Slowness&) override {}
-  void unslow(NodeId, Slowness&) override {}
+  void slow(NodeId, Slowdown&) override {}
+  void unslow(NodeId, Slowdown&) override {}
   void skew(NodeId, double) override {}
   void unskew(NodeId, double) override {}
 

@@ -73,7 +73,7 @@ Kind hold() {
             return {rule.spread ? rule.spread->earliest.length + rule.spread->length : rule.window.length};
           },
           .delay_keys = {"for", "until"},
-          .why_not_elsewhere = "for a built-in protocol, use \"delay\" or \"reorder\"",
+          .why_unsupported = "for a built-in protocol, use \"delay\" or \"reorder\"",
           .blocks = true,
           .instruction = "Hold back the messages",
           .narration = "the network holds back the messages",

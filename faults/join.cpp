@@ -122,7 +122,7 @@ Kind join() {
                       .is_simple = true}},
       .length_key = "",
       .misfits = misfits_of_join,
-      .why_not_elsewhere = "other nodes are told of all their peers at the start",
+      .why_unsupported = "other nodes are told of all their peers at the start",
       .instruction = "Start {nodes} for the first time",
       .on_nodes = new_fault<Join>};
 }

@@ -64,10 +64,10 @@ Kind kill() {
           .generators = generators_of_kill(),
           .length_key = kRestart,
           .milder = {{"state", "keep"}, {"address", "same"}, {"moment", "exact"}},
-          .without_tolerance = keeping_the_node,
+          .without_tolerance = with_data_and_address_kept,
           .takes_down = [](const scenario::Fault&) { return Takedown::Mode::kill; },
           .instruction = "Kill {nodes}{signal}",
-          .on_nodes = [](const Context& context) { return taking_down(context, Takedown::Mode::kill); }};
+          .on_nodes = [](const Context& context) { return make_takedown_fault(context, Takedown::Mode::kill); }};
 }
 
 }  // namespace hearsay::faults

@@ -9,7 +9,7 @@
 #include "base/row.hpp"
 #include "base/text.hpp"
 #include "base/units.hpp"
-#include "faults/aim.hpp"
+#include "faults/traffic_filter.hpp"
 #include "faults/restarts.hpp"
 #include "faults/takedown.hpp"
 #include "faults/traits.hpp"
@@ -26,7 +26,7 @@ constexpr Duration kMaxDelay = kHour;
 constexpr Duration kMinEvery = kMillisecond;
 
 /// Whether `fault` may be open at the instant at which `other` opens.
-bool may_meet(const scenario::Fault& fault, const scenario::Fault& other) {
+bool may_overlap(const scenario::Fault& fault, const scenario::Fault& other) {
   const auto is_fixed = [](const scenario::Fault& each) {
     return each.window.every == 0 && !each.spread && !each.when;
   };
@@ -44,7 +44,7 @@ std::vector<LongestDuration> longest_of(const scenario::Scenario& scenario, cons
   std::vector<LongestDuration> all = {longest};
   for (const scenario::Fault& fault : scenario.faults)
     if (const auto longest_delay = kind_of(fault).longest_delay;
-        longest_delay != nullptr && last != nullptr && may_meet(fault, *last))
+        longest_delay != nullptr && last != nullptr && may_overlap(fault, *last))
       all.push_back(longest_delay(fault));
   return all;
 }
@@ -102,9 +102,9 @@ void check_world(const scenario::Fault& fault, const scenario::Scenario& scenari
          allowed});
   };
   if (worlds == "servers" && !scenario.programs.server)
-    return refuse("", fmt::format("needs servers, in [nodes] with a \"port\": {}", kind.why_not_elsewhere));
+    return refuse("", fmt::format("needs servers, in [nodes] with a \"port\": {}", kind.why_unsupported));
   if (worlds == "programs" && !has_programs)
-    return refuse("", fmt::format("needs programs in [nodes]; {}", kind.why_not_elsewhere));
+    return refuse("", fmt::format("needs programs in [nodes]; {}", kind.why_unsupported));
   if (has_programs && worlds != "servers" && !worlds.contains("programs"))
     return refuse("", "does not work with programs in [nodes]");
   if (has_programs && fault.traits().drops_responses && !scenario.programs.server)
@@ -211,7 +211,7 @@ std::vector<InputProblem> problems(const scenario::Scenario& scenario) {
   check_delays(scenario, problems);
   check_every(scenario, problems);
   for (const scenario::Fault& fault : scenario.faults) check_world(fault, scenario, problems);
-  check_aims(scenario, problems);
+  check_traffic_filters(scenario, problems);
   return problems;
 }
 

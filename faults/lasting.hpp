@@ -24,7 +24,7 @@ class LastingFault : public NodeFault {
 
  protected:
   /// Ends the effect on one node before the window closes.
-  void let_go(NodeId node, NodeControl& control) {
+  void release(NodeId node, NodeControl& control) {
     if (std::erase(affected_, node) > 0) end(node, control);
   }
 

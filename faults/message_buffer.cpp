@@ -21,13 +21,13 @@ void MessageBuffer::keep(const MessageBatch& filtered) {
                                              .delay = filtered.delay()[i],
                                              .marks = filtered.marks(i),
                                              .garbled_by = filtered.corrupted_by(i)});
-    untils_.emplace(until, number);
+    timeouts_.emplace(until, number);
   }
   pending_holds_.clear();
 }
 
 void MessageBuffer::pass(Tick now) {
-  for (; !untils_.empty() && untils_.top().first <= now; untils_.pop()) let_go(untils_.top().second, now);
+  for (; !timeouts_.empty() && timeouts_.top().first <= now; timeouts_.pop()) release(timeouts_.top().second, now);
 }
 
 bool MessageBuffer::depart(MessageBatch& into) {
@@ -37,7 +37,7 @@ bool MessageBuffer::depart(MessageBatch& into) {
     if (found == waiting_.end()) continue;
     const BufferedMessage held = found->second;
     waiting_.erase(found);
-    forget_gone();
+    pop_released_timeouts();
     into.start(held.what, held.version, held.round, 1, held.from, held.incarnation, at);
     into.set_copy(held.copy);
     into.to()[0] = held.to;
@@ -51,8 +51,8 @@ bool MessageBuffer::depart(MessageBatch& into) {
   return false;
 }
 
-void MessageBuffer::forget_gone() {
-  while (!untils_.empty() && !waiting_.contains(untils_.top().second)) untils_.pop();
+void MessageBuffer::pop_released_timeouts() {
+  while (!timeouts_.empty() && !waiting_.contains(timeouts_.top().second)) timeouts_.pop();
 }
 
 }  // namespace hearsay::faults

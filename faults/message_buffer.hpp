@@ -21,19 +21,19 @@ class MessageBuffer {
   /// Identifies a held message.
   using Number = std::uint64_t;
 
-  /// For faults: holds back message `i` of the current batch, until `let_go` is called or the time `until` is
+  /// For faults: holds back message `i` of the current batch, until `release` is called or the time `until` is
   /// reached.
   Number hold(MessageBatch& batch, std::size_t i, Tick until);
 
   /// For faults: releases a message at `at`. Does nothing if the message was already released, or dropped.
-  void let_go(Number number, Tick at) { released_.emplace_back(number, at); }
+  void release(Number number, Tick at) { released_.emplace_back(number, at); }
 
   /// For the network: stores the held messages of a batch. Call this after all faults have been applied to
   /// it.
   void keep(const MessageBatch& filtered);
 
   /// When the next held message times out, or `kNever` if no message is held.
-  Tick next() const { return untils_.empty() ? kNever : untils_.top().first; }
+  Tick next() const { return timeouts_.empty() ? kNever : timeouts_.top().first; }
 
   /// Releases the messages that have timed out by `now`.
   void pass(Tick now);
@@ -65,14 +65,14 @@ class MessageBuffer {
   };
   using Until = std::pair<Tick, Number>;
 
-  void forget_gone();
+  void pop_released_timeouts();
 
   Number last_ = 0;
   std::vector<PendingHold> pending_holds_;  // The calls of `hold` for the current batch.
   // Never iterated, since its order is not deterministic.
   std::unordered_map<Number, BufferedMessage> waiting_;
   // The timeouts, earliest first. Entries of released messages are removed lazily, but are never on top.
-  std::priority_queue<Until, std::vector<Until>, std::greater<>> untils_;
+  std::priority_queue<Until, std::vector<Until>, std::greater<>> timeouts_;
   std::vector<std::pair<Number, Tick>> released_;  // In order of release.
   std::size_t departed_ = 0;  // How many entries of `released_` were consumed by `depart`.
 };

@@ -8,7 +8,7 @@
 namespace hearsay::faults {
 namespace {
 
-HEARSAY_WIDE void mark_going_on(std::size_t count, const FaultId* dropped_by, std::uint8_t* marks) {
+HEARSAY_WIDE void mark_undropped(std::size_t count, const FaultId* dropped_by, std::uint8_t* marks) {
   for (std::size_t i = 0; i < count; ++i) marks[i] = static_cast<std::uint8_t>(dropped_by[i] == kNoFault);
 }
 
@@ -52,7 +52,7 @@ void MessageRule::count_units(const MessageBatch& batch, std::uint64_t hits) {
 
 std::uint64_t MessageRule::mark(const MessageBatch& batch, std::uint64_t opening, const Effects& effects) {
   eligible_.resize(batch.size());
-  mark_going_on(batch.size(), batch.dropped_by().data(), eligible_.data());
+  mark_undropped(batch.size(), batch.dropped_by().data(), eligible_.data());
   ends_.from.mark(batch.from(), opening, eligible_);
   ends_.to.mark(batch.to(), opening, eligible_);
   fault_->narrow(batch, opening, effects, eligible_);

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "base/message_batch.hpp"
-#include "faults/aim.hpp"
+#include "faults/traffic_filter.hpp"
 #include "faults/effects.hpp"
 #include "faults/fault.hpp"
 #include "faults/selection.hpp"

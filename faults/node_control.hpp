@@ -12,9 +12,9 @@
 namespace hearsay::faults {
 
 /// The source of a slow node's processing time for each message.
-class Slowness {
+class Slowdown {
  public:
-  virtual ~Slowness() = default;
+  virtual ~Slowdown() = default;
 
   /// How long the node needs for the next message, which it begins to handle at `at`.
   virtual Duration takes(NodeId node, Tick at) = 0;
@@ -84,8 +84,8 @@ class NodeControl {
 
   /// Adds a slowdown to a node, or removes it. A slow node handles one message at a time. Each message takes
   /// the sum of the times of all its slowdowns.
-  virtual void slow(NodeId node, Slowness& by) = 0;
-  virtual void unslow(NodeId node, Slowness& by) = 0;
+  virtual void slow(NodeId node, Slowdown& by) = 0;
+  virtual void unslow(NodeId node, Slowdown& by) = 0;
 
   /// Makes the clock of a node run `factor` times as fast, or undoes this. Several factors multiply.
   virtual void skew(NodeId node, double factor) = 0;
@@ -95,7 +95,7 @@ class NodeControl {
   virtual void step_clock(NodeId, Duration /*step*/) {}
 
   /// Begins or ends a fault on the DNS lookups of a node. Only servers support this.
-  virtual void mislead(NodeId, const NameFault& /*fault*/, bool /*begins*/) {}
+  virtual void set_dns_fault(NodeId, const NameFault& /*fault*/, bool /*begins*/) {}
 
   /// Begins or ends random stalls of a node's threads. Only servers support this.
   virtual void stall(NodeId, const Stall&, bool /*begins*/) {}

@@ -10,7 +10,7 @@
 
 #include "base/bytes.hpp"
 #include "base/wide.hpp"
-#include "faults/aim.hpp"
+#include "faults/traffic_filter.hpp"
 #include "faults/kinds.hpp"
 #include "faults/probability.hpp"
 #include "faults/selection.hpp"
@@ -141,14 +141,14 @@ std::vector<FaultGenerator> generators_of_partition() {
        .keys = [](const RandomSource& random,
                   const GeneratorContext& context) { return drawn_sides(random, context, 1); },
        .weight = 4,
-       .may_last = true,
+       .suits_long_runs = true,
        .maelstrom_has_it = true,
        .is_simple = true},
       {.name = "link",
        .noun = "a cut link",
        .keys = [](const RandomSource& random,
                   const GeneratorContext& context) { return drawn_sides(random, context, 1, 1); },
-       .may_last = true,
+       .suits_long_runs = true,
        .maelstrom_has_it = true},
       {.name = "bridge",
        .noun = "a partition with a bridge",

@@ -9,7 +9,7 @@ class Pause final : public LastingFault {
  public:
   using LastingFault::LastingFault;
 
-  void end_pause(NodeId node, NodeControl& control) override { let_go(node, control); }
+  void end_pause(NodeId node, NodeControl& control) override { release(node, control); }
 
  private:
   void begin(NodeId node, NodeControl& control) override { control.pause(node); }

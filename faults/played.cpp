@@ -15,7 +15,7 @@ namespace {
 
 /// Whether a fault that takes random nodes down has drawn a node that was already down. The fault then hit a
 /// substitute, so the first draw does not identify the nodes that it hit.
-bool draws_again(const scenario::Fault& rule, const scenario::Scenario& scenario,
+bool has_hit_substitute(const scenario::Fault& rule, const scenario::Scenario& scenario,
                  const metrics::RunLog& run_log) {
   if (kind_of(rule).takes_down == nullptr || !rule.has("nodes") ||
       !rule.get<scenario::Selector>("nodes").drawn_anew())
@@ -58,7 +58,7 @@ std::vector<Instruction> instructions_for(const metrics::RunLog& run_log, const 
     if (step.at > end) continue;
     const scenario::Fault rule = rule_of(step, scenario);
     std::string text =
-        FaultWording(rule, scenario, !draws_again(rule, scenario, run_log)).instruction() + '.';
+        FaultWording(rule, scenario, !has_hit_substitute(rule, scenario, run_log)).instruction() + '.';
     if (const std::optional<scenario::LogTrigger>& when = scenario.faults.at(step.fault - 1U).when)
       text += fmt::format(" This starts {} after a log line that matches {}.", format_duration(when->after),
                           quote(when->log));

@@ -49,11 +49,11 @@ Kind power_off() {
           .generators = generators_of_power_off(),
           .length_key = kRestart,
           .milder = {{"state", "keep"}, {"address", "same"}, {"moment", "exact"}},
-          .without_tolerance = keeping_the_node,
+          .without_tolerance = with_data_and_address_kept,
           .takes_down = [](const scenario::Fault&) { return Takedown::Mode::power_off; },
-          .why_not_elsewhere = "built-in nodes have no machine; use kind = \"kill\"",
+          .why_unsupported = "built-in nodes have no machine; use kind = \"kill\"",
           .instruction = "Cut the power of {nodes}",
-          .on_nodes = [](const Context& context) { return taking_down(context, Takedown::Mode::power_off); }};
+          .on_nodes = [](const Context& context) { return make_takedown_fault(context, Takedown::Mode::power_off); }};
 }
 
 }  // namespace hearsay::faults

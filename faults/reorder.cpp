@@ -88,7 +88,7 @@ class ReorderBehind final : public RandomFault {
       Line& line = lines_[scope];
       ++line.came;
       for (; !line.places.empty() && line.places.front().release_at <= line.came; line.places.pop())
-        effects.holds().let_go(line.places.front().number, at);
+        effects.holds().release(line.places.front().number, at);
       if (hits_[i] != 0)
         line.places.push({line.came + behind_, effects.holds().hold(batch, i, at + at_most_)});
     }

@@ -50,7 +50,7 @@ Kind settle() {
                     .effect = Effect::settles},
           .length_key = "",
           .misfits = misfits_of_settle,
-          .why_not_elsewhere = "for a built-in protocol, use \"after_heal\" in [[expect]]",
+          .why_unsupported = "for a built-in protocol, use \"after_heal\" in [[expect]]",
           .instruction = "End all faults, and wait until the cluster has converged",
           .narration = "all faults end, and the cluster gets time to converge",
           .on_nodes = new_fault<Settle>};

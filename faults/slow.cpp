@@ -8,7 +8,7 @@
 namespace hearsay::faults {
 namespace {
 
-class Slow final : public LastingFault, private Slowness {
+class Slow final : public LastingFault, private Slowdown {
  public:
   explicit Slow(const Context& context)
       : LastingFault(context), key_(context.key), delay_(context.rule, "delay") {}

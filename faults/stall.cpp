@@ -51,7 +51,7 @@ Kind stall() {
            .effect = Effect::stalls},
       .generators =
           {{.name = "slow threads", .noun = "threads that stall", .keys = drawn_stall, .min_nodes = 1}},
-      .why_not_elsewhere = "Hearsay sees all system calls only of servers",
+      .why_unsupported = "Hearsay sees all system calls only of servers",
       .instruction =
           "Delay single threads of {nodes} at {probability} of their system calls, by up to {delay}",
       .narration = "single threads of {nodes} are up to {delay} late",

@@ -42,11 +42,11 @@ Kind stop() {
           .generators = generators_of_stop(),
           .length_key = kRestart,
           .milder = {{"state", "keep"}, {"address", "same"}},
-          .without_tolerance = keeping_the_node,
+          .without_tolerance = with_data_and_address_kept,
           .takes_down = [](const scenario::Fault&) { return Takedown::Mode::stop; },
-          .why_not_elsewhere = "built-in nodes have no graceful shutdown; use kind = \"kill\"",
+          .why_unsupported = "built-in nodes have no graceful shutdown; use kind = \"kill\"",
           .instruction = "Shut down {nodes} gracefully",
-          .on_nodes = [](const Context& context) { return taking_down(context, Takedown::Mode::stop); }};
+          .on_nodes = [](const Context& context) { return make_takedown_fault(context, Takedown::Mode::stop); }};
 }
 
 }  // namespace hearsay::faults

@@ -14,9 +14,9 @@ namespace {
 /// it.
 constexpr const char* kSynced = "synced";
 
-class TakingDown final : public MomentaryFault {
+class TakedownFault final : public MomentaryFault {
  public:
-  TakingDown(const Context& context, Takedown::Mode how)
+  TakedownFault(const Context& context, Takedown::Mode how)
       : MomentaryFault(context), takedown_(takedown_of(context.rule, how)) {
     if (context.rule.has(kRestart)) downtimes_.emplace(context);
   }
@@ -66,11 +66,11 @@ Takedown takedown_of(const scenario::Fault& rule, Takedown::Mode how) {
           .syncs_first = rule.says("state", kSynced)};
 }
 
-std::unique_ptr<NodeFault> taking_down(const Context& context, Takedown::Mode how) {
-  return std::make_unique<TakingDown>(context, how);
+std::unique_ptr<NodeFault> make_takedown_fault(const Context& context, Takedown::Mode how) {
+  return std::make_unique<TakedownFault>(context, how);
 }
 
-scenario::Fault keeping_the_node(scenario::Fault rule) {
+scenario::Fault with_data_and_address_kept(scenario::Fault rule) {
   rule.parameters["state"] = kSynced;
   rule.parameters["address"] = "same";
   return rule;

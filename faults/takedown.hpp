@@ -37,7 +37,7 @@ class DowntimeSampler {
 
 /// Returns a fault that takes its nodes down at each opening of its window. If the rule has `restart_after`,
 /// each node restarts that long after it has exited.
-std::unique_ptr<NodeFault> taking_down(const Context& context, Takedown::Mode how);
+std::unique_ptr<NodeFault> make_takedown_fault(const Context& context, Takedown::Mode how);
 
 /// Returns the parameters that these kinds share, plus the kind's extra parameter `own`. `states` are the
 /// choices for the key `state`, and the first is the default.
@@ -45,7 +45,7 @@ std::vector<Parameter> parameters_of_takedown(std::vector<std::string_view> stat
 
 /// Returns a variant of the rule after which the node keeps its address and all its files, including unsynced
 /// ones. See `Kind::without_tolerance`.
-scenario::Fault keeping_the_node(scenario::Fault rule);
+scenario::Fault with_data_and_address_kept(scenario::Fault rule);
 
 /// A value for `FaultGenerator::fits`: whether the search may restart the program. A Maelstrom program need
 /// not survive a restart, unless the user declares it durable.

@@ -15,7 +15,7 @@ namespace hearsay::faults {
 namespace {
 
 /// A fixed-point time in microseconds, so that rounding errors do not add up over many messages.
-struct Fine {
+struct FixedPointTime {
   static constexpr std::uint64_t kParts = std::uint64_t{1} << 32;
 
   Tick whole = 0;
@@ -24,22 +24,22 @@ struct Fine {
   /// Rounds up to whole microseconds.
   Tick up() const { return whole + (parts == 0 ? 0 : 1); }
 
-  friend Fine operator+(Fine a, Fine b) {
+  friend FixedPointTime operator+(FixedPointTime a, FixedPointTime b) {
     const std::uint64_t sum = a.parts + b.parts;
     return {a.whole + b.whole + static_cast<Tick>(sum / kParts), sum % kParts};
   }
-  friend Fine operator*(std::uint64_t times, Fine a) {
+  friend FixedPointTime operator*(std::uint64_t times, FixedPointTime a) {
     const std::uint64_t product = times * a.parts;
     return {static_cast<Tick>(times) * a.whole + static_cast<Tick>(product / kParts), product % kParts};
   }
-  friend auto operator<=>(const Fine&, const Fine&) = default;
+  friend auto operator<=>(const FixedPointTime&, const FixedPointTime&) = default;
 };
 
 /// How long one message, or one byte, takes at this rate.
-Fine time_of_one(double per_second) {
+FixedPointTime time_of_one(double per_second) {
   const double microseconds = static_cast<double>(kSecond) / per_second;
   const double whole = std::floor(microseconds);
-  const double parts = std::floor((microseconds - whole) * static_cast<double>(Fine::kParts));
+  const double parts = std::floor((microseconds - whole) * static_cast<double>(FixedPointTime::kParts));
   return {static_cast<Tick>(whole), static_cast<std::uint64_t>(parts)};
 }
 
@@ -86,7 +86,7 @@ class Throttle final : public MessageFault {
 
  private:
   struct Server {
-    Fine free;           // When the server can serve the next message.
+    FixedPointTime free;           // When the server can serve the next message.
     Fifo<Tick> waiting;  // When each waiting message will be served.
   };
 
@@ -112,7 +112,7 @@ class Throttle final : public MessageFault {
   /// full, or if the wait would exceed `max`.
   std::optional<Duration> pass(Server& server, Tick at, std::uint64_t units, Duration max) const {
     while (!server.waiting.empty() && server.waiting.front() <= at) server.waiting.pop();
-    server.free = std::max(server.free, Fine{at});
+    server.free = std::max(server.free, FixedPointTime{at});
     const Tick taken = server.free.up();
     if (taken > at) {
       if (server.waiting.size() >= queue_size_ || taken - at > max) return std::nullopt;
@@ -124,7 +124,7 @@ class Throttle final : public MessageFault {
 
   StateScope scope_;
   bool by_bytes_;
-  Fine each_;
+  FixedPointTime each_;
   std::size_t queue_size_;
   Duration other_delays_;  // The most that the latency and the other faults add to a message.
   StateByScope<Server> servers_;

@@ -139,12 +139,12 @@ Kind upgrade() {
                       .fits = has_servers,
                       .has_length = false}},
       .length_key = "",
-      .outlasts =
+      .extra_duration =
           [](const scenario::Fault& rule, NodeId nodes) {
             return nodes * (rule.get<Duration>("gap") + scenario::longest_downtime(rule).value_or(0));
           },
       .takes_down = how_of_upgrade,
-      .why_not_elsewhere = "to restart built-in nodes, use kind = \"kill\"",
+      .why_unsupported = "to restart built-in nodes, use kind = \"kill\"",
       .instruction = "Restart {nodes}, one after the other",
       .on_nodes = new_fault<Upgrade>};
 }

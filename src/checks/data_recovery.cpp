@@ -52,7 +52,7 @@ class DataRecovery final : public Check {
     const auto wrong = std::ranges::find_if(run_result.findings, [](const metrics::Finding& each) {
       return (each.metric == kGone || each.metric == kMissing || each.metric == kOrphans ||
               each.metric == kDiverged || each.metric == kUndone) &&
-             !each.scope.may_need_an_end();
+             !each.scope.may_need_node_down();
     });
     const bool stays_wrong = wrong != run_result.findings.end();
     if (std::ranges::any_of(run_result.findings,

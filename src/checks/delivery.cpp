@@ -63,7 +63,7 @@ class Delivery final : public Check {
           missing_nodes.is_held ? attribution.why_missing(index, missing) : attribution.why_gone(index);
       finding.scope = required_writes.scope_of(index, missing);
       finding.missing = missing.size();
-      finding.ends_of_copies = ends_of_copies(index);
+      finding.killed_holders = killed_holders(index);
       run_result.add(missing_nodes.is_held ? kMissing : kGone, std::move(finding));
     }
     gaps.report(run_result);
@@ -87,7 +87,7 @@ class Delivery final : public Check {
  private:
   /// Returns each node that had the write, with the time at which it was killed. The result is empty unless
   /// kills explain the loss of every copy.
-  std::vector<std::pair<NodeId, Tick>> ends_of_copies(VersionIndex index) const {
+  std::vector<std::pair<NodeId, Tick>> killed_holders(VersionIndex index) const {
     std::vector<std::pair<NodeId, Tick>> ends;
     for (NodeId node = 0; node < observed_.nodes(); ++node) {
       const history::ObservedVersions::Trail& own = observed_.trail(index, node);

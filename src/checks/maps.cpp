@@ -269,18 +269,18 @@ class Maps final : public Check {
         [&](NodeId node) { return required_.requirement_of(last, node) != Requirement::catch_up; });
     if (needs_refill) finding.scope.predates = metrics::FindingScope::Predates::wipe;
     const history::NodeLifecycles::Lifecycle& lifecycle = history_.lifecycles().of(joiner);
-    const std::string why_behind = fmt::format("node {} {}, and a key from before {} never spreads: ", joiner,
+    const std::string rejoin_explanation = fmt::format("node {} {}, and a key from before {} never spreads: ", joiner,
                                                lifecycle.novelty, needs_refill ? "that" : "it was a member");
     // A map does not show when a restarted node had rejoined its peers, so a control run decides.
     if (history_.lifecycles().is_volatile() && history_.observed_versions().holder(joiner).killed != kNever &&
         !lifecycle.may_stay_outside && !required_.predates_end(last)) {
       finding.scope.predates = metrics::FindingScope::Predates::rejoin;
-      finding.scope.why_behind = why_behind;
+      finding.scope.rejoin_explanation = rejoin_explanation;
       run_result.add(kDiverged, std::move(finding));
       return true;
     }
     metrics::Finding behind = finding;
-    behind.text = why_behind + finding.text;
+    behind.text = rejoin_explanation + finding.text;
     behind.kind = kNoCatchUp;
     run_result.add(kBehind, std::move(behind));
     finding.node = joiner;

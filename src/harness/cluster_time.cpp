@@ -63,7 +63,7 @@ Tick Cluster::next(NodeId node, const host::Node& program) const {
 
 Tick Cluster::next(NodeId node) const {
   const Machine& machine = all_[node];
-  if (!machine.runs || (!faults_.all_attend() && faults_.is_paused(node))) return kNever;
+  if (!machine.runs || (!faults_.all_handle_immediately() && faults_.is_paused(node))) return kNever;
   return machine.starts != kNever ? machine.starts : next(node, *machine.program);
 }
 

@@ -314,17 +314,17 @@ void Control::resume(NodeId node) {
   if (!cluster_.faults().is_paused(node)) record_change(node, NodeChange::Type::resumed, "");
 }
 
-void Control::slow(NodeId node, faults::Slowness& by) {
+void Control::slow(NodeId node, faults::Slowdown& by) {
   cluster_.faults().slow(node, by);
   transport_->set_slow(node, by, true);
 }
 
-void Control::unslow(NodeId node, faults::Slowness& by) {
+void Control::unslow(NodeId node, faults::Slowdown& by) {
   cluster_.faults().unslow(node, by);
   transport_->set_slow(node, by, false);
 }
 
-void Control::mislead(NodeId node, const NameFault& fault, bool begins) {
+void Control::set_dns_fault(NodeId node, const NameFault& fault, bool begins) {
   begins ? cluster_.name_server().add(node, fault) : cluster_.name_server().remove(node, fault);
 }
 

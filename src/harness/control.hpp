@@ -68,12 +68,12 @@ class Control final : public faults::NodeControl {
   void set_command(NodeId node, const std::string& command) override;
   void pause(NodeId node) override;
   void resume(NodeId node) override;
-  void slow(NodeId node, faults::Slowness& by) override;
-  void unslow(NodeId node, faults::Slowness& by) override;
+  void slow(NodeId node, faults::Slowdown& by) override;
+  void unslow(NodeId node, faults::Slowdown& by) override;
   void skew(NodeId node, double factor) override { cluster_.faults().skew(node, factor, cluster_.now()); }
   void unskew(NodeId node, double factor) override { cluster_.faults().unskew(node, factor, cluster_.now()); }
   void step_clock(NodeId node, Duration step) override;
-  void mislead(NodeId node, const NameFault& fault, bool begins) override;
+  void set_dns_fault(NodeId node, const NameFault& fault, bool begins) override;
   void stall(NodeId node, const Stall& stall, bool begins) override { cluster_.stall(node, stall, begins); }
 
  private:

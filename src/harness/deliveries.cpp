@@ -20,7 +20,7 @@ class Replay {
       : spread_(spread),
         books_(books),
         commit_counter_(books.commit_counter),
-        healed_(engine::heal_of(scenario)),
+        healed_(engine::heal_time_of(scenario)),
         is_timed_(workload::is_timed(workload::kind_of(scenario), scenario)),
         states_(scenario.cluster.nodes, Type::is_ready) {}
 

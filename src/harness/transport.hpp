@@ -72,7 +72,7 @@ class Transport : public history::Observer {
   virtual Duration stop_at_a_write(NodeId node, std::function<bool(std::uint32_t)> one_in) = 0;
 
   /// Notifies the transport that a fault has added the slowdown `by` to the node, or has removed it.
-  virtual void set_slow(NodeId node, faults::Slowness& by, bool is_slow) = 0;
+  virtual void set_slow(NodeId node, faults::Slowdown& by, bool is_slow) = 0;
 
   /// When everything that is now in flight will have arrived; kNever while faults still hold messages back.
   /// Used only if `PhaseTiming::is_watched` is false.

@@ -25,11 +25,11 @@ constexpr std::uint16_t kAllMethods = 0x1FF;
 /// A spare file descriptor. If the process has none left, a new connection can be neither accepted nor
 /// refused, and the event loop would report it again and again. Closing the spare one makes room to accept
 /// that connection and close it.
-class Reserve {
+class SpareDescriptor {
  public:
   std::uint64_t turned_away() const { return turned_away_; }
 
-  ~Reserve() { close(descriptor_); }
+  ~SpareDescriptor() { close(descriptor_); }
 
   void hold() {
     if (descriptor_ < 0) descriptor_ = open("/dev/null", O_RDONLY | O_CLOEXEC);
@@ -47,7 +47,7 @@ class Reserve {
   std::uint64_t turned_away_ = 0;
 };
 
-thread_local Reserve reserve;
+thread_local SpareDescriptor reserve;
 
 /// Limits what is buffered for a client that keeps sending requests and never reads the responses.
 bufferevent* new_connection(event_base* base, void* max_bytes) {

@@ -262,7 +262,7 @@ class CommitCounter {
   // By node: how many versions had been released when it was last wiped.
   SparseNodeMap<VersionIndex> released_at_wipe_;
   Downtimes downtimes_{nodes_};
-  Shortfalls restarted_;
+  MissingAfterRestart restarted_;
   Tick last_settled_ = 0;
   std::size_t settled_ = 0;  // How many versions are settled or external.
   MessageAccount messages_;

@@ -63,11 +63,11 @@ struct FindingScope {
   } predates = Predates::nothing;
   /// For `Predates::rejoin`: an explanation to put before the finding's text, if the finding becomes a
   /// warning.
-  std::string why_behind = {};
+  std::string rejoin_explanation = {};
 
   /// Whether the finding may just be the result of a node going down. Only a control run in which no node
   /// goes down can show that it is a bug.
-  bool may_need_an_end() const { return predates == Predates::end || predates == Predates::rejoin; }
+  bool may_need_node_down() const { return predates == Predates::end || predates == Predates::rejoin; }
 };
 
 /// One violation of a check by the user's program.
@@ -97,7 +97,7 @@ struct Finding {
 
   /// If kills destroyed all copies of the version: each node that had a copy, and when it was killed. Not
   /// stored.
-  std::vector<std::pair<NodeId, Tick>> ends_of_copies = {};
+  std::vector<std::pair<NodeId, Tick>> killed_holders = {};
 
   // Of the following fields, only those that store/details.cpp declares are stored.
   FindingScope scope = {};

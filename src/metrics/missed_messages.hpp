@@ -28,7 +28,7 @@ class MissedMessages {
   /// Calls `each(to, incarnation, by)` for every missed message, in no particular order.
   template <typename Each>
   void for_each(Each each) const {
-    for (const Alike& alike : alike_)
+    for (const MissGroup& alike : groups_)
       for (std::size_t i = 0; i < alike.nodes.size; ++i) each(alike.nodes[i], alike.incarnation, alike.by);
     for (const Miss& miss : others_) each(miss.to, miss.incarnation, miss.by);
   }
@@ -58,19 +58,19 @@ class MissedMessages {
   };
 
   /// The receivers of all misses that have the same incarnation and the same cause.
-  struct Alike {
+  struct MissGroup {
     Incarnation incarnation;
     FaultId by;
     List nodes = {};
   };
 
   List& alike(Incarnation incarnation_index, FaultId by) {
-    for (Alike& those : alike_)
+    for (MissGroup& those : groups_)
       if (those.incarnation == incarnation_index && those.by == by) return those.nodes;
-    return alike_.emplace_back(Alike{incarnation_index, by}).nodes;
+    return groups_.emplace_back(MissGroup{incarnation_index, by}).nodes;
   }
 
-  std::vector<Alike> alike_;  // Has few entries, so a linear search is enough.
+  std::vector<MissGroup> groups_;  // Has few entries, so a linear search is enough.
   std::vector<Miss> others_;
 };
 

@@ -85,7 +85,7 @@ void append(std::vector<VersionRecord>& into, std::vector<VersionRecord>&& next,
 
 }  // namespace
 
-void Shortfalls::add(NodeId node, std::uint64_t versions) {
+void MissingAfterRestart::add(NodeId node, std::uint64_t versions) {
   auto place = std::ranges::lower_bound(named, node, {}, &OfNode::node);
   if (place == named.end() || place->node != node) place = named.insert(place, {node, 0});
   place->versions += versions;

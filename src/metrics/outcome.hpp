@@ -228,7 +228,7 @@ struct NearWindows {
 };
 
 /// How many versions restarted nodes are missing at the end of a run. Merged runs have the sums.
-struct Shortfalls {
+struct MissingAfterRestart {
   struct OfNode {
     NodeId node = 0;
     std::uint64_t versions = 0;
@@ -272,7 +272,7 @@ struct Outcome {
   /// A digest of which node learned which version in which incarnation, without the times.
   Digest learned_digest = {};
   std::optional<DurationQuantiles> lag;  ///< How late the machine was. Only set for runs in real time.
-  Shortfalls restarted = {};
+  MissingAfterRestart restarted = {};
   std::optional<ClockWait> clock = {};  ///< Only set if the scenario clock waits for the machine.
 
   Duration waited() const { return clock ? clock->waited : 0; }

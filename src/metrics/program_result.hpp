@@ -57,7 +57,7 @@ struct RecoveryWaits {
   /// The longest extended wait after which the cluster was correct.
   std::optional<ExtendedWait> needed = {};
   std::optional<ExtendedWait> outlasted = {};  ///< An extended wait after which the cluster still failed.
-  Duration of_controls = 0;  ///< The longest extended recovery period that a control run needed, or 0.
+  Duration longest_control_wait = 0;  ///< The longest extended recovery period that a control run needed, or 0.
   /// Whether the cluster was correct at the end for long enough to allow an early end.
   bool has_settled = false;
   bool is_short = false;  ///< Whether the run ended early: see `scenario::RunEnding`.
@@ -126,7 +126,7 @@ struct ProgramResult {
     std::set<std::uint16_t> udp = {};
     std::set<std::uint16_t> tcp = {};
     /// The node whose name was looked up most often in DNS. Unset if no name was.
-    std::optional<NodeId> most_named = {};
+    std::optional<NodeId> most_looked_up = {};
     /// The nodes that the commands or files of other nodes refer to. Only set in a fault-free run.
     std::vector<NodeId> seeds = {};
     /// One entry for each node if some nodes run in container images, and otherwise empty.

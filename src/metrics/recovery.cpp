@@ -3,17 +3,17 @@
 namespace hearsay::metrics {
 
 void RecoveryMeter::settled(VersionIndex index, Tick at) {
-  if (!asked_ || at >= begin_) return;
-  if (index >= over_before_.size()) over_before_.resize(index + 1);
-  over_before_[index] = true;
+  if (!is_enabled_ || at >= begin_) return;
+  if (index >= settled_before_faults_.size()) settled_before_faults_.resize(index + 1);
+  settled_before_faults_[index] = true;
 }
 
 void RecoveryMeter::wiped(VersionIndex index) {
-  if (!healed() && over_before(index)) over_before_[index] = false;
+  if (!healed() && settled_before_faults(index)) settled_before_faults_[index] = false;
 }
 
 void RecoveryMeter::dropped(VersionIndex index) {
-  if (over_before(index)) over_before_[index] = false;
+  if (settled_before_faults(index)) settled_before_faults_[index] = false;
   if (counts(index)) recovered_ = kNever;
 }
 
@@ -27,7 +27,7 @@ void RecoveryMeter::take_sample(Tick at) {
 }
 
 std::optional<Recovery> RecoveryMeter::result() const {
-  if (!asked_) return {};
+  if (!is_enabled_) return {};
   if (!healed()) return Recovery{.longest = 0, .unhealed = 1};
   return Recovery{.longest = recovered_ == kNever ? kNever : recovered_ - healed_, .unhealed = 0};
 }

@@ -22,12 +22,12 @@ class RecoveryMeter {
  public:
   /// Enables the measurement, for faults that begin at `begin`. Without this call, nothing is measured.
   void ask(Tick begin) {
-    asked_ = true;
+    is_enabled_ = true;
     begin_ = begin;
   }
 
   /// Whether the holders of a version must be known even after it has settled.
-  bool needs(VersionIndex index) const { return asked_ && (!healed() || index < before_); }
+  bool needs(VersionIndex index) const { return is_enabled_ && (!healed() || index < before_); }
 
   /// These three record that a version has settled, was wiped from a node that is down, or was lost by a node
   /// that is up.
@@ -52,23 +52,23 @@ class RecoveryMeter {
   /// Whether recovery waits for this version. If so, report changes of its holders with `add_missing` and
   /// `hold`.
   bool counts(VersionIndex index) const {
-    return index < before_ && !over_before(index) && !excluded_.contains(index);
+    return index < before_ && !settled_before_faults(index) && !excluded_.contains(index);
   }
 
   /// Whether recovery is being measured, and the cluster has not recovered yet.
-  bool awaited() const { return asked_ && recovered_ == kNever; }
+  bool awaited() const { return is_enabled_ && recovered_ == kNever; }
 
   /// Returns the recovery time, or nothing if recovery is not measured.
   std::optional<Recovery> result() const;
 
  private:
   bool healed() const { return healed_ != kNever; }
-  bool over_before(VersionIndex index) const { return index < over_before_.size() && over_before_[index]; }
+  bool settled_before_faults(VersionIndex index) const { return index < settled_before_faults_.size() && settled_before_faults_[index]; }
 
-  bool asked_ = false;
+  bool is_enabled_ = false;
   Tick begin_ = 0;
   // By version: whether it had settled before the faults began, and no node has lost it since.
-  std::vector<bool> over_before_;
+  std::vector<bool> settled_before_faults_;
   std::set<VersionIndex> excluded_;
   VersionIndex before_ = 0;
   std::uint64_t missing_ = 0;

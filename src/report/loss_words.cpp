@@ -9,7 +9,7 @@
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "base/units.hpp"
-#include "faults/aim.hpp"
+#include "faults/traffic_filter.hpp"
 #include "faults/kinds.hpp"
 #include "faults/wording.hpp"
 #include "report/markdown.hpp"

@@ -29,7 +29,7 @@ std::optional<metrics::ExtendedWait> overtime_in(const TestResult& result) {
 void apply_needed_recovery_period(Confirmation& run) {
   const metrics::RecoveryWaits& waits = run.result.run_result().waits;
   const Duration needed = std::max({run.waited ? run.waited->recovery_period : 0,
-                                    waits.needed ? waits.needed->recovery_period : 0, waits.of_controls});
+                                    waits.needed ? waits.needed->recovery_period : 0, waits.longest_control_wait});
   if (needed <= run.test.recovery_period()) return;
   run.test.test.recovery_period = needed;
   run.test.test.budget.reset();
@@ -201,7 +201,7 @@ void Confirmer::learn(const TestResult& result) {
   for (const auto& [stem, after] : run_result.waits.recovered_after)
     recovered_after_[stem] = std::max(recovered_after_[stem], after);
   if (run_result.waits.needed) learn_slowness(run_result.waits.needed->recovery_period);
-  learn_slowness(run_result.waits.of_controls);
+  learn_slowness(run_result.waits.longest_control_wait);
   learned_.confirmed_causes.insert_range(run_result.confirmed_causes);
   learned_.concluded.insert_range(run_result.concluded);
 }

@@ -80,7 +80,7 @@ std::optional<std::vector<Test>> FixedTests::begin() {
   constexpr std::uint64_t kWorkOfNode = 100'000;
   // The fault-free run reveals which node names the program uses, and this may add tests.
   ProgramUnderTest seen = program_;
-  seen.most_named.reset();
+  seen.most_looked_up.reset();
   seen.seeds.clear();
   std::vector<Test> tests = fixed_tests(seen, tester_.plan.seed);
   const std::uint64_t budget =
@@ -94,7 +94,7 @@ std::optional<std::vector<Test>> FixedTests::begin() {
   const Duration fault_free_time = stopwatch.passed();
   const std::uint64_t fault_free_size = tests.front().size();
 
-  seen.most_named = tester_.traffic.most_named;
+  seen.most_looked_up = tester_.traffic.most_looked_up;
   seen.seeds = tester_.traffic.seeds;
   tests = fixed_tests(seen, tester_.plan.seed);
   for (Test& test : tests) tester_.pace.fit(tester_.pace.lengthen_faults(test.test));

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "gossip/engine/engine.hpp"
-#include "sim/batch/columns.hpp"
+#include "sim/batch/accelerator.hpp"
 
 namespace hearsay::sim {
 namespace {

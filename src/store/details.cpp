@@ -117,15 +117,15 @@ struct Declared<metrics::FaultHits> {
 };
 
 template <>
-struct Declared<metrics::Shortfalls::OfNode> {
-  using T = metrics::Shortfalls::OfNode;
+struct Declared<metrics::MissingAfterRestart::OfNode> {
+  using T = metrics::MissingAfterRestart::OfNode;
   static constexpr std::tuple kFields = {store::detail("node", &T::node),
                                          store::detail("versions", &T::versions)};
 };
 
 template <>
-struct Declared<metrics::Shortfalls> {
-  using T = metrics::Shortfalls;
+struct Declared<metrics::MissingAfterRestart> {
+  using T = metrics::MissingAfterRestart;
   static constexpr std::tuple kFields = {store::detail("named", &T::named),
                                          store::detail("of_others", &T::of_others)};
 };

@@ -51,7 +51,7 @@ class DeepBurstGenerator {
                  std::size_t{step_generator.generator->weight} *
                      (step_generator.generator->is_narrow ? odds().narrow_generators : 1),
                  &step_generator);
-      if (effect == Effect::separates && step_generator.generator->may_last)
+      if (effect == Effect::separates && step_generator.generator->suits_long_runs)
         cuts_.insert(cuts_.end(), step_generator.generator->weight, &step_generator);
     }
     std::vector<StepGenerators> all;

@@ -52,7 +52,7 @@ class Generator {
 
   TestCase run() {
     const StepGenerators lasting =
-        step_generators([](const StepGenerator* generator) { return generator->generator->may_last; }, false);
+        step_generators([](const StepGenerator* generator) { return generator->generator->suits_long_runs; }, false);
     if (shape_.steps == Steps::long_fault && !lasting.empty())
       return draw_long_fault(*lasting[turn_.count / 2 % lasting.size()]);
     if (shape_.steps == Steps::pairs && !catalog_.pairs.empty()) return draw_run_of_pairs();
@@ -232,11 +232,11 @@ class Generator {
     const StepGenerators ordinary = placed(Place::anywhere);
     next_lead_ = turn_.count * ((shape_.rounds.max * shape_.chains.max + 1) / 2);
     std::ranges::copy_if(ordinary, std::back_inserter(half_), [&](const StepGenerator* generator) {
-      return generator->generator->may_last ||
+      return generator->generator->suits_long_runs ||
              odds().generator_in_run.comes(random_, generator->generator->name);
     });
     if (half_.empty()) half_ = ordinary;
-    cuts_ = step_generators([](const StepGenerator* generator) { return generator->generator->may_last; });
+    cuts_ = step_generators([](const StepGenerator* generator) { return generator->generator->suits_long_runs; });
   }
 
   void draw_chains(const RandomSource& random, std::uint64_t rounds_left) {

@@ -57,7 +57,7 @@ Duration TestStep::end(NodeId nodes) const {
   const Duration repeats = static_cast<Duration>(limit.value_or(1) - 1) * window.every;
   const Duration trigger = when ? when->after + (when->within == kNever ? 0 : when->within) : 0;
   return at() + trigger + repeats + length().value_or(0) +
-         (declaration->outlasts == nullptr ? 0 : declaration->outlasts(*this, nodes));
+         (declaration->extra_duration == nullptr ? 0 : declaration->extra_duration(*this, nodes));
 }
 
 TestStep& TestStep::set(std::string_view parameter, scenario::Value value) {

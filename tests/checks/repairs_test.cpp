@@ -187,7 +187,7 @@ TEST_F(Repairs, AKillTakesTheLastCopyOnlyIfNoNodeShowsItLater) {
     const auto lost = std::ranges::find(found.findings, Version{1}, &metrics::Finding::version);
     ASSERT_NE(lost, found.findings.end());
     using Ends = std::vector<std::pair<NodeId, Tick>>;
-    EXPECT_EQ(lost->ends_of_copies, shows_it_again ? Ends() : Ends({{2, 3 * kSecond}}));
+    EXPECT_EQ(lost->killed_holders, shows_it_again ? Ends() : Ends({{2, 3 * kSecond}}));
   }
 }
 

@@ -54,7 +54,7 @@ publish = {{ versions = 9, interval = "{}us", deadline = "1h" }}
   VirtualWorld world(toml);
   world.pass(200);
   const NodeStates& nodes = world.engine().nodes();
-  RC_ASSERT(nodes.all_attend());
+  RC_ASSERT(nodes.all_handle_immediately());
   for (NodeId node = 0; node < 4; ++node) {
     RC_ASSERT(nodes.is_up(node));
     RC_ASSERT(nodes.when(node, nodes.local_time(node, 200) + 1'000) == 1'200);

@@ -14,7 +14,7 @@ using ::testing::ElementsAre;
 using ::testing::IsEmpty;
 
 /// Needs the same time for each message, and counts the messages.
-class Steady final : public faults::Slowness {
+class Steady final : public faults::Slowdown {
  public:
   explicit Steady(Duration delay) : delay_(delay) {}
   Duration takes(NodeId, Tick) override {

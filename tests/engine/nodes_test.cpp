@@ -8,7 +8,7 @@ namespace {
 TEST(Nodes, AllAreUpAndAttendAtFirst) {
   const NodeStates nodes(3);
   EXPECT_TRUE(nodes.is_up(2));
-  EXPECT_TRUE(nodes.all_attend());
+  EXPECT_TRUE(nodes.all_handle_immediately());
   EXPECT_TRUE(nodes.handles_immediately(2));
   EXPECT_FALSE(nodes.is_paused(2));
   EXPECT_FALSE(nodes.is_slow(2));
@@ -28,7 +28,7 @@ TEST(Nodes, GoOnOnceAllTheirPausesHaveEnded) {
   nodes.pause(1);
   nodes.pause(1);
   EXPECT_TRUE(nodes.is_up(1));
-  EXPECT_FALSE(nodes.all_attend());
+  EXPECT_FALSE(nodes.all_handle_immediately());
   EXPECT_TRUE(nodes.handles_immediately(0));
   nodes.resume(1);
   EXPECT_TRUE(nodes.is_paused(1));
@@ -36,7 +36,7 @@ TEST(Nodes, GoOnOnceAllTheirPausesHaveEnded) {
   nodes.resume(1);
   EXPECT_FALSE(nodes.is_paused(1));
   EXPECT_TRUE(nodes.handles_immediately(1));
-  EXPECT_TRUE(nodes.all_attend());
+  EXPECT_TRUE(nodes.all_handle_immediately());
 }
 
 TEST(Nodes, APauseStaysOnANodeThatIsDown) {

@@ -1,6 +1,6 @@
 // Which traffic of servers a fault hits.
 
-#include "faults/aim.hpp"
+#include "faults/traffic_filter.hpp"
 
 #include <gtest/gtest.h>
 

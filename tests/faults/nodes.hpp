@@ -55,11 +55,11 @@ class Nodes final : public NodeControl {
     did("resume", node);
   }
 
-  void slow(NodeId node, Slowness& by) override {
+  void slow(NodeId node, Slowdown& by) override {
     slowness[node] = &by;
     did("slow", node);
   }
-  void unslow(NodeId node, Slowness& by) override {
+  void unslow(NodeId node, Slowdown& by) override {
     if (slowness.at(node) == &by) slowness.erase(node);
     did("unslow", node);
   }
@@ -68,7 +68,7 @@ class Nodes final : public NodeControl {
     begins ? static_cast<void>(stalled.insert(node)) : static_cast<void>(stalled.erase(node));
     did("stall", node);
   }
-  void mislead(NodeId node, const NameFault&, bool begins) override {
+  void set_dns_fault(NodeId node, const NameFault&, bool begins) override {
     begins ? static_cast<void>(misled.insert(node)) : static_cast<void>(misled.erase(node));
     did("mislead", node);
   }
@@ -86,7 +86,7 @@ class Nodes final : public NodeControl {
   std::set<NodeId> leaving;  ///< these linger after they were taken down
   bool has_contact = true;
   std::map<NodeId, std::uint32_t> kills;
-  std::map<NodeId, Slowness*> slowness;
+  std::map<NodeId, Slowdown*> slowness;
   std::map<NodeId, double> factors;
   std::set<NodeId> misled;
   std::set<NodeId> stalled;

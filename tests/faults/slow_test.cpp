@@ -51,7 +51,7 @@ TEST_F(Slow, MayGrowSlowerWhileItLasts) {
                                     "ramp = { from = \"10us\", to = \"30us\", over = \"100us\" }\nat = "
                                     "\"1ms\"\nfor = \"1s\"\nevery = \"2s\""));
   acts(layer, nodes_, kMillisecond);
-  Slowness& slowness = *nodes_.slowness.at(3);
+  Slowdown& slowness = *nodes_.slowness.at(3);
   EXPECT_EQ(slowness.takes(3, 1'000), 10);
   EXPECT_EQ(slowness.takes(3, 1'050), 20);
   EXPECT_EQ(slowness.takes(3, 1'100), 30);

@@ -293,7 +293,7 @@ TEST(Wires, DatagramsAreCopiedReorderedAndGarbled) {
 }
 
 TEST(Wires, ASlowMachineTakesOnePacketAtATime) {
-  struct ASecond final : faults::Slowness {
+  struct ASecond final : faults::Slowdown {
     Duration takes(NodeId, Tick) override { return kSecond; }
   } slowness;
   TwoMachines two;

@@ -130,7 +130,7 @@ TEST_F(TrueConclusions, TheWaitOfAControlRunIsNoRecovery_ButTheSavedScenarioHasI
     Outcome outcome = outcome_with(scenario);
     metrics::ProgramResult& found = outcome.programs.value();
     found.add("outside", {.kind = {"stays-outside"}, .tolerated = metrics::Finding::Tolerated()});
-    found.waits.of_controls = 4 * kMinute;
+    found.waits.longest_control_wait = 4 * kMinute;
     return outcome;
   });
   Confirmer confirmer(runner, plan_.program, runner::nobody(), true);

@@ -350,7 +350,7 @@ TEST_F(Try, SearchesBetweenTheRowsOfAServerAndRunsTheDearOnesLast) {
   plan_ = {.program = a_server(), .rounds = 90};
   tried([](const Scenario& scenario) {
     Outcome outcome = outcome_with(scenario);
-    outcome.programs->traffic.most_named = 0;
+    outcome.programs->traffic.most_looked_up = 0;
     return outcome;
   });
   std::vector<std::string> names;

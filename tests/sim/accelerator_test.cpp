@@ -8,7 +8,7 @@
 #include <string>
 
 #include "scenario/reader.hpp"
-#include "sim/batch/columns.hpp"
+#include "sim/batch/accelerator.hpp"
 #include "sim/simulation.hpp"
 #include "tests/sim/any_scenario.hpp"
 #include "tests/sim/told.hpp"

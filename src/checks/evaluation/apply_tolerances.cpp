@@ -48,7 +48,7 @@ std::pair<std::string_view, const metrics::FindingKind*> warning_of(const Tolera
 bool reaches(const Tolerance& tolerance, const Finding& finding) {
   using Predates = metrics::FindingScope::Predates;
   const bool predates_wipe = finding.scope.predates == Predates::wipe;
-  if (tolerance.cause == Tolerance::Cause::lost_memory) return finding.scope.may_need_an_end();
+  if (tolerance.cause == Tolerance::Cause::lost_memory) return finding.scope.may_need_node_down();
   if (tolerance.cause == Tolerance::Cause::lost_data && (finding.scope.is_repairable || predates_wipe))
     return false;
   if (tolerance.has_rejoined && predates_wipe) return false;
@@ -116,7 +116,7 @@ void tolerance(Finding& finding, const std::vector<const Tolerance*>& used,
     return each->cause == used.front()->cause && each->node == finding.node;
   });
   const std::string& lead =
-      is_behind ? finding.scope.why_behind : (own == used.end() ? used.front() : *own)->text;
+      is_behind ? finding.scope.rejoin_explanation : (own == used.end() ? used.front() : *own)->text;
   finding.text = lead + (lead.ends_with(". ") ? capitalized(finding.text) : finding.text);
   const auto [metric, finding_kind] = is_behind ? std::pair(kBehind, &kNoCatchUp) : warning_of(*used.front());
   finding.metric = metric;

@@ -44,12 +44,12 @@ Duration Engine::ActingNode::until_round(Duration interval, bool aligned) const 
 
 std::uint64_t Engine::ActingNode::random(std::uint64_t range) const {
   const RandomKey key =
-      engine_.coins_.with(static_cast<std::uint64_t>(engine_.version_of(cause_))).with(cause_.name);
+      engine_.protocol_random_key_.with(static_cast<std::uint64_t>(engine_.version_of(cause_))).with(cause_.name);
   const std::uint32_t incarnation = engine_.commit_counter_.incarnation(cause_.node);
   return below(range, key.block(cause_.node, incarnation, cause_.round, 0));
 }
 
-protocol::PeerOutage Engine::ActingNode::silence(NodeId peer) {
+protocol::PeerOutage Engine::ActingNode::last_outage(NodeId peer) {
   if (!engine_.nodes_.is_up(peer)) return {.begin = engine_.down_at_[peer]};
   const auto [begin, end] = engine_.network_.faults().last_cut(cause_.node, peer, engine_.now_);
   return {begin, end};

@@ -22,15 +22,15 @@ Engine::Engine(const scenario::Scenario& scenario, const WorldTraits& world, Obs
       down_at_(scenario.cluster.nodes),
       inbox_(nodes_),
       timers_(scenario.cluster.nodes),
-      tries_(scenario),
+      attempts_(scenario),
       peers_(scenario.seed, scenario.cluster.nodes),
       network_(scenario, world),
       commit_counter_(make_commit_counter(scenario)),
       held_versions_(scenario.cluster.nodes, commit_counter_),
-      healed_at_(heal_of(scenario)),
+      healed_at_(heal_time_of(scenario)),
       writers_(writers_of(scenario)),
-      names_(scenario.seed, "names"),
-      coins_(scenario.seed, "coins"),
+      message_id_key_(scenario.seed, "names"),
+      protocol_random_key_(scenario.seed, "coins"),
       rounds_(scenario.seed, "rounds"),
       draws_of_writes_(scenario.seed, "writes") {
   if (world.slack > 0) slack_.emplace(scenario.cluster.nodes, world.slack);
@@ -74,13 +74,13 @@ void Engine::finish_instant() {
   deliveries_.clear();
   for (const Event& answer : received_responses_) handle_response(answer);
   received_responses_.clear();
-  if (may_end_versions()) end_versions();
+  if (may_settle_versions()) settle_versions();
   fire_timers();
   // `publish` may append to `publishing_`, so use an index and a copy.
   for (std::size_t i = 0; i < publishing_.size(); ++i) publish(Event(publishing_[i]));
   publishing_.clear();
   fire_timers();  // A node that has just written a version may have set a timer without delay.
-  if (may_end_versions()) end_versions();
+  if (may_settle_versions()) settle_versions();
   if (gap_) find_next_gap();
 }
 
@@ -111,7 +111,7 @@ void Engine::finish_node_changes(Tick due) {
   if (healed_at_ <= due) commit_counter_.record_healing(std::exchange(healed_at_, kNever));
   // A node that went down may have decided the outcome of any unsettled version. The versions are only
   // checked at the end of the instant, so the deliveries of this instant still count.
-  maybe_over_.append_range(commit_counter_.unsettled());
+  settle_candidates_.append_range(commit_counter_.unsettled());
   schedule_faults();
 }
 
@@ -142,9 +142,9 @@ void Engine::schedule_timer(const Event& timer) {
 /// or slow nodes. The result must not depend on the order in the queue. The ids of stored payloads do depend
 /// on it, so the sort treats them all as equal.
 void Engine::sort_events(std::span<Event> events) {
-  if (events.size() < 2 || (nodes_.all_attend() && !network_.faults().remembers(now_))) return;
+  if (events.size() < 2 || (nodes_.all_handle_immediately() && !network_.faults().remembers(now_))) return;
   std::ranges::sort(events, {}, [](const Event& event) {
-    const ContentId what = PayloadTable::is_text(event.content) ? kMaxVersions : event.content;
+    const ContentId what = PayloadTable::is_stored(event.content) ? kMaxVersions : event.content;
     return std::tuple(what, event.node, event.is_corrupted, event.from, event.number);
   });
 }
@@ -163,8 +163,8 @@ void Engine::fire_timer(const Event& timer) {
   if (nodes_.is_paused(timer.node)) return paused_timers_[timer.node].push_back(timer);
   Cause cause = {.node = timer.node, .at = timer.sent_at(), .version = timer.content, .round = timer.number};
   if (PayloadTable::is_version(timer.content)) {
-    timers_.rang(timer.content, timer.node);
-    if (!timers_.any(timer.content)) maybe_over_.push_back(timer.content);
+    timers_.on_fired(timer.content, timer.node);
+    if (!timers_.any(timer.content)) settle_candidates_.push_back(timer.content);
   } else {
     // Rounds count from 1 again after a restart, so this keeps their random draws distinct.
     cause.name = downs_[timer.node];
@@ -193,7 +193,7 @@ Tick Engine::last_commit_time(VersionIndex version) {
 
 /// Handles the deadline of a version. If slack extends the deadline, schedules another deadline event.
 void Engine::pass_deadline(VersionIndex version) {
-  maybe_over_.push_back(version);
+  settle_candidates_.push_back(version);
   const Tick last = last_commit_time(version);
   if (now_ > last || commit_counter_.is_settled(version)) return;
   end_ = std::max(end_, last);
@@ -201,7 +201,7 @@ void Engine::pass_deadline(VersionIndex version) {
 }
 
 /// Whether nothing can change the outcome of a version any more.
-bool Engine::is_over(VersionIndex version) {
+bool Engine::can_settle(VersionIndex version) {
   const bool late = now_ > last_commit_time(version);
   const bool busy = commit_counter_.in_flight(version) != 0 || timers_.any(version);
   // A version with key/value entries can still commit if newer writes overwrite all its keys.
@@ -215,13 +215,13 @@ bool Engine::is_over(VersionIndex version) {
   return late || commit_counter_.is_committed(version) || !deaths_may_commit;
 }
 
-/// Settles each version in `maybe_over_` whose outcome is final, and frees its state if possible.
-void Engine::end_versions() {
+/// Settles each version in `settle_candidates_` whose outcome is final, and frees its state if possible.
+void Engine::settle_versions() {
   if (open_until_ != kNever) return;
   if (!commit_counter_.state().empty())
-    for (const VersionIndex version : commit_counter_.commit_overtaken(now_)) maybe_over_.push_back(version);
-  for (const VersionIndex version : maybe_over_) {
-    if (!PayloadTable::is_version(version) || commit_counter_.is_settled(version) || !is_over(version))
+    for (const VersionIndex version : commit_counter_.commit_overtaken(now_)) settle_candidates_.push_back(version);
+  for (const VersionIndex version : settle_candidates_) {
+    if (!PayloadTable::is_version(version) || commit_counter_.is_settled(version) || !can_settle(version))
       continue;
     commit_counter_.settle(version, now_);
     if (const metrics::VersionRecord& record = commit_counter_.record(version);
@@ -234,7 +234,7 @@ void Engine::end_versions() {
     held_versions_.released(version);
     timers_.close(version);
   }
-  maybe_over_.clear();
+  settle_candidates_.clear();
 }
 
 std::uint64_t Engine::count_queued_messages() {

@@ -240,11 +240,11 @@ class Engine final : private faults::NodeControl {
   void fire_timer(const Event& timer);
   bool may_recover() const;
   bool may_converge() const;
-  bool is_over(VersionIndex version);
+  bool can_settle(VersionIndex version);
   void pass_deadline(VersionIndex version);
   Tick last_commit_time(VersionIndex version);
-  bool may_end_versions() const { return !maybe_over_.empty() || !commit_counter_.state().empty(); }
-  void end_versions();
+  bool may_settle_versions() const { return !settle_candidates_.empty() || !commit_counter_.state().empty(); }
+  void settle_versions();
   metrics::Outcome close(metrics::CommitCounter& commit_counter, bool interrupted) const;
 
   // node_faults.cpp: what faults do to nodes.
@@ -254,8 +254,8 @@ class Engine final : private faults::NodeControl {
   bool restart(NodeId node) override;
   void pause(NodeId node) override;
   void resume(NodeId node) override;
-  void slow(NodeId node, faults::Slowness& by) override;
-  void unslow(NodeId node, faults::Slowness& by) override;
+  void slow(NodeId node, faults::Slowdown& by) override;
+  void unslow(NodeId node, faults::Slowdown& by) override;
   void skew(NodeId node, double factor) override;
   void unskew(NodeId node, double factor) override;
   void start(NodeId node);
@@ -293,7 +293,7 @@ class Engine final : private faults::NodeControl {
   // `reschedule_skewed_timers` has moved the old timers, so that their new timers are not moved.
   std::set<NodeId> late_starts_;
   TimerCounts timers_;
-  PublishAttempts tries_;
+  PublishAttempts attempts_;
 
   PeerSelector peers_;
   Network network_;
@@ -314,8 +314,8 @@ class Engine final : private faults::NodeControl {
   std::vector<NodeId> writers_;  // The nodes that write versions. Empty if the initiator publishes them.
   // Whether a user has changed the run. That affects all versions, so they are not independent samples.
   bool controlled_ = false;
-  RandomKey names_;
-  RandomKey coins_;
+  RandomKey message_id_key_;
+  RandomKey protocol_random_key_;
   RandomKey rounds_;
   RandomKey draws_of_writes_;
   MessageBatch batch_;
@@ -331,7 +331,7 @@ class Engine final : private faults::NodeControl {
   std::vector<Event> due_timers_;
   std::vector<Event> publishing_;
   // The versions that may be able to settle at the end of this instant.
-  std::vector<VersionIndex> maybe_over_;
+  std::vector<VersionIndex> settle_candidates_;
 };
 
 /// The node that the protocol acts on during one call.
@@ -353,7 +353,7 @@ class Engine::ActingNode final : public protocol::Node {
   }
   std::uint64_t random(std::uint64_t range) const override;
   Tick now() const override { return engine_.now_; }
-  protocol::PeerOutage silence(NodeId peer) override;
+  protocol::PeerOutage last_outage(NodeId peer) override;
   void refuse(VersionIndex version) override;
 
  private:

@@ -17,7 +17,7 @@ metrics::CommitCounter make_commit_counter(const scenario::Scenario& scenario) {
   return commit_counter;
 }
 
-Tick heal_of(const scenario::Scenario& scenario) {
+Tick heal_time_of(const scenario::Scenario& scenario) {
   if (!scenario::expects_recovery(scenario) && !scenario::expects_convergence(scenario)) return kNever;
   const std::optional<faults::Outage> outage = faults::outage(scenario);
   return outage ? outage->heals : kNever;

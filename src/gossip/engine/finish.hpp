@@ -14,7 +14,7 @@ metrics::CommitCounter make_commit_counter(const scenario::Scenario& scenario);
 
 /// Returns when all faults have healed. Returns `kNever` if none heals, or if the scenario expects neither
 /// recovery nor convergence.
-Tick heal_of(const scenario::Scenario& scenario);
+Tick heal_time_of(const scenario::Scenario& scenario);
 
 Progress progress_of(const metrics::CommitCounter& commit_counter, Tick now, Tick end);
 

@@ -18,8 +18,8 @@ namespace hearsay::engine {
 
 /// A paused node handles nothing. When it resumes, it handles its messages in order of arrival. A slow node
 /// handles one message at a time, and each takes some processing time. Time spent in a pause does not count
-/// towards that. `Thing` is the caller's type for a message or a request.
-template <typename Thing>
+/// towards that. `Message` is the caller's type for a message or a request.
+template <typename Message>
 class Inbox {
  public:
   /// `nodes` must outlive the inbox.
@@ -28,7 +28,7 @@ class Inbox {
   bool empty() const { return boxes_.empty(); }
 
   /// Queues `thing` at a node that is up, but paused or slow. Calls must come in order of time.
-  void put(NodeId node, Tick at, Thing thing) {
+  void put(NodeId node, Tick at, Message thing) {
     Box& box = boxes_[node];
     box.waiting.push_back({at, std::move(thing)});
     if (box.waiting.size() == 1) begin(node, box, at);
@@ -61,7 +61,7 @@ class Inbox {
       const auto found = boxes_.find(node);
       HEARSAY_CHECK(found != boxes_.end(), "an empty inbox is scheduled");
       stop(node, found->second);
-      Thing thing = std::move(found->second.waiting.front().thing);
+      Message thing = std::move(found->second.waiting.front().thing);
       found->second.waiting.pop_front();
       if (found->second.waiting.empty())
         boxes_.erase(found);
@@ -83,7 +83,7 @@ class Inbox {
  private:
   struct Waiting {
     Tick came;
-    Thing thing;
+    Message thing;
   };
   struct Box {
     std::deque<Waiting> waiting;  // Never empty.

@@ -99,7 +99,7 @@ void Engine::enqueue(MessageBatch& batch, const Event* request) {
   const bool is_original = request == nullptr && batch.copy() == 0;
   const bool is_try = is_original && batch.from()[0] == kInitiator;
   const bool is_answered = is_original && !is_try && protocol_->uses_responses && !protocol_->one_way;
-  if (request == nullptr && protocol_->uses_responses) batch.draw(names_);
+  if (request == nullptr && protocol_->uses_responses) batch.draw(message_id_key_);
   const std::uint32_t downs = request ? request->downs : is_answered ? downs_[batch.from()[0]] : 0;
   for (std::size_t i = 0; i < batch.size(); ++i) {
     const MessageMarks marks = batch.marks(i);
@@ -162,7 +162,7 @@ void Engine::handle_message(const Event& message) {
   if (!fails && !message.is_corrupted) read(message);
   if (message.is_publish_attempt) end_attempt(message, fails);
   for (const VersionIndex version : carried)
-    if (commit_counter_.in_flight(version) == 0) maybe_over_.push_back(version);
+    if (commit_counter_.in_flight(version) == 0) settle_candidates_.push_back(version);
   if (message.is_response) on_response_ended(message.content);
   payloads_.drop(message.content);
 }
@@ -179,7 +179,7 @@ void Engine::end_attempt(const Event& message, bool fails) {
 void Engine::on_response_ended(ContentId answer) {
   const ContentId request = payloads_.request(answer);
   const std::span<const VersionIndex> carried = payloads_.carried(request);
-  maybe_over_.append_range(carried);
+  settle_candidates_.append_range(carried);
 }
 
 void Engine::read(const Event& message) {
@@ -253,7 +253,7 @@ void Engine::learn(const VersionDelivery& delivery) {
     observer_.learned(commit_counter_.version(version), now_, commit_counter_.holders(version), commits);
   ActingNode me(*this, {.node = node, .at = now_ - transfer_time_, .version = version});
   protocol_->learned(me, version);
-  if (commits) maybe_over_.push_back(version);
+  if (commits) settle_candidates_.push_back(version);
 }
 
 /// Passes a response to the protocol, and then sends the versions that the response asks for. Those are sent

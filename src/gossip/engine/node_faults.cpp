@@ -105,12 +105,12 @@ void Engine::resume(NodeId node) {
   for (const Event& timer : std::exchange(paused_timers_[node], {})) due_timers_.push_back(timer);
 }
 
-void Engine::slow(NodeId node, faults::Slowness& by) {
+void Engine::slow(NodeId node, faults::Slowdown& by) {
   nodes_.slow(node, by);
   on_attention_changed(node);
 }
 
-void Engine::unslow(NodeId node, faults::Slowness& by) {
+void Engine::unslow(NodeId node, faults::Slowdown& by) {
   nodes_.unslow(node, by);
   on_attention_changed(node);
 }

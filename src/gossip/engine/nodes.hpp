@@ -25,8 +25,8 @@ class NodeStates {
   void bring_up(NodeId node) { down_.clear(node); }
 
   /// Whether a node handles messages immediately: it is neither paused nor slow.
-  bool handles_immediately(NodeId node) const { return all_attend() || (!is_paused(node) && !is_slow(node)); }
-  bool all_attend() const { return paused_.empty() && slow_.empty(); }
+  bool handles_immediately(NodeId node) const { return all_handle_immediately() || (!is_paused(node) && !is_slow(node)); }
+  bool all_handle_immediately() const { return paused_.empty() && slow_.empty(); }
   bool is_paused(NodeId node) const { return paused_.contains(node); }
   bool is_slow(NodeId node) const { return slow_.contains(node); }
 
@@ -38,9 +38,9 @@ class NodeStates {
   }
 
   /// Adds a slowdown to the node, or removes it.
-  void slow(NodeId node, faults::Slowness& by) { slow_[node].push_back(&by); }
-  void unslow(NodeId node, faults::Slowness& by) {
-    std::vector<faults::Slowness*>& all = slow_.at(node);
+  void slow(NodeId node, faults::Slowdown& by) { slow_[node].push_back(&by); }
+  void unslow(NodeId node, faults::Slowdown& by) {
+    std::vector<faults::Slowdown*>& all = slow_.at(node);
     const auto found = std::ranges::find(all, &by);
     HEARSAY_CHECK(found != all.end(), "a fault removes a slowdown that it has not added");
     all.erase(found);
@@ -50,7 +50,7 @@ class NodeStates {
   /// How long a slow node needs for the next message, which it begins to handle at `at`.
   Duration next_takes(NodeId node, Tick at) const {
     Duration sum = 0;
-    for (faults::Slowness* slowness : slow_.at(node)) sum += slowness->takes(node, at);
+    for (faults::Slowdown* slowness : slow_.at(node)) sum += slowness->takes(node, at);
     return sum;
   }
 
@@ -70,9 +70,9 @@ class NodeStates {
 
   /// `local_time` converts the true time to the time on the node's clock, in microseconds. `when` is its
   /// inverse.
-  double local_time(NodeId node, Tick at) const { return turn_before(node, at, &Turn::since).at(at); }
+  double local_time(NodeId node, Tick at) const { return segment_at(node, at, &ClockSegment::since).at(at); }
   Tick when(NodeId node, double local_time) const {
-    const Turn& turn = turn_before(node, local_time, &Turn::local_time);
+    const ClockSegment& turn = segment_at(node, local_time, &ClockSegment::local_time);
     return turn.since + std::llround((local_time - turn.local_time) / turn.speed);
   }
 
@@ -85,7 +85,7 @@ class NodeStates {
 
   /// The new time of a timer that was due at `at` before the clock last changed its speed.
   Tick retimed(NodeId node, Tick at) const {
-    const std::vector<Turn>& turns = clocks_.at(node).turns;
+    const std::vector<ClockSegment>& turns = clocks_.at(node).turns;
     HEARSAY_CHECK(turns.size() >= 2, "a timer is rescheduled although its clock has not changed speed");
     return when(node, turns[turns.size() - 2].at(at));
   }
@@ -93,7 +93,7 @@ class NodeStates {
  private:
   /// One segment of a clock's history: from `since` until the next segment, the clock runs at a constant
   /// speed.
-  struct Turn {
+  struct ClockSegment {
     Tick since = 0;
     double local_time = 0;
     double speed = 1;
@@ -103,13 +103,13 @@ class NodeStates {
   struct Clock {
     // Ascending, so that their rounded product does not depend on the order in which they were added.
     std::vector<double> factors = {};
-    std::vector<Turn> turns = {Turn{}};  // In order of time.
+    std::vector<ClockSegment> turns = {ClockSegment{}};  // In order of time.
   };
 
   static void turn(Clock& clock, Tick now) {
     double speed = 1;
     for (const double factor : clock.factors) speed *= factor;
-    Turn& last = clock.turns.back();
+    ClockSegment& last = clock.turns.back();
     // Merge the changes of one instant.
     if (last.since == now && clock.turns.size() > 1)
       last.speed = speed;
@@ -120,8 +120,8 @@ class NodeStates {
   /// Returns the last segment of the node's clock that starts at or before `value`. `by` selects whether
   /// `value` is a true time or a local time.
   template <typename Value>
-  const Turn& turn_before(NodeId node, Value value, Value Turn::* by) const {
-    static const Turn none;
+  const ClockSegment& segment_at(NodeId node, Value value, Value ClockSegment::* by) const {
+    static const ClockSegment none;
     const auto clock = clocks_.find(node);
     if (clock == clocks_.end()) return none;
     const auto next = std::ranges::upper_bound(clock->second.turns, value, {}, by);
@@ -132,7 +132,7 @@ class NodeStates {
   // By node: the number of pauses, the slowdowns, and the clock if it was ever skewed. These maps are never
   // iterated, since their order is not deterministic.
   std::unordered_map<NodeId, std::uint32_t> paused_;
-  std::unordered_map<NodeId, std::vector<faults::Slowness*>> slow_;
+  std::unordered_map<NodeId, std::vector<faults::Slowdown*>> slow_;
   std::unordered_map<NodeId, Clock> clocks_;
 };
 

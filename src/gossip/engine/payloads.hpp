@@ -18,11 +18,11 @@ namespace hearsay::engine {
 ///  - `kNothing`: an empty message, or an empty response to one.
 ///  - From `kHeld`: the response "I already held that version", for each version.
 ///  - From `kNotHeld`: the response "I did not hold that version", for each version.
-///  - From `kTexts`: any other payload. It is stored in this table, and is reference-counted.
+///  - From `kFirstStored`: any other payload. It is stored in this table, and is reference-counted.
 class PayloadTable {
  public:
   static bool is_version(ContentId what) { return what < kMaxVersions; }
-  static bool is_text(ContentId what) { return what >= kTexts; }
+  static bool is_stored(ContentId what) { return what >= kFirstStored; }
 
   /// Returns the id of the response to a message that carried only `version`.
   static ContentId answer(VersionIndex version, bool held) { return (held ? kHeld : kNotHeld) + version; }
@@ -35,23 +35,23 @@ class PayloadTable {
     use(request);
     std::vector<VersionIndex> carried;
     text.carries.for_each([&carried](VersionIndex version) { carried.push_back(version); });
-    const ContentId place = texts_.keep({std::move(text), std::move(carried), request});
-    count(texts_[place], 1);
-    return kTexts + place;
+    const ContentId place = stored_.keep({std::move(text), std::move(carried), request});
+    count(stored_[place], 1);
+    return kFirstStored + place;
   }
 
   /// `use` adds a reference to the content `what`. `drop` removes one.
   void use(ContentId what) {
-    if (what >= kTexts)
-      texts_.use(what - kTexts);
+    if (what >= kFirstStored)
+      stored_.use(what - kFirstStored);
     else if (what >= kHeld)
       ++mentions(request(what));
   }
   void drop(ContentId what) {
     if (what < kHeld) return;
-    if (what < kTexts) {
+    if (what < kFirstStored) {
       --mentions(request(what));
-    } else if (texts_.drop(what - kTexts)) {
+    } else if (stored_.drop(what - kFirstStored)) {
       count(text(what), -1);
       drop(text(what).request);
     }
@@ -64,7 +64,7 @@ class PayloadTable {
   /// variable lives and the payload is referenced.
   std::span<const VersionIndex> carried(const ContentId& what) const {
     if (is_version(what)) return {&what, 1};
-    if (what < kTexts) return {};
+    if (what < kFirstStored) return {};
     return text(what).carried;
   }
 
@@ -72,14 +72,14 @@ class PayloadTable {
 
   protocol::Payload read(ContentId what) const {
     if (is_version(what)) return {.carries = Versions(what)};
-    if (what >= kTexts) return text(what).text;
+    if (what >= kFirstStored) return text(what).text;
     if (what >= kHeld && what < kNotHeld) return {.holds = Versions(request(what))};
     return {};
   }
 
   /// Copies the fields that an HTTP body does not encode: the transport and the tag.
   void copy_envelope(ContentId from, protocol::Payload& to) const {
-    if (!is_text(from)) return;
+    if (!is_stored(from)) return;
     to.transport = text(from).text.transport;
     to.tag = text(from).text.tag;
   }
@@ -87,7 +87,7 @@ class PayloadTable {
   /// Returns the content of the request that `answer` responds to.
   ContentId request(ContentId answer) const {
     if (answer == kNothing) return kNothing;
-    if (answer >= kTexts) return text(answer).request;
+    if (answer >= kFirstStored) return text(answer).request;
     return answer - (answer >= kNotHeld ? kNotHeld : kHeld);
   }
 
@@ -95,7 +95,7 @@ class PayloadTable {
   static constexpr ContentId kNothing = kMaxVersions;
   static constexpr ContentId kHeld = kMaxVersions + 1;
   static constexpr ContentId kNotHeld = kHeld + kMaxVersions;
-  static constexpr ContentId kTexts = kNotHeld + kMaxVersions;
+  static constexpr ContentId kFirstStored = kNotHeld + kMaxVersions;
 
   struct Text {
     protocol::Payload text = {};
@@ -103,7 +103,7 @@ class PayloadTable {
     ContentId request = kNothing;
   };
 
-  const Text& text(ContentId what) const { return texts_[what - kTexts]; }
+  const Text& text(ContentId what) const { return stored_[what - kFirstStored]; }
 
   std::uint32_t& mentions(VersionIndex version) {
     if (version >= mentions_.size()) mentions_.resize(version + 1);
@@ -116,7 +116,7 @@ class PayloadTable {
     if (is_version(text.request)) add(text.request);
   }
 
-  SharedPool<Text> texts_;
+  SharedPool<Text> stored_;
   std::vector<std::uint32_t> mentions_;  // By version: how many stored payloads and responses involve it.
 };
 

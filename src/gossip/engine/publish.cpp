@@ -22,7 +22,7 @@ constexpr Version kFirstOfNode = 1'000'000'000;
 
 void Engine::publish(const Event& due) {
   if (due.number != 0) {
-    timers_.rang(due.content, kInitiator);
+    timers_.on_fired(due.content, kInitiator);
     return send_to_cluster(due.content, due.at, due.number);
   }
   if (commit_counter_.count_opened() == kMaxVersions) return;
@@ -40,16 +40,16 @@ void Engine::publish_next(Tick due) {
 }
 
 void Engine::send_to_cluster(VersionIndex version, Tick due, Round number) {
-  tries_.begin(version, due, number);
+  attempts_.begin(version, due, number);
   ActingNode initiator(*this, {.node = kInitiator, .at = due, .version = version, .round = number});
   initiator.gossip(version, scenario_.publish.fanout);
-  maybe_over_.push_back(version);
+  settle_candidates_.push_back(version);
 }
 
 /// Records that a message of the initiator has failed, or will get no response. Schedules a retry if all
 /// messages of the attempt have failed.
 void Engine::fail_attempt(VersionIndex version) {
-  const std::optional<Event> next = tries_.fail(version, now_, commit_counter_.deadline(version));
+  const std::optional<Event> next = attempts_.fail(version, now_, commit_counter_.deadline(version));
   if (!next) return;
   timers_.set(version, kInitiator);
   next->at <= now_ ? publishing_.push_back(*next) : queue_.push(*next);
@@ -113,7 +113,7 @@ void Engine::write_next(Version version, Tick due) {
   std::size_t tried = 0;
   const auto writer = [&] { return writers_[(first + tried) % writers_.size()]; };
   while (tried < writers_.size() && (!nodes_.is_up(writer()) || nodes_.is_paused(writer()))) ++tried;
-  if (tried == writers_.size()) return maybe_over_.push_back(open(version, due));
+  if (tried == writers_.size()) return settle_candidates_.push_back(open(version, due));
   std::vector<Entry> entries;
   for (std::uint32_t i = 0; i < scenario_.publish.entries; ++i) {
     const std::uint64_t key = (scaled(scenario_.publish.keys, drawn[1]) + i) % scenario_.publish.keys;

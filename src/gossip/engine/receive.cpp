@@ -42,9 +42,9 @@ void Engine::receive_request(Tick now, Event request, std::optional<protocol::Pa
   transfer_time_ = 0;
   if (reply_.answer) return;
   const std::span<const VersionIndex> carried = payloads_.carried(sent);
-  maybe_over_.append_range(carried);
+  settle_candidates_.append_range(carried);
   payloads_.drop(sent);
-  end_versions();
+  settle_versions();
 }
 
 void Engine::receive_response(Tick now, const Event& request, Event answer,
@@ -69,7 +69,7 @@ void Engine::replace_content(Event& message, ContentId received) {
   if (sent == received) return;
   const std::span<const VersionIndex> carried = payloads_.carried(sent);
   if (!message.is_uncounted) commit_counter_.record_altered(carried, payloads_.carried(received));
-  maybe_over_.append_range(carried);
+  settle_candidates_.append_range(carried);
   payloads_.drop(sent);
 }
 

@@ -31,7 +31,7 @@ class TimerCounts {
     ++versions_[version].all;
     if (!std::exchange(versions_[version].is_busy, true)) busy_.push_back(version);
   }
-  void rang(VersionIndex version, NodeId node) {
+  void on_fired(VersionIndex version, NodeId node) {
     --versions_[version].by_node[place(node)];
     --versions_[version].all;
   }

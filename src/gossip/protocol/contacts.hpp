@@ -44,16 +44,16 @@ struct ContactPolicy {
   bool push = true;
   bool pull = true;
 
-  /// `begin` sets the timer of the first round, and `go_on` that of the round after `round`.
+  /// `begin` sets the timer of the first round, and `schedule_next_round` that of the round after `round`.
   void begin(Node& me, VersionIndex version, Round first = 1) const {
     me.after(me.until_round(interval, aligned), version, first);
   }
-  void go_on(Node& me, VersionIndex version, Round round) const { me.after(interval, version, round + 1); }
+  void schedule_next_round(Node& me, VersionIndex version, Round round) const { me.after(interval, version, round + 1); }
 
   /// Runs one round of a full exchange: sends the list of the node's versions, and schedules the next round.
   void exchange(Node& me, Round round) const {
     me.gossip({.holds = me.held()}, fanout);
-    go_on(me, kNoVersion, round);
+    schedule_next_round(me, kNoVersion, round);
   }
 
   /// Responds to an exchange: sends the versions that the peer is missing (with `pull`), and asks for the

@@ -16,9 +16,9 @@ constexpr double kSlowestProbes = 8;
 constexpr double kLongestSuspicion = 6;
 
 /// A stream of random numbers for one call of the protocol, in which `Node::random` gives only a single draw.
-class Dice {
+class RandomStream {
  public:
-  explicit Dice(const Node& me) : key_(me.random(std::numeric_limits<std::uint64_t>::max()), "dice") {}
+  explicit RandomStream(const Node& me) : key_(me.random(std::numeric_limits<std::uint64_t>::max()), "dice") {}
 
   std::uint32_t below(std::uint64_t range) {
     return static_cast<std::uint32_t>(scaled(range, key_.block(thrown_++, 0, 0, 0)[0]));
@@ -58,8 +58,8 @@ const MembershipView::Delays& MembershipView::delays(Node& me, Tick begin) {
   if (known.begin == begin) return known;
   const std::vector<NodeId> sample = sample_of_peers(me, 0);
   const auto heard = std::ranges::count_if(sample, [&](NodeId peer) {
-    const PeerOutage silence = me.silence(peer);
-    return begin < silence.begin || begin >= silence.end;
+    const PeerOutage last_outage = me.last_outage(peer);
+    return begin < last_outage.begin || begin >= last_outage.end;
   });
   const double peers = me.nodes() - 1;
   const double side = 1 + peers * static_cast<double>(heard) / static_cast<double>(sample.size());
@@ -73,13 +73,13 @@ const MembershipView::Delays& MembershipView::delays(Node& me, Tick begin) {
 }
 
 MembershipView::State MembershipView::of(Node& me, NodeId peer) {
-  const PeerOutage silence = me.silence(peer);
-  if (silence.begin == kNever || silence.end <= merged_) return State::alive;
-  const Delays& after = delays(me, silence.begin);
-  const Duration passed = me.now() - silence.begin;
+  const PeerOutage last_outage = me.last_outage(peer);
+  if (last_outage.begin == kNever || last_outage.end <= merged_) return State::alive;
+  const Delays& after = delays(me, last_outage.begin);
+  const Duration passed = me.now() - last_outage.begin;
   // A suspect that is reachable again refutes the suspicion immediately.
-  if (std::min(silence.end - silence.begin, passed) < after.dead)
-    return silence.end > me.now() && passed >= after.suspect ? State::suspect : State::alive;
+  if (std::min(last_outage.end - last_outage.begin, passed) < after.dead)
+    return last_outage.end > me.now() && passed >= after.suspect ? State::suspect : State::alive;
   return passed - after.dead > to_dead_ ? State::long_dead : State::dead;
 }
 
@@ -88,7 +88,7 @@ MembershipView::State MembershipView::of(Node& me, NodeId peer) {
 std::vector<NodeId> MembershipView::pick(Node& me, std::uint64_t count, State worst) {
   constexpr std::uint64_t kDrawsForEach = 100;
   std::vector<NodeId> picked;
-  Dice dice(me);
+  RandomStream dice(me);
   std::uint64_t draws = std::min(std::uint64_t{3} * me.nodes(), kDrawsForEach * count);
   for (; draws > 0 && picked.size() < count; --draws) {
     const NodeId peer = dice.below(me.nodes());
@@ -99,7 +99,7 @@ std::vector<NodeId> MembershipView::pick(Node& me, std::uint64_t count, State wo
 }
 
 std::vector<NodeId> MembershipView::pick_dead(Node& me) {
-  Dice dice(me);
+  RandomStream dice(me);
   std::vector<NodeId> dead = sample_of_peers(me, dice.below(me.nodes()));
   const std::size_t alive = 1 + std::erase_if(dead, [&](NodeId peer) { return of(me, peer) < State::dead; });
   if (dice.below(alive) >= dead.size()) return {};
@@ -107,7 +107,7 @@ std::vector<NodeId> MembershipView::pick_dead(Node& me) {
 }
 
 void MembershipView::met(Node& me, NodeId peer) {
-  if (me.silence(peer).end <= me.now() && of(me, peer) >= State::dead) merged_ = me.now();
+  if (me.last_outage(peer).end <= me.now() && of(me, peer) >= State::dead) merged_ = me.now();
 }
 
 }  // namespace hearsay::protocol

@@ -35,7 +35,7 @@ class Rumor final : public Protocol {
       if (round > 1 && !stays_interested(me, version)) return;
       if (contacts_.push) me.gossip(version, contacts_.fanout);
     }
-    contacts_.go_on(me, version, round);
+    contacts_.schedule_next_round(me, version, round);
   }
 
   /// Handles a pull request. The versions are sent as a new message, not in the response, because only a

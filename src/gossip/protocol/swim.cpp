@@ -49,7 +49,7 @@ class Swim final : public Protocol {
     me.note(kNoVersion) = news.empty() ? 0 : 1;
     if (news.empty()) return;
     for (const auto& [nodes, versions] : news) me.gossip({.carries = versions}, nodes);
-    rounds_.go_on(me, first, round);
+    rounds_.schedule_next_round(me, first, round);
   }
 
   Payload on_message(Node& me, NodeId, const Payload& payload) override {
@@ -64,7 +64,7 @@ class Swim final : public Protocol {
   void exchange(Node& me, Round round) const {
     if (!pings_ || !me.held().empty()) return exchanges(me).exchange(me, round);
     me.gossip({.transport = Transport::tcp}, 1);
-    exchanges(me).go_on(me, kNoVersion, round);
+    exchanges(me).schedule_next_round(me, kNoVersion, round);
   }
 
   ContactPolicy exchanges(const Node& me) const {

@@ -103,7 +103,7 @@ class Lines final : public Transport {
     return 100 * kMillisecond;
   }
 
-  void set_slow(NodeId node, faults::Slowness&, bool) override { links_.attention_changed(node, now()); }
+  void set_slow(NodeId node, faults::Slowdown&, bool) override { links_.attention_changed(node, now()); }
   Tick last_arrival() const override { return links_.last_arrival(); }
 
   const std::vector<std::uint64_t>& sent_by() const override { return sent_; }

@@ -5,7 +5,7 @@
 #include <array>
 #include <string>
 
-#include "faults/aim.hpp"
+#include "faults/traffic_filter.hpp"
 
 namespace hearsay::harness {
 namespace {
@@ -69,7 +69,7 @@ void PacketNetwork::advance(Tick now) {
   for (host::net::Stack* machine : machines_) machine->run(now);
 }
 
-void PacketNetwork::set_slow(NodeId node, faults::Slowness& by, bool is_slow, Tick now) {
+void PacketNetwork::set_slow(NodeId node, faults::Slowdown& by, bool is_slow, Tick now) {
   is_slow ? slow_.slow(node, by) : slow_.unslow(node, by);
   inbox_.attention_changed(node, now - began_);
 }

@@ -82,7 +82,7 @@ class PacketNetwork {
   void collect(Tick now);
 
   /// Adds or removes the slowdown `by`. The machine of a slow node receives one packet at a time.
-  void set_slow(NodeId node, faults::Slowness& by, bool is_slow, Tick now);
+  void set_slow(NodeId node, faults::Slowdown& by, bool is_slow, Tick now);
 
   /// A digest of the addresses, bytes and times of all packets so far, including those before time 0.
   const Digest& digest() const { return digest_; }

@@ -82,7 +82,7 @@ class Packets final : public Transport {
     return 2 * kSecond;
   }
 
-  void set_slow(NodeId node, faults::Slowness& by, bool is_slow) override {
+  void set_slow(NodeId node, faults::Slowdown& by, bool is_slow) override {
     packet_network_.set_slow(node, by, is_slow, cluster_.now());
   }
 
@@ -183,7 +183,7 @@ class Packets final : public Transport {
              {std::pair(host::net::Protocol::udp, &traffic.udp), {host::net::Protocol::tcp, &traffic.tcp}})
           for (const std::uint16_t port : cluster_.stack(node).ports(protocol)) ports->insert(port);
     if (const auto& lookups = cluster_.name_server().lookups(); !lookups.empty())
-      traffic.most_named = static_cast<NodeId>(
+      traffic.most_looked_up = static_cast<NodeId>(
           std::ranges::max_element(lookups, {}, [](const auto& each) { return each.second; })->first);
   }
 

@@ -292,7 +292,7 @@ Response Api::add_fault(std::string_view body) {
   refuse_taken_name(rule, rules_.size());
   Array rules = rules_;
   rules.push_back(opening_at(std::move(rule), whole_body(), now));
-  put_in_force(std::move(rules), now);
+  install_rules(std::move(rules), now);
   return ok(to_json(rules_.back().table()), 201);
 }
 
@@ -308,7 +308,7 @@ Response Api::change_fault(std::string_view name, std::string_view body) {
   for (const std::string& key : removed) rule.erase(key);
   for (Member& change : changes.members) rule.put(std::move(change));
   rules[index].where = whole_body();
-  put_in_force(std::move(rules), now);
+  install_rules(std::move(rules), now);
   return ok(to_json(rules_[index].table()));
 }
 
@@ -318,7 +318,7 @@ Response Api::remove_fault(std::string_view name) {
   const Tick now = cluster_.status().now;
   Array rules = rules_;
   rules.erase(rules.begin() + static_cast<std::ptrdiff_t>(index));
-  put_in_force(std::move(rules), now);
+  install_rules(std::move(rules), now);
   return ok({{"removed", name}});
 }
 
@@ -335,7 +335,7 @@ Response Api::replace_faults(std::string_view body) {
       refuse(to_string(rule.where), "must be an object, not " + describe(rule), "an object");
     rules.push_back(opening_at(std::move(std::get<Table>(rule.value)), rule.where, now));
   }
-  put_in_force(std::move(rules), now);
+  install_rules(std::move(rules), now);
   return faults();
 }
 
@@ -365,7 +365,7 @@ Response Api::publish(std::string_view body) {
 }
 
 /// Replaces the cluster's faults by `rules`. All rules are validated before any takes effect.
-void Api::put_in_force(Array rules, Tick now) {
+void Api::install_rules(Array rules, Tick now) {
   scenario::Scenario next = scenario_;
   next.faults = scenario::read_faults(rules, scenario_, known_);
   if (auto problems = faults::problems(next); !problems.empty()) throw InputError(std::move(problems));

@@ -66,7 +66,7 @@ class Api {
   Response act_on_node(std::string_view id, std::string_view verb, std::string_view body);
   Response publish(std::string_view body);
 
-  void put_in_force(scenario::Array rules, Tick now);
+  void install_rules(scenario::Array rules, Tick now);
   std::size_t find(std::string_view name) const;
   void refuse_taken_name(const scenario::Table& rule, std::size_t own) const;
 

@@ -130,18 +130,18 @@ class ControlHistory::RuleList {
 void ControlHistory::replace_faults(const Array& rules, const std::vector<scenario::Fault>& faults,
                                     Tick now) {
   needs_hits_ = std::ranges::any_of(faults, shares_a_limit);
-  std::vector<std::size_t> places;  // The index of each rule in `done_`.
+  std::vector<std::size_t> places;  // The index of each rule in `installed_`.
   for (std::size_t i = 0; i < rules.size(); ++i) {
     std::string written = scenario::to_toml(rules[i].table());
-    const auto continues = [&](const Done& done) { return done.until == kNever && done.written == written; };
-    const auto place = static_cast<std::size_t>(std::ranges::find_if(done_, continues) - done_.begin());
-    if (place == done_.size()) done_.push_back({rules[i].table(), std::move(written), faults.at(i), now});
+    const auto continues = [&](const InstalledRule& done) { return done.until == kNever && done.written == written; };
+    const auto place = static_cast<std::size_t>(std::ranges::find_if(installed_, continues) - installed_.begin());
+    if (place == installed_.size()) installed_.push_back({rules[i].table(), std::move(written), faults.at(i), now});
     // Simultaneous faults act in the order of the rules, so reordering them counts as interference.
     if (!places.empty() && place < std::ranges::max(places)) interfere(faults[i].effect);
     places.push_back(place);
   }
-  for (std::size_t place = 0; place < done_.size(); ++place) {
-    Done& done = done_[place];
+  for (std::size_t place = 0; place < installed_.size(); ++place) {
+    InstalledRule& done = installed_[place];
     if (done.until == kNever && !std::ranges::contains(places, place)) done.until = now;
     if (!done.is_intact() && done.fault.window.at <= done.until) interfere(done.fault.effect);
   }
@@ -151,7 +151,7 @@ void ControlHistory::count_hits(const std::vector<metrics::FaultHits>& hits, Tic
   for (const metrics::FaultHits& each : hits) {
     const std::uint64_t more = each.hit - std::exchange(hits_[each.name], each.hit);
     if (more == 0) continue;
-    for (Done& done : done_)
+    for (InstalledRule& done : installed_)
       if (done.until == kNever && done.fault.name == each.name && shares_a_limit(done.fault))
         done.hits[faults::Window(done.fault.window).first_from(now + 1) - 1] += more;
   }
@@ -160,7 +160,7 @@ void ControlHistory::count_hits(const std::vector<metrics::FaultHits>& hits, Tic
 /// Adds one fault for each opening of a rule that was changed, with the `limit` that was left at that point.
 /// If all later openings are alike, one repeating fault stands for them. If the window of a lasting fault was
 /// already open when the rule was installed, only the rest of that opening is added.
-void ControlHistory::add_openings(const Done& done, Tick now, RuleList& rules) const {
+void ControlHistory::add_openings(const InstalledRule& done, Tick now, RuleList& rules) const {
   if (done.until <= done.from) return;
   const scenario::Fault& fault = done.fault;
   const faults::Window window(fault.window);
@@ -218,13 +218,13 @@ void ControlHistory::set_versions(Table& publish, std::uint64_t scheduled, Tick 
 std::optional<std::string> ControlHistory::to_toml(Tick now, std::uint64_t scheduled,
                                                    const OutageLogs& logs) const {
   const auto is_by_log = [this](Effect effect) { return is_logged(effect) && disturbed_.contains(effect); };
-  std::vector<const Done*> begun;
-  for (const Done& done : done_)
+  std::vector<const InstalledRule*> begun;
+  for (const InstalledRule& done : installed_)
     if (done.fault.window.at <= now && !is_by_log(done.fault.effect)) begun.push_back(&done);
   RuleList rules;
-  for (const Done* done : begun)
+  for (const InstalledRule* done : begun)
     if (done->is_intact()) rules.reserve(done->fault.name);
-  for (const Done* done : begun)
+  for (const InstalledRule* done : begun)
     done->is_intact() ? rules.add(done->rule, done->fault.window.at) : add_openings(*done, now, rules);
   for (const auto& [effect, log] : {std::pair(Effect::stops, &logs.kills), {Effect::pauses, &logs.pauses}})
     if (is_by_log(effect))

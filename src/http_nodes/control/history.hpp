@@ -54,7 +54,7 @@ class ControlHistory {
 
  private:
   /// A rule, and the interval in which it was installed in the cluster.
-  struct Done {
+  struct InstalledRule {
     scenario::Table rule;
     std::string written;  // The rule as TOML.
     scenario::Fault fault;
@@ -68,7 +68,7 @@ class ControlHistory {
   };
   class RuleList;
 
-  void add_openings(const Done& done, Tick now, RuleList& rules) const;
+  void add_openings(const InstalledRule& done, Tick now, RuleList& rules) const;
   void set_versions(scenario::Table& publish, std::uint64_t scheduled, Tick last_change, Tick now) const;
 
   std::shared_ptr<const scenario::Table> scenario_;
@@ -76,7 +76,7 @@ class ControlHistory {
   NodeId nodes_;
   scenario::PublishConfig publish_;
   std::vector<Tick> requested_;  // When users had versions published.
-  std::vector<Done> done_;
+  std::vector<InstalledRule> installed_;
   bool needs_hits_ = false;
   std::map<std::string, std::uint64_t> hits_;  // By fault name: its hits at the last `count_hits`.
   // The effects that a user has interfered with. The rules do not explain what they did to nodes.

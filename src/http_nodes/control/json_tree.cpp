@@ -30,7 +30,7 @@ std::string below(const std::string& location, std::string_view key) {
 }
 
 /// A parser callback that enforces the limits, and finds duplicate keys, which the parsed value would hide.
-class Strict {
+class ParseValidator {
  public:
   bool operator()(int depth, Json::parse_event_t event, const Json& parsed) {
     using Event = Json::parse_event_t;
@@ -50,7 +50,7 @@ class Strict {
 
 Json parse(std::string_view text) {
   try {
-    return Json::parse(text, Strict());
+    return Json::parse(text, ParseValidator());
   } catch (const Json::parse_error& error) {
     refuse_body(fmt::format("not valid JSON at byte {}", error.byte));
   } catch (const Json::out_of_range&) {

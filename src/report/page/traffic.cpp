@@ -117,7 +117,7 @@ Json finding_objects(const metrics::ProgramResult& found, Tick end) {
                      {"version", finding.version},
                      {"node", finding.node == kInitiator ? -1 : std::int64_t{finding.node}},
                      {"at_us", finding.at == kNever ? Json() : Json(finding.at)},
-                     {"ends_us", finding.ends_of_copies},
+                     {"ends_us", finding.killed_holders},
                      {"shows_us", checks::shows_at(finding, end)},
                      {"quoted", finding.quoted ? Json::array({finding.quoted->from, finding.quoted->arrived})
                                                : Json()}});

@@ -15,7 +15,7 @@
 #include "base/secret_mask.hpp"
 #include "base/unicode.hpp"
 #include "base/units.hpp"
-#include "faults/aim.hpp"
+#include "faults/traffic_filter.hpp"
 #include "faults/wording.hpp"
 #include "metrics/loss.hpp"
 #include "report/metric_cells.hpp"

@@ -30,7 +30,7 @@ struct ProgramUnderTest {
   std::vector<std::string> left_out = {};
 
   /// The node whose DNS name the others resolve most often. Empty if a run has shown that they resolve none.
-  std::optional<NodeId> most_named = 0;
+  std::optional<NodeId> most_looked_up = 0;
 
   /// The seed nodes: those that the others name, as far as a run has shown.
   std::vector<NodeId> seeds = {0};

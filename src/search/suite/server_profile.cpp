@@ -57,7 +57,7 @@ class ServerTests {
     if (program_.is_map()) add_rows_of_maps();
     if (program_.is_map() && program_.file.programs.owned && members_.size() > 1 && !is_one) add_deletes();
     for (Test& test : tests_) test.is_early = true;
-    if (!is_one && blank_.nodes > 1 && program_.most_named) add_lost_name(*program_.most_named);
+    if (!is_one && blank_.nodes > 1 && program_.most_looked_up) add_lost_name(*program_.most_looked_up);
     if (!is_one) {
       std::ranges::move(outage_tests(program_, blank_, members_), std::back_inserter(tests_));
       std::ranges::move(action_tests(program_, blank_), std::back_inserter(tests_));

@@ -8,7 +8,7 @@ namespace hearsay::theory {
 namespace {
 
 /// A probability distribution over the number of informed nodes.
-using Law = std::vector<double>;
+using Distribution = std::vector<double>;
 
 long double choose(unsigned n, unsigned k) {
   if (k > n) return 0;
@@ -19,8 +19,8 @@ long double choose(unsigned n, unsigned k) {
 
 /// Returns the transition probabilities of one round of one node. Element `[more][informed]` is the
 /// probability that the round informs `more` further nodes if `informed` nodes were informed before.
-std::vector<Law> round_of(unsigned nodes, unsigned fanout, double loss) {
-  std::vector<Law> learned(fanout + 1, Law(nodes + 1));
+std::vector<Distribution> round_of(unsigned nodes, unsigned fanout, double loss) {
+  std::vector<Distribution> learned(fanout + 1, Distribution(nodes + 1));
   std::vector<std::vector<long double>> kept(fanout + 1);
   for (unsigned hits = 0; hits <= fanout; ++hits)
     for (unsigned more = 0; more <= hits; ++more)
@@ -41,7 +41,7 @@ class Informed {
  public:
   explicit Informed(unsigned nodes) : law_(nodes + 1), next_(nodes + 1) { law_[0] = 1; }
 
-  void after_round(const std::vector<Law>& learned) {
+  void after_round(const std::vector<Distribution>& learned) {
     const std::size_t end = std::min(end_ + learned.size() - 1, law_.size());
     std::fill(next_.begin() + first(), next_.begin() + static_cast<std::ptrdiff_t>(end), 0.0);
     for (std::size_t more = 0; more < learned.size(); ++more)
@@ -67,8 +67,8 @@ class Informed {
     while (begin_ < end_ && law_[end_ - 1] < kRare) --end_;
   }
 
-  Law law_;
-  Law next_;
+  Distribution law_;
+  Distribution next_;
   // Only the states from `begin_` to `end_` (exclusive) count. The others were taken, or are too rare.
   std::size_t begin_ = 0;
   std::size_t end_ = 1;
@@ -80,8 +80,8 @@ std::vector<double> push_final_reach(unsigned nodes, unsigned fanout, unsigned r
                                      unsigned publish_fanout) {
   Informed informed(nodes);
   informed.after_round(round_of(nodes, publish_fanout, loss));
-  const std::vector<Law> learned = round_of(nodes, fanout, loss);
-  Law reach(nodes + 1);
+  const std::vector<Distribution> learned = round_of(nodes, fanout, loss);
+  Distribution reach(nodes + 1);
   for (unsigned taken = 0; taken <= nodes; ++taken) {
     reach[taken] = informed.take(taken);
     for (unsigned round = 0; round < rounds; ++round) informed.after_round(learned);

@@ -5,7 +5,7 @@
 // (`reaction`). So no message within a span depends on another delivery within it, their order does not
 // matter, and each step can handle hundreds of messages in one vectorized loop.
 
-#include "sim/batch/columns.hpp"
+#include "sim/batch/accelerator.hpp"
 
 #include <algorithm>
 #include <array>
@@ -66,9 +66,9 @@ HEARSAY_WIDE Certain find_certain(const MessageBatch& batch, Tick first, std::ui
 }
 
 /// One run of the accelerator. It follows the rules of `engine::Engine`, but works on batches of messages.
-class Columns final : private faults::NodeControl {
+class Accelerator final : private faults::NodeControl {
  public:
-  Columns(const scenario::Scenario& scenario, const engine::WorldTraits& world, engine::Observer& observer)
+  Accelerator(const scenario::Scenario& scenario, const engine::WorldTraits& world, engine::Observer& observer)
       : scenario_(scenario),
         observer_(observer),
         fanout_(static_cast<std::uint32_t>(scenario.gossip.get<std::uint64_t>("fanout"))),
@@ -76,15 +76,15 @@ class Columns final : private faults::NodeControl {
         network_(scenario, world),
         commit_counter_(engine::make_commit_counter(scenario)),
         end_(scenario::last_deadline(scenario)),
-        heal_(engine::heal_of(scenario)),
+        heal_(engine::heal_time_of(scenario)),
         rounds_(schedule_),
         calendar_(window_bits()),
         targets_(scenario.seed, scenario.cluster.nodes),
-        tries_(scenario),
+        attempts_(scenario),
         down_(scenario.cluster.nodes),
         was_down_(scenario.cluster.nodes),
-        counts_from_(scenario.cluster.nodes),
-        pulse_(observer) {}
+        restarted_at_(scenario.cluster.nodes),
+        progress_ticker_(observer) {}
 
   /// Whether the accelerator supports the scenario.
   bool takes() const {
@@ -163,7 +163,7 @@ class Columns final : private faults::NodeControl {
   }
 
   void note_work(std::uint64_t messages) {
-    interrupted_ = interrupted_ || pulse_.interrupted(messages, [this] { return progress(); });
+    interrupted_ = interrupted_ || progress_ticker_.interrupted(messages, [this] { return progress(); });
   }
 
   bool is_up(NodeId node) const override { return !down_.test(node); }
@@ -182,15 +182,15 @@ class Columns final : private faults::NodeControl {
     if (!down_.test(node)) return false;
     down_.clear(node);
     --downs_;
-    counts_from_.put(node, now_);
+    restarted_at_.put(node, now_);
     commit_counter_.record_up(node, now_);
     return true;
   }
 
   void pause(NodeId) override { refuse(); }
   void resume(NodeId) override { refuse(); }
-  void slow(NodeId, faults::Slowness&) override { refuse(); }
-  void unslow(NodeId, faults::Slowness&) override { refuse(); }
+  void slow(NodeId, faults::Slowdown&) override { refuse(); }
+  void unslow(NodeId, faults::Slowdown&) override { refuse(); }
   void skew(NodeId, double) override { refuse(); }
   void unskew(NodeId, double) override { refuse(); }
   static void refuse() { HEARSAY_CHECK(false, "the accelerator took a fault that it is not made for"); }
@@ -198,7 +198,7 @@ class Columns final : private faults::NodeControl {
   /// Whether a node still sends the rounds of a version that it learned at `learned`. Going down cancels
   /// them.
   bool has_rounds(NodeId node, Tick learned) const {
-    return is_up(node) && (counts_from_.empty() || learned >= counts_from_[node]);
+    return is_up(node) && (restarted_at_.empty() || learned >= restarted_at_[node]);
   }
 
   // ---- The life of a message. gossip/engine/message.cpp does the same for one message at a time.
@@ -228,17 +228,17 @@ class Columns final : private faults::NodeControl {
     tries_due_.push_back(0);
     network_.faults().count_pending_hits();
     observer_.published(version);
-    notify_cluster(index, at, 0);
+    send_to_cluster(index, at, 0);
   }
 
   void try_again() {
     const Try next = due_tries_.extract(due_tries_.begin()).value();
     --tries_due_[next.version];
-    notify_cluster(next.version, next.at, next.number);
+    send_to_cluster(next.version, next.at, next.number);
   }
 
-  void notify_cluster(VersionIndex version, Tick at, Round number) {
-    tries_.begin(version, at, number);
+  void send_to_cluster(VersionIndex version, Tick at, Round number) {
+    attempts_.begin(version, at, number);
     batch_.start(version, commit_counter_.version(version), number, scenario_.publish.fanout, kInitiator, 0,
                  at);
     send_batch(1);
@@ -269,7 +269,7 @@ class Columns final : private faults::NodeControl {
   }
 
   void fail_try(VersionIndex version, Tick at) {
-    const auto next = tries_.fail(version, at, commit_counter_.deadline(version));
+    const auto next = attempts_.fail(version, at, commit_counter_.deadline(version));
     if (next && due_tries_.insert({next->at, version, next->number}).second) ++tries_due_[version];
   }
 
@@ -295,7 +295,7 @@ class Columns final : private faults::NodeControl {
   /// the others. Returns how many senders are left.
   std::size_t keep_senders_with_rounds(std::size_t senders, Duration offset) {
     std::fill_n(incarnation_.begin(), senders, 0);
-    if (downs_ == 0 && counts_from_.empty()) return senders;
+    if (downs_ == 0 && restarted_at_.empty()) return senders;
     marks_.resize(senders);
     was_down_.test(std::span(from_).first(senders), marks_.data());
     std::size_t kept = senders;
@@ -370,12 +370,12 @@ class Columns final : private faults::NodeControl {
       }
       commit_counter_.record_delivered({&version, 1}, delivered);
       last_[version] = std::max(last_[version], begin + latest);
-      if (commit_counter_.in_flight(version) == 0) landed_.push_back(version);
+      if (commit_counter_.in_flight(version) == 0) drained_versions_.push_back(version);
     }
     unheld_.resize(unheld);
     learn(begin);
-    for (const VersionIndex version : landed_) settle_if_over(version, last_[version]);
-    landed_.clear();
+    for (const VersionIndex version : drained_versions_) settle_if_over(version, last_[version]);
+    drained_versions_.clear();
   }
 
   void learn(Tick begin) {
@@ -421,20 +421,20 @@ class Columns final : private faults::NodeControl {
   Tick now_ = 0;
   Tick end_;
   Tick healed_ = 0;  // When all faults healed, or 0 if they have not yet.
-  // When all faults will have healed (see `engine::heal_of`). `kNever` once that time has been reached.
+  // When all faults will have healed (see `engine::heal_time_of`). `kNever` once that time has been reached.
   Tick heal_;
   VersionIndex passed_ = 0;  // The number of versions that are past their deadlines.
   bool interrupted_ = false;
   Rounds rounds_;
   Calendar calendar_;
   BatchPeerSelector targets_;
-  engine::PublishAttempts tries_;
+  engine::PublishAttempts attempts_;
   BitSet down_;
   BitSet was_down_;
   NodeId downs_ = 0;
   // By node: its last restart. It sends no rounds for versions that it learned before then.
-  SparseNodeMap<Tick> counts_from_;
-  engine::ProgressTicker pulse_;
+  SparseNodeMap<Tick> restarted_at_;
+  engine::ProgressTicker progress_ticker_;
 
   struct Try {
     Tick at;
@@ -462,7 +462,7 @@ class Columns final : private faults::NodeControl {
   std::vector<std::uint8_t> travels_;  // For each message of a batch: whether it must go into the calendar.
   std::vector<Arrival> unheld_;        // The arrivals at nodes that did not hold the version.
   std::vector<Arrival> spare_;
-  std::vector<VersionIndex> landed_;  // The versions whose last message in flight has just arrived.
+  std::vector<VersionIndex> drained_versions_;  // The versions whose last message in flight has just arrived.
 };
 
 /// Whether the accelerator supports the fault's kind. It supports the main stateless message faults, and the
@@ -480,7 +480,7 @@ std::optional<metrics::Outcome> run(const scenario::Scenario& scenario, const en
   // Key/value entries are not supported: nodes write those versions themselves.
   if (scenario.publish.entries > 0) return std::nullopt;
   if (!std::ranges::all_of(scenario.faults, takes)) return std::nullopt;
-  Columns columns(scenario, world, observer);
+  Accelerator columns(scenario, world, observer);
   if (!columns.takes()) return std::nullopt;
   return columns.run();
 }

@@ -44,6 +44,6 @@ class TrafficFilter {
 
 /// Validates the keys that select traffic. Adds a problem for each fault that cannot apply to servers or to
 /// `one_process`, and for each key that needs servers in a scenario without them.
-void check_aims(const scenario::Scenario& scenario, std::vector<InputProblem>& problems);
+void check_traffic_filters(const scenario::Scenario& scenario, std::vector<InputProblem>& problems);
 
 }  // namespace hearsay::faults

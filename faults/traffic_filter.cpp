@@ -1,4 +1,4 @@
-#include "faults/aim.hpp"
+#include "faults/traffic_filter.hpp"
 
 #include <fmt/format.h>
 
@@ -10,12 +10,12 @@
 namespace hearsay::faults {
 namespace {
 
-bool aims_at_opener(const scenario::Fault& rule) {
+bool filters_by_opener(const scenario::Fault& rule) {
   return rule.opened_by.kind != scenario::Selector::Kind::all;
 }
 
 /// Adds validation errors about one fault to `problems`.
-struct Refusals {
+struct ProblemReporter {
   const scenario::Fault& fault;
   std::vector<InputProblem>& problems;
 
@@ -31,7 +31,7 @@ struct Refusals {
   }
 };
 
-void check_protocol(const Refusals& refuse) {
+void check_protocol(const ProblemReporter& refuse) {
   const scenario::Fault& fault = refuse.fault;
   const TargetTraffic target = kind_of(fault).target;
   if (target == TargetTraffic::datagrams || fault.protocol == "udp")
@@ -46,7 +46,7 @@ void check_protocol(const Refusals& refuse) {
 }
 
 /// Rejects the faults and keys that cannot work if all nodes run in a single process.
-void check_one_process(const Refusals& refuse) {
+void check_one_process(const ProblemReporter& refuse) {
   const scenario::Fault& fault = refuse.fault;
   constexpr std::string_view kUnknown =
       "does not work with one_process, where the sender of a packet is unknown";
@@ -63,7 +63,7 @@ void check_one_process(const Refusals& refuse) {
 }  // namespace
 
 TrafficFilter::TrafficFilter(const scenario::Fault& rule)
-    : is_narrow_(rule.spares_a_protocol() || rule.port != 0 || aims_at_opener(rule)), port_(rule.port) {
+    : is_narrow_(rule.spares_a_protocol() || rule.port != 0 || filters_by_opener(rule)), port_(rule.port) {
   const TargetTraffic target = kind_of(rule).target;
   const bool any = !rule.spares_a_protocol();
   const std::string_view usual = target == TargetTraffic::connections ? "any" : "ip";
@@ -94,10 +94,10 @@ bool TrafficFilter::takes(const MessageBatch& batch) const {
   return traffic.unit == Traffic::Unit::packet ? packets_ : http_packets_;
 }
 
-void check_aims(const scenario::Scenario& scenario, std::vector<InputProblem>& problems) {
+void check_traffic_filters(const scenario::Scenario& scenario, std::vector<InputProblem>& problems) {
   const auto& server = scenario.programs.server;
   for (const scenario::Fault& fault : scenario.faults) {
-    const Refusals refuse = {fault, problems};
+    const ProblemReporter refuse = {fault, problems};
     if (!server) refuse.key("opened_by", "needs servers: [nodes] with a \"port\"");
     if (scenario.programs.command.empty() && scenario.gossip.protocol == "memberlist") {
       refuse.key("port", "needs servers: a built-in protocol has no ports");
