@@ -271,7 +271,7 @@ void Cluster::start(NodeId node, Duration after) {
   ++machine.incarnations;
   prepare_disk(node);
   if (!std::exchange(machine.has_power, true))
-    machine.boot = boot_of(node, host::kToBoot - clock_of(node) * 1000);
+    machine.boot = boot_of(node, host::kBootDuration - clock_of(node) * 1000);
   if (machine.stack) machine.stack->set_power(true);
   // Docker gives a restarted container a new network namespace.
   if (machine.container) machine.stack->release_ports();

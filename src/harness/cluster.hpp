@@ -328,7 +328,7 @@ class Cluster {
   std::vector<std::string> inherited_by(NodeId node, std::string scripts) const;
   Tick moment_of_start(Tick wanted) const;
   host::Boot boot_of(NodeId node, host::Nanos up_at_zero) const;
-  host::Privacy privacy() const;
+  host::IsolationLevel privacy() const;
   host::NodeDirectory directory_of(NodeId node) const;
   std::unique_ptr<const host::Isolation> isolation_of(NodeId node, const host::NodeDirectory& directory);
   void prepare_disk(NodeId node);

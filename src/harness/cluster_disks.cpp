@@ -36,8 +36,8 @@ std::vector<std::filesystem::path> canonical_shared_paths(const scenario::Progra
 
 /// Returns how nodes are isolated from the real file system. If `shared` in [nodes] includes "/", they need
 /// no mount namespace.
-host::Privacy Cluster::privacy() const {
-  return std::ranges::contains(programs_.shared, "/") ? host::Privacy::none : host::privacy_of_machine();
+host::IsolationLevel Cluster::privacy() const {
+  return std::ranges::contains(programs_.shared, "/") ? host::IsolationLevel::none : host::supported_isolation_level();
 }
 
 host::NodeDirectory Cluster::directory_of(NodeId node) const {
@@ -66,7 +66,7 @@ std::unique_ptr<const host::Isolation> Cluster::isolation_of(NodeId node,
                                                              const host::NodeDirectory& directory) {
   Machine& machine = of(node);
   if (machine.container) return machine.container->root_for(directory, ++machine.mounts);
-  if (privacy() != host::Privacy::none || !directory.private_paths().empty())
+  if (privacy() != host::IsolationLevel::none || !directory.private_paths().empty())
     return std::make_unique<host::Isolation>(directory, ++machine.mounts);
   if (is_virtual() || directory.area_of("/") == host::Area::shared) return nullptr;
   return std::make_unique<host::Isolation>(directory, std::filesystem::path(machine.log->source()));

@@ -102,7 +102,7 @@ std::optional<std::uint64_t> word_at(pid_t thread, std::uint64_t address) {
   return errno == 0 ? std::optional(static_cast<std::uint64_t>(word)) : std::nullopt;
 }
 
-/// The state of one stack unwind. Unwinding stops at a signal frame that libdw cannot pass, and `walk_on`
+/// The state of one stack unwind. Unwinding stops at a signal frame that libdw cannot pass, and `continue_unwind`
 /// continues it.
 struct Walk {
   pid_t thread;
@@ -127,7 +127,7 @@ int add_frame(Dwfl_Frame* frame, void* to) {
 }
 
 /// Continues unwinding from the `registers` that a signal interrupted, up to the next signal frame.
-void walk_on(Walk& walk, Registers registers) {
+void continue_unwind(Walk& walk, Registers registers) {
   struct Start {
     pid_t thread;
     Registers registers;
@@ -159,7 +159,7 @@ Backtrace backtrace_of(pid_t thread) {
       session && dwfl_linux_proc_attach(session.get(), thread, true) == 0)
     dwfl_getthread_frames(session.get(), thread, add_frame, &walk);
   while (std::optional<Registers> registers = std::exchange(walk.interrupted, {}))
-    walk_on(walk, std::move(*registers));
+    continue_unwind(walk, std::move(*registers));
   return std::move(walk.backtrace);
 }
 

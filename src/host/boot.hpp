@@ -18,6 +18,6 @@ struct Boot {
 };
 
 /// The uptime of a machine when it restarts its program after a power failure.
-inline constexpr Nanos kToBoot = 10 * kNanosInSecond;
+inline constexpr Nanos kBootDuration = 10 * kNanosInSecond;
 
 }  // namespace hearsay::host

@@ -30,7 +30,7 @@ void Supervisor::set_calls_aside() {
 
 /// Returns whether `call` is the repetition of a call that was set aside. If so, its thread is blocked as
 /// before.
-bool Supervisor::takes_back(const seccomp_notif& call) {
+bool Supervisor::reclaim_set_aside_call(const seccomp_notif& call) {
   const auto known = std::ranges::find(machine_.threads, static_cast<pid_t>(call.pid), &Thread::id);
   if (known == machine_.threads.end() || !(*known)->is_set_aside) return false;
   (*known)->call.id = call.id;
@@ -45,7 +45,7 @@ bool Supervisor::serve_debugger(int milliseconds) {
   pollfd calls = {machine_.listener.number(), POLLIN, 0};
   while (poll(&calls, 1, milliseconds) > 0 && (calls.revents & POLLIN) != 0) {
     seccomp_notif call = {};
-    if (ioctl(calls.fd, SECCOMP_IOCTL_NOTIF_RECV, &call) == 0 && !takes_back(call))
+    if (ioctl(calls.fd, SECCOMP_IOCTL_NOTIF_RECV, &call) == 0 && !reclaim_set_aside_call(call))
       early_calls_.push_back(call);
     milliseconds = 0;
   }

@@ -21,7 +21,7 @@ namespace hearsay::host {
 class Process;
 
 /// The virtual time that a clock read takes in .NET. It must exceed a microsecond.
-inline constexpr Nanos kToReadClockOfDotnet = 1'100;
+inline constexpr Nanos kDotnetClockReadTime = 1'100;
 
 /// Whether `process` runs `dotnet`, or a program that hosts the .NET runtime itself.
 bool runs_dotnet(pid_t process);

@@ -62,27 +62,27 @@ int check_change(const NodeDirectory& directory, const fs::path& seen, Change ch
     why =
         fmt::format(". Its layer cannot copy {}, which another user or group owns", short_name_of(*obstacle));
   else if (const auto mount = mount_that_prevents_layer(seen);
-           mount && privacy_of_machine() >= Privacy::layers)
+           mount && supported_isolation_level() >= IsolationLevel::layers)
     why = fmt::format(". Its layer cannot cover that path, since a file system is mounted on {}",
                       short_name_of(*mount));
-  refuse_real_thing(who, fmt::format("tried to change {}{}", short_name_of(seen), why), seen.parent_path());
+  refuse_real_resource(who, fmt::format("tried to change {}{}", short_name_of(seen), why), seen.parent_path());
 }
 
-void refuse_real_thing(std::string_view who, std::string_view deed, const fs::path& directory_to_share) {
-  const Privacy privacy = privacy_of_machine();
+void refuse_real_resource(std::string_view who, std::string_view deed, const fs::path& directory_to_share) {
+  const IsolationLevel privacy = supported_isolation_level();
   std::string text = printable(fmt::format("{} {}. Hearsay has refused that, since it {}.", who, deed,
-                                           privacy >= Privacy::layers
+                                           privacy >= IsolationLevel::layers
                                                ? "would reach the real machine"
                                                : "cannot give the node a disk of its own on this machine"));
   text += "\n- Let the server keep its files in {dir}, or in $TMPDIR.";
-  if (privacy != Privacy::none && !is_within(fs::current_path(), directory_to_share))
+  if (privacy != IsolationLevel::none && !is_within(fs::current_path(), directory_to_share))
     text += fmt::format("\n- Or give each node an empty folder there: private = [{}] in [nodes].",
                         quote(directory_to_share.string()));
   text += fmt::format(
       "\n- Or let all nodes use the real one, which no fault takes: shared = [{}] in [nodes], or --set "
       "nodes.shared={}.",
       quote(short_name_of(directory_to_share)), shell_word(short_name_of(directory_to_share)));
-  if (privacy < Privacy::layers)
+  if (privacy < IsolationLevel::layers)
     text += fmt::format("\n- Or allow namespaces and overlays. {}.", kToAllowNamespaces);
   throw CannotRun(text);
 }

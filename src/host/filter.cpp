@@ -163,7 +163,7 @@ void refuse_emulator(bool child_has_own_memory) {
 }
 
 /// A socket message of one byte, with room to pass one descriptor.
-struct Parcel {
+struct DescriptorMessage {
   char byte = 0;
   iovec part = {&byte, 1};
   alignas(cmsghdr) std::array<char, CMSG_SPACE(sizeof(int))> control = {};
@@ -213,11 +213,11 @@ bool SeccompFilter::install() {
         syscall(SYS_seccomp, SECCOMP_SET_MODE_FILTER, SECCOMP_FILTER_FLAG_NEW_LISTENER | flags, &program));
   };
   int listener = install_with(kHoldSignals);
-  holds_signals_ = listener >= 0;
+  defers_signals_ = listener >= 0;
   if (listener < 0 && errno == EINVAL) listener = install_with(0);
   if (listener >= 0) {
     if (!is_in_real_time_) take_turns_on_one_processor(listener);
-    Parcel parcel;
+    DescriptorMessage parcel;
     cmsghdr* header = CMSG_FIRSTHDR(&parcel.message);
     *header = {CMSG_LEN(sizeof listener), SOL_SOCKET, SCM_RIGHTS};
     std::memcpy(CMSG_DATA(header), &listener, sizeof listener);
@@ -228,7 +228,7 @@ bool SeccompFilter::install() {
 }
 
 Descriptor SeccompFilter::listener() const {
-  Parcel parcel;
+  DescriptorMessage parcel;
   const bool has_come = error_ == 0 && recvmsg(ours_.number(), &parcel.message, MSG_CMSG_CLOEXEC) > 0;
   const cmsghdr* header = has_come ? CMSG_FIRSTHDR(&parcel.message) : nullptr;
   if (header == nullptr) refuse_emulator(!was_tried_);

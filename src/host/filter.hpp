@@ -52,8 +52,8 @@ class SeccompFilter {
   /// the child has called `install`. Throws `NotVirtual` if the real machine forbids trapping.
   Descriptor listener() const;
 
-  /// See `Machine::holds_signals`.
-  bool holds_signals() const { return holds_signals_; }
+  /// See `Machine::defers_signals`.
+  bool defers_signals() const { return defers_signals_; }
 
  private:
   const std::vector<sock_filter>& code_;
@@ -64,7 +64,7 @@ class SeccompFilter {
   // The child sets this field and the next two in `install`, since it shares Hearsay's memory.
   bool was_tried_ = false;
   int error_ = 0;
-  bool holds_signals_ = true;
+  bool defers_signals_ = true;
 };
 
 }  // namespace hearsay::host

@@ -26,24 +26,24 @@ GoProgram read_go_program(const ElfFile& file) {
   const std::size_t version = about.find("go1.");  // Before Go 1.18, the version is stored elsewhere.
   if (version != std::string::npos && std::strtol(about.c_str() + version + 4, nullptr, 10) >= 22)
     return {.is_go = true};
-  const std::optional<std::size_t> at = find_cycles_of_go(file.contents(".text"));
+  const std::optional<std::size_t> at = find_go_cycle_counter(file.contents(".text"));
   return {true, at ? static_cast<std::int64_t>(text->sh_addr + *at - file.entry()) : 0};
 }
 
 bool oversleeps(const Thread& thread) {
-  return thread.state == Thread::State::waiting && thread.wait.asked_until < thread.wait.until;
+  return thread.state == Thread::State::waiting && thread.wait.requested_until < thread.wait.until;
 }
 
 }  // namespace
 
 int processors_of_go(const Machine& machine) {
-  return machine.holds_signals && machine.network == nullptr ? 3 : 1;
+  return machine.defers_signals && machine.network == nullptr ? 3 : 1;
 }
 
 bool prepare_go(Process& process, std::uint64_t entry) {
   const GoProgram program = read_once<GoProgram, read_go_program>(process.id());
   if (program.cycles == 0) return program.is_go;
-  const std::string code = code_in_place_of_cycles(process.draw()[0] >> 1);
+  const std::string code = cycle_counter_patch(process.draw()[0] >> 1);
   process.write(entry + static_cast<std::uint64_t>(program.cycles), code.data(), code.size());
   return true;
 }
@@ -60,9 +60,9 @@ void let_sysmon_oversleep(const Machine& machine, Thread& thread, Nanos span, Sy
   const Nanos long_sleep = processors_of_go(machine) == 1 ? kNanosInSecond : 250 * kNanosInMillisecond;
   thread.is_sysmon |= thread.process->is_go && span == kFirstSleep;
   if (!thread.is_sysmon) return;
-  wait.has_no_work = true;
-  if (thread.process->needs_sysmon || !machine.holds_signals) return;
-  wait.asked_until = wait.until;
+  wait.is_parked = true;
+  if (thread.process->needs_sysmon || !machine.defers_signals) return;
+  wait.requested_until = wait.until;
   wait.until = later(wait.until, long_sleep);
 }
 
@@ -72,16 +72,16 @@ void wake_needed_sysmons(Machine& machine) {
     if (!oversleeps(*sysmon)) continue;
     const auto keeps_processor = [&](const auto& thread) {
       return thread->process == sysmon->process &&
-             !(thread->state == Thread::State::waiting && thread->wait.has_no_work);
+             !(thread->state == Thread::State::waiting && thread->wait.is_parked);
     };
     if (std::ranges::count_if(machine.threads, keeps_processor) >= std::min(processors_of_go(machine), 2))
-      sysmon->wait.until = std::max(sysmon->wait.asked_until, machine.now + 1);
+      sysmon->wait.until = std::max(sysmon->wait.requested_until, machine.now + 1);
   }
 }
 
 bool wake_all_sysmons(Machine& machine) {
   for (const auto& thread : machine.threads)
-    if (oversleeps(*thread)) thread->wait.until = std::max(thread->wait.asked_until, machine.now + 1);
+    if (oversleeps(*thread)) thread->wait.until = std::max(thread->wait.requested_until, machine.now + 1);
   return std::ranges::any_of(machine.threads, &Thread::is_sysmon);
 }
 

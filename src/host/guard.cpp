@@ -33,23 +33,23 @@ namespace {
 volatile sig_atomic_t guarded = 0;  // The id of the process that the guard watches.
 
 /// The temporary directory that the guard removes. It is empty if there is no guard.
-std::string& space() {
+std::string& guard_directory() {
   static std::string path;
   return path;
 }
 
 /// Removes the guard's temporary directory, and each unlocked directory that is registered in it by a link.
-void remove_space() {
+void remove_guard_directory() {
   std::error_code error;
-  if (space().empty()) return;
-  for (const auto& link : std::filesystem::directory_iterator(space(), error)) {
+  if (guard_directory().empty()) return;
+  for (const auto& link : std::filesystem::directory_iterator(guard_directory(), error)) {
     const std::filesystem::path directory = std::filesystem::read_symlink(link, error);
     const Descriptor lock(open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
     if (link.path().filename() == hash_of_text(directory.native()) &&
         flock(lock.number(), LOCK_EX | LOCK_NB) == 0)
       remove_tree(directory);
   }
-  remove_tree(space());
+  remove_tree(guard_directory());
 }
 
 /// Forwards a signal to the guarded process. Signals from the terminal, such as ^C, are not forwarded, since
@@ -121,7 +121,7 @@ int follow_child(pid_t child, const sigset_t& blocked) {
 [[noreturn]] void guard(pid_t child, const sigset_t& blocked) {
   const int status = follow_child(child, blocked);
   end_descendants();
-  remove_space();
+  remove_guard_directory();
   end_as(status);
 }
 
@@ -159,7 +159,7 @@ void be_guarded() {
   sigemptyset(&passed);
   for (const int number : kPassedOn) sigaddset(&passed, number);
   sigprocmask(SIG_BLOCK, &passed, &before);
-  space() = make_directory();
+  guard_directory() = make_directory();
   if (has_children()) {
     // A guard could not distinguish the orphans of the existing children from those of nodes. So this process
     // only waits, and its child becomes the first guard.
@@ -171,7 +171,7 @@ void be_guarded() {
   }
   fork_detached_guard(before);
   guarded = getpid();
-  std::atexit(remove_space);  // Cleans up even if the guards are killed.
+  std::atexit(remove_guard_directory);  // Cleans up even if the guards are killed.
   sigprocmask(SIG_SETMASK, &before, nullptr);
 }
 
@@ -191,8 +191,8 @@ std::filesystem::path temporary_directory() {
 
 /// Recreates the guard's directory first, since a node may have removed it.
 std::string make_directory() {
-  if (!space().empty()) make_directories(space(), space());
-  const std::string location = space().empty() ? temporary_directory().string() : space();
+  if (!guard_directory().empty()) make_directories(guard_directory(), guard_directory());
+  const std::string location = guard_directory().empty() ? temporary_directory().string() : guard_directory();
   return make_directory(location + "/hearsay-");
 }
 
@@ -203,12 +203,12 @@ std::string make_directory(const std::string& prefix) {
 }
 
 std::string register_directory_for_cleanup(const std::string& path) {
-  if (space().empty() || !open_directory(space())) return "";
+  if (guard_directory().empty() || !open_directory(guard_directory())) return "";
   std::error_code error;
   const std::string directory =
       std::filesystem::weakly_canonical(std::filesystem::absolute(path, error), error);
   // The hash in the name distinguishes this link from any that a node has made.
-  const std::string link = space() + '/' + hash_of_text(directory);
+  const std::string link = guard_directory() + '/' + hash_of_text(directory);
   return symlink(directory.c_str(), link.c_str()) == 0 ? link : "";
 }
 

@@ -118,7 +118,7 @@ void run_builder(Builder& builder) {
     it.error = build_root(it) ? 0 : errno;
     return static_cast<int>(syscall(SYS_exit, 0));
   };
-  const pid_t process = start_beside(work, &builder, stack, CLONE_VFORK);
+  const pid_t process = start_helper_process(work, &builder, stack, CLONE_VFORK);
   if (process < 0) builder.error = errno;
   if (process > 0) waitpid(process, nullptr, __WALL);
 }
@@ -165,7 +165,7 @@ Descriptor make_user_namespace(bool (*map)(const std::string& process)) {
   const auto sleep = [](void*) {
     return static_cast<int>(syscall(SYS_ppoll, nullptr, 0, nullptr, nullptr, 0));
   };
-  const pid_t sleeper = start_beside(sleep, nullptr, stack, CLONE_NEWUSER);
+  const pid_t sleeper = start_helper_process(sleep, nullptr, stack, CLONE_NEWUSER);
   if (sleeper < 0) return {};
   const std::string process = fmt::format("/proc/{}/", sleeper);
   Descriptor users(map(process) ? open((process + "ns/user").c_str(), O_RDONLY | O_CLOEXEC) : -1);
@@ -184,7 +184,7 @@ Descriptor users_of_nodes() {
   return made.first ? Descriptor(fcntl(made.first.number(), F_DUPFD_CLOEXEC, 0)) : Descriptor();
 }
 
-bool allows(Privacy privacy) try {
+bool allows(IsolationLevel privacy) try {
   const TempDirectory run;
   const NodeDirectory node(run.path() + "/node", {}, "/", areas_for(privacy, {fs::current_path()}, {}));
   node.make();
@@ -196,12 +196,12 @@ bool allows(Privacy privacy) try {
 
 }  // namespace
 
-Privacy privacy_of_machine() {
-  static const Privacy found = [] {
-    if (geteuid() == 0 && allows(Privacy::wide_layers)) return Privacy::wide_layers;
-    for (const Privacy privacy : {Privacy::layers, Privacy::namespaces})
+IsolationLevel supported_isolation_level() {
+  static const IsolationLevel found = [] {
+    if (geteuid() == 0 && allows(IsolationLevel::wide_layers)) return IsolationLevel::wide_layers;
+    for (const IsolationLevel privacy : {IsolationLevel::layers, IsolationLevel::namespaces})
       if (allows(privacy)) return privacy;
-    return Privacy::none;
+    return IsolationLevel::none;
   }();
   return found;
 }

@@ -24,7 +24,7 @@ inline constexpr std::string_view kToAllowNamespaces =
     "Ubuntu, set kernel.apparmor_restrict_unprivileged_userns=0";
 
 /// Returns how much isolation the real machine supports. The first call finds out by trying each level.
-Privacy privacy_of_machine();
+IsolationLevel supported_isolation_level();
 
 class Isolation {
  public:

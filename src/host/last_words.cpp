@@ -35,11 +35,11 @@ bool is_of_stack_trace(std::string_view line) {
 /// trace may follow.
 std::vector<std::string> end_of(std::istream& log) {
   constexpr std::size_t kMaxLines = 20;
-  constexpr std::size_t kBefore = 3;  // The lines of context to keep before a panic.
+  constexpr std::size_t kLinesBeforePanic = 3;  // The lines of context to keep before a panic.
   std::deque<std::string> lines;
   std::optional<std::size_t> left;  // How many more lines to take. Unset until there is a panic.
   for (std::string line; std::getline(log, line);) {
-    if (is_panic(line)) left = kMaxLines - kBefore;
+    if (is_panic(line)) left = kMaxLines - kLinesBeforePanic;
     if (trimmed(line).empty() || (left && *left == 0)) continue;
     if (left) --*left;
     lines.push_back(line.substr(0, kMaxWords));

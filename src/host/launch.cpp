@@ -61,7 +61,7 @@ struct Plan {
   SeccompFilter* filter;
   const Isolation* isolation;
   std::uint64_t capabilities;
-  std::vector<char> stack = {};  // For the sibling in `isolate_and_become`. Empty without a PID namespace.
+  std::vector<char> stack = {};  // For the sibling in `isolate_and_exec`. Empty without a PID namespace.
 
   // The new process sets the remaining fields.
   bool is_isolated = true;
@@ -87,7 +87,7 @@ std::uint64_t kept_capabilities() {
 
 /// Drops all capabilities except `kept`. Errors are ignored, since the calls may fail in a process that has
 /// none.
-void give_up_machine(std::uint64_t kept) {
+void drop_capabilities(std::uint64_t kept) {
   for (unsigned capability = 0; capability < 64; ++capability)
     if ((kept >> capability & 1) == 0 && syscall(SYS_prctl, PR_CAPBSET_DROP, capability, 0, 0, 0) != 0) break;
   __user_cap_header_struct header = {_LINUX_CAPABILITY_VERSION_3, 0};
@@ -102,10 +102,10 @@ void give_up_machine(std::uint64_t kept) {
 /// Sets up the new process and executes the program. The process shares Hearsay's memory until `execve`.
 /// Signal handlers, ignored and blocked signals, and the limit on open files are reset, so that the program
 /// does not inherit Hearsay's.
-[[gnu::noinline]] void become(const Plan& plan) {
+[[gnu::noinline]] void exec_program(const Plan& plan) {
   constexpr std::string_view kNoDirectory = "cannot enter the folder that \"dir\" names\n";
   setpgid(0, 0);
-  give_up_machine(plan.capabilities);
+  drop_capabilities(plan.capabilities);
   syscall(SYS_prctl, PR_SET_PDEATHSIG, SIGKILL, 0, 0, 0);
   setrlimit(RLIMIT_NOFILE, &plan.open_files);
   // A raw kernel `sigaction`, used to bypass the interceptors of sanitizers.
@@ -129,11 +129,11 @@ void give_up_machine(std::uint64_t kept) {
 /// Enters the node's namespaces, and executes the program. A process cannot move into a PID namespace; only
 /// its new children start there. So with such a namespace, the program runs in a sibling of the calling
 /// process, which CLONE_PARENT makes a child of Hearsay.
-[[gnu::noinline]] void isolate_and_become(Plan& plan) {
+[[gnu::noinline]] void isolate_and_exec(Plan& plan) {
   plan.is_isolated = plan.isolation == nullptr || plan.isolation->enter();
-  if (!plan.is_isolated || plan.stack.empty()) return become(plan);
+  if (!plan.is_isolated || plan.stack.empty()) return exec_program(plan);
   const auto in_sibling = [](void* own) {
-    become(*static_cast<const Plan*>(own));
+    exec_program(*static_cast<const Plan*>(own));
     return 0;
   };
   plan.sibling =
@@ -147,7 +147,7 @@ void give_up_machine(std::uint64_t kept) {
 [[gnu::noinline]] pid_t spawn(Plan& plan) {
   const pid_t process =
       vfork();  // NOLINT(clang-analyzer-security.insecureAPI.vfork,bugprone-unsafe-functions)
-  if (process == 0) isolate_and_become(plan);  // NOLINT(clang-analyzer-unix.Vfork)
+  if (process == 0) isolate_and_exec(plan);  // NOLINT(clang-analyzer-unix.Vfork)
   return process;                              // NOLINT(clang-analyzer-unix.Vfork)
 }
 
@@ -198,7 +198,7 @@ pid_t start(const std::vector<Launch>& launches, const std::array<int, 3>& files
   return process;
 }
 
-pid_t start_beside(int (*work)(void*), void* argument, std::vector<char>& stack, int flags) {
+pid_t start_helper_process(int (*work)(void*), void* argument, std::vector<char>& stack, int flags) {
   sigset_t all;
   sigset_t before;
   sigfillset(&all);
@@ -243,11 +243,11 @@ std::optional<Launch> launch_of(pid_t process, const std::string& directory) {
   const auto names_directory = [&](const std::string& text) {
     return text.contains(directory) && !std::ranges::contains(variables_of(directory), text);
   };
-  const bool is_reported = std::ranges::any_of(launch.arguments, names_directory) ||
+  const bool mentions_directory = std::ranges::any_of(launch.arguments, names_directory) ||
                            std::ranges::any_of(launch.environment, names_directory) ||
                            names_directory(launch.directory);
   const bool is_changed =
-      is_reported || has_own_limits(process) || !std::filesystem::is_empty(directory, error);
+      mentions_directory || has_own_limits(process) || !std::filesystem::is_empty(directory, error);
   if (launch.arguments.empty() || is_changed) return {};
   return launch;
 }

@@ -34,7 +34,7 @@ pid_t start(const std::vector<Launch>& launches, const std::array<int, 3>& files
 
 /// Runs `work` in a new process that shares Hearsay's memory and descriptors. `flags` are additional flags
 /// for `clone`. `stack` must outlive the process.
-pid_t start_beside(int (*work)(void*), void* argument, std::vector<char>& stack, int flags);
+pid_t start_helper_process(int (*work)(void*), void* argument, std::vector<char>& stack, int flags);
 
 /// An in-memory file that captures the output of an external tool.
 class ToolOutput {

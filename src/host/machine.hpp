@@ -23,7 +23,7 @@
 #include "host/boot.hpp"
 #include "host/busy_loop.hpp"
 #include "host/descriptor.hpp"
-#include "host/end.hpp"
+#include "host/stream_end.hpp"
 #include "host/fence.hpp"
 #include "host/process.hpp"
 #include "host/thread.hpp"
@@ -87,7 +87,7 @@ struct Machine {
 
   /// Whether the kernel defers signals until Hearsay has completed a trapped call, as it can since Linux
   /// 5.19. If not, a signal interrupts the call.
-  bool holds_signals = true;
+  bool defers_signals = true;
 
   net::Stack* network = nullptr;  ///< See `NodeSetup::network`.
   bool is_client = false;

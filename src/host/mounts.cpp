@@ -72,14 +72,14 @@ bool is_covered(const Areas& areas, fs::path directory) {
 }
 
 /// Adds an overlay for `directory` to `areas`. An overlay hides the mounts below its directory, so with
-/// `Privacy::wide_layers` those are mounted again on top. Without that level, a directory that contains
+/// `IsolationLevel::wide_layers` those are mounted again on top. Without that level, a directory that contains
 /// mounts cannot be covered. Its subdirectories are then covered instead, unless there are too many to mount
 /// for each node.
-void cover(const fs::path& directory, Privacy privacy, Areas& areas) {
+void cover(const fs::path& directory, IsolationLevel privacy, Areas& areas) {
   constexpr std::size_t kMaxInside = 64;
   if (is_covered(areas, directory)) return;
   const std::vector<fs::path> mounts = mounts_below(directory);
-  if (mounts.empty() || privacy == Privacy::wide_layers) {
+  if (mounts.empty() || privacy == IsolationLevel::wide_layers) {
     areas[directory] = Area::layer;
     for (const fs::path& point : mounts) areas.try_emplace(point, Area::real);
     return;
@@ -195,11 +195,11 @@ std::string escaped_for_overlay(const fs::path& path) {
 
 /// /usr is left out of the overlay on "/", since programs start faster if their files do not come from an
 /// overlay.
-Areas areas_for(Privacy privacy, const std::vector<fs::path>& working_directories,
+Areas areas_for(IsolationLevel privacy, const std::vector<fs::path>& working_directories,
                 const std::vector<fs::path>& shared) {
   Areas areas;
   std::error_code error;
-  if (privacy >= Privacy::layers) {
+  if (privacy >= IsolationLevel::layers) {
     std::set<fs::path> wanted(working_directories.begin(), working_directories.end());
     const char* const home = std::getenv("HOME");
     for (const char* const path : {home != nullptr ? home : "", "/tmp", "/var/tmp"})
@@ -207,14 +207,14 @@ Areas areas_for(Privacy privacy, const std::vector<fs::path>& working_directorie
     if (geteuid() == 0)
       for (const char* const path : {"/run", "/var"}) wanted.insert(fs::canonical(path, error));
     wanted.erase("/");
-    if (privacy == Privacy::wide_layers) {
+    if (privacy == IsolationLevel::wide_layers) {
       wanted.emplace("/");
       if (is_real_directory("/usr")) areas["/usr"] = Area::real;
     }
     for (const fs::path& directory : wanted)
       if (access(directory.c_str(), W_OK) == 0) cover(directory, privacy, areas);
   }
-  if (const fs::path memory = fs::canonical("/dev/shm", error); !error && privacy != Privacy::none)
+  if (const fs::path memory = fs::canonical("/dev/shm", error); !error && privacy != IsolationLevel::none)
     areas[memory] = Area::memory;
   for (const fs::path& path : shared) {
     std::erase_if(areas, [&](const auto& each) { return is_within(each.first, path); });

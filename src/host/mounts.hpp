@@ -32,7 +32,7 @@ struct Mount {
 
 /// How much file system isolation the real machine supports: none, mount namespaces, or also overlays
 /// ("layers").
-enum class Privacy : std::uint8_t {
+enum class IsolationLevel : std::uint8_t {
   none,
   namespaces,
   layers,
@@ -41,9 +41,9 @@ enum class Privacy : std::uint8_t {
 };
 
 /// Returns the areas of a node. Its overlays cover the `working_directories`, the home directory, /tmp and
-/// /var/tmp, and with `Privacy::wide_layers` nearly everything. The `shared` paths stay real and writable.
+/// /var/tmp, and with `IsolationLevel::wide_layers` nearly everything. The `shared` paths stay real and writable.
 /// All paths are canonical.
-Areas areas_for(Privacy privacy, const std::vector<std::filesystem::path>& working_directories,
+Areas areas_for(IsolationLevel privacy, const std::vector<std::filesystem::path>& working_directories,
                 const std::vector<std::filesystem::path>& shared);
 
 /// Returns the mount point that keeps an overlay from covering the canonical path `seen`, if there is one. An

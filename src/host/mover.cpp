@@ -148,7 +148,7 @@ int Mover::add_name(const Path& from, const Path& to) const {
 void Mover::require_own_copy(const Path& seen) const {
   copy_into_layer(seen);
   if (is_in_layer(seen) && !is_taken(place_of(seen)))
-    refuse_real_thing(
+    refuse_real_resource(
         disk_.owner(),
         fmt::format("tried to give {} a new name, but its layer cannot copy it", short_name_of(seen)),
         seen.parent_path());

@@ -192,7 +192,7 @@ void Node::launch(Tick now) {
   if (has_network) files.set(STDERR_FILENO, files.known(STDOUT_FILENO));
   supervisor_ = std::make_unique<Supervisor>(
       Machine{standard_, filter->listener(), setup_.randomness->with(setup_.incarnation++),
-              filter->holds_signals(), setup_.network, setup_.is_client, setup_.has_debugger, setup_.disk,
+              filter->defers_signals(), setup_.network, setup_.is_client, setup_.has_debugger, setup_.disk,
               setup_.boot.date() + setup_.clock_step * 1000, setup_.directory, setup_.hangs_after * 1000,
               setup_.absent},
       process_, std::move(files), setup_.is_abandoned);
@@ -271,7 +271,7 @@ void Node::set_stalls(std::vector<Stall> stalls) {
   machine.stalls = setup_.stalls;
   // The last stall fault has ended, so release the stalled threads.
   for (const auto& thread : machine.threads)
-    if (thread->is_late && machine.stalls.empty()) {
+    if (thread->is_stalled && machine.stalls.empty()) {
       thread->wait.until = machine.now;
       *machine.has_news = true;
     }
@@ -326,7 +326,7 @@ void Node::kill() {
 
 std::optional<ProcessExit> Node::ending() {
   // An exit within this many calls after a refused io_uring is attributed to the refusal.
-  constexpr std::uint64_t kCallsPerBurst = 10;
+  constexpr std::uint64_t kCallsAfterIoUring = 10;
   if (standard_.untaken().size() > kMaxLine) {
     kill();
     return ProcessExit{ProcessExit::Cause::breach,
@@ -335,7 +335,7 @@ std::optional<ProcessExit> Node::ending() {
   if (setup_.network != nullptr ? !server_has_ended() : !standard_.has_ended()) return {};
   if (const Machine* machine = supervisor_ ? &supervisor_->machine() : nullptr;
       machine != nullptr && machine->refused_io_uring != 0 &&
-      machine->calls - machine->refused_io_uring < kCallsPerBurst)
+      machine->calls - machine->refused_io_uring < kCallsAfterIoUring)
     throw NotVirtual("it insists on io_uring; let it fall back on epoll, as most libraries do");
   const std::string half =
       standard_.untaken().empty() || setup_.network != nullptr ? "" : ", in the middle of a line";

@@ -19,7 +19,7 @@
 #include "host/boot.hpp"
 #include "host/busy_loop.hpp"
 #include "host/command.hpp"
-#include "host/end.hpp"
+#include "host/stream_end.hpp"
 #include "host/errors.hpp"
 #include "host/traces.hpp"
 

@@ -42,7 +42,7 @@ void remove_tree(const std::filesystem::path& path);
 bool can_be_copied(const struct stat& is);
 
 /// Whether a file in an overlay's upper layer is a whiteout, which marks the real file as removed.
-inline bool is_removal(const struct stat& is) { return S_ISCHR(is.st_mode) && is.st_rdev == 0; }
+inline bool is_whiteout(const struct stat& is) { return S_ISCHR(is.st_mode) && is.st_rdev == 0; }
 
 /// Makes a directory or a file writable for the lifetime of this object, and then restores its mode. Symbolic
 /// links and files with several hard links are left unchanged.

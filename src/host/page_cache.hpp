@@ -54,10 +54,10 @@ class PageCache {
  private:
   NodeDirectory directory_;
   std::set<ino_t> mapped_;
-  SyncedData safe_;  // The state that a power failure would leave.
-  // A snapshot of the disk at `marked_`, plus later syncs. It replaces `safe_` 30 s after `marked_`.
-  std::optional<SyncedData> ageing_;
-  Tick marked_;
+  SyncedData durable_;  // The state that a power failure would leave.
+  // A snapshot of the disk at `snapshot_time_`, plus later syncs. It replaces `durable_` 30 s after `snapshot_time_`.
+  std::optional<SyncedData> next_durable_;
+  Tick snapshot_time_;
   std::map<ino_t, off_t> resized_;
 };
 

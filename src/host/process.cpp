@@ -103,7 +103,7 @@ bool Process::begin(Nanos date_of_boot) {
     address += size;
   }
   const bool is_dotnet = runs_dotnet(id_);
-  to_read_clock_ = is_dotnet ? kToReadClockOfDotnet : kToReadClock;
+  to_read_clock_ = is_dotnet ? kDotnetClockReadTime : kClockReadTime;
   const std::vector<VdsoPatch> code = clock_code(++address, date_of_boot, to_read_clock_);
   const std::uint64_t vdso = auxv[AT_SYSINFO_EHDR];
   if (vdso != 0 && !code.empty()) {

@@ -100,7 +100,7 @@ class Process {
   bool has_run_program = false;
   UserIds ids;  ///< The emulated user and group. Used only in a container.
   /// Whether the descriptor `kEpollOfGo` is reserved for the process's first epoll instance.
-  bool keeps_place_for_epoll = false;
+  bool has_reserved_epoll_descriptor = false;
   /// Whether the program has queried the terminal attributes of its standard output. See
   /// syscalls/terminal.cpp.
   bool has_asked_about_output = false;
@@ -126,7 +126,7 @@ class Process {
   RandomKey randomness_;
   std::uint32_t drawn_ = 0;
   std::uint64_t vdso_ = 0;
-  Nanos to_read_clock_ = kToReadClock;
+  Nanos to_read_clock_ = kClockReadTime;
   std::uint64_t clock_address_ = 0;
   Nanos clock_ = 0;            // The clock's value when the host last read or set it.
   bool may_be_later_ = false;  // Whether the process has run since then, and so may have advanced its clock.

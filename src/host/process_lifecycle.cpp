@@ -22,19 +22,19 @@ namespace hearsay::host {
 
 /// Registers a thread at its first trapped call, and its process if that is new, too.
 Thread& Supervisor::add_thread(pid_t id) {
-  // `birth_` is unset only if the watchdog has given up waiting for the new thread.
-  const pid_t leader = !birth_ ? status_of(id).process : birth_->is_process ? id : birth_->parent->id();
+  // `pending_thread_` is unset only if the watchdog has given up waiting for the new thread.
+  const pid_t leader = !pending_thread_ ? status_of(id).process : pending_thread_->is_process ? id : pending_thread_->parent->id();
   auto& processes = machine_.processes;
   auto found = std::ranges::find(processes, leader, &Process::id);
   if (found == processes.end()) {
     const RandomKey randomness = machine_.randomness.with(processes.size() + machine_.ended_count);
     std::erase(machine_.ended, leader);  // Linux reuses process ids.
-    const Process& parent = birth_ ? *birth_->parent : *processes.front();
+    const Process& parent = pending_thread_ ? *pending_thread_->parent : *processes.front();
     found = processes.insert(found, std::make_unique<Process>(leader, randomness, parent));
   }
   for (const auto& thread : machine_.threads)
-    if (birth_ && thread->id == birth_->parent_thread) thread->vfork_child = id;
-  birth_.reset();
+    if (pending_thread_ && thread->id == pending_thread_->parent_thread) thread->vfork_child = id;
+  pending_thread_.reset();
   machine_.threads.push_back(std::make_unique<Thread>(
       Thread{.id = id, .process = found->get(), .local_id = local_id_of(machine_, id)}));
   return *machine_.threads.back();
@@ -54,7 +54,7 @@ void Supervisor::begin_program(Thread& thread) {
     if (const Thread& other = *machine_.threads[i]; other.process == &process && &other != &thread)
       forget(other);
   wake_vforked(process);
-  keep_place_for_epoll(Syscall(machine_, thread));
+  reserve_epoll_descriptor(Syscall(machine_, thread));
 }
 
 /// Waits until the exiting `thread` is gone. The kernel then changes the futex on which `pthread_join` waits,
@@ -114,7 +114,7 @@ void Supervisor::forget_ended() {
     std::erase_if(machine_.timers, [&](const Timer& timer) { return timer.process == process; });
     if (machine_.receives == process) machine_.receives = nullptr;
     if (last_process_ == process) last_process_ = nullptr;
-    if (birth_ && birth_->parent == process) birth_.reset();
+    if (pending_thread_ && pending_thread_->parent == process) pending_thread_.reset();
     processes.erase(processes.begin() + static_cast<std::ptrdiff_t>(i));
     machine_.signalled();  // The parent gets SIGCHLD.
     ++events_;
@@ -170,7 +170,7 @@ void Supervisor::notice_signals() {
     if (!status.has_ended()) continue;
     const bool had_rest =
         thread->state == Thread::State::waiting && thread->wait.on_signal != nullptr && !thread->is_sysmon;
-    if (!machine_.holds_signals && had_rest && !thread->process->wait_for_end(kCallTimeoutMs))
+    if (!machine_.defers_signals && had_rest && !thread->process->wait_for_end(kCallTimeoutMs))
       throw NotVirtual("a signal ends its sleep, which needs Linux 5.19 or later");
     thread->state = Thread::State::running;
     overlapped_ = true;

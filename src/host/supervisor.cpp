@@ -31,7 +31,7 @@ Supervisor::Supervisor(Machine machine, pid_t process, Files files, std::functio
     : machine_(std::move(machine)),
       first_process_(process),
       is_abandoned_(std::move(is_abandoned)),
-      turns_(machine_.randomness.with("turns").block(0, 0, 0, 0)[0]) {
+      scheduler_random_(machine_.randomness.with("turns").block(0, 0, 0, 0)[0]) {
   machine_.processes.push_back(std::make_unique<Process>(process, machine_.randomness.with(0)));
   output_ = files.known(STDOUT_FILENO);
   HEARSAY_CHECK(!output_.expired(), "a node starts without a standard output");
@@ -54,7 +54,7 @@ void Supervisor::run(Tick now) {
   machine_.began = machine_.now = std::max(machine_.now, machine_.boot.up_at_zero + now * 1000);
   ++events_;
   first_call_ = machine_.calls;
-  silence_ = {};
+  call_timeouts_ = {};
   log_burst_ = {};
   Process* const late = has_news() ? nullptr : overslept(machine_);
   const std::size_t written = standard.untaken().size();
@@ -89,7 +89,7 @@ void Supervisor::step_clock(Nanos step) {
 
 bool Supervisor::has_news() const {
   return machine_.standard.has_news() || *machine_.has_news || machine_.has_new_signals ||
-         (machine_.network != nullptr && machine_.network->hidden_work != hidden_work_);
+         (machine_.network != nullptr && machine_.network->unix_socket_activity != unix_socket_activity_);
 }
 
 /// Schedules threads until none can make progress, or the node has ended or stopped.
@@ -102,7 +102,7 @@ void Supervisor::work() {
       notice_signals();
     else if (std::exchange(machine_.has_written, false))
       count_work();
-    else if (!give_turn() && !machine_.has_written)
+    else if (!schedule_next_thread() && !machine_.has_written)
       return;
   }
 }
@@ -118,9 +118,9 @@ void Supervisor::rest() {
   machine_.standard.drain(output_.expired());
   if (machine_.network != nullptr && machine_.processes.empty()) machine_.standard.end_line();
   *machine_.has_news = machine_.has_new_signals = false;
-  if (net::Stack* network = machine_.network; network != nullptr && network->hidden_work) {
-    if (machine_.calls > first_call_) ++*network->hidden_work;
-    hidden_work_ = network->hidden_work;
+  if (net::Stack* network = machine_.network; network != nullptr && network->unix_socket_activity) {
+    if (machine_.calls > first_call_) ++*network->unix_socket_activity;
+    unix_socket_activity_ = network->unix_socket_activity;
   }
   wake_needed_sysmons(machine_);
   Nanos next = kForever;
@@ -133,7 +133,7 @@ void Supervisor::rest() {
 // ---- Receiving calls.
 
 bool Supervisor::is_running(const Thread* except) const {
-  return birth_ || std::ranges::any_of(machine_.threads, [except](const auto& thread) {
+  return pending_thread_ || std::ranges::any_of(machine_.threads, [except](const auto& thread) {
            return thread->state == Thread::State::running && thread.get() != except;
          });
 }
@@ -144,16 +144,16 @@ void Supervisor::receive_notification() {
     early_calls_.pop_back();
     return handle_notification(call);
   }
-  if (silence_.in_a_row == 0 && !machine_.has_debugger)
+  if (call_timeouts_.in_a_row == 0 && !machine_.has_debugger)
     if (const std::optional<seccomp_notif> call = wait_for_call(machine_.listener.number(), kCallTimeoutMs))
       return handle_notification(*call);
   watched_.assign(1, {machine_.listener.number(), POLLIN, 0});
   for (const auto& process : machine_.processes) watched_.push_back({process->handle(), POLLIN, 0});
-  if (poll(watched_.data(), watched_.size(), kCallTimeoutMs) == 0) return bear_silence();
+  if (poll(watched_.data(), watched_.size(), kCallTimeoutMs) == 0) return handle_call_timeout();
   if ((watched_[0].revents & POLLIN) == 0) return forget_ended();
   seccomp_notif call = {};
   if (ioctl(machine_.listener.number(), SECCOMP_IOCTL_NOTIF_RECV, &call) == 0 &&
-      !(machine_.has_debugger && takes_back(call)))
+      !(machine_.has_debugger && reclaim_set_aside_call(call)))
     handle_notification(call);
 }
 
@@ -185,7 +185,7 @@ bool Supervisor::handle_immediately(Thread& thread, const seccomp_notif& call) {
 /// Records a trapped call, and handles it unless its thread is preempted. While several threads run, the
 /// order of their calls is nondeterministic. So no handler runs until all other threads are blocked, too.
 void Supervisor::handle_notification(const seccomp_notif& call) {
-  silence_.in_a_row = silence_.idle = 0;
+  call_timeouts_.in_a_row = call_timeouts_.idle = 0;
   count_call(call.data.nr);
   const auto id = static_cast<pid_t>(call.pid);
   const auto known = std::ranges::find(machine_.threads, id, &Thread::id);
@@ -194,7 +194,7 @@ void Supervisor::handle_notification(const seccomp_notif& call) {
   Thread& thread = known == machine_.threads.end() ? add_thread(id) : **known;
   thread.call = call;
   thread.state = Thread::State::unhandled;
-  thread.has_signal = thread.is_late = false;
+  thread.has_signal = thread.is_stalled = false;
   ++thread.calls;
   if (!machine_.born) machine_.born = machine_.now;
   thread.earlier_clock_reads = std::exchange(thread.clock_reads, 0);
@@ -207,23 +207,23 @@ void Supervisor::handle_notification(const seccomp_notif& call) {
   if (machine_.has_new_signals && machine_.processes.size() > 1 && !is_running(spinner_)) notice_signals();
   if (is_running(spinner_))
     overlapped_ = true;
-  else if (!std::exchange(overlapped_, false) && !loses_turn(thread))
+  else if (!std::exchange(overlapped_, false) && !is_preempted(thread))
     handle(thread);
 }
 
 /// Decides, from the seed, whether `thread` is preempted at its current call. That is more likely at a write,
 /// where most races show: a write is slow, and often comes between a check and an action.
-bool Supervisor::loses_turn(const Thread& thread) {
+bool Supervisor::is_preempted(const Thread& thread) {
   constexpr unsigned kAtWrite = 3;
   constexpr unsigned kElsewhere = 16;
-  if (machine_.threads.size() == 1 || !machine_.holds_signals || spinner_ != nullptr) return false;
-  return turns_() % (trapped_call(thread.call.data.nr, machine_.network != nullptr).is_write ? kAtWrite
+  if (machine_.threads.size() == 1 || !machine_.defers_signals || spinner_ != nullptr) return false;
+  return scheduler_random_() % (trapped_call(thread.call.data.nr, machine_.network != nullptr).is_write ? kAtWrite
                                                                                              : kElsewhere) ==
          0;
 }
 
 /// Returns how long the stall faults delay the current call, or 0. The random numbers are independent of
-/// `turns_`, so a run in which no stall hits keeps its schedule.
+/// `scheduler_random_`, so a run in which no stall hits keeps its schedule.
 Nanos Supervisor::stall_before(const TrappedCall& row) const {
   constexpr std::array kOthers = {SYS_read, SYS_recvfrom, SYS_recvmsg, SYS_recvmmsg, SYS_connect};
   constexpr std::uint32_t kHalvings = 12;
@@ -248,8 +248,8 @@ void Supervisor::handle(Thread& thread) {
   note_bound_socket(machine_);
   take_passed_files(machine_);
   signal_owners(machine_);
-  if (const Nanos stall = std::exchange(thread.is_late, false) ? 0 : stall_before(row); stall > 0) {
-    thread.is_late = true;
+  if (const Nanos stall = std::exchange(thread.is_stalled, false) ? 0 : stall_before(row); stall > 0) {
+    thread.is_stalled = true;
     thread.process->output.add_stall(stall);
     return settle(thread, SyscallResult::wait({.until = call.after(stall)}));
   }
@@ -275,7 +275,7 @@ void Supervisor::settle(Thread& thread, const SyscallResult& answer) {
   thread.state = Thread::State::ready;
   thread.result = answer.result;
   if (machine_.has_new_signals) notice_signals();
-  if (!is_running(spinner_) && !give_turn(&thread)) try_turn(thread);
+  if (!is_running(spinner_) && !schedule_next_thread(&thread)) try_to_run(thread);
 }
 
 /// Sends the response to a trapped call. Returns false if a signal has already ended the call or the thread.
@@ -294,7 +294,7 @@ bool Supervisor::send(const Thread& thread, const SyscallResult& answer) const {
 void Supervisor::resume(Thread& thread, const SyscallResult& answer) {
   HEARSAY_CHECK(answer.kind != SyscallResult::Kind::wait && answer.kind != SyscallResult::Kind::yield,
                 "a thread is resumed before its system call has a result");
-  if (machine_.has_new_signals && machine_.holds_signals) await_sleep(thread);
+  if (machine_.has_new_signals && machine_.defers_signals) await_sleep(thread);
   if (last_process_ != thread.process && last_process_ != nullptr)
     machine_.now = std::max(machine_.now, last_process_->clock());
   last_process_ = thread.process;
@@ -303,7 +303,7 @@ void Supervisor::resume(Thread& thread, const SyscallResult& answer) {
   thread.process->resume_at(machine_.now);
   if (!send(thread, answer)) return;
   if (answer.kind == SyscallResult::Kind::fork) {
-    birth_ = {thread.process, thread.id, (answer.result & CLONE_THREAD) == 0};
+    pending_thread_ = {thread.process, thread.id, (answer.result & CLONE_THREAD) == 0};
     thread.vfork_child = 0;
     if ((answer.result & CLONE_VFORK) != 0) thread.state = Thread::State::vforked;
   } else if (answer.kind == SyscallResult::Kind::exit) {
@@ -322,7 +322,7 @@ void Supervisor::resume(Thread& thread, const SyscallResult& answer) {
 
 /// Tries the runnable threads, except `not_to`, in a random order from the seed, until one makes progress.
 /// Returns whether one did.
-bool Supervisor::give_turn(const Thread* not_to) {
+bool Supervisor::schedule_next_thread(const Thread* not_to) {
   candidates_.clear();
   for (const auto& thread : machine_.threads) {
     const bool may_end = thread->has_signal || thread->wait.until <= machine_.now ||
@@ -333,18 +333,18 @@ bool Supervisor::give_turn(const Thread* not_to) {
     if (may_go_on && thread.get() != not_to) candidates_.push_back(thread.get());
   }
   while (!candidates_.empty()) {
-    if (candidates_.size() > 1) std::swap(candidates_.back(), candidates_[turns_() % candidates_.size()]);
+    if (candidates_.size() > 1) std::swap(candidates_.back(), candidates_[scheduler_random_() % candidates_.size()]);
     Thread& thread = *candidates_.back();
     candidates_.pop_back();
-    if (try_turn(thread)) return true;
+    if (try_to_run(thread)) return true;
   }
   return false;
 }
 
-bool Supervisor::try_turn(Thread& thread) {
+bool Supervisor::try_to_run(Thread& thread) {
   // Not even a signal ends an injected stall.
-  if (thread.is_late && thread.wait.until > machine_.now) return false;
-  if (thread.state == Thread::State::unhandled || thread.is_late) {
+  if (thread.is_stalled && thread.wait.until > machine_.now) return false;
+  if (thread.state == Thread::State::unhandled || thread.is_stalled) {
     ++events_;
     handle(thread);
     return true;

@@ -79,14 +79,14 @@ class Supervisor {
 
  private:
   /// A thread or process that has been created, but has not yet made a trapped call.
-  struct Birth {
+  struct PendingThread {
     Process* parent;
     pid_t parent_thread;
     bool is_process;
   };
 
   /// The watchdog's state while no trapped call arrives. The counts are of timeouts of `kCallTimeoutMs`.
-  struct Silence {
+  struct CallTimeouts {
     int in_a_row = 0;
     int asleep = 0;  ///< The timeouts in this `run` at which a thread slept in a call that is not trapped.
     Nanos computed = 0;       ///< The node's CPU time at the first of the consecutive timeouts.
@@ -109,7 +109,7 @@ class Supervisor {
     Nanos computed_in_calls = 0;         ///< The node's CPU time after 10,000 calls.
     std::optional<Nanos> computed_at_rest = {};
     /// The instant is extended at least until this virtual time.
-    Nanos crawls_until = 0;
+    Nanos extended_until = 0;
   };
 
   // ---- Receiving and completing calls (supervisor.cpp).
@@ -120,14 +120,14 @@ class Supervisor {
   void receive_notification();
   bool handle_immediately(Thread& thread, const seccomp_notif& call);
   void handle_notification(const seccomp_notif& call);
-  bool loses_turn(const Thread& thread);
+  bool is_preempted(const Thread& thread);
   Nanos stall_before(const TrappedCall& row) const;
   void handle(Thread& thread);
   void settle(Thread& thread, const SyscallResult& answer);
   bool send(const Thread& thread, const SyscallResult& answer) const;
   void resume(Thread& thread, const SyscallResult& answer);
-  bool give_turn(const Thread* not_to = nullptr);
-  bool try_turn(Thread& thread);
+  bool schedule_next_thread(const Thread* not_to = nullptr);
+  bool try_to_run(Thread& thread);
   std::optional<SyscallResult> end_of_wait(Thread& thread);
 
   // ---- Creation and exit of threads and processes (process_lifecycle.cpp).
@@ -143,8 +143,8 @@ class Supervisor {
   ProcessStatus await_sleep(const Thread& thread) const;
 
   // ---- Nodes that block in untrapped calls, or never become idle (watchdog.cpp).
-  void bear_silence();
-  bool lets_time_pass();
+  void handle_call_timeout();
+  bool advance_past_spinner();
   void await(const Thread& thread, const std::function<bool()>& is_done) const;
   Nanos max_idle_time() const;
   void detect_loops();
@@ -158,7 +158,7 @@ class Supervisor {
 
   // ---- Threads that a debugger stops (debugger.cpp).
   void set_calls_aside();
-  bool takes_back(const seccomp_notif& call);
+  bool reclaim_set_aside_call(const seccomp_notif& call);
   void await_debugger();
 
   // How long to wait for a trapped call before the watchdog checks why none arrives.
@@ -168,19 +168,19 @@ class Supervisor {
   pid_t first_process_;  // Never reaped here, since `Node` needs its exit status.
   std::function<bool()> is_abandoned_;
   // Chooses the next thread. The standard fixes its sequence, so all compilers agree.
-  std::minstd_rand turns_;
+  std::minstd_rand scheduler_random_;
   Tick next_ = 0;
   std::weak_ptr<File> output_;  // Expires when the node has closed its standard output.
-  std::optional<Birth> birth_;
+  std::optional<PendingThread> pending_thread_;
   Process* last_process_ = nullptr;  // The process that ran last.
   // A thread that busy-waits for the others, and so is allowed to run concurrently with them.
   const Thread* spinner_ = nullptr;
   bool overlapped_ = false;       // Whether a call arrived while another thread was still running.
   std::uint64_t events_ = 0;      // Counts the events that may unblock a waiting call.
   std::uint64_t first_call_ = 0;  // `Machine::calls` at the start of this `run`.
-  std::optional<std::uint64_t> hidden_work_;  // `net::Stack::hidden_work` when the node last became idle.
+  std::optional<std::uint64_t> unix_socket_activity_;  // `net::Stack::hidden_work` when the node last became idle.
   std::uint64_t immediate_calls_ = 0;  // The number of consecutive calls for which `is_immediate` held.
-  Silence silence_;
+  CallTimeouts call_timeouts_;
   Instant instant_;
   LogBurst log_burst_;
   // The calls that arrived while the supervisor waited for a debugger.

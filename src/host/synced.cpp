@@ -218,7 +218,7 @@ ino_t SyncedData::keep_name(ino_t directory, const fs::path& path) {
   for (const Place& other : std::set(file.places)) {
     const fs::path old = fs::path(kept_.at(other.first).handle.path()) / other.second;
     if (status_at(old).st_ino != is.st_ino) drop(other, is.st_ino);
-    if (is_removal(status_at(old)) && !is_removal(is)) keep_name(other.first, old);
+    if (is_whiteout(status_at(old)) && !is_whiteout(is)) keep_name(other.first, old);
   }
   std::map<std::string, ino_t>& names = kept_.at(directory).names;
   if (const auto replaced = names.find(place.second); replaced != names.end()) drop(place, replaced->second);
@@ -285,7 +285,7 @@ void SyncedData::compare(const Kept& directory, const fs::path& path, const Name
     const struct stat is = status_at(each);
     const auto name = directory.names.find(each.filename());
     if (name == directory.names.end() || name->second != is.st_ino) {
-      const char* const what = is_removal(is)                  ? "the removal of "
+      const char* const what = is_whiteout(is)                  ? "the removal of "
                                : name == directory.names.end() ? "all of "
                                                                : "the new ";
       losses.push_back(what + shown_path(each));

@@ -39,7 +39,7 @@ bool try_to_lock(const std::string& path, Descriptor& lock) {
 
 TempDirectory::TempDirectory(const std::string& prefix)
     : path_(make_directory(prefix)),
-      trust_(register_directory_for_cleanup(path_)),
+      cleanup_link_(register_directory_for_cleanup(path_)),
       lock_(open(path_.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)) {
   flock(lock_.number(), LOCK_SH);
 }
@@ -59,7 +59,7 @@ TempDirectory::TempDirectory(std::string_view identity, const std::function<bool
     return;
   }
   fchmod(lock_.number(), S_IRWXU);  // An earlier run may have opened the directory to other users.
-  trust_ = register_directory_for_cleanup(path_);
+  cleanup_link_ = register_directory_for_cleanup(path_);
   std::error_code error;
   for (const auto& left : std::filesystem::directory_iterator(path_, error)) remove_tree(left);
 }
@@ -68,7 +68,7 @@ TempDirectory::TempDirectory(std::string_view identity, const std::function<bool
 /// of the descriptor.
 TempDirectory::~TempDirectory() {
   remove_tree(path_);
-  if (!trust_.empty()) unlink(trust_.c_str());
+  if (!cleanup_link_.empty()) unlink(cleanup_link_.c_str());
   if (lock_) flock(lock_.number(), LOCK_UN);
 }
 

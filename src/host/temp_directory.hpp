@@ -35,7 +35,7 @@ class TempDirectory {
  private:
   std::string path_;
   /// The link that registers the directory with the guard process, or empty.
-  std::string trust_;
+  std::string cleanup_link_;
   Descriptor lock_;
 };
 

@@ -39,8 +39,8 @@ struct SyscallWait {
   std::uint64_t futex = 0;       ///< The address of the awaited futex, or 0.
   bool ends_at_date = false;     ///< Whether the deadline is a wall-clock time, which a clock step moves.
   bool reads_input = false;      ///< Whether the call reads standard input directly, bypassing the pipe.
-  bool has_no_work = false;      ///< Whether this is how a runtime parks a thread that has no work.
-  Nanos asked_until = kForever;  ///< The original deadline of Go's sysmon, if it is made to oversleep.
+  bool is_parked = false;      ///< Whether this is how a runtime parks a thread that has no work.
+  Nanos requested_until = kForever;  ///< The original deadline of Go's sysmon, if it is made to oversleep.
 };
 
 struct SyscallResult {
@@ -86,7 +86,7 @@ struct Thread {
   std::uint64_t earlier_clock_reads = 0;  ///< The value of `clock_reads` before the current call.
   bool has_signal = false;                ///< Whether a signal handler will run when its call ends.
   /// Whether a stall fault delays its call until `wait.until`, before any handler sees it.
-  bool is_late = false;
+  bool is_stalled = false;
   bool is_set_aside = false;  ///< Whether a debugger has interrupted its call. See debugger.cpp.
   bool is_sysmon = false;     ///< Whether it is Go's monitor thread.
   /// When it began to wait for a half-written file. See syscalls/rewrites.hpp.

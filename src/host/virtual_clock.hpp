@@ -22,8 +22,8 @@ inline constexpr Nanos kUpAtZero = 1'000 * kNanosInSecond;
 inline constexpr Nanos kDateOfBoot = 1'767'225'600 * kNanosInSecond - kUpAtZero;
 
 /// The virtual time that a read of the clock takes, and that a yield or an unsuccessful poll takes.
-inline constexpr Nanos kToReadClock = 100;
-inline constexpr Nanos kToYield = 1'000;
+inline constexpr Nanos kClockReadTime = 100;
+inline constexpr Nanos kYieldTime = 1'000;
 
 /// Returns `time + span`. On overflow, it saturates at `kForever`, as Linux does.
 constexpr Nanos later(Nanos time, Nanos span) { return span >= kForever - time ? kForever : time + span; }
@@ -39,7 +39,7 @@ constexpr bool is_valid(const timespec& time) {
 }
 
 /// Whether `clock` measures CPU time. Such clocks are not virtualized.
-constexpr bool counts_computing(clockid_t clock) {
+constexpr bool is_cpu_clock(clockid_t clock) {
   return clock == CLOCK_PROCESS_CPUTIME_ID || clock == CLOCK_THREAD_CPUTIME_ID || clock < 0;
 }
 

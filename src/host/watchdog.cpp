@@ -30,16 +30,16 @@ namespace {
 /// Thresholds, counted in timeouts of `kCallTimeoutMs` without a trapped call. After each, the watchdog
 /// assumes:
 ///
-/// - `kForAnother`: the sleeping thread waits for another thread, which must be scheduled.
-/// - `kForUnknown`: it is blocked in a call that is not trapped.
-/// - `kForNobody`: a newly created thread has ended without making a trapped call.
-constexpr int kForAnother = 3;
-constexpr int kForUnknown = 200;
-constexpr int kForNobody = 100;
+/// - `kTimeoutsBeforeSwitch`: the sleeping thread waits for another thread, which must be scheduled.
+/// - `kTimeoutsBeforeUntrapped`: it is blocked in a call that is not trapped.
+/// - `kTimeoutsBeforeLostThread`: a newly created thread has ended without making a trapped call.
+constexpr int kTimeoutsBeforeSwitch = 3;
+constexpr int kTimeoutsBeforeUntrapped = 200;
+constexpr int kTimeoutsBeforeLostThread = 100;
 
 /// After this much CPU time without a trapped call, the watchdog assumes that the thread spins while it waits
 /// for another one.
-constexpr Nanos kSpins = kNanosInSecond / 2;
+constexpr Nanos kSpinCpuTime = kNanosInSecond / 2;
 
 /// A node that exceeds `kMaxCalls` calls or `kMaxOutput` bytes of output in one virtual instant is considered
 /// to be in a loop. These limits count work, so they do not depend on the real machine's speed. They grow in
@@ -141,9 +141,9 @@ void Supervisor::enforce_cpu_limit() {
 /// one instant, the node may use only `hangs_after` more CPU time.
 void Supervisor::detect_loops() {
   constexpr std::uint64_t kSome = 100;
-  constexpr std::uint64_t kForMemory = 256;
+  constexpr std::uint64_t kCallsPerMemoryCheck = 256;
   if (machine_.network != nullptr && machine_.network->is_flooded()) throw Floods();
-  if (machine_.calls % kForMemory == 0) enforce_memory_limit();
+  if (machine_.calls % kCallsPerMemoryCheck == 0) enforce_memory_limit();
   const std::uint64_t calls = ++instant_.calls;
   if (calls % kSome != 0) return;
   throw_if_abandoned();
@@ -192,14 +192,14 @@ void Supervisor::end_instant(std::uint64_t bytes_of_output) {
   for (const auto& thread : machine_.threads)
     if (thread->state == Thread::State::waiting && thread->polls > 0)
       polls_until = std::max(polls_until, thread->wait.until);
-  if (polls_until > 0 && bytes_of_output >= kMuchOutput) instant_.crawls_until = polls_until;
+  if (polls_until > 0 && bytes_of_output >= kMuchOutput) instant_.extended_until = polls_until;
   if (polls_until > 0 && instant_.computed) {
     const Nanos before = instant_.computed_at_rest.value_or(*instant_.computed);
     const Nanos now = instant_.computed_at_rest.emplace(computed());
     if (machine_.calls - first_call_ >= kManyCalls || now - before > kNanosInSecond)
-      instant_.crawls_until = polls_until;
+      instant_.extended_until = polls_until;
   }
-  if (machine_.now < instant_.crawls_until) return;
+  if (machine_.now < instant_.extended_until) return;
   instant_ = {.first_byte = machine_.standard.written()};
   for (const auto& thread : machine_.threads) thread->calls = 0;
 }
@@ -223,7 +223,7 @@ void Supervisor::release(const Thread& thread) const {
 /// it did. A spinning thread may be waiting for one that sleeps briefly, as when Erlang starts. This is done
 /// only on a virtual network, where a node cannot fall back on real time. Go preempts a spinning goroutine
 /// only after 10 ms, so it needs longer steps.
-bool Supervisor::lets_time_pass() {
+bool Supervisor::advance_past_spinner() {
   constexpr Nanos kMaxSteps = 100;
   if (machine_.network == nullptr) return false;
   const Nanos step = (wake_all_sysmons(machine_) ? 10 : 1) * kNanosInMillisecond;
@@ -238,7 +238,7 @@ bool Supervisor::lets_time_pass() {
 /// Handles a timeout in the wait for a trapped call. The running thread may be computing, may be blocked on a
 /// full output pipe, or may have ended. It may also be blocked in a call that is not trapped, or be stopped
 /// by a signal.
-void Supervisor::bear_silence() {
+void Supervisor::handle_call_timeout() {
   throw_if_abandoned();
   enforce_memory_limit();
   const std::uint64_t written = machine_.standard.written();
@@ -247,12 +247,12 @@ void Supervisor::bear_silence() {
   const auto is_traced = [](const auto& thread) { return status_of(thread->id).is_traced; };
   if (machine_.has_debugger && (serve_debugger(0) || std::ranges::any_of(machine_.threads, is_traced)))
     return;
-  if (++silence_.in_a_row == 1) silence_.computed = computed();
-  const Nanos computing = computed() - silence_.computed;
+  if (++call_timeouts_.in_a_row == 1) call_timeouts_.computed = computed();
+  const Nanos computing = computed() - call_timeouts_.computed;
   if (machine_.standard.written() >= written + kFullPipe && computing <= machine_.hangs_after)
     return machine_.standard.widen();
-  const Nanos total = silence_.computed + computing;
-  silence_.idle = std::exchange(silence_.last_computed, total) == total ? silence_.idle + 1 : 0;
+  const Nanos total = call_timeouts_.computed + computing;
+  call_timeouts_.idle = std::exchange(call_timeouts_.last_computed, total) == total ? call_timeouts_.idle + 1 : 0;
   const Thread* asleep = nullptr;
   const Thread* awake = nullptr;
   for (const auto& thread : machine_.threads) {
@@ -265,19 +265,19 @@ void Supervisor::bear_silence() {
   // The thread is asleep in a call that has only just been trapped.
   if (poll(watched_.data(), 1, 0) > 0) return;
   const bool is_stuck = asleep != nullptr && awake == nullptr;
-  if (is_stuck && ++silence_.asleep > kForUnknown) throw NotVirtual(where_asleep(*asleep));
-  if (is_stuck ? silence_.in_a_row >= kForAnother
-               : awake != nullptr && (computing > kSpins || awake == spinner_)) {
+  if (is_stuck && ++call_timeouts_.asleep > kTimeoutsBeforeUntrapped) throw NotVirtual(where_asleep(*asleep));
+  if (is_stuck ? call_timeouts_.in_a_row >= kTimeoutsBeforeSwitch
+               : awake != nullptr && (computing > kSpinCpuTime || awake == spinner_)) {
     spinner_ = is_stuck ? asleep : awake;
     ++events_;
-    if (give_turn() || (!is_stuck && lets_time_pass() && give_turn())) {
-      silence_.in_a_row = silence_.asleep = 0;
+    if (schedule_next_thread() || (!is_stuck && advance_past_spinner() && schedule_next_thread())) {
+      call_timeouts_.in_a_row = call_timeouts_.asleep = 0;
       return;
     }
   }
-  if (asleep == nullptr && awake == nullptr && silence_.in_a_row > kForNobody) birth_.reset();
+  if (asleep == nullptr && awake == nullptr && call_timeouts_.in_a_row > kTimeoutsBeforeLostThread) pending_thread_.reset();
   if (computing > machine_.hangs_after) throw NeverPauses();
-  if (silence_.idle * kNanosInMillisecond * kCallTimeoutMs > max_idle_time())
+  if (call_timeouts_.idle * kNanosInMillisecond * kCallTimeoutMs > max_idle_time())
     throw_no_progress(max_idle_time(), awake != nullptr ? awake : asleep);
 }
 

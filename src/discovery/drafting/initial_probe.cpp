@@ -163,7 +163,7 @@ scenario::ProgramConfig as_in_a_container(const std::string& command, std::vecto
                                !directory.starts_with("/sys/") && !directory.starts_with("/dev/"))
       server.private_paths.push_back(directory);
   }
-  if (!server.private_paths.empty() && host::privacy_of_machine() == host::Privacy::none)
+  if (!server.private_paths.empty() && host::supported_isolation_level() == host::IsolationLevel::none)
     server.private_paths.clear();
   return {.command = command,
           .server = std::move(server),

@@ -111,8 +111,8 @@ std::string code_for_vdso(std::string_view function, std::uint64_t size, const C
 }
 
 /// On arm64, Go reads the clock instead of a cycle counter, so there is nothing to patch.
-std::optional<std::size_t> find_cycles_of_go(std::string_view) { return {}; }
-std::string code_in_place_of_cycles(std::uint32_t) { return ""; }
+std::optional<std::size_t> find_go_cycle_counter(std::string_view) { return {}; }
+std::string cycle_counter_patch(std::uint32_t) { return ""; }
 
 /// On arm64, a signal handler returns to a trampoline in the vDSO, which has no unwind tables. In that frame,
 /// the stack holds a `siginfo_t` followed by a `ucontext_t`.

@@ -34,11 +34,11 @@ std::string code_for_vdso(std::string_view function, std::uint64_t size, const C
 
 /// Returns the offset in `code`, the text section of a Go program, at which Go before 1.22 computes the value
 /// of the CPU's cycle counter. Returns nothing if there is no such place.
-std::optional<std::size_t> find_cycles_of_go(std::string_view code);
+std::optional<std::size_t> find_go_cycle_counter(std::string_view code);
 
-/// Returns the machine code to write at the offset from `find_cycles_of_go`, so that Go gets `number` instead
+/// Returns the machine code to write at the offset from `find_go_cycle_counter`, so that Go gets `number` instead
 /// of the cycle counter.
-std::string code_in_place_of_cycles(std::uint32_t number);
+std::string cycle_counter_patch(std::uint32_t number);
 
 struct Registers {
   std::vector<std::uint64_t> numbered;  ///< Indexed by DWARF register number.

@@ -96,7 +96,7 @@ std::string code_for_vdso(std::string_view function, std::uint64_t size, const C
 
 /// Searches for the code of Go's `runtime.cputicks`, in which `rdtsc` or `rdtscp` is followed by `shl $32,
 /// %rdx; add %rdx, %rax`.
-std::optional<std::size_t> find_cycles_of_go(std::string_view code) {
+std::optional<std::size_t> find_go_cycle_counter(std::string_view code) {
   for (const std::string read_cycles : {"\x0F\x01\xF9", "\x0F\x31"})
     if (const std::size_t at = code.find(read_cycles + "\x48\xC1\xE2\x20\x48\x01\xD0");
         at != std::string::npos)
@@ -104,7 +104,7 @@ std::optional<std::size_t> find_cycles_of_go(std::string_view code) {
   return {};
 }
 
-std::string code_in_place_of_cycles(std::uint32_t number) {
+std::string cycle_counter_patch(std::uint32_t number) {
   std::string code = "\x48\xC7\xC0    ";  // mov $number, %rax
   std::memcpy(code.data() + 3, &number, sizeof number);
   return code;

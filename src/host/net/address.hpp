@@ -28,7 +28,7 @@ struct Address {
   bool is_loopback() const;
   bool is_broadcast() const;  ///< 255.255.255.255, or 127.x.y.255.
   bool is_multicast() const;
-  bool is_for_many() const { return is_broadcast() || is_multicast(); }
+  bool is_group_address() const { return is_broadcast() || is_multicast(); }
 
   Address with_port(std::uint16_t other) const { return {ip, other}; }
 

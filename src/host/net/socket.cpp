@@ -71,7 +71,7 @@ bool Socket::takes(const Address& to) const {
 int Socket::bind(Address address) {
   if (is_bound_ || connection_) return -EINVAL;
   if (stack_.address_book().is_broadcast(address)) address = stack_.meant(protocol_, address);
-  if (!address.is_any() && !stack_.is_own(address) && !address.is_for_many()) {
+  if (!address.is_any() && !stack_.is_own(address) && !address.is_group_address()) {
     if (address.is_v4()) Remarks::add(stack_.remarks.foreign, address.ip_text());
     return -EADDRNOTAVAIL;
   }
@@ -114,9 +114,9 @@ const Address& Socket::remote() const { return connection_->remote; }
 /// Returns the source address for a packet to `to`. Returns nothing if `to` is on another machine but the
 /// socket is bound to localhost, to which that machine could not reply.
 std::optional<Address> Socket::source_for(const Address& to) const {
-  if (to.is_for_many() || (stack_.shares_host() && !stack_.is_own(to)))
+  if (to.is_group_address() || (stack_.shares_host() && !stack_.is_own(to)))
     return to.is_v4() ? stack_.address_book().address(stack_.machine_, local_.port) : Address{};
-  if (local_.is_any() || local_.is_for_many()) return stack_.source_for(to).with_port(local_.port);
+  if (local_.is_any() || local_.is_group_address()) return stack_.source_for(to).with_port(local_.port);
   return stack_.is_own(to) || stack_.address_book().is_for_machines(local_) ? std::optional(local_)
                                                                             : std::nullopt;
 }
@@ -261,7 +261,7 @@ std::int64_t Socket::send_datagram(std::string_view bytes, const std::optional<A
   target = stack_.meant(protocol_, target);
   if (target.is_broadcast() && !options_.may_broadcast) return -EACCES;
   if (target.is_multicast() && !target.is_v4()) stack_.note_unsupported("multicast over IPv6");
-  if (target.is_for_many() ? !target.is_v4() : !stack_.can_reach(target)) return -ENETUNREACH;
+  if (target.is_group_address() ? !target.is_v4() : !stack_.can_reach(target)) return -ENETUNREACH;
   if (!is_bound_) bind(local_);
   const std::optional<Address> source = source_for(target);
   if (!source || target.port == 0) return -EINVAL;
@@ -273,7 +273,7 @@ std::int64_t Socket::send_datagram(std::string_view bytes, const std::optional<A
   // The MTU of Ethernet, minus the IPv4 and UDP headers.
   constexpr std::size_t kMaxUnfragmented = 1'472;
   if (!options_.may_fragment && bytes.size() > kMaxUnfragmented && target.is_v4() &&
-      (target.is_for_many() ? !packet.is_on_loopback : !stack_.is_own(target)))
+      (target.is_group_address() ? !packet.is_on_loopback : !stack_.is_own(target)))
     return -EMSGSIZE;
   if (target.is_multicast()) {
     if (packet.is_on_loopback && !stack_.shares_host()) packet.from = Address::localhost(local_.port);

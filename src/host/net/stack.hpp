@@ -166,7 +166,7 @@ class Stack {
   /// Set once programs of this machine talk to each other over a Unix socket. Hearsay does not see that
   /// traffic. So each program increments this counter after it has run, and the others then poll their
   /// sockets again.
-  std::optional<std::uint64_t> hidden_work;
+  std::optional<std::uint64_t> unix_socket_activity;
 
   Remarks remarks;
   void note_unsupported(std::string what) { Remarks::add(remarks.unsupported, std::move(what)); }

@@ -29,7 +29,7 @@ std::size_t send_buffer_for(std::int64_t window, std::size_t segment) {
 }  // namespace
 
 Tcp::Tcp(Packet blank, std::uint64_t first_sequence, std::size_t segment, bool is_direct)
-    : blank_(std::move(blank)),
+    : packet_template_(std::move(blank)),
       segment_(segment),
       is_direct_(is_direct),
       first_(first_sequence),
@@ -81,7 +81,7 @@ void Tcp::receive_first(const Packet& packet, Tick now) {
 // ---- Sending packets.
 
 void Tcp::send(const Segment& segment, Tick now) {
-  Packet& packet = packets_.emplace_back(blank_);
+  Packet& packet = packets_.emplace_back(packet_template_);
   packet.sequence = segment.sequence;
   packet.bytes = segment.bytes;
   packet.syn = segment.syn;

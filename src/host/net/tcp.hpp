@@ -133,7 +133,7 @@ class Tcp {
   void fail(int error);
   Tick user_deadline() const;
 
-  Packet blank_;
+  Packet packet_template_;
   std::size_t segment_;
   bool is_direct_;
   Options options_;

@@ -43,15 +43,15 @@ class CongestionWindow {
 
   /// Sets the window during fast recovery. Both counts are in segments. `is_progressing` may allow one extra
   /// segment.
-  void reduce(std::int64_t delivered, std::int64_t in_flight_bytes, bool is_progressing) {
+  void reduce(std::int64_t delivered, std::int64_t segments_in_flight, bool is_progressing) {
     delivered_ += delivered;
-    const std::int64_t room = static_cast<std::int64_t>(threshold_) - in_flight_bytes;
+    const std::int64_t room = static_cast<std::int64_t>(threshold_) - segments_in_flight;
     const auto share =
         static_cast<std::int64_t>(std::ceil(threshold_ * static_cast<double>(delivered_) / size_before_));
     const std::int64_t allowed =
         room < 0 ? share - sent_
                  : std::min(room, std::max(delivered_ - sent_, delivered) + (is_progressing ? 1 : 0));
-    set(in_flight_bytes + std::max<std::int64_t>(allowed, sent_ == 0 ? 1 : 0));
+    set(segments_in_flight + std::max<std::int64_t>(allowed, sent_ == 0 ? 1 : 0));
   }
   void count_sent() { ++sent_; }
   void end_reduction() { size_ = threshold_; }

@@ -35,7 +35,7 @@ void TcpReceiver::receive(const Packet& packet, Tick now, const RoundTrip& round
   take(packet);
   while (!early_.empty() && early_.begin()->first <= expected_) take(early_.extract(early_.begin()).mapped());
   if (const std::size_t bytes = packet.bytes.size() + packet.vanished; bytes > 0)
-    learn_pace(bytes, now, round_trip);
+    adapt_ack_delay(bytes, now, round_trip);
   is_interactive_ |= is_finished_;  // This side's FIN may follow, and carry the acknowledgement.
 
   const Duration delay = std::min({delay_, std::max(round_trip.smoothed(), kMinDelay), kMaxDelay});
@@ -56,7 +56,7 @@ void TcpReceiver::take(const Packet& packet) {
 
 /// Adapts the acknowledgement delay to the gaps between packets. At the start and after an idle period, it
 /// switches to quick acknowledgements, since the sender's window is small then.
-void TcpReceiver::learn_pace(std::size_t bytes, Tick now, const RoundTrip& round_trip) {
+void TcpReceiver::adapt_ack_delay(std::size_t bytes, Tick now, const RoundTrip& round_trip) {
   short_segments_ += bytes < full_size_ ? 1 : 0;
   full_size_ = std::max(full_size_, bytes);
   const Duration gap = now - std::exchange(last_bytes_, now);

@@ -57,7 +57,7 @@ class TcpReceiver {
   static constexpr int kMaxQuick = 16;
 
   void take(const Packet& packet);
-  void learn_pace(std::size_t bytes, Tick now, const RoundTrip& round_trip);
+  void adapt_ack_delay(std::size_t bytes, Tick now, const RoundTrip& round_trip);
   void acknowledge_if_read(Tick now);
   std::size_t room() const;
   std::size_t offered() const { return offered_end_ - std::min(offered_end_, expected_); }

@@ -100,7 +100,7 @@ bool TcpRecovery::acknowledge(const Packet& packet, Tick now) {
   const Tick reordering = timer_ == Timer::reordering ? next_ : kNever;
   const bool has_lost = arrived_ != arrived_before && find_losses(now);
   if (state_ == State::recovery && news.delivered > 0)
-    window_.reduce(news.delivered, under_way(), news.advances && !has_lost);
+    window_.reduce(news.delivered, in_flight(), news.advances && !has_lost);
   // The SYN was lost more than once (RFC 6928).
   else if (opens && timeouts > 1)
     window_.set(1);
@@ -192,14 +192,14 @@ bool TcpRecovery::find_losses(Tick now) {
   if (segments_.empty() || (state_ == State::open && segments_.front().order > arrived_ && selected_ == 0))
     return false;
   const bool is_sure = state_ != State::open || selected_ >= kDuplicateThreshold;
-  const Duration reorder_deadline = time_of_arrived_ + (is_sure ? 0 : round_trip_.shortest() / 4);
+  const Duration reorder_wait = time_of_arrived_ + (is_sure ? 0 : round_trip_.shortest() / 4);
   bool has_found = false;
   Tick latest = now;
   for (Segment& segment : segments_) {
     if (segment.is_selected || segment.is_lost || segment.order > arrived_) continue;
-    set_lost(segment, segment.sent + reorder_deadline <= now);
+    set_lost(segment, segment.sent + reorder_wait <= now);
     has_found |= segment.is_lost;
-    latest = std::max(latest, segment.sent + reorder_deadline);
+    latest = std::max(latest, segment.sent + reorder_wait);
   }
   if (latest > now) set_timer(Timer::reordering, latest + kMinTimer);
   if (has_found && state_ == State::open) begin_episode(State::recovery);
@@ -244,7 +244,7 @@ bool TcpRecovery::schedule_probe(Tick now, Tick timeout) {
 
 void TcpRecovery::end_reordering(Tick now) {
   const bool was_open = state_ == State::open;
-  if (find_losses(now) && was_open) window_.reduce(1, under_way(), false);
+  if (find_losses(now) && was_open) window_.reduce(1, in_flight(), false);
   restart_timeout(now);
 }
 
@@ -265,7 +265,7 @@ const Segment& TcpRecovery::time_out(Tick now, bool backs_off) {
     for (Segment& segment : segments_)
       if (!segment.is_selected && segment.sent + time_of_arrived_ <= now) set_lost(segment, true);
     set_lost(segments_.front(), !segments_.front().is_selected);
-    window_.set(under_way() + 1);
+    window_.set(in_flight() + 1);
   }
   ++timeouts_;
   if (backs_off) round_trip_.back_off();

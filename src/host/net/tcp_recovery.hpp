@@ -21,7 +21,7 @@ class TcpRecovery {
   explicit TcpRecovery(std::size_t max_bytes) : max_bytes_(max_bytes) {}
 
   /// Whether the congestion window allows another segment.
-  bool has_room() const { return under_way() < window_.size(); }
+  bool has_room() const { return in_flight() < window_.size(); }
   const Segment& send_new(Segment segment, Tick now);
 
   /// Returns the first lost segment for retransmission. Returns null if there is none, or if the window is
@@ -68,7 +68,7 @@ class TcpRecovery {
   };
 
   /// The number of segments in flight.
-  std::int64_t under_way() const { return std::ssize(segments_) - selected_ - lost_; }
+  std::int64_t in_flight() const { return std::ssize(segments_) - selected_ - lost_; }
   void set_lost(Segment& segment, bool is_lost);
   const Segment& transmit(Segment& segment, Tick now);
   const Segment& resend(std::size_t index, Tick now);

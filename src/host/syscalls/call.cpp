@@ -44,7 +44,7 @@ SyscallResult Syscall::wait_for(SyscallWait wait, Nanos timeout) const {
     thread.polls = 0;
     return SyscallResult::wait(wait);
   }
-  if (const std::optional<Nanos> until = polled(kToYield)) {
+  if (const std::optional<Nanos> until = polled(kYieldTime)) {
     wait.until = *until;
     wait.on_signal = [](Syscall&) -> std::optional<SyscallResult> { return {}; };
     return SyscallResult::wait(wait);

@@ -73,7 +73,7 @@ bool needs_extended_attribute(const Syscall& call, const fs::path& seen, Change 
   const NodeDirectory& directory = call.machine.disk->directory();
   const int number = call.number();
   if (number == SYS_mkdir || number == SYS_mkdirat)
-    return is_removal(status_of_file(directory.place_on_disk(seen).value()));
+    return is_whiteout(status_of_file(directory.place_on_disk(seen).value()));
   const bool renames = number == SYS_rename || number == SYS_renameat || number == SYS_renameat2;
   return change == Change::removes && is_real_directory(root_of(call.process.id()) + seen.native()) &&
          (renames || is_real_directory(directory.root() / seen.relative_path()));

@@ -182,7 +182,7 @@ SyscallResult on_open(Syscall& call) {
     if (const std::optional<std::string> text = text_of_machine(call, path, flags))
       return open_text(call, *text, flags);
   }
-  if (path.starts_with(kCountersOfJava)) return SyscallResult::give(-EACCES);
+  if (path.starts_with(kJavaPerfDataPrefix)) return SyscallResult::give(-EACCES);
   const std::string real = real_path(call.machine, path);
   if (real != path) return give_file(call, PlainFile{}, open_in_proc(real, flags), flags);
   const NamedPath named = {opening.directory, path, (flags & (O_NOFOLLOW | O_EXCL)) == 0};
@@ -204,7 +204,7 @@ SyscallResult on_pipe(Syscall& call) {
 SyscallResult on_epoll_create(Syscall& call) {
   const int flags = call.number() == SYS_epoll_create1 ? call.integer(0) : 0;
   const auto file = std::make_shared<File>(File{EpollFile{}, Descriptor(epoll_create1(flags | O_CLOEXEC))});
-  if (std::exchange(call.process.keeps_place_for_epoll, false) && call.add_file(file, flags, kEpollOfGo) >= 0)
+  if (std::exchange(call.process.has_reserved_epoll_descriptor, false) && call.add_file(file, flags, kEpollOfGo) >= 0)
     return SyscallResult::give(kEpollOfGo);
   return SyscallResult::give(call.add_file(file, flags));
 }
@@ -315,9 +315,9 @@ SyscallFamily file_calls() {
           {HEARSAY_CALL(close_range), on_close_range}};
 }
 
-void keep_place_for_epoll(const Syscall& call) {
+void reserve_epoll_descriptor(const Syscall& call) {
   Process& process = call.process;
-  process.keeps_place_for_epoll =
+  process.has_reserved_epoll_descriptor =
       process.is_go && call.machine.network != nullptr && !is_open(process.id(), kEpollOfGo) &&
       call.add_file(std::make_shared<File>(File{.kind = PlainFile{},
                                                 .ours = Descriptor(open("/dev/null", O_RDONLY | O_CLOEXEC))}),

@@ -81,6 +81,6 @@ std::optional<SyscallResult> go_on_if_readable(Syscall& call);
 
 /// Reserves the descriptor `kEpollOfGo` if the program will need it. Call this at a program's first trapped
 /// call: once a process has threads, the kernel stalls for about 10 ms whenever its descriptor table grows.
-void keep_place_for_epoll(const Syscall& call);
+void reserve_epoll_descriptor(const Syscall& call);
 
 }  // namespace hearsay::host

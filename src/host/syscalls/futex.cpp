@@ -66,7 +66,7 @@ SyscallResult wait_for_futex(Syscall& call) {
   return call.wait_for({.on_timeout = [](Syscall&) { return SyscallResult::give(-ETIMEDOUT); },
                         .futex = call.argument(0),
                         .ends_at_date = is_date,
-                        .has_no_work = true},
+                        .is_parked = true},
                        timeout);
 }
 

@@ -71,14 +71,14 @@ SyscallResult on_prlimit(Syscall& call) {
 
 }  // namespace
 
-/// Without `Machine::holds_signals`, no random alias is given: a signal that Hearsay sends on behalf of a
+/// Without `Machine::defers_signals`, no random alias is given: a signal that Hearsay sends on behalf of a
 /// thread could interrupt the very call that requested it. The random number is drawn even with a process
 /// table, so that the program's later random numbers do not depend on the real machine.
 void give_alias(const Machine& machine, Process& process) {
   if (std::exchange(process.has_run_program, true)) return;
   if (machine.container && !machine.container->has_init && !machine.is_client && process.parent() == 0) {
     process.shown_id = 1;
-  } else if (machine.holds_signals) {
+  } else if (machine.defers_signals) {
     const pid_t alias = kFirstAlias + static_cast<pid_t>(process.draw()[0] % kAliases);
     if (machine.process_table == nullptr) process.shown_id = alias;
   }

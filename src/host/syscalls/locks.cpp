@@ -123,7 +123,7 @@ SyscallResult on_get_object(Syscall& call) {
   if (disk == nullptr || disk->isolation() != nullptr ||
       disk->directory().area_of("/dev/shm") == Area::shared)
     return SyscallResult::go_on();
-  refuse_real_thing(disk->owner(), "tried to use an object of System V", "/dev/shm");
+  refuse_real_resource(disk->owner(), "tried to use an object of System V", "/dev/shm");
 }
 
 }  // namespace
@@ -138,7 +138,7 @@ SyscallResult on_lock(Syscall& call) {
     if (seen.empty() || (known && known->ours)) return SyscallResult::go_on();
     const Area area = disk->directory().area_of(seen);
     if (area == Area::real && is_flock && (call.integer(1) & LOCK_EX) != 0 && std::filesystem::exists(seen))
-      refuse_real_thing(disk->owner(), "tried to lock " + short_name_of(seen), seen.parent_path());
+      refuse_real_resource(disk->owner(), "tried to lock " + short_name_of(seen), seen.parent_path());
     if (area == Area::real || area == Area::shared) return SyscallResult::go_on();
   }
   const bool may_wait = !is_flock || (call.integer(1) & (LOCK_NB | LOCK_UN)) == 0;

@@ -106,7 +106,7 @@ SyscallResult on_set_times(Syscall& call) {
 /// `path`.
 void stamp(FileTimes& all, const ChangedPath& path) {
   struct stat is = {};
-  const bool exists = lstat(path.place.c_str(), &is) == 0 && !is_removal(is);
+  const bool exists = lstat(path.place.c_str(), &is) == 0 && !is_whiteout(is);
   const Nanos date = path.date;
   if (FileTimes::Times* const directory = exists != path.existed || path.change == Change::replaces
                                               ? all.of(path.place.parent_path(), true)
@@ -189,7 +189,7 @@ std::optional<SyscallResult> before_change(Syscall& call, const NamedPath& path,
                                            std::optional<off_t> new_length) {
   Disk* const disk = call.machine.disk;
   if (disk == nullptr) return {};
-  if (path.text.starts_with(kCountersOfJava)) return SyscallResult::give(-EACCES);
+  if (path.text.starts_with(kJavaPerfDataPrefix)) return SyscallResult::give(-EACCES);
   const std::optional<fs::path> seen = seen_path(call, path);
   if (!seen) return {};
   if (const int error = check_change(disk->directory(), *seen, change, disk->owner()))

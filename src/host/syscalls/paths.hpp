@@ -18,7 +18,7 @@ namespace hearsay::host {
 
 /// The prefix of the JVM's directory for performance counters. Only Java's tools read them, and the JVM works
 /// without them, so nodes are denied access.
-inline constexpr std::string_view kCountersOfJava = "/tmp/hsperfdata_";
+inline constexpr std::string_view kJavaPerfDataPrefix = "/tmp/hsperfdata_";
 
 /// A path as a system call names it: `text`, relative to the descriptor `directory`. An empty `text` means
 /// that descriptor itself.

@@ -229,7 +229,7 @@ SyscallResult on_epoll_wait(Syscall& call) {
       call.number() == SYS_epoll_pwait2 ? timeout_in_timespec(call, 3) : timeout_in_milliseconds(call, 3);
   if (timeout < 0 || call.integer(2) <= 0) return SyscallResult::give(-EINVAL);
   if (call.process.is_go && timeout > kNanosInMillisecond) timeout = later(timeout, kNanosInMillisecond);
-  return call.wait_for({.attempt = try_epoll, .on_signal = interrupt_poll, .has_no_work = true}, timeout);
+  return call.wait_for({.attempt = try_epoll, .on_signal = interrupt_poll, .is_parked = true}, timeout);
 }
 
 }  // namespace

@@ -135,7 +135,7 @@ SyscallResult reach(const Syscall& call, std::uint64_t address, std::uint64_t si
   const bool is_file = !path.empty() && path[0] != 0;
   const std::string identity = is_file ? identity_of(call.reachable(path)) : path;
   if (own_sockets(call.machine).contains(identity)) {
-    if (network != nullptr) network->hidden_work = network->hidden_work.value_or(0);
+    if (network != nullptr) network->unix_socket_activity = network->unix_socket_activity.value_or(0);
     return SyscallResult::go_on();
   }
   if (is_file && identity.empty()) return SyscallResult::go_on();

@@ -35,13 +35,13 @@ std::optional<SyscallResult> wait_on(Syscall&) { return {}; }
 /// Completes a call that reads the clock, using `read_time`. A thread that reads the clock in a loop must
 /// sleep first.
 SyscallResult read_clock(Syscall& call, SyscallResult (*read_time)(Syscall&)) {
-  const std::optional<Nanos> until = call.polled(kToReadClock, pause_after_reads(call, 1));
+  const std::optional<Nanos> until = call.polled(kClockReadTime, pause_after_reads(call, 1));
   return until ? SyscallResult::wait({.until = *until, .on_timeout = read_time, .on_signal = wait_on})
                : read_time(call);
 }
 
 SyscallResult on_clock_gettime(Syscall& asked) {
-  if (counts_computing(asked.integer(0))) return SyscallResult::go_on();
+  if (is_cpu_clock(asked.integer(0))) return SyscallResult::go_on();
   if (asked.integer(0) > CLOCK_TAI) return SyscallResult::give(-EINVAL);
   return read_clock(asked, [](Syscall& call) {
     call.put(1, timespec_of(call.now() + (shows_date(call.integer(0)) ? call.machine.date_of_boot : 0)));
@@ -94,7 +94,7 @@ SyscallResult on_sched_yield(Syscall& call) {
   const bool reads_clock = call.process.is_in_vdso(call.thread.call.data.instruction_pointer);
   const Nanos pause = reads_clock ? pause_after_reads(call, kReadsToYield) : 0;
   if (pause == 0) return call.wait_for({}, 0);
-  return SyscallResult::wait({.until = call.polled(kToYield, pause).value(), .on_signal = wait_on});
+  return SyscallResult::wait({.until = call.polled(kYieldTime, pause).value(), .on_signal = wait_on});
 }
 
 /// Fails a sleep with EINTR when a signal arrives. A relative sleep also reports its remaining time.
@@ -107,8 +107,8 @@ std::optional<SyscallResult> interrupt_sleep(Syscall& call) {
 }
 
 SyscallResult sleep_for_span(Syscall& call, Nanos span) {
-  SyscallResult answer = call.wait_for({.on_signal = interrupt_sleep}, span <= kToYield ? 0 : span);
-  if (span > kToYield) let_sysmon_oversleep(call.machine, call.thread, span, answer.waits);
+  SyscallResult answer = call.wait_for({.on_signal = interrupt_sleep}, span <= kYieldTime ? 0 : span);
+  if (span > kYieldTime) let_sysmon_oversleep(call.machine, call.thread, span, answer.waits);
   return answer;
 }
 
@@ -118,7 +118,7 @@ SyscallResult on_nanosleep(Syscall& call) {
 }
 
 SyscallResult on_clock_nanosleep(Syscall& call) {
-  if (counts_computing(call.integer(0))) return SyscallResult::go_on();
+  if (is_cpu_clock(call.integer(0))) return SyscallResult::go_on();
   const auto time = call.get<timespec>(2);
   if (!is_valid(time)) return SyscallResult::give(-EINVAL);
   if ((call.argument(1) & TIMER_ABSTIME) == 0 || nanos(time) == kForever)

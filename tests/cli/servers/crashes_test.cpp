@@ -55,7 +55,7 @@ for got in map(json.loads, sys.stdin):
 }
 
 TEST_F(EndsOfProcesses, APrivateTemporaryFolderIsNoLostDataThatExcusesAFailedStart) {
-  if (host::privacy_of_machine() == host::Privacy::none)
+  if (host::supported_isolation_level() == host::IsolationLevel::none)
     GTEST_SKIP() << "this machine allows no mount namespace";
   const std::string temporary = std::filesystem::canonical(directory_.path("")) / "tmp";
   std::filesystem::create_directory(temporary);

@@ -235,7 +235,7 @@ TEST_F(Deployment, EachNodeHasItsPrivatePathsAndTheMachineKeepsNothing) {
       "private = ['" + path + "']\nfiles.'" + path + "/app.conf' = 'of {name} '\nfiles.'" + path +
           "/data/lives' = ''\n" + fault("kept", "stop", "nodes = 1\nat = '1s'\nrestart_after = '1s'") +
           fault("wiped", "kill", "nodes = 2\nat = '1s'\nrestart_after = '1s'\nstate = 'wipe'"));
-  if (host::privacy_of_machine() == host::Privacy::none) {
+  if (host::supported_isolation_level() == host::IsolationLevel::none) {
     const Ended refused = command("run", scenario);
     EXPECT_EQ(refused.exit_code, 69);
     EXPECT_THAT(refused.err, HasSubstr("--security-opt seccomp=unconfined"));

@@ -38,7 +38,7 @@ struct Transfer {
   }
 };
 
-bool is_of_many(const Syscall& call) {
+bool is_mmsg_call(const Syscall& call) {
   return call.number() == SYS_sendmmsg || call.number() == SYS_recvmmsg;
 }
 bool has_header(const Syscall& call) { return call.number() == SYS_sendmsg || call.number() == SYS_recvmsg; }
@@ -46,7 +46,7 @@ bool has_name(const Syscall& call) { return call.number() == SYS_sendto || call.
 
 Transfer transfer_of(const Syscall& call, std::uint64_t index, bool sends) {
   if (has_name(call)) return {{{call.argument(1), call.argument(2)}}, call.argument(4), call.argument(5)};
-  if (!has_header(call) && !is_of_many(call)) return {buffers_of(call)};
+  if (!has_header(call) && !is_mmsg_call(call)) return {buffers_of(call)};
   const std::uint64_t at = call.argument(1) + index * sizeof(mmsghdr);
   const auto header = call.process.at<msghdr>(at);
   return {buffers_at(call, reinterpret_cast<std::uint64_t>(header.msg_iov), header.msg_iovlen),
@@ -156,7 +156,7 @@ std::optional<SyscallResult> add_step(Syscall& call, std::int64_t result, std::u
 }
 
 void break_pipe(Syscall& call) {
-  if ((flags_of_transfer(call) & MSG_NOSIGNAL) != 0 || call.process.is_go || !call.machine.holds_signals)
+  if ((flags_of_transfer(call) & MSG_NOSIGNAL) != 0 || call.process.is_go || !call.machine.defers_signals)
     return;
   tgkill(call.process.id(), call.thread.id, SIGPIPE);
   call.machine.signalled();
@@ -174,14 +174,14 @@ std::optional<SyscallResult> send_all(Syscall& call, std::uint64_t size, auto st
 }
 
 std::optional<SyscallResult> send_bytes(Syscall& call, File& file) {
-  if (is_of_many(call)) return move_many(call, file, true);
+  if (is_mmsg_call(call)) return move_many(call, file, true);
   const Transfer transfer = transfer_of(call, 0, true);
   return send_all(call, transfer.size(),
                   [&](std::uint64_t from) { return send_part(call, file, transfer, from); });
 }
 
 std::optional<SyscallResult> receive_bytes(Syscall& call, File& file) {
-  if (is_of_many(call)) return move_many(call, file, false);
+  if (is_mmsg_call(call)) return move_many(call, file, false);
   const Transfer transfer = transfer_of(call, 0, false);
   const bool is_stream = socket_of(file).protocol() == net::Protocol::tcp;
   const bool wants_all = is_stream && (flags_of_transfer(call) & (MSG_WAITALL | MSG_PEEK)) == MSG_WAITALL;
@@ -261,7 +261,7 @@ SyscallResult on_splice(Syscall& call) {
 }  // namespace
 
 int flags_of_transfer(const Syscall& call) {
-  return has_header(call) ? call.integer(2) : has_name(call) || is_of_many(call) ? call.integer(3) : 0;
+  return has_header(call) ? call.integer(2) : has_name(call) || is_mmsg_call(call) ? call.integer(3) : 0;
 }
 
 SyscallFamily network_byte_calls() {

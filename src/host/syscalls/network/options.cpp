@@ -311,9 +311,9 @@ std::string control_messages(const Syscall& call, const File& file, const net::S
   const net::Stack& stack = *call.machine.network;
   const net::Address seen = stack.shown(to);
   const net::Address own =
-      to.is_for_many() ? stack.shown(stack.address_book().address(stack.machine())) : seen;
+      to.is_group_address() ? stack.shown(stack.address_book().address(stack.machine())) : seen;
   in_pktinfo four = {
-      (to.is_for_many() && !datagram.is_on_loopback) || stack.address_book().is_for_machines(seen)
+      (to.is_group_address() && !datagram.is_on_loopback) || stack.address_book().is_for_machines(seen)
           ? kEthernet
           : kLoopback,
       {},

@@ -93,7 +93,7 @@ SyscallResult use_abstract_name(Syscall& call, const File& file, std::string nam
       call.number() == SYS_connect ? connect(file.ours.number(), reinterpret_cast<sockaddr*>(&address), size)
                                    : send_in_place(call, file, address, size));
   fcntl(file.ours.number(), F_SETFL, flags);
-  if (answer.result >= 0) stack.hidden_work = stack.hidden_work.value_or(0);
+  if (answer.result >= 0) stack.unix_socket_activity = stack.unix_socket_activity.value_or(0);
   return answer;
 }
 

@@ -1,4 +1,4 @@
-#include "host/end.hpp"
+#include "host/stream_end.hpp"
 
 #include <fcntl.h>
 #include <sys/ioctl.h>
