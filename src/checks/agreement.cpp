@@ -72,7 +72,7 @@ class Circle {
       finding.counts_as = std::to_string(first_);
       if (const std::optional<NodeId> node = joiner_missing_data(topic)) {
         finding.text = fmt::format("node {} {}, and lacks what is older: {}", *node,
-                                   history_.lifecycles().of(*node).novelty, finding.text);
+                                   history_.lifecycles().of(*node).join_reason, finding.text);
         finding.kind = kNoCatchUp;
         run_result.add(kBehind, std::move(finding));
       } else {

@@ -77,7 +77,7 @@ class DataRecovery final : public Check {
     // of the new writes after the final read.
     const Duration usual = std::max(fault_free_->spread, fault_free_delay_);
     if (const history::Arrivals::Delay& delay = history_.arrivals().longest_delay();
-        delay.is_long_beside(usual))
+        delay.is_far_longer_than(usual))
       run_result.add(kSlowData, finding_of(delay, usual));
   }
 
@@ -104,7 +104,7 @@ class DataRecovery final : public Check {
   /// not log their contents again.
   bool may_hide_its_data(NodeId node) const {
     const history::NodeChange& end = history_.lifecycles().last_end(node);
-    return !observed_.holder(node).shows_all && end.what != history::NodeChange::Type::wiped &&
+    return !observed_.holder(node).reads_are_complete && end.what != history::NodeChange::Type::wiped &&
            end.lost.empty() && end.has_files;
   }
 
@@ -275,7 +275,7 @@ Kind data_recovery() {
       "had served, for {} plus twice the time that membership took to converge, and for at least three times "
       "the latency without faults. A deleted value comes back for {}. A node shows none of a peer's new "
       "writes for a minute plus three times their latency without faults",
-      format_time(DataRecovery::kLong), format_time(history::Entries::kToTakeIn));
+      format_time(DataRecovery::kLong), format_time(history::Entries::kTimeToApply));
   MetricSpec slow = advisory(kSlowData, meaning, "data recovers promptly",
                              "The data of node {node} recovers slowly", kNone);
   slow.is_optional = true;

@@ -175,10 +175,10 @@ class Delivery final : public Check {
     const std::string_view who = first.behind.back() == node ? "it still lacks" : "others still lack";
     metrics::Finding finding = {
         .text =
-            fmt::format("node {} {}, and at {} {} {} from {}", node, lifecycle.novelty,
+            fmt::format("node {} {}, and at {} {} {} from {}", node, lifecycle.join_reason,
                         format_time(context_.history.phase().at), who, format_count(indices.size(), "write"),
                         has_only_restarted(node) ? "soon after that"
-                        : lifecycle.owes_past    ? "before that"
+                        : lifecycle.must_regain_writes    ? "before that"
                                                  : "before it was a member"),
         .kind = kNoCatchUp,
         .version = Version{indices.front()} + 1,

@@ -76,7 +76,7 @@ class MaelstromMetrics final : public Check {
   /// read, and is shorter than the time until the last node has the value.
   void add_latencies(metrics::MaelstromMetrics& metrics) const {
     std::vector<NodeId> nodes = history_.readable_nodes();
-    std::erase_if(nodes, [&](NodeId node) { return !observed_.holder(node).shows_all; });
+    std::erase_if(nodes, [&](NodeId node) { return !observed_.holder(node).reads_are_complete; });
     std::vector<Duration> latencies;
     for (VersionIndex index = 0; index < observed_.versions() && !nodes.empty(); ++index) {
       if (!observed_.is_acknowledged(index)) continue;

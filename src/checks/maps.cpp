@@ -167,14 +167,14 @@ class Maps final : public Check {
       if (!observed_.is_acknowledged(write) &&
           std::ranges::none_of(nodes, [&](NodeId node) { return observed_.trail(write, node).held; }))
         continue;
-      if (required_.is_owed(write)) return write;
+      if (required_.must_be_kept(write)) return write;
       if (!required_.predates_end(write)) break;
     }
     return {};
   }
 
   bool counts(VersionIndex write, Writes writes) const {
-    return observed_.is_acknowledged(write) && (writes == Writes::acknowledged || required_.is_owed(write));
+    return observed_.is_acknowledged(write) && (writes == Writes::acknowledged || required_.must_be_kept(write));
   }
 
   /// Returns a write that is undone if the nodes serve `values`. Each value is tested separately, so only the
@@ -270,7 +270,7 @@ class Maps final : public Check {
     if (needs_refill) finding.scope.predates = metrics::FindingScope::Predates::wipe;
     const history::NodeLifecycles::Lifecycle& lifecycle = history_.lifecycles().of(joiner);
     const std::string rejoin_explanation = fmt::format("node {} {}, and a key from before {} never spreads: ", joiner,
-                                               lifecycle.novelty, needs_refill ? "that" : "it was a member");
+                                               lifecycle.join_reason, needs_refill ? "that" : "it was a member");
     // A map does not show when a restarted node had rejoined its peers, so a control run decides.
     if (history_.lifecycles().is_volatile() && history_.observed_versions().holder(joiner).killed != kNever &&
         !lifecycle.may_stay_outside && !required_.predates_end(last)) {
@@ -326,7 +326,7 @@ Kind maps() {
       "to an overwritten one on some node. A value counts as overwritten if a node showed it, and at least "
       "{} later took another write to that key. With \"owned\", each later write that the owner acknowledges "
       "overwrites it",
-      format_time(history::Entries::kToTakeIn));
+      format_time(history::Entries::kTimeToApply));
   return {.name = "maps",
           .metrics = {{.name = kDiverged,
                        .meaning =

@@ -128,7 +128,7 @@ class Membership final : public Check {
     const std::int64_t before = views_.false_deaths();
     views_.update_view(peer_view.node, peer_view.about, peer_view.is_alive, peer_view.at);
     if (views_.false_deaths() > before &&
-        context_.history.disturbances().is_sound_since(peer_view.at - kMinute))
+        context_.history.disturbances().is_undisturbed_since(peer_view.at - kMinute))
       context_.run_result.measure(kLateFalseDeaths).add(1);
   }
 

@@ -60,11 +60,11 @@ void ReturningValues::follow_deleted(const history::Sample& sample) {
 }
 
 /// Records that `node` served a deleted value again from `from` on, and has now dropped it. A return shorter
-/// than `kToTakeIn` is ignored, since the value and its delete may have crossed in flight.
+/// than `kTimeToApply` is ignored, since the value and its delete may have crossed in flight.
 void ReturningValues::note_dropped_again(VersionIndex value, NodeId node, Tick from) {
   const history::ObservedVersions& observed = history_.observed_versions();
   const history::ObservedVersions::Trail& trail = observed.trail(value, node);
-  if (back_after_a_fault_ || trail.kept < from + history::Entries::kToTakeIn || deleted_at(value) == kNever)
+  if (back_after_a_fault_ || trail.kept < from + history::Entries::kTimeToApply || deleted_at(value) == kNever)
     return;
   back_after_a_fault_ = metrics::Finding{
       .text = fmt::format(
@@ -119,7 +119,7 @@ void ReturningValues::follow_keys(const history::Sample& sample) {
 bool ReturningValues::has_spread_after_faults(VersionIndex value, Tick until) const {
   const history::ObservedVersions::Write& write = history_.observed_versions().write(value);
   const history::Entries::Key& key = history_.entries().keys().at(write.key);
-  return history_.disturbances().is_sound_since(write.asked) &&
+  return history_.disturbances().is_undisturbed_since(write.asked) &&
          std::ranges::all_of(history_.readable_nodes(), [&](NodeId node) {
            return std::ranges::any_of(key.spans[node], [&](const history::Entries::Span& span) {
              return std::ranges::contains(span.values, value) &&

@@ -100,7 +100,7 @@ class Sums final : public Check {
   bool is_all_owed() const {
     const VersionIndex all = observed_.versions();
     for (NodeId node = 0; node < history_.nodes(); ++node)
-      if (history_.lifecycles().of(node).is_given_up) return false;
+      if (history_.lifecycles().of(node).is_stopped_or_off) return false;
     return all == 0 || observed_.write(0).asked >=
                            std::max(history_.lifecycles().last_gap(), history_.lifecycles().expired_before());
   }

@@ -157,7 +157,7 @@ bool Control::join(NodeId node) {
 void Control::end() {
   has_ended_ = true;
   for (NodeId node = 0; node < cluster_.nodes(); ++node)
-    if (history_.lifecycles().of(node).has_given_in) start(node, 0, "starts again, to join");
+    if (history_.lifecycles().of(node).gave_up_joining) start(node, 0, "starts again, to join");
 }
 
 void Control::set_command(NodeId node, const std::string& command) {
@@ -225,7 +225,7 @@ void Control::take_down_due() {
     go_down(taken.key(), taken.mapped());
   }
   for (NodeId node = 0; is_settling_ && node < cluster_.nodes(); ++node)
-    if (down_.contains(node) || history_.lifecycles().of(node).has_given_in) restart(node);
+    if (down_.contains(node) || history_.lifecycles().of(node).gave_up_joining) restart(node);
 }
 
 /// A node that was asked to stop may exit with any status, but a crash during shutdown is still a crash.

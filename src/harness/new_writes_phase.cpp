@@ -148,12 +148,12 @@ bool NewWritesPhase::has_sampled_delivery() {
 /// long.
 void NewWritesPhase::compare_delay(Duration wait) {
   const history::Arrivals::Delay& delay = world_.history().arrivals().longest_delay();
-  if (!delay.is_long_beside(0)) return;
+  if (!delay.is_far_longer_than(0)) return;
   const std::optional<history::FaultFreeReference> fault_free =
       follow_up_runs_.to(follow_ups::fault_free_traffic(scenario_, nodes_up(), true, now())).measured.traffic;
   if (!fault_free) return;
   world_.history().add(*fault_free);
-  if (!fault_free->loses_writes && delay.is_long_beside(fault_free->spread)) measure_fault_free_writes(wait);
+  if (!fault_free->loses_writes && delay.is_far_longer_than(fault_free->spread)) measure_fault_free_writes(wait);
 }
 
 void NewWritesPhase::measure_fault_free_writes(Duration wait) {

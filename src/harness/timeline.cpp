@@ -86,7 +86,7 @@ void Timeline::take(const history::NodeChange& change) {
   own.went_down = std::min(own.went_down, change.at);
   if (change.what != Change::wiped) return;
   own.wiped = change.at;
-  if (!history_.observed_versions().holder(change.node).shows_all) {
+  if (!history_.observed_versions().holder(change.node).reads_are_complete) {
     own.was_wiped = own.holds;
     return;
   }

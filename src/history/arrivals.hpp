@@ -74,7 +74,7 @@ class Arrivals {
     Tick until = 0;
 
     Duration length() const { return until - from; }
-    bool is_long_beside(Duration usual) const {
+    bool is_far_longer_than(Duration usual) const {
       return length() >= kMinute && usual <= (length() - kMinute) / 3;
     }
   };

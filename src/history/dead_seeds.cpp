@@ -25,7 +25,7 @@ class SeedChains {
   std::vector<Hint> hints() const {
     std::vector<Hint> all;
     for (const NodeId node : stranded_)
-      if (const std::vector<NodeId> ends = ends_of_chains(node); !ends.empty() && is_apart(node))
+      if (const std::vector<NodeId> ends = dead_ends_of(node); !ends.empty() && is_apart(node))
         all.push_back({node, Hint::About::seeds, text_of(node, ends), {}, ends});
     return all;
   }
@@ -65,7 +65,7 @@ class SeedChains {
     return !knows_any;
   }
 
-  std::vector<NodeId> ends_of_chains(NodeId node) const {
+  std::vector<NodeId> dead_ends_of(NodeId node) const {
     std::set<NodeId> dead;
     std::vector chain = {node};
     for (std::size_t i = 0; i < chain.size(); ++i)

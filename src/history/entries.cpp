@@ -52,7 +52,7 @@ Tick Entries::shown_before(VersionIndex value, VersionIndex write) const {
   const Tick since = std::max(observed_.trail(value, later.node).seen, incarnation_of_write_[write]);
   for (auto span =
            std::ranges::lower_bound(spans, since, {}, [&](const Span& each) { return reads[each.first].at; });
-       span != spans.end() && reads[span->first].at + kToTakeIn <= later.asked; ++span)
+       span != spans.end() && reads[span->first].at + kTimeToApply <= later.asked; ++span)
     if (reads[span->first].incarnation == incarnation_of_write_[write] &&
         std::ranges::binary_search(span->values, value))
       return reads[span->first].at;
@@ -62,7 +62,7 @@ Tick Entries::shown_before(VersionIndex value, VersionIndex write) const {
 bool Entries::took_before(VersionIndex earlier, VersionIndex write) const {
   return observed_.write(earlier).node == observed_.write(write).node &&
          incarnation_of_write_[earlier] == incarnation_of_write_[write] &&
-         observed_.write(earlier).acknowledged <= observed_.write(write).asked - kToTakeIn;
+         observed_.write(earlier).acknowledged <= observed_.write(write).asked - kTimeToApply;
 }
 
 }  // namespace hearsay::history

@@ -16,7 +16,7 @@ class Entries {
  public:
   /// The time that a node gets to fully apply a value. A write that begins at a node at least this long after
   /// a read showed a value there is ordered after that value, and is not concurrent with it.
-  static constexpr Duration kToTakeIn = 2 * kSecond;
+  static constexpr Duration kTimeToApply = 2 * kSecond;
 
   /// One read of a node, which was sent at `asked` and answered at `at`.
   struct Read {
@@ -56,12 +56,12 @@ class Entries {
   static const std::vector<VersionIndex>& served(const Key& key, NodeId node);
 
   /// Returns when the node that received `write` first served `value`, in the incarnation in which `write`
-  /// began. Returns `kNever` unless that was at least `kToTakeIn` before `write` began. Any other result
+  /// began. Returns `kNever` unless that was at least `kTimeToApply` before `write` began. Any other result
   /// means that `write` must replace `value`.
   Tick shown_before(VersionIndex value, VersionIndex write) const;
 
   /// Whether both writes went to the same incarnation of one node, which acknowledged `earlier` at least
-  /// `kToTakeIn` before `write` began.
+  /// `kTimeToApply` before `write` began.
   bool took_before(VersionIndex earlier, VersionIndex write) const;
 
  private:

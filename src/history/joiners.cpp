@@ -5,12 +5,12 @@
 namespace hearsay::history {
 namespace {
 
-constexpr Duration kToBeTakenIn = 10 * kSecond;
+constexpr Duration kAdmissionTime = 10 * kSecond;
 
 }  // namespace
 
 // In a set, the stored writes show when data first passed between two nodes. A map overwrites that evidence,
-// so a joiner of a map counts as a member once `kToBeTakenIn` has passed.
+// so a joiner of a map counts as a member once `kAdmissionTime` has passed.
 
 bool Joiners::is_new_reader(VersionIndex index, NodeId reader) const {
   return observed_.write(index).key == 0 ? is_older(index, reader, reader) : is_recent(reader, index);
@@ -37,7 +37,7 @@ bool Joiners::was_seen_alive(VersionIndex index, NodeId reader) const {
 bool Joiners::is_recent(NodeId node, VersionIndex index) const {
   const NodeLifecycles::Lifecycle& lifecycle = lifecycles_.of(node);
   const Tick asked = observed_.write(index).asked;
-  return lifecycle.entered != kNever && asked < lifecycle.entered + kToBeTakenIn &&
+  return lifecycle.entered != kNever && asked < lifecycle.entered + kAdmissionTime &&
          (lifecycle.may_miss_earlier_writes || asked >= lifecycle.started);
 }
 
@@ -59,15 +59,15 @@ bool Joiners::is_older(VersionIndex index, NodeId reader, NodeId joiner) const {
       shows_any_of(reader, write.node, lifecycle.entered, write.asked))
     return false;
   return lifecycle.may_stay_outside ? shows_any_of(reader, write.node, write.asked, kNever)
-                                    : !is_shut_out(joiner, joiner == reader);
+                                    : !is_never_admitted(joiner, joiner == reader);
 }
 
 /// Whether no write at all has reached `joiner` (with `as_reader`), or none of its writes has reached another
 /// node (without). Writes in the first moments after the join do not prove that. So clients must also have
 /// written after the joiner had time to be admitted, or after a write had passed in the opposite direction.
-bool Joiners::is_shut_out(NodeId joiner, bool as_reader) const {
+bool Joiners::is_never_admitted(NodeId joiner, bool as_reader) const {
   const NodeLifecycles::Lifecycle& lifecycle = lifecycles_.of(joiner);
-  Tick taken_in = lifecycle.has_trace ? lifecycle.entered + kToBeTakenIn : lifecycle.entered;
+  Tick taken_in = lifecycle.has_peer_contact ? lifecycle.entered + kAdmissionTime : lifecycle.entered;
   Tick last_write = -1;
   for (VersionIndex index = 0; index < observed_.versions(); ++index) {
     const ObservedVersions::Write& write = observed_.write(index);

@@ -30,7 +30,7 @@ class Joiners {
 
  private:
   bool is_older(VersionIndex index, NodeId reader, NodeId joiner) const;
-  bool is_shut_out(NodeId joiner, bool as_reader) const;
+  bool is_never_admitted(NodeId joiner, bool as_reader) const;
   bool shows_any_of(NodeId reader, NodeId writer, Tick since, Tick until) const;
   bool is_recent(NodeId node, VersionIndex index) const;
   bool is_by_recent_node(VersionIndex index) const;

@@ -34,7 +34,7 @@ void NodeLifecycles::observe(const HistoryEvent& record) {
   if (const auto* peer_view = std::get_if<ViewChange>(&record); peer_view != nullptr && has_begun_)
     take(*peer_view);
   if (const auto* arrival = std::get_if<Arrival>(&record))
-    note_touch(arrival->node, arrivals_.writer_of(arrival->version));
+    note_peer_contact(arrival->node, arrivals_.writer_of(arrival->version));
 }
 
 /// Records a change of a membership view. The view may have changed at any time since the previous poll, so a
@@ -49,8 +49,8 @@ void NodeLifecycles::take(const ViewChange& peer_view) {
     known.since = std::min(known.since, peer_view.at);
     trace(peer_view.node, peer_view.about);
     if (!sees_alive_(peer_view.about, peer_view.node)) return;
-    note_touch(peer_view.node, peer_view.about);
-    note_touch(peer_view.about, peer_view.node);
+    note_peer_contact(peer_view.node, peer_view.about);
+    note_peer_contact(peer_view.about, peer_view.node);
   }
 }
 
@@ -70,7 +70,7 @@ void NodeLifecycles::take(const Sample& sample) {
     const bool is_new = write.asked >= std::max(reader.started, lifecycles_[write.node].started);
     if (is_new) trace(sample.node, write.node);
     // A node that started with an empty disk can have got an older write only from a peer.
-    if (is_new || reader.emptied == ends_[sample.node].at) note_touch(sample.node, write.node);
+    if (is_new || reader.emptied == ends_[sample.node].at) note_peer_contact(sample.node, write.node);
   }
 }
 
@@ -97,9 +97,9 @@ void NodeLifecycles::take(const NodeChange& change) {
   if (change.removes && runs_[*change.removes] && !lifecycles_[*change.removes].may_stay_outside) {
     Lifecycle& removed = lifecycles_[*change.removes];
     removed.entered = change.at;
-    removed.novelty = fmt::format("was removed at {} while it ran", format_time(change.at));
+    removed.join_reason = fmt::format("was removed at {} while it ran", format_time(change.at));
     removed.may_stay_outside = has_changes_ = true;
-    removed.owes_past = removed.has_rejoined = false;
+    removed.must_regain_writes = removed.has_rejoined = false;
   }
   const bool is_back = change.what == NodeChange::Type::ready && ends_[change.node].is_killed();
   if (is_volatile() && (is_back || change.goes_down())) {
@@ -109,12 +109,12 @@ void NodeLifecycles::take(const NodeChange& change) {
   if (!change.goes_down()) return;
   ends_[change.node] = change;
   runs_[change.node] = lifecycle.is_leaving = lifecycle.is_joining = false;
-  lifecycle.is_given_up = change.is_killed() && change.stop_mode != NodeChange::StopMode::kill;
-  has_changes_ |= lifecycle.is_given_up;
-  lifecycle.has_given_in = lifecycle.needs_join && lifecycle.entered != kNever && !lifecycle.has_trace &&
+  lifecycle.is_stopped_or_off = change.is_killed() && change.stop_mode != NodeChange::StopMode::kill;
+  has_changes_ |= lifecycle.is_stopped_or_off;
+  lifecycle.gave_up_joining = lifecycle.needs_join && lifecycle.entered != kNever && !lifecycle.has_peer_contact &&
                            change.exit && change.exit->by == ProcessExit::Cause::status &&
                            !change.exit->is_panic && !change.is_supervised_exit() &&
-                           !outages_.faults_that_took(change.node, lifecycle.started).empty();
+                           !outages_.faults_that_dropped(change.node, lifecycle.started).empty();
 }
 
 void NodeLifecycles::start(NodeId node, Tick now) {
@@ -128,9 +128,9 @@ void NodeLifecycles::start(NodeId node, Tick now) {
   const bool is_emptied = is_wiped && (end.stop_mode != NodeChange::StopMode::kill || end.moves);
   const bool was_removed = is_removed_[node];
   is_removed_[node] = false;
-  lifecycle.needs_join = is_late || is_wiped || was_removed || std::exchange(lifecycle.has_given_in, false);
+  lifecycle.needs_join = is_late || is_wiped || was_removed || std::exchange(lifecycle.gave_up_joining, false);
   lifecycle.started = now;
-  lifecycle.is_given_up = lifecycle.has_trace = lifecycle.has_rejoined = false;
+  lifecycle.is_stopped_or_off = lifecycle.has_peer_contact = lifecycle.has_rejoined = false;
   const bool keeps_its_place =
       !is_late && !is_emptied && !end.moves && !was_removed && !lifecycle.may_stay_outside;
   for (NodeId other = 0; other < lifecycles_.size(); ++other) {
@@ -140,19 +140,19 @@ void NodeLifecycles::start(NodeId node, Tick now) {
   }
   if (is_emptied) lifecycle.emptied = end.at;
 
-  const std::string novelty =
+  const std::string join_reason =
       is_late       ? "joined"
       : end.moves   ? std::string("came back at a new address") + (is_emptied ? " with an empty disk" : "")
       : is_emptied  ? "came back with an empty disk"
       : was_removed ? "was removed, and came back"
       : is_durable_ ? ""
                     : "came back";
-  if (novelty.empty() && (lifecycle.entered == kNever || !lifecycle.needs_join)) return;
-  if (!novelty.empty() && (!lifecycle.may_stay_outside || end.moves || is_emptied))
-    lifecycle.novelty = fmt::format("{} at {}", novelty, format_time(now));
+  if (join_reason.empty() && (lifecycle.entered == kNever || !lifecycle.needs_join)) return;
+  if (!join_reason.empty() && (!lifecycle.may_stay_outside || end.moves || is_emptied))
+    lifecycle.join_reason = fmt::format("{} at {}", join_reason, format_time(now));
   lifecycle.entered = now;
   const bool is_new_member = is_late || was_removed || !is_durable_;
-  lifecycle.owes_past = !is_new_member && (lifecycle.owes_past || is_emptied);
+  lifecycle.must_regain_writes = !is_new_member && (lifecycle.must_regain_writes || is_emptied);
   if (is_new_member) lifecycle.member_since = now;
   lifecycle.may_miss_earlier_writes |= is_new_member || is_emptied;
   lifecycle.may_stay_outside |= end.moves || is_emptied;

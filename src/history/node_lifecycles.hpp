@@ -24,7 +24,7 @@ class NodeLifecycles {
     bool is_joining = false;  ///< Whether its command to join is still pending.
     /// Whether its latest start was a late one, had an empty data directory, or followed its removal.
     bool needs_join = false;
-    bool is_given_up = false;     ///< Whether it is down because of a stop or a power loss.
+    bool is_stopped_or_off = false;     ///< Whether it is down because of a stop or a power loss.
     bool has_been_ready = false;  ///< Whether any incarnation of the node has been ready.
     /// Whether it has done its job: it exited with 0, and no restart policy starts it again.
     bool has_finished = false;
@@ -36,21 +36,21 @@ class NodeLifecycles {
 
     // The next fields describe a joiner: a node that the others must admit anew.
     Tick entered = kNever;  ///< When it was ready and had completed its join. `kNever` if it is not a joiner.
-    std::string novelty = {};  ///< How it became a joiner, for the text of findings: "joined at 5s".
+    std::string join_reason = {};  ///< How it became a joiner, for the text of findings: "joined at 5s".
     bool may_miss_earlier_writes = false;  ///< Whether it need not have the writes from before it joined.
     /// Whether it must get the earlier writes back: the program is durable, and the node has lost its disk
     /// since it became a member.
-    bool owes_past = false;
+    bool must_regain_writes = false;
     Tick member_since = 0;  ///< When it last became a new member, as by a late start or after its removal.
     /// Whether, since its start, it has been in contact with a node that is certainly still a member.
     bool has_rejoined = false;
     /// Whether it may fail to rejoin without being at fault: it was moved, wiped, or removed while it ran.
     bool may_stay_outside = false;
     /// Whether, since its start, it and a peer have exchanged a write, or one has seen the other alive.
-    bool has_trace = false;
+    bool has_peer_contact = false;
     /// Whether it gave up joining: it exited before any contact with a peer, while faults dropped its
     /// packets.
-    bool has_given_in = false;
+    bool gave_up_joining = false;
   };
 
   using SeesAlive = std::function<bool(NodeId node, NodeId about)>;
@@ -107,10 +107,10 @@ class NodeLifecycles {
   void start(NodeId node, Tick now);
   void take(const Sample& sample);
   /// Records a contact with `peer`. It shows that `node` has rejoined, unless `peer` may be detached itself.
-  void note_touch(NodeId node, NodeId peer) {
+  void note_peer_contact(NodeId node, NodeId peer) {
     lifecycles_[node].has_rejoined |= !lifecycles_[peer].may_stay_outside;
   }
-  void trace(NodeId one, NodeId other) { lifecycles_[one].has_trace = lifecycles_[other].has_trace = true; }
+  void trace(NodeId one, NodeId other) { lifecycles_[one].has_peer_contact = lifecycles_[other].has_peer_contact = true; }
 
   const ObservedVersions& observed_;
   const Arrivals& arrivals_;

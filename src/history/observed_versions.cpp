@@ -20,7 +20,7 @@ void ObservedVersions::observe(const HistoryEvent& record) {
 
 /// Resets the state of each node when the load begins, since times restart at 0.
 void ObservedVersions::begin() {
-  for (Holder& holder : holders_) holder = {.shows_all = holder.shows_all};
+  for (Holder& holder : holders_) holder = {.reads_are_complete = holder.reads_are_complete};
 }
 
 void ObservedVersions::take(const Operation& operation) {
@@ -77,7 +77,7 @@ void ObservedVersions::take(const Sample& sample) {
     has_repeats_ |= std::exchange(shown_in_[index], samples_) == samples_;
   }
   if (!sample.is_complete) return;
-  holders_[sample.node].shows_all = true;
+  holders_[sample.node].reads_are_complete = true;
   for (const VersionIndex index : std::exchange(held_[sample.node], sample.versions)) {
     if (shown_in_[index] == samples_ || !trail(index, sample.node).held) continue;
     change_.lost = std::min(change_.lost.value_or(index), index);
@@ -90,7 +90,7 @@ void ObservedVersions::take(const NodeChange& change) {
   if (!change.goes_down()) return;
   Holder& holder = holders_[change.node];
   for (VersionIndex index = 0; index < versions(); ++index) {
-    if (holder.shows_all) set_held(index, change.node, false);
+    if (holder.reads_are_complete) set_held(index, change.node, false);
     if (Trail& own = at(index, change.node); change.is_killed() && own.had != kNever)
       own.killed = std::min(own.killed, change.at);
   }

@@ -66,7 +66,7 @@ class ObservedVersions {
     Tick missed = -1;               ///< When a message to it was last dropped or refused, or -1.
     VersionIndex held = 0;          ///< The number of versions that it has, as of its latest read.
     VersionIndex acknowledged = 0;  ///< The number of acknowledged versions among those.
-    bool shows_all = false;         ///< Whether its reads return its complete state, and not only additions.
+    bool reads_are_complete = false;         ///< Whether its reads return its complete state, and not only additions.
 
     /// The node need not show versions that were written before this time, since no client was following it.
     /// `kNever` if the node cannot be read, so that its state is unknown.
@@ -102,7 +102,7 @@ class ObservedVersions {
   bool is_shown_since_kill(VersionIndex index, NodeId node) const {
     const Holder& own = holders_[node];
     return trail(index, node).held &&
-           (own.shows_all || own.killed == kNever || trail(index, node).kept > own.killed);
+           (own.reads_are_complete || own.killed == kNever || trail(index, node).kept > own.killed);
   }
 
   /// Whether `node` is missing an acknowledged version that was written at `since` or later.

@@ -45,7 +45,7 @@ const Outages::Absence* Outages::absence(NodeId node, Tick since, bool or_pause)
   return nullptr;
 }
 
-std::vector<FaultId> Outages::faults_that_took(NodeId node, Tick since) const {
+std::vector<FaultId> Outages::faults_that_dropped(NodeId node, Tick since) const {
   std::set<FaultId> faults;
   for (const auto& [key, times] : losses_)
     if (std::get<0>(key) == node && times.back() >= since)

@@ -57,7 +57,7 @@ class Outages {
   std::string name_of(FaultId fault, std::set<FaultId>& attributed_faults) const;
 
   /// Returns the faults that have dropped messages to or from `node` at `since` or later.
-  std::vector<FaultId> faults_that_took(NodeId node, Tick since) const;
+  std::vector<FaultId> faults_that_dropped(NodeId node, Tick since) const;
 
   /// Returns one clause for each fault that, in the interval, took down or paused one of the two nodes, or
   /// dropped messages to or from one of them.

@@ -10,16 +10,16 @@ namespace hearsay::history {
 namespace {
 
 /// A delay or an outage up to this length is too short to trigger an election timeout.
-constexpr Duration kTooShortToUnseat = 100 * kMillisecond;
+constexpr Duration kBelowElectionTimeout = 100 * kMillisecond;
 
 bool is_short_delay(const scenario::Fault& fault) {
   const scenario::FaultTraits traits = fault.traits();
   if (traits.delay == nullptr || fault.ramp) return false;
   const DurationModel& delay = *traits.delay;
   const Duration spread = delay.jitter > 0 ? delay.jitter : delay.mean;
-  return delay.high <= kTooShortToUnseat ||
+  return delay.high <= kBelowElectionTimeout ||
          (delay.shape != DurationModel::Shape::uniform &&
-          std::max(delay.low, delay.mean + 5 * spread) <= kTooShortToUnseat);
+          std::max(delay.low, delay.mean + 5 * spread) <= kBelowElectionTimeout);
 }
 
 /// Whether the selected nodes are known in advance, and not chosen at random or by role.
@@ -72,7 +72,7 @@ bool spares(const scenario::Fault& fault, const std::vector<NodeId>& deciders,
 /// or corruption, a short delay, and a single short outage.
 bool can_block_quorum(const scenario::Fault& fault) {
   using scenario::Effect;
-  const bool is_brief = fault.window.every == 0 && fault.window.length <= kTooShortToUnseat;
+  const bool is_brief = fault.window.every == 0 && fault.window.length <= kBelowElectionTimeout;
   switch (fault.effect) {
     case Effect::copies:
     case Effect::settles:

@@ -10,7 +10,7 @@ namespace hearsay::history {
 bool RequiredWrites::is_missing_any(NodeId node, Tick since) const {
   const ObservedVersions::Holder& holder = observed_.holder(node);
   if (holder.acknowledged == observed_.acknowledged() &&
-      (holder.shows_all || lifecycles_.of(node).started == 0))
+      (holder.reads_are_complete || lifecycles_.of(node).started == 0))
     return false;
   for (VersionIndex index = observed_.versions(); index > 0 && observed_.write(index - 1).asked >= since;
        --index)

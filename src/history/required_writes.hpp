@@ -42,7 +42,7 @@ class RequiredWrites {
   }
 
   /// Whether the write must still exist in the cluster: it has not expired, and some node had to keep it.
-  bool is_owed(VersionIndex index) const {
+  bool must_be_kept(VersionIndex index) const {
     return !facts_of(index).has_expired() && facts_of(index).has_keeper();
   }
 
@@ -51,7 +51,7 @@ class RequiredWrites {
   bool predates_end(VersionIndex index) const { return facts_of(index).predates_end(); }
 
   /// Whether the write counts for the rates and the latencies.
-  bool is_counted(VersionIndex index) const { return !predates_end(index) && is_owed(index); }
+  bool is_counted(VersionIndex index) const { return !predates_end(index) && must_be_kept(index); }
 
   /// Whether the write has an owner, which went down after the write and does not serve it now.
   bool is_orphan(VersionIndex index) const { return facts_of(index).is_orphan(); }

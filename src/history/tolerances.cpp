@@ -13,7 +13,7 @@ namespace {
 
 /// Whether `tolerance` is active and will end when the cluster recovers. Tolerances for a wrong clock or a
 /// dead node never end, since the clock stays wrong and the node stays dead.
-bool awaits_its_end(const Tolerance& tolerance) {
+bool ends_on_recovery(const Tolerance& tolerance) {
   return tolerance.until == kNever && tolerance.cause != Tolerance::Cause::wrong_clock &&
          tolerance.cause != Tolerance::Cause::death && tolerance.cause != Tolerance::Cause::dead_seed;
 }
@@ -65,7 +65,7 @@ Tolerances::Tolerances(const scenario::Scenario& scenario, const NodeLifecycles&
                       fault.window.at});
 }
 
-bool Tolerances::may_end() const { return std::ranges::any_of(all_, awaits_its_end); }
+bool Tolerances::may_end() const { return std::ranges::any_of(all_, ends_on_recovery); }
 
 void Tolerances::observe(const HistoryEvent& record) {
   if (const auto* message = std::get_if<Message>(&record)) return take(*message);
@@ -141,9 +141,9 @@ void Tolerances::take(const NodeChange& change) {
   if (change.removes && lifecycles_.runs(*change.removes))
     add_detached_node(*change.removes, change.by, change.at, "after its removal");
   if (const NodeLifecycles::Lifecycle& incarnation = lifecycles_.of(change.node);
-      change.goes_down() && incarnation.has_given_in)
+      change.goes_down() && incarnation.gave_up_joining)
     all_.push_back({Tolerance::Cause::failed_join,
-                    outages_.faults_that_took(change.node, incarnation.started), change.node,
+                    outages_.faults_that_dropped(change.node, incarnation.started), change.node,
                     fmt::format("node {} gave up joining while faults dropped its packets, so Hearsay "
                                 "restarts it after the faults. ",
                                 change.node),
@@ -167,7 +167,7 @@ void Tolerances::add_detached_node(NodeId node, FaultId by, Tick now, const char
   all_.push_back({Tolerance::Cause::detached_node,
                   {by},
                   node,
-                  fmt::format("node {} {}, and stays outside: ", node, lifecycles_.of(node).novelty),
+                  fmt::format("node {} {}, and stays outside: ", node, lifecycles_.of(node).join_reason),
                   now,
                   kNever,
                   mark});
@@ -221,8 +221,8 @@ void Tolerances::take(const ClusterRecovered& recovered) {
   for (Tolerance& tolerance : all_) {
     const bool is_shown =
         phase_ >= Phase::done || !tolerance.node || written_[*tolerance.node] >= tolerance.from;
-    if (awaits_its_end(tolerance) && is_shown && paused_ == 0 &&
-        std::max(recovered.since, last_hit_) + kToEnd <= recovered.at)
+    if (ends_on_recovery(tolerance) && is_shown && paused_ == 0 &&
+        std::max(recovered.since, last_hit_) + kTimeToExpire <= recovered.at)
       tolerance.until = recovered.at;
   }
 }

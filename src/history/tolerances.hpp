@@ -51,7 +51,7 @@ struct Tolerance {
 class Tolerances {
  public:
   /// A tolerance ends once the cluster has been correct, and no fault has hit it, for this long.
-  static constexpr Duration kToEnd = 30 * kSecond;
+  static constexpr Duration kTimeToExpire = 30 * kSecond;
 
   /// `lifecycles` and `outages` must outlive this object, and must receive each event before this object
   /// does.

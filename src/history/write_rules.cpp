@@ -34,13 +34,13 @@ bool is_hidden(const WriteFacts& facts, NodeId node) {
 }
 
 bool must_get_past(const NodeLifecycles::Lifecycle& lifecycle) {
-  return lifecycle.owes_past && lifecycle.has_rejoined;
+  return lifecycle.must_regain_writes && lifecycle.has_rejoined;
 }
 
 /// Whether `node` lost its disk, must get the write back, and can get it from a peer.
 bool can_refill(const WriteFacts& facts, NodeId node) {
   const NodeLifecycles::Lifecycle& lifecycle = facts.lifecycles.of(node);
-  return lifecycle.owes_past &&
+  return lifecycle.must_regain_writes &&
          facts.write().asked >=
              std::max(lifecycle.member_since, facts.observed.holder(node).unobserved_until) &&
          (facts.write().key != 0 || is_any_node(facts, [&](NodeId other) { return facts.is_source(other); }));
@@ -136,7 +136,7 @@ bool WriteFacts::has_keeper() const {
     const NodeLifecycles::Lifecycle& lifecycle = lifecycles.of(node);
     const bool is_emptied =
         lifecycle.emptied >= write().asked && (trail.kept == kNever || trail.kept <= lifecycle.emptied);
-    return !lifecycle.is_given_up && !is_emptied;
+    return !lifecycle.is_stopped_or_off && !is_emptied;
   };
   return keeps(write().node) || is_any_node(*this, keeps);
 }

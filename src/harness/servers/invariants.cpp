@@ -93,11 +93,11 @@ Duration Invariant::correct_for(NodeId node) const {
 }
 
 /// Updates a suspension with a new response. A suspension ends as a tolerance does: once the cluster has been
-/// correct for `Tolerances::kToEnd`.
+/// correct for `Tolerances::kTimeToExpire`.
 void Invariant::follow_exception(NodeId node, bool holds) {
   if (!holds) broken_at_ = cluster_.run_time();
   if (!holds || !looks_correct(node)) wrong_at_ = cluster_.run_time();
-  if (correct_for(node) >= history::Tolerances::kToEnd) correct_again_ = cluster_.run_time() - 1;
+  if (correct_for(node) >= history::Tolerances::kTimeToExpire) correct_again_ = cluster_.run_time() - 1;
 }
 
 /// An action with `calm` ends a suspension sooner: once the cluster has been correct for that duration. But a

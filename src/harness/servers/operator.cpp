@@ -90,7 +90,7 @@ void Operator::join(NodeId node, std::string words) {
   for (NodeId other = cluster_.nodes(); other-- > 0;)
     if (const history::NodeLifecycles::Lifecycle& incarnation = history_.lifecycles().of(other);
         other != node && history_.node_requirements(other).is_member && history_.takes_writes(other) &&
-        (!incarnation.needs_join || incarnation.has_trace))
+        (!incarnation.needs_join || incarnation.has_peer_contact))
       details.first = other;
   history_.add(NodeChange{
       .at = cluster_.run_time(), .node = node, .what = NodeChange::Type::joins, .words = std::move(words)});
@@ -135,7 +135,7 @@ void Operator::join_again() {
   if (std::ranges::any_of(scenario::servers_in(scenario_.programs), repeats))
     next_poll_ = cluster_.now() + kToComeBack;
   for (const NodeId node : last_action_at_)
-    if (scenario_.faults.size() > 1 && history_.is_up(node) && !history_.lifecycles().of(node).has_trace)
+    if (scenario_.faults.size() > 1 && history_.is_up(node) && !history_.lifecycles().of(node).has_peer_contact)
       join(node, "is told again to join");
 }
 
