@@ -75,7 +75,7 @@ Generator::Generator(const scenario::Scenario& scenario, const history::History&
       asked_(nodes_with_clients(scenario)),
       free_(scenario.cluster.nodes),
       reads_(scenario.clients.reads.value_or(std::min(scenario_.publish.versions, kUsualReads))),
-      unmet_(spans_to_meet(scenario)) {
+      faults_without_write_(spans_to_meet(scenario)) {
   for (std::uint32_t i = 0; i < (scenario.programs.server ? asked_.size() : clients_of(scenario)); ++i)
     free_[asked_[i % asked_.size()]].push_back(next_client_++);
   for (std::uint32_t i = 0; i < reads_.size(); ++i)
@@ -115,8 +115,8 @@ Tick Generator::due() const {
                                static_cast<double>(scenario_.publish.interval)) +
              std::min(lag, scenario_.publish.interval);
   // Move the next operation forward if a fault would otherwise end without overlapping a write.
-  if (!unmet_.empty() && own >= unmet_.back().until)
-    own = std::midpoint(unmet_.back().from, unmet_.back().until);
+  if (!faults_without_write_.empty() && own >= faults_without_write_.back().until)
+    own = std::midpoint(faults_without_write_.back().from, faults_without_write_.back().until);
   own += delay_;
   return scheduled() == nullptr ? own : std::max(own, scheduled()->at);
 }
@@ -133,14 +133,14 @@ std::optional<NodeId> Generator::free_place(NodeId first) const {
 
 /// Returns when the run stops waiting for the next write of a program that makes its writes itself, or
 /// `kNever`.
-Tick Generator::silent_at() const {
+Tick Generator::gives_up_at() const {
   return awaits_messages() && history_.has_begun() && !is_paused_
              ? last_message_ + wait_for_message(scenario_)
              : kNever;
 }
 
 Tick Generator::next() const {
-  if (makes_messages_) return silent_at();
+  if (makes_messages_) return gives_up_at();
   const Tick gives_up = waiting_.empty() ? kNever : waiting_.begin()->second.invoked + kClientWaits;
   return std::min(gives_up, due() != kNever && free_place(0) ? due() : kNever);
 }
@@ -155,7 +155,7 @@ void Generator::give_up(Tick now) {
 }
 
 std::optional<Operation> Generator::take(Tick now) {
-  is_stopped_ |= silent_at() <= now;
+  is_stopped_ |= gives_up_at() <= now;
   give_up(now);
   while (reads_next() && due() < now - kLatestRead) reads_.pop_back();
   if (due() > now) return {};
@@ -180,7 +180,7 @@ std::optional<Operation> Generator::take(Tick now) {
     reads_.pop_back();
   } else {
     operation.version = ++written_;
-    std::erase_if(unmet_, [&](const FaultSpan& span) { return span.from + delay_ < now; });
+    std::erase_if(faults_without_write_, [&](const FaultSpan& span) { return span.from + delay_ < now; });
     operation.value = value_of(kind_of(scenario_), scenario_, operation.version);
     keys_.give_key(operation, *place);
     last_place_ = *place;

@@ -79,7 +79,7 @@ class Generator final : public history::Observer {
   const Schedule::Write* scheduled() const;
   Tick due() const;
   std::optional<NodeId> free_place(NodeId first) const;
-  Tick silent_at() const;
+  Tick gives_up_at() const;
   void give_up(Tick now);
 
   const scenario::Scenario& scenario_;
@@ -92,7 +92,7 @@ class Generator final : public history::Observer {
   std::map<std::uint64_t, history::Operation> waiting_;  // The operations in flight, by `Operation::number`.
   // The remaining reads, as times in units of the write interval. The next read is last.
   std::vector<double> reads_;
-  std::vector<FaultSpan> unmet_;  // The faults during which no write has begun yet.
+  std::vector<FaultSpan> faults_without_write_;  // The faults during which no write has begun yet.
   KeyChooser keys_{scenario_, asked_.size()};
   VersionIndex written_ = 0;
   NodeId last_place_ = 0;  // The index in `asked_` of the node that got the latest write.
