@@ -26,9 +26,9 @@ namespace {
 
 /// A group of nodes that get the same `agree` request, and so must agree with each other. `first_` is its
 /// lowest node.
-class Circle {
+class AgreementGroup {
  public:
-  Circle(const history::History& history, NodeId first) : history_(history), first_(first) {}
+  AgreementGroup(const history::History& history, NodeId first) : history_(history), first_(first) {}
 
   void observe(const history::HistoryEvent& record) {
     const auto* round = std::get_if<history::Round>(&record);
@@ -56,14 +56,14 @@ class Circle {
 
   void conclude(metrics::ProgramResult& run_result) const {
     if (are_alike_) return;
-    std::map<std::string, std::vector<NodeId>> givers;
+    std::map<std::string, std::vector<NodeId>> nodes_by_match;
     for (const auto& [node, matches] : matches_)
-      for (const std::string& match : matches) givers[match].push_back(node);
-    std::erase_if(givers, [this](const auto& each) { return each.second.size() == matches_.size(); });
+      for (const std::string& match : matches) nodes_by_match[match].push_back(node);
+    std::erase_if(nodes_by_match, [this](const auto& each) { return each.second.size() == matches_.size(); });
     // The disputed matches, grouped by their first word. A match of a single word is only a value, so all
     // such matches share one group.
-    std::map<std::string, Givers> topics;
-    for (const auto& [match, nodes] : givers) {
+    std::map<std::string, NodesByMatch> topics;
+    for (const auto& [match, nodes] : nodes_by_match) {
       const std::vector<std::string> words = words_of(match);
       topics[words.size() > 1 ? words.front() : ""][match] = nodes;
     }
@@ -83,7 +83,7 @@ class Circle {
 
  private:
   // For each match that some node is missing: the nodes that return it.
-  using Givers = std::map<std::string, std::vector<NodeId>>;
+  using NodesByMatch = std::map<std::string, std::vector<NodeId>>;
 
   bool has(NodeId node) const { return history_.node_requirements(node).agrees_with == first_; }
 
@@ -97,18 +97,18 @@ class Circle {
   }
 
   /// Returns the words with which all disputed matches begin. They distinguish the finding in its signature.
-  static std::string mark_of(const Givers& givers) {
-    std::vector<std::string> common = words_of(givers.begin()->first);
-    for (const auto& [match, nodes] : givers)
+  static std::string mark_of(const NodesByMatch& nodes_by_match) {
+    std::vector<std::string> common = words_of(nodes_by_match.begin()->first);
+    for (const auto& [match, nodes] : nodes_by_match)
       common.erase(std::ranges::mismatch(common, words_of(match)).in1, common.end());
     return std::string(trimmed(fmt::format("{}", fmt::join(common, ""))));
   }
 
   /// Partitions the nodes by which of the disputed matches they return.
-  std::vector<std::vector<NodeId>> sides(const Givers& givers) const {
+  std::vector<std::vector<NodeId>> sides(const NodesByMatch& nodes_by_match) const {
     std::map<std::set<std::string>, std::vector<NodeId>> by_response;
     for (auto [node, matches] : matches_) {
-      std::erase_if(matches, [&](const std::string& match) { return !givers.contains(match); });
+      std::erase_if(matches, [&](const std::string& match) { return !nodes_by_match.contains(match); });
       by_response[matches].push_back(node);
     }
     std::vector<std::vector<NodeId>> all;
@@ -124,12 +124,12 @@ class Circle {
     return others;
   }
 
-  metrics::Finding difference(const Givers& givers) const {
+  metrics::Finding difference(const NodesByMatch& nodes_by_match) const {
     constexpr std::size_t kMaxShown = 4;
     std::vector<std::string> parts;
     NodeId odd = kInitiator;
 
-    for (const auto& [match, nodes] : givers) {
+    for (const auto& [match, nodes] : nodes_by_match) {
       if (parts.size() == kMaxShown) break;
       const std::vector<NodeId> others = all_but(nodes);
       const bool is_rare = nodes.size() <= others.size();
@@ -139,23 +139,23 @@ class Circle {
                                   is_rare ? "give" : "lack", few.size() == 1 ? "s" : "",
                                   quoted_output(match)));
     }
-    if (givers.size() > parts.size())
-      parts.push_back(fmt::format("they differ in {} more", givers.size() - parts.size()));
+    if (nodes_by_match.size() > parts.size())
+      parts.push_back(fmt::format("they differ in {} more", nodes_by_match.size() - parts.size()));
     return {.text = fmt::format("nodes do not agree at the end: {}", fmt::join(parts, "; ")),
             .kind = {"disagrees", "all nodes should eventually give the same answer to \"agree\""},
             .node = odd,
             .at = history_.phase().at,
-            .scope = {{metrics::Symptom::missing_data}, sides(givers)},
-            .mark = mark_of(givers)};
+            .scope = {{metrics::Symptom::missing_data}, sides(nodes_by_match)},
+            .mark = mark_of(nodes_by_match)};
   }
 
   /// Returns a node that joined late, if only such nodes are missing a match, and an older member returns
   /// each missing match. The disagreement then only warns.
-  std::optional<NodeId> joiner_missing_data(const Givers& givers) const {
+  std::optional<NodeId> joiner_missing_data(const NodesByMatch& nodes_by_match) const {
     const auto is_new = [this](NodeId node) {
       return history_.lifecycles().of(node).may_miss_earlier_writes;
     };
-    for (const auto& [match, nodes] : givers)
+    for (const auto& [match, nodes] : nodes_by_match)
       for (const NodeId node : all_but(nodes)) {
         const auto is_older = [&](NodeId giver) {
           return !is_new(giver) ||
@@ -163,7 +163,7 @@ class Circle {
         };
         if (!is_new(node) || std::ranges::none_of(nodes, is_older)) return {};
       }
-    return all_but(givers.begin()->second).front();
+    return all_but(nodes_by_match.begin()->second).front();
   }
 
   const history::History& history_;
@@ -177,35 +177,35 @@ class Agreement final : public Check {
  public:
   explicit Agreement(const Context& context) : Check(context), time_(context) {
     for (NodeId node = 0; node < history_.nodes(); ++node)
-      if (history_.node_requirements(node).agrees_with == node) circles_.emplace_back(history_, node);
+      if (history_.node_requirements(node).agrees_with == node) agreement_groups_.emplace_back(history_, node);
   }
 
   void observe(const history::HistoryEvent& record) override {
-    for (Circle& circle : circles_) circle.observe(record);
+    for (AgreementGroup& agreement_group : agreement_groups_) agreement_group.observe(record);
     time_.observe(record);
     if (const auto* reply = std::get_if<history::AgreementReply>(&record))
-      time_.take_sample(reply->at, !std::ranges::all_of(circles_, &Circle::are_alike),
-                        std::ranges::all_of(circles_, &Circle::is_correct));
+      time_.take_sample(reply->at, !std::ranges::all_of(agreement_groups_, &AgreementGroup::are_alike),
+                        std::ranges::all_of(agreement_groups_, &AgreementGroup::is_correct));
   }
 
   /// Always satisfied while `needs_state` is false: nodes are queried only after the faults, or to end a
   /// tolerance.
   Tick settles() const override {
     if (!history_.needs_state()) return 0;
-    return std::ranges::all_of(circles_, &Circle::is_correct) ? 0 : kNever;
+    return std::ranges::all_of(agreement_groups_, &AgreementGroup::is_correct) ? 0 : kNever;
   }
 
   void conclude(metrics::ProgramResult& run_result) const override {
-    if (std::ranges::none_of(circles_, &Circle::has_responses))
+    if (std::ranges::none_of(agreement_groups_, &AgreementGroup::has_responses))
       run_result.cannot_evaluate(kDisagreements, "no node that is up answered \"agree\"");
-    if (std::ranges::any_of(circles_, &Circle::are_all_empty))
+    if (std::ranges::any_of(agreement_groups_, &AgreementGroup::are_all_empty))
       run_result.cannot_evaluate(kDisagreements, "all answers to \"agree\" are empty");
-    for (const Circle& circle : circles_) circle.conclude(run_result);
+    for (const AgreementGroup& agreement_group : agreement_groups_) agreement_group.conclude(run_result);
     time_.measure(kAgreementTime, run_result);
   }
 
  private:
-  std::vector<Circle> circles_;
+  std::vector<AgreementGroup> agreement_groups_;
   TimeToHold time_;
 };
 

@@ -20,27 +20,27 @@ constexpr std::string_view kBystanders = "bystanders";
 class Bystanders final : public Check {
  public:
   explicit Bystanders(const Context& context) : Check(context) {
-    for (NodeId node = 0; node < history_.nodes(); ++node) troubled_.insert(node);
+    for (NodeId node = 0; node < history_.nodes(); ++node) common_endpoints_.insert(node);
   }
 
   void observe(const history::HistoryEvent& record) override {
     if (const auto* link = std::get_if<history::LinkChange>(&record)) {
-      std::erase_if(troubled_, [&](NodeId node) { return node != link->one && node != link->other; });
+      std::erase_if(common_endpoints_, [&](NodeId node) { return node != link->one && node != link->other; });
       cut_ = link->is_cut ? cut_ + 1 : cut_ - 1;
     }
-    const bool is_half_cut = cut_ > 0 && cut_ + 1 < history_.nodes() && !troubled_.empty();
+    const bool is_half_cut = cut_ > 0 && cut_ + 1 < history_.nodes() && !common_endpoints_.empty();
     was_half_cut_ |= is_half_cut && std::holds_alternative<history::InstantEnd>(record);
     const auto* peer_view = std::get_if<history::ViewChange>(&record);
     if (peer_view == nullptr || peer_view->is_alive || !is_half_cut || !history_.is_up(peer_view->about))
       return;
     const auto cause = std::ranges::find_if(
-        troubled_, [&](NodeId node) { return node != peer_view->node && node != peer_view->about; });
-    if (cause == troubled_.end()) return;
+        common_endpoints_, [&](NodeId node) { return node != peer_view->node && node != peer_view->about; });
+    if (cause == common_endpoints_.end()) return;
     if (deaths_++ == 0) first_ = {*peer_view, *cause};
   }
 
   void finish(metrics::ProgramResult& run_result) const override {
-    if (!first_ && troubled_.empty())
+    if (!first_ && common_endpoints_.empty())
       run_result.cannot_evaluate(kBystanders, "the links that were cut have no node in common");
     else if (!first_ && !was_half_cut_)
       run_result.cannot_evaluate(kBystanders, "no node reached only a part of the cluster");
@@ -59,7 +59,7 @@ class Bystanders final : public Check {
   }
 
  private:
-  std::set<NodeId> troubled_;  // The nodes that are an endpoint of every link that has ever been cut.
+  std::set<NodeId> common_endpoints_;  // The nodes that are an endpoint of every link that has ever been cut.
   NodeId cut_ = 0;             // The number of links that are cut now.
   bool was_half_cut_ = false;
   std::uint64_t deaths_ = 0;

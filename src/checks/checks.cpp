@@ -39,9 +39,9 @@ bool Checks::are_timing() const {
 void Checks::take_sample(Tick now) {
   for (Entry& entry : all_)
     if (entry.check->settles() != kNever) {
-      entry.content_since = std::min(entry.content_since, now);
-    } else if (entry.content_since != kNever) {
-      entry.was_content_for = now - std::exchange(entry.content_since, kNever);
+      entry.satisfied_since = std::min(entry.satisfied_since, now);
+    } else if (entry.satisfied_since != kNever) {
+      entry.was_satisfied_for = now - std::exchange(entry.satisfied_since, kNever);
       entry.relapsed_at = now;
       ++relapses_;
     }
@@ -49,29 +49,29 @@ void Checks::take_sample(Tick now) {
 
 bool Checks::has_recent_violation(Tick now, Duration stability_window) const {
   return std::ranges::any_of(all_, [&](const Entry& entry) {
-    return entry.content_since == kNever && entry.was_content_for >= stability_window &&
+    return entry.satisfied_since == kNever && entry.was_satisfied_for >= stability_window &&
            entry.relapsed_at > now - stability_window;
   });
 }
 
 void Checks::reset_stability_windows() {
-  for (Entry& entry : all_) entry.content_since = kNever;
+  for (Entry& entry : all_) entry.satisfied_since = kNever;
 }
 
 Tick Checks::correct_since() const {
-  return std::ranges::max_element(all_, {}, &Entry::content_since)->content_since;
+  return std::ranges::max_element(all_, {}, &Entry::satisfied_since)->satisfied_since;
 }
 
-Tick Checks::content_since() const {
+Tick Checks::satisfied_since() const {
   Tick latest = 0;
   for (const Entry& entry : all_)
-    if (entry.content_since != kNever) latest = std::max(latest, entry.content_since);
+    if (entry.satisfied_since != kNever) latest = std::max(latest, entry.satisfied_since);
   return latest;
 }
 
 /// Whether a failing jq filter hides the responses that the check needs. If so, marks its metrics as not
 /// evaluated in `run_result`.
-bool Checks::is_blinded(const Kind& kind, metrics::ProgramResult& run_result) const {
+bool Checks::is_hidden_by_filter_error(const Kind& kind, metrics::ProgramResult& run_result) const {
   const std::optional<std::string> error = history_.filter_errors().open_error(kind.request);
   if (!error) return false;
   for (const MetricSpec& metric : kind.metrics) run_result.cannot_evaluate(metric.name, *error);
@@ -82,7 +82,7 @@ bool Checks::is_blinded(const Kind& kind, metrics::ProgramResult& run_result) co
 void Checks::conclude(metrics::ProgramResult& run_result) const {
   const std::size_t earlier = run_result.findings.size();
   for (const Entry& entry : all_)
-    if (!is_blinded(*entry.kind, run_result)) entry.check->conclude(run_result);
+    if (!is_hidden_by_filter_error(*entry.kind, run_result)) entry.check->conclude(run_result);
   const bool has_faults = std::ranges::any_of(
       scenario_.faults, [](const scenario::Fault& each) { return each.effect != scenario::Effect::settles; });
   for (metrics::Finding& finding : std::span(run_result.findings).subspan(earlier)) {
@@ -204,7 +204,7 @@ void Checks::finish(const std::optional<std::string>& why_broken_off) {
     if (entry.check->is_undecided())
       mark_unevaluated(*entry.kind,
                        why_broken_off.value_or("this run was not compared with one without faults"));
-    if (!is_blinded(*entry.kind, run_result_)) entry.check->finish(run_result_);
+    if (!is_hidden_by_filter_error(*entry.kind, run_result_)) entry.check->finish(run_result_);
     drop_unobserved_times(*entry.kind);
   }
   limit_repairs(scenario_, history_.tolerances().all(), run_result_.findings);

@@ -44,7 +44,7 @@ class Checks {
   Tick correct_since() const;
 
   /// Like `correct_since`, but ignores the checks that are not satisfied. Returns 0 if none is satisfied.
-  Tick content_since() const;
+  Tick satisfied_since() const;
 
   /// How often a check went from satisfied to violated.
   std::uint64_t relapses() const { return relapses_; }
@@ -94,15 +94,15 @@ class Checks {
   struct Entry {
     const Kind* kind;
     std::unique_ptr<Check> check;
-    Tick content_since = kNever;
+    Tick satisfied_since = kNever;
     Tick relapsed_at = kBeforeAllTime;
-    Duration was_content_for = 0;  // How long the check had been satisfied before `relapsed_at`.
+    Duration was_satisfied_for = 0;  // How long the check had been satisfied before `relapsed_at`.
   };
 
   void conclude(metrics::ProgramResult& run_result) const;
 
   void add_kept(std::vector<metrics::Finding>& findings) const;
-  bool is_blinded(const Kind& kind, metrics::ProgramResult& run_result) const;
+  bool is_hidden_by_filter_error(const Kind& kind, metrics::ProgramResult& run_result) const;
   void drop_unobserved_times(const Kind& kind);
   void warn_of_open_violations();
   void mark_unevaluated(const Kind& kind, const std::string& why);

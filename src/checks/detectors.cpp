@@ -68,10 +68,10 @@ class Detectors final : public Check {
   };
 
   void take(const history::PrintedLine& line) {
-    constexpr std::size_t kOfName = 1'000;
+    constexpr std::size_t kMaxLineBytes = 1'000;
     const Writer writer = {line.node, line.thread};
     const std::optional<std::string_view> prefix = prefix_of_report(line.text);
-    const std::string_view text = prefix ? line.text : line.text.substr(0, kOfName);
+    const std::string_view text = prefix ? line.text : line.text.substr(0, kMaxLineBytes);
     if (prefix) {
       close(writer);
       open_[writer] = {line.at, line.at, !history_.has_begun(), std::string(*prefix),
@@ -87,9 +87,9 @@ class Detectors final : public Check {
     }
     open->second.last_at = line.at;
     open->second.lines.emplace_back(after_prefix(text, open->second.prefix).value_or(text));
-    const bool has_gone_on =
+    const bool has_continued =
         open->second.lines.size() >= kQuotedOfReport && std::abs(line.at - open->second.at) >= kSecond;
-    if (has_gone_on || is_complete_report(open->second.lines)) close(writer);
+    if (has_continued || is_complete_report(open->second.lines)) close(writer);
   }
 
   /// Whether `line` may be a wrapper's copy of a report that another thread has already printed. The wrapper

@@ -311,7 +311,7 @@ void add_quote(const Logged& logged, Finding& failure) {
   hide_secrets({&failure, 1});
 }
 
-std::vector<std::string> gist_of(std::vector<std::string> lines, bool is_quote) {
+std::vector<std::string> shorten_log(std::vector<std::string> lines, bool is_quote) {
   constexpr std::ptrdiff_t kFirst = 4;
   constexpr std::ptrdiff_t kLast = 6;
   if (std::ssize(lines) <= kFirst + kLast + 1) return lines;

@@ -95,6 +95,6 @@ void add_quote(const Logged& logged, metrics::Finding& failure);
 
 /// Shortens a long log excerpt to the first and the last lines of its stack trace. With `is_quote`, the lines
 /// come from `add_quotes`, and already begin with the trace.
-std::vector<std::string> gist_of(std::vector<std::string> lines, bool is_quote);
+std::vector<std::string> shorten_log(std::vector<std::string> lines, bool is_quote);
 
 }  // namespace hearsay::checks

@@ -57,7 +57,7 @@ inline constexpr std::string_view kCommits = "commits";
 /// The names in `ProgramResult::worst_cases` of the slowest write of a run, and of a write that a node never
 /// showed.
 inline constexpr std::string_view kSlowestWrite = "commit_latency";
-inline constexpr std::string_view kUnseenWrite = "coverage";
+inline constexpr std::string_view kUnobservedWrite = "coverage";
 
 /// The prefix of the signatures of all lost writes, whatever their kind of finding.
 inline constexpr std::string_view kLostVersion = "lost-version";

@@ -80,9 +80,9 @@ bool must_always_hold(const scenario::RequestSpec& request) {
 }
 
 /// Checks the invariants that must hold once the cluster has recovered.
-class Settled final : public Check {
+class EventualInvariants final : public Check {
  public:
-  explicit Settled(const Context& context) : Check(context), time_(context) {}
+  explicit EventualInvariants(const Context& context) : Check(context), time_(context) {}
 
   void observe(const history::HistoryEvent& record) override {
     time_.observe(record);
@@ -110,8 +110,8 @@ class Settled final : public Check {
   }
 
   /// An invariant that was violated during the recovery period may be violated again when a timer fires, so
-  /// it is watched for `kToRelapse`.
-  Tick watches_until() const override { return broken_at_ && settles() == 0 ? *broken_at_ + kToRelapse : 0; }
+  /// it is watched for `kRelapseWatchTime`.
+  Tick watches_until() const override { return broken_at_ && settles() == 0 ? *broken_at_ + kRelapseWatchTime : 0; }
 
   /// A violation after the end of the run has had no recovery period, so it only warns. But if it lasts until
   /// Hearsay stops watching, the run is inconclusive.
@@ -158,7 +158,7 @@ class Settled final : public Check {
                     const scenario::RequestSpec& request) {
     if (reply.holds == true) still_broken_.erase({name, reply.node});
     if (reply.holds != false || history_.phase().phase != history::Phase::end || settles() != 0) return;
-    if (request.is_always && !reply.is_excepted) return;  // The check `Always` reports this case.
+    if (request.is_always && !reply.is_excepted) return;  // The check `AlwaysInvariants` reports this case.
     still_broken_.insert_or_assign({name, reply.node}, finding_of(reply, request, "at the end"));
     metrics::Finding finding =
         finding_of(reply, request,
@@ -181,9 +181,9 @@ class Settled final : public Check {
 
 /// Checks the invariants with the key `always`. `kWarns` selects those that only warn.
 template <bool kWarns>
-class Always final : public Check {
+class AlwaysInvariants final : public Check {
  public:
-  explicit Always(const Context& context) : Check(context) {
+  explicit AlwaysInvariants(const Context& context) : Check(context) {
     for (NodeId node = 0; node < context.scenario.cluster.nodes; ++node)
       for (const auto& [name, ask] : invariants_of(context.scenario, node))
         if (must_always_hold<kWarns>(ask))
@@ -303,7 +303,7 @@ Kind invariants() {
       .applies =
           [](const scenario::Scenario& scenario) { return has_invariants(scenario, must_hold_in_the_end); },
       .needs = "this needs a server with [nodes.invariants]",
-      .make = make<Settled>,
+      .make = make<EventualInvariants>,
       .subject = "invariants"};
 }
 
@@ -321,7 +321,7 @@ Kind lasting_invariants() {
                 return has_invariants(scenario, must_always_hold<false>);
               },
           .needs = "this needs a server with \"always\" in one of [nodes.invariants]",
-          .make = make<Always<false>>,
+          .make = make<AlwaysInvariants<false>>,
           .subject = "invariants at any time"};
 }
 
@@ -335,7 +335,7 @@ Kind warning_lasting_invariants() {
       .metrics = {metric},
       .applies =
           [](const scenario::Scenario& scenario) { return has_invariants(scenario, must_always_hold<true>); },
-      .make = make<Always<true>>,
+      .make = make<AlwaysInvariants<true>>,
       .subject = "invariants that only warn"};
 }
 

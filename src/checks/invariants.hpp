@@ -22,7 +22,7 @@ metrics::Finding finding_of(const history::InvariantReply& reply, const scenario
 
 /// How long to keep watching an invariant that a periodic timer may violate again. Most timers fire at least
 /// once a minute.
-inline constexpr Duration kToRelapse = 70 * kSecond;
+inline constexpr Duration kRelapseWatchTime = 70 * kSecond;
 
 /// Returns the name of the statistic that counts the waived violations, which `metric` itself leaves out.
 inline std::string stats_of_waivers(std::string_view metric) { return "waived_" + std::string(metric); }

@@ -21,7 +21,7 @@ constexpr std::string_view kIslands = "islands";
 class Islands final : public Check {
  public:
   static constexpr Duration kFinalWindow = 30 * kSecond;
-  static constexpr Duration kToMerge = 5 * kMinute;
+  static constexpr Duration kMinSplitDuration = 5 * kMinute;
 
   using Check::Check;
 
@@ -43,7 +43,7 @@ class Islands final : public Check {
       apart_.clear();
   }
 
-  bool is_undecided() const override { return !apart_.empty() && now_ < since_ + kToMerge && !why_not(); }
+  bool is_undecided() const override { return !apart_.empty() && now_ < since_ + kMinSplitDuration && !why_not(); }
 
   void finish(metrics::ProgramResult& run_result) const override {
     if (apart_.empty() || is_undecided()) return;
@@ -91,7 +91,7 @@ Kind islands() {
       "1 if a run ends with {} in which no packet passes between two parts of the cluster, though without "
       "faults "
       "packets connect all servers within {}",
-      format_time(Islands::kToMerge), format_time(Islands::kFinalWindow));
+      format_time(Islands::kMinSplitDuration), format_time(Islands::kFinalWindow));
   MetricSpec metric =
       advisory(kIslands, meaning, "traffic connects all nodes again", "The cluster stays split",
                "this needs faults, and several servers with their own processes");

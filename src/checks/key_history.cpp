@@ -27,7 +27,7 @@ std::string who_serves(const std::vector<NodeId>& nodes, const std::vector<Versi
 
 }  // namespace
 
-std::string KeyHistory::deed(VersionIndex write) const {
+std::string KeyHistory::describe_write(VersionIndex write) const {
   const history::ObservedVersions::Write& own = observed_.write(write);
   return fmt::format("node {} {} at {}{}", own.node,
                      own.deletes ? "deleted it" : fmt::format("wrote the value {}", write + 1),
@@ -36,7 +36,7 @@ std::string KeyHistory::deed(VersionIndex write) const {
 
 /// Describes a fault that has hit `node` since `since`, as a sentence to append. Returns "" if there was
 /// none.
-std::string KeyHistory::what_hit(NodeId node, Tick since, std::set<FaultId>& attributed_faults) const {
+std::string KeyHistory::describe_fault_on(NodeId node, Tick since, std::set<FaultId>& attributed_faults) const {
   const history::Outages& outages = history_.outages();
   if (const auto* absence = outages.absence(node, since, true))
     return ". " + capitalized(outages.text_of(*absence, fmt::format("node {}", node), attributed_faults));
@@ -57,11 +57,11 @@ metrics::Finding KeyHistory::diverged(
   }
   std::vector<std::string> deeds;
   deeds.reserve(carried.size());
-  for (const VersionIndex write : carried) deeds.push_back(deed(write));
+  for (const VersionIndex write : carried) deeds.push_back(describe_write(write));
   const Tick last = observed_.write(key_.writes.back()).asked;
   std::set<FaultId> attributed_faults;
   return {.text = fmt::format("for key {} at the end, {}. Before that, {}{}", name_, fmt::join(parts, "; "),
-                              fmt::join(deeds, "; "), what_hit(fewest->front(), last, attributed_faults)),
+                              fmt::join(deeds, "; "), describe_fault_on(fewest->front(), last, attributed_faults)),
           .kind = {"diverges", "all nodes should get every write, and choose the same one of two"},
           .version = Version{key_.writes.back()} + 1,
           .node = fewest->front(),
@@ -78,8 +78,8 @@ metrics::Finding KeyHistory::unlike_owner(
       *std::ranges::find_if(by_values, [&](const auto& each) { return each.first != right; });
   std::set<FaultId> attributed_faults;
   return {.text = fmt::format("key {} differs from its owner at the end: {}, but {}. As its last write, {}{}",
-                              name_, who_serves({write.node}, right), who_serves(nodes, wrong), deed(last),
-                              what_hit(nodes.front(), write.asked, attributed_faults)),
+                              name_, who_serves({write.node}, right), who_serves(nodes, wrong), describe_write(last),
+                              describe_fault_on(nodes.front(), write.asked, attributed_faults)),
           .kind = {"diverges", "each node should get every write and delete of an owner"},
           .version = Version{last} + 1,
           .node = nodes.front(),
@@ -118,7 +118,7 @@ std::string KeyHistory::who_kept(VersionIndex value, VersionIndex write,
       keepers.empty() ? fmt::format("Node {} served the value {} again at {}", first, value + 1,
                                     format_time(serves_since(first)))
                       : fmt::format("{} kept the value {}", capitalized(nodes_in_words(keepers)), value + 1);
-  return kept + again + what_hit(first, written, attributed_faults);
+  return kept + again + describe_fault_on(first, written, attributed_faults);
 }
 
 metrics::Finding KeyHistory::came_back(std::vector<VersionIndex> values, VersionIndex value,
@@ -129,7 +129,7 @@ metrics::Finding KeyHistory::came_back(std::vector<VersionIndex> values, Version
       .text = fmt::format("{} comes back: at the end, key {} has {} on all nodes. {}. Node {} served it at "
                           "{}, and {} at {}. {}",
                           later.deletes ? "a deleted key" : "an old value", name_,
-                          values_in_words(std::move(values)), capitalized(deed(value)), later.node,
+                          values_in_words(std::move(values)), capitalized(describe_write(value)), later.node,
                           format_time(history_.entries().shown_before(value, write)),
                           later.deletes ? "deleted the key" : fmt::format("overwrote it with {}", write + 1),
                           format_time(later.asked), who_kept(value, write, attributed_faults)),
@@ -148,7 +148,7 @@ metrics::Finding KeyHistory::ignored(const std::vector<VersionIndex>& values, Ve
   const history::ObservedVersions::Write& own = observed_.write(write);
   return {.text = fmt::format("an owner undoes its own {}: {} for key {} at the end, though {}",
                               own.deletes ? "delete" : "write", who_serves({own.node}, values), name_,
-                              deed(write)),
+                              describe_write(write)),
           .kind = {own.deletes ? "key-comes-back" : "value-comes-back",
                    "an owner should serve the last write that it has acknowledged"},
           .version = Version{write} + 1,
@@ -161,7 +161,7 @@ metrics::Finding KeyHistory::lost(VersionIndex write) const {
   std::set<FaultId> attributed_faults;
   return {.text = fmt::format(
               "a write is lost: at the end, no node serves key {}, though {}, and no delete followed{}",
-              name_, deed(write), what_hit(own.node, own.asked, attributed_faults)),
+              name_, describe_write(write), describe_fault_on(own.node, own.asked, attributed_faults)),
           .kind = {"write-lost", "a key should stay until a client deletes it"},
           .version = Version{write} + 1,
           .node = own.node,

@@ -41,9 +41,9 @@ class KeyHistory {
   metrics::Finding lost(VersionIndex write) const;
 
  private:
-  std::string deed(VersionIndex write) const;
+  std::string describe_write(VersionIndex write) const;
   std::string who_kept(VersionIndex value, VersionIndex write, std::set<FaultId>& attributed_faults) const;
-  std::string what_hit(NodeId node, Tick since, std::set<FaultId>& attributed_faults) const;
+  std::string describe_fault_on(NodeId node, Tick since, std::set<FaultId>& attributed_faults) const;
 
   const history::History& history_;
   const history::ObservedVersions& observed_;

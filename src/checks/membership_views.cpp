@@ -59,7 +59,7 @@ void MembershipViews::went_down(NodeId node, Tick now) {
     could_return_ |= !are_partial_ && !pair(about, node).is_alive && pair(about, node).declared != kNever;
     pair(node, about).is_alive = false;
     pair(node, about).declared = kNever;
-    pair(node, about).is_known = !sees_only_news_;
+    pair(node, about).is_known = !has_incremental_reads_;
   }
   has_changed_ = true;
 }
@@ -70,10 +70,10 @@ void MembershipViews::set_paused(NodeId node, bool is_paused, Tick now) {
     nodes_[node].paused = now;
     nodes_[node].is_unnoticed = true;
     if (is_dead_to_all(node)) end_unnoticed_pause(node, now);
-    ++hindrances_;
+    ++cuts_and_pauses_;
     return end_merge(now);
   }
-  --hindrances_;
+  --cuts_and_pauses_;
   end_unnoticed_pause(node, now);
   nodes_[node].back = now;
   healed(fmt::format("the pause of node {} ended", node), now);
@@ -104,10 +104,10 @@ void MembershipViews::set_cut(NodeId one, NodeId other, bool is_cut, Tick now) {
   if (pair(one, other).is_cut == is_cut) return;
   pair(one, other).is_cut = pair(other, one).is_cut = is_cut;
   if (is_cut) {
-    ++hindrances_;
+    ++cuts_and_pauses_;
     return end_merge(now);
   }
-  --hindrances_;
+  --cuts_and_pauses_;
   pair(one, other).healed = pair(other, one).healed = now;
   healed("the partition healed", now);
 }
@@ -116,7 +116,7 @@ void MembershipViews::set_cut(NodeId one, NodeId other, bool is_cut, Tick now) {
 /// all see each other before then.
 void MembershipViews::healed(const std::string& cause, Tick now) {
   end_merge(now);
-  if (hindrances_ == 0) merge_ = {.from = now, .cause = cause};
+  if (cuts_and_pauses_ == 0) merge_ = {.from = now, .cause = cause};
 }
 
 void MembershipViews::end_merge(Tick now) {
@@ -222,25 +222,25 @@ std::vector<NodeId> MembershipViews::wrong_about(NodeId about) const {
 /// that node does not count for the wait, but the time that it needs afterwards does.
 bool MembershipViews::end_wait(NodeId about, Tick from, Tick now, metrics::MetricStats& times,
                                std::optional<Case>& longest) {
-  std::optional<Case>& of_awake = nodes_[about].of_awake;
+  std::optional<Case>& unpaused_wait = nodes_[about].unpaused_wait;
   Case wait = {nodes_[about].last_to_see, about, from, now};
-  if (of_awake && wait.node != kInitiator && wait.node != of_awake->node) {
+  if (unpaused_wait && wait.node != kInitiator && wait.node != unpaused_wait->node) {
     const Node& last = nodes_[wait.node];
     wait.paused = std::clamp<Duration>(last.back - std::max(last.paused, from), 0, now - from);
   }
-  if (!of_awake || (wait.node != of_awake->node && wait.time() > of_awake->time())) of_awake = wait;
+  if (!unpaused_wait || (wait.node != unpaused_wait->node && wait.time() > unpaused_wait->time())) unpaused_wait = wait;
   for (NodeId node = 0; node < count(); ++node)
     if (nodes_[node].is_ready && nodes_[node].is_paused && is_wrong(node, about)) return false;
-  add(*std::exchange(of_awake, std::nullopt), false, times, longest);
+  add(*std::exchange(unpaused_wait, std::nullopt), false, times, longest);
   return true;
 }
 
 /// Interrupts the wait for `about` to be noticed, because that node has restarted or gone down again.
 void MembershipViews::break_off(NodeId about, Tick from, Tick now, metrics::MetricStats& times,
                                 std::optional<Case>& longest) {
-  const std::optional<Case> of_awake = std::exchange(nodes_[about].of_awake, std::nullopt);
-  const bool has_ended = of_awake && wrong_about(about).empty();
-  add(has_ended ? *of_awake : Case{kInitiator, about, from, now}, !has_ended, times, longest);
+  const std::optional<Case> unpaused_wait = std::exchange(nodes_[about].unpaused_wait, std::nullopt);
+  const bool has_ended = unpaused_wait && wrong_about(about).empty();
+  add(has_ended ? *unpaused_wait : Case{kInitiator, about, from, now}, !has_ended, times, longest);
 }
 
 bool MembershipViews::has_unknown_view() const {

@@ -39,13 +39,13 @@ class MembershipViews {
 
   /// Initially all nodes are starting, and see no peer alive.
   ///
-  /// With `sees_only_news`, reads show only changes of a view, so the view of a restarted node is unknown
+  /// With `has_incremental_reads`, reads show only changes of a view, so the view of a restarted node is unknown
   /// until the node reports it. With `are_partial`, a node knows only some peers and may drop any of them, so
   /// the views need only connect all nodes.
-  explicit MembershipViews(NodeId nodes, bool sees_only_news = false, bool are_partial = false)
+  explicit MembershipViews(NodeId nodes, bool has_incremental_reads = false, bool are_partial = false)
       : nodes_(nodes),
         pairs_(std::size_t{nodes} * nodes),
-        sees_only_news_(sees_only_news),
+        has_incremental_reads_(has_incremental_reads),
         are_partial_(are_partial),
         is_apart_(nodes),
         is_silent_(nodes) {}
@@ -140,7 +140,7 @@ class MembershipViews {
     Tick evicted = kNever;   // Since when it no longer lists itself as a member.
     Tick paused = kLongAgo;  // When its latest pause began.
     // The wait until all nodes except paused ones had noticed its death or join.
-    std::optional<Case> of_awake = {};
+    std::optional<Case> unpaused_wait = {};
     bool is_unnoticed = false;  // Whether it is paused, and no peer has marked it as dead yet.
 
     bool is_leaving() const { return runs && left != kNever; }
@@ -200,7 +200,7 @@ class MembershipViews {
   metrics::Finding membership_error_about(NodeId about, const std::vector<NodeId>& nodes,
                                           const history::Outages& outages, Tick end,
                                           Tick fault_free_since) const;
-  std::string how_it_went(NodeId about, NodeId node, const history::Outages& outages) const;
+  std::string mark_of_downtime(NodeId about, NodeId node, const history::Outages& outages) const;
   std::optional<metrics::Finding> never_seen_error(NodeId about, NodeId node, const history::Outages& outages,
                                                    Tick end) const;
   void add_deaths(const history::Outages& outages, metrics::ProgramResult& run_result) const;
@@ -211,14 +211,14 @@ class MembershipViews {
 
   std::vector<Node> nodes_;
   std::vector<Pair> pairs_;
-  bool sees_only_news_;
+  bool has_incremental_reads_;
   bool are_partial_;
   Duration poll_period_ = 0;
   // By node: whether it is outside the largest group that the partial views connect.
   std::vector<bool> is_apart_;
   std::vector<bool> is_silent_;
   std::map<NodeId, Tick> ended_;  // By node: when it last went down without a fault.
-  std::size_t hindrances_ = 0;    // The number of cut links plus the number of paused nodes.
+  std::size_t cuts_and_pauses_ = 0;    // The number of cut links plus the number of paused nodes.
   bool has_begun_ = false;
   bool has_changed_ = true;
   // Whether a view has changed since the last sample. Unlike `has_changed_`, this needs only the nodes with

@@ -37,7 +37,7 @@ std::string kill_of(NodeId node, const history::Outages& outages, std::set<Fault
 
 /// Returns the `mark` of a finding: how `about` went down before `node` got a wrong view of it, such as
 /// "after a kill". If `about` has restarted, its downtime counts only if the wrong view began with it.
-std::string MembershipViews::how_it_went(NodeId about, NodeId node, const history::Outages& outages) const {
+std::string MembershipViews::mark_of_downtime(NodeId about, NodeId node, const history::Outages& outages) const {
   const Tick declared = pair(node, about).declared;
   if (nodes_[about].runs && declared == kNever) return "";
   const history::Outages::Absence* const down =
@@ -309,7 +309,7 @@ void MembershipViews::conclude(const history::Outages& outages, const std::vecto
       violation = membership_error_about(about, nodes, outages, end, fault_free_since);
     if (violation) {
       violation->scope = {{metrics::Symptom::peer_view}, {{about}, nodes}};
-      violation->mark = how_it_went(about, nodes.front(), outages);
+      violation->mark = mark_of_downtime(about, nodes.front(), outages);
       run_result.add(kMembershipErrors, *violation);
     } else if (!warning) {
       warning = returns_of(about, 0, 1, outages);

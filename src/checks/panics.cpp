@@ -30,9 +30,9 @@ class Panics final : public Check {
     if (open_.empty()) return;
     if (const auto* step = std::get_if<history::InstantEnd>(&record))
       std::erase_if(open_, [&](const auto& each) {
-        const bool has_gone_on = std::abs(step->at - each.second.at) >= kSecond;
-        if (has_gone_on) add(each.first.first, each.second);
-        return has_gone_on;
+        const bool has_continued = std::abs(step->at - each.second.at) >= kSecond;
+        if (has_continued) add(each.first.first, each.second);
+        return has_continued;
       });
     if (const auto* change = history::going_down(record); change != nullptr && change->exit)
       note_end(change->node, *change->exit);
@@ -53,7 +53,7 @@ class Panics final : public Check {
   };
 
   void take(const history::PrintedLine& line) {
-    constexpr std::size_t kOfName = 1'000;
+    constexpr std::size_t kMaxLineBytes = 1'000;
     const std::pair writer(line.node, line.thread);
     const bool begins = begins_panic(line.text);
     if (begins) open_.try_emplace(writer, Pending{line.at, !context_.history.has_begun()});
@@ -61,7 +61,7 @@ class Panics final : public Check {
     if (open == open_.end()) return;
     // Long lines are truncated, unless their end matters. For example, Ruby ends a line with the class of the
     // exception.
-    const std::string_view text = line.text.substr(0, kOfName);
+    const std::string_view text = line.text.substr(0, kMaxLineBytes);
     const bool is_needed_whole = text.contains(":in ") || (begins && !begins_panic(text));
     open->second.lines.emplace_back(is_needed_whole ? line.text : text);
   }

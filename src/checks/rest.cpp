@@ -57,8 +57,8 @@ class Rest final : public Check {
     if (history_.has_begun() && step->at < first_fault_)
       before_ = sent_.size() * kWindow / std::clamp(first_fault_, kSecond, kWindow);
     if (history_.phase().phase != history::Phase::rest) return;
-    has_rested_ |= !is_loud();
-    if (is_undecided() && fault_free_ && fault_free_->has_writes && step->at >= end_.at + kToRest)
+    has_rested_ |= !is_above_normal();
+    if (is_undecided() && fault_free_ && fault_free_->has_writes && step->at >= end_.at + kMinStormDuration)
       storm_ = storm(step->at);
   }
 
@@ -67,7 +67,7 @@ class Rest final : public Check {
     run_result.measure(kSteadyTraffic).add(steady_packets());
   }
 
-  bool is_undecided() const override { return !why_not_ && !has_rested_ && !storm_ && is_loud(); }
+  bool is_undecided() const override { return !why_not_ && !has_rested_ && !storm_ && is_above_normal(); }
 
   bool needs_reference() const override { return exchange_ && !fault_free_; }
 
@@ -87,7 +87,7 @@ class Rest final : public Check {
 
  private:
   static constexpr Duration kWindow = history::FaultFreeReference::kWindow;
-  static constexpr Duration kToRest = 3 * kMinute;
+  static constexpr Duration kMinStormDuration = 3 * kMinute;
 
   struct Sent {
     Tick at;
@@ -151,7 +151,7 @@ class Rest final : public Check {
   }
 
   std::uint64_t usual() const { return fault_free_ ? fault_free_->packets : 0; }
-  bool is_loud() const { return counted_ > usual() + usual() / 2 + 2; }
+  bool is_above_normal() const { return counted_ > usual() + usual() / 2 + 2; }
 
   metrics::Finding storm(Tick now) const {
     std::map<std::pair<NodeId, NodeId>, std::size_t> by_link;

@@ -31,7 +31,7 @@ class SlowestWrite final : public Check {
       if (last && (!slowest || time_of(*last) > time_of(*slowest))) slowest = last;
     }
     for (const auto& [metric, arrival] :
-         {std::pair(kSlowestWrite, slowest), {kUnseenWrite, unseen ? unseen : slowest}})
+         {std::pair(kSlowestWrite, slowest), {kUnobservedWrite, unseen ? unseen : slowest}})
       if (arrival)
         run_result.worst_cases.push_back(
             {std::string(metric), arrival_in_words(context_, arrival->index, arrival->node, seen(*arrival))});

@@ -48,7 +48,7 @@ class Sums final : public Check {
     bool is_unchecked = false;
     for (const NodeId node : nodes) {
       if (!history_.required_writes().is_missing_any(node, 0)) continue;
-      if (!is_distinct_ && !is_all_owed()) {
+      if (!is_distinct_ && !must_keep_all()) {
         if (std::exchange(is_unchecked, true)) continue;
         GapCount unchecked(kMissing, GapCount::Kind::unchecked);
         unchecked.add([node] { return fmt::format("a sum does not show which adds node {} lacks", node); },
@@ -97,7 +97,7 @@ class Sums final : public Check {
     Tick fell = kNever;  // When a read showed that decrease.
   };
 
-  bool is_all_owed() const {
+  bool must_keep_all() const {
     const VersionIndex all = observed_.versions();
     for (NodeId node = 0; node < history_.nodes(); ++node)
       if (history_.lifecycles().of(node).is_stopped_or_off) return false;

@@ -28,7 +28,7 @@ WaitExtension::WaitExtension(Duration busy, const State& first, Duration needed)
 }
 
 /// Returns the recovery period that `work` is enough for, at the rate of work so far.
-Duration WaitExtension::paid_by(std::uint64_t work) const {
+Duration WaitExtension::affordable_period(std::uint64_t work) const {
   const auto busy = static_cast<double>(busy_);
   const double share =
       static_cast<double>(work) / static_cast<double>(std::max<std::uint64_t>(last_.work, 1));
@@ -42,8 +42,8 @@ std::optional<Duration> WaitExtension::next() const {
   // A node that backs off may wait several times as long as the faults lasted.
   const Duration full = std::max({kFullWait, 3 * busy_, 3 * first_});
   const Duration wanted =
-      std::max({full, overtime_.is_progressing ? 3 * now : 0, std::min(kCheapWait, paid_by(kCheapWork))});
-  Duration recovery_period = std::max(min_, std::min(wanted, paid_by(budget_ * 9 / 10)));
+      std::max({full, overtime_.is_progressing ? 3 * now : 0, std::min(kCheapWait, affordable_period(kCheapWork))});
+  Duration recovery_period = std::max(min_, std::min(wanted, affordable_period(budget_ * 9 / 10)));
   if (now == first_) recovery_period = std::max({recovery_period, kMinWait, 2 * now});
   const bool completes = now < min_ || (now < full && recovery_period >= full);
   const Duration unit = (recovery_period > 120 * kSecond ? 60 : 15) * kSecond;

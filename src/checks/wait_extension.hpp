@@ -40,7 +40,7 @@ class WaitExtension {
   const metrics::ExtendedWait& overtime() const { return overtime_; }
 
  private:
-  Duration paid_by(std::uint64_t work) const;
+  Duration affordable_period(std::uint64_t work) const;
 
   Duration busy_;
   Duration first_;  // The planned recovery period.

@@ -26,7 +26,7 @@ std::string with_error_line(const std::string& why, const checks::Logged& logged
   checks::add_quote(logged, failure);
   if (failure.log.empty()) return why;
   std::string text = lower_case(failure.heading_of_log) + ':';
-  for (const std::string& line : checks::gist_of(failure.log, true)) text += quoted_line(line);
+  for (const std::string& line : checks::shorten_log(failure.log, true)) text += quoted_line(line);
   return text + "\nIn that run, " + why;
 }
 

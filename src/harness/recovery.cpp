@@ -193,7 +193,7 @@ void Recovery::complete_stability_window() {
   if (pace_.min_correct_time == 0) return;
   const checks::Checks& checks = world_.checks();
   stepper_.step_until(now() + pace_.min_correct_time, [&, relapses = checks.relapses()] {
-    return checks.relapses() > relapses ? 0 : checks.content_since() + pace_.min_correct_time;
+    return checks.relapses() > relapses ? 0 : checks.satisfied_since() + pace_.min_correct_time;
   });
 }
 

@@ -69,14 +69,14 @@ bool Stepper::has_spent_budget() const {
 /// Fails the run if its traffic is far above that of a fault-free reference run. The reference run gets the
 /// same work budget. If it exhausts the budget too, the traffic is not a flood.
 void Stepper::check_flood() {
-  if (!(has_spent_budget() ? flood_meter_.is_high(now()) : flood_meter_.has_become_plain(now()))) return;
+  if (!(has_spent_budget() ? flood_meter_.is_high(now()) : flood_meter_.is_obvious_flood(now()))) return;
   const std::optional<history::FaultFreeReference> fault_free =
       follow_up_runs_
           .to(follow_ups::fault_free_traffic(scenario_, scenario_.cluster.nodes, true, now(),
                                              scenario_.clients.budget))
           .measured.traffic;
   std::optional<metrics::Finding> flood =
-      fault_free ? flood_meter_.flood_beside(*fault_free, now()) : std::nullopt;
+      fault_free ? flood_meter_.flood_compared_with(*fault_free, now()) : std::nullopt;
   if (!flood) return flood_meter_.accept(now());
   world_.run_result().add(checks::kCrashes, *std::move(flood));
   world_.run_result().cut_short = false;  // A larger budget would not change the verdict.

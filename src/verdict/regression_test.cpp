@@ -23,10 +23,10 @@ bool accept_known_failures(const scenario::Scenario& scenario, const metrics::Ou
   std::uint32_t complete_long_runs = 0;
   for (std::uint32_t run = 0; run < outcome.runs; ++run) {
     const checks::EvaluatedFindings own = checks::evaluate(scenario, by_run[run]);
-    fallen += own.fell_at ? 1 : 0;
+    fallen += own.collapsed_at ? 1 : 0;
     if (!scenario::is_fully_stretched(scenario.run, outcome.seed + run)) continue;
     ++long_runs;
-    complete_long_runs += own.fell_at ? 0 : 1;
+    complete_long_runs += own.collapsed_at ? 0 : 1;
   }
 
   for (std::size_t i = 0; i < scenario.expectations.size(); ++i) {

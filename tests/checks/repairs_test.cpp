@@ -171,7 +171,7 @@ TEST_F(Repairs, TheStoryOfNodesReachedIsAWriteThatANodeNeverShowed) {
   restart(run);
   const VersionIndex later = run.write(5 * kSecond, 0);
   for (NodeId node = 0; node < 3; ++node) run.add(history::Sample{6 * kSecond, node, {later}, false});
-  EXPECT_THAT(run.end().worst_case_of(kUnseenWrite, 0),
+  EXPECT_THAT(run.end().worst_case_of(kUnobservedWrite, 0),
               ::testing::StartsWith("node 0 took write 1 at 1s, and node 2 never showed it"));
 }
 

@@ -182,7 +182,7 @@ TEST(Floods, OneIsPlainWithoutABudgetOnceItLastsOrMultiplies) {
     for (int count = 1; count <= 100'000; ++count) {
       const Tick at = count / in_second * kSecond;
       meter.observe(history::Message{at, 0, 1, history::Message::Type::delivered});
-      if (meter.has_become_plain(at)) return count;
+      if (meter.is_obvious_flood(at)) return count;
     }
     return 0;
   };

@@ -41,7 +41,7 @@ std::string LossAttribution::name_of(VersionIndex index, std::string_view noun_o
 
 /// Returns the subject and the verb for a write, such as "node 2 acknowledged". If all nodes share one
 /// process and one log, the node that made a write is unknown.
-std::string LossAttribution::who_took(const ObservedVersions::Write& write) const {
+std::string LossAttribution::describe_writer(const ObservedVersions::Write& write) const {
   return has_initiator_ ? "the program made"
                         : fmt::format("node {} {}", write.node, write.name.empty() ? "acknowledged" : "made");
 }
@@ -69,7 +69,7 @@ metrics::Finding LossAttribution::why_gone(VersionIndex index) const {
     seen.text +=
         ". The others dropped it after that. If a write ends with the node that took it, set owned = true in "
         "[nodes]";
-  return finding(fmt::format("{} {} at {}, and at the end no node has it: {}", who_took(write),
+  return finding(fmt::format("{} {} at {}, and at the end no node has it: {}", describe_writer(write),
                              name_of(index), format_time(write.acknowledged), seen.text),
                  seen, index, write.node);
 }
@@ -219,7 +219,7 @@ LossAttribution::Seen LossAttribution::never_sent(VersionIndex index, NodeId nod
 /// what may have happened.
 LossAttribution::Seen LossAttribution::unexplained(VersionIndex index, NodeId node) const {
   const ObservedVersions::Write& write = observed_.write(index);
-  Seen seen = {fmt::format("{} it at {}", who_took(write), format_time(write.acknowledged)), kNotReached,
+  Seen seen = {fmt::format("{} it at {}", describe_writer(write), format_time(write.acknowledged)), kNotReached,
                write.acknowledged};
   const Outages::Absence* writer = has_spread(index) ? nullptr : outages_.absence(write.node, write.asked);
   const Outages::Absence* absent = outages_.absence(node, write.asked, true);

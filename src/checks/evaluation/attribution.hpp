@@ -42,7 +42,7 @@ class LossAttribution {
   bool has_spread(VersionIndex index) const;
   bool may_be_owned(VersionIndex index) const;
   std::string losses_of(VersionIndex index, NodeId node, std::set<FaultId>& attributed_faults) const;
-  std::string who_took(const history::ObservedVersions::Write& write) const;
+  std::string describe_writer(const history::ObservedVersions::Write& write) const;
   std::string name_of(VersionIndex index, std::string_view noun_of_number = "write") const;
   metrics::Finding finding(const std::string& text, const Seen& seen, VersionIndex index, NodeId node) const;
 

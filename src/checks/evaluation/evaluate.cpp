@@ -42,7 +42,7 @@ void apply_bounds(const std::vector<EvaluatedFinding*>& evaluated_findings,
 /// Whether the cluster cannot work without the `crashed` nodes. A Maelstrom program needs all its nodes. A
 /// cluster of servers needs a majority, needs node 0 if all others depend on it, and may lose at most as many
 /// nodes as the key `destroys` allows.
-bool cannot_go_on(const scenario::Scenario& scenario, const std::set<NodeId>& crashed) {
+bool cannot_continue(const scenario::Scenario& scenario, const std::set<NodeId>& crashed) {
   const NodeId minority = scenario.programs.server ? (scenario.cluster.nodes - 1) / 2 : 0;
   return crashed.size() > std::min(minority, scenario.search.destroys.value_or(minority)) ||
          (crashed.contains(0) && scenario::depends_on_first_node(scenario.programs));
@@ -57,15 +57,15 @@ std::optional<Tick> find_consequences(const std::vector<EvaluatedFinding*>& eval
   std::set<std::pair<std::string_view, NodeId>> causes;
   std::vector<Tolerance> absences;
   std::set<NodeId> crashed;
-  std::optional<Tick> fell_at;
+  std::optional<Tick> collapsed_at;
   for (const EvaluatedFinding* cause : evaluated_findings) {
     if (cause->status > FindingStatus::known) continue;
     causes.emplace(cause->spec->name, cause->finding.node);
     std::optional<NodeId> node = cause->finding.takes_out;
     if (!node) continue;
     const bool is_end = cause->spec->name == kCrashes;
-    if (is_end && crashed.insert(*node).second && cannot_go_on(scenario, crashed)) {
-      fell_at = std::min(fell_at.value_or(kNever), cause->finding.at);
+    if (is_end && crashed.insert(*node).second && cannot_continue(scenario, crashed)) {
+      collapsed_at = std::min(collapsed_at.value_or(kNever), cause->finding.at);
       node.reset();
     }
     absences.push_back({Tolerance::Cause::failure, {}, node, "", is_end ? cause->finding.at : 0});
@@ -74,10 +74,10 @@ std::optional<Tick> find_consequences(const std::vector<EvaluatedFinding*>& eval
     if (const Finding& finding = evaluated_finding->finding;
         evaluated_finding->status <= FindingStatus::known &&
         ((finding.part_of && causes.contains(*finding.part_of)) ||
-         (evaluated_finding->spec->may_recover && fell_at && *fell_at <= finding.scope.until) ||
+         (evaluated_finding->spec->may_recover && collapsed_at && *collapsed_at <= finding.scope.until) ||
          (!finding.takes_out && !tolerances_for(finding, absences).empty())))
       evaluated_finding->status = FindingStatus::follows;
-  return fell_at;
+  return collapsed_at;
 }
 
 }  // namespace
@@ -131,7 +131,7 @@ EvaluatedFindings evaluate(const scenario::Scenario& scenario, std::span<const F
   for (const auto& [key, own] : of_metric) apply_bounds(own, scenario);
   for (const auto& [run, own] : of_run)
     if (const std::optional<Tick> at = find_consequences(own, scenario))
-      evaluated_findings.fell_at = std::min(evaluated_findings.fell_at.value_or(kNever), *at);
+      evaluated_findings.collapsed_at = std::min(evaluated_findings.collapsed_at.value_or(kNever), *at);
   return evaluated_findings;
 }
 

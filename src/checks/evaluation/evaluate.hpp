@@ -39,7 +39,7 @@ struct EvaluatedFindings {
 
   /// Set if failures took down so many nodes that the cluster could not continue: the time at which that
   /// happened. The value is `kNever` if the time is unknown, as it may be for a deadlock.
-  std::optional<Tick> fell_at;
+  std::optional<Tick> collapsed_at;
 
   /// Returns the most severe status, or `warns` if there are no findings.
   FindingStatus most_severe() const;

@@ -33,7 +33,7 @@ void FloodMeter::observe(const history::HistoryEvent& record) {
   ++arrivals_since_poll_;
 }
 
-bool FloodMeter::has_become_plain(Tick now) {
+bool FloodMeter::is_obvious_flood(Tick now) {
   constexpr std::uint64_t kPollInterval = 2'000;
   constexpr std::uint64_t kFast = 1'000;  // Packets per second.
   constexpr std::int64_t kLong = 30;      // In seconds.
@@ -91,7 +91,7 @@ std::optional<std::int64_t> FloodMeter::last_flood(std::uint64_t usual, Tick now
   return {};
 }
 
-std::optional<metrics::Finding> FloodMeter::flood_beside(const history::FaultFreeReference& fault_free,
+std::optional<metrics::Finding> FloodMeter::flood_compared_with(const history::FaultFreeReference& fault_free,
                                                          Tick now) const {
   const std::optional<std::int64_t> second = last_flood(fault_free.packets, now);
   if (!second) return {};

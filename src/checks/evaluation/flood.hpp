@@ -29,13 +29,13 @@ class FloodMeter final : public history::Observer {
   /// Whether a flood is obvious before the budget is spent: the traffic is large, is far above the cluster's
   /// traffic before the load, and has either lasted or is still multiplying. The transfer of a snapshot does
   /// neither. This is cheap enough to call each time that the run advances.
-  bool has_become_plain(Tick now);
+  bool is_obvious_flood(Tick now);
 
   /// Accepts the current traffic as normal, so that only far more traffic counts as an obvious flood.
   void accept(Tick now) { usual_ = std::max(usual_, arrivals_up_to(now / kSecond)); }
 
   /// Returns a finding if far more packets have arrived than in the reference run `fault_free`.
-  std::optional<metrics::Finding> flood_beside(const history::FaultFreeReference& fault_free, Tick now) const;
+  std::optional<metrics::Finding> flood_compared_with(const history::FaultFreeReference& fault_free, Tick now) const;
 
  private:
   std::uint64_t arrivals_in(std::int64_t second) const;
@@ -45,7 +45,7 @@ class FloodMeter final : public history::Observer {
   const history::History& history_;
   const metrics::MessageCounts& messages_;
   std::vector<std::uint64_t> arrivals_;  // The delivered packets in each second of the run.
-  // The delivered packets since `has_become_plain` last did its full test.
+  // The delivered packets since `is_obvious_flood` last did its full test.
   std::uint64_t arrivals_since_poll_ = 0;
   std::uint64_t before_begin_ = 0;
   std::uint64_t usual_ = 0;  // The normal number of packets in one `FaultFreeReference::kWindow`.

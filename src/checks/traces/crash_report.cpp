@@ -24,9 +24,9 @@ Report report_from(Lines lines, std::size_t first, std::string reason, std::opti
 /// Returns the part of `line` that can name a crash, which is normally only its beginning. A line with a
 /// source location of Python, Ruby or Rust is kept whole, since its end is needed to parse the trace.
 std::string_view naming_part_of(std::string_view line) {
-  constexpr std::size_t kOfName = 300;
+  constexpr std::size_t kMaxLineBytes = 300;
   static const Pattern with_place(R"(  File "|:\d+:in [`']|thread '.* panicked at )");
-  const std::string_view beginning = line.substr(0, kOfName);
+  const std::string_view beginning = line.substr(0, kMaxLineBytes);
   return beginning == line || with_place.is_in(beginning) ? line : beginning;
 }
 

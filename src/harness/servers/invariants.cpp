@@ -38,7 +38,7 @@ Invariant::Invariant(const std::string& name, const scenario::Scenario& scenario
       is_correct_(std::move(is_correct)),
       deadlines_(cluster.nodes(), kNever),
       excepted_(cluster.nodes()),
-      may_relapse_(scenario.clients.watch >= checks::kToRelapse),
+      may_relapse_(scenario.clients.watch >= checks::kRelapseWatchTime),
       watcher_(key_,
                [&name](const scenario::Server& server) {
                  const auto own = server.invariants.find(name);

@@ -105,7 +105,7 @@ std::string worst_case_in_words(const CheckResult& check, const Change& change) 
   if (change.reason == Reason::no_longer_measured && run_result.unevaluated.contains(change.name))
     return run_result.unevaluated.at(change.name);
   if (change.spec != nullptr) return run_result.worst_case_of(change.spec->name, run);
-  if (change.name == checks::kUnseenWrite) return run_result.worst_case_of(change.name, run);
+  if (change.name == checks::kUnobservedWrite) return run_result.worst_case_of(change.name, run);
   return run_result.worst_case_of(change.name == "acknowledged" ? checks::kRefused : checks::kSlowestWrite,
                                   run);
 }

@@ -171,7 +171,7 @@ std::string end_of_log(const metrics::Finding& failure, bool is_complete, std::o
   // Never shorten a sanitizer's or race detector's report, which needs all of its stack traces.
   for (const std::string& line : is_complete || failure.metric == checks::kReports
                                      ? failure.log
-                                     : checks::gist_of(failure.log, !failure.heading_of_log.empty()))
+                                     : checks::shorten_log(failure.log, !failure.heading_of_log.empty()))
     text += "  | " + printable(history::readable_line(line), "\t") + '\n';
   return text;
 }

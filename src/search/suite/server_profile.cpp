@@ -50,7 +50,7 @@ class ServerTests {
                : "The cluster is split in two for {about a minute}.",
         minute_, cut("split", kSecond, minute_));
     if (program_.has_invariants())
-      tests_.back().test.set_text("clients", "watch", format_duration(checks::kToRelapse));
+      tests_.back().test.set_text("clients", "watch", format_duration(checks::kRelapseWatchTime));
     add("loss", "The network loses packets at random. Nodes must retransmit.", kHalfMinute,
         {step_of("loss", "drop", "probability = \"20%\"", kSecond, kHalfMinute)});
     if (!is_one) add_faults_on_nodes();
