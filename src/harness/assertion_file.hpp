@@ -35,7 +35,7 @@ class AssertionFile {
   /// Returns whether `line` belongs to the notice that the assertion library for Python prints: the file's
   /// name, followed by an empty line. The library prints it only because Hearsay gave it the file, so the
   /// caller drops these lines. Call this for each line of standard output, in order.
-  bool has_signature(std::string_view line) {
+  bool is_library_notice(std::string_view line) {
     const bool follows = std::exchange(was_named_, line.starts_with("Assertion output will be sent to: "));
     return was_named_ || (follows && line.empty());
   }

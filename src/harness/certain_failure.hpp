@@ -14,7 +14,7 @@ namespace hearsay::harness {
 
 /// Whether a failure of this metric may be caused by nodes that keep their data only in memory, so that
 /// `durable = false` would tolerate it. Membership views never depend on the disk.
-inline bool may_need_a_disk(const checks::MetricSpec& metric) {
+inline bool may_depend_on_durability(const checks::MetricSpec& metric) {
   return metric.may_recover && metric.timeline != checks::MetricSpec::TimelineKind::members;
 }
 

@@ -33,8 +33,8 @@
 namespace hearsay::harness {
 namespace {
 
-constexpr std::chrono::seconds kTimeOfChecker{60};
-constexpr off_t kMaxOfChecker = 16 << 20;  // Limit for each output stream, in bytes.
+constexpr std::chrono::seconds kCheckerTimeout{60};
+constexpr off_t kMaxCheckerOutput = 16 << 20;  // Limit for each output stream, in bytes.
 
 [[noreturn]] void refuse_checker(const std::string& why) {
   throw CannotRun(fmt::format(
@@ -62,9 +62,9 @@ std::string directory_of_checker(const scenario::ProgramConfig& programs) {
 /// Throws if it times out, writes too much to the files `outputs`, or is abandoned.
 int wait_for_checker(pid_t process, const std::array<std::string, 2>& outputs,
                      const std::function<bool()>& is_abandoned) {
-  const auto end = std::chrono::steady_clock::now() + kTimeOfChecker;
+  const auto end = std::chrono::steady_clock::now() + kCheckerTimeout;
   const auto is_too_long = [](const std::string& path) {
-    return status_of_file(path).st_size > kMaxOfChecker;
+    return status_of_file(path).st_size > kMaxCheckerOutput;
   };
   siginfo_t ended = {};
   bool floods = false;
@@ -78,7 +78,7 @@ int wait_for_checker(pid_t process, const std::array<std::string, 2>& outputs,
   waitpid(process, &status, 0);
   if (is_abandoned()) throw host::Abandoned();
   if (std::ranges::any_of(outputs, is_too_long)) refuse_checker("writes more than 16 MiB");
-  if (ended.si_pid == 0) refuse_checker(fmt::format("does not end within {} s", kTimeOfChecker.count()));
+  if (ended.si_pid == 0) refuse_checker(fmt::format("does not end within {} s", kCheckerTimeout.count()));
   return status;
 }
 

@@ -132,7 +132,7 @@ std::vector<host::Node*> Cluster::programs() const {
   return programs;
 }
 
-scenario::PlaceholderValues Cluster::filling(NodeId node, const Details& details) const {
+scenario::PlaceholderValues Cluster::placeholders_of(NodeId node, const Details& details) const {
   const auto identity = [this](NodeId each) {
     return identities_.is_awaited(each) ? "" : identities_.last_of(each);
   };
@@ -160,7 +160,7 @@ scenario::PlaceholderValues Cluster::filling(NodeId node, const Details& details
 
 std::optional<NodeId> Cluster::awaited_identity(NodeId node) const {
   if (!scenario::has_identities(programs_)) return {};
-  scenario::PlaceholderValues with = filling(node, {});
+  scenario::PlaceholderValues with = placeholders_of(node, {});
   with.is_founder &= of(node).incarnations == 0;
   const scenario::Group* const group = scenario::group_of(programs_, node);
   std::string texts = group != nullptr ? group->directory : programs_.directory;
@@ -208,7 +208,7 @@ host::NodeSetup Cluster::setup_of(NodeId node, std::string_view line, const Deta
   // which.
   constexpr std::uint32_t kOneIn = 4;
   const Machine& machine = of(node);
-  const scenario::PlaceholderValues with = filling(node, details);
+  const scenario::PlaceholderValues with = placeholders_of(node, details);
   const scenario::Group* const group = scenario::group_of(programs_, node);
   host::NodeSetup setup = {
       .command = {scenario::filled_command(line, with),
@@ -259,7 +259,7 @@ host::NodeSetup Cluster::setup_of(NodeId node, std::string_view line, const Deta
 
 /// Returns the first time from `wanted` on at which no other server starts. Real servers never start at
 /// exactly the same instant, and many derive their identity from the clock.
-Tick Cluster::moment_of_start(Tick wanted) const {
+Tick Cluster::unique_start_time(Tick wanted) const {
   constexpr Duration kApart = 100;
   while (options_.has_network && std::ranges::contains(all_, wanted, &Machine::starts)) wanted += kApart;
   return wanted;
@@ -281,7 +281,7 @@ void Cluster::start(NodeId node, Duration after) {
   if (programs_.server && server(node).identity) identities_.await(node);
   ++machine.started;
   if (is_virtual()) {
-    machine.starts = moment_of_start(now() + after);
+    machine.starts = unique_start_time(now() + after);
     return;
   }
   machine.program->start();
@@ -289,7 +289,7 @@ void Cluster::start(NodeId node, Duration after) {
 }
 
 metrics::RunLog::Start Cluster::start_of(NodeId node) const {
-  scenario::PlaceholderValues with = filling(node, {});
+  scenario::PlaceholderValues with = placeholders_of(node, {});
   with.dir = scenario::name_of_node;
   metrics::RunLog::Start start = {node};
   std::string options;  // The same variables as options of `docker run`.
@@ -323,7 +323,7 @@ void Cluster::kill(NodeId node, bool wipe) {
   identities_.give_up(node);
   address_book_.set_running(first_of(node), false);
   if (!wipe || !machine.disk) return;
-  note_spared_files(machine);
+  record_surviving_files(machine);
   machine.disk->wipe();
 }
 

@@ -147,7 +147,7 @@ class Cluster {
   const host::Disk* disk(NodeId node) const { return of(node).disk.get(); }
 
   /// Whether the node's disk has a non-empty file that Hearsay did not put there.
-  bool has_own_files(NodeId node) const;
+  bool has_data_files(NodeId node) const;
 
   /// Returns the names of the data files that changed after time 0, on any node. For a node that has gone
   /// down, only changes up to the first time it went down count.
@@ -159,13 +159,13 @@ class Cluster {
   /// Returns a message if a wipe or a power failure left data in place that it should have destroyed, so that
   /// a pass proves nothing. Either the node read a shared file again that may hold its writes, or it lost
   /// power in real time, where Hearsay cannot see what was synced.
-  std::optional<std::string> why_faults_took_too_little() const;
+  std::optional<std::string> why_data_survived_faults() const;
 
   /// With `one_host`, returns the node that owns `port`.
   std::optional<NodeId> node_at(std::uint16_t port) const;
 
   /// Returns the values of all placeholders for the commands and requests of a node.
-  scenario::PlaceholderValues filling(NodeId node, const Details& details) const;
+  scenario::PlaceholderValues placeholders_of(NodeId node, const Details& details) const;
 
   /// The identities that nodes have generated for themselves.
   Identities& identities() { return identities_; }
@@ -282,7 +282,7 @@ class Cluster {
   /// Returns the cluster time at which `program` is next due, allowing for the clock skew of `node`.
   Tick next(NodeId node, const host::Node& program) const;
   /// Runs `program`, which is on the machine of `node`, until it blocks again.
-  void let_work(NodeId node, host::Node& program) const;
+  void run_program(NodeId node, host::Node& program) const;
 
  private:
   struct Machine {
@@ -296,7 +296,7 @@ class Cluster {
     // Fingerprints, at time 0, of the shared files that the node may already have changed.
     std::map<std::filesystem::path, Fingerprint> first_shared = {};
     // Files that a wipe or a power failure left in place, only because they are shared.
-    std::set<std::filesystem::path> spared = {};
+    std::set<std::filesystem::path> surviving_shared_files = {};
     bool keeps_unsynced = false;  // Whether it lost power in real time, where unsynced data survives.
     std::unique_ptr<host::Disk> disk = {};
     std::uint32_t mounts = 0;  // How many times the disk has been mounted.
@@ -326,19 +326,19 @@ class Cluster {
   const Machine& of(NodeId node) const { return all_[first_of(node)]; }
   host::NodeSetup setup_of(NodeId node, std::string_view line, const Details& details, bool is_client);
   std::vector<std::string> inherited_by(NodeId node, std::string scripts) const;
-  Tick moment_of_start(Tick wanted) const;
+  Tick unique_start_time(Tick wanted) const;
   host::Boot boot_of(NodeId node, host::Nanos up_at_zero) const;
   host::IsolationLevel privacy() const;
   host::NodeDirectory directory_of(NodeId node) const;
   std::unique_ptr<const host::Isolation> isolation_of(NodeId node, const host::NodeDirectory& directory);
   void prepare_disk(NodeId node);
-  static void note_spared_files(Machine& machine);
+  static void record_surviving_files(Machine& machine);
   static DataFiles data_files_of(const Machine& machine);
   static std::set<std::string> changed_files_of(const Machine& machine);
   Tick clock_of(NodeId node) const;
   Tick next(NodeId node) const;
   void wait_for_files(Duration max) const;
-  std::string let_work(NodeId node);
+  std::string run_program(NodeId node);
   std::uint64_t run(NodeId node, Listener& listener);
   void report_exit(NodeId node, const std::string& hang, const std::function<void(std::string_view)>& on_line,
                    Listener& listener);
@@ -346,7 +346,7 @@ class Cluster {
   void report_log_line(NodeId node, std::string_view line, bool is_about_reads, Listener& listener) const;
 
   scenario::ProgramConfig programs_;
-  ColourNeeds colours_{programs_};
+  ColourPatterns colours_{programs_};
   NodeId nodes_;
   Options options_;
   Tick virtual_now_ = 0;

@@ -46,7 +46,7 @@ host::NodeDirectory Cluster::directory_of(NodeId node) const {
   if (machine.disk) return machine.disk->directory();
   const scenario::Group* const group = scenario::group_of(programs_, node);
   const std::string start = programs_.in_checkout(
-      scenario::filled(group != nullptr ? group->directory : programs_.directory, filling(node, {})));
+      scenario::filled(group != nullptr ? group->directory : programs_.directory, placeholders_of(node, {})));
   std::error_code is_missing;  // Ignored: starting the program will report a missing directory.
   host::Areas areas = host::areas_for(
       privacy(), {scenario::value_of_here(programs_), std::filesystem::canonical(start, is_missing)},
@@ -85,7 +85,7 @@ void Cluster::prepare_disk(NodeId node) {
   host::Disk& disk = *machine.disk;
   std::vector<std::filesystem::path> made = directory.make();
   for (const auto& [name, pattern] : (programs_.server ? server(node) : kNone).files) {
-    const std::string text = scenario::filled_file(pattern, filling(node, {}));
+    const std::string text = scenario::filled_file(pattern, placeholders_of(node, {}));
     if (std::exchange(machine.files[name], text) != text || !directory.has(name))
       made.append_range(directory.write(name, text));
   }
@@ -105,7 +105,7 @@ std::string Cluster::power_off(NodeId node, bool syncs_first) {
   kill(node, false);
   if (machine.stack) machine.stack->forget_connections();
   machine.has_power = false;
-  if (machine.disk && !syncs_first) note_spared_files(machine);
+  if (machine.disk && !syncs_first) record_surviving_files(machine);
   machine.keeps_unsynced |= !is_virtual() && options_.may_lose_power && !syncs_first;
   return machine.disk ? machine.disk->lose_power(now(), syncs_first) : "";
 }
@@ -114,7 +114,7 @@ DataFiles Cluster::data_files_of(const Machine& machine) {
   return machine.disk ? data_files_on(*machine.disk, machine.files) : DataFiles();
 }
 
-bool Cluster::has_own_files(NodeId node) const {
+bool Cluster::has_data_files(NodeId node) const {
   return std::ranges::any_of(data_files_of(of(node)),
                              [](const auto& each) { return each.second != Fingerprint(); });
 }
@@ -140,18 +140,18 @@ bool Cluster::is_synced(const std::string& file) const {
 /// Records the shared files that survive a wipe or a power failure although they may hold the node's writes.
 /// Only a file that has changed since time 0 can hold a write. Hearsay cannot see which container changed a
 /// shared file, so each container is assumed to have changed all that it can write to.
-void Cluster::note_spared_files(Machine& machine) {
+void Cluster::record_surviving_files(Machine& machine) {
   if (machine.container)
     machine.disk->uses.changed_shared.insert_range(machine.container->shared_files(machine.directory));
   for (const std::filesystem::path& path : machine.disk->uses.changed_shared)
     if (const auto first = machine.first_shared.find(path);
         std::filesystem::is_regular_file(status_of_name(path)) &&
         (first == machine.first_shared.end() || first->second != fingerprint_of(path)))
-      machine.spared.insert(path);
+      machine.surviving_shared_files.insert(path);
   machine.disk->uses.read_names.clear();
 }
 
-std::optional<std::string> Cluster::why_faults_took_too_little() const {
+std::optional<std::string> Cluster::why_data_survived_faults() const {
   for (NodeId node = 0; programs_.durable && node < all_.size(); ++node)
     if (all_[node].keeps_unsynced)
       return fmt::format(
@@ -159,7 +159,7 @@ std::optional<std::string> Cluster::why_faults_took_too_little() const {
           "the fault \"kill\". Or set durable = false in [nodes], if the node need not keep its writes",
           node);
   for (NodeId node = 0; programs_.durable && node < all_.size(); ++node)
-    for (const std::filesystem::path& path : all_[node].spared)
+    for (const std::filesystem::path& path : all_[node].surviving_shared_files)
       if (const std::set<std::string>& read = all_[node].disk->uses.read_names;
           read.contains(path.filename()) || read.contains(path.parent_path().filename()))
         return fmt::format(

@@ -96,7 +96,7 @@ void Cluster::wait_for_files(Duration max) const {
 
 /// A program sees only its machine's clock. If that clock is skewed, rounding could wake the program just
 /// before it is due, so the time is raised to `program.next()`.
-void Cluster::let_work(NodeId node, host::Node& program) const {
+void Cluster::run_program(NodeId node, host::Node& program) const {
   if (host::PageCache* const cache = of(node).disk->cache()) cache->pass_time(now());
   program.run(is_virtual() ? std::max(clock_of(node), program.next()) : clock_of(node));
 }
@@ -107,7 +107,7 @@ void Cluster::let_work(NodeId node, host::Node& program) const {
 /// If this run must capture the stack of a crash or hang, the tracer attaches `kEarly` before the expected
 /// time: a signal handler may sleep before the program exits, and virtual time may still creep forward during
 /// a loop.
-std::string Cluster::let_work(NodeId node) try {
+std::string Cluster::run_program(NodeId node) try {
   constexpr Duration kEarly = 2 * kSecond;
   for (const scenario::TracedExit& traced : options_.plan.traced)
     if (traced.node == node && (traced.at == 0 || (began_ > 0 && run_time() + kEarly >= traced.at)))
@@ -118,7 +118,7 @@ std::string Cluster::let_work(NodeId node) try {
     if (host::PageCache* const cache = of(node).disk->cache()) cache->pass_time(now());
     program(node).start(clock_of(node));
   } else {
-    let_work(node, program(node));
+    run_program(node, program(node));
   }
   return "";
 } catch (const host::OutOfMemory& why) {
@@ -160,7 +160,7 @@ std::uint64_t Cluster::run(NodeId node, Listener& listener) {
   constexpr std::uint64_t kCallsOfStep = 4;
   Machine& machine = all_[node];
   host::Node& program = *machine.program;
-  const std::string hang = let_work(node);
+  const std::string hang = run_program(node);
   if (!hang.empty()) program.standard().drop_middle();  // A hung program may have logged millions of lines.
   std::optional<std::string> line = program.standard().take_line();
   std::uint64_t steps = is_virtual() || line ? 1 : 0;
@@ -175,7 +175,7 @@ std::uint64_t Cluster::run(NodeId node, Listener& listener) {
   }
   for (; line; line = program.standard().take_line()) {
     steps += 1 + line->size() / kBytesOfStep;
-    if (machine.assertions.has_signature(*line)) continue;
+    if (machine.assertions.is_library_notice(*line)) continue;
     options_.has_network ? on_line(*line) : listener.wrote(node, *std::move(line));
   }
   if (!machine.runs) return steps;  // The listener has killed the program.

@@ -15,7 +15,7 @@ std::string without_colours(std::string_view line) {
   return code.replaced(line, "");
 }
 
-ColourNeeds::ColourNeeds(const scenario::ProgramConfig& programs) {
+ColourPatterns::ColourPatterns(const scenario::ProgramConfig& programs) {
   for (const auto& [key, value] : programs.checks.parameters)
     if (const auto* text = std::get_if<std::string>(&value);
         text != nullptr && !scenario::Pattern(*text).syntax_error())
@@ -34,7 +34,7 @@ ColourNeeds::ColourNeeds(const scenario::ProgramConfig& programs) {
   }
 }
 
-bool ColourNeeds::needs(std::string_view coloured, std::string_view plain) const {
+bool ColourPatterns::needs(std::string_view coloured, std::string_view plain) const {
   return std::ranges::any_of(patterns_, [&](const scenario::Pattern& pattern) {
     return pattern.is_in(coloured) && !pattern.is_in(plain);
   });

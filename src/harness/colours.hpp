@@ -16,9 +16,9 @@ namespace hearsay::harness {
 std::string without_colours(std::string_view line);
 
 /// Decides whether a log line must keep its escape codes, because a pattern of the scenario depends on them.
-class ColourNeeds {
+class ColourPatterns {
  public:
-  explicit ColourNeeds(const scenario::ProgramConfig& programs);
+  explicit ColourPatterns(const scenario::ProgramConfig& programs);
 
   /// Whether some pattern matches the line `coloured`, but not its stripped form `plain`.
   bool needs(std::string_view coloured, std::string_view plain) const;

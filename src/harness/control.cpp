@@ -31,7 +31,7 @@ std::string first_command(const scenario::Scenario& scenario, NodeId node) {
 
 /// Whether the first node is a bootstrap node: the configuration of some other node names it, and its own
 /// configuration names no peer. If all peers list each other, no start order is implied.
-bool is_first_only_joined(const Cluster& cluster) {
+bool is_first_a_bootstrap_node(const Cluster& cluster) {
   const NodeId first = cluster.first();
   if (first >= cluster.address_book().size() || !seeds_of(cluster, first).empty()) return false;
   for (NodeId node = 0; node < cluster.address_book().size(); ++node)
@@ -79,14 +79,14 @@ void Control::start_all(Duration within) {
   };
   for (NodeId node = 0; node < cluster_.nodes(); ++node) set_command(node, "");
   const bool has_bootstrap_node = has("first") || has(scenario::kFounder) || has(scenario::kJoiner) ||
-                                  (scenario_.programs.server && is_first_only_joined(cluster_));
+                                  (scenario_.programs.server && is_first_a_bootstrap_node(cluster_));
   const Duration head_start = has_bootstrap_node ? within / 2 : 0;
   for (NodeId node = 0; node < cluster_.nodes(); ++node) {
     const auto drawn = static_cast<Duration>(
         scaled(static_cast<std::uint64_t>(within - head_start), offsets.block(node, 0, 0, 0)[0]));
     if (is_replaced_by_setup(node))
       leave_out(node);
-    else if (cluster_.has_joined(node) && !orchestrator_.delays_start(node, drawn))
+    else if (cluster_.has_joined(node) && !orchestrator_.defers_first_start(node, drawn))
       start(node, head_start > 0 && node == cluster_.first() ? 0 : head_start + drawn);
   }
 }
@@ -120,7 +120,7 @@ void Control::start_due() {
 }
 
 void Control::start(NodeId node, Duration after, std::string words) {
-  if (orchestrator_.puts_off(node)) return;
+  if (orchestrator_.defers_start(node)) return;
   orchestrator_.cancel_restart(node);
   const auto down = down_.extract(node);
   if (down && down.mapped().moves) {
@@ -265,7 +265,7 @@ void Control::go_down(NodeId node, const Departure& departure, bool has_exited) 
                        .by = departure.by,
                        .was_up = is_up(node),
                        .moves = takedown.moves,
-                       .has_files = cluster_.has_own_files(node),
+                       .has_files = cluster_.has_data_files(node),
                        .comes_back = takedown.comes_back};
   if (takedown.how == Mode::kill) {
     cluster_.log(node).remark(cluster_.now(), takedown.wipe

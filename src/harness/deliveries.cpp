@@ -16,10 +16,10 @@ namespace {
 /// Feeds the events of a `VersionHistory` to the commit counter in time order, as if they were happening now.
 class Replay {
  public:
-  Replay(const scenario::Scenario& scenario, const VersionHistory& spread, const RunAccounts& books)
+  Replay(const scenario::Scenario& scenario, const VersionHistory& spread, const RunAccounts& accounts)
       : spread_(spread),
-        books_(books),
-        commit_counter_(books.commit_counter),
+        books_(accounts),
+        commit_counter_(accounts.commit_counter),
         healed_(engine::heal_time_of(scenario)),
         is_timed_(workload::is_timed(workload::kind_of(scenario), scenario)),
         states_(scenario.cluster.nodes, Type::is_ready) {}
@@ -172,16 +172,16 @@ Duration add_latency_uncertainty(const VersionHistory& spread, const metrics::Co
 }  // namespace
 
 metrics::Outcome outcome_of(const scenario::Scenario& scenario, const VersionHistory& spread,
-                            const RunAccounts& books, Tick end, bool interrupted,
+                            const RunAccounts& accounts, Tick end, bool interrupted,
                             metrics::ProgramResult run_result) {
-  Replay(scenario, spread, books).run(end);
-  metrics::Outcome outcome = engine::finish(scenario, books.network, books.commit_counter, end, interrupted);
+  Replay(scenario, spread, accounts).run(end);
+  metrics::Outcome outcome = engine::finish(scenario, accounts.network, accounts.commit_counter, end, interrupted);
   std::erase_if(outcome.versions, [&](const metrics::VersionRecord& version) {
     const auto index = static_cast<VersionIndex>(version.version - 1);
     return run_result.cut_short || spread.is_ambiguous || !spread.acknowledged[index];
   });
   run_result.precision =
-      add_latency_uncertainty(spread, books.commit_counter, scenario.publish.deadline, outcome.versions);
+      add_latency_uncertainty(spread, accounts.commit_counter, scenario.publish.deadline, outcome.versions);
   if (outcome.recovery) outcome.recovery->late = run_result.precision;
   // Unknown, since Hearsay cannot see the timestamps that a program uses.
   if (outcome.served) outcome.served->beaten = 0;
@@ -192,7 +192,7 @@ metrics::Outcome outcome_of(const scenario::Scenario& scenario, const VersionHis
     version.unsure |= run_result.busy;
   }
   outcome.programs = std::move(run_result);
-  books.events.flush();
+  accounts.events.flush();
   return outcome;
 }
 

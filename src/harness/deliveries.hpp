@@ -24,7 +24,7 @@ struct RunAccounts {
 /// Replays the events of `spread` up to `end` into the commit counter, the observer and the event log, and
 /// returns the resulting metrics.
 metrics::Outcome outcome_of(const scenario::Scenario& scenario, const VersionHistory& spread,
-                            const RunAccounts& books, Tick end, bool interrupted,
+                            const RunAccounts& accounts, Tick end, bool interrupted,
                             metrics::ProgramResult run_result);
 
 /// Corrects the version records of `outcome_of` once the findings are final. A write that a finding reports

@@ -53,9 +53,9 @@ metrics::Outcome ProgramWorld::conclude(bool interrupted, bool is_complete, Tick
   run_result_.has_changed_files = !cluster_.changed_files().empty();
   if (is_complete) checks_.conclude();
   run_result_.unevaluated_steps =
-      static_cast<std::size_t>(std::ranges::count_if(ahead_, [&](const scenario::Fault& each) {
+      static_cast<std::size_t>(std::ranges::count_if(remaining_faults_, [&](const scenario::Fault& each) {
         return each.effect != scenario::Effect::settles &&
-               (fell_at_ ? each.window.at > *fell_at_ : control_.is_settling());
+               (too_many_crashed_at_ ? each.window.at > *too_many_crashed_at_ : control_.is_settling());
       }));
   VersionHistory spread = timeline_.spread(run_result_.findings);
   metrics::Outcome outcome = outcome_of(scenario_, spread, {network_, commit_counter_, observer_, events_},
@@ -144,7 +144,7 @@ void ProgramWorld::finish(metrics::Outcome& outcome, const std::optional<std::st
   checks_.count();
   transport_->conclude(run_result_);
   if (checks::violations_in(run_result_).empty() && history_.observed_versions().versions() > 0)
-    if (const std::optional<std::string> why = cluster_.why_faults_took_too_little())
+    if (const std::optional<std::string> why = cluster_.why_data_survived_faults())
       checks::note_unobserved(run_result_, *why);
   for (NodeId node = 0; inspector_.is_on() && node < cluster_.nodes(); node = cluster_.end_of_machine(node))
     if (const host::Disk* const disk = cluster_.disk(node)) inspector_.add_files(node, disk->list());

@@ -20,9 +20,9 @@
 namespace hearsay::harness {
 
 /// What a reference run has observed about the persistence of writes.
-struct UseOfDisk {
+struct PersistenceEvidence {
   std::set<std::string> synced_files;  ///< Files that changed and that a node synced.
-  bool serves_again;  ///< Whether some node still serves a write after all nodes have restarted.
+  bool survives_restart;  ///< Whether some node still serves a write after all nodes have restarted.
 };
 
 /// The result of a reference run. Only the member that `RunLimits::reference_kind` selects is set, and none
@@ -33,7 +33,7 @@ struct Measurements {
   std::optional<history::FaultFreeWrites> writes = {};
   /// Evidence that the program generates numbers that look like writes. Its text is empty if there is none.
   std::optional<history::Ambiguity> own_numbers = {};
-  std::optional<UseOfDisk> disks = {};
+  std::optional<PersistenceEvidence> disks = {};
 
   bool has_any() const { return traffic || writers || writes || own_numbers || disks; }
 };

@@ -15,13 +15,13 @@ LoadPhase::LoadPhase(const scenario::Scenario& scenario, ProgramWorld& world, St
   lasts_until_ = std::max(fault_free_since_, scenario.run.length);
 
   const bool never_ends = std::ranges::any_of(scenario.faults, faults::has_no_end);
-  if (never_ends && (!pace_.is_watched || scenario::has_members(scenario)))
+  if (never_ends && (!timing_.is_watched || scenario::has_members(scenario)))
     lasts_until_ = std::max(lasts_until_, scenario.plan.limits.open_until);
   if (never_ends ||
       std::ranges::any_of(scenario.faults, [](const auto& fault) { return fault.window.every != 0; }))
     fault_free_since_ = last_;
   stepper.set_expected_end(std::max(lasts_until_ == kNever ? last_ : lasts_until_, writes_end_) +
-                           pace_.min_correct_time);
+                           timing_.min_correct_time);
 }
 
 void LoadPhase::run() {
@@ -57,10 +57,10 @@ Tick LoadPhase::earliest_end() {
     last_ = std::max(last_, triggered + scenario_.publish.deadline);
   }
   if (!world_.is_fault_free_until(last_)) return kNever;
-  if (pace_.is_watched && world_.settles() != kNever) return lasts_until_;
+  if (timing_.is_watched && world_.settles() != kNever) return lasts_until_;
   // The cluster is not correct yet: wait one deadline beyond the last write or fault. `last_` alone would be
   // too late, since it allows for nodes that are slow to restart.
-  if (pace_.is_watched)
+  if (timing_.is_watched)
     return std::min(last_, std::max({lasts_until_, writes_end_, world_.last_acted()})) +
            scenario_.publish.deadline;
   return world_.generator().is_done() && !world_.history().is_any_starting() ? lasts_until_ : kNever;
@@ -82,7 +82,7 @@ void LoadPhase::follow_own_messages() {
   const Tick last = std::max(last_, writes_end_ + scenario_.publish.deadline);
   if (fault_free_since_ == last_) fault_free_since_ = last;
   last_ = last;
-  stepper_.set_expected_end(std::max(stepper_.expected_end(), writes_end_ + pace_.min_correct_time));
+  stepper_.set_expected_end(std::max(stepper_.expected_end(), writes_end_ + timing_.min_correct_time));
 }
 
 /// If this run follows the schedule of an earlier run (`RunPlan::follows`), waits until the next round began

@@ -32,7 +32,7 @@ class LoadPhase {
   ProgramWorld& world_;
   Stepper& stepper_;
   Recovery& recovery_;
-  PhaseTiming pace_ = transport_of(scenario_).pace(scenario_);
+  PhaseTiming timing_ = transport_of(scenario_).pace(scenario_);
   Tick writes_end_ = static_cast<Tick>(scenario_.publish.versions) * scenario_.publish.interval;
   Tick lasts_until_ = 0;                            // Earliest end of the phase.
   Tick last_ = scenario::last_deadline(scenario_);  // Latest end of the phase.

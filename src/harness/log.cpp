@@ -44,9 +44,9 @@ void Log::add(Tick now, std::string_view line) {
 /// Returns whether `line` should be written to the kept file, and counts its size. The first line beyond
 /// `kMaxFile` is replaced by a notice.
 bool Log::takes(std::string_view& line) {
-  constexpr std::size_t kOfTime = 16;
+  constexpr std::size_t kTimestampBytes = 16;
   if (!file_.is_open() || bytes_ > kMaxFile) return false;
-  bytes_ += kOfTime + line.size();
+  bytes_ += kTimestampBytes + line.size();
   if (bytes_ > kMaxFile) line = "(Hearsay keeps only 64 MiB of a log)";
   return true;
 }

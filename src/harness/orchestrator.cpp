@@ -6,7 +6,7 @@
 
 namespace hearsay::harness {
 
-bool Orchestrator::delays_start(NodeId node, Duration delay) {
+bool Orchestrator::defers_first_start(NodeId node, Duration delay) {
   const std::optional<NodeId> awaited = cluster_.awaited_identity(node);
   if (awaited == node)
     throw CannotRun(
@@ -19,7 +19,7 @@ bool Orchestrator::delays_start(NodeId node, Duration delay) {
   return true;
 }
 
-bool Orchestrator::puts_off(NodeId node) {
+bool Orchestrator::defers_start(NodeId node) {
   if (!cluster_.awaited_identity(node)) return false;
   restarts_[node] = {cluster_.now(), false};
   return true;

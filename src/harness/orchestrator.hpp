@@ -24,11 +24,11 @@ class Orchestrator {
   /// Holds back the node's first start if it depends on other nodes, and returns whether it did. `take`
   /// releases the start, with `delay`, once the dependencies are met. Throws `CannotRun` if the node needs
   /// its own identity to start.
-  bool delays_start(NodeId node, Duration delay);
+  bool defers_first_start(NodeId node, Duration delay);
 
   /// Holds back a start while an identity that the node needs is unknown, and returns whether it did. `take`
   /// releases the start once all are known.
-  bool puts_off(NodeId node);
+  bool defers_start(NodeId node);
 
   /// Whether this exit is expected, and so is not a crash: the restart policy covers it, or a job has
   /// finished.

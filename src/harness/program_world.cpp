@@ -30,7 +30,7 @@ Cluster::Options options_of(const scenario::Scenario& scenario, engine::Observer
         takedown.how == faults::Takedown::Mode::power_off && !takedown.wipe && fault.has(faults::kRestart);
   }
   if (is_virtual) options.randomness = RandomKey(scenario.seed, "programs");
-  transport_of(scenario).equip(scenario, options);
+  transport_of(scenario).configure_cluster(scenario, options);
   return options;
 }
 
@@ -229,10 +229,10 @@ void ProgramWorld::replace_faults(const std::vector<scenario::Fault>& faults) {
 /// Adds the fault windows up to the end of the current round to the event log and the run log.
 void ProgramWorld::add_windows() {
   Tick end = deadline_;
-  for (const scenario::Fault& fault : ahead_)
+  for (const scenario::Fault& fault : remaining_faults_)
     if (fault.effect == scenario::Effect::settles) end = std::min(end, fault.window.at);
   events_.add_windows(network_.faults(), now(), end);
-  for (const scenario::Fault& fault : ahead_)
+  for (const scenario::Fault& fault : remaining_faults_)
     if (inspector_.is_on() && fault.window.at <= end && !scenario::has_trigger(fault)) {
       const auto place =
           std::ranges::find(scenario_.faults, fault.name, &scenario::Fault::name) - scenario_.faults.begin();
@@ -243,7 +243,7 @@ void ProgramWorld::add_windows() {
 void ProgramWorld::end_round() {
   count_exposed_traffic();
   round_ended_ = now();
-  std::erase_if(ahead_, [this](const scenario::Fault& fault) { return fault.window.at <= now(); });
+  std::erase_if(remaining_faults_, [this](const scenario::Fault& fault) { return fault.window.at <= now(); });
   generator_.pause();
   note_wait_of_round();
   replace_faults({});
@@ -258,12 +258,12 @@ Duration ProgramWorld::begin_round() {
   sent_before_round_ = {commit_counter_.messages().sent - transport_->spared_packets(),
                         transport_->requests(), transport_->fragments()};
   const Duration pause = now() - round_ended_;
-  for (scenario::Fault& fault : ahead_) fault.window.at += pause;
+  for (scenario::Fault& fault : remaining_faults_) fault.window.at += pause;
   deadline_ += pause;
   generator_.resume(pause);
   control_.begin_round();
   history_.add(history::Round{now(), false});
-  replace_faults(ahead_);
+  replace_faults(remaining_faults_);
   add_windows();
   return pause;
 }

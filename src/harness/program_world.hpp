@@ -73,7 +73,7 @@ class ProgramWorld final : private Cluster::Listener, private history::Observer 
   void give_up_round();
 
   /// Whether so many nodes have crashed that the rest of the run could check nothing.
-  bool too_many_nodes_crashed() const { return fell_at_.has_value(); }
+  bool too_many_nodes_crashed() const { return too_many_crashed_at_.has_value(); }
   bool has_lost_a_node() const { return has_lost_a_node_; }
 
   /// Resumes the clients and the remaining faults. Returns by how much the wait has postponed them.
@@ -207,7 +207,7 @@ class ProgramWorld final : private Cluster::Listener, private history::Observer 
   Tick next_window_ = kNever;
   Tick last_acted_ = 0;  // When a fault last acted on a node.
   // The faults of the current and later rounds, with their windows in run time.
-  std::vector<scenario::Fault> ahead_ = scenario_.faults;
+  std::vector<scenario::Fault> remaining_faults_ = scenario_.faults;
   Tick round_ended_ = 0;
   struct Sent {
     std::uint64_t messages;
@@ -227,7 +227,7 @@ class ProgramWorld final : private Cluster::Listener, private history::Observer 
   std::set<std::string> programs_;          // Paths of the executables that `note_build` has inspected.
   bool has_lost_a_node_ = false;            // Whether a node has crashed or hung.
   /// When too many nodes had crashed for the run to continue. Unset if that has not happened.
-  std::optional<Tick> fell_at_;
+  std::optional<Tick> too_many_crashed_at_;
   std::size_t stacks_in_report_ = 0;
   bool has_waited_ = false;  // Whether the run got to the end of its recovery period.
   // Unresponsive nodes. Their stacks are captured when they go down, or at the end of the run.

@@ -73,7 +73,7 @@ void ProgramWorld::ended(NodeId node, const ProcessExit& exit) {
   for (NodeId other = node + 1; other < cluster_.end_of_machine(node); ++other)
     history_.add(NodeChange{now(), other, what, kNoFault, history_.is_up(other)});
   has_lost_a_node_ = true;
-  fell_at_ = evaluate_so_far().collapsed_at;
+  too_many_crashed_at_ = evaluate_so_far().collapsed_at;
 }
 
 /// A wrapper script may restart a crashing process again and again. So all such crashes of a node count as

@@ -12,7 +12,7 @@ namespace hearsay::harness {
 
 bool Recovery::wait_for_next_round() {
   if (settle()) return true;
-  pace_.recovery_period = 0;
+  timing_.recovery_period = 0;
   if (scenario_.plan.limits.ends_at_failure) end_early();
   return false;
 }
@@ -28,8 +28,8 @@ bool Recovery::settle() {
   const Tick began = now();
   const Duration stability_window =
       scenario_.clients.recheck.value_or(checks::RecoveryWait::kShortStabilityWindow);
-  checks::RecoveryWait wait(scenario_.plan.limits, pace_.recovery_period, began - round_began_);
-  if (!pace_.is_watched) stepper_.step_until(began + wait.recovery_period());
+  checks::RecoveryWait wait(scenario_.plan.limits, timing_.recovery_period, began - round_began_);
+  if (!timing_.is_watched) stepper_.step_until(began + wait.recovery_period());
   world_.client().ask_all();
   std::uint64_t polls = 0;
   do {
@@ -70,23 +70,23 @@ void Recovery::recheck(std::uint64_t polls) {
 /// Skips the stability window, and most phases after the final read.
 void Recovery::end_early() {
   has_ended_early_ = true;
-  pace_.min_correct_time = 0;
+  timing_.min_correct_time = 0;
 }
 
 void Recovery::wait(Tick fault_free_since) {
   fault_free_since_ = fault_free_since;
   history::History& history = world_.history();
-  if (pace_.is_watched) {
+  if (timing_.is_watched) {
     watched_until_ = now() + scenario_.clients.watch.value_or(0);
     wait_began_ = now();
     history.add(history::PhaseChange{now(), history::Phase::wait});
     world_.begin_stability_window();
-    watch_until_correct(pace_.recovery_period);
+    watch_until_correct(timing_.recovery_period);
   } else {
     while (stepper_.is_running() && world_.transport().last_arrival() == kNever)
       stepper_.step_until(now() + kSecond);
     stepper_.step_until(world_.transport().last_arrival());
-    history.add(history::PhaseChange{now(), history::Phase::wait, now() + pace_.recovery_period});
+    history.add(history::PhaseChange{now(), history::Phase::wait, now() + timing_.recovery_period});
     stepper_.step_until(history.phase().until);
   }
   stepper_.step_until(kNever, [this] { return world_.has_departures() ? kNever : 0; });
@@ -106,7 +106,7 @@ void Recovery::watch_until_correct(Duration recovery_period) {
   const auto may_end = [&] {
     if (scenario_.faults.empty() && world_.client().has_observed_nothing()) return Tick{0};
     const Tick settles = world_.settles();
-    return settles == kNever ? kNever : std::max(settles, world_.correct_since() + pace_.min_correct_time);
+    return settles == kNever ? kNever : std::max(settles, world_.correct_since() + timing_.min_correct_time);
   };
   checks::RecoveryWait wait(scenario_.plan.limits, recovery_period, began - round_began_);
   metrics::RecoveryWaits& waits = world_.run_result().waits;
@@ -127,7 +127,7 @@ void Recovery::watch_until_correct(Duration recovery_period) {
     waits.is_short = has_settled && !world_.checks().needs_full_ending();
     if (waits.is_short || wait.repeats()) end_early();
     if (has_ended_early_ ||
-        (wait.recovery_period() > recovery_period && wait.is_correct_for(pace_.min_correct_time)))
+        (wait.recovery_period() > recovery_period && wait.is_correct_for(timing_.min_correct_time)))
       break;
   }
   wait.report(waits);
@@ -170,30 +170,30 @@ void Recovery::read() {
 void Recovery::wait_for_late_failure() {
   const Duration stability_window = transport_of(scenario_).pace(scenario_).min_correct_time;
   const checks::Checks& checks = world_.checks();
-  if (stability_window == 0 || pace_.recovery_period == 0 || world_.client().has_observed_nothing() ||
+  if (stability_window == 0 || timing_.recovery_period == 0 || world_.client().has_observed_nothing() ||
       !(has_time_left_ || checks.has_recent_violation(now(), stability_window)) ||
       checks.open().failures.empty())
     return;
   has_ended_early_ = false;
-  pace_.min_correct_time = stability_window;
-  watch_until_correct(now() - wait_began_ + pace_.recovery_period);
+  timing_.min_correct_time = stability_window;
+  watch_until_correct(now() - wait_began_ + timing_.recovery_period);
   if (stepper_.is_running()) read();
 }
 
 void Recovery::await_earlier_writes() {
-  if (!pace_.is_watched || has_ended_early_ || !has_time_left_) return;
+  if (!timing_.is_watched || has_ended_early_ || !has_time_left_) return;
   const bool was_correct = world_.settles() != kNever;
   world_.history().add(history::EarlierWritesAwaited{});
   if (!was_correct || world_.settles() != kNever) return;
-  watch_until_correct(pace_.recovery_period);
+  watch_until_correct(timing_.recovery_period);
   if (stepper_.is_running()) read();
 }
 
 void Recovery::complete_stability_window() {
-  if (pace_.min_correct_time == 0) return;
+  if (timing_.min_correct_time == 0) return;
   const checks::Checks& checks = world_.checks();
-  stepper_.step_until(now() + pace_.min_correct_time, [&, relapses = checks.relapses()] {
-    return checks.relapses() > relapses ? 0 : checks.satisfied_since() + pace_.min_correct_time;
+  stepper_.step_until(now() + timing_.min_correct_time, [&, relapses = checks.relapses()] {
+    return checks.relapses() > relapses ? 0 : checks.satisfied_since() + timing_.min_correct_time;
   });
 }
 

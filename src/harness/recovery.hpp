@@ -16,7 +16,7 @@ class Recovery {
  public:
   /// All arguments must outlive this object.
   Recovery(const scenario::Scenario& scenario, ProgramWorld& world, Stepper& stepper)
-      : scenario_(scenario), world_(world), stepper_(stepper), pace_(transport_of(scenario).pace(scenario)) {}
+      : scenario_(scenario), world_(world), stepper_(stepper), timing_(transport_of(scenario).pace(scenario)) {}
 
   // ---- Between two rounds.
 
@@ -68,7 +68,7 @@ class Recovery {
   const scenario::Scenario& scenario_;
   ProgramWorld& world_;
   Stepper& stepper_;
-  PhaseTiming pace_;
+  PhaseTiming timing_;
   Duration poll_interval_ = std::min(scenario_.clients.recheck.value_or(kSecond), kSecond);
   Tick round_began_ = 0;
   std::uint64_t work_before_round_ = 0;

@@ -59,11 +59,11 @@ std::optional<history::Ambiguity> ReferenceRun::read_own_numbers() {
 }
 
 /// Finds out which changed files the nodes sync, and whether any write survives a restart of all nodes.
-std::optional<UseOfDisk> ReferenceRun::watch_disks() {
+std::optional<PersistenceEvidence> ReferenceRun::watch_disks() {
   start();
   stepper_.step_until(scenario_.run.length);
   if (!stepper_.is_running()) return {};
-  UseOfDisk use = {world_.cluster().changed_files(), false};
+  PersistenceEvidence use = {world_.cluster().changed_files(), false};
   std::erase_if(use.synced_files, [&](const std::string& file) { return !world_.cluster().is_synced(file); });
   const history::ObservedVersions& observed = world_.history().observed_versions();
   if (observed.versions() == 0) return use;
@@ -72,7 +72,7 @@ std::optional<UseOfDisk> ReferenceRun::watch_disks() {
   if (stepper_.is_running()) execution_.recovery().read();
   for (VersionIndex index = 0; index < observed.versions(); ++index)
     for (NodeId node = 0; node < observed.nodes(); ++node)
-      use.serves_again |= observed.is_shown_since_kill(index, node);
+      use.survives_restart |= observed.is_shown_since_kill(index, node);
   return stepper_.is_running() ? std::optional(use) : std::nullopt;
 }
 

@@ -29,7 +29,7 @@ class ReferenceRun final : private history::Observer {
   std::optional<NodeId> count_writers();
   std::optional<history::FaultFreeWrites> measure_writes();
   std::optional<history::Ambiguity> read_own_numbers();
-  std::optional<UseOfDisk> watch_disks();
+  std::optional<PersistenceEvidence> watch_disks();
   std::optional<history::FaultFreeReference> measure_traffic();
 
   const scenario::Scenario& scenario_;

@@ -96,7 +96,7 @@ Finding* loss_by_restart(BufferedExecution& run) {
       run.forgetting == checks::Forgetting::none)
     return nullptr;
   for (const checks::EvaluatedFinding& each : run.evaluate().all)
-    if (each.status == FindingStatus::fails && may_need_a_disk(*each.spec))
+    if (each.status == FindingStatus::fails && may_depend_on_durability(*each.spec))
       for (Finding& finding : run.run_result().findings)
         if (finding.metric == each.spec->name) return &finding;
   return nullptr;
@@ -132,7 +132,7 @@ class SeedRunner {
     // clang-format on
     if (stop_ && !is_virtual_)
       throw CannotRun("--stop-at needs virtual time, and this program runs in real time");
-    BufferedExecution reported = decided(scenario_, kRows);
+    BufferedExecution reported = run_with_follow_ups(scenario_, kRows);
     metrics::ProgramResult& run_result = reported.run_result();
     run_result.effort = effort_;
     follow_up_runs_.report(run_result);
@@ -159,7 +159,7 @@ class SeedRunner {
   };
 
   // Executes `scenario`, and applies the follow-up steps `rows` to it in order.
-  BufferedExecution decided(Scenario scenario, Rows rows = {}) {
+  BufferedExecution run_with_follow_ups(Scenario scenario, Rows rows = {}) {
     BufferedExecution run(std::move(scenario), observer_, sink_, is_virtual_);
     effort_ += run.run_result().effort;
     for (std::size_t i = 0; i < rows.size(); ++i)
@@ -180,7 +180,7 @@ class SeedRunner {
     const Duration longer = follow_up.clients.recovery_period.value();
     if (longer <= workload::kMaelstromWaits) return;
     const metrics::MaelstromMetrics maelstrom = run.run_result().maelstrom;
-    run = decided(std::move(follow_up), earlier);
+    run = run_with_follow_ups(std::move(follow_up), earlier);
     run.run_result().maelstrom = maelstrom;
     if (is_complete(run) && run.run_result().missing == 0)
       run.run_result().add(
@@ -201,7 +201,7 @@ class SeedRunner {
       return;
     Scenario follow_up = follow_ups::untimed(timed.scenario);
     if (is_virtual_) follow_up.programs.logs.clear();
-    BufferedExecution second = decided(std::move(follow_up), earlier);
+    BufferedExecution second = run_with_follow_ups(std::move(follow_up), earlier);
     if (const std::optional<FindingStatus> worst_status = worst_status_of(second);
         !is_complete(second) ||
         (worst_status && (!worst_status_of(timed) || worst_status < worst_status_of(timed)))) {
@@ -219,7 +219,7 @@ class SeedRunner {
   /// Throws `CannotRun` if the seed passes at a later date, when its certificates are valid.
   void check_date(BufferedExecution& run, Rows /*earlier*/) {
     if (!run.later_date || !is_virtual_ || passes(run)) return;
-    if (BufferedExecution later = decided(follow_ups::later_date(run.scenario, *run.later_date));
+    if (BufferedExecution later = run_with_follow_ups(follow_ups::later_date(run.scenario, *run.later_date));
         passes(later))
       throw CannotRun(
           fmt::format("a certificate of the nodes is not yet valid when their clocks start. The same run "
@@ -236,11 +236,11 @@ class SeedRunner {
   std::optional<bool> stores_writes(BufferedExecution& failed) {
     if (!failed.run_result().has_changed_files) return false;
     if (!is_virtual_ || scenario::generates_own_writes(scenario_)) return true;
-    const std::optional<UseOfDisk> with =
+    const std::optional<PersistenceEvidence> with =
         follow_up_runs_.to(follow_ups::fault_free_files(scenario_, true)).measured.disks;
-    if (!with || with->serves_again) return true;
+    if (!with || with->survives_restart) return true;
     if (with->synced_files.empty()) return false;
-    const std::optional<UseOfDisk> without =
+    const std::optional<PersistenceEvidence> without =
         follow_up_runs_.to(follow_ups::fault_free_files(scenario_, false)).measured.disks;
     if (without && std::ranges::includes(without->synced_files, with->synced_files)) return {};
     return true;
@@ -260,7 +260,7 @@ class SeedRunner {
       return;
     }
     const std::string text = run.evaluate().failures().front().text;
-    run = decided(follow_ups::in_memory(scenario_), earlier);
+    run = run_with_follow_ups(follow_ups::in_memory(scenario_), earlier);
     run.run_result().seems_in_memory = stores == false;
     if (!run.evaluate().has_new_failure())
       run.run_result().description_error = fmt::format(
@@ -305,7 +305,7 @@ class SeedRunner {
     if (!stop_) return;
     Scenario follow_up = follow_ups::replay(run.scenario);
     follow_up.plan.stop = stop_;
-    decided(std::move(follow_up));
+    run_with_follow_ups(std::move(follow_up));
   }
 
   /// Reruns the seed under a tracer to add a stack to each crash and hang. If the log named no stack frame,

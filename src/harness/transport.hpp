@@ -137,7 +137,7 @@ struct TransportKind {
   std::string_view needs_virtual_time = {};
 
   /// Sets the cluster options that programs of this kind need.
-  void (*equip)(const scenario::Scenario& scenario, Cluster::Options& options);
+  void (*configure_cluster)(const scenario::Scenario& scenario, Cluster::Options& options);
   PhaseTiming (*pace)(const scenario::Scenario& scenario);
   std::unique_ptr<Transport> (*make)(const TransportContext& parts);
 };
@@ -147,9 +147,9 @@ struct TransportKind {
 metrics::Finding flood_among_nodes(const std::string& what, const std::vector<std::uint64_t>& sent);
 
 /// The transport of Maelstrom programs, defined in maelstrom/transport.cpp.
-TransportKind lines();
+TransportKind maelstrom_transport();
 /// The transport of servers, defined in servers/transport.cpp.
-TransportKind packets();
+TransportKind server_transport();
 
 const TransportKind& transport_of(const scenario::Scenario& scenario);
 

@@ -24,10 +24,10 @@ std::optional<int> status_of(pid_t process, const std::vector<std::string>& word
   using namespace std::chrono_literals;
   const auto began = std::chrono::steady_clock::now();
   int status = -1;
-  for (bool has_reported_ready = use == ToolUse::build; waitpid(process, &status, WNOHANG) == 0;
+  for (bool has_printed_notice = use == ToolUse::build; waitpid(process, &status, WNOHANG) == 0;
        std::this_thread::sleep_for(5ms)) {
     const auto waited = std::chrono::steady_clock::now() - began;
-    if (waited > 10s && !std::exchange(has_reported_ready, true))
+    if (waited > 10s && !std::exchange(has_printed_notice, true))
       fmt::print(stderr, "Hearsay is waiting for `{}`\n",
                  printable(fmt::format("{}", fmt::join(words, " "))));
     if (use != ToolUse::query || waited < 2min) continue;

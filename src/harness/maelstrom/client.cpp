@@ -265,7 +265,7 @@ std::vector<VersionIndex> MaelstromClient::versions_in(NodeId node, const Json& 
   std::vector<VersionIndex> versions;
   std::string wrong;
   for (const Json& value : list) {
-    const std::optional<VersionIndex> index = slot_of(value, history_.observed_versions());
+    const std::optional<VersionIndex> index = version_index_of(value, history_.observed_versions());
     if (index && !is_shown[*index]) {
       is_shown[*index] = true;
       versions.push_back(*index);
@@ -278,7 +278,7 @@ std::vector<VersionIndex> MaelstromClient::versions_in(NodeId node, const Json& 
   return versions;
 }
 
-std::optional<VersionIndex> slot_of(const Json& value, const history::ObservedVersions& observed) {
+std::optional<VersionIndex> version_index_of(const Json& value, const history::ObservedVersions& observed) {
   if (!value.is_number()) return {};
   const auto number = value.get<double>();
   if (number < 0 || number >= observed.versions() || number != std::floor(number)) return {};

@@ -93,6 +93,6 @@ class MaelstromClient final : public workload::Client {
 
 /// Returns the index of the version that an element of a set stands for, or nothing if no client wrote that
 /// value. Whole floating-point numbers are accepted, since some languages write 1 as 1.0.
-std::optional<VersionIndex> slot_of(const Json& value, const history::ObservedVersions& observed);
+std::optional<VersionIndex> version_index_of(const Json& value, const history::ObservedVersions& observed);
 
 }  // namespace hearsay::harness

@@ -14,7 +14,7 @@ namespace {
 /// all numbers were such values. Message ids are ignored.
 bool add_values(const Json& json, NodeId node, const history::ObservedVersions& observed,
                 std::vector<VersionIndex>& indices) {
-  if (const std::optional<VersionIndex> index = slot_of(json, observed);
+  if (const std::optional<VersionIndex> index = version_index_of(json, observed);
       index && observed.may_know(*index, node)) {
     indices.push_back(*index);
     return true;

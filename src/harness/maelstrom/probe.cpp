@@ -42,10 +42,10 @@ struct Guess {
 std::vector<Guess> all_guesses() {
   std::vector<Guess> all;
   for (const workload::Kind& kind : workload::kinds()) {
-    const auto needs_same_metrics = [&kind](const Guess& guess) {
+    const auto has_same_requests = [&kind](const Guess& guess) {
       return guess.kind->words.write == kind.words.write && guess.kind->words.value == kind.words.value;
     };
-    if (!kind.words.write.empty() && std::ranges::none_of(all, needs_same_metrics)) all.push_back({&kind});
+    if (!kind.words.write.empty() && std::ranges::none_of(all, has_same_requests)) all.push_back({&kind});
   }
   return all;
 }

@@ -27,7 +27,7 @@ ProbedCluster::ProbedCluster(const UnknownProgram& program, bool is_virtual, Dur
 /// because the port is taken.
 bool ProbedCluster::start() {
   has_started_ = introduce(0, 1) && introduce(1, nodes());
-  for (Underway& message : std::exchange(early_, {})) carry(message.to, std::move(message.line));
+  for (InFlight& message : std::exchange(early_, {})) carry(message.to, std::move(message.line));
   return has_started_;
 }
 
@@ -71,12 +71,12 @@ bool ProbedCluster::await(const std::string& type, Duration max) {
   };
   Timeout request_timeout(max, cluster_.now());
   const auto work = [this] { return cluster_.is_virtual() ? 0 : cluster_.work(); };
-  Tick looks = type == "init" ? cluster_.now() + kToListen : kNever;
+  Tick next_port_check = type == "init" ? cluster_.now() + kToListen : kNever;
   while (first_that(is_asked) && !first_that(never_responds) &&
          !request_timeout.is_over(cluster_.now(), work)) {
-    flow(std::min(request_timeout.next(), looks) - cluster_.now());
-    if (cluster_.now() < looks) continue;
-    looks += kSecond;
+    flow(std::min(request_timeout.next(), next_port_check) - cluster_.now());
+    if (cluster_.now() < next_port_check) continue;
+    next_port_check += kSecond;
     nodes_[0].symptoms.port = is_asked(nodes_[0]) ? cluster_.program(0).port() : 0;
   }
   const std::optional<NodeId> silent = first_that(is_asked);
@@ -94,10 +94,10 @@ bool ProbedCluster::await(const std::string& type, Duration max) {
 /// Advances time by at most `max`, delivers the messages that are due, and runs the nodes.
 void ProbedCluster::flow(Duration max) {
   if (is_interrupted_ && is_interrupted_()) throw host::Abandoned();
-  if (!underway_.empty()) max = std::min(max, underway_.front().arrives - cluster_.now());
+  if (!in_flight_.empty()) max = std::min(max, in_flight_.front().arrives - cluster_.now());
   cluster_.wait(cluster_.now() + max);
-  for (; !underway_.empty() && underway_.front().arrives <= cluster_.now(); underway_.pop_front())
-    cluster_.send(underway_.front().to, underway_.front().line);
+  for (; !in_flight_.empty() && in_flight_.front().arrives <= cluster_.now(); in_flight_.pop_front())
+    cluster_.send(in_flight_.front().to, in_flight_.front().line);
   cluster_.run(*this);
 }
 
@@ -106,7 +106,7 @@ void ProbedCluster::flow(Duration max) {
 void ProbedCluster::carry(NodeId to, std::string line) {
   const std::uint64_t count = nodes();
   if (++carried_ > 2'000 + 20 * count * count) return;
-  underway_.push_back({cluster_.now() + kMillisecond, to, std::move(line)});
+  in_flight_.push_back({cluster_.now() + kMillisecond, to, std::move(line)});
 }
 
 void ProbedCluster::wrote(NodeId node, std::string&& line) {
@@ -150,8 +150,8 @@ void ProbedCluster::on_malformed_line(NodeId node, const std::string& line) {
   constexpr int kMaxLines = 1'000;
   constexpr std::size_t kMaxKept = 10'000;  // Bytes.
   Symptoms& symptoms = nodes_[node].symptoms;
-  if (symptoms.nonsense.size() < kMaxKept) symptoms.nonsense += line.substr(0, kMaxKept) + '\n';
-  if (++nodes_[node].nonsense < kMaxLines) return;
+  if (symptoms.malformed_lines.size() < kMaxKept) symptoms.malformed_lines += line.substr(0, kMaxKept) + '\n';
+  if (++nodes_[node].malformed_lines < kMaxLines) return;
   cluster_.kill(node, false);
   symptoms.ended = "wrote many lines that are not messages, such as " + quoted_output(line) + ",";
 }

@@ -43,9 +43,9 @@ class ProbedCluster final : private Cluster::Listener {
     std::int64_t awaits = 0;  // The "msg_id" of the node's open request; 0 if there is none.
     Json answer = {};
     Symptoms symptoms = {};
-    int nonsense = 0;  // The number of output lines that were not messages.
+    int malformed_lines = 0;  // The number of output lines that were not messages.
   };
-  struct Underway {
+  struct InFlight {
     Tick arrives;
     NodeId to;
     std::string line;
@@ -72,8 +72,8 @@ class ProbedCluster final : private Cluster::Listener {
   Services services_ = {1, cluster_.nodes()};
   std::vector<Node> nodes_;
   std::map<std::string, NodeId, std::less<>> names_;
-  std::deque<Underway> underway_;
-  std::vector<Underway> early_;  // Messages between nodes, held until all nodes have started.
+  std::deque<InFlight> in_flight_;
+  std::vector<InFlight> early_;  // Messages between nodes, held until all nodes have started.
   bool has_started_ = false;
   std::uint64_t carried_ = 0;  // Messages carried since the last request.
   std::int64_t last_id_ = 0;

@@ -69,14 +69,14 @@ void Sampler::refused(NodeId node, std::uint64_t number) {
 }
 
 Tick Sampler::due(NodeId node) const {
-  constexpr Duration kUnstirred = 50 * kMillisecond;
+  constexpr Duration kIdleReadInterval = 50 * kMillisecond;
   const Node& own = nodes_[node];
   if (own.open) return own.asked + workload::kClientWaits;
   if (precision_ && (own.saw_activity == kNever || !own.was_news))
     return own.asked + std::max(*precision_, kMillisecond);
   const Duration age = own.asked - last_write_;
   if (own.saw_activity == kNever)
-    return std::max(own.asked + std::max({min_gap_, kUnstirred, age / 8}), last_write_ + kMillisecond);
+    return std::max(own.asked + std::max({min_gap_, kIdleReadInterval, age / 8}), last_write_ + kMillisecond);
   return own.asked + (own.was_news ? min_gap_ : std::max({min_gap_, kMillisecond, age / 50}));
 }
 

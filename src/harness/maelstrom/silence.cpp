@@ -29,8 +29,8 @@ bool has_spread_message(std::string_view lines) try {
 
 /// Describes the protocol error that the node's output shows, or returns an empty string.
 std::string protocol_error_in_output(const Symptoms& seen) {
-  if (has_spread_message(seen.nonsense + seen.unfinished))
-    return seen.nonsense.contains('{')
+  if (has_spread_message(seen.malformed_lines + seen.unfinished))
+    return seen.malformed_lines.contains('{')
                ? "it writes its JSON over several lines; each message must be one line, so do not indent it"
                : "it wrote JSON without a newline; each message must end with one";
   if (!seen.misdirected.empty()) return seen.misdirected;
@@ -59,7 +59,7 @@ Silence explain_silence(std::string_view program, const Symptoms& seen) {
     return {fmt::format("{} {} before it answered {}{}\n{}", program, seen.ended, request, log,
                         kHowToPassVariables),
             false};
-  const std::string_view line = std::string_view(seen.nonsense).substr(0, seen.nonsense.find('\n'));
+  const std::string_view line = std::string_view(seen.malformed_lines).substr(0, seen.malformed_lines.find('\n'));
   const std::string_view wrote = line.empty() ? std::string_view(seen.unfinished) : line;
   std::string text =
       fmt::format("{} did not answer {} within {}", program, request, format_duration(seen.waited));

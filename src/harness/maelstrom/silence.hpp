@@ -16,7 +16,7 @@ struct Symptoms {
   std::string ended = {};         ///< How the program ended, such as "exited with status 1".
   std::string refusal = {};       ///< The text of its error reply.
   std::string misdirected = {};   ///< Describes a reply with a wrong "in_reply_to" or "dest".
-  std::string nonsense = {};      ///< Its first output lines that were not messages, with their newlines.
+  std::string malformed_lines = {};      ///< Its first output lines that were not messages, with their newlines.
   std::string unfinished = {};    ///< Its output after the last newline.
   std::string log = {};           ///< The log line that most likely says what went wrong.
   int port = 0;                   ///< A port on which it listens; 0 if none.

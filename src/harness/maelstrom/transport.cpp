@@ -26,9 +26,9 @@
 namespace hearsay::harness {
 namespace {
 
-class Lines final : public Transport {
+class MaelstromTransport final : public Transport {
  public:
-  explicit Lines(const TransportContext& parts)
+  explicit MaelstromTransport(const TransportContext& parts)
       : parts_(parts),
         cluster_(parts.cluster),
         history_(parts.history),
@@ -36,14 +36,14 @@ class Lines final : public Transport {
         services_(parts.scenario.seed, cluster_.nodes()),
         client_(parts.scenario, history_, parts.generator,
                 {.now = [this] { return now(); },
-                 .send = std::bind_front(&Lines::ask, this),
+                 .send = std::bind_front(&MaelstromTransport::ask, this),
                  .last_words = [this](NodeId node) { return cluster_.log(node).last_words(); },
-                 .report_violation = std::bind_front(&Lines::report_violation, this)}),
+                 .report_violation = std::bind_front(&MaelstromTransport::report_violation, this)}),
         links_(parts, [this](NodeId node,
                              const std::string& line) { cluster_.send(node, with_id(line, next_id_++)); }),
         service_links_(parts.scenario, services_,
                        parts.inspector.is_on()
-                           ? ServiceLinks::Left(std::bind_front(&Lines::add_to_run_log, this))
+                           ? ServiceLinks::Left(std::bind_front(&MaelstromTransport::add_to_run_log, this))
                            : nullptr),
         protocol_errors_(cluster_.nodes()) {}
 
@@ -221,7 +221,7 @@ class Lines final : public Transport {
 
 /// An untimed run waits out a fixed recovery period. A timed run instead keeps reading, and ends as soon as
 /// all nodes agree.
-PhaseTiming pace_of_lines(const scenario::Scenario& scenario) {
+PhaseTiming maelstrom_timing(const scenario::Scenario& scenario) {
   const std::optional<Duration>& recovery_period = scenario.clients.recovery_period;
   if (!workload::is_timed(workload::kind_of(scenario), scenario))
     return {.is_watched = false, .recovery_period = recovery_period.value_or(workload::kMaelstromWaits)};
@@ -232,12 +232,12 @@ PhaseTiming pace_of_lines(const scenario::Scenario& scenario) {
 
 }  // namespace
 
-TransportKind lines() {
+TransportKind maelstrom_transport() {
   return {.world = "processes",
-          .equip = [](const scenario::Scenario&, Cluster::Options&) {},
-          .pace = pace_of_lines,
+          .configure_cluster = [](const scenario::Scenario&, Cluster::Options&) {},
+          .pace = maelstrom_timing,
           .make = [](const TransportContext& parts) -> std::unique_ptr<Transport> {
-            return std::make_unique<Lines>(parts);
+            return std::make_unique<MaelstromTransport>(parts);
           }};
 }
 

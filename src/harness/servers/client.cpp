@@ -32,12 +32,12 @@ ServerClient::ServerClient(const scenario::Scenario& scenario, Cluster& cluster,
       roles_(server_, cluster, requests_, history),
       startup_(programs_, cluster, requests_, history, [this](NodeId node) {
         history_.add(history::NodeChange{cluster_.run_time(), node, history::NodeChange::Type::ready});
-        return operator_.welcome(node);
+        return operator_.join_if_needed(node);
       }) {
   if (Versions::are_needed(scenario))
     watchers_.push_back(&versions_.emplace(scenario, cluster, requests_, history).watcher());
   if (server_.members) watchers_.push_back(&members_.emplace(server_, cluster, requests_, history).watcher());
-  if (server_.agree) watchers_.push_back(&statements_.emplace(cluster, requests_, history).watcher());
+  if (server_.agree) watchers_.push_back(&agreement_.emplace(cluster, requests_, history).watcher());
   for (const auto& [name, ask] : server_.invariants)
     watchers_.push_back(
         &invariants_.emplace_back(name, scenario, cluster, requests_, history, is_correct).watcher());
@@ -58,9 +58,9 @@ void ServerClient::observe(const history::HistoryEvent& record) {
     versions_->mark_dirty(message->to);
   if (const auto* change = std::get_if<history::PhaseChange>(&record)) {
     if (change->phase == history::Phase::idle)
-      for (Watcher* watcher : watchers_) watcher->slow_down();
+      for (Watcher* watcher : watchers_) watcher->note_formed();
     if (change->phase == history::Phase::wait) operator_.join_again();
-    if (change->phase == history::Phase::wait && statements_) statements_->watcher().ask_again();
+    if (change->phase == history::Phase::wait && agreement_) agreement_->watcher().ask_again();
     if (change->phase == history::Phase::wait)
       for (Invariant& invariant : invariants_) invariant.watcher().ask_again();
     if (change->phase == history::Phase::done && own_messages() != nullptr) own_messages()->note_done();
@@ -116,7 +116,7 @@ void ServerClient::take(const history::NodeChange& change) {
   for (Invariant& invariant : invariants_) invariant.watcher().stop(change.node);
   if (versions_) versions_->went_down(change.node);
   if (members_) members_->went_down(change.node);
-  if (statements_) statements_->went_down(change.node);
+  if (agreement_) agreement_->went_down(change.node);
 }
 
 Tick ServerClient::next() const {
@@ -137,7 +137,7 @@ std::uint64_t ServerClient::work() {
   // Wait until no node is starting, since an unknown name may be the new identity of such a node.
   if (members_ && !history_.is_any_starting())
     for (const std::string& name : members_->take_unknown_names()) startup_.identifier().look_up(name);
-  if (versions_ && own_messages() != nullptr) own_messages()->show_at_makers(versions_->watcher());
+  if (versions_ && own_messages() != nullptr) own_messages()->credit_origins(versions_->watcher());
   bounds_.work();
   for (Invariant& invariant : invariants_) invariant.work();
   for (Watcher* watcher : watchers_) watcher->act();
@@ -210,7 +210,7 @@ void ServerClient::ask_last() {
 bool ServerClient::has_last_responses() const {
   return std::ranges::all_of(watchers_, &Watcher::is_current) && !startup_.identifier().is_asking_again() &&
          (!versions_ || (!versions_->has_open_writes() && versions_->unresponsive_nodes().empty())) &&
-         (!statements_ || statements_->unresponsive_nodes().empty());
+         (!agreement_ || agreement_->unresponsive_nodes().empty());
 }
 
 void ServerClient::end_last_read() {
@@ -220,8 +220,8 @@ void ServerClient::end_last_read() {
       history_.add(history::Silence{node, About::versions});
     if (versions_->has_read()) note_unresponsive(versions_->unresponsive_nodes(), versions_->watcher());
   }
-  if (statements_ && !statements_->why_nothing())
-    note_unresponsive(statements_->unresponsive_nodes(), statements_->watcher());
+  if (agreement_ && !agreement_->why_nothing())
+    note_unresponsive(agreement_->unresponsive_nodes(), agreement_->watcher());
   if (!members_) return;
   for (const NodeId node : members_->unresponsive_nodes())
     history_.add(history::Silence{node, About::members});
@@ -230,7 +230,7 @@ void ServerClient::end_last_read() {
 
 std::optional<std::string> ServerClient::why_nothing_observed() const {
   const std::optional<std::string> why = versions_ ? versions_->why_nothing() : std::nullopt;
-  return !why && statements_ ? statements_->why_nothing() : why;
+  return !why && agreement_ ? agreement_->why_nothing() : why;
 }
 
 bool ServerClient::do_writes_fail() const {

@@ -16,7 +16,7 @@
 #include "harness/servers/operator.hpp"
 #include "harness/servers/roles.hpp"
 #include "harness/servers/startup.hpp"
-#include "harness/servers/statements.hpp"
+#include "harness/servers/agreement_watcher.hpp"
 #include "harness/servers/versions.hpp"
 #include "workload/client.hpp"
 
@@ -96,9 +96,9 @@ class ServerClient final : public workload::Client {
   Startup startup_;
   std::optional<Versions> versions_;
   std::optional<Members> members_;
-  std::optional<Statements> statements_;
+  std::optional<AgreementWatcher> agreement_;
   std::list<Invariant> invariants_;
-  // The watchers of `versions_`, `members_`, `statements_` and `invariants_`.
+  // The watchers of `versions_`, `members_`, `agreement_` and `invariants_`.
   std::vector<Watcher*> watchers_;
 };
 

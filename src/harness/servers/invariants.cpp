@@ -94,7 +94,7 @@ Duration Invariant::correct_for(NodeId node) const {
 
 /// Updates a suspension with a new response. A suspension ends as a tolerance does: once the cluster has been
 /// correct for `Tolerances::kTimeToExpire`.
-void Invariant::follow_exception(NodeId node, bool holds) {
+void Invariant::update_suspension(NodeId node, bool holds) {
   if (!holds) broken_at_ = cluster_.run_time();
   if (!holds || !looks_correct(node)) wrong_at_ = cluster_.run_time();
   if (correct_for(node) >= history::Tolerances::kTimeToExpire) correct_again_ = cluster_.run_time() - 1;
@@ -157,11 +157,11 @@ void Invariant::take(NodeId node, Tick asked, const Requests::Response& response
       .follows_other_step = is_excepted(node) && other_step > last_excepted_step(node),
       .has_filter_error = history_.filter_errors().has(key_, node),
       .why_waived = why_waived.value_or("")});
-  if (is_excepted(node)) follow_exception(node, is == Status::yes);
+  if (is_excepted(node)) update_suspension(node, is == Status::yes);
   if (is != Status::no || !history_.queries_state())
     wrong_since_.erase(node);
   else
-    watcher_.hurry(node, wrong_since_.try_emplace(node, cluster_.now()).first->second);
+    watcher_.poll_soon(node, wrong_since_.try_emplace(node, cluster_.now()).first->second);
 }
 
 }  // namespace hearsay::harness

@@ -45,7 +45,7 @@ class Invariant {
   bool is_excepted(NodeId node) const;
   bool looks_correct(NodeId node) const;
   Duration correct_for(NodeId node) const;
-  void follow_exception(NodeId node, bool holds);
+  void update_suspension(NodeId node, bool holds);
   bool wants(NodeId node) const;
   void take(NodeId node, Tick asked, const Requests::Response& response);
 

@@ -54,22 +54,22 @@ void Members::see(const Matches& matches) {
 /// while.
 bool Members::is_about_an_earlier_incarnation(const Matches& matches, NodeId about) {
   if (matches.incarnation.empty()) return false;
-  std::vector<std::string>& process_runs = incarnations_[{matches.node, about}];
-  if (!matches.is_gone && !std::ranges::contains(process_runs, matches.incarnation)) {
-    process_runs.push_back(matches.incarnation);
+  std::vector<std::string>& reported_incarnations = incarnations_[{matches.node, about}];
+  if (!matches.is_gone && !std::ranges::contains(reported_incarnations, matches.incarnation)) {
+    reported_incarnations.push_back(matches.incarnation);
     note_incarnation(about, matches.incarnation);
   }
-  return !process_runs.empty() && process_runs.back() != matches.incarnation &&
-         std::ranges::contains(process_runs, matches.incarnation);
+  return !reported_incarnations.empty() && reported_incarnations.back() != matches.incarnation &&
+         std::ranges::contains(reported_incarnations, matches.incarnation);
 }
 
 /// Handles the first report of an incarnation by any node. It is newer than all incarnations that were first
 /// reported before the last restart of `about`, so views that still have one of those become outdated.
 void Members::note_incarnation(NodeId about, const std::string& incarnation) {
   if (!starts_before_.emplace(std::pair(about, incarnation), starts_[about]).second) return;
-  for (const auto& [pair, process_runs] : incarnations_)
-    if (pair.second == about && !process_runs.empty() &&
-        starts_before_.at({about, process_runs.back()}) < starts_[about])
+  for (const auto& [pair, reported_incarnations] : incarnations_)
+    if (pair.second == about && !reported_incarnations.empty() &&
+        starts_before_.at({about, reported_incarnations.back()}) < starts_[about])
       note_outdated(pair.first, about);
 }
 
@@ -80,7 +80,7 @@ void Members::note_outdated(NodeId node, NodeId about) {
 
 void Members::set_view(NodeId node, NodeId about, bool is_alive) {
   if (about == node || !history_.node_requirements(about).is_member) return;
-  const bool is_first = last_action_at_.emplace(node, about).second;
+  const bool is_first = reported_pairs_.emplace(node, about).second;
   if (history_.sees_alive(node, about) != is_alive || is_first)
     history_.add(history::ViewChange{cluster_.run_time(), node, about, is_alive});
 }
@@ -152,7 +152,7 @@ void Members::went_down(NodeId node) {
   selves_[node].is_listed.reset();
   if (has_identities_) note_listed({.node = node, .is_complete = true});
   std::erase_if(incarnations_, [node](const auto& each) { return each.first.first == node; });
-  std::erase_if(last_action_at_, [node](const auto& each) { return each.first == node; });
+  std::erase_if(reported_pairs_, [node](const auto& each) { return each.first == node; });
 }
 
 std::vector<NodeId> Members::unresponsive_nodes() const {

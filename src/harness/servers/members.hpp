@@ -75,7 +75,7 @@ class Members {
   std::vector<std::string> new_unknown_names_;
   Watcher watcher_;
   // (observer, peer) pairs reported since the observer started.
-  std::set<std::pair<NodeId, NodeId>> last_action_at_;
+  std::set<std::pair<NodeId, NodeId>> reported_pairs_;
   // By (observer, peer), the name under which the peer was last listed.
   std::map<std::pair<NodeId, NodeId>, std::string> names_;
   std::map<NodeId, Self> selves_;

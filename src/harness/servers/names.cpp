@@ -10,7 +10,7 @@ namespace hearsay::harness {
 std::optional<NodeId> node_named(std::string_view text, const std::string& names, const Cluster& cluster) {
   if (const std::optional<NodeId> owner = cluster.identities().owner_of(text)) return owner;
   for (NodeId node = 0; !names.empty() && node < cluster.nodes(); ++node)
-    if (text == scenario::filled(names, cluster.filling(node, {}))) return node;
+    if (text == scenario::filled(names, cluster.placeholders_of(node, {}))) return node;
   if (!names.empty()) return {};
   // A bare number is a node id, unless that node has identities: the number could then be an identity that is
   // not known yet.

@@ -72,13 +72,13 @@ const scenario::RequestSpec* Operator::join_of(NodeId node) const {
 
 /// If the description has no `join`, a node that a plain kill has wiped is not handled here. `Startup` sends
 /// it `setup`, as after any restart.
-bool Operator::welcome(NodeId node) {
-  const history::NodeLifecycles::Lifecycle& incarnation = history_.lifecycles().of(node);
-  last_action_at_.erase(node);
-  if (join_of(node) == nullptr || !incarnation.needs_join ||
-      (!cluster_.server(node).join && incarnation.entered == kNever))
+bool Operator::join_if_needed(NodeId node) {
+  const history::NodeLifecycles::Lifecycle& lifecycle = history_.lifecycles().of(node);
+  sent_join_.erase(node);
+  if (join_of(node) == nullptr || !lifecycle.needs_join ||
+      (!cluster_.server(node).join && lifecycle.entered == kNever))
     return false;
-  last_action_at_.insert(node);
+  sent_join_.insert(node);
   touched_.insert(node);
   join(node, "is told to join");
   return true;
@@ -88,9 +88,9 @@ bool Operator::welcome(NodeId node) {
 void Operator::join(NodeId node, std::string words) {
   Cluster::Details details;
   for (NodeId other = cluster_.nodes(); other-- > 0;)
-    if (const history::NodeLifecycles::Lifecycle& incarnation = history_.lifecycles().of(other);
+    if (const history::NodeLifecycles::Lifecycle& lifecycle = history_.lifecycles().of(other);
         other != node && history_.node_requirements(other).is_member && history_.takes_writes(other) &&
-        (!incarnation.needs_join || incarnation.has_peer_contact))
+        (!lifecycle.needs_join || lifecycle.has_peer_contact))
       details.first = other;
   history_.add(NodeChange{
       .at = cluster_.run_time(), .node = node, .what = NodeChange::Type::joins, .words = std::move(words)});
@@ -134,7 +134,7 @@ void Operator::join_again() {
   const auto repeats = [](const scenario::Server* each) { return each->join && each->join->repeats; };
   if (std::ranges::any_of(scenario::servers_in(scenario_.programs), repeats))
     next_poll_ = cluster_.now() + kToComeBack;
-  for (const NodeId node : last_action_at_)
+  for (const NodeId node : sent_join_)
     if (scenario_.faults.size() > 1 && history_.is_up(node) && !history_.lifecycles().of(node).has_peer_contact)
       join(node, "is told again to join");
 }

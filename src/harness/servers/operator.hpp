@@ -24,7 +24,7 @@ class Operator {
            history::History& history, ActionBounds& bounds);
 
   /// Call this when a node has become ready. Sends it `join` if it needs that, and returns whether it did.
-  bool welcome(NodeId node);
+  bool join_if_needed(NodeId node);
 
   /// Call this when the faults have ended. Resends `join` to nodes that show no sign of contact with the
   /// cluster, and schedules `repeat_joins`.
@@ -67,7 +67,7 @@ class Operator {
   Requests& requests_;
   history::History& history_;
   ActionBounds& bounds_;
-  std::set<NodeId> last_action_at_;  // Nodes that were sent a join request when they last became ready.
+  std::set<NodeId> sent_join_;  // Nodes that were sent a join request when they last became ready.
   std::set<NodeId> touched_;  // Nodes that were sent a join or an action, which may have isolated them.
   std::set<NodeId> removed_;
   std::set<NodeId> leaving_;  // Nodes whose `leave` request is still open.

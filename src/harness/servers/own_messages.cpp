@@ -25,8 +25,8 @@ OwnMessages::OwnMessages(const scenario::Scenario& scenario, const Cluster& clus
                }}) {}
 
 std::optional<VersionIndex> OwnMessages::find(const std::string& name) const {
-  const auto message = created_at_.find(name);
-  return message == created_at_.end() ? std::nullopt : message->second.index;
+  const auto message = messages_by_name_.find(name);
+  return message == messages_by_name_.end() ? std::nullopt : message->second.index;
 }
 
 bool OwnMessages::wants_more() const {
@@ -38,13 +38,13 @@ bool OwnMessages::wants_more() const {
 /// per peer, which is still one message.
 void OwnMessages::take(NodeId node, const std::string& name) {
   const Tick incarnation = history_.lifecycles().of(node).started;
-  if (const auto known = created_at_.find(name); known != created_at_.end()) {
-    if (known->second.maker != node || known->second.incarnation != incarnation)
-      note_namesake(node, name, known->second);
+  if (const auto known = messages_by_name_.find(name); known != messages_by_name_.end()) {
+    if (known->second.origin != node || known->second.incarnation != incarnation)
+      note_reused_name(node, name, known->second);
     return;
   }
   if (!wants_more()) return;
-  Message& message = created_at_.emplace(name, Message{node, incarnation}).first->second;
+  Message& message = messages_by_name_.emplace(name, Message{node, incarnation}).first->second;
   if (history_.has_begun() && !history_.is_waiting()) adopt(node, name, message);
   early_.erase(name);
 }
@@ -72,16 +72,16 @@ void OwnMessages::adopt(NodeId node, const std::string& name, Message& message) 
 /// Handles a name that is reused by another node or incarnation. The second message cannot be tracked, and
 /// may hide the loss of the first, which makes the run ambiguous. But many programs restart their numbering
 /// after a restart, so reuse by the same node only warns once the first message has spread.
-void OwnMessages::note_namesake(NodeId node, const std::string& name, const Message& first) {
+void OwnMessages::note_reused_name(NodeId node, const std::string& name, const Message& first) {
   if (history_.phase().phase >= history::Phase::end) return;
   const bool may_hide_loss =
       first.index && !history_.required_writes().has_reached(*first.index, history_.readable_nodes());
   const std::string text = fmt::format(
       "node {} made a message {}, and {}used that name again{}. The pattern of \"write\" in "
       "[nodes] must find a name that is unique in the cluster, also after a restart",
-      first.maker, quoted_output(name), node == first.maker ? "" : fmt::format("node {} ", node),
+      first.origin, quoted_output(name), node == first.origin ? "" : fmt::format("node {} ", node),
       history_.has_begun() ? " at " + format_time(cluster_.run_time()) : "");
-  if (may_hide_loss || (first.maker != node && wants_more()))
+  if (may_hide_loss || (first.origin != node && wants_more()))
     history_.add(history::Ambiguity{text});
   else if (wants_more() && !std::exchange(has_warned_, true))
     history_.add(metrics::Finding{
@@ -113,7 +113,7 @@ void OwnMessages::note_missed_fault(Tick last) {
 
 void OwnMessages::note_early(NodeId node, const std::string& name) {
   constexpr std::size_t kMaxNames = 10'000;
-  if (!wants_more() || created_at_.contains(name)) return;
+  if (!wants_more() || messages_by_name_.contains(name)) return;
   if (early_.size() == kMaxNames) early_.clear();
   if (std::vector<NodeId>& readers = early_[name]; !std::ranges::contains(readers, node))
     readers.push_back(node);
@@ -121,13 +121,13 @@ void OwnMessages::note_early(NodeId node, const std::string& name) {
 
 /// With `one_process`, nothing is credited, since the messages come from the program's initiator, which is
 /// not a node.
-void OwnMessages::show_at_makers(const Watcher& read) {
+void OwnMessages::credit_origins(const Watcher& read) {
   const history::ObservedVersions& observed = history_.observed_versions();
   for (; shown_ < observed.versions() && !scenario::has_one_process(scenario_); ++shown_)
-    if (const NodeId maker = observed.write(shown_).node;
-        read.follows(maker) && observed.trail(shown_, maker).seen == kNever)
+    if (const NodeId origin = observed.write(shown_).node;
+        read.follows(origin) && observed.trail(shown_, origin).seen == kNever)
       history_.add(history::Sample{.at = cluster_.run_time(),
-                                   .node = maker,
+                                   .node = origin,
                                    .versions = {shown_},
                                    .is_complete = false,
                                    .is_implied = true});
@@ -156,14 +156,14 @@ void OwnMessages::note_done() {
 
 std::string OwnMessages::why_none() const {
   const std::string wait = format_duration(workload::wait_for_message(scenario_));
-  if (created_at_.empty())
+  if (messages_by_name_.empty())
     return fmt::format(
         "the program made no message in {}, which a longer \"interval\" in [publish] raises: {}", wait,
         watcher_.why_nothing("a message"));
   return fmt::format(
       "the program made {} before the cluster had formed, and none in the {} after that. Only later messages "
       "count, so let it make one every few seconds; {}",
-      format_count(created_at_.size(), "message"), wait, scenario::kOtherKindsOfProgram);
+      format_count(messages_by_name_.size(), "message"), wait, scenario::kOtherKindsOfProgram);
 }
 
 }  // namespace hearsay::harness

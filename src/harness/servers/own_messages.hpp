@@ -34,7 +34,7 @@ class OwnMessages {
 
   /// Credits each new message to its origin node, since a followed `read` may show only the messages of other
   /// nodes. Call this after the nodes have run.
-  void show_at_makers(const Watcher& read);
+  void credit_origins(const Watcher& read);
 
   /// Call this when the run stops waiting for messages. Adds a warning if the program stopped generating them
   /// too early.
@@ -45,14 +45,14 @@ class OwnMessages {
 
  private:
   struct Message {
-    NodeId maker;
+    NodeId origin;
     Tick incarnation;
     std::optional<VersionIndex> index = {};
   };
 
   void take(NodeId node, const std::string& name);
   void adopt(NodeId node, const std::string& name, Message& message);
-  void note_namesake(NodeId node, const std::string& name, const Message& first);
+  void note_reused_name(NodeId node, const std::string& name, const Message& first);
   void note_missed_fault(Tick last);
   bool wants_more() const;
 
@@ -62,10 +62,10 @@ class OwnMessages {
   std::function<void()> on_write_;
   Watcher watcher_;
   // By name, all messages up to the last one that became a write.
-  std::map<std::string, Message> created_at_;
+  std::map<std::string, Message> messages_by_name_;
   std::map<std::string, std::vector<NodeId>> early_;
   bool has_warned_ = false;
-  VersionIndex shown_ = 0;  // How many versions `show_at_makers` has processed.
+  VersionIndex shown_ = 0;  // How many versions `credit_origins` has processed.
 };
 
 }  // namespace hearsay::harness

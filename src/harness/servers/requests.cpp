@@ -21,7 +21,7 @@ void Requests::send_command(std::string_view key, const scenario::RequestSpec& r
                             const Cluster::Details& details, Duration timeout, Done done) {
   requests_.push_back({key, &request, node, details, timeout, std::move(done)});
   if (!request.match.empty())
-    requests_.back().must_fit = &patterns_.try_emplace(request.match, request.match).first->second;
+    requests_.back().must_match = &patterns_.try_emplace(request.match, request.match).first->second;
 }
 
 void Requests::operate(std::string_view key, const scenario::RequestSpec& request, NodeId node,
@@ -45,7 +45,7 @@ void Requests::inquire(std::string_view key, const scenario::RequestSpec& reques
 void Requests::cancel(NodeId node) {
   timed_out_.erase(node);
   for (Request& request : requests_)
-    if (request.node == node && request.is_operation && request.is_journaled) {
+    if (request.node == node && request.is_operation && request.is_in_run_log) {
       request.failure = "the node went down before its answer ended";
       add_to_run_log(request);
     }
@@ -89,7 +89,7 @@ void Requests::read_sent_responses(NodeId node) {
     // A `send` without `match` is acknowledged by the server closing the connection. An exit closes it too,
     // so that proves nothing once the program has ended.
     const bool is_conclusive =
-        cluster_.runs(node) || request->must_fit != nullptr || request->http || request->command;
+        cluster_.runs(node) || request->must_match != nullptr || request->http || request->command;
     if (request->node == node && request->began != kNever && !request->is_over && is_write && is_conclusive)
       advance(*request);
     if (request->is_over && request->failure.empty()) {
@@ -123,7 +123,7 @@ void Requests::advance(Request& request) {
 
 /// Passes the result of a finished request to its callback.
 void Requests::complete(Request& request) {
-  if (request.is_journaled) add_to_run_log(request);
+  if (request.is_in_run_log) add_to_run_log(request);
   request.command.reset();
   request.socket.reset();
   if (on_filtered_ && !request.request->jq.empty())
@@ -142,7 +142,7 @@ void Requests::begin(Request& request) {
   // Starting a command costs about as much as this many wakeups of a server.
   constexpr std::uint64_t kStepsOfCommand = 100;
   request.began = cluster_.now();
-  request.is_journaled = inspector_.is_on() &&
+  request.is_in_run_log = inspector_.is_on() &&
                          (request.is_operation || request.inquirer || (request.line && !request.follows()));
   if (const std::string& until = request.request->until; !until.empty())
     request.last_line = &patterns_.try_emplace(until, until).first->second;
@@ -150,7 +150,7 @@ void Requests::begin(Request& request) {
   if (request.is_input())
     return cluster_.program(request.node)
         .standard()
-        .give(scenario::filled(request.request->text, cluster_.filling(request.node, request.details)));
+        .give(scenario::filled(request.request->text, cluster_.placeholders_of(request.node, request.details)));
   if (request.request->form != scenario::RequestSpec::Form::run) return connect(request);
   steps_ += kStepsOfCommand;
   request.command = cluster_.command(request.node, request.request->text, request.details);
@@ -160,7 +160,7 @@ void Requests::begin(Request& request) {
 /// Records a request in the run log. Node names such as "n0" replace the temporary paths of the data
 /// directories.
 void Requests::add_to_run_log(const Request& request) {
-  scenario::PlaceholderValues with = cluster_.filling(request.node, request.details);
+  scenario::PlaceholderValues with = cluster_.placeholders_of(request.node, request.details);
   with.dir = scenario::name_of_node;
   const scenario::RequestSpec& spec = *request.request;
   const std::string operation = !request.is_operation ? ""
@@ -176,7 +176,7 @@ void Requests::add_to_run_log(const Request& request) {
 
 void Requests::work_on_command(Request& request, bool has_run) {
   host::Node& command = *request.command;
-  if (!has_run) cluster_.let_work(request.node, command);
+  if (!has_run) cluster_.run_program(request.node, command);
   ++steps_;
   while (const std::optional<std::string> line = command.standard().take_line()) on_output(request, *line);
   request.partial = command.standard().untaken();
@@ -203,7 +203,7 @@ void Requests::on_log_line(NodeId node, std::string_view line) {
 
 void Requests::work_on_input(Request& request) {
   if (request.fits || request.answered <= cluster_.now()) return end(request, "");
-  if (request.must_fit != nullptr || request.last_line != nullptr || request.follows() ||
+  if (request.must_match != nullptr || request.last_line != nullptr || request.follows() ||
       request.answered != kNever || !cluster_.program(request.node).standard().has_read_all())
     return;
   if (!request.line) return end(request, "");
@@ -223,7 +223,7 @@ void Requests::connect(Request& request) {
   if (!to) return end(request, fmt::format("nothing listens on TCP port {}", port));
   request.socket = stack.open(host::net::Protocol::tcp, !to->is_v4(), true);
   if (!request.socket) return end(request, "its machine has too many sockets");
-  const scenario::PlaceholderValues with = cluster_.filling(request.node, request.details);
+  const scenario::PlaceholderValues with = cluster_.placeholders_of(request.node, request.details);
   request.unsent = scenario::filled(spec.text, with);
   if (spec.form == scenario::RequestSpec::Form::send && server.login) {
     request.unsent.insert(0, scenario::filled(server.login->text, with));
@@ -263,11 +263,11 @@ void Requests::work_on_socket(Request& request) {
       end(request, "");
     else
       take(request, received.bytes);
-    if (!request.is_over && !request.http && request.login == nullptr && request.must_fit != nullptr &&
+    if (!request.is_over && !request.http && request.login == nullptr && request.must_match != nullptr &&
         !request.needs_complete_response() &&
         (request.fits || (!request.partial.empty() &&
-                          request.must_fit->is_in(
-                              scenario::LineWindow(request.window).add(*request.must_fit, request.partial)))))
+                          request.must_match->is_in(
+                              scenario::LineWindow(request.window).add(*request.must_match, request.partial)))))
       end(request, "");
   }
 }
@@ -281,7 +281,7 @@ void Requests::take_http(Request& request, std::string_view bytes) {
     return;
   }
   const bool is_refused = http.status() != 0 && http.status() / 100 != 2;
-  if (!is_refused && !http.encoding().empty() && (request.line || request.must_fit != nullptr))
+  if (!is_refused && !http.encoding().empty() && (request.line || request.must_match != nullptr))
     return end(request, fmt::format("the answer has the encoding {}, though Hearsay asked for plain bytes",
                                     quoted_output(http.encoding())));
   request.says_no = is_refused;
@@ -313,11 +313,11 @@ void Requests::on_output(Request& request, std::string_view line) {
   constexpr std::size_t kMaxSaid = 400;
   if (request.has_last_line) return;
   if (line.ends_with('\r')) line.remove_suffix(1);
-  if (!trimmed(line).empty()) request.said = line.substr(0, kMaxSaid);
+  if (!trimmed(line).empty()) request.last_nonblank_line = line.substr(0, kMaxSaid);
   if (request.login != nullptr) {
     if (!request.login->is_in(line)) return;
     request.login = nullptr;
-    return request.said.clear();
+    return request.last_nonblank_line.clear();
   }
   request.has_last_line = request.last_line != nullptr && request.last_line->is_in(line);
   if (request.needs_complete_response()) {
@@ -338,7 +338,7 @@ void Requests::filter_line(Request& request, std::string_view line) {
 }
 
 void Requests::on_filter_results(Request& request, const scenario::FilterOutput& results) {
-  request.has_untruth |= request.request->needs_only_truths && !results.lines.empty() &&
+  request.has_false_result |= request.request->needs_only_truths && !results.lines.empty() &&
                          (results.has_null || std::ranges::contains(results.lines, "false"));
   for (const std::string& line : results.lines) on_text(request, line);
 }
@@ -371,9 +371,9 @@ void Requests::on_json(Request& request, std::string_view text) {
 
 void Requests::on_text(Request& request, std::string_view line) {
   request.fits =
-      request.fits || (request.must_fit != nullptr && !(request.request->needs_truth && line == "false") &&
-                       request.must_fit->is_in(request.window.add(*request.must_fit, line)));
-  if ((request.inquirer || request.is_journaled) && request.text.size() < kMaxResponse)
+      request.fits || (request.must_match != nullptr && !(request.request->needs_truth && line == "false") &&
+                       request.must_match->is_in(request.window.add(*request.must_match, line)));
+  if ((request.inquirer || request.is_in_run_log) && request.text.size() < kMaxResponse)
     request.text.append(line.substr(0, kMaxResponse - request.text.size() - 1)) += '\n';
   if (request.line) request.line(line);
 }
@@ -383,23 +383,23 @@ void Requests::end(Request& request, const std::string& failure) {
   if (!failure.empty()) request.line = {};
   if (!request.partial.empty()) on_output(request, std::exchange(request.partial, {}));
   request.is_over = true;
-  const bool is_locked_out = request.login != nullptr && (failure.empty() || !request.said.empty());
+  const bool is_locked_out = request.login != nullptr && (failure.empty() || !request.last_nonblank_line.empty());
   request.failure = is_locked_out ? "the server did not accept \"login\"" : failure;
   if (request.failure.empty()) have_worked_.insert(request.request);
   if (request.failure.empty() && request.needs_complete_response())
     request.request->json ? on_json(request, request.document) : filter_response(request);
   const bool misfits =
-      request.failure.empty() && request.must_fit != nullptr && (!request.fits || request.has_untruth);
+      request.failure.empty() && request.must_match != nullptr && (!request.fits || request.has_false_result);
   request.says_no |=
-      misfits && (request.request->form != scenario::RequestSpec::Form::send || !request.said.empty());
+      misfits && (request.request->form != scenario::RequestSpec::Form::send || !request.last_nonblank_line.empty());
   if (misfits && request.request->needs_truth)
     request.failure =
         request.request->jq.empty() ? "the answer is empty" : "the jq filter gives nothing, null or false";
   else if (misfits)
-    request.failure = request.said.empty() ? "the answer is empty, and does not match the pattern"
+    request.failure = request.last_nonblank_line.empty() ? "the answer is empty, and does not match the pattern"
                                            : "no line of the answer matches the pattern";
-  if (!request.failure.empty() && !request.said.empty())
-    request.failure += "; its last line is " + quoted_output(request.said);
+  if (!request.failure.empty() && !request.last_nonblank_line.empty())
+    request.failure += "; its last line is " + quoted_output(request.last_nonblank_line);
 }
 
 /// Ends a request whose timeout has expired, with the most helpful reason.
@@ -409,13 +409,13 @@ void Requests::give_up(Request& request) {
   if (request.is_input() && !cluster_.program(request.node).standard().has_read_all())
     return end(request, "the server did not read its standard input within " + within);
   if (request.last_line != nullptr) return end(request, "no line that fits \"until\" came within " + within);
-  if (request.is_input() && request.must_fit == nullptr) return end(request, "");
+  if (request.is_input() && request.must_match == nullptr) return end(request, "");
   if (request.http) return end(request, "no complete answer came within " + within);
   const bool awaits_a_line =
-      request.must_fit != nullptr && (request.request->jq.empty() || request.is_input());
-  request.says_no = awaits_a_line && !request.is_input() && !(request.said + request.partial).empty();
+      request.must_match != nullptr && (request.request->jq.empty() || request.is_input());
+  request.says_no = awaits_a_line && !request.is_input() && !(request.last_nonblank_line + request.partial).empty();
   if (!request.is_input() && !have_worked_.contains(request.request) &&
-      (request.said + request.partial).empty())
+      (request.last_nonblank_line + request.partial).empty())
     return end(request, fmt::format("no answer came within {}. If the server does not answer this request, "
                                     "send it with a command, such as "
                                     "run = \"bash -c 'echo {{version}} >/dev/tcp/{{address}}/{{port}}'\"",

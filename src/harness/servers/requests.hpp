@@ -128,7 +128,7 @@ class Requests {
     Duration timeout;
     Done done;
     Line line = {};
-    const scenario::Pattern* must_fit = nullptr;
+    const scenario::Pattern* must_match = nullptr;
     const scenario::Pattern* last_line = nullptr;
     std::function<void(const Response&)> inquirer = {};
 
@@ -140,17 +140,17 @@ class Requests {
     std::unique_ptr<HttpResponse> http = {};
     std::string unsent = {};
     std::string partial = {};   // The incomplete last line of the response.
-    std::string said = {};      // The last non-blank line, for error messages.
+    std::string last_nonblank_line = {};      // The last non-blank line, for error messages.
     std::string document = {};  // The response so far, if it is parsed as one JSON document.
     scenario::LineWindow window = {};
     Tick answered = kNever;  // For standard input: when the response in the log counts as complete.
     std::string text = {};   // The start of the response, for `inquirer` and the run log.
-    bool is_journaled = false;
+    bool is_in_run_log = false;
     bool is_operation = false;
     bool says_no = false;
     bool fits = false;
     // Whether the filter gave false or null, although `needs_only_truths` forbids that.
-    bool has_untruth = false;
+    bool has_false_result = false;
     std::string filter_error = {};
     bool has_last_line = false;
     bool is_over = false;

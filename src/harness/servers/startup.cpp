@@ -97,8 +97,8 @@ void Startup::act() {
     if (is_serving(node) && !cluster_.identities().is_awaited(node)) {
       nodes_[node] = {.is_ready = true};
       const bool is_set_up = ready_(node);
-      if (owing_.contains(node) || (has_set_up_ && !is_set_up && server.setup && !server.setup->on_first))
-        set_up(node, owing_.contains(node));
+      if (pending_setups_.contains(node) || (has_set_up_ && !is_set_up && server.setup && !server.setup->on_first))
+        set_up(node, pending_setups_.contains(node));
     } else if (has_ready_request(node) && !nodes_[node].has_reported_ready &&
                nodes_[node].due <= cluster_.now()) {
       ask(ready_of(node).value(), node);
@@ -130,11 +130,11 @@ void Startup::ask(const scenario::RequestSpec& ready, NodeId node) {
 }
 
 void Startup::set_up(NodeId node, bool must_succeed) {
-  if (must_succeed) owing_.insert(node);
+  if (must_succeed) pending_setups_.insert(node);
   requests_.operate(
       "setup", cluster_.server(node).setup.value(), node, {}, must_succeed ? kNever : Requests::kTimeout,
       [this, node, must_succeed](const std::string& failure) {
-        owing_.erase(node);
+        pending_setups_.erase(node);
         if (failure.empty()) return;
         if (must_succeed)
           throw CannotRun(fmt::format("\"setup\" in [nodes] failed on node {}: {}{}", node, failure,

@@ -55,7 +55,7 @@ class Startup {
   bool is_ready(NodeId node) const { return nodes_[node].is_ready; }
   bool is_starting(NodeId node) const { return nodes_[node].is_starting; }
   Tick all_ready_at() const { return all_ready_at_; }
-  bool is_set_up() const { return has_set_up_ && owing_.empty(); }
+  bool is_set_up() const { return has_set_up_ && pending_setups_.empty(); }
 
   /// Whether the cluster is still waiting for this node to become ready. It does not wait for a finished job.
   bool is_awaited(NodeId node) const;
@@ -108,7 +108,7 @@ class Startup {
   std::map<NodeId, std::string> exits_;  // How each node last exited under a restart policy.
   bool has_set_up_ = false;
   Tick all_ready_at_ = 0;
-  std::set<NodeId> owing_;  // Nodes whose initial `setup` has yet to succeed.
+  std::set<NodeId> pending_setups_;  // Nodes whose initial `setup` has yet to succeed.
 };
 
 }  // namespace hearsay::harness

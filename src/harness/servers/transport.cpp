@@ -27,9 +27,9 @@
 namespace hearsay::harness {
 namespace {
 
-class Packets final : public Transport {
+class ServerTransport final : public Transport {
  public:
-  explicit Packets(const TransportContext& parts)
+  explicit ServerTransport(const TransportContext& parts)
       : cluster_(parts.cluster),
         observed_(parts.history.observed_versions()),
         lifecycles_(parts.history.lifecycles()),
@@ -305,7 +305,7 @@ std::string identity_of_run(const scenario::Scenario& scenario) {
 
 /// Sets the cluster options for servers. The environment disables HTTP proxies, which nodes cannot reach, and
 /// Python's buffering of output to a pipe.
-void equip_servers(const scenario::Scenario& scenario, Cluster::Options& options) {
+void configure_server_cluster(const scenario::Scenario& scenario, Cluster::Options& options) {
   const scenario::Server& server = scenario.programs.server.value();
   options.has_network = true;
   options.shares_machine = server.one_process;
@@ -317,7 +317,7 @@ void equip_servers(const scenario::Scenario& scenario, Cluster::Options& options
 
 /// The default recovery period is long, since real servers recover slowly: some retry a lost peer only every
 /// 30 s, and only with some probability.
-PhaseTiming pace_of_servers(const scenario::Scenario& scenario) {
+PhaseTiming server_timing(const scenario::Scenario& scenario) {
   const Duration recovery_period = scenario.clients.recovery_period.value_or(
       scenario::recovery_period_for_bounds(scenario, 180 * kSecond));
   return {.is_watched = true,
@@ -327,13 +327,13 @@ PhaseTiming pace_of_servers(const scenario::Scenario& scenario) {
 
 }  // namespace
 
-TransportKind packets() {
+TransportKind server_transport() {
   return {.world = "servers",
           .needs_virtual_time = "a server runs only in virtual time, so that it opens no real port",
-          .equip = equip_servers,
-          .pace = pace_of_servers,
+          .configure_cluster = configure_server_cluster,
+          .pace = server_timing,
           .make = [](const TransportContext& parts) -> std::unique_ptr<Transport> {
-            return std::make_unique<Packets>(parts);
+            return std::make_unique<ServerTransport>(parts);
           }};
 }
 

@@ -120,7 +120,7 @@ void Watcher::mark_dirty(NodeId node, Duration gap) {
   watched.sooner = std::min(watched.sooner, std::max(cluster_.now(), last_asked(node) + gap));
 }
 
-void Watcher::hurry(NodeId node, Tick since) {
+void Watcher::poll_soon(NodeId node, Tick since) {
   constexpr Duration kMin = 400 * kMillisecond;
   const std::uint32_t drawn = cluster_.randomness().with("polls").block(0, 0, 0, 0)[0];
   mark_dirty(node, std::max(kMin, cluster_.now() - since) / 800 * (100 + drawn % 200));
@@ -128,7 +128,7 @@ void Watcher::hurry(NodeId node, Tick since) {
 
 void Watcher::note_event() {
   last_event_ = cluster_.now();
-  for (Watched& watched : nodes_) watched.rests_until = 0;
+  for (Watched& watched : nodes_) watched.backoff_until = 0;
 }
 
 Tick Watcher::due(NodeId node) const {
@@ -136,7 +136,7 @@ Tick Watcher::due(NodeId node) const {
   if (watched.due == kNever) return kNever;
   if (follows(node) || watched.is_stale) return std::min(watched.due, watched.sooner);
   if (hooks_.wants && !hooks_.wants(node)) return kNever;
-  return std::min(std::max(watched.due, watched.rests_until), watched.sooner);
+  return std::min(std::max(watched.due, watched.backoff_until), watched.sooner);
 }
 
 Tick Watcher::next() const {
@@ -273,7 +273,7 @@ void Watcher::ended(NodeId node, const std::string& failure) {
     hooks_.saw(watched.response);
   }
   const Tick now = cluster_.now();
-  watched.rests_until =
+  watched.backoff_until =
       hooks_.is_stuck && hooks_.is_stuck() ? now + (now - last_event_) / kPartsOfPrecision : 0;
 }
 

@@ -92,7 +92,7 @@ class Watcher {
   /// Schedules an early poll while a metric is timing a violation that began at `since`. The interval is
   /// about a quarter of the violation's duration so far. The seed varies that fraction, so that the
   /// measurement errors of many runs average out.
-  void hurry(NodeId node, Tick since);
+  void poll_soon(NodeId node, Tick since);
 
   bool is_dirty(NodeId node) const { return nodes_[node].dirty_since != kNever; }
   Tick last_asked(NodeId node) const { return nodes_[node].response.asked; }
@@ -102,7 +102,7 @@ class Watcher {
   void act();
 
   /// Call this when the cluster has formed. Until then, the polling interval is capped at a few seconds.
-  void slow_down() { has_formed_ = true; }
+  void note_formed() { has_formed_ = true; }
 
   /// Polls every node immediately, regardless of the interval. `is_current` is true once all these requests
   /// have completed.
@@ -144,7 +144,7 @@ class Watcher {
     Tick since = kNever;
     Tick dirty_since = kNever;
     Tick sooner = kNever;   // The earlier due time that `mark_dirty` has set, or kNever.
-    Tick rests_until = 0;   // No regular poll before this time (see `Hooks::is_stuck`).
+    Tick backoff_until = 0;   // No regular poll before this time (see `Hooks::is_stuck`).
     bool is_open = false;   // Whether a request is in progress.
     bool is_stale = false;  // Whether the request that `ask_again` demands has yet to complete.
     std::string failure = {};

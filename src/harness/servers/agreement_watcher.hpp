@@ -14,10 +14,10 @@
 
 namespace hearsay::harness {
 
-class Statements {
+class AgreementWatcher {
  public:
   /// All arguments must outlive this object.
-  Statements(const Cluster& cluster, Requests& requests, history::History& history);
+  AgreementWatcher(const Cluster& cluster, Requests& requests, history::History& history);
 
   Watcher& watcher() { return watcher_; }
 
@@ -30,7 +30,7 @@ class Statements {
   std::optional<std::string> why_nothing() const;
 
  private:
-  void hurry_while_apart(Tick now);
+  void poll_while_disagreeing(Tick now);
 
   const history::History& history_;
   Watcher watcher_;
