@@ -16,15 +16,15 @@ struct Stake {
 // The stakes below 1. Small stakes grow fastest if the true mean is just above the bound, and large ones if
 // the values are far above the bound or vary little. Spacing the stakes by a factor of two loses at most a
 // fifth of the growth rate of the best stake.
-constexpr std::array kCautious = {1.0 / 4096, 1.0 / 2048, 1.0 / 1024, 1.0 / 512, 1.0 / 256, 1.0 / 128,
+constexpr std::array kPartialStakes = {1.0 / 4096, 1.0 / 2048, 1.0 / 1024, 1.0 / 512, 1.0 / 256, 1.0 / 128,
                                   1.0 / 64,   1.0 / 32,   1.0 / 16,   1.0 / 8,   1.0 / 4,   1.0 / 2,
                                   3.0 / 4,    7.0 / 8,    15.0 / 16,  31.0 / 32, 63.0 / 64};
-constexpr double kAllWeight = 0.5;
+constexpr double kWeightOfFullStake = 0.5;
 constexpr auto kStakes = [] {
-  std::array<Stake, kCautious.size() + 1> stakes{};
-  for (std::size_t i = 0; i < kCautious.size(); ++i)
-    stakes[i] = {kCautious[i], (1 - kAllWeight) / kCautious.size()};
-  stakes.back() = {1, kAllWeight};
+  std::array<Stake, kPartialStakes.size() + 1> stakes{};
+  for (std::size_t i = 0; i < kPartialStakes.size(); ++i)
+    stakes[i] = {kPartialStakes[i], (1 - kWeightOfFullStake) / kPartialStakes.size()};
+  stakes.back() = {1, kWeightOfFullStake};
   return stakes;
 }();
 

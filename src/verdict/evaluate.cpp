@@ -103,7 +103,7 @@ ExpectationResult evaluate_one(const Scenario& scenario, std::size_t index, cons
            !part.versions.empty())
     evaluate_rate(scenario, condition, part, wrong_fail, evaluated);
   else {
-    evaluated.why = nothing_during(evaluated.during);
+    evaluated.why = describe_empty_phase(evaluated.during);
     evaluated.is_unobserved = true;
   }
   if (outcome.programs && evaluated.verdict == Verdict::pass && !evaluated.is_waived)
@@ -200,7 +200,7 @@ ScenarioResult evaluate(const Scenario& scenario, const Outcome& outcome, std::s
   else if (worst(evaluation) == Verdict::pass && has_lost_a_node(scenario, outcome))
     evaluation.reasons.emplace_back(
         "another crash or hang has ended a node, so it may hide the bug of this test");
-  evaluation.bugs = faults_off_their_chance(outcome);
+  evaluation.bugs = faults_with_implausible_hits(outcome);
   // If there is a reason, such as an interruption, it already explains why metrics were not observed.
   if (evaluation.reasons.empty()) evaluation.unevaluated = unevaluated_in(scenario, evaluation);
   evaluation.verdict = worst(evaluation);

@@ -63,7 +63,7 @@ void add_faults_without_hit(const scenario::Scenario& scenario, const metrics::O
     evaluation.reasons.push_back(std::move(*why));
 }
 
-std::vector<std::string> faults_off_their_chance(const metrics::Outcome& outcome) {
+std::vector<std::string> faults_with_implausible_hits(const metrics::Outcome& outcome) {
   constexpr double kRarest = 1e-9;
   std::vector<std::string> bugs;
   for (const FaultHits& fault : outcome.faults) {

@@ -20,6 +20,6 @@ void add_faults_without_hit(const scenario::Scenario& scenario, const metrics::O
 
 /// A self-check of Hearsay. Returns one sentence for each fault with independent random draws whose number of
 /// hits contradicts its configured probability (p < 10^-9). Only a bug in Hearsay explains that.
-std::vector<std::string> faults_off_their_chance(const metrics::Outcome& outcome);
+std::vector<std::string> faults_with_implausible_hits(const metrics::Outcome& outcome);
 
 }  // namespace hearsay::verdict

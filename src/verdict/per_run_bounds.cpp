@@ -32,7 +32,7 @@ using metrics::RunValue;
 using scenario::Expectation;
 using scenario::Scenario;
 
-constexpr double kNotSeen = std::numeric_limits<double>::quiet_NaN();
+constexpr double kUnobservedValue = std::numeric_limits<double>::quiet_NaN();
 
 /// Converts an observed value to its unit in the JSON report, where times are in milliseconds. Returns
 /// nothing for an infinite time.
@@ -59,7 +59,7 @@ std::string in_words(const Condition& condition, double observed, const Outcome&
 
 /// Whether a value that violates `condition` in an interrupted run might have come to satisfy it, had the run
 /// continued.
-bool may_turn(const Condition& condition, double observed) {
+bool may_hold_if_continued(const Condition& condition, double observed) {
   const Monotonicity monotonicity = monotonicity_of(condition);
   if (monotonicity == Monotonicity::free) return true;
   const bool too_low = observed < condition.bound || condition.comparison == CompareOp::above;
@@ -112,7 +112,7 @@ Verdict evaluate(const Condition& condition, const RunValue& value) {
 struct Worst {
   Verdict verdict = Verdict::pass;
   std::size_t run = 0;
-  RunValue value = {kNotSeen, kNotSeen};
+  RunValue value = {kUnobservedValue, kUnobservedValue};
 };
 
 bool is_worse(const Condition& condition, double value, double than) {
@@ -146,7 +146,7 @@ bool is_optional(const Scenario& scenario, std::size_t expectation) {
 
 /// Whether `outcome` has the values of its individual runs. Rows from the first store schema have only the
 /// merged metrics.
-bool knows_each_run(const Outcome& outcome) { return outcome.runs == 1 || !outcome.run_values.empty(); }
+bool has_per_run_values(const Outcome& outcome) { return outcome.runs == 1 || !outcome.run_values.empty(); }
 
 /// Returns the value of one expectation's metric in each run.
 std::vector<RunValue> by_run(const Scenario& scenario, std::size_t expectation, const Outcome& outcome) {
@@ -292,7 +292,7 @@ std::string with_explanation(const Condition& condition, double value, const std
 
 /// Explains why a count of 0 is no evidence that the check held: the check does not apply, or its violations
 /// were tolerated. Returns nothing if the 0 is real evidence.
-std::optional<std::string> why_zero_says_nothing(const checks::MetricSpec& metric,
+std::optional<std::string> why_zero_is_no_evidence(const checks::MetricSpec& metric,
                                                  const metrics::ProgramResult& run_result) {
   if (const auto why = run_result.inapplicable.find(metric.name); why != run_result.inapplicable.end())
     return "does not apply: " + why->second;
@@ -303,11 +303,11 @@ std::optional<std::string> why_zero_says_nothing(const checks::MetricSpec& metri
 }  // namespace
 
 std::vector<RunValue> run_values_of(const Scenario& scenario, const Outcome& run) {
-  std::vector<RunValue> values(scenario.expectations.size(), {kNotSeen, kNotSeen});
+  std::vector<RunValue> values(scenario.expectations.size(), {kUnobservedValue, kUnobservedValue});
   for (std::size_t i = 0; i < scenario.expectations.size(); ++i) {
     if (scenario.expectations[i].condition.is_rate()) continue;
     const auto value = [&](const Outcome& outcome) {
-      return observed(scenario, scenario.expectations[i], outcome).value_or(kNotSeen);
+      return observed(scenario, scenario.expectations[i], outcome).value_or(kUnobservedValue);
     };
     const double seen = value(run);
     values[i] = {seen, seen};
@@ -321,7 +321,7 @@ std::vector<RunValue> run_values_of(const Scenario& scenario, const Outcome& run
 std::optional<std::vector<std::uint64_t>> runs_that_hold(const Scenario& scenario, std::size_t expectation,
                                                          const Outcome& outcome, Verdict min) {
   const Condition& condition = scenario.expectations.at(expectation).condition;
-  if (condition.is_rate() || !knows_each_run(outcome)) return {};
+  if (condition.is_rate() || !has_per_run_values(outcome)) return {};
   std::vector<std::uint64_t> held;
   for (const RunValue& value : by_run(scenario, expectation, outcome))
     held.push_back(evaluate(condition, value) >= min ||
@@ -334,7 +334,7 @@ std::optional<std::vector<std::uint64_t>> runs_that_hold(const Scenario& scenari
 std::optional<std::size_t> worst_run(const Scenario& scenario, std::size_t expectation,
                                      const Outcome& outcome) {
   const Condition& condition = scenario.expectations.at(expectation).condition;
-  if (condition.is_rate() || !knows_each_run(outcome)) return {};
+  if (condition.is_rate() || !has_per_run_values(outcome)) return {};
   return worst_of(condition, by_run(scenario, expectation, outcome)).run;
 }
 
@@ -355,7 +355,7 @@ std::string why_no_version(const Outcome& outcome) {
                                   : "in some runs, no node acknowledged a write";
 }
 
-std::string nothing_during(const std::string& phase) {
+std::string describe_empty_phase(const std::string& phase) {
   return fmt::format("no version was published during {}", quote(phase));
 }
 
@@ -369,7 +369,7 @@ void evaluate_per_run_bound(const Scenario& scenario, std::size_t expectation, c
     evaluated.obstacle =
         evaluated.during.empty()
             ? why_unobserved(condition, outcome)
-            : nothing_during(evaluated.during) +
+            : describe_empty_phase(evaluated.during) +
                   (runs.size() > 1 ? fmt::format(" in seed {}", outcome.seed + worst.run) : "");
     evaluated.why =
         (condition.spec != nullptr && outcome.programs ? "not checked: " : "") + evaluated.obstacle;
@@ -381,7 +381,7 @@ void evaluate_per_run_bound(const Scenario& scenario, std::size_t expectation, c
   }
   evaluated.verdict = worst.verdict;
   if (condition.spec != nullptr && outcome.programs && value == 0 && worst.verdict == Verdict::pass)
-    if (std::optional<std::string> why = why_zero_says_nothing(*condition.spec, *outcome.programs)) {
+    if (std::optional<std::string> why = why_zero_is_no_evidence(*condition.spec, *outcome.programs)) {
       evaluated.why = std::move(*why);
       evaluated.is_waived = true;
       return;
@@ -394,7 +394,7 @@ void evaluate_per_run_bound(const Scenario& scenario, std::size_t expectation, c
     evaluated.why =
         with_explanation(condition, value, evaluated.why, explanation_of(condition, outcome, worst.run));
   std::vector<std::string> which;
-  if (outcome.runs > 1 && knows_each_run(outcome))
+  if (outcome.runs > 1 && has_per_run_values(outcome))
     which.push_back(fmt::format("seed {}", outcome.seed + worst.run));
   const auto failed = std::ranges::count(runs, Verdict::fail,
                                          [&](const RunValue& each) { return evaluate(condition, each); });
@@ -405,7 +405,7 @@ void evaluate_per_run_bound(const Scenario& scenario, std::size_t expectation, c
   if (worst.verdict == Verdict::inconclusive) evaluated.why += "; " + why_unsure(scenario, outcome);
   if (condition.metric == MetricId::lost && evaluated.verdict == Verdict::pass)
     evaluated.why += other_lost_versions(condition, outcome, evaluated.during);
-  if (worst.verdict != Verdict::fail || !outcome.interrupted || !may_turn(condition, value)) return;
+  if (worst.verdict != Verdict::fail || !outcome.interrupted || !may_hold_if_continued(condition, value)) return;
   // Only the last run was interrupted, so a failure in an earlier run stands.
   if (worst_of(condition, std::span(runs).first(runs.size() - 1)).verdict == Verdict::fail) return;
   evaluated.verdict = Verdict::inconclusive;

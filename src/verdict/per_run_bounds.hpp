@@ -16,7 +16,7 @@ namespace hearsay::verdict {
 /// Explains why some run of `outcome` has no version to evaluate.
 std::string why_no_version(const metrics::Outcome& outcome);
 
-std::string nothing_during(const std::string& phase);
+std::string describe_empty_phase(const std::string& phase);
 
 /// Returns the index of the run that decides the verdict on the expectation with index `expectation`. Returns
 /// nothing for a rate, or if `outcome` comes from an old store without per-run values.

@@ -35,7 +35,7 @@ void lose(VersionRecord& version) {
 }
 
 /// Returns an upper bound on the messages that external clients caused by delivering versions to nodes.
-std::uint64_t helped(const Outcome& outcome) {
+std::uint64_t max_externally_caused_messages(const Outcome& outcome) {
   if (outcome.delivered_externally == 0) return 0;
   std::uint64_t max = 0;
   for (const VersionRecord& version : outcome.versions) max = std::max(max, version.sent);
@@ -45,7 +45,7 @@ std::uint64_t helped(const Outcome& outcome) {
 
 /// Subtracts a total of `messages` from the `sent` counts of the versions, starting with the first. Only the
 /// sum of the counts matters.
-void untell(std::vector<VersionRecord>& versions, std::uint64_t messages) {
+void subtract_sent_messages(std::vector<VersionRecord>& versions, std::uint64_t messages) {
   for (VersionRecord& version : versions) {
     const std::uint64_t fewer = std::min(messages, version.sent);
     version.sent -= fewer;
@@ -114,7 +114,7 @@ void converge(Outcome& outcome) {
 
 /// Applies the best case to programs that still had unread messages when the run ended: assumes that no write
 /// is missing.
-void take_in(Outcome& outcome) {
+void assume_unread_messages_arrive(Outcome& outcome) {
   if (!outcome.programs || !outcome.programs->busy) return;
   for (metrics::StatsByMetric& run : outcome.programs->stats)
     for (auto& [name, stats] : run)
@@ -125,7 +125,7 @@ void take_in(Outcome& outcome) {
 Outcome at_best(const Outcome& outcome) {
   Outcome best = outcome;
   converge(best);
-  take_in(best);
+  assume_unread_messages_arrive(best);
   if (best.recovery && best.recovery->longest != kNever)
     best.recovery->longest = std::max<Duration>(best.recovery->longest - best.recovery->late, 0);
   recover(best, 0);
@@ -135,7 +135,7 @@ Outcome at_best(const Outcome& outcome) {
     else if (version.earliest != kNever)
       commit(version, version.earliest);
   }
-  std::uint64_t others = helped(outcome);
+  std::uint64_t others = max_externally_caused_messages(outcome);
   for (const VersionRecord& version : outcome.foreign) others += version.sent;
   const auto less = [](std::uint64_t by) {
     return [by](std::uint64_t& count) { count -= std::min(count, by); };
@@ -143,7 +143,7 @@ Outcome at_best(const Outcome& outcome) {
   change_counts(best, less(others + outcome.near_windows.sent), less(others + outcome.near_windows.hit));
   const std::uint64_t copies = outcome.messages.duplicated - best.messages.duplicated;
   less(others + copies)(best.messages.sent);
-  untell(best.versions, helped(outcome) + copies);
+  subtract_sent_messages(best.versions, max_externally_caused_messages(outcome) + copies);
   return best;
 }
 
@@ -160,10 +160,10 @@ Outcome at_worst(const Outcome& outcome) {
   // if some message fault never hit.
   const bool may_do_more = std::ranges::any_of(
       outcome.faults, [](const FaultHits& fault) { return fault.hit == 0 && !fault.off && !fault.on_nodes; });
-  const std::uint64_t more = helped(outcome) + outcome.near_windows.sent;
+  const std::uint64_t more = max_externally_caused_messages(outcome) + outcome.near_windows.sent;
   const auto add = [=](std::uint64_t& count) { count += count > 0 || may_do_more ? more : 0; };
   change_counts(worst, add, add);
-  const std::uint64_t told = helped(outcome) + worst.messages.duplicated - outcome.messages.duplicated;
+  const std::uint64_t told = max_externally_caused_messages(outcome) + worst.messages.duplicated - outcome.messages.duplicated;
   worst.messages.sent += told;
   if (!worst.versions.empty()) worst.versions.front().sent += told;
   return worst;
