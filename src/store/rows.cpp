@@ -63,7 +63,7 @@ Totals totals_of(const StoredRow& measured) {
   return totals;
 }
 
-StoredRow measured_of(const Totals& totals) {
+StoredRow stored_row_of(const Totals& totals) {
   StoredRow measured;
   measured.theory = totals.theory;
   measured.has_details = totals.details.has_value();
@@ -180,7 +180,7 @@ void read_versions(Database& database, std::int64_t row, Schema schema, Outcome&
   }
 }
 
-void read_taken(Database& database, std::int64_t row, Outcome& outcome) {
+void read_dropped_messages(Database& database, std::int64_t row, Outcome& outcome) {
   Statement records = records_of(database, "taken", row, "run, version, fault");
   auto version = outcome.versions.begin();
   while (records.next()) {
@@ -287,11 +287,11 @@ StoredRow read_row(Database& database, std::int64_t row, Schema schema, const st
   found.skip();
   const std::string checksum = found.take_text();
   const auto totals = record_at<Totals>(found, 0, schema);
-  StoredRow measured = measured_of(totals);
+  StoredRow measured = stored_row_of(totals);
   measured.origin = read_origin(database, row, schema, started_by);
   Outcome& outcome = measured.outcome;
   read_versions(database, row, schema, outcome);
-  read_taken(database, row, outcome);
+  read_dropped_messages(database, row, outcome);
   outcome.faults = read_list<FaultHits>(database, "faults", row, "fault", schema);
   read_numbers(records_of(database, "fault_times", row, "fault, place"), outcome.faults, &FaultHits::times);
   outcome.phases = read_list<PhaseMessages>(database, "phases", row, "place");

@@ -41,7 +41,7 @@ void Database::Close::operator()(sqlite3* database) const {
   sqlite3_close(database);
 }
 
-void Statement::GiveBack::operator()(sqlite3_stmt* statement) const {
+void Statement::ReturnToCache::operator()(sqlite3_stmt* statement) const {
   // Ignore the result: it repeats the last step's error, which has already been thrown.
   sqlite3_reset(statement);
   sqlite3_clear_bindings(statement);

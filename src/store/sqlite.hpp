@@ -101,7 +101,7 @@ class Statement {
 
  private:
   friend class Database;
-  struct GiveBack {
+  struct ReturnToCache {
     void operator()(sqlite3_stmt* statement) const;
     Database* database;
   };
@@ -110,7 +110,7 @@ class Statement {
   void check(int code) const;
   [[noreturn]] void fail(int code) const { handle_.get_deleter().database->fail(code); }
 
-  std::unique_ptr<sqlite3_stmt, GiveBack> handle_;
+  std::unique_ptr<sqlite3_stmt, ReturnToCache> handle_;
   int parameter_ = 0;
   int column_ = 0;
 };

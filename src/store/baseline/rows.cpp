@@ -36,7 +36,7 @@ class Line {
   }
 
   /// Consumes the single space between two numbers. Returns true if there was one, or if the line has ended.
-  bool parted() { return at_end() || (take(' ') && !at_end()); }
+  bool take_separator() { return at_end() || (take(' ') && !at_end()); }
 
  private:
   std::string_view rest_;
@@ -71,7 +71,7 @@ std::optional<std::vector<std::uint64_t>> decoded(std::string_view text, std::ui
       times = *value;
       value = next();
     }
-    if (!value || times == 0 || times > count - values.size() || !line.parted()) return {};
+    if (!value || times == 0 || times > count - values.size() || !line.take_separator()) return {};
     values.insert(values.end(), times, *value);
   }
   return values.size() == count ? std::optional(std::move(values)) : std::nullopt;
@@ -84,7 +84,7 @@ std::optional<std::vector<std::uint64_t>> decoded_flags(std::string_view text, s
   Line line(text);
   for (bool committed = true; !line.at_end(); committed = !committed) {
     const std::optional<std::uint64_t> length = line.number();
-    if (!length || *length > runs * versions - at || !line.parted()) return {};
+    if (!length || *length > runs * versions - at || !line.take_separator()) return {};
     const std::uint64_t end = at + *length;
     while (committed && at < end) {
       const std::uint64_t in_this_run = std::min(end - at, versions - at % versions);

@@ -55,7 +55,7 @@ bool is_in_old_night(const SearchRecord& search, const SearchRecord& night) {
 }
 
 /// A night with its totals, which are computed once and used for all signatures.
-struct Counted {
+struct NightTotals {
   std::size_t index;
   const SearchRecord* record;
   RunCounts generated = record->generated();
@@ -96,7 +96,7 @@ bool may_hide(const std::string& signature, const RunCounts& then, const RunCoun
          });
 }
 
-bool may_hide(const std::string& signature, const Counted& then, const Counted& now) {
+bool may_hide(const std::string& signature, const NightTotals& then, const NightTotals& now) {
   return may_hide(signature, then.generated, now.generated) ||
          std::ranges::any_of(then.record->tests, [&](const auto& test) {
            const RunCounts* const counts = now.counts_of_test(test.first);
@@ -123,7 +123,7 @@ struct Absence {
 ///    faults.
 ///  - It does not repeat another run. A seed always generates the same runs, so each seed counts once, and
 ///    runs of a seed that missed the signature before do not count.
-void weigh(const Reproducer& bug, const std::string& test, std::span<const Counted> nights, std::size_t last,
+void add_absence_evidence(const Reproducer& bug, const std::string& test, std::span<const NightTotals> nights, std::size_t last,
            Absence& absence) {
   struct OfSeed {
     std::uint64_t sightings = 0, before = 0, since = 0;
@@ -132,7 +132,7 @@ void weigh(const Reproducer& bug, const std::string& test, std::span<const Count
   bool has_come = false;
   // Nights before the first occurrence count only if they have the same build, which must have had the bug
   // already.
-  const auto first = std::ranges::find_if(nights, [&](const Counted& night) {
+  const auto first = std::ranges::find_if(nights, [&](const NightTotals& night) {
     return &night == &nights[last] || occurrences_of(bug.signature, night.total).runs > 0;
   });
   std::uint64_t too_early = std::numeric_limits<std::uint64_t>::max();
@@ -167,15 +167,15 @@ void weigh(const Reproducer& bug, const std::string& test, std::span<const Count
 }
 
 /// Describes the evidence that a signature that is no longer seen is gone. Also sets `trend.may_be_hidden`.
-std::string text_of_absence(Trend& trend, std::span<const Counted> nights, std::size_t last) {
+std::string text_of_absence(Trend& trend, std::span<const NightTotals> nights, std::size_t last) {
   constexpr double kUnlikely = 0.05;
   const SearchRecord& then = *nights[last].record;
   const SearchRecord& now = *nights.back().record;
   Absence absence;
   if (!then.conditions.empty()) {
-    weigh(trend.reproducer, std::string(kGenerated), nights, last, absence);
+    add_absence_evidence(trend.reproducer, std::string(kGenerated), nights, last, absence);
     for (const auto& [name, test] : then.tests)
-      if (name != kGenerated) weigh(trend.reproducer, name, nights, last, absence);
+      if (name != kGenerated) add_absence_evidence(trend.reproducer, name, nights, last, absence);
   }
   std::string text = fmt::format(
       "{} made since night {}{}. Until then it came in {} of {}",
@@ -184,7 +184,7 @@ std::string text_of_absence(Trend& trend, std::span<const Counted> nights, std::
                                        : fmt::format(", and {} of them could have shown it", absence.runs),
       trend.count, format_count(trend.runs, "run"));
   trend.may_be_hidden =
-      absence.chance >= kUnlikely && std::ranges::any_of(nights.subspan(last + 1), [&](const Counted& night) {
+      absence.chance >= kUnlikely && std::ranges::any_of(nights.subspan(last + 1), [&](const NightTotals& night) {
         return may_hide(trend.reproducer.signature, nights[last], night);
       });
   if (trend.may_be_hidden)
@@ -199,7 +199,7 @@ std::string text_of_absence(Trend& trend, std::span<const Counted> nights, std::
   return text;
 }
 
-std::vector<Trend> trends_in(std::span<const Counted> nights) {
+std::vector<Trend> trends_in(std::span<const NightTotals> nights) {
   struct Seen {
     Trend trend;
     std::size_t first = 0, last = 0;
@@ -261,11 +261,11 @@ std::vector<Trend> trends_in(std::span<const Counted> nights) {
 
 /// Computes `NightHistory::runs_without_news`. A seed always generates the same runs, so a night adds only
 /// the passed runs beyond those of earlier nights with the same seed.
-std::uint64_t runs_without_news(std::span<const Counted> nights, const std::vector<Trend>& trends) {
+std::uint64_t runs_without_news(std::span<const NightTotals> nights, const std::vector<Trend>& trends) {
   const std::uint64_t newest = trends.empty() ? 0 : std::ranges::max(trends, {}, &Trend::first_run).first_run;
   std::map<std::uint64_t, std::uint64_t> passed;
   std::uint64_t runs = 0;
-  for (const Counted& night : nights) {
+  for (const NightTotals& night : nights) {
     if (night.record->conditions != nights.back().record->conditions) continue;
     std::uint64_t& of_seed = passed[night.record->identity.seed];
     const std::uint64_t added = night.total.passed - std::min(night.total.passed, of_seed);
@@ -331,9 +331,9 @@ std::string history_of(const std::string& program) {
 }
 
 std::vector<NightHistory> histories_of(const Nights& nights) {
-  std::map<std::string, std::vector<Counted>> by_name;
+  std::map<std::string, std::vector<NightTotals>> by_name;
   for (std::size_t i = 0; i < nights.all.size(); ++i) {
-    std::vector<Counted>& own = by_name[history_of(nights.all[i].record.identity.program)];
+    std::vector<NightTotals>& own = by_name[history_of(nights.all[i].record.identity.program)];
     own.push_back({.index = i,
                    .record = &nights.all[i].record,
                    .runs_before = own.empty() ? 0 : own.back().runs_before + own.back().total.runs});
@@ -342,7 +342,7 @@ std::vector<NightHistory> histories_of(const Nights& nights) {
   std::map<std::string, std::uint64_t> first_nights;
   for (const auto& [name, own] : by_name) {
     NightHistory& history = histories.emplace_back(NightHistory{.name = name, .trends = trends_in(own)});
-    for (const Counted& night : own) {
+    for (const NightTotals& night : own) {
       history.nights.push_back(night.index);
       history.runs += night.total.runs;
       for (const auto& [item, count] : night.total.counts) history.counts[item] += count;

@@ -44,9 +44,9 @@ std::string text_of_reach(const SearchReach& reach) {
 }
 
 /// Builds the `Summary` of a record.
-class Conclusions {
+class SummaryBuilder {
  public:
-  Conclusions(const SearchRecord& record, SummaryScope scope) : record_(record), scope_(scope) {
+  SummaryBuilder(const SearchRecord& record, SummaryScope scope) : record_(record), scope_(scope) {
     summary_ = {
         .identity = record.identity,
         .runs = total_.runs,
@@ -301,7 +301,7 @@ std::vector<TestSummary> lines_of_runs(const SearchRecord& record) {
 }
 
 Summary summarize(const SearchRecord& record, SummaryScope scope) {
-  return Conclusions(record, scope).draw();
+  return SummaryBuilder(record, scope).draw();
 }
 
 }  // namespace hearsay::record
