@@ -24,7 +24,7 @@ namespace {
 using verdict::Verdict;
 
 /// Gathers the verdicts and the notes of the scenarios or rows of a command.
-class Concluding {
+class ConclusionBuilder {
  public:
   void add(std::string name, const Result& result, Verdict verdict, Notes notes) {
     verdict_ = std::min(verdict_, verdict);
@@ -53,7 +53,7 @@ class Concluding {
 };
 
 /// Adds a note to a pass that says how rare a regression could have gone undetected.
-void add_reach_of_pass(double visible_share, Conclusion& conclusion) {
+void add_sensitivity_note(double visible_share, Conclusion& conclusion) {
   if (conclusion.verdict == Verdict::pass && visible_share > 0)
     conclusion.notes.push_back(
         {Level::not_checked,
@@ -121,7 +121,7 @@ Notes notes_of_row(const VariantResult& row, bool has_gate) {
 }  // namespace
 
 Conclusion conclude(const Results& results) {
-  Concluding all;
+  ConclusionBuilder all;
   for (const Result& result : results.results) {
     Notes notes = notes_of(result);
     for (Note& note : notes) note.topic.clear();  // Scenarios are unrelated, so merge only identical notes.
@@ -133,18 +133,18 @@ Conclusion conclude(const Results& results) {
 }
 
 Conclusion conclude(const CheckResults& checks) {
-  Concluding all;
+  ConclusionBuilder all;
   for (const CheckResult& check : checks.all)
     all.add(check.result.scenario.name, check.result, check.verdict, notes_of(check, checks.is_update));
   Conclusion conclusion = all.finish(checks.missing, counts_in_words(checks));
   if (!checks.all.empty())
-    add_reach_of_pass(std::ranges::max_element(checks.all, {}, &CheckResult::visible_share)->visible_share,
+    add_sensitivity_note(std::ranges::max_element(checks.all, {}, &CheckResult::visible_share)->visible_share,
                       conclusion);
   return conclusion;
 }
 
 Conclusion conclude(const ComparisonResult& comparison) {
-  Concluding all;
+  ConclusionBuilder all;
   verdict::SimulationCaveats unchecked;
   for (const VariantResult& row : comparison.rows) {
     all.add(name_of_row(comparison.by_scenario ? scenario_of(comparison, row) : "", row.settings), row.result,
@@ -162,7 +162,7 @@ Conclusion conclude(const ComparisonResult& comparison) {
   if ((!comparison.advice.empty() || comparison.is_interrupted) && conclusion.verdict == Verdict::pass)
     conclusion.verdict = Verdict::inconclusive;
   if (!comparison.has_gate) conclusion.verdict.reset();
-  add_reach_of_pass(comparison.visible_share, conclusion);
+  add_sensitivity_note(comparison.visible_share, conclusion);
   return conclusion;
 }
 

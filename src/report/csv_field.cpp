@@ -14,7 +14,7 @@ bool is_negative_number(std::string_view text) {
          std::from_chars(text.data(), end, number).ptr == end;
 }
 
-bool would_be_run(std::string_view text) {
+bool is_formula_or_command(std::string_view text) {
   text = after_space(text);
   return text.starts_with("::") || (text.find_first_of("=+-@") == 0 && !is_negative_number(text));
 }
@@ -22,7 +22,7 @@ bool would_be_run(std::string_view text) {
 }  // namespace
 
 std::string csv_field(std::string_view text) {
-  std::string field = (would_be_run(text) ? "'" : "") + printable(text);
+  std::string field = (is_formula_or_command(text) ? "'" : "") + printable(text);
   // Also quote semicolons, which spreadsheets use as the separator in many locales.
   if (field.find_first_of(",;\"") == std::string::npos) return field;
   std::string quoted = "\"";

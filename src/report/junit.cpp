@@ -17,7 +17,7 @@ using End = TestCase::End;
 /// Makes names unique by appending " (2)", " (3)" and so on to duplicates.
 class Names {
  public:
-  std::string unlike(const std::string& name) {
+  std::string unique_name(const std::string& name) {
     std::string given = name;
     while (taken_[given]++ > 0) given = fmt::format("{} ({})", name, ++copies_[name] + 1);
     return given;
@@ -73,7 +73,7 @@ void add_cases(pugi::xml_node node, const TestSuite& suite) {
   for (const TestCase& test : suite.cases) {
     pugi::xml_node shown = node.append_child("testcase");
     set(shown, "classname", suite.name);
-    set(shown, "name", names.unlike(test.name));
+    set(shown, "name", names.unique_name(test.name));
     if (time) set(shown, "time", seconds(test.seconds.value_or(*time)));
     if (time) time = 0;
     add_end(shown, test);
@@ -116,7 +116,7 @@ std::string junit_xml(std::vector<TestSuite> suites, const Conclusion& conclusio
     const Notes notes = conclusion.notes_on(part++);
     suite.out.insert(0, text_of_notes(notes, {}));
     if (!suite.cases.empty()) add_notes(notes, suite.cases.front());
-    suite.name = names.unlike(suite.name);
+    suite.name = names.unique_name(suite.name);
     add_suite(root, suite);
   }
   std::ostringstream text;

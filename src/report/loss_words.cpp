@@ -40,7 +40,7 @@ std::vector<std::string> sentences_of(const LossLegend& legend) {
 
 /// Whether a fault is limited to some links or times, or drops only responses. The overall measured loss then
 /// understates its effect, so the legend describes the fault.
-bool is_aimed(const Fault& fault, const scenario::Scenario& scenario) {
+bool hits_part_of_traffic(const Fault& fault, const scenario::Scenario& scenario) {
   const scenario::Selector any;
   return fault.from != any || fault.to != any || fault.opened_by != any || fault.port != 0 ||
          fault.window.at > 0 || fault.window.length != kNever || fault.when || fault.limit ||
@@ -51,7 +51,7 @@ bool is_aimed(const Fault& fault, const scenario::Scenario& scenario) {
 void add_aimed_faults(const scenario::Scenario& last, const std::vector<std::string>& keys,
                       LossLegend& legend) {
   for (const Fault& fault : last.faults)
-    if (fault.may_drop() && std::ranges::contains(keys, key_of_probability(fault)) && is_aimed(fault, last)) {
+    if (fault.may_drop() && std::ranges::contains(keys, key_of_probability(fault)) && hits_part_of_traffic(fault, last)) {
       legend.notes.push_back(fmt::format(
           "The fault {} hits only a part of the traffic. With its last value, it acts as follows. {}",
           quote(fault.name), printable(faults::description_of(fault, last, false))));

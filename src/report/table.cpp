@@ -115,7 +115,7 @@ std::vector<std::size_t> Table::widths_within(std::size_t space) const {
   std::vector<std::size_t> widths = this->widths();
   const auto rank = [&](std::size_t column) { return widths[column] > 0 ? columns_[column].rank : 0; };
   for (std::size_t column = 0; column < columns_.size(); ++column)
-    if (columns_[column].rank > 0 && says_nothing(column)) widths[column] = 0;
+    if (columns_[column].rank > 0 && is_blank_column(column)) widths[column] = 0;
   std::vector<std::size_t> floors;
   std::vector<std::size_t> enough;
   for (std::size_t column = 0; column < columns_.size(); ++column) {
@@ -196,7 +196,7 @@ std::string Table::markdown(const std::set<std::size_t>& only) const {
   return text;
 }
 
-bool Table::says_nothing(std::size_t column) const {
+bool Table::is_blank_column(std::size_t column) const {
   return std::ranges::all_of(rows_, [column](const auto& row) { return row[column] == "-"; });
 }
 

@@ -45,7 +45,7 @@ class Table {
   std::string markdown(const std::set<std::size_t>& only = {}) const;
 
  private:
-  bool says_nothing(std::size_t column) const;
+  bool is_blank_column(std::size_t column) const;
   std::vector<std::size_t> widths() const;
   std::size_t min_width(std::size_t column) const;
   std::vector<std::size_t> widths_within(std::size_t space) const;

@@ -111,7 +111,7 @@ class ArrivalPainter {
     };
     add_steps(0, curve.in_time, "curve");
     if (curve.in_time < curve.times.size()) add_steps(curve.in_time, curve.times.size(), "late curve");
-    for (const double share : kSharesWithPoint)
+    for (const double share : kMarkedQuantiles)
       if (const Duration time = curve.time_of(share); time != kNever)
         drawing_.svg += fmt::format(
             "<circle cx=\"{:.1f}\" cy=\"{:.1f}\" r=\"4\" fill=\"{}\"><title>{}: {} within "

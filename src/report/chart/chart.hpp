@@ -42,7 +42,7 @@ struct ArrivalPanel {
 };
 
 /// The quantiles that are marked with a dot on each curve.
-inline constexpr double kSharesWithPoint[] = {0.5, 0.9, 0.99, 1};
+inline constexpr double kMarkedQuantiles[] = {0.5, 0.9, 0.99, 1};
 
 /// The values of one time metric in the runs of one row, in microseconds.
 struct RunTimes {
@@ -76,7 +76,7 @@ struct BarPanel {
 struct Chart {
   std::string title;
   std::string subtitle;
-  std::string of_arrivals = {};             ///< The caption of the arrival panels.
+  std::string arrivals_caption = {};             ///< The caption of the arrival panels.
   std::vector<ArrivalPanel> arrivals = {};  ///< All arrival panels use the same axes.
   std::vector<BarPanel> panels = {};
   /// Warnings that belong to no bar, such as a row without a result.

@@ -25,8 +25,8 @@ namespace {
 
 /// The writes of one row, counted by outcome. A write that was planned, but that the runs did not record,
 /// counts as unchecked.
-struct Fates {
-  explicit Fates(const Result& result)
+struct WriteOutcomes {
+  explicit WriteOutcomes(const Result& result)
       : summary(metrics::summarize(result.outcome)),
         late(summary.late.size()),
         lost(summary.lost - late),
@@ -107,7 +107,7 @@ class ChartMaker {
     chart_.title = title();
     chart_.subtitle = subtitle();
     add_runs();
-    if (std::ranges::any_of(fates_, &Fates::all)) {
+    if (std::ranges::any_of(fates_, &WriteOutcomes::all)) {
       add_arrivals();
       add_fates();
     }
@@ -184,7 +184,7 @@ class ChartMaker {
   }
 
   ArrivalPanel::Curve curve_of(std::size_t row) const {
-    const Fates& fates = fates_[row];
+    const WriteOutcomes& fates = fates_[row];
     ArrivalPanel::Curve curve = {names_[row].mark + names_[row].own, fates.summary.latencies, fates.all};
     curve.times.resize(fates.summary.committed);
     std::ranges::remove_copy(fates.summary.late, std::back_inserter(curve.times),
@@ -223,18 +223,18 @@ class ChartMaker {
       if (verdict::has_lagged(result.outcome))
         precision = std::max(precision, result.outcome.lag.value().max);
     }
-    chart_.of_arrivals = fmt::format("The share of all {}s that have reached all nodes.",
+    chart_.arrivals_caption = fmt::format("The share of all {}s that have reached all nodes.",
                                      noun_ == "write" ? "attempted write" : noun_);
-    if (noun_ == "write" && std::ranges::any_of(fates_, &Fates::late))
-      chart_.of_arrivals +=
+    if (noun_ == "write" && std::ranges::any_of(fates_, &WriteOutcomes::late))
+      chart_.arrivals_caption +=
           " Late ones are dotted. They may have needed the end of the faults, which comes after the last "
           "deadline.";
     if (precision > 0)
-      chart_.of_arrivals += fmt::format(" Times may be up to {} too long.", rounded_duration(precision));
+      chart_.arrivals_caption += fmt::format(" Times may be up to {} too long.", rounded_duration(precision));
   }
 
   std::string fates_in_words(std::size_t row) const {
-    const Fates& fates = fates_[row];
+    const WriteOutcomes& fates = fates_[row];
     const metrics::Outcome& outcome = rows_[row].result.outcome;
     if (fates.all == 0) return "no " + noun_ + " was checked";
     const std::uint64_t in_time = fates.summary.committed;
@@ -282,14 +282,14 @@ class ChartMaker {
          {"in time", "late", "lost", "not checked", "not acknowledged"},
          1},
         [this](std::size_t row, BarPanel::Bar& bar) {
-          const Fates& fates = fates_[row];
+          const WriteOutcomes& fates = fates_[row];
           bar.text = fates_in_words(row);
           if (fates.all == 0) return;
           for (const std::uint64_t writes :
                {fates.summary.committed, fates.late, fates.lost, fates.unchecked, fates.unacknowledged})
             bar.parts.push_back(fates.share(writes));
         });
-    if (!std::ranges::all_of(fates_, &Fates::are_all_rated)) return;
+    if (!std::ranges::all_of(fates_, &WriteOutcomes::are_all_rated)) return;
     for (const VariantResult& row : rows_)
       add_bounds(row, panel.lines, [](const scenario::Condition& condition) {
         return condition.metric == scenario::MetricId::commit_rate && !condition.within
@@ -352,7 +352,7 @@ class ChartMaker {
   LossLegend loss_;
   std::vector<RowName> names_;
   std::string noun_;
-  std::vector<Fates> fates_;
+  std::vector<WriteOutcomes> fates_;
   Chart chart_;
 };
 

@@ -65,7 +65,7 @@ std::string picture_of(const Chart& chart, double width) {
   if (!chart.arrivals.empty()) {
     picture.height += 20;
     picture.add_title("Arrival over time");
-    picture.add_paragraph(chart.of_arrivals);
+    picture.add_paragraph(chart.arrivals_caption);
   }
   add_columns(picture, chart.arrivals.size(), [&](std::size_t index, double room) {
     return draw_arrivals(chart, chart.arrivals[index], room);
@@ -86,10 +86,10 @@ std::string table_of_points(const ArrivalPanel& panel) {
   std::string html =
       fmt::format("<table>\n<caption>{}{}the time until this share has arrived</caption>\n<tr><th>",
                   markup(panel.title), panel.title.empty() ? "" : ": ");
-  for (const double share : kSharesWithPoint) html += "<th class=\"number\">" + format_share(share);
+  for (const double share : kMarkedQuantiles) html += "<th class=\"number\">" + format_share(share);
   for (const ArrivalPanel::Curve& curve : panel.curves) {
     html += "\n<tr><td>" + markup(curve.name);
-    for (const double share : kSharesWithPoint) {
+    for (const double share : kMarkedQuantiles) {
       const Duration time = curve.time_of(share);
       html += "<td class=\"number\">" + (time == kNever ? "-" : rounded_duration(time));
     }

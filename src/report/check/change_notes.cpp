@@ -19,12 +19,12 @@ using regression::Status;
 
 constexpr int kBeforeOtherNotes = 100;
 
-bool has_sentence(const Change& change) {
+bool has_signature_note(const Change& change) {
   return change.kind == regression::Kind::signature && change.status >= Status::undecided;
 }
 
 /// Adds a note with the finding from the worst run of a signature that is new or has become more frequent.
-void add_sentence(const Change& change, const metrics::Outcome& outcome, Notes& notes) {
+void add_signature_note(const Change& change, const metrics::Outcome& outcome, Notes& notes) {
   if (!outcome.programs) return;
   for (const metrics::Finding& finding : outcome.programs->findings)
     if (outcome.seed + finding.run == change.seeds.front() && checks::signature_of(finding) == change.name)
@@ -51,8 +51,8 @@ void add_note_of_runs(Note note, const CheckResult& check, bool is_update, Notes
     return (each.kind == regression::Kind::signature || each.kind == regression::Kind::bound) &&
            std::ranges::contains(note.metrics, each.name);
   });
-  // `check.reasons` or `add_sentence` already gives this information.
-  if (note.level == Level::inconclusive || std::ranges::any_of(own, has_sentence)) return;
+  // `check.reasons` or `add_signature_note` already gives this information.
+  if (note.level == Level::inconclusive || std::ranges::any_of(own, has_signature_note)) return;
   if (is_update && note.level == Level::not_checked) return;
   if (note.has_case && note.level == Level::not_checked && !note.topic.empty())
     note.text += ". Use `hearsay run` to decide that; check only compares";
@@ -107,7 +107,7 @@ Notes notes_of(const CheckResult& check, bool is_update) {
   Notes notes;
   add_changes(check.changes, "before", check.show, notes);
   for (const Change& change : check.changes) {
-    if (has_sentence(change)) add_sentence(change, check.result.outcome, notes);
+    if (has_signature_note(change)) add_signature_note(change, check.result.outcome, notes);
     if (!is_update && !check.is_against_build && check.verdict == verdict::Verdict::pass &&
         change.status == Status::better && !is_restated(change, check.changes))
       notes.push_back({.level = Level::not_checked,

@@ -24,7 +24,7 @@ bool is_signature(const Change& change) { return change.kind == regression::Kind
 
 /// Whether the row shows reduced traffic in a scenario that regressed. The missing traffic may have caused
 /// the regression, so it is not shown as an improvement.
-bool is_clue(const ChangeRow& row) {
+bool is_suspicious_traffic_drop(const ChangeRow& row) {
   const auto has_regressed = [](const CheckResult* check) {
     return check->verdict == verdict::Verdict::fail;
   };
@@ -34,7 +34,7 @@ bool is_clue(const ChangeRow& row) {
 
 verdict::Verdict colour_of(const ChangeRow& row) {
   if (row.change->is_worse()) return verdict::Verdict::fail;
-  return row.change->status <= Status::better && !is_clue(row) ? verdict::Verdict::pass
+  return row.change->status <= Status::better && !is_suspicious_traffic_drop(row) ? verdict::Verdict::pass
                                                                : verdict::Verdict::inconclusive;
 }
 
@@ -42,7 +42,7 @@ verdict::Verdict colour_of(const ChangeRow& row) {
 std::string mark_of(const ChangeRow& row, const TextStyle& style) {
   constexpr std::array kMarks = {" ", "✓", "!", "–", "?", "✗"};
   return coloured(colour_of(row),
-                  is_clue(row) ? "!" : kMarks.at(static_cast<std::size_t>(row.change->status)), style);
+                  is_suspicious_traffic_drop(row) ? "!" : kMarks.at(static_cast<std::size_t>(row.change->status)), style);
 }
 
 /// Whether a change appears in the table without `--details`. Metrics that are not compared are listed in a
@@ -56,7 +56,7 @@ bool is_worth_a_row(const Change& change, const CheckResult& check) {
 
 /// Returns the sort key of a row; smaller keys come first. Among rows of equal status, the metrics that say
 /// most about the cause come first: times before traffic, and the counts of checks before latencies.
-auto place_of(const ChangeRow& row) {
+auto sort_key_of(const ChangeRow& row) {
   constexpr std::array kByKind = {2, 4, 3, 1, 1, 6, 0};
   const Change& change = *row.change;
   const bool is_new =
@@ -72,7 +72,7 @@ auto place_of(const ChangeRow& row) {
 /// Moves the likely cause to the top if the first row is only a consequence (a metric that is no longer
 /// measured). A consequence needs no statistics, so it can end the runs while the failure behind it is still
 /// undecided. Only failures are moved up, since an undecided time or count may be just another consequence.
-void begin_with_harm(std::vector<ChangeRow>& rows) {
+void move_cause_to_front(std::vector<ChangeRow>& rows) {
   if (rows.empty() || !rows.front().change->is_consequence()) return;
   const auto harm = std::ranges::find_if(rows, [](const ChangeRow& row) {
     const Change& change = *row.change;
@@ -103,7 +103,7 @@ std::string new_value_cell(const Change& change) {
   if (shows_tail(change)) return rounded_share(change.tail->now);
   const std::string cell =
       is_signature(change) ? value_cell(change, change.now, change.runs_now) : format_new_value(change);
-  return has_equal_figures(change) && cell == old_value_cell(change) ? "as before" : cell;
+  return has_same_formatted_values(change) && cell == old_value_cell(change) ? "as before" : cell;
 }
 
 std::string name_cell(const Change& change, bool has_key) {
@@ -142,7 +142,7 @@ std::string status_cell(const ChangeRow& row) {
     case Status::tolerated:
       return "tolerated: " + explanation_of(change);
     case Status::better:
-      if (is_clue(row)) return "less, which may be the cause";
+      if (is_suspicious_traffic_drop(row)) return "less, which may be the cause";
       // Do not claim "fixed" if there is a new failure, which may hide the old one.
       return !is_signature(change) || change.now > 0 ? "better"
              : std::ranges::any_of(row.check->changes,
@@ -203,9 +203,9 @@ std::vector<ChangeRow> change_rows(const CheckResults& checks, bool has_details)
     for (const Change& change : check.changes)
       if (has_details || is_worth_a_row(change, check)) single.push_back({&check, &change});
   std::ranges::stable_sort(single, {}, [has_details](const ChangeRow& row) {
-    return std::pair(place_of(row), has_details && !row.change->is_worse() ? 0 : -relative_size(*row.change));
+    return std::pair(sort_key_of(row), has_details && !row.change->is_worse() ? 0 : -relative_size(*row.change));
   });
-  begin_with_harm(single);
+  move_cause_to_front(single);
   if (has_details) return single;
   std::vector<ChangeRow> rows;
   for (ChangeRow& each : single) {
@@ -225,19 +225,19 @@ std::vector<ChangeRow> change_rows(const CheckResults& checks, bool has_details)
   return rows;
 }
 
-std::vector<ChangeRow> red_rows(std::vector<ChangeRow> rows) {
+std::vector<ChangeRow> regression_rows(std::vector<ChangeRow> rows) {
   const bool may_be_a_trade = std::ranges::any_of(
       rows, [](const ChangeRow& row) { return row.change->is_worse() && row.change->is_any_traffic(); });
   std::erase_if(rows, [&, first = rows.front().change](const ChangeRow& row) {
     const Change& change = *row.change;
-    return row.change != first && !change.is_worse() && !is_clue(row) &&
+    return row.change != first && !change.is_worse() && !is_suspicious_traffic_drop(row) &&
            !(change.status == Status::better && (may_be_a_trade || is_signature(change)));
   });
   fold_traffic(Status::worse, rows);
   return rows;
 }
 
-std::string red_table(const std::vector<ChangeRow>& rows, const TextStyle& style) {
+std::string regression_table(const std::vector<ChangeRow>& rows, const TextStyle& style) {
   constexpr std::size_t kNarrowestName = 18;
   constexpr std::size_t kScenarioColumn = 1;
   constexpr std::size_t kMetricColumn = 2;

@@ -25,10 +25,10 @@ std::vector<ChangeRow> change_rows(const CheckResults& checks, bool has_details)
 /// Keeps only the rows that explain a failed check: the first row, worse metrics, fixed failures, and reduced
 /// traffic in a scenario that regressed. If traffic got worse, improvements are kept too, since they may be a
 /// trade-off.
-std::vector<ChangeRow> red_rows(std::vector<ChangeRow> rows);
+std::vector<ChangeRow> regression_rows(std::vector<ChangeRow> rows);
 
-/// Formats the result of `red_rows` with exactly one line per row, truncating names as needed.
-std::string red_table(const std::vector<ChangeRow>& rows, const TextStyle& style);
+/// Formats the result of `regression_rows` with exactly one line per row, truncating names as needed.
+std::string regression_table(const std::vector<ChangeRow>& rows, const TextStyle& style);
 
 /// Builds the full table. With `is_brief`, a row gives only the number of its other scenarios, instead of
 /// their names.

@@ -169,12 +169,12 @@ std::string format_new_value(const Change& change) {
          format_value(change, change.now);
 }
 
-bool has_equal_figures(const Change& change) {
+bool has_same_formatted_values(const Change& change) {
   return change.status != Status::same && change.has_values() &&
          format_value(change, change.before) == format_new_value(change);
 }
 
-bool shows_tail(const Change& change) { return change.tail && has_equal_figures(change); }
+bool shows_tail(const Change& change) { return change.tail && has_same_formatted_values(change); }
 
 std::string range_of_tail(const Change& change) {
   const double from = change.tail.value().from;
@@ -225,7 +225,7 @@ std::string change_text(const Change& change) {
                        rounded_share(change.tail->now));
   const std::string before = format_value(change, change.before);
   const std::string now = format_new_value(change);
-  if (has_equal_figures(change)) return fmt::format("{}: {}, as before", plain_name(change), now);
+  if (has_same_formatted_values(change)) return fmt::format("{}: {}, as before", plain_name(change), now);
   if (!change.has_values() || before == now)
     return fmt::format("{}: {} before, {} now", plain_name(change), before, now);
   if (change.kind == MetricKind::signature)

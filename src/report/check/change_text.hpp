@@ -25,7 +25,7 @@ std::string format_value(const regression::Change& change, double value);
 std::string format_new_value(const regression::Change& change);
 
 /// Whether the metric has changed although its old and new values look the same when formatted.
-bool has_equal_figures(const regression::Change& change);
+bool has_same_formatted_values(const regression::Change& change);
 
 /// Whether to show `change.tail`, the share of runs above a threshold, instead of old and new values that
 /// look the same.

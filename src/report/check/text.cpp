@@ -114,7 +114,7 @@ std::string within_lines(std::vector<Item> items, std::ptrdiff_t lines, std::str
 }
 
 /// Whether the check has failed because some metric got worse.
-bool is_red(const CheckResults& checks, const std::vector<ChangeRow>& rows) {
+bool has_regression(const CheckResults& checks, const std::vector<ChangeRow>& rows) {
   return !checks.is_update && std::ranges::any_of(rows, &Change::is_worse, &ChangeRow::change);
 }
 
@@ -169,13 +169,13 @@ std::string line_on_the_rest(const std::vector<ChangeRow>& rows, const Notes& no
 
 /// Returns the short output of a failed check. It fits on one screen, together with the command's heading and
 /// verdict.
-std::string red_text(const CheckResults& checks, const std::vector<ChangeRow>& rows,
+std::string regression_text(const CheckResults& checks, const std::vector<ChangeRow>& rows,
                      const WriteContext& context) {
   constexpr std::ptrdiff_t kScreen = 34;
   const TextStyle& style = context.style;
   std::string text = '\n' + marked_line(Verdict::fail, "✗", first_sentence(checks, rows), style) + '\n';
-  text += within_lines(red_rows(rows), kScreen / 3, "row",
-                       [&](const std::vector<ChangeRow>& some) { return red_table(some, style); });
+  text += within_lines(regression_rows(rows), kScreen / 3, "row",
+                       [&](const std::vector<ChangeRow>& some) { return regression_table(some, style); });
   Notes notes = notes_beside_table(context.conclusion);
   text += line_on_the_rest(rows, notes, style) + line_on_unchanged(checks, style);
   // Drop the notes that are covered elsewhere: old failures, unfinished scenarios (in the final counts), and
@@ -221,9 +221,9 @@ std::string counts_in_words(const CheckResults& checks) {
 std::string to_text(const CheckResults& checks, const WriteContext& context) {
   const TextStyle& style = context.style;
   const std::vector<ChangeRow> rows = change_rows(checks, style.has_details);
-  if (is_red(checks, rows) && !style.has_details) return red_text(checks, rows, context);
+  if (has_regression(checks, rows) && !style.has_details) return regression_text(checks, rows, context);
   std::string text =
-      is_red(checks, rows) ? '\n' + marked_line(Verdict::fail, "✗", first_sentence(checks, rows), style) : "";
+      has_regression(checks, rows) ? '\n' + marked_line(Verdict::fail, "✗", first_sentence(checks, rows), style) : "";
   text += text_of_remarks(checks, PTRDIFF_MAX, style);
   const std::string table = (rows.empty() ? "" : change_table(rows, style, true).text("  ", style.width)) +
                             line_on_unchanged(checks, style);
@@ -238,7 +238,7 @@ std::string to_markdown(const CheckResults& checks, const WriteContext& context)
   const TextStyle style = {.has_details = context.style.has_details};
   const std::vector<ChangeRow> rows = change_rows(checks, style.has_details);
   std::string text = markdown_of(Conclusion{context.conclusion.verdict, context.conclusion.counts});
-  if (is_red(checks, rows)) text += "\n✗ " + markdown_text(first_sentence(checks, rows)) + ".\n";
+  if (has_regression(checks, rows)) text += "\n✗ " + markdown_text(first_sentence(checks, rows)) + ".\n";
   if (!rows.empty()) text += '\n' + change_table(rows, style, false).markdown();
   if (const std::string rest = sentence_on_unchanged(checks); !rest.empty())
     text += "\n✓ " + markdown_text(rest) + ".\n";

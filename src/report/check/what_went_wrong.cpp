@@ -52,7 +52,7 @@ std::string frequency_in_words(const CheckResult& check, const Change& change) {
 }
 
 std::string growth_in_words(const Change& change) {
-  if (change.reason == Reason::new_expectation || change.is_consequence() || has_equal_figures(change))
+  if (change.reason == Reason::new_expectation || change.is_consequence() || has_same_formatted_values(change))
     return change_text(change);
   if (change.kind == regression::Kind::bound)
     return fmt::format("{} held for {} in the baseline, and now for {}", quote(change.name),
@@ -167,7 +167,7 @@ std::string change_of_most_scenarios(const CheckResults& checks) {
     for (const Change& each : check.changes)
       if (each.status >= regression::Status::undecided && each.statistics.loss > regression::Strength::none &&
           each.kind != regression::Kind::signature && each.kind != regression::Kind::bound &&
-          each.kind != regression::Kind::rate && each.now > each.before && !has_equal_figures(each))
+          each.kind != regression::Kind::rate && each.now > each.before && !has_same_formatted_values(each))
         by_metric[each.name].push_back(&each);
   const auto growth = [](const Change* each) { return each->now / regression::at_least_small(each->before); };
   const Change* typical = nullptr;

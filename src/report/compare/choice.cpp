@@ -71,7 +71,7 @@ std::vector<Setting> values_of_row(const VariantResult& row, bool are_settings) 
 
 /// Whether two rows compete, which requires the same conditions. For rows from different files, the
 /// conditions in the scenarios themselves must also match.
-bool are_rivals(const VariantResult& one, const VariantResult& other) {
+bool are_competing(const VariantResult& one, const VariantResult& other) {
   const scenario::Scenario& first = one.result.scenario;
   const scenario::Scenario& second = other.result.scenario;
   return values_of_row(one, false) == values_of_row(other, false) &&
@@ -89,19 +89,19 @@ class Chooser {
       // The old build is not a candidate for deployment.
       if (build_in(rows_[row].settings) == kOldBuild) continue;
       auto group = std::ranges::find_if(
-          groups_, [&](const Rivals& each) { return are_rivals(rows_[each.front()], rows_[row]); });
+          groups_, [&](const CompetingRows& each) { return are_competing(rows_[each.front()], rows_[row]); });
       (group == groups_.end() ? groups_.emplace_back() : *group).push_back(row);
     }
     describe_reaches();
-    std::erase_if(groups_, [](const Rivals& group) { return group.size() < 2; });
+    std::erase_if(groups_, [](const CompetingRows& group) { return group.size() < 2; });
     std::ranges::stable_sort(groups_, {},
-                             [this](const Rivals& group) { return harshness_of(group.front()); });
-    for (const Rivals& group : groups_) choose_among(group);
+                             [this](const CompetingRows& group) { return harshness_of(group.front()); });
+    for (const CompetingRows& group : groups_) choose_among(group);
     return std::move(choice_);
   }
 
  private:
-  using Rivals = std::vector<std::size_t>;
+  using CompetingRows = std::vector<std::size_t>;
 
   BoundsFit fit(std::size_t row) const { return choice_.rows[row].fit; }
 
@@ -112,7 +112,7 @@ class Chooser {
 
   /// Returns those of `rows` with the fit `wanted` whose cost is within `kEqualCost` of the lowest, cheapest
   /// first. Returns none if the costs have different units.
-  Rivals cheapest_with(BoundsFit wanted, Rivals rows) const {
+  CompetingRows cheapest_with(BoundsFit wanted, CompetingRows rows) const {
     std::erase_if(rows, [&](std::size_t row) { return !costs_[row]; });
     if (std::ranges::any_of(rows,
                             [&](std::size_t row) { return costs_[row]->unit != costs_[rows.front()]->unit; }))
@@ -126,7 +126,7 @@ class Chooser {
   }
 
   /// Describes the equally cheap rows `equals`, such as "fanout=3, with 303 messages per version".
-  std::string with_cost(const Rivals& equals) const {
+  std::string with_cost(const CompetingRows& equals) const {
     const RowCost& cost = costs_[equals.front()].value();
     std::vector<std::string> others;
     for (std::size_t i = 1; i < equals.size(); ++i) others.push_back(setting_of(equals[i]));
@@ -145,7 +145,7 @@ class Chooser {
 
   /// Returns a sentence on how many runs tested the row's per-run bounds, since no number of runs can prove
   /// such a bound. Returns "" if the row has none.
-  std::string runs_behind(std::size_t row) const {
+  std::string sentence_on_run_count(std::size_t row) const {
     const Result& result = rows_[row].result;
     return has_bound_on_runs(result) ? fmt::format(" Its bounds on single runs were tested in {}.",
                                                    format_count(result.outcome.runs, "run"))
@@ -153,7 +153,7 @@ class Chooser {
   }
 
   /// Returns the sentence for a group in which no row with a cost meets the bounds.
-  std::string why_none_is_chosen(const Rivals& group, const std::string& location) const {
+  std::string why_none_is_chosen(const CompetingRows& group, const std::string& location) const {
     const std::size_t best = std::ranges::max(group, {}, [this](std::size_t row) { return fit(row); });
     if (fit(best) >= BoundsFit::likely_met)
       return fmt::format("The rows{} have no cost to compare.", location);
@@ -170,7 +170,7 @@ class Chooser {
 
   /// Removes the rows that meet the bounds but accepted clearly fewer writes than another row, and adds a
   /// sentence on each.
-  void keep_same_work(Rivals& group, const std::string& location) {
+  void remove_rows_with_fewer_writes(CompetingRows& group, const std::string& location) {
     const auto writes = [this](std::size_t row) { return writes_per_run(rows_[row].result.outcome); };
     const std::size_t busiest = std::ranges::max(group, {}, writes);
     std::erase_if(group, [&](std::size_t row) {
@@ -182,22 +182,22 @@ class Chooser {
     });
   }
 
-  void choose_among(Rivals group) {
+  void choose_among(CompetingRows group) {
     const std::string conditions = printable(name_of_row("", values_of_row(rows_[group.front()], false)));
     const std::string location = conditions.empty() ? "" : " at " + conditions;
     const std::size_t rivals = group.size();
-    keep_same_work(group, location);
-    const Rivals proven = cheapest_with(BoundsFit::met, group);
-    Rivals likely = cheapest_with(BoundsFit::likely_met, group);
+    remove_rows_with_fewer_writes(group, location);
+    const CompetingRows proven = cheapest_with(BoundsFit::met, group);
+    CompetingRows likely = cheapest_with(BoundsFit::likely_met, group);
     if (!proven.empty() && !likely.empty() &&
         kEqualCost * costs_[likely.front()]->amount >= costs_[proven.front()]->amount)
       likely.clear();
-    const Rivals& best = proven.empty() ? likely : proven;
+    const CompetingRows& best = proven.empty() ? likely : proven;
     if (best.empty() && group.size() < rivals) return;
     if (best.empty()) return choice_.sentences.push_back(why_none_is_chosen(group, location));
     std::string text =
         fmt::format("The cheapest setting that {}meets all bounds{} is {}.{}",
-                    proven.empty() ? "likely " : "", location, with_cost(best), runs_behind(best.front()));
+                    proven.empty() ? "likely " : "", location, with_cost(best), sentence_on_run_count(best.front()));
     if (!proven.empty() && !likely.empty())
       text += fmt::format(" A cheaper one that likely meets them is {}.", with_cost(likely));
     if (!likely.empty()) text += ' ' + advice_on_runs(likely.front());
@@ -223,7 +223,7 @@ class Chooser {
 
   /// Describes the values of the main condition at which one setting meets the bounds. `rows` must differ
   /// only in that condition.
-  std::string reach_of(Rivals rows) const {
+  std::string reach_of(CompetingRows rows) const {
     std::ranges::stable_sort(rows, {}, [this](std::size_t row) { return harshness_of(row); });
     const auto meets = [this](std::size_t row) { return fit(row) >= BoundsFit::likely_met; };
     std::vector<std::string> met;
@@ -243,7 +243,7 @@ class Chooser {
   }
 
   void describe_reaches() {
-    std::map<std::string, Rivals> series;
+    std::map<std::string, CompetingRows> series;
     std::vector<std::string> names;
     for (std::size_t row = 0; row < rows_.size(); ++row) {
       const std::optional<Setting> condition = main_condition(row);
@@ -264,7 +264,7 @@ class Chooser {
   const ComparisonResult& comparison_;
   const std::vector<VariantResult>& rows_;
   std::vector<std::optional<RowCost>> costs_;
-  std::vector<Rivals> groups_;
+  std::vector<CompetingRows> groups_;
   Choice choice_;
 };
 

@@ -50,7 +50,7 @@ void Feed::replace_faults(const std::vector<scenario::Fault>& faults, Tick now) 
 }
 
 bool Feed::has_news(const VersionRecord& record, bool settled, Tick now) {
-  if (record.write != nullptr) return writes_have_news(record, now);
+  if (record.write != nullptr) return update_written(record, now);
   const auto spread = recorder_.spreads().find(record.version);
   const bool is_decided = settled || record.committed != kNever || record.end == metrics::VersionEnd::lost;
   if (!is_decided || spread == recorder_.spreads().end()) return false;
@@ -91,7 +91,7 @@ std::string Feed::node_events() const { return text_of(report::array_of(node_eve
 
 /// Implements `has_news` for a version with entries. Further deliveries are sent at most once a second, which
 /// limits the cost with many nodes.
-bool Feed::writes_have_news(const VersionRecord& record, Tick now) {
+bool Feed::update_written(const VersionRecord& record, Tick now) {
   const auto spread = recorder_.spreads().find(record.version);
   if (spread == recorder_.spreads().end()) return false;  // Already evicted by `forget_written`.
   const std::uint64_t learned = spread->second.learned;

@@ -76,7 +76,7 @@ class Feed {
   };
   using Order = std::pair<Tick, Version>;  // The sort key of versions: their time of publication.
 
-  bool writes_have_news(const metrics::VersionRecord& record, Tick now);
+  bool update_written(const metrics::VersionRecord& record, Tick now);
   void forget_written();
   const VersionSpread* watch(Tick now);
 

@@ -11,8 +11,8 @@ constexpr std::size_t kMaxAgain = 10'000;
 }  // namespace
 
 metrics::EventSink* Recorder::events() {
-  its_sink_ = observer_.events();
-  return nodes_ <= kMaxNodes ? this : its_sink_;
+  next_sink_ = observer_.events();
+  return nodes_ <= kMaxNodes ? this : next_sink_;
 }
 
 /// Records deliveries in a cluster above `kMaxNodes`. A group of nodes counts as having learned a version
@@ -34,7 +34,7 @@ VersionSpread Recorder::take(Version version) {
 }
 
 void Recorder::happened(const Event& event) {
-  if (its_sink_ != nullptr) its_sink_->happened(event);
+  if (next_sink_ != nullptr) next_sink_->happened(event);
   if (event.kind == Event::Kind::up || event.kind == Event::Kind::down) return note_node(event);
   if (event.kind == Event::Kind::change &&
       (event.type == metrics::kIsPaused || event.type == metrics::kResumes))
@@ -49,7 +49,7 @@ void Recorder::happened(const Event& event) {
 }
 
 void Recorder::reached(Tick now) {
-  if (its_sink_ != nullptr) its_sink_->reached(now);
+  if (next_sink_ != nullptr) next_sink_->reached(now);
 }
 
 void Recorder::note(const Event& event, Version version) {

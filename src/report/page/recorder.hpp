@@ -114,7 +114,7 @@ class Recorder final : public engine::Observer, private metrics::EventSink {
   void note_node(const metrics::Event& event);
 
   engine::Observer& observer_;
-  metrics::EventSink* its_sink_ = nullptr;  // The event sink of `observer_`, or null.
+  metrics::EventSink* next_sink_ = nullptr;  // The event sink of `observer_`, or null.
   NodeId nodes_;
   Duration deadline_;
   // The deadlines of recent versions, in order of publication.

@@ -85,7 +85,7 @@ std::string repeats(const Outcome& outcome, const TextStyle& style) {
 
 /// Returns the most useful log excerpt among the findings. The log of a crash is preferred to lines that are
 /// only a hint.
-std::string what_the_program_said(const Result& result, const TextStyle& style) {
+std::string best_log_excerpt(const Result& result, const TextStyle& style) {
   if (!result.outcome.programs) return "";
   std::vector<metrics::Finding> failures = checks::evaluate(result.scenario, result.outcome).failures();
   failures.append_range(checks::violations_in(*result.outcome.programs));
@@ -181,7 +181,7 @@ std::string to_text(const Result& result, const TextStyle& style, bool has_notes
       result.program.empty() ? "" : wrapped("program: " + printable(result.program), 2, style.width) + '\n';
   const std::string faults = faults_in(result, style);
   const std::string checks = checks_in(result, style, has_notes);
-  return what_the_program_said(result, style) +
+  return best_log_excerpt(result, style) +
          (result.evaluation.verdict == Verdict::fail ? checks + faults : faults + checks) + '\n' +
          metrics_of(result, style.has_details).text("", style.width) + program + lost(result.outcome, style) +
          repeats(result.outcome, style);

@@ -20,7 +20,7 @@ namespace {
 using metrics::Event;
 using Kind = metrics::Event::Kind;
 
-constexpr std::size_t kEnough = std::size_t{1} << 15;
+constexpr std::size_t kMinBatchEvents = std::size_t{1} << 15;
 constexpr std::size_t kTextChunkSize = std::size_t{1} << 16;
 
 std::string_view name_of(Kind kind) {
@@ -69,7 +69,7 @@ TraceWriter::TraceWriter(std::FILE* file, std::string name, const scenario::Scen
     : file_(file),
       name_(std::move(name)),
       opening_(run ? fmt::format("{{\"run\":{},", *run) : "{"),
-      enough_(kEnough) {
+      batch_events_(kMinBatchEvents) {
   for (const scenario::Fault& fault : scenario.faults) faults_.push_back(nlohmann::json(fault.name).dump());
 }
 
@@ -80,11 +80,11 @@ void TraceWriter::happened(const Event& event) {
 
 void TraceWriter::reached(Tick now) {
   reached_ = now;
-  if (events_.size() < enough_) return;
+  if (events_.size() < batch_events_) return;
   write_before(now);
   // Events of the current time must stay buffered, and there may be very many. Double the threshold, so that
   // they are not scanned again and again.
-  enough_ = std::max(kEnough, 2 * events_.size());
+  batch_events_ = std::max(kMinBatchEvents, 2 * events_.size());
 }
 
 void TraceWriter::flush() {
@@ -104,9 +104,9 @@ void TraceWriter::write_before(Tick now) {
   std::sort(events_.begin(), end);
   for (auto event = events_.begin(); event != end && !failed(); ++event) {
     append(*event);
-    if (text_.size() >= kTextChunkSize) put_out();
+    if (text_.size() >= kTextChunkSize) write_text();
   }
-  put_out();
+  write_text();
   events_.erase(events_.begin(), end);
 }
 
@@ -182,7 +182,7 @@ void TraceWriter::append_marks(MessageMarks marks) {
     if ((marks & mark) != 0) add(text_, FMT_COMPILE(R"(,"{}":true)"), name);
 }
 
-void TraceWriter::put_out() {
+void TraceWriter::write_text() {
   const std::string lines = masked_file("jsonl", fmt::to_string(text_));
   if (!failed() && std::fwrite(lines.data(), 1, lines.size(), file_) != lines.size()) error_ = errno;
   text_.clear();

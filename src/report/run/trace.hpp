@@ -60,14 +60,14 @@ class TraceWriter final : public metrics::EventSink {
   void append_versions(const metrics::Event& event);
   void append_fate(const metrics::Event& event);
   void append_marks(MessageMarks marks);
-  void put_out();
+  void write_text();
 
   std::FILE* file_;
   std::string name_;
   std::string opening_;              // The prefix of each line.
   std::vector<std::string> faults_;  // The names of the faults, as JSON strings.
   std::vector<metrics::Event> events_;
-  std::size_t enough_;  // The number of buffered events at which `reached` writes them.
+  std::size_t batch_events_;  // The number of buffered events at which `reached` writes them.
   Tick reached_ = 0;
   fmt::memory_buffer text_;
   int error_ = 0;  // The `errno` of the first failed write, or 0.
