@@ -45,10 +45,10 @@ class SuiteCheck {
   std::vector<CheckJobResult> run() && {
     plan_first_runs();
     run_older(waiting_, [](const CheckedRuns& runs) {
-      return runs.work().fills_cache ? runs.work().runs : scouting_runs(runs.work());
+      return runs.work().fills_cache ? runs.work().runs : pilot_runs(runs.work());
     });
     begin();
-    if (!is_red()) run_older(begun_, older_runs_to_evaluate);
+    if (!has_regression()) run_older(begun_, older_runs_to_evaluate);
     suspect_rare_differences();
     for (const auto& [i, runs] : begun_) evaluate(i);
     pool_failures();
@@ -132,30 +132,30 @@ class SuiteCheck {
   }
 
   // Whether a scenario begins with a few pilot runs, instead of all its first runs.
-  bool scouts(std::size_t i) const {
+  bool has_pilot(std::size_t i) const {
     return all_[i].stops_early || (all_.size() > 1 && all_[i].adds_runs && !all_[i].against);
   }
 
   /// Whether scenario `i` can begin with its normal pilot runs, so that they can be made ahead. That is not
   /// so after a regression, or after its program has shown a storm, much more traffic, or a lasting finding.
-  bool scouts_as_planned(std::size_t i) {
+  bool has_planned_pilot(std::size_t i) {
     const std::string& program = program_of(i);
-    return scouts(i) && waiting_.contains(i) && waiting_.at(i).work().before && !is_red() &&
+    return has_pilot(i) && waiting_.contains(i) && waiting_.at(i).work().before && !has_regression() &&
            !storming_.contains(program) && !costly_.contains(program) && lasting_[program].empty();
   }
 
   void begin() {
     for (std::size_t next = 0; next < all_.size() && !runner_.interrupted();) {
       std::vector<PlannedStage> stages;
-      for (std::size_t i = next; i < all_.size() && scouts_as_planned(i); ++i)
-        stages.push_back({i, scenario_to_check(waiting_.at(i).work(), {}), 0, scouting_runs(all_[i])});
+      for (std::size_t i = next; i < all_.size() && has_planned_pilot(i); ++i)
+        stages.push_back({i, scenario_to_check(waiting_.at(i).work(), {}), 0, pilot_runs(all_[i])});
       if (stages.empty())
         begin(next++, {});
       else
         run_ahead(runner_, all_, stages, plan_,
                   [&](std::size_t /*look*/, std::vector<runner::Runs> completed) {
                     begin(next++, std::move(completed));
-                    return !has_expensive_runs_ && next < all_.size() && scouts_as_planned(next);
+                    return !has_expensive_runs_ && next < all_.size() && has_planned_pilot(next);
                   });
       if (std::exchange(has_expensive_runs_, false)) decide_immediately(next - 1);
     }
@@ -167,7 +167,7 @@ class SuiteCheck {
     const std::size_t parts = std::exchange(parts_, regression::kPartsOfProgram * all_.size());
     for (evaluate(i); begun_.contains(i) && is_open(i) && !runner_.interrupted();) extend(i, {});
     parts_ = parts;
-    if (!is_red()) storming_.erase(program_of(i));
+    if (!has_regression()) storming_.erase(program_of(i));
   }
 
   /// Makes the initial runs of scenario `i`, starting with those in `completed`. It skips a program that has
@@ -179,18 +179,18 @@ class SuiteCheck {
     try {
       CheckedRuns& runs = waiting_.at(i);
       runs.supply(std::move(completed));
-      const bool is_glance = all_[i].stops_early && is_red();
-      if (is_glance)
-        runs.glance(lasting_[program]);
+      const bool is_single_run = all_[i].stops_early && has_regression();
+      if (is_single_run)
+        runs.run_single(lasting_[program]);
       else if (costly_.contains(program) && all_[i].adds_runs)
-        runs.scout(1, lasting_[program]);
-      else if (scouts(i))
-        runs.scout(scouting_runs(all_[i]), lasting_[program]);
+        runs.run_pilot(1, lasting_[program]);
+      else if (has_pilot(i))
+        runs.run_pilot(pilot_runs(all_[i]), lasting_[program]);
       else
         runs.begin();
       if (!runs.has_both_sides()) return plan_.finish(i);
       const bool is_costly = runs.has_become_costly();
-      has_expensive_runs_ = all_[i].stops_early && !is_glance && (runs.has_storm() || is_costly);
+      has_expensive_runs_ = all_[i].stops_early && !is_single_run && (runs.has_storm() || is_costly);
       if (runs.has_storm()) storming_.insert(program);
       if (is_costly) costly_.insert(program);
       lasting_[program].insert_range(runs.lasting());
@@ -207,10 +207,10 @@ class SuiteCheck {
   /// ahead.
   bool complete_together(std::size_t urgent) {
     const auto is_ready = [this](std::size_t i) {
-      return scouts(i) && !all_[i].stops_early && begun_.at(i).needs_first_runs() &&
+      return has_pilot(i) && !all_[i].stops_early && begun_.at(i).needs_first_runs() &&
              begun_.at(i).waits_in_full();
     };
-    if (!is_ready(urgent) || is_red()) return false;
+    if (!is_ready(urgent) || has_regression()) return false;
     std::vector<PlannedStage> stages;
     for (const auto& [i, runs] : begun_)
       if (is_ready(i))
@@ -228,11 +228,11 @@ class SuiteCheck {
   void extend(std::size_t i, std::vector<runner::Runs> completed) {
     try {
       CheckedRuns& runs = begun_.at(i);
-      if (is_red() && runs.needs_first_runs()) --suspects_left_;
-      if (is_red() || !runs.needs_first_runs() || all_[i].stops_early)
+      if (has_regression() && runs.needs_first_runs()) --suspects_left_;
+      if (has_regression() || !runs.needs_first_runs() || all_[i].stops_early)
         plan_.set_estimate(runner::EstimateKind::unknown);
       runs.supply(std::move(completed));
-      runs.go_on(check_of(i), all_.size(), is_red() ? all_[i].runs : 0);
+      runs.run_next_stage(check_of(i), all_.size(), has_regression() ? all_[i].runs : 0);
       evaluate(i);
     } catch (...) {
       checked_[i] = {.thrown = std::current_exception()};
@@ -272,7 +272,7 @@ class SuiteCheck {
   }
 
   // Whether some scenario has definitely regressed, so that the command fails.
-  bool is_red() const {
+  bool has_regression() const {
     return std::ranges::any_of(begun_, [&](const auto& each) {
       return checked_[each.first].check && !is_open(each.first) && has_change(each.first, &Change::is_worse);
     });
@@ -334,7 +334,7 @@ class SuiteCheck {
   }
 
   std::optional<std::size_t> most_urgent() const {
-    const bool has_failed = is_red();
+    const bool has_failed = has_regression();
     std::optional<std::size_t> urgent;
     for (const auto& [i, runs] : begun_)
       if (is_open(i) && (!has_failed || may_explain(i)) && (!urgent || rank_of(i) > rank_of(*urgent)))

@@ -70,15 +70,15 @@ bool CheckedRuns::begin() {
   return extend_to(work_.runs);
 }
 
-void CheckedRuns::scout(std::uint32_t runs, const LastingFindings& lasting) {
+void CheckedRuns::run_pilot(std::uint32_t runs, const LastingFindings& lasting) {
   borrowed_ = &lasting;
   extend_to(runs);
   borrowed_ = nullptr;
 }
 
-void CheckedRuns::glance(const LastingFindings& lasting) {
+void CheckedRuns::run_single(const LastingFindings& lasting) {
   if (older_runs() > 0) budget_ = 10 * older_work() / older_runs();
-  scout(1, lasting);
+  run_pilot(1, lasting);
 }
 
 bool CheckedRuns::extend_to(std::uint32_t runs) {
@@ -99,7 +99,7 @@ bool CheckedRuns::extend_to(std::uint32_t runs) {
   return !runner_.interrupted() && now_.merged;
 }
 
-void CheckedRuns::go_on(const report::CheckResult& check, std::size_t scenarios, std::uint32_t min) {
+void CheckedRuns::run_next_stage(const report::CheckResult& check, std::size_t scenarios, std::uint32_t min) {
   if (!older_may_fail_alike(check)) {
     extend_to(std::max(next_stage(check, scenarios), min));
     return;
@@ -283,7 +283,7 @@ std::uint32_t CheckedRuns::next_stage(const report::CheckResult& check, std::siz
   if (needs_first_runs() && (is_suspect_ || outcome().lag || is_missing_metric(check))) return work_.runs;
   const bool is_open = looks_worse(check) ||
                        std::ranges::any_of(check.changes, &regression::Change::may_be_fixed) ||
-                       (needs_first_runs() && (completed < scouting_runs(work_) || !check.reasons.empty()));
+                       (needs_first_runs() && (completed < pilot_runs(work_) || !check.reasons.empty()));
   const auto seeds = static_cast<std::uint32_t>(work_.before.value().samples.runs());
   const std::uint32_t wanted = work_.stops_early ? regression::runs_after_hint(completed) : 2 * completed;
   const std::uint32_t next = std::min({wanted, max_runs(scenarios), completed < seeds ? seeds : wanted});
@@ -306,7 +306,7 @@ std::string title_of_job(const std::vector<CheckJob>& all, std::size_t index) {
   return all[index].scenario.name + (all.size() > 1 ? fmt::format(" ({} of {})", index + 1, all.size()) : "");
 }
 
-std::uint32_t scouting_runs(const CheckJob& work) {
+std::uint32_t pilot_runs(const CheckJob& work) {
   return work.stops_early ? regression::few_runs(work.runs)
                           : std::min(work.runs, std::max(work.runs / 8, 2U));
 }
@@ -314,7 +314,7 @@ std::uint32_t scouting_runs(const CheckJob& work) {
 void expect_first_runs(const std::vector<CheckJob>& all, runner::WorkPlan& plan) {
   for (std::size_t i = 0; i < all.size(); ++i)
     plan.expect(
-        i, std::uint64_t{all[i].stops_early ? scouting_runs(all[i]) : all[i].runs} * (all[i].older ? 2 : 1));
+        i, std::uint64_t{all[i].stops_early ? pilot_runs(all[i]) : all[i].runs} * (all[i].older ? 2 : 1));
 }
 
 bool looks_worse(const report::CheckResult& check) {

@@ -26,11 +26,11 @@ class CheckedRuns {
   bool begin();
 
   /// Makes only `runs` pilot runs. They do not wait in full for the findings in `lasting`.
-  void scout(std::uint32_t runs, const LastingFindings& lasting);
+  void run_pilot(std::uint32_t runs, const LastingFindings& lasting);
 
   /// Makes a single run, which may reveal a crash. That run ends once it has cost as much as ten runs of the
   /// older build.
-  void glance(const LastingFindings& lasting);
+  void run_single(const LastingFindings& lasting);
 
   /// Whether the next runs use the full recovery period, and so equal those of `scenario_to_check` without
   /// lasting findings.
@@ -45,7 +45,7 @@ class CheckedRuns {
 
   /// Makes the runs of the next stage, so that the newer side has at least `min`. If `older_may_fail_alike`,
   /// it runs the older build instead.
-  void go_on(const report::CheckResult& check, std::size_t scenarios, std::uint32_t min);
+  void run_next_stage(const report::CheckResult& check, std::size_t scenarios, std::uint32_t min);
 
   /// Makes this scenario complete its first runs, even without a hint of a regression.
   void suspect() { is_suspect_ = true; }
@@ -119,11 +119,11 @@ class CheckedRuns {
   CompletedRuns now_;
   CompletedRuns older_;
   bool is_suspect_ = false;
-  std::optional<std::uint64_t> budget_;  // The work limit of each newer run. Set by `glance`.
+  std::optional<std::uint64_t> budget_;  // The work limit of each newer run. Set by `run_single`.
   std::vector<runner::Runs> supplied_;
   Duration spent_ = 0;
   LastingFindings lasting_;  // The lasting findings that this scenario's runs have shown.
-  // During `scout`: those of other scenarios, used in place of `lasting_`.
+  // During `run_pilot`: those of other scenarios, used in place of `lasting_`.
   const LastingFindings* borrowed_ = nullptr;
 };
 
@@ -135,7 +135,7 @@ scenario::Scenario scenario_to_check(const CheckJob& work, const LastingFindings
 std::string title_of_job(const std::vector<CheckJob>& all, std::size_t index);
 
 /// Returns the number of pilot runs, which give a first impression of whether a program has regressed.
-std::uint32_t scouting_runs(const CheckJob& work);
+std::uint32_t pilot_runs(const CheckJob& work);
 
 /// Registers each scenario's initial runs in the progress plan.
 void expect_first_runs(const std::vector<CheckJob>& all, runner::WorkPlan& plan);

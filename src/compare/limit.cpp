@@ -125,7 +125,7 @@ class LimitSearch {
     try {
       probe_neighbors();
       do {
-        uses_likelihood() ? make_steady() : make_sure();
+        uses_likelihood() ? resolve_extra_changes() : resolve_inconclusive_rows();
       } while (!spent() && close_in());
       return true;
     } catch (const Interruption&) {
@@ -172,7 +172,7 @@ class LimitSearch {
   }
 
   /// Adds runs until no inconclusive row is left that could hide another change of the verdict.
-  void make_sure() {
+  void resolve_inconclusive_rows() {
     while (!spent()) {
       const std::vector<std::size_t> unknown = verdict_intervals().unknown;
       const std::vector<std::size_t> rows = tried_rows();
@@ -182,7 +182,7 @@ class LimitSearch {
   }
 
   /// Adds runs while the verdict seems to change more than once, which few runs may suggest by chance.
-  void make_steady() {
+  void resolve_extra_changes() {
     while (!spent() && verdict_intervals().all.size() > 2) {
       std::optional<std::size_t> least_tried;
       for (const auto& [row, tried] : tried_)

@@ -44,7 +44,7 @@ Samples with_masked_signatures(Samples stored, const metrics::Outcome& now) {
 }
 
 /// A metric, with the results of its statistical tests.
-struct Weighed {
+struct TestedMetric {
   ComparedMetric metric;
   /// If `tolerance` is set, these are the statistics without the tolerated cause.
   TestStatistics statistics = {};
@@ -67,7 +67,7 @@ bool is_worth_reporting(const ComparedMetric& metric) {
 
 /// Derives a metric's status from the evidence. The first rule that applies wins. Only `change_of` can
 /// override the result, if the two sides were measured by different methods.
-std::pair<Status, Reason> decide(const Weighed& weighed, Range range, const ComparisonTerms& terms) {
+std::pair<Status, Reason> decide(const TestedMetric& weighed, Range range, const ComparisonTerms& terms) {
   const ComparedMetric& metric = weighed.metric;
   if (metric.alarm && is_proof(*metric.alarm)) return {Status::worse, *metric.alarm};
   if (range.at_best.loss == Strength::significant)
@@ -88,21 +88,21 @@ std::pair<Status, Reason> decide(const Weighed& weighed, Range range, const Comp
 }
 
 /// Applies the right statistical test to each metric: paired for built-in nodes, unpaired for programs.
-class Scales {
+class MetricTester {
  public:
-  Scales(const Samples& before, const Samples& now, NodeKind nodes, const ComparisonTerms& terms)
+  MetricTester(const Samples& before, const Samples& now, NodeKind nodes, const ComparisonTerms& terms)
       : nodes_(nodes),
         error_(terms.error),
         repeats_latencies_(!now.slowest.empty() &&
                            std::ranges::mismatch(now.slowest, before.slowest).in1 == now.slowest.end()),
         unpaired_(terms.error, std::min(before.runs(), now.runs()), terms.stops_before) {}
 
-  std::vector<Weighed> weigh(std::vector<ComparedMetric> metrics) const {
-    std::vector<Weighed> all;
+  std::vector<TestedMetric> weigh(std::vector<ComparedMetric> metrics) const {
+    std::vector<TestedMetric> all;
     all.reserve(metrics.size());
     for (ComparedMetric& metric : metrics) {
       const TestStatistics statistics = test(metric);
-      apply_tolerance(all.emplace_back(Weighed{std::move(metric), statistics}));
+      apply_tolerance(all.emplace_back(TestedMetric{std::move(metric), statistics}));
     }
     return all;
   }
@@ -119,7 +119,7 @@ class Scales {
 
   /// Tests a metric again without the contribution of its harmless cause, and keeps that result if it is less
   /// severe.
-  void apply_tolerance(Weighed& own) const {
+  void apply_tolerance(TestedMetric& own) const {
     if (!own.metric.net) return;
     ComparedMetric net = own.metric;
     net.old_runs = own.metric.net->old_runs;
@@ -143,7 +143,7 @@ class Scales {
 /// Returns a bound that old run number `run` meets and the new run with the same seed violates, or NaN if
 /// there is none. It prefers the worst value of the whole baseline, since a fix may change what that seed
 /// does.
-double bound_between(const Weighed& weighed, std::size_t run) {
+double bound_between(const TestedMetric& weighed, std::size_t run) {
   const ComparedMetric& metric = weighed.metric;
   const RunValues& old_runs = metric.unscaled_old_runs.empty() ? metric.old_runs : metric.unscaled_old_runs;
   if (run >= std::min(weighed.statistics.pairs, old_runs.size()) || !(metric.new_runs[run] > old_runs[run]))
@@ -158,7 +158,7 @@ double bound_between(const Weighed& weighed, std::size_t run) {
 }
 
 /// Returns the seeds of the worst new runs. It prefers those for which `bound_between` finds a bound.
-std::vector<std::uint64_t> worst_seeds(const Weighed& weighed, std::uint64_t first_seed) {
+std::vector<std::uint64_t> worst_seeds(const TestedMetric& weighed, std::uint64_t first_seed) {
   constexpr std::size_t kMaxSeeds = 3;
   const ComparedMetric& metric = weighed.metric;
   std::vector<std::tuple<bool, double, std::uint64_t>> runs;
@@ -226,7 +226,7 @@ std::uint64_t runs_to_decide(const ComparedMetric& metric, Reason reason, const 
   return reason == Reason::needs_runs || reason == Reason::no_longer_holds ? statistics.runs_to_decide : 0;
 }
 
-Change change_of(const Weighed& weighed, Range range, const ComparisonTerms& terms,
+Change change_of(const TestedMetric& weighed, Range range, const ComparisonTerms& terms,
                  std::uint64_t first_seed) {
   const ComparedMetric& metric = weighed.metric;
   const auto [status, reason] = decide(weighed, range, terms);
@@ -278,15 +278,15 @@ std::vector<Change> compare(const Samples& stored, const NewRuns& now, const Com
     std::vector<ComparedMetric> metrics =
         metrics_of(before, samples, nodes, same_node_faults(terms.old_keys, now.scenario));
     add_alarms(before, samples, now, terms, metrics);
-    return Scales(before, samples, nodes, terms).weigh(std::move(metrics));
+    return MetricTester(before, samples, nodes, terms).weigh(std::move(metrics));
   };
   const bool is_exact = !verdict::is_outcome_uncertain(now.outcome) || has_only_slack(now.outcome);
   const Duration slack = has_only_slack(now.outcome) ? now.outcome.clock.value().slack : 0;
-  const std::vector<Weighed> seen = weigh(now.outcome, verdict::Verdict::pass, slack);
-  const std::vector<Weighed> plain = slack == 0 ? seen : weigh(now.outcome, verdict::Verdict::pass);
-  const std::vector<Weighed> best =
+  const std::vector<TestedMetric> seen = weigh(now.outcome, verdict::Verdict::pass, slack);
+  const std::vector<TestedMetric> plain = slack == 0 ? seen : weigh(now.outcome, verdict::Verdict::pass);
+  const std::vector<TestedMetric> best =
       is_exact ? seen : weigh(verdict::at_best(now.outcome), verdict::Verdict::inconclusive);
-  const std::vector<Weighed> worst =
+  const std::vector<TestedMetric> worst =
       is_exact ? seen : weigh(verdict::at_worst(now.outcome), verdict::Verdict::pass);
   HEARSAY_CHECK(best.size() == seen.size() && worst.size() == seen.size() && plain.size() == seen.size(),
                 "doubt changes no subject");
@@ -310,8 +310,8 @@ std::vector<Change> compare_samples(const Samples& before, const Samples& now, d
                                     std::size_t stops_before) {
   const ComparisonTerms terms = {.error = error, .stops_before = stops_before};
   std::vector<Change> all;
-  for (const Weighed& each :
-       Scales(before, now, NodeKind::servers, terms).weigh(metrics_of(before, now, NodeKind::servers, true)))
+  for (const TestedMetric& each :
+       MetricTester(before, now, NodeKind::servers, terms).weigh(metrics_of(before, now, NodeKind::servers, true)))
     all.push_back(change_of(each, {each.statistics, each.statistics}, terms, now.seed));
   return all;
 }

@@ -152,9 +152,9 @@ class MetricList {
   /// maximum gets a wide margin unless a percentile has risen too.
   void add_latencies() {
     bool has_risen = false;
-    for (const auto& [name, share] : kPace) {
+    for (const auto& [name, share] : kLatencyPercentiles) {
       ComparedMetric metric = percentile_metric(name, share);
-      has_risen |= metric.now > kLatencyThatMatters * metric.before;
+      has_risen |= metric.now > kTimeMargin * metric.before;
       add(std::move(metric));
     }
     const auto slowest_of = [](const Samples& side) {
@@ -167,7 +167,7 @@ class MetricList {
                              .kind = Kind::latency,
                              .old_runs = slowest_of(before_),
                              .new_runs = slowest_of(now_),
-                             .margin = has_risen ? kLatencyThatMatters : kSeveralTimes};
+                             .margin = has_risen ? kTimeMargin : kSeveralTimes};
     summarize_runs(metric);
     add(std::move(metric), unless(before_.versions == now_.versions));
   }
@@ -181,7 +181,7 @@ class MetricList {
                              .kind = spec.unit == checks::MetricSpec::Unit::time ? Kind::time : Kind::count,
                              .old_runs = values_in(row_in(before_.named, spec.name)),
                              .new_runs = values_in(row_in(now_.named, spec.name)),
-                             .margin = kLatencyThatMatters,
+                             .margin = kTimeMargin,
                              .of_check = &spec};
     const bool has_same_load = !spec.is_traffic || (scale_to_usual_time(metric) && has_same_load_);
     summarize_runs(metric);
@@ -237,7 +237,7 @@ class MetricList {
       if (const double time = usual_value(spec->name, before_);
           spec->includes_start && time < static_cast<double>(kNever))
         whole = std::max(whole, time);
-    return 1 + (kLatencyThatMatters - 1) * whole / std::max(start, 1.0);
+    return 1 + (kTimeMargin - 1) * whole / std::max(start, 1.0);
   }
 
   /// Scales down the traffic of each run that took longer than the old median, since a longer run may send
@@ -256,7 +256,7 @@ class MetricList {
     scale(metric.old_runs, *before);
     scale(metric.new_runs, *now);
     const auto [shorter, longer] = std::ranges::minmax({usual, static_cast<double>(upper_median(*now))});
-    return metric.of_check->grows_with_run || longer <= kLatencyThatMatters * shorter;
+    return metric.of_check->grows_with_run || longer <= kTimeMargin * shorter;
   }
 
   /// Excludes the runs with a crash, since a crash distorts times and traffic. If all runs of both sides
@@ -302,7 +302,7 @@ class MetricList {
                              .kind = Kind::messages,
                              .old_runs = values_in(&before),
                              .new_runs = values_in(&now),
-                             .margin = kMessagesThatMatter};
+                             .margin = kMessageMargin};
     summarize_runs(metric);
     metric.part = part_that_moved(before_, now_, "packets", metric.now > metric.before);
     add(std::move(metric), nodes_ == NodeKind::servers ? Reason::counted_as_packets : unless(has_same_load_));

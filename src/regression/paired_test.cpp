@@ -19,7 +19,7 @@ constexpr double kErrorOfSizes = 0.05;
 /// Whether a failure has become several times as frequent, and occurs in too many runs to be chance.
 bool is_far_more_frequent(double runs_now, double share_before, double share_now) {
   constexpr double kMinFailing = 8;
-  return runs_now >= kMinFailing && share_now > kSeveralTimes * share_before + kShareThatMatters;
+  return runs_now >= kMinFailing && share_now > kSeveralTimes * share_before + kRateMargin;
 }
 
 /// Returns -1 if `now` is more than `factor` times `before`, 1 in the opposite case, and 0 otherwise.
@@ -50,7 +50,7 @@ class PairedTest {
     if (metric_.is_per_run &&
         is_far_more_frequent(sum_of_runs(metric_.new_runs), 1 - metric_.before, 1 - metric_.now))
       note_outsized(differences, error_);
-    if (statistics_.interval && statistics_.interval->low > 0 && differences.mean() >= kShareThatMatters)
+    if (statistics_.interval && statistics_.interval->low > 0 && differences.mean() >= kRateMargin)
       weigh_gain([this](std::size_t run) { return gain_in(run); });
     return statistics_;
   }
@@ -59,9 +59,9 @@ class PairedTest {
   /// old percentile make up twice its tail (20% for p90).
   TestStatistics of_percentile(const ComparedMetric::Percentile& percentile) {
     const Differences differences = weigh_loss([this](std::size_t run) { return gain_in(run); },
-                                               metric_.now > kLatencyThatMatters * metric_.before);
+                                               metric_.now > kTimeMargin * metric_.before);
     if (metric_.now > kSeveralTimes * metric_.before &&
-        percentile.far_later > 2 * percentile.tail - kShareThatMatters)
+        percentile.far_later > 2 * percentile.tail - kRateMargin)
       note_outsized(differences, error_);
     // The old percentile is an estimate from equally few runs, so a gain must be twice its margin of error.
     const auto sooner = [&](std::size_t run) { return percentile.tail - percentile.not_sooner[run]; };
@@ -98,7 +98,7 @@ class PairedTest {
     for (std::size_t run = 0; run < statistics_.pairs; ++run)
       statistics_.worse_pairs += gain(run) < 0 ? 1 : 0;
     statistics_.interval = differences.interval();
-    if (exceeds_margin && differences.mean() <= -kShareThatMatters)
+    if (exceeds_margin && differences.mean() <= -kRateMargin)
       statistics_.loss = differences.show_fall(error_)                    ? Strength::significant
                          : differences.show_fall(kTimesAsLikely * error_) ? Strength::likely
                          : differences.show_fall(kErrorOfHint)            ? Strength::hint
@@ -109,7 +109,7 @@ class PairedTest {
                                            std::max<std::uint64_t>(statistics_.worse_pairs, 1);
     if (statistics_.loss == Strength::likely) statistics_.runs_to_prove = statistics_.runs_to_decide;
     // Adds a quarter, since few runs tend to overstate a regression.
-    else if (exceeds_margin && differences.mean() <= -kShareThatMatters)
+    else if (exceeds_margin && differences.mean() <= -kRateMargin)
       statistics_.runs_to_prove = differences.count_to_show(error_) * 5 / 4;
     return differences;
   }

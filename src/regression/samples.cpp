@@ -166,7 +166,7 @@ void add_rate(const scenario::Expectation& rate, const scenario::Scenario& scena
 
 /// Returns the samples without the latency percentiles. `held` is the lowest verdict at which an expectation
 /// counts as holding.
-Samples all_but_pace(const scenario::Scenario& scenario, const metrics::Outcome& outcome,
+Samples samples_without_percentiles(const scenario::Scenario& scenario, const metrics::Outcome& outcome,
                      Verdict held = Verdict::pass) {
   HEARSAY_CHECK(!outcome.interrupted, "only whole runs are compared");
   Samples samples{.seed = outcome.seed, .nodes = outcome.nodes, .versions = scenario.publish.versions};
@@ -194,7 +194,7 @@ Samples all_but_pace(const scenario::Scenario& scenario, const metrics::Outcome&
 
 /// Compensates for the live clock's timing error: raises each count in `now` towards that in `before`, but no
 /// higher than in `best`, the most favourable reading of the new runs.
-void forgive_slack(const Samples& before, const Samples& best, Samples& now) {
+void compensate_for_slack(const Samples& before, const Samples& best, Samples& now) {
   const auto raise = [](const PerRun& was, const PerRun& max, PerRun& is) {
     for (std::size_t run = 0; run < std::min(was.size(), is.size()); ++run)
       is[run] = std::max(is[run], std::min(was[run], max[run]));
@@ -214,9 +214,9 @@ void forgive_slack(const Samples& before, const Samples& best, Samples& now) {
 }  // namespace
 
 Samples samples_of(const scenario::Scenario& scenario, const metrics::Outcome& outcome) {
-  Samples samples = all_but_pace(scenario, outcome);
+  Samples samples = samples_without_percentiles(scenario, outcome);
   const metrics::Summary summary = metrics::summarize(outcome);
-  for (const auto& [name, share] : kPace)
+  for (const auto& [name, share] : kLatencyPercentiles)
     if (const auto latency = metrics::latency(summary, share))
       samples.pace[name] = {*latency, committed_by(scenario, outcome, *latency)};
   if (outcome.programs) samples.signatures = count_signatures(*outcome.programs);
@@ -225,15 +225,15 @@ Samples samples_of(const scenario::Scenario& scenario, const metrics::Outcome& o
 
 Samples samples_after(const Samples& before, const scenario::Scenario& scenario,
                       const metrics::Outcome& outcome, Verdict held, Duration slack) {
-  Samples samples = all_but_pace(scenario, outcome, held);
+  Samples samples = samples_without_percentiles(scenario, outcome, held);
   for (const checks::MetricSpec* metric : checks::metric_specs())
     if (const std::string name(metric->name);
         outcome.programs && before.named.contains(name) && !samples.named.contains(name))
       add_row_of(*metric, *outcome.programs, samples, true);
   if (slack > 0)
-    forgive_slack(before, all_but_pace(scenario, verdict::at_best(outcome), Verdict::inconclusive), samples);
+    compensate_for_slack(before, samples_without_percentiles(scenario, verdict::at_best(outcome), Verdict::inconclusive), samples);
   const metrics::Summary summary = metrics::summarize(outcome);
-  for (const auto& [name, share] : kPace) {
+  for (const auto& [name, share] : kLatencyPercentiles) {
     const auto pace = before.pace.find(name);
     const Duration latency = metrics::latency(summary, share).value_or(kNever);
     samples.pace[name] = {latency};
@@ -245,8 +245,8 @@ Samples samples_after(const Samples& before, const scenario::Scenario& scenario,
                                                                                                        : 0U;
       });
     };
-    const auto allowed = static_cast<Duration>(kLatencyThatMatters * static_cast<double>(was));
-    const auto sooner = static_cast<Duration>(static_cast<double>(was) / kLatencyThatMatters);
+    const auto allowed = static_cast<Duration>(kTimeMargin * static_cast<double>(was));
+    const auto sooner = static_cast<Duration>(static_cast<double>(was) / kTimeMargin);
     samples.pace[name] = {latency, within_or_as_before(allowed),
                           committed_by(scenario, outcome, std::min(sooner, was - slack)),
                           within_or_as_before(kSeveralTimes * was)};

@@ -17,12 +17,12 @@ namespace hearsay::regression {
 
 /// The margins below which a change is no regression: a difference for rates, and a factor for times and for
 /// messages.
-inline constexpr double kShareThatMatters = 0.001;
-inline constexpr double kLatencyThatMatters = 1.1;
-inline constexpr double kMessagesThatMatter = 1.01;
+inline constexpr double kRateMargin = 0.001;
+inline constexpr double kTimeMargin = 1.1;
+inline constexpr double kMessageMargin = 1.01;
 
 /// The latency percentiles that are compared.
-inline constexpr std::pair<const char*, double> kPace[] = {{"p50", 0.5}, {"p90", 0.9}, {"p99", 0.99}};
+inline constexpr std::pair<const char*, double> kLatencyPercentiles[] = {{"p50", 0.5}, {"p90", 0.9}, {"p99", 0.99}};
 
 /// The value of a metric in a run that has not evaluated it.
 inline constexpr std::uint64_t kNotEvaluated = std::numeric_limits<std::uint64_t>::max();

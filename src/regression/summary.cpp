@@ -20,7 +20,7 @@ std::vector<std::string> summary_of(const Samples& samples) {
   if (const double rate = fraction_metric("", Kind::rate, {}, {&samples.committed, samples.versions}).now;
       !std::isnan(rate))
     lines.push_back("commit rate: " + rounded_share(rate));
-  for (const auto& [name, share] : kPace)
+  for (const auto& [name, share] : kLatencyPercentiles)
     if (const auto pace = samples.pace.find(name); !lines.empty())
       lines.push_back(fmt::format(
           "latency {}: {}", name,

@@ -49,8 +49,8 @@ double variance_of_mean(const RunValues& values) {
 /// Whether the metric has worsened by its margin. For traffic only the mean counts. For other times and
 /// counts, the mean, the median or the p90 suffices.
 bool exceeds_margin(const ComparedMetric& metric, const RunValues& before, const RunValues& now) {
-  if (metric.is_fraction()) return metric.now - metric.before <= -kShareThatMatters;
-  if (metric.percentile) return metric.now > kLatencyThatMatters * metric.before;
+  if (metric.is_fraction()) return metric.now - metric.before <= -kRateMargin;
+  if (metric.percentile) return metric.now > kTimeMargin * metric.before;
   const auto has_grown = [&](auto of) { return of(now) > metric.margin * of(before); };
   if (metric.is_traffic()) return has_grown(mean_of_runs<double>);
   const auto median = [](const RunValues& runs) { return upper_median(runs); };
@@ -71,10 +71,10 @@ Strength growth_of_mean(const RunValues& before, const RunValues& now) {
 /// Returns the score with the sides swapped, or 1 if the metric has not improved by its margin.
 double score_of_gain(const ComparedMetric& metric, const RunValues& before, const RunValues& now) {
   if (const std::optional<ComparedMetric::Percentile>& own = metric.percentile)
-    return metric.before > kLatencyThatMatters * metric.now
+    return metric.before > kTimeMargin * metric.now
                ? score_of(own->not_sooner, raised_to(own->tail, before, own->versions))
                : 1;
-  const bool has_improved = metric.is_fraction() ? metric.now - metric.before >= kShareThatMatters
+  const bool has_improved = metric.is_fraction() ? metric.now - metric.before >= kRateMargin
                                                  : metric.before > metric.margin * metric.now;
   // NOLINTNEXTLINE(readability-suspicious-call-argument): a gain is a loss in the other direction
   return has_improved ? score_of(now, before, metric.margin) : 1;
@@ -117,35 +117,35 @@ double score_of(RunValues before, RunValues now, double margin) {
 UnpairedTest::UnpairedTest(double error, std::size_t runs, std::size_t stops_before)
     : stops_before_(std::min<std::size_t>(stops_before, kFirstRuns)) {
   const double share = error * kPartsOfProgram / kFalseAlarm;  // 1 if the command has only one scenario.
-  fails_ = 1e-6 * share;
-  doubts_ = (runs < kMaxRuns ? 0.002 : 0.001) * share;
-  doubts_outliers_ = runs < kMaxRuns ? 0.03 * share : 0;
-  suspects_ = std::max(0.2 * share, kScoreOfHint);
+  significant_limit_ = 1e-6 * share;
+  likely_limit_ = (runs < kMaxRuns ? 0.002 : 0.001) * share;
+  likely_outlier_limit_ = runs < kMaxRuns ? 0.03 * share : 0;
+  base_hint_limit_ = std::max(0.2 * share, kScoreOfHint);
 }
 
 /// Returns the highest score that counts as a hint. If the runs may stop early, that is a score which would
 /// reach `kScoreOfHint` with the whole first stage and a full baseline, at the same effect size.
 double UnpairedTest::limit_of_hint(Runs runs) const {
-  if (stops_before_ == 0) return suspects_;
+  if (stops_before_ == 0) return base_hint_limit_;
   return std::max(
-      suspects_, std::pow(kScoreOfHint, weight(runs.first, runs.second) / weight(kFirstRuns, stops_before_)));
+      base_hint_limit_, std::pow(kScoreOfHint, weight(runs.first, runs.second) / weight(kFirstRuns, stops_before_)));
 }
 
 /// Estimates the runs per side that would make `score` significant. It adds a quarter, since a regression
 /// seen in few runs often turns out smaller in more.
 std::uint64_t UnpairedTest::runs_to_prove(double score, Runs runs) const {
   constexpr double kReserve = 1.25;
-  if (score >= 1 || score <= fails_) return 0;
+  if (score >= 1 || score <= significant_limit_) return 0;
   return static_cast<std::uint64_t>(
-      std::ceil(kReserve * 2 * weight(runs.first, runs.second) * std::log(fails_) / std::log(score)));
+      std::ceil(kReserve * 2 * weight(runs.first, runs.second) * std::log(significant_limit_) / std::log(score)));
 }
 
 Strength UnpairedTest::loss_in(double score, const RunValues& before, const RunValues& now,
                                double margin) const {
   constexpr std::size_t kRunsPerOutlier = 25;
   const std::size_t outliers = count_outliers(before, now, margin);
-  if (score <= fails_) return Strength::significant;
-  if (score <= doubts_ || p_value(0, before.size(), outliers, now.size()) <= doubts_outliers_)
+  if (score <= significant_limit_) return Strength::significant;
+  if (score <= likely_limit_ || p_value(0, before.size(), outliers, now.size()) <= likely_outlier_limit_)
     return Strength::likely;
   if (score <= limit_of_hint({before.size(), now.size()})) return Strength::hint;
   if (stops_before_ == 0) return outliers * kRunsPerOutlier >= now.size() ? Strength::hint : Strength::none;
@@ -176,8 +176,8 @@ bool UnpairedTest::needs_more_old_runs(const RunValues& before, const RunValues&
   const auto of_outliers = [&](const RunValues& runs) {
     return p_value(0, before.size(), count_outliers(before, runs, margin), runs.size());
   };
-  return !is_near(fails_, of_all) &&
-         (has_alarm || !(is_near(doubts_, of_all) || is_near(doubts_outliers_, of_outliers)));
+  return !is_near(significant_limit_, of_all) &&
+         (has_alarm || !(is_near(likely_limit_, of_all) || is_near(likely_outlier_limit_, of_outliers)));
 }
 
 /// If no new run is worse than the old run with its seed, there is no regression. An unchanged build
@@ -211,7 +211,7 @@ TestStatistics UnpairedTest::weigh(const ComparedMetric& metric) const {
                                       needs_more_old_runs(before, now, margin, metric.alarm.has_value()));
   // A signature has only one threshold, so its score is a true p-value, and needs no stricter limit.
   if (const double score = score_of_gain(metric, before, now); score <= kScoreOfGain)
-    statistics.gain = score <= doubts_ || metric.kind == Kind::signature ? Strength::likely : Strength::hint;
+    statistics.gain = score <= likely_limit_ || metric.kind == Kind::signature ? Strength::likely : Strength::hint;
   if (const double error =
           metric.is_fraction() ? std::sqrt(variance_of_mean(before) + variance_of_mean(now)) : 0;
       error > 0)
@@ -227,7 +227,7 @@ double UnpairedTest::visible_share(Runs first, Runs last) const {
     while (unseen < runs.second && p_value(0, runs.first, unseen + 1, runs.second) > limit) ++unseen;
     return verdict::upper_limit(unseen, runs.second, 0.95);
   };
-  return std::max(share_to_reach(limit_of_hint(first), first), share_to_reach(doubts_, last));
+  return std::max(share_to_reach(limit_of_hint(first), first), share_to_reach(likely_limit_, last));
 }
 
 std::uint32_t affordable_runs(std::uint64_t work) {

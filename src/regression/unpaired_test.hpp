@@ -57,13 +57,13 @@ class UnpairedTest {
 
   std::size_t stops_before_;
   /// The highest score that is `significant`.
-  double fails_;
+  double significant_limit_;
   /// The highest score that is `likely`.
-  double doubts_;
+  double likely_limit_;
   /// The highest p-value of the outliers that is `likely`.
-  double doubts_outliers_;
+  double likely_outlier_limit_;
   /// The highest score that is a `hint`.
-  double suspects_;
+  double base_hint_limit_;
 };
 
 /// Returns the runs per build with which a comparison of two builds begins. `first` is the scenario's

@@ -41,17 +41,17 @@ std::optional<Confirmation> Confirmer::confirm(const Test& test, TestResult firs
                                                std::optional<RunEnding> early) {
   std::optional<TestResult> result = std::move(first);
   if (const metrics::RecoveryWaits& waits = result->run_result().waits;
-      (waits.is_short || waits.has_short_round) && has_news(*result)) {
+      (waits.is_short || waits.has_short_round) && has_unrecorded_bug(*result)) {
     std::optional<TestResult> full = run(test, follow_ups::full_ending(scenario_for(test)));
     // Full waits shift the later rounds, so the repeated run may miss a crash. That crash still counts.
-    if (waits.has_short_round && has_lasting_failure(*result) && full && !has_news(*full)) {
+    if (waits.has_short_round && has_lasting_failure(*result) && full && !has_unrecorded_bug(*full)) {
       std::erase_if(result->bugs, [](const verdict::Failure& bug) { return bug.may_recover(); });
     } else {
       early.reset();
       result = std::move(full);
     }
   }
-  if (result && !are_hangs_true(test, scenario_for(test, early), *result))
+  if (result && !are_hangs_confirmed(test, scenario_for(test, early), *result))
     result = runner_.interrupted() ? std::nullopt : run(test, scenario_for(test));
   if (!result) return {};
 
@@ -126,10 +126,10 @@ std::optional<Confirmation> Confirmer::test(const Test& test, std::optional<RunE
 // ---- Hangs.
 
 /// Reruns each unconfirmed hang with the full timeout, and returns whether all of them recur.
-bool Confirmer::are_hangs_true(const Test& test, const scenario::Scenario& scenario,
+bool Confirmer::are_hangs_confirmed(const Test& test, const scenario::Scenario& scenario,
                                const TestResult& result) {
   for (const verdict::Failure& bug : result.bugs) {
-    if (!has_short_hangs() || !bug.is_hang() || true_hangs_.contains(bug.signature())) continue;
+    if (!has_short_hangs() || !bug.is_hang() || confirmed_hangs_.contains(bug.signature())) continue;
     runner::ProgressLine line(listener_);
     line.say_now(test.name + ": confirming a hang");
     const std::optional<TestResult> again = run(test, follow_ups::confirm_hang(scenario, bug.finding.node));
@@ -140,21 +140,21 @@ bool Confirmer::are_hangs_true(const Test& test, const scenario::Scenario& scena
       computes_long_ = true;
       return false;
     }
-    true_hangs_.insert(bug.signature());
+    confirmed_hangs_.insert(bug.signature());
   }
   return true;
 }
 
 // ---- The longer wait.
 
-bool Confirmer::has_news(const TestResult& result) const {
+bool Confirmer::has_unrecorded_bug(const TestResult& result) const {
   return !std::ranges::all_of(result.bugs,
                               [&](const verdict::Failure& bug) { return has_seen(bug, result); });
 }
 
 bool Confirmer::needs_longer_wait(const Confirmation& run) const {
   return !run.waited && run.result.missing() > 0 && !run.result.outcome.lag &&
-         (keeps_going_ || !has_lasting_failure(run.result)) && (run.test.is_fixed() || has_news(run.result));
+         (keeps_going_ || !has_lasting_failure(run.result)) && (run.test.is_fixed() || has_unrecorded_bug(run.result));
 }
 
 /// Runs the test again with the growing recovery periods that `checks::WaitExtension` chooses.
@@ -172,7 +172,7 @@ void Confirmer::wait_longer(Confirmation& confirmed) {
     test.test.recovery_period = recovery_period;
     const auto follow_up = [&] { return follow_ups::longer_wait(scenario_for(test)); };
     std::optional<TestResult> result = run(test, follow_up());
-    if (result && !are_hangs_true(test, follow_up(), *result)) result = run(test, follow_up());
+    if (result && !are_hangs_confirmed(test, follow_up(), *result)) result = run(test, follow_up());
     return result && !result->run_result().cut_short ? result : std::nullopt;
   };
 
@@ -215,7 +215,7 @@ void Confirmer::learn_slowness(Duration needed) {
 void Confirmer::remember(const verdict::Failure& bug) {
   const std::string stem = checks::stem_of(bug.finding);
   seen_.emplace(bug.signature(), bug.is_new());
-  learned_.seen.try_emplace(bug.signature(), to_show(stem));
+  learned_.seen.try_emplace(bug.signature(), min_persistence(stem));
   // A crash has only the stem of its signature until a follow-up run takes its stack.
   if (bug.finding.exit) learned_.seen.try_emplace(stem, 0);
 }
@@ -241,13 +241,13 @@ bool Confirmer::has_seen(const verdict::Failure& bug, const TestResult& result) 
 }
 
 /// Returns how long a failure with this signature stem must persist to count again.
-Duration Confirmer::to_show(const std::string& stem) const {
-  return recovered_after_.contains(stem) ? triage::to_show_again(recovered_after_.at(stem))
-                                         : triage::kToShowAgain;
+Duration Confirmer::min_persistence(const std::string& stem) const {
+  return recovered_after_.contains(stem) ? triage::min_persistence_after(recovered_after_.at(stem))
+                                         : triage::kMinPersistence;
 }
 
 triage::ShrinkHints Confirmer::hints_for(const metrics::Finding& finding) const {
-  triage::ShrinkHints hints = {.to_show = to_show(checks::stem_of(finding)),
+  triage::ShrinkHints hints = {.min_persistence = min_persistence(checks::stem_of(finding)),
                                .has_short_hangs = has_short_hangs(),
                                .computes_long = computes_long_};
   for (const auto& [signature, is_new] : seen_) hints.seen.insert(signature);

@@ -100,14 +100,14 @@ class Confirmer {
 
  private:
   bool has_short_hangs() const { return program_.server() && !computes_long_; }
-  bool are_hangs_true(const Test& test, const scenario::Scenario& scenario, const TestResult& result);
-  bool has_news(const TestResult& result) const;
+  bool are_hangs_confirmed(const Test& test, const scenario::Scenario& scenario, const TestResult& result);
+  bool has_unrecorded_bug(const TestResult& result) const;
   bool needs_longer_wait(const Confirmation& run) const;
   void wait_longer(Confirmation& confirmed);
   Confirmation::End end_of(const Confirmation& run) const;
   void learn(const TestResult& result);
   void learn_slowness(Duration needed);
-  Duration to_show(const std::string& stem) const;
+  Duration min_persistence(const std::string& stem) const;
 
   runner::Runner& runner_;
   const ProgramUnderTest& program_;
@@ -119,7 +119,7 @@ class Confirmer {
   // The recorded bugs: each signature, and whether it is new (not `[[known]]`).
   std::set<std::pair<std::string, bool>> seen_;
   std::vector<std::string> with_kinds_;  // The signatures of new failures that name their kinds of fault.
-  std::set<std::string> true_hangs_;     // The signatures of the hangs that have outlasted the full timeout.
+  std::set<std::string> confirmed_hangs_;     // The signatures of the hangs that have outlasted the full timeout.
   // By signature stem: the longest time that a cluster took to recover from that finding.
   std::map<std::string, Duration> recovered_after_;
   Duration recovery_period_ = std::max(

@@ -22,7 +22,7 @@ namespace {
 using testgen::Threshold;
 
 /// Without `--keep-going`, the search ends once shrinking has used this much work in total.
-constexpr std::uint64_t kToExamineAll = 4 * kToExamine;
+constexpr std::uint64_t kTotalShrinkBudget = 4 * kShrinkBudget;
 
 std::string length_in_words(const Threshold& threshold, const testgen::TestCase& test) {
   const std::string noun = noun_of(*std::ranges::find(test.steps, threshold.step, &testgen::TestStep::name));
@@ -226,9 +226,9 @@ bool examine_next_failure(Tester& tester) {
   if (join_earlier_failure(tester, *failure)) return true;
   const runner::Stopwatch stopwatch;
   examine(tester.runner, tester.program, *failure, *tester.recorder.reproducer_of(failure->bug),
-          tester.listener, kToExamine, tester.confirmer.hints_for(failure->finding));
+          tester.listener, kShrinkBudget, tester.confirmer.hints_for(failure->finding));
   tester.work_of_shrinking += failure->notes.work;
-  tester.is_of_no_use |= tester.work_of_shrinking >= kToExamineAll;
+  tester.is_pointless_to_continue |= tester.work_of_shrinking >= kTotalShrinkBudget;
   if (failure->is_examined) {
     failure->mildest.reset();  // Shrinking has changed the failure's steps.
     find_mildest_kinds(tester, *failure);

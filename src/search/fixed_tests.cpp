@@ -407,11 +407,11 @@ record::TestRecord FixedTests::evaluate_passed(const Confirmation& run) {
   if (const std::optional<std::string> why = why_no_bound(test, result))
     return {TestEnd::untested, "not tested: " + *why};
   if (!test.test.steps.empty() && !has_hit && !result.loses_versions()) {
-    const bool has_no_traffic = !test.if_idle.empty() && faults.size() == 1 && faults[0].eligible == 0;
+    const bool has_no_traffic = !test.idle_text.empty() && faults.size() == 1 && faults[0].eligible == 0;
     return {TestEnd::untested,
             result.outcome.messages.sent == 0 ? "does not apply: nodes sent each other no messages"
             : has_no_traffic
-                ? fmt::format("does not apply: nodes sent each other {} in {}", test.if_idle,
+                ? fmt::format("does not apply: nodes sent each other {} in {}", test.idle_text,
                               format_duration(test.test.steps[0].length().value_or(result.outcome.duration)))
                 : "no node noticed the fault: it hit no message"};
   }

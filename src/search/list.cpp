@@ -97,7 +97,7 @@ Test generated_test(const ProgramUnderTest& program, const testgen::FaultCatalog
                     std::uint64_t seed) {
   Test test = {std::string(kSearch), "A run of the search of `hearsay try`.",
                testgen::generate(catalog, seed)};
-  test.is_extra = test.test.shape->steps == testgen::RunShape::Steps::long_fault;
+  test.is_expensive_test = test.test.shape->steps == testgen::RunShape::Steps::long_fault;
 
   test.may_not_apply = test.has_late_nodes() || test.test.has(scenario::Effect::stops);
   if (!program.from.empty()) mix_releases(test, program);

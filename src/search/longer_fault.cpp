@@ -12,18 +12,18 @@ namespace {
 
 /// Whether the nodes send less than one message a second: each of them for servers, and all together
 /// otherwise.
-bool is_quiet(const TestResult& result) {
+bool sends_rarely(const TestResult& result) {
   const NodeId senders = result.scenario.programs.server ? result.outcome.nodes : 1;
   return result.outcome.messages.sent <
          senders * static_cast<std::uint64_t>(result.outcome.duration / kSecond);
 }
 
 /// Whether the faults hit nothing although a longer one might: the nodes do send messages, or are servers
-/// that may send later. Tests with `is_extra` are excluded, since they are long already and their faults may
+/// that may send later. Tests with `is_expensive_test` are excluded, since they are long already and their faults may
 /// repeat.
 bool misses(const Test& test, const TestResult& result) {
   const std::vector<metrics::FaultHits>& faults = result.outcome.faults;
-  return !test.is_extra && !test.test.steps.empty() && result.is_evaluated() &&
+  return !test.is_expensive_test && !test.test.steps.empty() && result.is_evaluated() &&
          (result.outcome.messages.sent > 0 || (result.scenario.programs.server && test.test.nodes > 1)) &&
          std::ranges::none_of(faults, [](const metrics::FaultHits& fault) { return fault.hit > 0; });
 }
@@ -32,7 +32,7 @@ bool misses(const Test& test, const TestResult& result) {
 /// quick restart during writes does not count, since it is meant to go unnoticed.
 bool is_too_short(const Test& test, const TestResult& result) {
   constexpr Duration kQuick = 10 * kSecond;
-  return !test.is_extra && test.test.steps.size() == 1 && test.test.steps[0].length() &&
+  return !test.is_expensive_test && test.test.steps.size() == 1 && test.test.steps[0].length() &&
          result.is_evaluated() && (result.outcome.versions.empty() || test.test.steps[0].length() > kQuick) &&
          goes_unnoticed(test, result);
 }
@@ -52,7 +52,7 @@ Duration affordable_wait(const Tester& tester) {
 bool needs_longer_fault(const Confirmation& run, const Tester& tester) {
   if (run.test.is_pair) return false;
   const bool is_worth_a_run =
-      run.test.if_idle.empty() || is_quiet(run.result) || affordable_wait(tester) >= 3 * kMinute;
+      run.test.idle_text.empty() || sends_rarely(run.result) || affordable_wait(tester) >= 3 * kMinute;
   return (misses(run.test, run.result) && is_worth_a_run) || is_too_short(run.test, run.result);
 }
 
@@ -62,7 +62,7 @@ std::optional<Confirmation> run_with_longer_fault(const Confirmation& first, Tes
   runner::ProgressLine line(tester.listener);
   line.say(test.name + ": repeating with a longer fault");
   Duration length = (missed.outcome.duration / kSecond + 1) * kSecond;
-  if (is_quiet(missed) || !test.if_idle.empty()) length = std::max(length, affordable_wait(tester));
+  if (sends_rarely(missed) || !test.idle_text.empty()) length = std::max(length, affordable_wait(tester));
   if (is_too_short(test, missed)) {
     constexpr Duration kLongTimeout = 3 * kMinute;
     length = std::max(length, kLongTimeout);

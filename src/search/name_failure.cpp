@@ -25,7 +25,7 @@ record::Reproducer& note_kinds(Tester& tester, Counterexample& failure, const te
                                                      : failure.smallest ? failure.smallest->test
                                                                         : failure.test.test)
                                                         .steps);
-  tester.is_of_no_use |= kinds.empty();
+  tester.is_pointless_to_continue |= kinds.empty();
   if (!tester.plan.keeps_going && !kinds.empty()) tester.left_out.push_back(kinds);
   if (needed != nullptr && failure.names_a_symptom && !kinds.empty() &&
       failure.bug.name == failure.symptom()) {

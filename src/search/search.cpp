@@ -43,36 +43,36 @@ Search::Search(Tester& tester)
 
 std::uint64_t Search::usual_work() const { return tester_.program.profile().work; }
 
-void Search::go_on_after_rows(std::uint64_t work_of_rows) {
-  const std::uint64_t both = tester_.program.profile().work_with_rows;
-  are_rows_done_ = true;
+void Search::use_full_budget(std::uint64_t work_of_fixed_tests) {
+  const std::uint64_t both = tester_.program.profile().work_with_fixed_tests;
+  are_fixed_tests_done_ = true;
   enough_work_ = plan_.is_by_clock || plan_.rounds
                      ? std::numeric_limits<std::uint64_t>::max()
-                     : std::max(enough_work_, both - std::min(both, work_of_rows));
+                     : std::max(enough_work_, both - std::min(both, work_of_fixed_tests));
 }
 
 bool Search::has_done_enough() const { return work_ >= enough_work_; }
 
 /// A verdict needs all fixed tests. So until those are done, the search may use only the first third of the
 /// time.
-bool Search::is_out_of_time() { return tester_.runner.share_of_time() * (are_rows_done_ ? 1 : 3) >= 1; }
+bool Search::is_out_of_time() { return tester_.runner.share_of_time() * (are_fixed_tests_done_ ? 1 : 3) >= 1; }
 
 bool Search::should_continue() {
   return rounds_done_ < max_rounds_ && !tester_.must_stop() && !has_done_enough() && !is_out_of_time() &&
          !tester_.runner.interrupted();
 }
 
-double Search::share_done(std::uint64_t work_of_rows, double share_of_rows) const {
+double Search::share_done(std::uint64_t work_of_fixed_tests, double share_of_fixed_tests) const {
   const TestProfile& profile = tester_.program.profile();
   if (plan_.is_by_clock) return tester_.runner.share_of_time();
-  const double rows = static_cast<double>(work_of_rows) / share_of_rows;
+  const double rows = static_cast<double>(work_of_fixed_tests) / share_of_fixed_tests;
   const auto rounds = static_cast<double>(rounds_done_);
   const double own =
       plan_.rounds
           ? static_cast<double>(max_rounds_) * std::max(static_cast<double>(work_) / std::max(rounds, 1.0),
                                                         static_cast<double>(profile.work_of_run))
-          : std::max(static_cast<double>(usual_work()), static_cast<double>(profile.work_with_rows) - rows);
-  return static_cast<double>(work_of_rows + work_) / std::max(rows + own, 1.0);
+          : std::max(static_cast<double>(usual_work()), static_cast<double>(profile.work_with_fixed_tests) - rows);
+  return static_cast<double>(work_of_fixed_tests + work_) / std::max(rows + own, 1.0);
 }
 
 bool Search::skips() { return is_suspended_ || has_done_enough() || is_out_of_time(); }
@@ -88,7 +88,7 @@ std::vector<Turn> Search::draw(std::size_t max) {
   const std::uint64_t end =
       rounds_done_ + std::min<std::uint64_t>(max_rounds_ - rounds_done_, max + kMaxSkipped);
   for (std::uint64_t round = rounds_done_; turns.size() < max && round < end; ++round)
-    if (Test test = row_of(round); is_affordable(test, round) && !tester_.leaves_out(test))
+    if (Test test = build_test(round); is_affordable(test, round) && !tester_.leaves_out(test))
       turns.push_back({std::move(test), round});
   if (turns.empty()) rounds_done_ = max_rounds_;
   return turns;
@@ -106,7 +106,7 @@ std::optional<scenario::RunEnding> Turn::ending() const {
 /// Returns the generated test with this index, with its work limit. A program that works a lot even without
 /// faults gets a higher limit. But at first an ordinary run, even with a traffic storm, may cost no more than
 /// the whole default search.
-Test Search::row_of(std::uint64_t round) const {
+Test Search::build_test(std::uint64_t round) const {
   Test test = generated_test(tester_.program, catalog_,
                              testgen::seed_of_run(plan_.seed, plan_.shard.value_or(Shard{}).piece(round)));
   tester_.pace.fit(test.test);
@@ -116,16 +116,16 @@ Test Search::row_of(std::uint64_t round) const {
   const std::uint64_t budget =
       testgen::turn_of(catalog_.scale, testgen::number_of_run(test.test.seed)).lap->budget;
   const std::uint64_t max =
-      std::max(usual_work(), 8 * tester_.fault_free_work) * (test.is_extra ? 100 : 1 + round / kRunsToGrow);
+      std::max(usual_work(), 8 * tester_.fault_free_work) * (test.is_expensive_test ? 100 : 1 + round / kRunsToGrow);
   test.test.budget = budget == 0 ? std::min(max, tester_.budget_by_time(test))
-                                 : (test.is_extra ? 8 : 1) * budget + 2 * tester_.fault_free_work;
+                                 : (test.is_expensive_test ? 8 : 1) * budget + 2 * tester_.fault_free_work;
   return test;
 }
 
 /// Whether the budget allows this test. A very long one may cost a quarter of the default search's work, and
 /// more as the search continues.
 bool Search::is_affordable(const Test& test, std::uint64_t round) const {
-  return !test.is_extra ||
+  return !test.is_expensive_test ||
          tester_.work_of_second * test.size() / kUsualNodes <= usual_work() / 4 * (1 + round / kRunsToGrow);
 }
 

@@ -33,13 +33,13 @@ class Search {
   /// Raises the budget once all fixed tests are done. Until then it is `TestProfile::work`. From now on it is
   /// what the fixed tests have left of `TestProfile::work_with_rows`, if that is more, or what `--for` and
   /// `--runs` ask for.
-  void go_on_after_rows(std::uint64_t work_of_rows);
+  void use_full_budget(std::uint64_t work_of_fixed_tests);
 
   bool should_continue();
 
   /// Estimates the completed share of the whole command, given the work and the completed share of the fixed
   /// tests.
-  double share_done(std::uint64_t work_of_rows, double share_of_rows) const;
+  double share_done(std::uint64_t work_of_fixed_tests, double share_of_fixed_tests) const;
 
   /// Generates up to `max` further runs. Pass their results to `take`, in order, before calling this again.
   std::vector<Turn> draw(std::size_t max);
@@ -54,7 +54,7 @@ class Search {
   bool has_done_enough() const;
   bool is_out_of_time();
 
-  Test row_of(std::uint64_t round) const;
+  Test build_test(std::uint64_t round) const;
   bool is_affordable(const Test& entry, std::uint64_t round) const;
   std::optional<Confirmation> result_of(const Turn& turn, runner::Runs run);
   bool can_start(const Test& refused);
@@ -65,7 +65,7 @@ class Search {
   testgen::FaultCatalog catalog_;
   std::uint64_t max_rounds_ = plan_.rounds.value_or(std::numeric_limits<std::uint64_t>::max());
 
-  std::atomic<bool> are_rows_done_ = false;
+  std::atomic<bool> are_fixed_tests_done_ = false;
   // Whether a cluster starts without faults, cached by its size and knob values.
   std::map<std::string, bool> starts_;
   std::uint64_t rounds_done_ = tester_.recorder.part().rounds;

@@ -208,8 +208,8 @@ class SuiteFitter {
     }
     const TestResult& result = made->result;
     for (const verdict::Failure& bug : result.bugs) test.failures.push_back(bug.signature());
-    if (!entry.if_idle.empty() && result.outcome.faults.front().eligible == 0)
-      entry.why_not = "nodes sent each other " + entry.if_idle;
+    if (!entry.idle_text.empty() && result.outcome.faults.front().eligible == 0)
+      entry.why_not = "nodes sent each other " + entry.idle_text;
     else if (!result.evaluation.reasons.empty())
       entry.why_not = result.evaluation.reasons.front();
     if (!result.bugs.empty()) return;

@@ -124,7 +124,7 @@ Counterexample Tester::counterexample_of(const verdict::Failure& bug, const Conf
   if (std::ranges::contains(demands_of(program, !test.test.steps.empty()), bug.spec))
     failure.test.test.expectations.push_back(bug.expectation);
   // Do not shrink an expensive flood, since each smaller run that reproduces it would cost as much.
-  failure.can_shrink = !checks::is_flood(bug.finding) || failure.work * kMinCandidates <= kToExamine;
+  failure.can_shrink = !checks::is_flood(bug.finding) || failure.work * kMinCandidates <= kShrinkBudget;
   if (failure.can_shrink) failure.test.test.budget.reset();
   return failure;
 }
@@ -138,7 +138,7 @@ void Tester::note_failure(Counterexample failure, record::Reproducer reproducer,
   reproducer.names_a_symptom = failure.names_a_symptom;
   const auto earlier = std::ranges::find(trial.failures, failure.bug, &Counterexample::bug);
   const bool is_first = earlier == trial.failures.end();
-  is_of_no_use |= failure.is_new() && (failure.test.test.steps.empty() || !trial.has_virtual_time);
+  is_pointless_to_continue |= failure.is_new() && (failure.test.test.steps.empty() || !trial.has_virtual_time);
   if (!is_first && (!is_simpler(failure.test, earlier->test) || earlier->is_examined)) return;
   Test test = failure.test;
   if (failure.waited) {

@@ -38,13 +38,13 @@ struct Tester {
   std::vector<checks::FaultKinds> left_out = {};
   /// Whether further runs are pointless: they would fail in the same way, or take too long given that a
   /// failure is known.
-  bool is_of_no_use = false;
+  bool is_pointless_to_continue = false;
 
   bool has_its_warning() const {
     return !plan.warning.empty() && recorder.has({record::CoverageItem::Category::warning, plan.warning});
   }
   bool must_stop() const {
-    return plan.warning.empty() ? !plan.keeps_going && is_of_no_use : has_its_warning();
+    return plan.warning.empty() ? !plan.keeps_going && is_pointless_to_continue : has_its_warning();
   }
 
   /// Whether the search must stop because of a run of this process, not one from before the shard was

@@ -136,7 +136,7 @@ LocalSearchState try_program(runner::Runner& runner, const TryPlan& plan, record
                              TryListener& listener);
 
 // The work budget for shrinking and explaining one failure.
-inline constexpr std::uint64_t kToExamine = 400'000;
+inline constexpr std::uint64_t kShrinkBudget = 400'000;
 
 /// The minimum number of candidates that shrinking tries, whatever they cost. Saving a large unshrunk run
 /// would cost even more.

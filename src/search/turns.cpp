@@ -23,25 +23,25 @@ namespace {
 
 class Turns final : private runner::RunWatcher {
  public:
-  explicit Turns(Tester& tester) : tester_(tester), rows_(tester) {}
+  explicit Turns(Tester& tester) : tester_(tester), fixed_tests_(tester) {}
 
   void run() {
     const runner::Stopwatch stopwatch;
-    std::optional<std::vector<Test>> tests = rows_.begin();
+    std::optional<std::vector<Test>> tests = fixed_tests_.begin();
     tester_.trial.spent[std::string(kFaultFree)] = stopwatch.passed();
     if (!tests) return;
-    for (const Test& test : *tests) size_of_rows_ += test.size();
-    const auto expensive = std::ranges::find(*tests, true, &Test::is_extra);
+    for (const Test& test : *tests) size_of_fixed_tests_ += test.size();
+    const auto expensive = std::ranges::find(*tests, true, &Test::is_expensive_test);
     const auto later =
         std::find_if(std::reverse_iterator(expensive), tests->rend(), std::mem_fn(&Test::is_early)).base();
-    run_rows({tests->begin(), later});
-    rows_.aim({later, tests->end()});
+    run_fixed_tests({tests->begin(), later});
+    fixed_tests_.aim({later, tests->end()});
     if (tester_.trial.has_virtual_time && tester_.plan.has(kSearch)) search_.emplace(tester_);
-    run_rows({later, expensive}, runs_before_row());
+    run_fixed_tests({later, expensive}, runs_before_fixed_test());
     search();
-    if (!tester_.must_stop()) run_rows({expensive, tests->end()});
+    if (!tester_.must_stop()) run_fixed_tests({expensive, tests->end()});
     if (!search_) return;
-    search_->go_on_after_rows(rows_.work());
+    search_->use_full_budget(fixed_tests_.work());
     search();
   }
 
@@ -49,15 +49,15 @@ class Turns final : private runner::RunWatcher {
   /// Returns how many generated runs precede each fixed test: the more expensive a run, the fewer. With
   /// `--keep-going` there are none. All runs are made anyway then, and the simple tests should not wait while
   /// a generated failure is confirmed.
-  std::size_t runs_before_row() const {
+  std::size_t runs_before_fixed_test() const {
     constexpr std::uint64_t kMax = 5;
     if (tester_.plan.keeps_going) return 0;
-    return std::min(kMax, tester_.program.profile().work_before_row /
+    return std::min(kMax, tester_.program.profile().work_before_fixed_test /
                               std::max<std::uint64_t>(tester_.fault_free_work, 1));
   }
 
   /// Runs these fixed tests, with `before_each` generated runs before each.
-  void run_rows(std::span<const Test> tests, std::size_t before_each = 0) {
+  void run_fixed_tests(std::span<const Test> tests, std::size_t before_each = 0) {
     const std::vector<Turn> drawn = search_ ? search_->draw(before_each * tests.size()) : std::vector<Turn>();
     std::vector<Turn> turns;
     auto next = drawn.begin();
@@ -124,7 +124,7 @@ class Turns final : private runner::RunWatcher {
       if (is_needed && run.outcome && run.outcome->programs) work_ += run.outcome->programs->work;
       if (is_needed) tester_.runner.count(run);
       if (!turns_[i].round)
-        rows_.take(turns_[i].test, std::move(run));
+        fixed_tests_.take(turns_[i].test, std::move(run));
       else if (!has_failed_)
         search_.value().take(turns_[i], std::move(run));
       note_unconfirmed(turns_[i], failure);
@@ -157,10 +157,10 @@ class Turns final : private runner::RunWatcher {
 
   void announce(std::size_t index, runner::ProgressLine& line) {
     if (index >= turns_.size() || skips(index)) return;
-    const double of_rows = static_cast<double>(size_done_ + 1) / static_cast<double>(size_of_rows_ + 1);
-    tester_.listener.advanced(search_                          ? search_->share_done(rows_.work(), of_rows)
-                              : tester_.trial.has_virtual_time ? of_rows / 2
-                                                               : of_rows);
+    const double share_of_fixed_tests = static_cast<double>(size_done_ + 1) / static_cast<double>(size_of_fixed_tests_ + 1);
+    tester_.listener.advanced(search_                          ? search_->share_done(fixed_tests_.work(), share_of_fixed_tests)
+                              : tester_.trial.has_virtual_time ? share_of_fixed_tests / 2
+                                                               : share_of_fixed_tests);
     const Turn& turn = turns_[index];
     announced_ =
         turn.round ? fmt::format("searching: {} runs done", *turn.round) : "trying " + turn.test.name;
@@ -182,11 +182,11 @@ class Turns final : private runner::RunWatcher {
   bool may_skip(std::size_t index) override { return turns_[index].round.has_value(); }
 
   Tester& tester_;
-  FixedTests rows_;
+  FixedTests fixed_tests_;
   std::optional<Search> search_;
   std::string announced_;
   runner::Stopwatch since_announced_;
-  std::uint64_t size_of_rows_ = 0;
+  std::uint64_t size_of_fixed_tests_ = 0;
   std::uint64_t size_done_ = 0;
   std::uint64_t work_ = 0;                // The work of the turns so far.
   std::vector<Turn> turns_;               // The current batch.

@@ -53,7 +53,7 @@ void Candidates::take_each(const std::vector<Change>& changes,
   }
 }
 
-TestCase publishing(TestCase test, std::int64_t versions, Tick end) {
+TestCase with_writes(TestCase test, std::int64_t versions, Tick end) {
   test.versions = static_cast<std::uint64_t>(versions);
   test.interval = end / std::max<std::int64_t>(versions, 1);
   return test;

@@ -50,6 +50,6 @@ class Candidates {
 };
 
 /// Returns `test` with `versions` evenly spaced writes, the last of them at `end`.
-TestCase publishing(TestCase test, std::int64_t versions, Tick end);
+TestCase with_writes(TestCase test, std::int64_t versions, Tick end);
 
 }  // namespace hearsay::testgen

@@ -52,7 +52,7 @@ class DeepBurstGenerator {
                      (step_generator.generator->is_narrow ? odds().narrow_generators : 1),
                  &step_generator);
       if (effect == Effect::separates && step_generator.generator->suits_long_runs)
-        cuts_.insert(cuts_.end(), step_generator.generator->weight, &step_generator);
+        cut_generators_.insert(cut_generators_.end(), step_generator.generator->weight, &step_generator);
     }
     std::vector<StepGenerators> all;
     for (const auto& [effect, step_generators] : by_effect_)
@@ -68,20 +68,20 @@ class DeepBurstGenerator {
     for (std::uint64_t i = 0;
          i < burst_.steps && !kinds_.empty() && (made_.empty() || made_.back().at < burst_.until); ++i)
       draw_step(draw.of(fmt::format("step {}", i)));
-    if (odds().background.comes(draw, "has background")) draw_background(draw.of("background"));
-    if (by_effect_.contains(Effect::requests) && !odds().no_work.comes(burst_.kinds, "no work"))
-      draw_work(draw.of("work"));
+    if (odds().background.occurs(draw, "has background")) draw_background(draw.of("background"));
+    if (by_effect_.contains(Effect::requests) && !odds().no_actions.occurs(burst_.kinds, "no work"))
+      draw_actions(draw.of("work"));
   }
 
  private:
   Duration length(const RandomSource& draw) const {
-    return odds().long_step.comes(draw, "long")
+    return odds().long_step.occurs(draw, "long")
                ? draw.time("length", burst_.longest / 2, burst_.longest)
                : draw.any_time("length", burst_.longest / 32, burst_.longest);
   }
   Duration soon(const RandomSource& draw) const { return draw.time("soon", kMillisecond, builder_.exchange); }
   Duration gap(const RandomSource& draw) const {
-    return odds().concurrent.comes(draw, "at once")
+    return odds().concurrent.occurs(draw, "at once")
                ? soon(draw)
                : draw.any_time("gap", burst_.longest / 64, burst_.longest / 2);
   }
@@ -100,7 +100,7 @@ class DeepBurstGenerator {
   Duration moment(const RandomSource& random) const {
     if (made_.empty()) return begin_ + soon(random);
     const Choice& earlier =
-        odds().aims_at_any.comes(random, "any step") ? any_of(made_, random, "step") : made_.back();
+        odds().aims_at_any.occurs(random, "any step") ? any_of(made_, random, "step") : made_.back();
     const std::uint64_t where = random.number("where", 1, 4);
     if (where == 1) return earlier.at + soon(random);
     if (where == 2 && earlier.length > kMillisecond)
@@ -109,7 +109,7 @@ class DeepBurstGenerator {
   }
 
   TestStep step_of(const Choice& choice) const {
-    faults::GeneratorContext context = builder_.stage(choice.node, choice.length);
+    faults::GeneratorContext context = builder_.context_for(choice.node, choice.length);
     context.peer = other_than(choice.node);
     return TestCaseBuilder::narrowed(*choice.generator, choice.random, context, choice.at);
   }
@@ -136,22 +136,22 @@ class DeepBurstGenerator {
                                    ? nullptr
                                    : &made_.back();
     if (last != nullptr && last->generator->kind->known.effect == Effect::requests &&
-        odds().rival.comes(random, "rival")) {
+        odds().rival.occurs(random, "rival")) {
       const auto other = static_cast<NodeId>(
           (last->node + random.number("other", 1, std::max<NodeId>(builder_.members - 1, 1))) %
           builder_.members);
-      choice = {last->generator, odds().same_action.comes(random, "same") ? last->random : random, other,
+      choice = {last->generator, odds().same_action.occurs(random, "same") ? last->random : random, other,
                 last->at + random.any_time("rival at", builder_.exchange), 0};
-    } else if (last != nullptr && odds().again.comes(random, "again")) {
+    } else if (last != nullptr && odds().again.occurs(random, "again")) {
       choice = {last->generator, last->random, last->node, last->at + last->length + gap(random),
                 last->length};
-    } else if (last != nullptr && odds().waits_for_line.comes(random, "waits") &&
+    } else if (last != nullptr && odds().waits_for_line.occurs(random, "waits") &&
                wait_for_line(step_of(choice), *last, random)) {
       return;
     }
     add(choice);
-    if (choice.generator->kind->known.effect == Effect::stops && odds().prelude.comes(random, "prelude"))
-      odds().impairs.comes(random, "impairs") ? draw_impairment(random.of("prelude"))
+    if (choice.generator->kind->known.effect == Effect::stops && odds().prelude.occurs(random, "prelude"))
+      odds().impairs.occurs(random, "impairs") ? draw_impairment(random.of("prelude"))
                                               : draw_prelude(random.of("prelude"));
   }
 
@@ -185,7 +185,7 @@ class DeepBurstGenerator {
     const Duration at =
         std::max(last.at - random.time("before", burst_.longest / 4, burst_.longest), earliest());
     const Duration end =
-        last.at + (odds().ends_before.comes(random, "ends before") ? -soon(random) / 4 : soon(random));
+        last.at + (odds().ends_before.occurs(random, "ends before") ? -soon(random) / 4 : soon(random));
     if (const StepGenerator* const generator =
             generator_among({Effect::pauses, Effect::separates, Effect::drops}, random);
         generator != nullptr && end > at + kMillisecond)
@@ -221,7 +221,7 @@ class DeepBurstGenerator {
                            choice.at, down};
     builder_.add(step_of(outage).set("nodes", scenario::Selector::of_nodes({choice.node})));
     made_.push_back(outage);
-    if (odds().aftermath_waits_for_line.comes(choice.random, "waits") &&
+    if (odds().aftermath_waits_for_line.occurs(choice.random, "waits") &&
         wait_for_line(step_of(choice), outage, choice.random))
       return;
     choice.at += choice.random.time("meanwhile", down / 4, down - kMillisecond);
@@ -230,15 +230,15 @@ class DeepBurstGenerator {
 
   /// Adds an operator action on each of a few nodes, after the other steps. The node is usually cut off for a
   /// second, since the action must spread even if its first messages are lost.
-  void draw_work(const RandomSource& random) {
+  void draw_actions(const RandomSource& random) {
     const Duration at =
         builder_.test.steps_end() + random.any_time("at", burst_.longest / 32, burst_.longest / 4);
     std::vector<NodeId> workers = builder_.shuffled(random);
     workers.resize(std::min<std::size_t>(odds().workers.drawn(random, "workers"), workers.size()));
     for (const NodeId worker : workers) {
       const RandomSource own = random.of(std::to_string(worker));
-      if (!cuts_.empty() && !odds().work_is_heard.comes(random, "is heard"))
-        add({any_of(cuts_, own, "cut"), own.of("cut"), worker, at, kSecond});
+      if (!cut_generators_.empty() && !odds().actions_without_cut.occurs(random, "is heard"))
+        add({any_of(cut_generators_, own, "cut"), own.of("cut"), worker, at, kSecond});
       add({generator_with(Effect::requests, own), own, worker, at + soon(own), 0});
     }
   }
@@ -249,7 +249,7 @@ class DeepBurstGenerator {
   std::map<Effect, StepGenerators> by_effect_;
   StepGenerators preludes_;
   StepGenerators aftermaths_;
-  StepGenerators cuts_;  // Generators that cut a node off from others.
+  StepGenerators cut_generators_;  // Generators that cut a node off from others.
   std::vector<StepGenerators> kinds_;
   std::vector<Choice> made_;
 };

@@ -45,7 +45,7 @@ class Generator {
         builder_{catalog, catalog.blank} {
     test_.seed = seed;
     test_.shape = &shape_;
-    test_.has_full_ending = shape_.full_ending.comes(random_, "full ending");
+    test_.has_full_ending = shape_.full_ending.occurs(random_, "full ending");
     if (scale_.recheck)
       test_.set_text("clients", "recheck", format_duration(*scale_.recheck)).length = kSecond;
   }
@@ -62,7 +62,7 @@ class Generator {
       draw_bursts();
     else if (shape_.steps != Steps::none)
       draw_rounds_of_chains();
-    if (OneIn{catalog_.writes_one_in}.comes(random_, "has writes"))
+    if (OneIn{catalog_.writes_one_in}.occurs(random_, "has writes"))
       draw_load(builder_, turn_, random_, end_, chains_);
     draw_step_at_rest();
     if (number_of_run(test_.seed) < odds().gentle_runs) std::erase_if(test_.steps, crashes_many_programs);
@@ -120,10 +120,10 @@ class Generator {
       if (members_ < test_.nodes)
         draw_chain(own.of("join"), *step_generators(joins).front(), members_++, begin);
       const std::vector<NodeId> order =
-          builder_.shuffled(odds().keeps_focus.comes(random_, "keeps its focus") ? random_ : own);
+          builder_.shuffled(odds().keeps_focus.occurs(random_, "keeps its focus") ? random_ : own);
       focus = order.front();
       draw_deep_burst(builder_,
-                      {.kinds = odds().keeps_kinds.comes(random_, "keeps its kinds") ? random_ : own,
+                      {.kinds = odds().keeps_kinds.occurs(random_, "keeps its kinds") ? random_ : own,
                        .steps = shape_.steps_of_burst.drawn(own, "steps"),
                        .variety = shape_.variety.drawn(random_, "variety"),
                        .longest = longest_,
@@ -133,8 +133,8 @@ class Generator {
                       own, begin);
       end_ = test_.steps_end() + kAroundBurst;
     }
-    draw_ending(random_.of("ending"), odds().ending_amid.comes(random_, "amid") ? begin : end_,
-                odds().ending_on_focus.comes(random_, "on the focus") ? std::optional(focus) : std::nullopt);
+    draw_ending(random_.of("ending"), odds().ending_amid.occurs(random_, "amid") ? begin : end_,
+                odds().ending_on_focus.occurs(random_, "on the focus") ? std::optional(focus) : std::nullopt);
     end_ = test_.steps_end();
   }
 
@@ -149,15 +149,15 @@ class Generator {
              joins(&catalog_.generators[catalog_.pairs[index].second.step_generator]);
     }));
     draw_cluster(late, late + (catalog_.program.programs.server.value().roles.empty() ? 0 : 1));
-    if (OneIn{catalog_.writes_one_in}.comes(random_, "has writes")) test_.interval = scale_.turn / 5;
+    if (OneIn{catalog_.writes_one_in}.occurs(random_, "has writes")) test_.interval = scale_.turn / 5;
     const NodeId focus = draw_pairs(builder_, indices, random_);
     end_ = test_.steps_end() + scale_.pause_after;
     longest_ = scale_.turn;
-    if (destroys_ > 0) {
+    if (max_destroyed_ > 0) {
       end_round();
       draw_ending(
           random_.of("ending"), end_ + scale_.pause_before,
-          odds().ending_on_focus.comes(random_, "on the focus") ? std::optional(focus) : std::nullopt);
+          odds().ending_on_focus.occurs(random_, "on the focus") ? std::optional(focus) : std::nullopt);
     }
     if (test_.interval > 0)
       test_.versions = static_cast<std::uint64_t>((test_.steps_end() + scale_.turn) / test_.interval);
@@ -169,11 +169,11 @@ class Generator {
   void draw_step_at_rest() {
     const StepGenerators all = placed(Place::at_rest);
     const RandomSource random = random_.of("at rest");
-    if (all.empty() || !odds().step_at_rest.comes(random, "comes")) return;
+    if (all.empty() || !odds().step_at_rest.occurs(random, "comes")) return;
     const NodeId focus = builder_.any_node(random, "focus");
     for (std::uint64_t i = 0; i < odds().steps_at_rest.drawn(random, "steps"); ++i) {
       const RandomSource own = i == 0 ? random : random.of(std::to_string(i));
-      TestStep step = any_of(all, own, "way")->step(own, builder_.stage(focus, 0), 0);
+      TestStep step = any_of(all, own, "way")->step(own, builder_.context_for(focus, 0), 0);
       const std::optional<Duration> fault_free_time =
           catalog_.program.programs.server.value().actions.at(scenario::action_of(step)).fault_free_time;
       if (i > 0 && !fault_free_time) return;
@@ -200,7 +200,7 @@ class Generator {
     test_.interval = length / static_cast<Duration>(std::max<std::uint64_t>(test_.versions, 1));
     const NodeId focus =
         any_of(scenario::targets_among(catalog_.program.programs, test_.nodes), random_, "focus");
-    builder_.add(generator.step(random_, builder_.stage(focus, length), scale_.turn / 10));
+    builder_.add(generator.step(random_, builder_.context_for(focus, length), scale_.turn / 10));
     if (!catalog_.program.programs.server) test_.set("clients", "reads", std::int64_t{0});
     return std::move(test_);
   }
@@ -213,14 +213,14 @@ class Generator {
     const std::optional<scenario::Server>& server = catalog_.program.programs.server;
     const bool has_roles = server && !server->roles.empty() && shape_.nodes.min < shape_.nodes.max;
     NumberRange nodes = {shape_.nodes.min + (has_roles ? 2 : 0), shape_.nodes.max + (has_roles ? 1 : 0)};
-    if (shape_.small.comes(random_, "small"))
+    if (shape_.small.occurs(random_, "small"))
       nodes.max = nodes.min;
-    else if (shape_.large.comes(random_, "large"))
+    else if (shape_.large.occurs(random_, "large"))
       nodes.max = std::max<std::uint64_t>(turn_.lap->nodes, nodes.max + (has_roles ? 1 : 0));
     test_.nodes = catalog_.nodes.value_or(nodes.drawn(random_, "nodes") + more_nodes);
     const NodeId late = step_generators(joins).empty() ? 0 : std::min(wanted_late, test_.nodes - 1);
     members_ = std::max(std::min(kToForm, test_.nodes - std::min<NodeId>(late, 1)), test_.nodes - late);
-    destroys_ = std::min<NodeId>(catalog_.program.search.destroys.value_or(kMaxNodes), (members_ - 1) / 2);
+    max_destroyed_ = std::min<NodeId>(catalog_.program.search.destroys.value_or(kMaxNodes), (members_ - 1) / 2);
 
     if (!scale_.topologies.empty() && test_.find("nodes", "topology") == nullptr)
       if (const std::string_view topology = any_of(scale_.topologies, random_, "topology"); !topology.empty())
@@ -231,18 +231,18 @@ class Generator {
 
     const StepGenerators ordinary = placed(Place::anywhere);
     next_lead_ = turn_.count * ((shape_.rounds.max * shape_.chains.max + 1) / 2);
-    std::ranges::copy_if(ordinary, std::back_inserter(half_), [&](const StepGenerator* generator) {
+    std::ranges::copy_if(ordinary, std::back_inserter(non_lead_generators_), [&](const StepGenerator* generator) {
       return generator->generator->suits_long_runs ||
-             odds().generator_in_run.comes(random_, generator->generator->name);
+             odds().generator_in_run.occurs(random_, generator->generator->name);
     });
-    if (half_.empty()) half_ = ordinary;
-    cuts_ = step_generators([](const StepGenerator* generator) { return generator->generator->suits_long_runs; });
+    if (non_lead_generators_.empty()) non_lead_generators_ = ordinary;
+    cut_generators_ = step_generators([](const StepGenerator* generator) { return generator->generator->suits_long_runs; });
   }
 
   void draw_chains(const RandomSource& random, std::uint64_t rounds_left) {
     const StepGenerators leads = placed(Place::anywhere);
     if (leads.empty()) return;
-    longest_ = turn_.lap->fault / (shape_.short_round.comes(random, "short") ? scale_.short_part : 1);
+    longest_ = turn_.lap->fault / (shape_.short_round.occurs(random, "short") ? scale_.short_part : 1);
     const Duration begin = end_ + scale_.pause_before;
     const std::uint64_t chains = shape_.chains.drawn(random, "chains");
     const auto late = static_cast<NodeId>((test_.nodes - members_ + rounds_left) / (rounds_left + 1));
@@ -251,11 +251,11 @@ class Generator {
     for (std::uint64_t i = std::min<std::uint64_t>(chains, std::uint64_t{2} * late); i < chains; ++i) {
       const RandomSource own = random.of(fmt::format("chain {}", i));
       const StepGenerator& lead = *leads[next_lead_++ % leads.size()];
-      if (lead.kind->takes_down != nullptr && scale_.quick_kills.comes(own, "dense"))
+      if (lead.kind->takes_down != nullptr && scale_.quick_kills.occurs(own, "dense"))
         longest_ = scale_.turn / 2;
       draw_chain(own, lead, builder_.any_node(own, "focus"), begin);
     }
-    if (rounds_left == 0 && shape_.ending.comes(random, "has ending")) draw_ending(random, begin);
+    if (rounds_left == 0 && shape_.ending.occurs(random, "has ending")) draw_ending(random, begin);
     end_ = test_.steps_end() + scale_.pause_after;
   }
 
@@ -264,17 +264,17 @@ class Generator {
   /// is spared.
   void draw_ending(const RandomSource& random, Duration begin, std::optional<NodeId> victim = {}) {
     const bool is_death =
-        destroys_ > 0 &&
+        max_destroyed_ > 0 &&
         (shape_.steps == Steps::pairs ||
-         (shape_.steps == Steps::bursts && !odds().other_than_death.comes(random, "no death")));
+         (shape_.steps == Steps::bursts && !odds().other_than_death.occurs(random, "no death")));
     const StepGenerators all = step_generators([&](const StepGenerator* generator) {
       return generator->generator->place == Place::destruction
-                 ? destroys_ > 0 && !(is_death && generator->generator->has_length)
+                 ? max_destroyed_ > 0 && !(is_death && generator->generator->has_length)
                  : generator->generator->place == Place::last_round && !is_death;
     });
     const NodeId first = scenario::depends_on_first_node(catalog_.program.programs) ? 1 : 0;
     for (std::uint64_t i = 0; !all.empty() && first < members_ &&
-                              i < (destroys_ > 1 && odds().two_endings.comes(random, "two") ? 2 : 1);
+                              i < (max_destroyed_ > 1 && odds().two_endings.occurs(random, "two") ? 2 : 1);
          ++i) {
       const RandomSource own = random.of(fmt::format("ending {}", i));
       const StepGenerator& lead =
@@ -283,13 +283,13 @@ class Generator {
           i == 0 && victim >= first
               ? *victim
               : static_cast<NodeId>(own.number(
-                    "focus", first, odds().ending_on_first.comes(own, "first") ? first : members_ - 1));
+                    "focus", first, odds().ending_on_first.occurs(own, "first") ? first : members_ - 1));
       const bool is_permanent = lead.generator->place == Place::destruction && !lead.generator->has_length;
-      const std::optional<NodeId> focus = is_permanent ? next_mortal(drawn, first) : drawn;
+      const std::optional<NodeId> focus = is_permanent ? next_killable(drawn, first) : drawn;
       if (!focus) continue;
       const Duration at =
           draw_chain(own, lead, *focus, begin,
-                     is_death && (shape_.steps == Steps::pairs || odds().death_alone.comes(own, "alone")));
+                     is_death && (shape_.steps == Steps::pairs || odds().death_alone.occurs(own, "alone")));
       if (shape_.steps == Steps::pairs) return;
       draw_companion(own.of("companion"), lead, *focus, at);
       if (is_permanent) draw_aftermath(own, *focus, at);
@@ -298,7 +298,7 @@ class Generator {
 
   /// Returns the first member, starting at `drawn` and wrapping around, whose death leaves every required
   /// group a live node. Nodes below `first` are never chosen.
-  std::optional<NodeId> next_mortal(NodeId drawn, NodeId first) const {
+  std::optional<NodeId> next_killable(NodeId drawn, NodeId first) const {
     for (NodeId i = 0; first + i < members_; ++i) {
       const NodeId node = first + (drawn - first + i) % (members_ - first);
       std::set<NodeId> dead = deaths_in(test_);
@@ -313,11 +313,11 @@ class Generator {
   void draw_aftermath(const RandomSource& random, NodeId dead, Duration at) {
     const StepGenerators all = placed(Place::aftermath);
     const bool has_bursts = shape_.steps == Steps::bursts;
-    if (all.empty() || !(has_bursts ? odds().aftermath_of_bursts : odds().aftermath).comes(random, "after"))
+    if (all.empty() || !(has_bursts ? odds().aftermath_of_bursts : odds().aftermath).occurs(random, "after"))
       return;
     const Duration later = has_bursts ? random.time("after at", scale_.turn / 10, 2 * scale_.turn)
                                       : random.time("after at", 3 * scale_.turn, 4 * scale_.turn);
-    builder_.add(any_of(all, random, "after")->step(random, builder_.stage(dead, longest_), at + later));
+    builder_.add(any_of(all, random, "after")->step(random, builder_.context_for(dead, longest_), at + later));
   }
 
   /// Usually adds a step, such as a DNS fault, that begins at `at` together with `lead`, the step that kills
@@ -327,10 +327,10 @@ class Generator {
       return generator->generator->place == Place::companion &&
              generator->generator->has_length == lead.generator->has_length;
     });
-    if (all.empty() || odds().no_companion.comes(random, "none")) return;
+    if (all.empty() || odds().no_companion.occurs(random, "none")) return;
     const Duration length = longest_ + scale_.turn;
     builder_.add(
-        any_of(all, random, "way")->step(random, builder_.stage(focus, length), at).set_length(length));
+        any_of(all, random, "way")->step(random, builder_.context_for(focus, length), at).set_length(length));
   }
 
   /// Adds a chain of closely timed steps around `focus`, one of which comes from `lead`. Returns the start
@@ -338,7 +338,7 @@ class Generator {
   /// it joins.
   Duration draw_chain(const RandomSource& random, const StepGenerator& lead, NodeId focus, Duration begin,
                       bool is_alone = false) {
-    const std::uint64_t steps = is_alone || half_.empty() ? 1
+    const std::uint64_t steps = is_alone || non_lead_generators_.empty() ? 1
                                 : joins(&lead)            ? shape_.steps_of_chain.max
                                                           : shape_.steps_of_chain.drawn(random, "steps");
     const std::uint64_t index = joins(&lead) ? 0 : random.number("place", 0, steps - 1);
@@ -347,14 +347,14 @@ class Generator {
     chains_.push_back(test_.steps.size());
     for (std::uint64_t i = 0; i < steps; ++i) {
       const RandomSource own = random.of(fmt::format("step {}", i));
-      const bool cuts = joins(&lead) && !cuts_.empty() && odds().cut_after_join.comes(own, "cuts");
-      const StepGenerator& generator = i == index ? lead : *any_of(cuts ? cuts_ : half_, own, "way");
-      const Duration length = (joins(&lead) ? odds().short_after_join : odds().short_step).comes(own, "short")
+      const bool cuts = joins(&lead) && !cut_generators_.empty() && odds().cut_after_join.occurs(own, "cuts");
+      const StepGenerator& generator = i == index ? lead : *any_of(cuts ? cut_generators_ : non_lead_generators_, own, "way");
+      const Duration length = (joins(&lead) ? odds().short_after_join : odds().short_step).occurs(own, "short")
                                   ? own.any_time("length", longest_)
                                   : own.time("length", longest_ / 2, longest_);
-      const bool strays = i != index && !joins(&lead) && odds().other_node.comes(own, "strays");
+      const bool strays = i != index && !joins(&lead) && odds().other_node.occurs(own, "strays");
       const faults::GeneratorContext here =
-          builder_.stage(strays ? builder_.any_node(own, "node") : focus, length);
+          builder_.context_for(strays ? builder_.any_node(own, "node") : focus, length);
       builder_.add(TestCaseBuilder::narrowed(generator, own, here, at));
       if (i == index) lead_at = at;
       const Duration soon = own.time("soon", kMillisecond, builder_.exchange);
@@ -379,10 +379,10 @@ class Generator {
   TestCaseBuilder builder_;
   TestCase& test_ = builder_.test;
   NodeId& members_ = builder_.members;
-  NodeId destroys_ = 0;  // How many nodes this run may kill permanently or wipe.
-  StepGenerators half_;  // A random subset of the generators, for the non-lead steps of chains.
+  NodeId max_destroyed_ = 0;  // How many nodes this run may kill permanently or wipe.
+  StepGenerators non_lead_generators_;  // A random subset of the generators, for the non-lead steps of chains.
   // Generators that cut a node off from others.
-  StepGenerators cuts_;
+  StepGenerators cut_generators_;
   std::uint64_t next_lead_ = 0;
   Duration longest_ = 0;             // The maximum duration of a step in this round.
   Duration end_ = 0;                 // The end of the latest round.

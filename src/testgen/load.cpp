@@ -50,11 +50,11 @@ class LoadGenerator {
     }
     test_.clients = static_cast<std::uint32_t>(clients);
     test_.set("clients", "reads",
-              odds().no_reads.comes(random_, "no reads")
+              odds().no_reads.occurs(random_, "no reads")
                   ? 0
                   : std::min<std::int64_t>(static_cast<std::int64_t>(test_.versions), 100));
     if (shape_.steps == Steps::none ||
-        (turn_.lap >= &scale_.laps.at(3) && odds().long_recovery_period.comes(random_, "waits")))
+        (turn_.lap >= &scale_.laps.at(3) && odds().long_recovery_period.occurs(random_, "waits")))
       test_.recovery_period =
           random_.time("quiet", turn_.lap->recovery_period / 2, turn_.lap->recovery_period) / kSecond *
           kSecond;
@@ -71,10 +71,10 @@ class LoadGenerator {
     for (std::size_t i = 0; i + 1 < chains_.size(); ++i) {
       const RandomSource own = random_.of(fmt::format("aim {}", i));
       const Duration at = test_.steps[chains_[i]].at();
-      if (test_.interval > 0 && !odds().aims_at_write.comes(own, "aims")) continue;
+      if (test_.interval > 0 && !odds().aims_at_write.occurs(own, "aims")) continue;
       const Duration write = test_.interval == 0 ? 0 : (at / test_.interval + 1) * test_.interval;
       const Duration aimed = std::max<Duration>(
-          write + (odds().before_write.comes(own, "before") ? -1 : own.any_time("after", 200 * kMillisecond)),
+          write + (odds().before_write.occurs(own, "before") ? -1 : own.any_time("after", 200 * kMillisecond)),
           0);
       for (TestStep& step : std::span(test_.steps).subspan(chains_[i], chains_[i + 1] - chains_[i]))
         if (step.effect != scenario::Effect::settles) step.set_at(step.at() + aimed - at);

@@ -279,7 +279,7 @@ class Minimizer {
   // ---- The load and the nodes.
 
   void stop_writing() {
-    if (oracle_.version() == 0) candidates_.take(publishing(test_, 0, 0));
+    if (oracle_.version() == 0) candidates_.take(with_writes(test_, 0, 0));
   }
 
   void publish_less() {
@@ -307,7 +307,7 @@ class Minimizer {
     std::vector<TestCase> smaller;
     for (const std::int64_t less : {1, 2, 3})
       for (std::uint64_t i = 0; i < kSeeds && less < oracle_.version(); ++i)
-        smaller.emplace_back(publishing(test_, less, test_.interval * oracle_.version())).seed += i;
+        smaller.emplace_back(with_writes(test_, less, test_.interval * oracle_.version())).seed += i;
     candidates_.take_first(smaller);
   }
 
@@ -317,7 +317,7 @@ class Minimizer {
     constexpr Duration kSlower = 3;
     std::vector<TestCase> smaller;
     for (std::int64_t less = 1; less <= 3 && test_.versions > 3; ++less)
-      for (TestStep& step : smaller.emplace_back(publishing(test_, less, kSlower * test_.writes_end())).steps)
+      for (TestStep& step : smaller.emplace_back(with_writes(test_, less, kSlower * test_.writes_end())).steps)
         for (Duration* const time : {&step.window.at, &step.window.every}) *time *= kSlower;
     candidates_.take_first(smaller);
   }

@@ -97,7 +97,7 @@ class PairGenerator {
   /// Adds a step, and returns the unique name that it got.
   std::string add_step(const SimpleStep& simple, const RandomSource& random, NodeId node, Duration at,
                        Duration length) {
-    faults::GeneratorContext context = builder_.stage(node, length);
+    faults::GeneratorContext context = builder_.context_for(node, length);
     context.wants_simple = true;
     context.action = simple.action;
     TestStep step = catalog_.generators[simple.step_generator].step(random, context, at);
@@ -121,9 +121,9 @@ class PairGenerator {
     if (interval > 0) at = (at / interval + 1) * interval;
     if (loss != catalog_.generators.end())
       builder_.add(
-          loss->step(random, builder_.stage(focus(), kSecond), at - kMillisecond).set("probability", 1.0));
+          loss->step(random, builder_.context_for(focus(), kSecond), at - kMillisecond).set("probability", 1.0));
     for (std::size_t i = 0; action != catalog_.generators.end() && i < 2; ++i)
-      builder_.add(action->step(random.of(std::to_string(i)), builder_.stage(order_.at(i), 0),
+      builder_.add(action->step(random.of(std::to_string(i)), builder_.context_for(order_.at(i), 0),
                                 at + static_cast<Duration>(i) * builder_.exchange));
   }
 

@@ -29,7 +29,7 @@ struct NumberRange {
 struct OneIn {
   std::uint64_t one_in = 0;
 
-  bool comes(const faults::RandomSource& random, std::string_view name) const {
+  bool occurs(const faults::RandomSource& random, std::string_view name) const {
     return one_in > 0 && random.one_in(one_in, name);
   }
 };
@@ -190,8 +190,8 @@ struct SharedOdds {
   OneIn ends_before = {2};  ///< That impairment ends just before the node goes down, instead of just after.
   OneIn background = {3};   ///< A fault on messages or threads lasts for the whole burst.
   /// A burst is not followed by operator actions.
-  OneIn no_work = {4};
-  OneIn work_is_heard = {4};  ///< Those actions run without a partition that drops their first messages.
+  OneIn no_actions = {4};
+  OneIn actions_without_cut = {4};  ///< Those actions run without a partition that drops their first messages.
   NumberRange workers = {1, 4};
   /// The relative weights of a step's target: the focus node, its peer, or any node.
   std::uint64_t on_focus = 3;

@@ -8,14 +8,14 @@
 
 namespace hearsay::testgen {
 
-faults::GeneratorContext TestCaseBuilder::stage(NodeId focus, Duration length) const {
+faults::GeneratorContext TestCaseBuilder::context_for(NodeId focus, Duration length) const {
   return {catalog.program.programs, test.nodes, focus, length, catalog.is_durable, {}, test.seed};
 }
 
 std::vector<NodeId> TestCaseBuilder::targets() const {
   static const scenario::ProgramConfig kAllAlike;
   const bool has_all =
-      odds().side_services.comes(faults::RandomSource(RandomKey(test.seed, "targets")), "all");
+      odds().side_services.occurs(faults::RandomSource(RandomKey(test.seed, "targets")), "all");
   return scenario::targets_among(has_all ? kAllAlike : catalog.program.programs, members);
 }
 
@@ -33,10 +33,10 @@ TestStep TestCaseBuilder::narrowed(const StepGenerator& generator, const faults:
   // If the generator has set one end already, that end is the focus node, which is first in `order`.
   std::size_t used = step.from != scenario::Selector() || step.to != scenario::Selector() ? 1 : 0;
   for (const auto end : generator.ends)
-    if (used < order.size() && odds().one_end.comes(random, end == &scenario::Fault::from ? "from" : "to"))
+    if (used < order.size() && odds().one_end.occurs(random, end == &scenario::Fault::from ? "from" : "to"))
       step.*end = scenario::Selector::of_nodes({order[used++]});
   if (!generator.traffic.empty() &&
-      (generator.generator->is_narrow || odds().one_traffic.comes(random, "narrow")))
+      (generator.generator->is_narrow || odds().one_traffic.occurs(random, "narrow")))
     any_of(generator.traffic, random, "traffic").narrow(step);
 
   return step;

@@ -26,7 +26,7 @@ struct TestCaseBuilder {
   std::map<std::string, int> names = {};
 
   /// Returns the context for generating a step of this length that targets `focus`.
-  faults::GeneratorContext stage(NodeId focus, Duration length) const;
+  faults::GeneratorContext context_for(NodeId focus, Duration length) const;
 
   /// Returns the nodes that have joined, in a random order. In most runs it omits side services (nodes that
   /// are not cluster members).

@@ -19,7 +19,7 @@ namespace {
 constexpr std::size_t kMaxOfAKind = 3;
 
 /// One event of a node: a start, a log line, a connection event, or an end.
-struct Deed {
+struct RawEvent {
   enum class Category : std::uint8_t { restart, log, connection, end };
 
   Tick at;
@@ -31,43 +31,43 @@ struct Deed {
   LogEvent shown(char sign = ' ') const { return {at, history::readable_line(text()), sign}; }
 };
 
-std::vector<Deed> deeds_of(const metrics::RunLog& run_log, NodeId node, Tick since) {
-  std::vector<Deed> all;
+std::vector<RawEvent> raw_events_of(const metrics::RunLog& run_log, NodeId node, Tick since) {
+  std::vector<RawEvent> all;
   for (const metrics::RunLog::Line& line : run_log.lines)
     if (line.node == node && line.at >= since && !trimmed(line.text).empty())
-      all.push_back({line.at, Deed::Category::log, line.text});
+      all.push_back({line.at, RawEvent::Category::log, line.text});
   const auto logged = std::ssize(all);
   for (const metrics::RunLog::Message* message : run_log.connection_events())
     if (message->sent >= since && message->from == scenario::name_of_node(node))
-      all.push_back({message->sent, Deed::Category::connection, "",
+      all.push_back({message->sent, RawEvent::Category::connection, "",
                      fmt::format("({} {}, port {})", message->from, message->connection.words(message->to),
                                  message->connection.port)});
-  std::ranges::inplace_merge(all, all.begin() + logged, {}, &Deed::at);
+  std::ranges::inplace_merge(all, all.begin() + logged, {}, &RawEvent::at);
   return all;
 }
 
 /// Inserts into `all` the node's starts and ends after the cluster had formed. A start goes before the log
 /// lines of the same instant, and an end after them.
-void add_incarnations(const metrics::RunLog& run_log, NodeId node, Tick since, std::vector<Deed>& all) {
-  const auto add = [&](Deed deed) {
-    const auto place = deed.of == Deed::Category::end ? std::ranges::upper_bound(all, deed.at, {}, &Deed::at)
-                                                      : std::ranges::lower_bound(all, deed.at, {}, &Deed::at);
-    if (deed.at >= std::max<Tick>(since, 0) && deed.at != kNever) all.insert(place, std::move(deed));
+void add_incarnations(const metrics::RunLog& run_log, NodeId node, Tick since, std::vector<RawEvent>& all) {
+  const auto add = [&](RawEvent raw_event) {
+    const auto place = raw_event.of == RawEvent::Category::end ? std::ranges::upper_bound(all, raw_event.at, {}, &RawEvent::at)
+                                                      : std::ranges::lower_bound(all, raw_event.at, {}, &RawEvent::at);
+    if (raw_event.at >= std::max<Tick>(since, 0) && raw_event.at != kNever) all.insert(place, std::move(raw_event));
   };
   const metrics::RunLog::ProcessRun* before = nullptr;
   for (const metrics::RunLog::ProcessRun& incarnation : run_log.processes) {
     if (incarnation.node != node) continue;
     const bool is_immediate_restart = before != nullptr && before->ends == incarnation.starts;
     if (before != nullptr && !is_immediate_restart)
-      add({before->ends, Deed::Category::end, "(the node goes down)"});
+      add({before->ends, RawEvent::Category::end, "(the node goes down)"});
     if (before != nullptr || incarnation.starts > 0)
-      add({incarnation.starts, Deed::Category::restart,
+      add({incarnation.starts, RawEvent::Category::restart,
            is_immediate_restart ? "(the node goes down, and starts again)"
            : before != nullptr  ? "(the node starts again)"
                                 : "(the node starts)"});
     before = &incarnation;
   }
-  if (before != nullptr) add({before->ends, Deed::Category::end, "(the node goes down)"});
+  if (before != nullptr) add({before->ends, RawEvent::Category::end, "(the node goes down)"});
 }
 
 /// Returns the startup banner: the messages that all nodes logged right after their first start. A message
@@ -95,7 +95,7 @@ std::set<std::size_t> banner_in(const metrics::RunLog& run_log, LineKinds& kinds
 
 /// An event that only one of the two runs has.
 struct Surplus {
-  const Deed* deed;
+  const RawEvent* raw_event;
   char sign;
   std::size_t more = 0;  // The number of further such events that are omitted.
 };
@@ -103,11 +103,11 @@ struct Surplus {
 /// Adds to `found` the events in `own` beyond the number that `other` has up to `end`. Both lists hold one
 /// kind of event. A frequent kind counts as a difference only if it is at least three times as frequent in
 /// `own`.
-void add_surplus(const std::vector<const Deed*>& own, const std::vector<const Deed*>& other, Tick end,
+void add_surplus(const std::vector<const RawEvent*>& own, const std::vector<const RawEvent*>& other, Tick end,
                  char sign, std::vector<Surplus>& found) {
-  const auto count = [end](const std::vector<const Deed*>& all) {
+  const auto count = [end](const std::vector<const RawEvent*>& all) {
     return static_cast<std::size_t>(
-        std::ranges::count_if(all, [end](const Deed* each) { return each->at <= end; }));
+        std::ranges::count_if(all, [end](const RawEvent* each) { return each->at <= end; }));
   };
   const std::size_t shared = count(other);
   const std::size_t more = other.empty() ? own.size() : count(own) - std::min(count(own), shared);
@@ -123,11 +123,11 @@ Contrast::Contrast(const metrics::RunLog& failing, Tick since, Tick until)
 
 std::vector<LogEvent> Contrast::differences(const PassingRun& passing, NodeId node) {
   constexpr std::size_t kMaxEvents = 12;
-  const std::vector<Deed> failed = deeds_of(failing_, node, since_);
-  const std::vector<Deed> passed = deeds_of(*passing.run_log, node, since_);
-  std::map<LineKind, std::pair<std::vector<const Deed*>, std::vector<const Deed*>>> by_kind;
-  for (const Deed& each : failed) by_kind[kinds_.of(each.text())].first.push_back(&each);
-  for (const Deed& each : passed) by_kind[kinds_.of(each.text())].second.push_back(&each);
+  const std::vector<RawEvent> failed = raw_events_of(failing_, node, since_);
+  const std::vector<RawEvent> passed = raw_events_of(*passing.run_log, node, since_);
+  std::map<LineKind, std::pair<std::vector<const RawEvent*>, std::vector<const RawEvent*>>> by_kind;
+  for (const RawEvent& each : failed) by_kind[kinds_.of(each.text())].first.push_back(&each);
+  for (const RawEvent& each : passed) by_kind[kinds_.of(each.text())].second.push_back(&each);
   std::vector<Surplus> found;
   for (const auto& [kind, both] : by_kind) {
     if (banner_.contains(kind.message)) continue;
@@ -136,11 +136,11 @@ std::vector<LogEvent> Contrast::differences(const PassingRun& passing, NodeId no
   }
   // The events of one run are stored in one vector, so comparing their addresses preserves their order.
   std::ranges::sort(found, {},
-                    [](const Surplus& each) { return std::tuple(each.deed->at, each.sign, each.deed); });
+                    [](const Surplus& each) { return std::tuple(each.raw_event->at, each.sign, each.raw_event); });
   std::vector<LogEvent> kept;
-  for (std::size_t events = 0; const auto& [deed, sign, more] : found) {
-    if (deed->at > until_ || (deed->of == Deed::Category::connection && ++events > kMaxEvents)) continue;
-    kept.push_back(deed->shown(sign));
+  for (std::size_t events = 0; const auto& [raw_event, sign, more] : found) {
+    if (raw_event->at > until_ || (raw_event->of == RawEvent::Category::connection && ++events > kMaxEvents)) continue;
+    kept.push_back(raw_event->shown(sign));
     if (more > 0) kept.back().text += fmt::format("  (and {} more like this)", more);
   }
   return kept;
@@ -149,9 +149,9 @@ std::vector<LogEvent> Contrast::differences(const PassingRun& passing, NodeId no
 std::vector<LogEvent> Contrast::last_lines(NodeId node) {
   constexpr std::size_t kMaxLast = 20;
   constexpr std::size_t kMaxAfterStart = 16;
-  std::vector<Deed> all = deeds_of(failing_, node, since_);
+  std::vector<RawEvent> all = raw_events_of(failing_, node, since_);
   add_incarnations(failing_, node, since_, all);
-  all.erase(std::ranges::upper_bound(all, until_, {}, &Deed::at), all.end());
+  all.erase(std::ranges::upper_bound(all, until_, {}, &RawEvent::at), all.end());
   std::set<std::size_t> chosen;
   std::map<std::size_t, std::size_t> times;
   const auto choose = [&](std::size_t index) {
@@ -159,7 +159,7 @@ std::vector<LogEvent> Contrast::last_lines(NodeId node) {
     const bool is_first_banner = all[index].at <= 0 && banner_.contains(message);
     if (!is_first_banner && ++times[message] <= kMaxOfAKind) chosen.insert(index);
   };
-  const auto restart = std::ranges::find(all.rbegin(), all.rend(), Deed::Category::restart, &Deed::of);
+  const auto restart = std::ranges::find(all.rbegin(), all.rend(), RawEvent::Category::restart, &RawEvent::of);
   if (restart != all.rend()) {
     const auto first = static_cast<std::size_t>(all.rend() - restart - 1);
     for (std::size_t index = first;

@@ -28,7 +28,7 @@ bool is_hit_by_fault(const Event& sent) {
 }
 
 /// The grouping key of events: those with equal keys share a passage.
-struct Likeness {
+struct PassageKey {
   Event::Kind kind;
   EventWeight weight;
   std::string fate = {};         // What happened to the messages. Empty if they arrived normally.
@@ -39,7 +39,7 @@ struct Likeness {
   std::string type = {};
   std::size_t period = 0;
 
-  friend auto operator<=>(const Likeness&, const Likeness&) = default;
+  friend auto operator<=>(const PassageKey&, const PassageKey&) = default;
 };
 
 class Narration {
@@ -102,7 +102,7 @@ class Narration {
   bool carries_version(const Event& event) const { return wording().carries_version(event); }
 
   /// Describes what went wrong with a message. Returns "" if it arrived normally.
-  std::string mishap_of(const Event& sent) const {
+  std::string fate_of(const Event& sent) const {
     if (sent.fault != kNoFault)
       return scenario_.faults.at(sent.fault - 1U).effect == scenario::Effect::separates
                  ? "the partition drops it"
@@ -155,10 +155,10 @@ class Narration {
   /// normally stay apart. Exceptions: unrelated writes share a passage if there are many, and so do a node's
   /// view changes within one millisecond. If `is_coarse`, so do a node's restarts, and all essential messages
   /// to it with the same fate.
-  Likeness likeness_of(const Event& event, std::size_t period, bool is_coarse) const {
+  PassageKey passage_key_of(const Event& event, std::size_t period, bool is_coarse) const {
     constexpr std::size_t kMaxWrites = 5;
-    const std::string fate = is_send(event) ? mishap_of(event) : "";
-    Likeness like = {event.kind, weight_of(event, !fate.empty()), fate};
+    const std::string fate = is_send(event) ? fate_of(event) : "";
+    PassageKey like = {event.kind, weight_of(event, !fate.empty()), fate};
     if (is_window(event)) like.fault = event.fault;
     if (is_window(event)) like.type = event.type;
     if (is_window(event) || (is_write(event) && !carries_version(event) && writes_ > kMaxWrites)) return like;
@@ -181,12 +181,12 @@ class Narration {
   /// Groups the events into passages. A passage of messages has those of one type and fate between two nodes,
   /// until either node goes down or comes up.
   std::vector<TimelinePassage> passages(bool is_coarse) const {
-    std::map<Likeness, std::size_t> indices;
+    std::map<PassageKey, std::size_t> indices;
     std::map<NodeId, std::size_t> changes;
     std::vector<TimelinePassage> all;
     for (const Event* event : in_order()) {
       const std::size_t period = is_send(*event) ? changes[event->from] + changes[event->to] : all.size();
-      const Likeness like = likeness_of(*event, period, is_coarse);
+      const PassageKey like = passage_key_of(*event, period, is_coarse);
       if (event->kind == Event::Kind::down || event->kind == Event::Kind::up) ++changes[event->to];
       const auto [place, is_new] = indices.emplace(like, all.size());
       if (is_new) all.push_back({like.weight, event, like.fate});

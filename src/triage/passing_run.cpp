@@ -64,14 +64,14 @@ class MilderRuns {
   }
 
   std::optional<PassingRun> without_several_steps() {
-    Names missing_parts(faults_.begin(), faults_.end());
-    std::optional<PassingRun> best = without(missing_parts);
+    Names removed_steps(faults_.begin(), faults_.end());
+    std::optional<PassingRun> best = without(removed_steps);
     for (std::size_t i = 0; best && i < faults_.size() && work_left_ > 0; ++i) {
-      missing_parts.erase(faults_[i]);
-      if (std::optional<PassingRun> passing = without(missing_parts))
+      removed_steps.erase(faults_[i]);
+      if (std::optional<PassingRun> passing = without(removed_steps))
         best = std::move(passing);
       else
-        missing_parts.insert(faults_[i]);
+        removed_steps.insert(faults_[i]);
     }
     return best;
   }
@@ -81,13 +81,13 @@ class MilderRuns {
 
   /// Runs the test case without the named steps, unless that set was tried before. The ends of rounds always
   /// stay, since the times of the writes depend on them.
-  std::optional<PassingRun> without(const Names& missing_parts) {
-    if (missing_parts.empty() || !tried_.insert(missing_parts).second) return {};
+  std::optional<PassingRun> without(const Names& removed_steps) {
+    if (removed_steps.empty() || !tried_.insert(removed_steps).second) return {};
     testgen::TestCase fewer = test_;
     std::erase_if(fewer.steps,
-                  [&](const testgen::TestStep& step) { return missing_parts.contains(step.name); });
+                  [&](const testgen::TestStep& step) { return removed_steps.contains(step.name); });
     std::vector<std::string_view> names(faults_.begin(), faults_.end());
-    std::erase_if(names, [&](std::string_view name) { return !missing_parts.contains(std::string(name)); });
+    std::erase_if(names, [&](std::string_view name) { return !removed_steps.contains(std::string(name)); });
     return run(fewer,
                names.size() == faults_.size()
                    ? "without any fault"

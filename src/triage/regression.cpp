@@ -101,7 +101,7 @@ std::string unshrunk_test(const scenario::Scenario& original, const GuardedBug& 
   return text_of_test(test.erase("", "name").set("run", "repeat", std::int64_t{1}), original, description);
 }
 
-std::optional<ReproductionRate> strength_of(runner::Runner& runner, const scenario::Scenario& test,
+std::optional<ReproductionRate> reproduction_rate_of(runner::Runner& runner, const scenario::Scenario& test,
                                             const std::string& signature, runner::Listener& listener) {
   // With this many hits, the test misses the bug in another build less than 1% of the time.
   constexpr std::uint32_t kEnough = 5;

@@ -29,8 +29,8 @@ class Runs final : public testgen::Oracle, private runner::RunWatcher {
   Runs(runner::Runner& runner, runner::Listener& listener, const scenario::Scenario& original,
        verdict::Failure target, const ShrinkPlan& plan)
       : runner_(runner), original_(original), target_(std::move(target)), plan_(plan), progress_(listener) {
-    for (const std::string& signature : plan.hints.seen) limits_.seen[signature] = kToShowAgain;
-    limits_.seen[limits_.wanted] = plan.hints.to_show;
+    for (const std::string& signature : plan.hints.seen) limits_.seen[signature] = kMinPersistence;
+    limits_.seen[limits_.wanted] = plan.hints.min_persistence;
   }
 
   /// Lets candidates end as soon as their cluster has converged. If `may_come_late`, it first checks that
@@ -257,11 +257,11 @@ testgen::TestCase without_idle_steps(const testgen::TestCase& test, const metric
 
 /// Returns how long the target must persist in candidates on the next attempt, after the cluster has
 /// recovered in the supposedly smallest run. `kNever` means the whole recovery period.
-Duration longer_to_show(Duration before, const verdict::Failure& target,
+Duration longer_persistence(Duration before, const verdict::Failure& target,
                         const metrics::RecoveryWaits& waits) {
   const auto recovered = waits.recovered_after.find(checks::stem_of(target.finding));
   return recovered == waits.recovered_after.end() ? kNever
-                                                  : std::max(2 * before, to_show_again(recovered->second));
+                                                  : std::max(2 * before, min_persistence_after(recovered->second));
 }
 
 }  // namespace
@@ -327,13 +327,13 @@ std::optional<ShrinkResult> shrink(runner::Runner& runner, const scenario::Scena
     ShrinkPlan extended = plan;
     extended.failed = &outcome;
     // If candidates already waited in full, the result is the unshrunk run.
-    const bool gives_up = plan.hints.to_show == kNever;
+    const bool gives_up = plan.hints.min_persistence == kNever;
     extended.max = gives_up ? 0 : runs.work_left();
     extended.min_runs = gives_up ? 0 : plan.min_runs - std::min(plan.min_runs, runs.count());
     extended.signature = target->signature();
     if (!gives_up)
-      extended.hints.to_show =
-          longer_to_show(plan.hints.to_show, *target, played.outcome->programs.value().waits);
+      extended.hints.min_persistence =
+          longer_persistence(plan.hints.min_persistence, *target, played.outcome->programs.value().waits);
     return shrink(runner,
                   variant_of(scenario, extend_recovery_period(testgen::TestCase::of(scenario))).value(),
                   listener, extended);

@@ -46,12 +46,12 @@ struct ShrinkResult {
 /// How long a failure that was seen before must persist to count again, so that the run can end before its
 /// recovery period does. Applies unless runs have shown how soon the cluster recovers from that failure. As a
 /// result, the counts of `--keep-going` may include runs that were merely slow.
-inline constexpr Duration kToShowAgain = 20 * kSecond;
+inline constexpr Duration kMinPersistence = 20 * kSecond;
 
-/// Replaces `kToShowAgain` for a failure from which a cluster has been seen to recover after
+/// Replaces `kMinPersistence` for a failure from which a cluster has been seen to recover after
 /// `recovered_after`.
-inline Duration to_show_again(Duration recovered_after) {
-  return std::max(kToShowAgain / 2, recovered_after * 3 / 2);
+inline Duration min_persistence_after(Duration recovered_after) {
+  return std::max(kMinPersistence / 2, recovered_after * 3 / 2);
 }
 
 /// What the candidates have cost and revealed, whether or not a smaller run was found.
@@ -66,9 +66,9 @@ struct ShrinkNotes {
 struct ShrinkHints {
   /// A candidate with servers counts as failing once the failure has persisted this long. In the final,
   /// smallest run the failure must outlast the whole recovery period.
-  Duration to_show = kToShowAgain;
+  Duration min_persistence = kMinPersistence;
 
-  /// The signatures that the search has already found. A candidate waits only `kToShowAgain` for them to
+  /// The signatures that the search has already found. A candidate waits only `kMinPersistence` for them to
   /// clear.
   std::set<std::string> seen = {};
 

@@ -105,7 +105,7 @@ void more_neighbours(const Scenario& scenario, std::vector<Changed>& all) {
 }
 
 /// Adds a variant that replaces `push` with `push-pull`, which continues until all nodes have every version.
-void surer_protocol(const Scenario& scenario, std::vector<Changed>& all) {
+void add_push_pull(const Scenario& scenario, std::vector<Changed>& all) {
   if (scenario.gossip.protocol != "push") return;
   scenario::Table written = *scenario.written;
   // Only `push` accepts this key.
@@ -125,7 +125,7 @@ std::vector<Changed> other_changes(const Scenario& scenario, const Outcome& befo
     more_of("rounds", scenario, all);
     more_sends(scenario, all);
     half_of("exchange", scenario, all);
-    surer_protocol(scenario, all);
+    add_push_pull(scenario, all);
   } else {
     more_neighbours(scenario, all);
   }

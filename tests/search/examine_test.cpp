@@ -281,7 +281,7 @@ TEST_F(OneBug, ShrinksEvenIfOneCandidateSpendsTheBudget) {
   plan_.only = {"mixed faults"};
   const Searched searched = tried([&](const Scenario& scenario) {
     Outcome outcome = outcome_with(scenario);
-    if (is_candidate(scenario)) outcome.programs->work = kToExamine;
+    if (is_candidate(scenario)) outcome.programs->work = kShrinkBudget;
     if (!scenario.faults.empty()) add_split(outcome, 0, 1, "left");
     return outcome;
   });

@@ -79,13 +79,13 @@ Samples figures_of_picks(const Pool& pool, std::span<const std::size_t> picks, c
                                            })));
     return row;
   };
-  for (const auto& [name, share] : regression::kPace) {
+  for (const auto& [name, share] : regression::kLatencyPercentiles) {
     const Duration own = metrics::quantile(all, share);
     if (before == nullptr && own != kNever) figures.pace[name] = {own, within(static_cast<double>(own))};
     if (before == nullptr || !before->pace.contains(name)) continue;
     const auto old = static_cast<double>(before->pace.at(name).latency);
-    figures.pace[name] = {own, within(old * regression::kLatencyThatMatters),
-                          within(old / regression::kLatencyThatMatters)};
+    figures.pace[name] = {own, within(old * regression::kTimeMargin),
+                          within(old / regression::kTimeMargin)};
   }
   return figures;
 }

@@ -92,7 +92,7 @@ class Keeper {
     path_ = path_of_test(options_.to, name);
     write(about, triage::kMinRunsOfTest);
     const std::optional<triage::ReproductionRate> strength =
-        triage::strength_of(runner_, load_program(path_), signature, progress_line());
+        triage::reproduction_rate_of(runner_, load_program(path_), signature, progress_line());
     if (!strength) {
       print_error(fmt::format("interrupted; {} is written, but not checked\n", path_.string()));
       return kInterrupted;

@@ -40,7 +40,7 @@ bool was_in_baseline(const Change& change) {
   if (change.status > Status::better) return false;
   if (change.kind == regression::Kind::signature) return change.before > 0;
   return change.before < 1 &&
-         (change.spec != nullptr || change.now >= change.before - regression::kShareThatMatters);
+         (change.spec != nullptr || change.now >= change.before - regression::kRateMargin);
 }
 
 /// Adapts a note on the new runs to `check`, and adds it to `notes` unless it is redundant. Only a change

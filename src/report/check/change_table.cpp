@@ -50,7 +50,7 @@ std::string mark_of(const ChangeRow& row, const TextStyle& style) {
 bool is_worth_a_row(const Change& change, const CheckResult& check) {
   if (change.status == Status::not_compared)
     return (change.reason == Reason::crashes || change.reason == Reason::other_load) &&
-           change.now > regression::kLatencyThatMatters * change.before;
+           change.now > regression::kTimeMargin * change.before;
   return change.status != Status::same && !is_restated(change, check.changes);
 }
 

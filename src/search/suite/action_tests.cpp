@@ -65,7 +65,7 @@ class ActionSteps {
 
   /// Delays the messages from the acting node to each of the first nodes in turn, so that this node first
   /// learns of the action from others. The delay covers a few rounds of gossip.
-  void heard_late(const std::string& name, const std::string& /*next*/) {
+  void delayed_delivery(const std::string& name, const std::string& /*next*/) {
     for (NodeId turn = 0; turn < 6; ++turn) {
       const NodeId hearer = turn % std::clamp<NodeId>(nodes_ - 1, 1, 3);
       end_round();
@@ -166,7 +166,7 @@ constexpr auto kActionTests = std::to_array<ActionTest>({
     {"action overlap", [](const scenario::RequestSpec&) { return true; }, &ActionSteps::concurrent, true,
      "Actions with a bound come at the same time, without any fault."},
     {"late news", [](const scenario::RequestSpec& each) { return each.effect != nullptr; },
-     &ActionSteps::heard_late, false, "One node learns of an action three seconds later than the others."},
+     &ActionSteps::delayed_delivery, false, "One node learns of an action three seconds later than the others."},
 });
 
 }  // namespace
@@ -188,7 +188,7 @@ std::vector<Test> action_tests(const ProgramUnderTest& program, const testgen::T
         server_test(program, blank, test.name, test.about, kSecond, std::move(script.steps), writes));
     entry.test.set_text("clients", "recheck", "500ms");
     entry.test.nodes = script.nodes();
-    entry.is_extra = test.is_expensive;
+    entry.is_expensive_test = test.is_expensive;
     entry.may_not_apply = true;
     entry.times_actions = !entry.test.has(scenario::Effect::delays);
   }

@@ -59,17 +59,17 @@ class MechanismTests {
         {testgen::step_of("firewall", "drop",
                           fmt::format("probability = \"100%\"\nprotocol = \"udp\"\nto = {}", last_), kSecond,
                           4 * kDetect)})
-        .if_idle = "no datagrams";
+        .idle_text = "no datagrams";
   }
 
   void add_tests_of_news() {
-    const std::string victim = fmt::format("nodes = {}", mortal_.back());
+    const std::string victim = fmt::format("nodes = {}", killable_.back());
     add(kReturnAndDeath,
         "One node is cut off, comes back, is paused, and later dies for good. Writes and the news of its "
         "death "
         "must be as quick as ever.",
         2,
-        {testgen::step_of("cut", "partition", fmt::format("between = [{}, \"*\"]", mortal_.back()), kSecond,
+        {testgen::step_of("cut", "partition", fmt::format("between = [{}, \"*\"]", killable_.back()), kSecond,
                           4 * kDetect),
          testgen::step_of("freeze", "pause", victim, 5 * kDetect + 2 * kSecond, 3 * kDetect),
          testgen::step_of("death", "power-off", victim, 11 * kDetect)})
@@ -80,7 +80,7 @@ class MechanismTests {
     add("missed death", "A machine dies while another node is cut off. That one must catch up afterwards.", 4,
         {testgen::step_of("cut", "partition", fmt::format("between = [{}, \"*\"]", last_), kSecond,
                           9 * kDetect),
-         testgen::step_of("death", "power-off", fmt::format("nodes = {}", mortal_.front()), 2 * kDetect)});
+         testgen::step_of("death", "power-off", fmt::format("nodes = {}", killable_.front()), 2 * kDetect)});
     Test& stale =
         add("stale news",
             "One node is paused until it counts as dead. Some news of that, and of values that clients have "
@@ -99,12 +99,12 @@ class MechanismTests {
     add("damaged news", "One in ten datagrams is corrupted, and must be rejected.", 2,
         {testgen::step_of("damage", "corrupt", "probability = \"10%\"\nprotocol = \"udp\"", kSecond,
                           4 * kDetect)})
-        .if_idle = "no datagrams";
-    const auto leavers = mortal_.end() - (mortal_.size() > 4 ? 2 : 1);
+        .idle_text = "no datagrams";
+    const auto leavers = killable_.end() - (killable_.size() > 4 ? 2 : 1);
     add("scale down",
         "The last nodes are asked to leave. The others must notice that, and stop calling them.", 3,
         {testgen::step_of("leave", "stop",
-                          fmt::format("nodes = [{}]", fmt::join(leavers, mortal_.end(), ", ")), kEarly)},
+                          fmt::format("nodes = [{}]", fmt::join(leavers, killable_.end(), ", ")), kEarly)},
         14 * kDetect);
   }
 
@@ -196,7 +196,7 @@ class MechanismTests {
   const ProgramUnderTest& program_;
   const testgen::TestCase& blank_;
   const std::vector<NodeId>& members_;
-  std::vector<NodeId> mortal_ = mortal_among(members_, program_, blank_.nodes);
+  std::vector<NodeId> killable_ = killable_among(members_, program_, blank_.nodes);
   // The members between the first and the last. If there are none, it holds a placeholder, and the tests that
   // use it do not apply.
   std::vector<NodeId> middle_ = members_.size() > 2 ? std::vector(members_.begin() + 1, members_.end() - 1)

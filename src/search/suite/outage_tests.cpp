@@ -18,7 +18,7 @@ namespace {
 constexpr Duration kLate = 30 * kSecond + 100 * kMillisecond;
 
 /// Which nodes go down. `second` applies only if nodes have roles, and then usually has a different role than
-/// `last`. "Mortal" nodes are those that `mortal_among` returns.
+/// `last`. "Mortal" nodes are those that `killable_among` returns.
 enum class Who : std::uint8_t {
   first,
   second,
@@ -26,9 +26,9 @@ enum class Who : std::uint8_t {
   last_two,
   seeds,
   primary,
-  any_mortal,
-  last_mortal,
-  mortal_before_last
+  any_killable,
+  last_killable,
+  killable_before_last
 };
 
 /// What the last member does before the death is detected.
@@ -52,9 +52,9 @@ struct OutageTest {
 };
 
 constexpr auto kOutageTests = std::to_array<OutageTest>({
-    {"leave", "leave", "stop", Who::any_mortal, kEarly, 0, 30 * kSecond,
+    {"leave", "leave", "stop", Who::any_killable, kEarly, 0, 30 * kSecond,
      "One node is asked to leave, and stays away."},
-    {kDeadMachine, "dead machine", "power-off", Who::last_mortal, kEarly, 0, 30 * kSecond,
+    {kDeadMachine, "dead machine", "power-off", Who::last_killable, kEarly, 0, 30 * kSecond,
      "The last machine loses power permanently, and stops responding."},
     {"dead primary", "dead primary", "power-off", Who::primary, kEarly, 0, 30 * kSecond,
      "The primary loses power permanently. A node that an invariant names in \"needs_any\" must take over."},
@@ -72,9 +72,9 @@ constexpr auto kOutageTests = std::to_array<OutageTest>({
      "All nodes that the others name are killed, and are down for {a minute}."},
     {"seeds stopped", "restart", "stop", Who::seeds, kEarly, 20, 45 * kSecond,
      "All nodes that the others name are stopped, and start again."},
-    {"death and join", "death", "kill", Who::mortal_before_last, kLate, 0, 50 * kSecond,
+    {"death and join", "death", "kill", Who::killable_before_last, kLate, 0, 50 * kSecond,
      "A node is killed permanently. The last one joins before the others have detected that.", Then::joins},
-    {"death and kill", "death", "kill", Who::mortal_before_last, kLate, 0, 50 * kSecond,
+    {"death and kill", "death", "kill", Who::killable_before_last, kLate, 0, 50 * kSecond,
      "A node is killed permanently. The last one restarts before the others have detected that.",
      Then::restarts},
     {"new address", "move", "kill", Who::last, kEarly, 2, 15 * kSecond,
@@ -92,8 +92,8 @@ struct OutageTests {
   const testgen::TestCase& blank;
   const std::vector<NodeId>& members;
 
-  NodeId any_mortal() const {
-    const std::vector<NodeId> all = mortal_among(members, program, blank.nodes);
+  NodeId any_killable() const {
+    const std::vector<NodeId> all = killable_among(members, program, blank.nodes);
     const bool spares_first =
         scenario::depends_on_first_node(program.file.programs) && all.front() == 0 && all.size() > 1;
     return all[faults::RandomSource(RandomKey(blank.seed, "changes"))
@@ -129,15 +129,15 @@ struct OutageTests {
         return std::ranges::includes(program.seeds, members) ? Nodes() : program.seeds;
       case Who::primary:
         return primary();
-      case Who::any_mortal:
-        return {any_mortal()};
-      case Who::last_mortal:
-        return {mortal_among(members, program, blank.nodes).back()};
-      case Who::mortal_before_last:
+      case Who::any_killable:
+        return {any_killable()};
+      case Who::last_killable:
+        return {killable_among(members, program, blank.nodes).back()};
+      case Who::killable_before_last:
         break;
     }
     if (members.size() < 4) return {};
-    return {mortal_among({members.begin() + 1, members.end() - 1}, program, blank.nodes).back()};
+    return {killable_among({members.begin() + 1, members.end() - 1}, program, blank.nodes).back()};
   }
 
   bool fits(const OutageTest& test) const {
@@ -167,14 +167,14 @@ struct OutageTests {
 
   /// Builds the test. A late restart gets more writes, since with `durable = false` only those after the
   /// restart are checked.
-  Test row_of(const OutageTest& test) const {
+  Test build_test(const OutageTest& test) const {
     Test entry = server_test(program, blank, test.name, test.about, test.during, steps_of(test),
                              test.at == kLate && test.seconds_down > 0 ? 60 : 20);
     // Run for long, since nodes may forget a dead peer after a minute or two, and then learn of it again from
     // each other.
     if (test.name == kDeadMachine && program.has_members()) entry.test.length = 5 * kMinute;
     entry.may_not_apply = true;
-    entry.is_extra = test.back != Back::as_before;
+    entry.is_expensive_test = test.back != Back::as_before;
     entry.races_detection = test.then != Then::nothing;
     return entry;
   }
@@ -182,7 +182,7 @@ struct OutageTests {
 
 }  // namespace
 
-std::vector<NodeId> mortal_among(const std::vector<NodeId>& nodes, const ProgramUnderTest& program_under_test,
+std::vector<NodeId> killable_among(const std::vector<NodeId>& nodes, const ProgramUnderTest& program_under_test,
                                  NodeId size) {
   std::vector<NodeId> some = nodes;
   std::erase_if(some, [&](NodeId node) {
@@ -196,7 +196,7 @@ std::vector<Test> outage_tests(const ProgramUnderTest& program, const testgen::T
   const OutageTests table = {program, blank, members};
   std::vector<Test> tests;
   for (const OutageTest& test : kOutageTests)
-    if (table.fits(test)) tests.push_back(table.row_of(test));
+    if (table.fits(test)) tests.push_back(table.build_test(test));
   return tests;
 }
 

@@ -26,11 +26,11 @@ struct TestProfile {
   /// The minimum charge for a run, since starting its processes is not counted as work.
   std::uint64_t work_of_run = 0;
   /// If the fixed tests are cheap, the search continues until both together have done this much work.
-  std::uint64_t work_with_rows = 0;
+  std::uint64_t work_with_fixed_tests = 0;
 
   /// The budget for generated runs before each later fixed test, with each run priced like the fault-free
   /// one. If 0, all fixed tests come first.
-  std::uint64_t work_before_row = 0;
+  std::uint64_t work_before_fixed_test = 0;
 
   /// Returns a sentence on what failing steps do that the users' usual tool, such as Maelstrom, would not.
   /// Null if there is no such tool.

@@ -54,7 +54,7 @@ class ServerTests {
     add("loss", "The network loses packets at random. Nodes must retransmit.", kHalfMinute,
         {step_of("loss", "drop", "probability = \"20%\"", kSecond, kHalfMinute)});
     if (!is_one) add_faults_on_nodes();
-    if (program_.is_map()) add_rows_of_maps();
+    if (program_.is_map()) add_tests_of_maps();
     if (program_.is_map() && program_.file.programs.owned && members_.size() > 1 && !is_one) add_deletes();
     for (Test& test : tests_) test.is_early = true;
     if (!is_one && blank_.nodes > 1 && program_.most_looked_up) add_lost_name(*program_.most_looked_up);
@@ -66,18 +66,18 @@ class ServerTests {
     }
     add("resets", "Connections break.", kMinute,
         {step_of("resets", "reset", "probability = \"20%\"", kSecond, kMinute)})
-        .if_idle = "nothing over TCP";
+        .idle_text = "nothing over TCP";
     // TCP retransmits a lost packet, so only a dropped response reveals a request that has no timeout.
     if (const auto& write = program_.server().value().write;
         write && write->form == scenario::RequestSpec::Form::http)
       add("lost answers", "Answers to HTTP requests never come, although the connections stay open.",
           kHalfMinute,
           {step_of("answers", "drop", "probability = \"20%\"\nwhat = \"response\"", kSecond, kHalfMinute)})
-          .if_idle = "no HTTP requests";
+          .idle_text = "no HTTP requests";
     if (!is_one && blank_.nodes > 1) add_changes();
     add("copies", "Every datagram arrives twice.", 10 * kSecond,
         {step_of("copies", "duplicate", "probability = \"100%\"", kSecond, 10 * kSecond)})
-        .if_idle = "no datagrams";
+        .idle_text = "no datagrams";
     add("slow links", "Every packet takes 100 ms.", 10 * kSecond).test.latency = kSlowLinks;
     if (!is_one && blank_.nodes > 1 && program_.has_members())
       add("clock jump", "The wall clock of one node jumps ahead.", 10 * kSecond,
@@ -88,7 +88,7 @@ class ServerTests {
     if (program_.has_versions())
       add("backlog", "One node is cut off while clients make a thousand writes.", 2 * minute_,
           cut("alone", kSecond, 2 * minute_), 1'000)
-          .is_extra = true;
+          .is_expensive_test = true;
     if (program_.has_members() && members_.size() > 3 && !scenario::has_partial_views(program_.file)) {
       Test& test =
           add("half attached", "The last node reaches only the first one for {three minutes}.", 3 * kMinute,
@@ -97,7 +97,7 @@ class ServerTests {
                                    fmt::join(members_.begin() + 1, members_.end() - 1, ", ")),
                        kSecond, 3 * kMinute)},
               0);
-      test.is_extra = test.may_go_unnoticed = true;
+      test.is_expensive_test = test.may_go_unnoticed = true;
     }
     if (blank_.nodes > 1) add_repeats();
     if (may_be_a_pair()) {
@@ -154,7 +154,7 @@ class ServerTests {
   void add_faults_on_nodes() {
     const std::string keep = fmt::format("state = \"keep\"\n{}\n", any_node_);
     if (program_.has_members() && blank_.nodes > 1) {
-      const std::vector<NodeId> victims = mortal_among(members_, program_, blank_.nodes);
+      const std::vector<NodeId> victims = killable_among(members_, program_, blank_.nodes);
       const std::string death = victims == members_
                                     ? keep
                                     : fmt::format("state = \"keep\"\nnodes = {}",
@@ -188,7 +188,7 @@ class ServerTests {
 
   /// Adds the tests for key-value workloads. In `old values`, all nodes have the first values before the
   /// partition begins, and the writes end before it does, so that none hides its effect.
-  void add_rows_of_maps() {
+  void add_tests_of_maps() {
     const auto with_keys = [this](Test& test) {
       if (blank_.find("publish", "keys") == nullptr) test.test.set("publish", "keys", std::int64_t{25});
     };
@@ -342,7 +342,7 @@ class ServerTests {
     flap.window.every = 20 * kSecond;
     Test& flapping = add("flapping", "One node is cut off again and again.", 8 * kMinute, {flap}, 24);
     flapping.test.interval -= kSecond / 3;
-    flapping.is_extra = true;
+    flapping.is_expensive_test = true;
     if (!program_.has_members() || !can_join() || blank_.nodes > kMaxWithGuests ||
         !scenario::server_of(program_.file.programs, blank_.nodes + kGuests).is_member)
       return;
@@ -354,7 +354,7 @@ class ServerTests {
                  fmt::format("nodes = \"{}..{}\"\nevery = \"10s\"", first, first + kGuests - 1), kSecond)},
         0);
     test.test.nodes = first + kGuests;
-    test.is_extra = test.may_not_apply = true;
+    test.is_expensive_test = test.may_not_apply = true;
     test.warns = Warns::if_too_large;
     for (NodeId guest = 0; guest < kGuests; ++guest)
       test.test.steps.push_back(step_of(fmt::format("leave {}", first + guest), "stop",
@@ -411,8 +411,8 @@ TestProfile server_profile() {
           .work = 76'000,
           .min_runs = 14,
           .work_of_run = 850,
-          .work_with_rows = 200'000,
-          .work_before_row = 7'000};
+          .work_with_fixed_tests = 200'000,
+          .work_before_fixed_test = 7'000};
 }
 
 }  // namespace hearsay::search
