@@ -204,7 +204,7 @@ double bytes_needed(const scenario::Scenario& scenario, bool with_events, double
 
 /// Returns `bytes_needed`, cached so that copies of a scenario that differ only in their seeds are measured
 /// once.
-double measured_once(const scenario::Scenario& scenario, const MemoryFit& how, double enough, double limit) {
+double measured_once(const scenario::Scenario& scenario, const MemoryFitOptions& how, double enough, double limit) {
   using Identity = std::tuple<std::shared_ptr<const scenario::Table>, double, std::size_t, bool, double>;
   static std::mutex mutex;
   static std::map<Identity, double> known;
@@ -231,7 +231,7 @@ double measured_once(const scenario::Scenario& scenario, const MemoryFit& how, d
 
 }  // namespace
 
-std::uint32_t runs_that_fit(const scenario::Scenario& scenario, std::uint32_t max, MemoryFit how) {
+std::uint32_t runs_that_fit(const scenario::Scenario& scenario, std::uint32_t max, MemoryFitOptions how) {
   // Bytes per version, doubled for the spare capacity of a vector.
   constexpr double kPerResult = 2 * sizeof(metrics::VersionRecord);
   constexpr double kPerMessage = 256;  // An upper bound on the bytes per message.

@@ -28,14 +28,14 @@ std::array<std::atomic<std::int64_t>, 2> first_signals = {};
 static_assert(std::atomic<std::int64_t>::is_always_lock_free, "else a signal handler must not touch it");
 
 void on_interrupt(int signal, siginfo_t* info, void*) {
-  constexpr std::int64_t kAsOne = 250;
+  constexpr std::int64_t kSameSignalMilliseconds = 250;
   timespec time = {};
   clock_gettime(CLOCK_MONOTONIC, &time);
   const std::int64_t now = time.tv_sec * 1'000 + time.tv_nsec / 1'000'000 + 1;
   const bool is_typed = signal == SIGINT && info->si_code == SI_KERNEL;
   std::int64_t first = 0;
   const bool is_first = first_signals[info->si_code == SI_QUEUE ? 1 : 0].compare_exchange_strong(first, now);
-  if (was_interrupted.exchange(true) && (is_typed || (!is_first && now - first > kAsOne)))
+  if (was_interrupted.exchange(true) && (is_typed || (!is_first && now - first > kSameSignalMilliseconds)))
     _exit(128 + SIGINT);
 }
 

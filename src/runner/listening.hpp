@@ -43,22 +43,22 @@ class EventObserver : public ForwardingObserver<>, private metrics::EventSink {
       : ForwardingObserver(observer), sink_(sink) {}
 
   metrics::EventSink* events() override {
-    its_sink_ = next_.events();
+    next_sink_ = next_.events();
     return this;
   }
 
  private:
   void happened(const metrics::Event& event) override {
     sink_.happened(event);
-    if (its_sink_ != nullptr) its_sink_->happened(event);
+    if (next_sink_ != nullptr) next_sink_->happened(event);
   }
   void reached(Tick now) override {
     sink_.reached(now);
-    if (its_sink_ != nullptr) its_sink_->reached(now);
+    if (next_sink_ != nullptr) next_sink_->reached(now);
   }
 
   metrics::EventSink& sink_;
-  metrics::EventSink* its_sink_ = nullptr;  // The event sink of the wrapped observer; null if it has none.
+  metrics::EventSink* next_sink_ = nullptr;  // The event sink of the wrapped observer; null if it has none.
 };
 
 }  // namespace hearsay::runner

@@ -39,7 +39,7 @@ class LocalRunner final : public Runner {
   Listener& listener_;
   std::function<void()> guard_;
   /// Whether the notice about an overloaded machine has been given.
-  bool has_advised_ = false;
+  bool has_warned_of_overload_ = false;
 };
 
 }  // namespace hearsay::runner

@@ -18,7 +18,7 @@ namespace {
 
 /// Returns 95% of the memory that other processes leave to this one, within the container's limit if there is
 /// one.
-double free_for_us() {
+double usable_memory() {
   return 0.95 * std::min(memory_of_container(), memory_in_use(getpid()) + available_memory());
 }
 
@@ -35,9 +35,9 @@ void watch_memory() {
 
 }  // namespace
 
-double memory_limit() { return memory_by_ulimit().value_or(free_for_us()); }
+double memory_limit() { return memory_by_ulimit().value_or(usable_memory()); }
 
-double memory_available() { return std::min(memory_limit(), free_for_us()); }
+double memory_available() { return std::min(memory_limit(), usable_memory()); }
 
 std::string format_bytes(double bytes) {
   const double gibibytes = bytes / kMebibyte / 1024;
@@ -51,7 +51,7 @@ void end_when_memory_runs_out() {
   if (!memory_alarm) return;
   static std::once_flag started;
   std::call_once(started, [] {
-    free_for_us();  // The first call allocates, and the watcher thread must not allocate.
+    usable_memory();  // The first call allocates, and the watcher thread must not allocate.
     try {
       // Wait until the thread is running. While it starts, it may hold a lock of the allocator, and a child
       // forked at that moment would deadlock.

@@ -71,7 +71,7 @@ std::optional<OrderedPool::Task> OrderedPool::take() {
 /// limit or the lookahead limit allows none. The caller holds the lock.
 std::optional<OrderedPool::Task> OrderedPool::take_from(std::size_t number, Series& series) {
   std::uint32_t end = std::min<std::uint32_t>(length_, start_limit_);
-  if (shape_.is_lookahead_bounded) end = std::min(end, series.consumed + kMaxAheadAThread * shape_.threads);
+  if (shape_.is_lookahead_bounded) end = std::min(end, series.consumed + kMaxAheadPerThread * shape_.threads);
   if (series.next >= end) return {};
   std::uint32_t index = series.next;
   if (series.next > series.consumed + shape_.threads)

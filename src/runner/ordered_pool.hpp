@@ -25,7 +25,7 @@ namespace hearsay::runner {
 
 /// Limits the lookahead: at most this many runs per thread may start beyond the last consumed result. The
 /// limit bounds the memory of the outcomes that wait for an earlier run.
-inline constexpr std::uint32_t kMaxAheadAThread = 4;
+inline constexpr std::uint32_t kMaxAheadPerThread = 4;
 
 /// Executes one or more *series* of runs. All series have the same length; an example is the seeds of one
 /// scenario. Runs start in order of series, then of index. Within a series, `consume` receives the results in
@@ -44,7 +44,7 @@ class OrderedPool {
     std::size_t series = 1;
     std::uint32_t length;
     std::uint32_t threads;
-    bool is_lookahead_bounded = true;  ///< Whether `kMaxAheadAThread` applies.
+    bool is_lookahead_bounded = true;  ///< Whether `kMaxAheadPerThread` applies.
   };
 
   virtual ~OrderedPool() = default;

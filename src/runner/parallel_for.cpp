@@ -21,11 +21,11 @@ void on_threads(std::uint64_t threads, const std::function<void()>& work) {
   work();
 }
 
-void parallel_for(std::size_t count, std::size_t worth_a_thread,
+void parallel_for(std::size_t count, std::size_t min_calls_per_thread,
                   const std::function<void(std::size_t)>& each) {
   std::vector<std::exception_ptr> thrown(count);
   std::atomic<std::size_t> next = 0;
-  const std::size_t threads = (count + worth_a_thread - 1) / worth_a_thread;
+  const std::size_t threads = (count + min_calls_per_thread - 1) / min_calls_per_thread;
   on_threads(std::min<std::size_t>(processors(), threads), [&] {
     for (std::size_t number = next++; number < count; number = next++) {
       try {

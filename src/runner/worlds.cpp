@@ -29,7 +29,7 @@ const WorldKind& world_named(std::string_view name) {
   HEARSAY_CHECK(false, "no such world: " + std::string(name));
 }
 
-std::uint32_t jobs_for(const scenario::Scenario& scenario, std::uint32_t jobs, MemoryFit how) {
+std::uint32_t jobs_for(const scenario::Scenario& scenario, std::uint32_t jobs, MemoryFitOptions how) {
   if (scenario.world == "sim") return runs_that_fit(scenario, jobs, how);
   const bool shares_logs = !scenario.programs.logs.empty();
   return may_have_virtual_time(scenario) && !shares_logs ? jobs : 1;

@@ -29,7 +29,7 @@ const WorldKind& world_named(std::string_view name);
 /// Returns how many runs of a scenario may execute in parallel, at most `jobs`. They must fit in memory, and
 /// must not affect each other's results. For a simulation, this calls `runs_that_fit`, which may throw
 /// `CannotRun`.
-std::uint32_t jobs_for(const scenario::Scenario& scenario, std::uint32_t jobs, MemoryFit how = {});
+std::uint32_t jobs_for(const scenario::Scenario& scenario, std::uint32_t jobs, MemoryFitOptions how = {});
 
 /// For dry runs: throws `CannotRun`, naming the scenario's file, if `runs` runs do not fit in memory.
 void check_that_it_fits(const scenario::Scenario& scenario, std::uint32_t runs);

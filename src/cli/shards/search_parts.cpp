@@ -204,7 +204,7 @@ void search_on_slurm(record::SearchRecord& search, const std::string& try_option
   runner::run_on_slurm({.name = options.job_name({identity.program, identity.options, identity.maker}),
                         .maker = identity.maker,
                         .command = "try" + try_options,
-                        .last_words = program,
+                        .trailing_arguments = program,
                         .options = options.sbatch,
                         .inputs = inputs},
                        tasks, progress_line());
