@@ -78,10 +78,10 @@ void check_awaited_healthchecks(Notices& notices, scenario::Table& tree, const s
 }
 
 /// Returns a port of the service that is not ephemeral, preferring TCP. Returns 0 if there is none.
-std::uint16_t lasting_port_of(const metrics::ProgramResult::Service& service, NodeId node) {
+std::uint16_t stable_port_of(const metrics::ProgramResult::Service& service, NodeId node) {
   for (const std::set<std::uint16_t>* ports : {&service.tcp, &service.udp})
     if (const auto port = std::ranges::find_if_not(
-            *ports, [node](std::uint16_t each) { return drafting::is_chosen_by_chance(each, node); });
+            *ports, [node](std::uint16_t each) { return drafting::is_ephemeral_port(each, node); });
         port != ports->end())
       return *port;
   return 0;
@@ -120,7 +120,7 @@ bool is_silent(const Services& services) {
 }
 
 /// Marks a service as a one-off job: it is not a cluster member, and gets no requests.
-void note_job(scenario::Table& service) {
+void mark_as_job(scenario::Table& service) {
   service.set("member", false);
   for (const char* const key :
        {"write", "read", "agree", "invariants", "roles", "actions", "setup", "ready", "identity"})
@@ -129,7 +129,7 @@ void note_job(scenario::Table& service) {
 
 /// Removes all requests from a service except its healthcheck. The first run must not make them, since the
 /// service may be a job, which cannot respond.
-void keep_only_the_start(scenario::Table& service) {
+void remove_requests(scenario::Table& service) {
   for (const char* const key : {"write", "delete", "read", "members", "agree", "roles", "actions", "remove",
                                 "join", "leave", "setup", "owned"})
     service.erase(key);
@@ -145,7 +145,7 @@ void refuse_if_invalid_and_unformed(runner::Runner& runner, const scenario::Tabl
   try {
     runner::load_text(scenario::to_toml(tree), "the scenario", {within});
   } catch (const InputError&) {
-    if (const RunTrouble trouble = trouble_of(runner, without_faults(tree), {"run.length=10s", within});
+    if (const TrialResult trouble = try_description(runner, without_faults(tree), {"run.length=10s", within});
         !trouble.has_run() && !trouble.writes_fail)
       throw CannotRun(trouble.why);
   }
@@ -153,14 +153,14 @@ void refuse_if_invalid_and_unformed(runner::Runner& runner, const scenario::Tabl
 
 /// Makes the first run, records each service's port and whether it is a job, and then tries to recognize a
 /// known server.
-void add_what_a_run_shows(runner::Runner& runner, CompletedDescription& done, const scenario::Scenario& read,
+void add_first_run_results(runner::Runner& runner, CompletedDescription& done, const scenario::Scenario& read,
                           const HasProgram& has_program) {
   scenario::Table& tree = done.tree;
   Notices& notices = done.notices;
   scenario::Table bare = tree;
   for (NodeId node = 0; node < read.cluster.nodes; ++node)
     for (scenario::Table* const table : {&bare.table_at("nodes"), &table_of_node(bare, read, node)})
-      if (scenario::server_of(read.programs, node).container) keep_only_the_start(*table);
+      if (scenario::server_of(read.programs, node).container) remove_requests(*table);
   const auto look = [&](const std::string& length) {
     try {
       return services_after(runner, bare, read, length);
@@ -180,8 +180,8 @@ void add_what_a_run_shows(runner::Runner& runner, CompletedDescription& done, co
     const bool is_job = container_of(read, node).is_job.value_or(services.at(node).has_finished);
     service.table_at("container").set_missing("job", is_job);
     service.table_at("container").set("first_run", false);
-    if (is_job) note_job(service);
-    if (const std::uint16_t port = lasting_port_of(services[node], node);
+    if (is_job) mark_as_job(service);
+    if (const std::uint16_t port = stable_port_of(services[node], node);
         port != 0 && tree.table_at("nodes").find("port") == nullptr)
       service.set_missing("port", std::int64_t{port});
   }
@@ -204,7 +204,7 @@ CompletedDescription complete(runner::Runner& runner, CompletedDescription done,
   set_date_and_addresses(done, read);
   try {
     check_awaited_healthchecks(done.notices, done.tree, read);
-    add_what_a_run_shows(runner, done, read, has_program);
+    add_first_run_results(runner, done, read, has_program);
   } catch (const CannotRun& error) {
     done.refusal = error.what();
   }

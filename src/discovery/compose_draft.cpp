@@ -45,7 +45,7 @@ DraftedRequests requests_of_services(runner::Runner& runner, const scenario::Sce
     scenario::merge_nodes(
         tree.table_at("nodes"),
         scenario::parse_toml(requests.headers + requests.versions + requests.members, "the draft"));
-    return trouble_of(runner, without_faults(tree).append(faults), {"nodes.start_within=2m"});
+    return try_description(runner, without_faults(tree).append(faults), {"nodes.start_within=2m"});
   };
   if (seen.talks) return tried_requests(scenario.programs, seen, 0, why_not, true);
   DraftedRequests guessed = guessed_requests(seen, 0);

@@ -65,7 +65,7 @@ struct Draft {
 };
 
 /// Returns how many ports at the start of the list are consecutive numbers.
-std::size_t in_a_row(const Ports& ports) {
+std::size_t count_consecutive_ports(const Ports& ports) {
   std::size_t count = 0;
   while (count < ports.size() && ports[count] == ports[0] + count) ++count;
   return count;
@@ -104,7 +104,7 @@ std::string with_placeholders(const std::string& command, int base, const drafti
     for (int off = 0; off <= kNear; ++off)
       for (const int own : {port - off, port + off})
         if (is_own(own)) return own;
-    return std::ranges::contains(seen.sought, port) ? base : 0;
+    return std::ranges::contains(seen.refused_local_ports, port) ? base : 0;
   };
   const std::vector<PortInCommand> all = ports_in_command(command);
   const auto between = [&](std::size_t i) {
@@ -168,14 +168,14 @@ std::string deployment_of(const scenario::ProgramConfig& programs) {
 /// nodes communicate only if they share a host. Three or more consecutive ports suggest that one process
 /// hosts all nodes.
 Draft best_draft(const std::string& command, const drafting::InitialProbe& alone) {
-  const Ports& ports = in_a_row(alone.udp) > in_a_row(alone.tcp) ? alone.udp : alone.tcp;
+  const Ports& ports = count_consecutive_ports(alone.udp) > count_consecutive_ports(alone.tcp) ? alone.udp : alone.tcp;
   const bool has_port = command.contains("{port");
   Draft draft = {drafting::as_in_a_container(command, alone.shared), alone};
   scenario::Server& server = draft.programs.server.value();
   if (!has_port) server.port = ports.front();
   for (const Ports* each : {&ports, &alone.tcp, &alone.udp})
     for (const std::uint16_t port : *each)
-      if (drafting::is_chosen_by_chance(server.port) && !drafting::is_chosen_by_chance(port))
+      if (drafting::is_ephemeral_port(server.port) && !drafting::is_ephemeral_port(port))
         server.port = port;
   const auto look = [](Draft each) {
     if (drafting::InitialProbe seen = drafting::second_probe(each.programs, runner::interrupted);
@@ -183,9 +183,9 @@ Draft best_draft(const std::string& command, const drafting::InitialProbe& alone
       each.seen = std::move(seen);
     return each;
   };
-  if (in_a_row(ports) >= 3 && !command.contains("{peer") && !command.contains("{first") &&
+  if (count_consecutive_ports(ports) >= 3 && !command.contains("{peer") && !command.contains("{first") &&
       !command.contains("{nodes")) {
-    draft.nodes_in_process = in_a_row(ports);
+    draft.nodes_in_process = count_consecutive_ports(ports);
     draft.programs.subnet.reset();
     return look(draft);
   }
@@ -197,7 +197,7 @@ Draft best_draft(const std::string& command, const drafting::InitialProbe& alone
   if (!has_port) draft.programs.command = with_placeholders(command, server.port, alone);
   if (!draft.programs.command.contains('{')) return apart;
   const Draft together = look(draft);
-  const bool seeks_peers = !alone.sought.empty() || draft.programs.command.contains(":{port}}");
+  const bool seeks_peers = !alone.refused_local_ports.empty() || draft.programs.command.contains(":{port}}");
   return together.seen.talks || (together.seen.end.empty() && seeks_peers) ? together : apart;
 }
 
@@ -253,7 +253,7 @@ std::uint16_t port_of(const Draft& draft) {
   if (!draft.seen.http.empty()) return draft.seen.http.front();
   const Ports& tcp = draft.seen.tcp;
   const auto lasting =
-      std::ranges::find_if_not(tcp, [](std::uint16_t port) { return drafting::is_chosen_by_chance(port); });
+      std::ranges::find_if_not(tcp, [](std::uint16_t port) { return drafting::is_ephemeral_port(port); });
   return lasting == tcp.end() || std::ranges::contains(tcp, first) ? first : *lasting;
 }
 
@@ -282,7 +282,7 @@ DescriptionDraft draft_description(runner::Runner& runner, const std::string& co
   const Draft draft = best_draft(command, alone);
   // Requests are tried with five nodes, so that some nodes learn of a death only by gossip.
   const auto why_not = [&](const DraftedRequests& each, std::string_view faults) {
-    return trouble_of(runner, text_of(draft, each, alone, names).append(faults), {"cluster.nodes=5"});
+    return try_description(runner, text_of(draft, each, alone, names).append(faults), {"cluster.nodes=5"});
   };
   const DraftedRequests requests =
       draft.seen.end.empty() && draft.nodes_in_process == 0

@@ -79,25 +79,25 @@ struct TriedLines {
   std::string lines;
   /// Whether the candidate has `identity`, and so observes the most. A bug that it shows must not be hidden
   /// by falling back to a weaker candidate.
-  bool sees_most = false;
+  bool has_identity = false;
   /// Whether the candidate matches log lines about deaths. A death learned by gossip may be logged with
   /// different words.
   bool may_miss_deaths = false;
-  RunTrouble trouble = {};
+  TrialResult trouble = {};
 
   bool shows_a_bug() const {
-    return trouble.bug && (sees_most || !may_miss_deaths || trouble.bug->name != checks::kNeverSeenDead.name);
+    return trouble.bug && (has_identity || !may_miss_deaths || trouble.bug->name != checks::kNeverSeenDead.name);
   }
 };
 
-/// Tries the candidates in order, and returns the first one that works, or that has `sees_most` and shows a
+/// Tries the candidates in order, and returns the first one that works, or that has `has_identity` and shows a
 /// bug. If there is none, returns the first candidate.
 TriedLines first_that_works(std::vector<TriedLines> all,
-                            const std::function<RunTrouble(const std::string&)>& try_lines) {
+                            const std::function<TrialResult(const std::string&)>& try_lines) {
   all.resize(std::min(all.size(), kMaxTriedRequests));
   for (TriedLines& each : all) {
     each.trouble = try_lines(each.lines);
-    if (each.trouble.why.empty() || (each.sees_most && each.shows_a_bug())) return each;
+    if (each.trouble.why.empty() || (each.has_identity && each.shows_a_bug())) return each;
   }
   return all.at(0);
 }
@@ -180,7 +180,7 @@ DraftedRequests tried_requests(const scenario::ProgramConfig& programs, const dr
                   "is wrong or the server has a bug: " +
                   result.trouble.why) +
                   (has_members ? result.lines : as_comments(result.lines));
-    if (!result.trouble.why.empty() && !result.sees_most)
+    if (!result.trouble.why.empty() && !result.has_identity)
       requests.members += remark(
           "if peers take a restarted node for a new member, \"identity\" tells its incarnations apart");
   } else if (seen.talks) {

@@ -27,7 +27,7 @@ DraftedRequests guessed_requests(const drafting::InitialProbe& seen, std::uint16
                                  bool is_one_process = false);
 
 /// Runs the draft with `requests` and the TOML in `faults`, and returns what went wrong.
-using TryRequests = std::function<RunTrouble(const DraftedRequests& requests, std::string_view faults)>;
+using TryRequests = std::function<TrialResult(const DraftedRequests& requests, std::string_view faults)>;
 
 /// Infers requests from a run of three nodes, and tests the candidates with `why_not`. A request that does
 /// not work is commented out. `is_evaluated_anyway` says that the description needs no working request, as

@@ -40,7 +40,7 @@ Services services_after(runner::Runner& runner, const scenario::Table& tree, con
       .traffic.services;
 }
 
-RunTrouble trouble_of(runner::Runner& runner, const std::string& description,
+TrialResult try_description(runner::Runner& runner, const std::string& description,
                       std::vector<std::string> settings) try {
   settings.insert(settings.begin(), {"publish.deadline=10s", "clients.quiet=2m"});
   const scenario::Scenario scenario = runner::load_text(description, "the draft", settings);
@@ -51,7 +51,7 @@ RunTrouble trouble_of(runner::Runner& runner, const std::string& description,
     return {.why_cut_short = run_result.cut_short ? checks::why_cut_short(run_result) : "",
             .has_changed_files = run_result.has_changed_files,
             .seems_in_memory = run_result.seems_in_memory};
-  RunTrouble trouble = {printable(bugs.front().text()), bugs.front().finding.kind};
+  TrialResult trouble = {printable(bugs.front().text()), bugs.front().finding.kind};
   for (const verdict::Failure& each : bugs) trouble.requests.insert(each.finding.request);
   return trouble;
 } catch (const CannotRun& error) {

@@ -19,7 +19,7 @@ Services services_after(runner::Runner& runner, const scenario::Table& tree, con
                         const std::string& length);
 
 /// The result of trying a description in one run.
-struct RunTrouble {
+struct TrialResult {
   std::string why = {};  ///< The first line of the error or of the first failure; empty if the run passed.
   /// The kind of the first finding, if the cluster formed but a check failed.
   std::optional<metrics::FindingKind> bug = {};
@@ -36,7 +36,7 @@ struct RunTrouble {
 
 /// Runs the TOML text `description` once, with the overrides in `settings`, and with its faults if it has
 /// any.
-RunTrouble trouble_of(runner::Runner& runner, const std::string& description,
+TrialResult try_description(runner::Runner& runner, const std::string& description,
                       std::vector<std::string> settings);
 
 }  // namespace hearsay::discovery

@@ -132,8 +132,8 @@ class Recognition {
     return tree;
   }
 
-  RunTrouble trouble_with(const Keys& keys) {
-    return trouble_of(runner_, without_faults(with(tree_, keys)),
+  TrialResult trouble_with(const Keys& keys) {
+    return try_description(runner_, without_faults(with(tree_, keys)),
                       {"run.length=10s", "nodes.start_within=2m"});
   }
 
@@ -154,9 +154,9 @@ class Recognition {
 
   /// Tries `keys` in a run, and adds them even if a check fails. They are left out, with a notice, only if
   /// the run could not evaluate them, for example because the expected log lines are missing.
-  RunTrouble take_if_evaluable(const Keys& keys) {
+  TrialResult take_if_evaluable(const Keys& keys) {
     if (nodes_with(keys.front()) == 0) return {};
-    RunTrouble trouble = trouble_with(keys);
+    TrialResult trouble = trouble_with(keys);
     if (trouble.has_run() || trouble.writes_fail)
       take(keys);
     else
@@ -185,7 +185,7 @@ class Recognition {
       }
     }
     take_if_evaluable({"agree"});
-    const RunTrouble trouble = take_if_evaluable({"invariants"});
+    const TrialResult trouble = take_if_evaluable({"invariants"});
     if (const auto name = server_.shipped.find_text("formed_by");
         name != nullptr && trouble.requests.contains(name->text))
       throw CannotRun("the nodes know each other, but form no cluster that serves. Without any fault, " +
@@ -259,7 +259,7 @@ std::vector<std::vector<NodeId>> nodes_of_known_programs(const scenario::Scenari
                                                          const Services& services) {
   std::map<std::string_view, std::vector<NodeId>> known;
   for (const NodeId node : nodes_with_images(read))
-    if (const auto servers = servers_behind(services.at(node).program);
+    if (const auto servers = servers_for_process(services.at(node).program);
         !servers.empty() && !services[node].tcp.empty() && scenario::server_of(read.programs, node).is_member)
       known[servers.front()->runs].push_back(node);
   std::vector<std::vector<NodeId>> all;
@@ -284,7 +284,7 @@ void flag_idle_jobs(const std::string& image, const scenario::Scenario& read, co
 
 void mark_recognized(const std::vector<NodeId>& nodes, const scenario::Scenario& read,
                      const Services& services, CompletedDescription& done) {
-  const std::string program(servers_behind(services[nodes.front()].program).front()->runs);
+  const std::string program(servers_for_process(services[nodes.front()].program).front()->runs);
   for (const NodeId node : nodes)
     table_of_node(done.tree, read, node).table_at("container").set_text("recognized", program);
   flag_idle_jobs(container_of(read, nodes.front()).image, read, services, done);
@@ -307,7 +307,7 @@ void check_other_clusters(const std::vector<NodeId>& members, runner::Runner& ru
                           CompletedDescription& done, const scenario::Scenario& read, const FirstRun& first) {
   for (const std::vector<NodeId>& nodes : nodes_of_known_programs(read, first.services))
     if (nodes != members && talk_to_each_other(nodes, first.services))
-      for (const KnownServer* known : servers_behind(first.services[nodes.front()].program))
+      for (const KnownServer* known : servers_for_process(first.services[nodes.front()].program))
         if (ServerCandidate server = probed(runner, done.tree, read, *known, nodes, first.services);
             server.request_tables.size() > 1)
           Recognition(runner, done, read, first, std::move(server)).add_invariants();
@@ -325,7 +325,7 @@ RecognitionLevel recognize(runner::Runner& runner, CompletedDescription& done, c
     const bool are_idle = !gossiping.empty() && !talk_to_each_other(nodes, first.services);
     CompletedDescription marked = done;
     mark_recognized(nodes, read, first.services, marked);
-    for (const KnownServer* known : servers_behind(first.services[nodes.front()].program)) {
+    for (const KnownServer* known : servers_for_process(first.services[nodes.front()].program)) {
       if (are_idle && description_in_image(*known).table_at("nodes").find("setup") == nullptr) continue;
       const ServerCandidate server = probed(runner, marked.tree, read, *known, nodes, first.services);
       if (server.request_tables.size() < 2 || !Recognition(runner, marked, read, first, server).add())

@@ -27,7 +27,7 @@ std::string_view program_called(std::string_view word) {
   return kCommonNames.contains(word) ? kCommonNames.at(word) : word;
 }
 
-std::vector<const KnownServer*> servers_behind(std::string_view process) {
+std::vector<const KnownServer*> servers_for_process(std::string_view process) {
   constexpr std::size_t kOfProcess = 15;
   const std::string_view name = program_called(process);
   const auto* const known =

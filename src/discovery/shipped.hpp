@@ -45,7 +45,7 @@ std::string_view program_called(std::string_view word);
 
 /// Returns the known servers that a process with this name may be. There can be several: redis-server may be
 /// a cluster node or a Sentinel. The name may be truncated to 15 bytes, as the kernel does.
-std::vector<const KnownServer*> servers_behind(std::string_view process);
+std::vector<const KnownServer*> servers_for_process(std::string_view process);
 
 /// Returns the description of a known server, merged with its overrides in scenarios/servers/images. Each
 /// knob is fixed at its first value.

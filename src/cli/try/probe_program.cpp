@@ -107,7 +107,7 @@ std::optional<ProbeResult> probe_unknown(const std::string& command, const Progr
                                                        .shared = alone.shared});
   if (found.interrupted) return {};
   const std::string hint = found.workloads.empty() ? why_it_may_not_start(command) : "";
-  if (found.workloads.empty() && alone.ends_unasked && hint.empty())
+  if (found.workloads.empty() && alone.exits_before_input && hint.empty())
     throw CannotRun(why_it_exits_immediately(command, alone, found.why_not));
 
   if (found.workloads.empty()) throw CannotRun(found.why_not + hint);

@@ -47,7 +47,7 @@ class InitialProbeTrial final : ServerTrial {
     const std::vector<std::string_view> lines(seen_.log.begin(), seen_.log.end());
     const std::optional<checks::CrashReport> trace =
         exit_ ? checks::crash_report_of(*exit_, lines) : std::nullopt;
-    seen_.ends_unasked = exit_ && !exit_->could_not_start() && !(trace && trace->is_panic);
+    seen_.exits_before_input = exit_ && !exit_->could_not_start() && !(trace && trace->is_panic);
     cluster().send(0, harness::line_of("c1", harness::name_of(0), init));
     wait(5 * kSecond);
     return speaks_maelstrom_ ? InitialProbe() : conclude();
@@ -106,7 +106,7 @@ class InitialProbeTrial final : ServerTrial {
     host::net::Stack& stack = cluster().stack(0);
     // The program exited immediately, so use the ports that it had opened before.
     if (!seen_.any()) seen_.tcp.assign(stack.had_listener().begin(), stack.had_listener().end());
-    seen_.sought.assign(stack.remarks.refused_ports.begin(), stack.remarks.refused_ports.end());
+    seen_.refused_local_ports.assign(stack.remarks.refused_ports.begin(), stack.remarks.refused_ports.end());
     seen_.only_localhost =
         cluster().runs(0) && !seen_.tcp.empty() && std::ranges::all_of(seen_.tcp, [&](std::uint16_t port) {
           const auto client = stack.open(Protocol::tcp, false, true);

@@ -19,7 +19,7 @@ inline constexpr std::uint16_t kInitialProbePort = 8000;  ///< The value of {por
 
 /// Whether `port` is ephemeral: the virtual machine of `node` assigns such ports to programs that request any
 /// free port, so the next start may get a different one.
-inline bool is_chosen_by_chance(std::uint16_t port, NodeId node = 0) {
+inline bool is_ephemeral_port(std::uint16_t port, NodeId node = 0) {
   const std::uint16_t first = host::net::Stack::free_port_of(node, 0);
   return port >= first && port < first + 1'024;
 }
@@ -31,12 +31,12 @@ struct InitialProbe {
   bool only_localhost = false;  ///< Whether it has TCP ports, but no other machine can reach any of them.
   std::vector<std::uint16_t> http = {};  ///< The TCP ports that respond in HTTP.
   /// The localhost ports that it tried to reach, and on which nothing listened.
-  std::vector<std::uint16_t> sought = {};
+  std::vector<std::uint16_t> refused_local_ports = {};
   bool reads_input = false;
   bool talks = false;    ///< Whether the nodes sent data to each other.
   Duration watched = 0;  ///< The virtual time for which the nodes ran.
   std::string end = {};  ///< The first exit, such as "node 1 exited with status 2"; empty if no node exited.
-  bool ends_unasked = false;  ///< Whether it exited before it received any input, and printed no stack trace.
+  bool exits_before_input = false;  ///< Whether it exited before it received any input, and printed no stack trace.
   /// A likely cause of trouble: a feature that the virtual machines do not support, or a file that the nodes
   /// must share. May be empty.
   std::string causes = {};

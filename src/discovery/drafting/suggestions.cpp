@@ -4,7 +4,7 @@
 
 #include "discovery/drafting/line_patterns.hpp"
 #include "discovery/drafting/member_lines.hpp"
-#include "discovery/drafting/own_names.hpp"
+#include "discovery/drafting/identity.hpp"
 #include "discovery/drafting/reads.hpp"
 #include "discovery/drafting/views.hpp"
 #include "harness/servers/names.hpp"
@@ -67,7 +67,7 @@ std::vector<scenario::RequestSpec> requests_for_members(const ServerObservations
 /// Candidates with `identity` come first, since they distinguish the incarnations of a node.
 Suggestions suggestions_from(const ServerObservations& observed, const NodeNaming& plain) {
   Suggestions all = {.after_kill = lines_after_kill(observed.lines)};
-  if (const std::optional<OwnNames> own = own_names_in(observed, plain))
+  if (const std::optional<IdentityRequest> own = find_identity_request(observed, plain))
     for (const scenario::RequestSpec& members : requests_for_members(observed, own->naming))
       all.members.push_back({members, own->request});
   for (const scenario::RequestSpec& members : requests_for_members(observed, plain))

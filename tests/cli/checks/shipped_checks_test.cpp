@@ -24,7 +24,7 @@ TEST(ShippedChecks, AClusterMustServe_AndItsFaultsDoNotWaitForThat) {
        {std::pair("consul", "leader"), std::pair("nomad", "leader"), std::pair("redis-server", "serves")}) {
     const scenario::RequestSpec ask = shipped_scenario(server).programs.server.value().invariants.at(name);
     EXPECT_TRUE(ask.needs_all && !ask.needs_any && !ask.needs_quorum) << server;
-    scenario::Table of_image = description_in_image(*servers_behind(server).front());
+    scenario::Table of_image = description_in_image(*servers_for_process(server).front());
     const scenario::Table& own = of_image.table_at("nodes").table_at("invariants").table_at(name);
     EXPECT_NE(own.find("needs_all") == nullptr, own.find("needs_quorum") == nullptr) << server;
   }

@@ -18,7 +18,7 @@ TEST_F(DraftedMembers, StayIfTheyShowABug_ButNotIfTheirRunCannotStart) {
   const scenario::ProgramConfig programs = runner::load_text(server(""), "it.toml", {}).programs;
   for (const bool shows_a_bug : {false, true}) {
     const auto why_not = [shows_a_bug](const discovery::DraftedRequests&, std::string_view) {
-      discovery::RunTrouble trouble = {"it went wrong"};
+      discovery::TrialResult trouble = {"it went wrong"};
       if (shows_a_bug) trouble.bug = metrics::FindingKind{"comes-back"};
       return trouble;
     };

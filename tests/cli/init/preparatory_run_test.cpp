@@ -9,7 +9,7 @@ namespace {
 
 TEST(APreparatoryRun, HasATrafficLimitThatEndsAStorm) {
   ScriptedRunner scripted([](const scenario::Scenario& run) { return outcome_with(run); });
-  trouble_of(scripted,
+  try_description(scripted,
              "cluster.nodes = 3\n[nodes]\ncommand = 'it'\nport = 1\nwrite.run = 'put {version}'\nread.log = "
              "'got (.+)'",
              {});

@@ -286,7 +286,7 @@ TEST_F(Recognition, ASecondKnownServerGetsItsInvariants) {
 }
 
 TEST_F(Recognition, ADraftHasNoGuessThatFailed) {
-  const auto fails = [](const DraftedRequests&, std::string_view) { return RunTrouble{"refused"}; };
+  const auto fails = [](const DraftedRequests&, std::string_view) { return TrialResult{"refused"}; };
   const DraftedRequests drafted = tried_requests({}, {.tcp = {80}, .http = {80}}, 80, fails, false);
   const std::string draft = "[nodes]\ncommand = 'it'\nport = 80\n" + drafted.versions + drafted.members;
   EXPECT_THROW(runner::load_text(draft, "it", {}), InputError);

@@ -1,4 +1,4 @@
-#include "discovery/drafting/own_names.hpp"
+#include "discovery/drafting/identity.hpp"
 
 #include <algorithm>
 #include <map>
@@ -24,9 +24,9 @@ std::pair<NodeId, int> incarnation_of(const NodeOutput& output) {
                                                                                        : kLastIncarnation};
 }
 
-class OwnNameFinder {
+class IdentityFinder {
  public:
-  OwnNameFinder(const ServerObservations& observed, const NodeNaming& plain)
+  IdentityFinder(const ServerObservations& observed, const NodeNaming& plain)
       : observed_(observed), plain_(plain) {
     const auto add = [this](const std::vector<NodeOutput>& all) {
       for (const NodeOutput& output : all)
@@ -37,7 +37,7 @@ class OwnNameFinder {
     for (const PolledRequest& polled : observed.polled) add(polled.answers);
   }
 
-  std::optional<OwnNames> in_responses() const {
+  std::optional<IdentityRequest> in_responses() const {
     for (const PolledRequest& polled : observed_.polled) {
       std::map<std::string, NamesByIncarnation> by_filter;
       for (const NodeOutput& response : polled.answers) {
@@ -48,16 +48,16 @@ class OwnNameFinder {
       for (const auto& [filter, names] : by_filter) {
         scenario::RequestSpec request = polled.request;
         request.jq = filter;
-        if (std::optional<OwnNames> found = checked(request, names)) return found;
+        if (std::optional<IdentityRequest> found = checked(request, names)) return found;
       }
     }
     return {};
   }
 
-  std::optional<OwnNames> in_lines() const {
+  std::optional<IdentityRequest> in_lines() const {
     const auto has_one = [this](std::string_view text) {
       return std::ranges::any_of(harness::words_for_nodes(text),
-                                 [this](auto word) { return may_be_one(word); });
+                                 [this](auto word) { return may_be_identity(word); });
     };
     for (const LogProjection& projection : projections_of(observed_.lines, has_one))
       for (const auto& [size, text] : patterns_of(projection.lines)) {
@@ -67,7 +67,7 @@ class OwnNameFinder {
         for (const NodeOutput& line : projection.lines)
           for (const std::string_view word : pattern.all_in(line.text))
             names[incarnation_of(line)].emplace(word);
-        if (std::optional<OwnNames> found = checked({.match = text, .jq = projection.jq}, names))
+        if (std::optional<IdentityRequest> found = checked({.match = text, .jq = projection.jq}, names))
           return found;
       }
     return {};
@@ -76,7 +76,7 @@ class OwnNameFinder {
  private:
   // Whether `word` may be an identity: it has a digit, several nodes use it, and it is not an ordinary name
   // or address.
-  bool may_be_one(std::string_view word) const {
+  bool may_be_identity(std::string_view word) const {
     constexpr std::size_t kMinLetters = 4;
     const auto users = users_.find(word);
     return word.size() >= kMinLetters && word.find_first_of("0123456789") != std::string_view::npos &&
@@ -91,23 +91,23 @@ class OwnNameFinder {
     for (const NodeOutput& line : lines)
       for (const std::string_view word : harness::words_for_nodes(line.text))
         if (line.node == 0 && line.when == ObservationPhase::before && all.size() < kMaxPatterns &&
-            may_be_one(word))
+            may_be_identity(word))
           for (const std::string& pattern : patterns_around(line.text, word, group_for(line.text, word)))
             if (has_plain_word(pattern)) all.emplace(pattern.size(), pattern);
     return all;
   }
 
   /// Accepts `request` if it returns exactly one name for each incarnation, and no two nodes share a name.
-  std::optional<OwnNames> checked(const scenario::RequestSpec& request,
+  std::optional<IdentityRequest> checked(const scenario::RequestSpec& request,
                                   const NamesByIncarnation& lifecycles) const {
     std::map<std::string, NodeId, std::less<>> owners;
     for (const auto& [incarnation, names] : lifecycles)
       if (names.size() != 1 ||
           owners.emplace(*names.begin(), incarnation.first).first->second != incarnation.first ||
-          (incarnation.second == 0 && !may_be_one(*names.begin())))
+          (incarnation.second == 0 && !may_be_identity(*names.begin())))
         return {};
     if (lifecycles.size() != kNodes + kLastIncarnation) return {};
-    OwnNames found = {request, {[owners](std::string_view word) {
+    IdentityRequest found = {request, {[owners](std::string_view word) {
                         const auto owner = owners.find(word);
                         return owner == owners.end() ? std::nullopt : std::optional(owner->second);
                       }}};
@@ -124,9 +124,9 @@ class OwnNameFinder {
 
 }  // namespace
 
-std::optional<OwnNames> own_names_in(const ServerObservations& observed, const NodeNaming& plain) {
-  const OwnNameFinder finder(observed, plain);
-  std::optional<OwnNames> found = finder.in_responses();
+std::optional<IdentityRequest> find_identity_request(const ServerObservations& observed, const NodeNaming& plain) {
+  const IdentityFinder finder(observed, plain);
+  std::optional<IdentityRequest> found = finder.in_responses();
   return found ? found : finder.in_lines();
 }
 

@@ -9,13 +9,13 @@
 namespace hearsay::drafting {
 
 /// A request for `identity`, and the identities that it returned.
-struct OwnNames {
+struct IdentityRequest {
   scenario::RequestSpec request;
   NodeNaming naming;  ///< Resolves only the identities, not names or addresses.
 };
 
 /// Looks for a request that returns each node's identity: a word that the node reports for itself, and that
 /// other nodes also use. `plain` resolves the ordinary names and addresses, which do not count as identities.
-std::optional<OwnNames> own_names_in(const ServerObservations& observed, const NodeNaming& plain);
+std::optional<IdentityRequest> find_identity_request(const ServerObservations& observed, const NodeNaming& plain);
 
 }  // namespace hearsay::drafting
