@@ -63,18 +63,18 @@ void parse(CLI::App& app, int argc, char** argv) {
     if (!asked_for) {
       const bool is_missing_arguments = dynamic_cast<const CLI::RequiredError*>(&error) != nullptr;
       throw InputError(
-          unknown_word(app).value_or(is_missing_arguments ? too_short(app) : without_end(err.str())));
+          unknown_word(app).value_or(is_missing_arguments ? missing_arguments_error(app) : without_end(err.str())));
     }
     if (const std::optional<std::string> unknown = unknown_word(app);
         unknown && app.get_subcommands().empty())
       throw InputError(*unknown);
-    print(fitted(out.str()));
+    print(wrapped_help(out.str()));
   }
 }
 
 int run_command(int argc, char** argv, const char* version, const char* commit) {
   if (argc < 2) {
-    print_notice(fitted(overview()));
+    print_notice(wrapped_help(overview()));
     return kBadUsage;
   }
   CLI::App app("Fault-injection chaos testing for gossip protocols", program_name());

@@ -78,19 +78,19 @@ void Heartbeat::draw(const std::string& line) const {
   print_notice(VerbatimText{"\r\x1b[K" + shown.substr(0, end)});
 }
 
-void Heartbeat::advance_aside(std::optional<double> share) {
+void Heartbeat::show_side_progress(std::optional<double> share) {
   const std::lock_guard lock(mutex_);
-  aside_ = share ? std::optional(std::clamp(*share, aside_.value_or(0), 1.0)) : std::nullopt;
+  side_share_ = share ? std::optional(std::clamp(*share, side_share_.value_or(0), 1.0)) : std::nullopt;
 }
 
-double Heartbeat::share() const { return aside_.value_or(completion_.value().share); }
+double Heartbeat::share() const { return side_share_.value_or(completion_.value().share); }
 
 /// Returns a text such as "about 30 s left", or an empty one if the remaining time is unknown or has run out.
 std::string Heartbeat::time_left() const {
   using enum runner::EstimateKind;
   const runner::Completion& completion = completion_.value();
   const Duration left = completion.left.value_or(0) - since_completion_.passed();
-  if (aside_ || left < kSecond / 2) return "";
+  if (side_share_ || left < kSecond / 2) return "";
   return fmt::format("{} {} left{}",
                      completion.estimate == at_least  ? "at least"
                      : completion.estimate == at_most ? "at most"

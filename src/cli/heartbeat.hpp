@@ -35,7 +35,7 @@ class Heartbeat final : public runner::Listener {
 
   /// Makes the bar show `share`, the progress of an unplanned side task such as shrinking. An empty `share`
   /// switches back to the progress of the whole command.
-  void advance_aside(std::optional<double> share);
+  void show_side_progress(std::optional<double> share);
 
   /// Clears the status line, and calls `print`. The line is not redrawn during that call.
   void between(const std::function<void()>& print);
@@ -57,7 +57,7 @@ class Heartbeat final : public runner::Listener {
   std::string line_;
   std::optional<runner::Completion> completion_;
   runner::Stopwatch since_completion_;
-  std::optional<double> aside_;
+  std::optional<double> side_share_;
   runner::Stopwatch since_start_;
 };
 

@@ -50,7 +50,7 @@ bool is_unstored(const std::string& key) {
 
 /// Prefixes scenarios that share a name with their directory, relative to the baseline file. A baseline looks
 /// up scenarios by name, so the names must be unique.
-void rename_namesakes(std::vector<Scenario>& scenarios, const std::string& baseline) {
+void qualify_duplicate_names(std::vector<Scenario>& scenarios, const std::string& baseline) {
   namespace fs = std::filesystem;
   std::map<std::string, int> uses;
   for (const Scenario& each : scenarios) ++uses[each.name];
@@ -61,13 +61,13 @@ void rename_namesakes(std::vector<Scenario>& scenarios, const std::string& basel
 }
 
 /// Loads the scenarios, and returns one job for each, with the keys to compare and the number of runs.
-std::vector<CheckJob> work_of(const std::vector<std::string>& paths, const Overrides& overrides,
+std::vector<CheckJob> jobs_of(const std::vector<std::string>& paths, const Overrides& overrides,
                               const CheckOptions& options) {
   std::vector<CheckJob> all;
   std::vector<InputProblem> problems;
   std::map<std::string, std::string> files;
   std::vector<Scenario> scenarios = load(paths, overrides);
-  if (options.is_recursive) rename_namesakes(scenarios, options.baseline);
+  if (options.is_recursive) qualify_duplicate_names(scenarios, options.baseline);
   for (Scenario& scenario : scenarios) {
     const bool simulated = runner::world_named(scenario.world).deterministic;
     regression::Keys keys =
@@ -131,7 +131,7 @@ void follow_worlds(const Baseline& baseline, const CheckOptions& options, std::v
   for (CheckJob& work : all) {
     const auto found = baseline.find(work.scenario.name);
     if (found == baseline.end() || found->second.world != "live" || work.scenario.world != "sim") continue;
-    work = work_of({work.scenario.file}, live, options).front();
+    work = jobs_of({work.scenario.file}, live, options).front();
     work.scenario.name = found->first;
   }
 }
@@ -174,7 +174,7 @@ void print_heading_of_check(const std::vector<CheckJob>& all, const CheckOptions
 int check(const CheckOptions& options) {
   if (options.fills_cache && !options.baseline.empty())
     throw InputError("--update takes either --baseline or --against");
-  std::vector<CheckJob> all = work_of(options.suite(), options.overrides, options);
+  std::vector<CheckJob> all = jobs_of(options.suite(), options.overrides, options);
   for (const CheckJob& work : all) print_notices(work.scenario);
   std::vector<std::string> files;
   for (const CheckJob& work : all) files.append_range(work.scenario.files);

@@ -48,7 +48,7 @@ bool by_scenario(const std::vector<Variant>& variants) {
       variants, [&](const Variant& each) { return each.scenario.file != variants.front().scenario.file; });
 }
 
-std::string in_force(const std::vector<Variant>& variants, const CompareOptions& options) {
+std::string heading_of_rows(const std::vector<Variant>& variants, const CompareOptions& options) {
   std::string line =
       fmt::format("{} rows{}", variants.size(), in_common(variants, options.repeat.value_or(1)));
   for (const std::string& setting : options.overrides.set)
@@ -229,7 +229,7 @@ int compare(const CompareOptions& options) {
   for (const Variant& variant : all) print_notices(variant.scenario);
   runner::catch_interrupts();
   runner::limit_time(options.time);
-  options.rows.outputs.say_line(in_force(all, options));
+  options.rows.outputs.say_line(heading_of_rows(all, options));
   if (!options.against.empty()) options.rows.outputs.say(lines_on_commands(all[0].scenario, all[1].scenario));
   announce_work(all, options);
   if (options.dry_run) {

@@ -19,7 +19,7 @@
 #include "cli/commands/commands.hpp"
 #include "cli/output/annotate.hpp"
 #include "cli/output/kept_run.hpp"
-#include "cli/output/precious.hpp"
+#include "cli/output/protected_files.hpp"
 #include "cli/print.hpp"
 #include "cli/runs/rows.hpp"
 #include "cli/runs/stored.hpp"

@@ -31,7 +31,7 @@ namespace {
 void check(const std::vector<scenario::Scenario>& scenarios, const RunOptions& options) {
   if (options.outputs.has_trace() && scenarios.size() > 1)
     throw InputError(fmt::format("--trace works with one scenario, not with {}", scenarios.size()));
-  if (options.stop && (scenarios.size() > 1 || options.repeat.value_or(1) > 1 || options.until_sure))
+  if (options.stop && (scenarios.size() > 1 || options.repeat.value_or(1) > 1 || options.is_repeat_auto))
     throw InputError("--stop-at works with one run of one scenario; --seed chooses the run");
   if ((options.stop || !options.keep.empty()) &&
       std::ranges::all_of(scenarios, [](const auto& each) { return each.programs.command.empty(); })) {
@@ -80,7 +80,7 @@ int run(const RunOptions& options) {
   for (const scenario::Scenario& scenario : scenarios) print_notices(scenario);
   if (options.dry_run) {
     for (const scenario::Scenario& scenario : scenarios) {
-      options.outputs.say_line(options_in_force(scenario, options));
+      options.outputs.say_line(heading_of_run(scenario, options));
       check_that_it_fits(scenario, options);
     }
     if (const std::string note = options.note_on_subdirectories(); !note.empty())
@@ -102,7 +102,7 @@ void add_run(CLI::App& app, int& exit_code) {
   add_repeat(command, options->repeat,
              "Run each scenario exactly N times, with seed, seed + 1, …; default: once, and more often "
              "if about a processor minute can decide its bounds on rates; live nodes get about 30s for that",
-             &options->until_sure);
+             &options->is_repeat_auto);
   add_jobs(command, options->jobs);
   command.add_flag(
       "--check-determinism", options->check_determinism,

@@ -55,7 +55,7 @@ struct SweepOptions : GridOptionsOfRuns {
 };
 
 std::string text_of_sweep(const std::string& path, const Overrides& overrides) {
-  return scenario::effective_toml(path, known_with_servers(), overrides.settings(), text_behind(path));
+  return scenario::effective_toml(path, known_with_servers(), overrides.settings(), scenario_text_for_name(path));
 }
 
 /// Returns the command that resumes this sweep from any directory.
@@ -103,7 +103,7 @@ class SweepWatch final : public runner::RowWatch {
  public:
   SweepWatch(runner::Listener& listener, std::size_t rows, std::size_t missing, std::uint32_t repeat)
       : rows_(rows),
-        there_(rows - missing),
+        finished_before_(rows - missing),
         plan_(listener),
         progress_(plan_, 0, std::uint64_t{repeat} * missing, rows_done(0)) {}
 
@@ -114,10 +114,10 @@ class SweepWatch final : public runner::RowWatch {
     progress_.count(runs);
   }
 
-  std::string rows_done(std::size_t rows) const { return fmt::format("{} of {} rows", there_ + rows, rows_); }
+  std::string rows_done(std::size_t rows) const { return fmt::format("{} of {} rows", finished_before_ + rows, rows_); }
 
   std::size_t rows_;
-  std::size_t there_;  // The number of rows that were finished before this command.
+  std::size_t finished_before_;  // The number of rows that were finished before this command.
   runner::WorkPlan plan_;
   runner::Progress progress_;
 };
@@ -168,7 +168,7 @@ void measure_missing(const SweepOptions& options, const std::vector<Variant>& va
 
 /// Calls `fill`. If it throws, prints and returns the error instead of propagating it, so that the finished
 /// rows can still be shown.
-Failure try_filling(const std::function<void()>& fill) {
+Failure call_reporting_error(const std::function<void()>& fill) {
   try {
     fill();
     return {kPass, ""};
@@ -186,7 +186,7 @@ int sweep_shard(const SweepOptions& options, const std::vector<Variant>& variant
   const Shard shard = options.shards.shard.value();
   store::PartFile part(options.store, store::with_mark(plan, {shard, maker_of()}), check_of_build(options));
   options.rows.outputs.say_line(headline(plan, variants));
-  const Failure filled = try_filling([&] {
+  const Failure filled = call_reporting_error([&] {
     measure_missing(options, variants, part.store(), [&](std::size_t row, const store::StoredRow& measured) {
       if (measured.outcome.programs && measured.outcome.lag && variants[row].scenario.programs.time != "real")
         throw CannotRun(
@@ -209,7 +209,7 @@ int sweep_shard(const SweepOptions& options, const std::vector<Variant>& variant
 
 Failure fill_store(const SweepOptions& options, const std::vector<Variant>& variants, store::Store& store) {
   if (store.finished() == variants.size()) return {kPass, ""};
-  const Failure filled = try_filling([&] {
+  const Failure filled = call_reporting_error([&] {
     if (!options.shards.on_slurm)
       return measure_missing(options, variants, store,
                              [&](std::size_t row, const store::StoredRow& measured) {
@@ -232,7 +232,7 @@ std::vector<Variant> read_rows(const SweepOptions& options) {
   return rows;
 }
 
-std::string sweep_in_force(const store::SweepPlan& plan, const std::vector<Variant>& variants,
+std::string heading_of_sweep(const store::SweepPlan& plan, const std::vector<Variant>& variants,
                            const SweepOptions& options) {
   std::string line = headline(plan, variants);
   for (const std::string& setting : options.overrides.set)
@@ -260,7 +260,7 @@ int sweep(const SweepOptions& options) {
   const std::size_t reference = reference_of(variants, options.rows.reference);
   const store::SweepPlan plan = plan_of(options, variants);
   if (options.dry_run) {
-    options.rows.outputs.say_line(sweep_in_force(plan, variants, options));
+    options.rows.outputs.say_line(heading_of_sweep(plan, variants, options));
     for (const Variant& variant : variants) runner::check_that_it_fits(variant.scenario, plan.repeat);
     return kPass;
   }
@@ -269,7 +269,7 @@ int sweep(const SweepOptions& options) {
   store::Store store(options.store, plan, check_of_build(options));
   if (options.rows.gate && store.finished() > 0) refuse_other_setting(store.plan(), plan, options);
   for (Variant& variant : variants) variant.scenario.file = store.plan().file;
-  options.rows.outputs.say_line(sweep_in_force(store.plan(), variants, options));
+  options.rows.outputs.say_line(heading_of_sweep(store.plan(), variants, options));
   if (store.finished() > 0)
     options.rows.outputs.say(
         fmt::format("{} of {} rows were measured before\n", store.finished(), variants.size()));

@@ -189,13 +189,13 @@ struct Flag {
   std::string setting;
 };
 
-constexpr const char* kBeneath = "the environment";
+constexpr const char* kEnvironmentLabel = "the environment";
 
 /// Returns the default settings, which the scenario file overrides. They are the original program's defaults,
 /// as changed by its environment variables. As in that program, NUM_GOROUTINES=5 gives the nodes 0 to 5.
-std::vector<Flag> beneath_the_file() {
+std::vector<Flag> default_settings() {
   const auto variable = [](const char* name, std::int64_t value) {
-    return fmt::format("{}={} in {}", name, value, kBeneath);
+    return fmt::format("{}={} in {}", name, value, kEnvironmentLabel);
   };
   const std::int64_t last = environment("NUM_GOROUTINES", 0, kMaxNodes - 1).value_or(5);
   const std::int64_t port = environment("START_PORT", 0, 65'535).value_or(8000);
@@ -237,7 +237,7 @@ std::vector<InputProblem> as_typed(std::vector<InputProblem> problems, const std
     Location& where = problem.where;
     for (const Flag& flag : flags)
       if (where.file == "--set " + flag.setting) where.file = flag.typed;
-    if (where.file == kBeneath && where.line > 0) where = {.file = beneath.at(where.line - 1).typed};
+    if (where.file == kEnvironmentLabel && where.line > 0) where = {.file = beneath.at(where.line - 1).typed};
   }
   return problems;
 }
@@ -253,11 +253,11 @@ scenario::Scenario read(const UpOptions& options) {
   const std::vector<Flag> short_ones = flags(options);
   std::vector<std::string> settings = options.overrides.settings();
   for (const Flag& flag : short_ones) settings.push_back(flag.setting);
-  const std::vector<Flag> beneath = beneath_the_file();
+  const std::vector<Flag> beneath = default_settings();
   try {
     if (!options.file.empty()) return scenario::read(options.file, endless(), settings, text_of(beneath));
-    scenario::Scenario built_in = scenario::read_text(text_of(beneath), kBeneath, endless(), settings);
-    if (built_in.name == kBeneath) built_in.name = "live cluster";
+    scenario::Scenario built_in = scenario::read_text(text_of(beneath), kEnvironmentLabel, endless(), settings);
+    if (built_in.name == kEnvironmentLabel) built_in.name = "live cluster";
     return built_in;
   } catch (const InputError& error) {
     throw InputError(as_typed(error.problems(), short_ones, beneath));
@@ -296,7 +296,7 @@ std::string token_of(const UpOptions& options) {
     std::ifstream file(options.token_file);
     if (!std::getline(file, token)) throw InputError(where + ": cannot be read, or is empty");
   } else if (const char* variable = std::getenv(kVariable); token.empty() && variable != nullptr) {
-    where = std::string(kVariable) + " in " + kBeneath;
+    where = std::string(kVariable) + " in " + kEnvironmentLabel;
     token = variable;
   }
   if (!token.empty() || !options.token_file.empty()) check_token(token, where);

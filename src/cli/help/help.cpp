@@ -129,7 +129,7 @@ std::string overview() {
   return fmt::format("{}\n{} help COMMAND explains a command.\n", text, program_name());
 }
 
-std::string too_short(const CLI::App& app) {
+std::string missing_arguments_error(const CLI::App& app) {
   const CLI::App* const command = app.get_subcommands().empty() ? nullptr : app.get_subcommands().back();
   const std::string name = command == nullptr ? "hearsay" : command->get_name();
   const auto example = std::ranges::find(kExamples, name, name_of);
@@ -145,7 +145,7 @@ std::string too_short(const CLI::App& app) {
                      example->command);
 }
 
-std::string fitted(const std::string& help) {
+std::string wrapped_help(const std::string& help) {
   constexpr std::size_t kWidth = 80;
   constexpr std::size_t kBegin = 30;  // The column at which the description of an option begins.
   std::istringstream lines(help);

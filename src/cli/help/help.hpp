@@ -18,9 +18,9 @@ void group_commands(CLI::App& app, const std::string& heading);
 std::string overview();
 
 /// Returns the error message for a command with missing arguments. `app` must have parsed the command line.
-std::string too_short(const CLI::App& app);
+std::string missing_arguments_error(const CLI::App& app);
 
 /// Wraps a help text to lines of at most 80 characters.
-std::string fitted(const std::string& help);
+std::string wrapped_help(const std::string& help);
 
 }  // namespace hearsay::cli

@@ -13,7 +13,7 @@
 
 namespace hearsay::cli {
 
-std::string own_or_example(const std::string& path) {
+std::string resolve_example_path(const std::string& path) {
   namespace fs = std::filesystem;
   const fs::path plain = fs::path(path).lexically_normal();
   const std::string directory = plain.empty() ? "" : plain.begin()->string();
@@ -35,7 +35,7 @@ void find_examples(CLI::App& app) {
   for (CLI::App* command : app.get_subcommands([](const CLI::App*) { return true; }))
     for (CLI::Option* option : command->get_options())
       if (option->get_positional() && option->get_name().starts_with("scenario"))
-        option->transform(own_or_example);
+        option->transform(resolve_example_path);
 }
 
 }  // namespace hearsay::cli

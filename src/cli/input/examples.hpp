@@ -13,9 +13,9 @@ namespace hearsay::cli {
 
 /// If `path` is below `scenarios` or `examples`, and the working directory has no entry of that name, returns
 /// the installed copy of the file, and prints a notice once. Otherwise returns `path`.
-std::string own_or_example(const std::string& path);
+std::string resolve_example_path(const std::string& path);
 
-/// Applies `own_or_example` to the scenario arguments of all subcommands of `app`.
+/// Applies `resolve_example_path` to the scenario arguments of all subcommands of `app`.
 void find_examples(CLI::App& app);
 
 }  // namespace hearsay::cli

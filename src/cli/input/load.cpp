@@ -27,7 +27,7 @@ std::vector<fs::path> files_of(const std::string& path) {
   if ((path.starts_with("–") || path.starts_with("—")) && !fs::exists(path, error))
     throw InputError(path + ": no such file; options begin with two hyphens, not with a dash");
   if (path.find_first_of("./") == std::string::npos && !fs::exists(path, error) && !error &&
-      !text_behind(path))
+      !scenario_text_for_name(path))
     throw InputError(printable(path) + ": no such file or known server" + suggestion(path, known_servers()));
   if (!fs::is_directory(path, error)) return {path};
   return scenarios_in(path);
@@ -46,7 +46,7 @@ void collect(std::vector<InputProblem>& problems, Work work) {
 
 /// An existing file takes precedence over a known server of the same name, unless the file is an executable
 /// program.
-std::optional<std::string> text_behind(const std::string& name) {
+std::optional<std::string> scenario_text_for_name(const std::string& name) {
   if (std::optional<std::string> of_search = read_scenario_in_search(name)) return of_search;
   std::error_code error;
   if (fs::exists(name, error) && !scenario::is_program(name)) return {};
@@ -58,7 +58,7 @@ std::vector<scenario::Scenario> load(const std::vector<std::string>& paths,
   std::vector<InputProblem> problems;
   std::vector<scenario::Scenario> scenarios;
   const auto load_one = [&](const fs::path& file) {
-    const std::optional<std::string> text = text_behind(file);
+    const std::optional<std::string> text = scenario_text_for_name(file);
     scenarios.push_back(text ? runner::load_text(*text, file, settings)
                              : scenario::read(file, known_with_servers(), settings));
     runner::validate(scenarios.back());

@@ -10,7 +10,7 @@ namespace hearsay::cli {
 
 /// Returns the scenario text for a name that is not a scenario file: a known server, or "FILE#ID" for a
 /// failure saved in the file of a search. Returns nothing for any other name.
-std::optional<std::string> text_behind(const std::string& name);
+std::optional<std::string> scenario_text_for_name(const std::string& name);
 
 /// Loads and validates the scenarios in `paths`, with the overrides in `settings`. A directory stands for its
 /// non-hidden .toml files, sorted by name. Throws one `InputError` with the problems of all files.

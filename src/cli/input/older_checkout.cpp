@@ -138,7 +138,7 @@ OlderScenario in_older_checkout(const scenario::Scenario& newer, const std::stri
 
 /// The system's own files are allowed. If the program is installed only there, both sides run it, and only
 /// their descriptions differ.
-void need_own_build(const std::string& checkout, const BuildFiles& found) {
+void check_uses_own_build(const std::string& checkout, const BuildFiles& found) {
   const TwoCheckouts tops = tops_of_checkouts(checkout);
   bool uses_checkout = false;
   std::multimap<fs::path, fs::path> unmatched_files;  // The used files outside both checkouts, by file name.

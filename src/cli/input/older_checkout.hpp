@@ -25,6 +25,6 @@ OlderScenario in_older_checkout(const scenario::Scenario& newer, const std::stri
 
 /// Throws `CannotRun` if `found`, the files that the older build's nodes used, shows that they ran code from
 /// outside `checkout`. Both sides of the comparison would then be the same build.
-void need_own_build(const std::string& checkout, const BuildFiles& found);
+void check_uses_own_build(const std::string& checkout, const BuildFiles& found);
 
 }  // namespace hearsay::cli

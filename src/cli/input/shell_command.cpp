@@ -90,7 +90,7 @@ std::string shell_command(const std::string& command, const std::string& directo
   std::string changed = command;
   const std::vector<ShellWord> words = directory.empty() ? leading_words(command) : std::vector<ShellWord>();
   for (auto word = words.rbegin(); word != words.rend(); ++word) {
-    const std::string path = !word->text.contains('/') ? word->text : own_or_example(word->text);
+    const std::string path = !word->text.contains('/') ? word->text : resolve_example_path(word->text);
     if (path != word->text) changed.replace(word->begin, word->end - word->begin, program_word(path));
   }
   return changed;

@@ -23,9 +23,9 @@ using scenario::Scenario;
 using ReadRow = std::function<Scenario(const Settings& row)>;
 
 std::vector<Variant> read_rows(const ReadRow& read, const std::vector<Settings>& rows) {
-  constexpr std::size_t kWorthAThread = 32;
+  constexpr std::size_t kMinRowsPerThread = 32;
   std::vector<Variant> variants(rows.size());
-  runner::parallel_for(rows.size(), kWorthAThread, [&](std::size_t i) {
+  runner::parallel_for(rows.size(), kMinRowsPerThread, [&](std::size_t i) {
     variants[i].scenario = read(rows[i]);
     variants[i].settings = scenario::concealed_row(rows[i]);
   });

@@ -217,7 +217,7 @@ Axis parse_axis(const std::string& text) {
 namespace {
 
 /// Whether all values are numbers, but are in neither ascending nor descending order.
-bool are_mixed_up(const std::vector<std::string>& values) {
+bool are_unsorted(const std::vector<std::string>& values) {
   std::vector<double> numbers;
   for (const std::string& value : values) {
     const std::optional<double> number = report::number_of(value);
@@ -240,7 +240,7 @@ Axis parse_search_axis(const std::string& text, const TakesValue& taken) {
   if (axis.values.size() < 2)
     fail({what},
          "a search needs at least two values, such as fault.loss.probability=0..70% or gossip.fanout=1..10");
-  if (are_mixed_up(axis.values))
+  if (are_unsorted(axis.values))
     fail({what}, "the values must rise or fall: the search looks for the limit between two of them");
   return axis;
 }

@@ -108,12 +108,12 @@ std::string saved_signature_of(const std::filesystem::path& scenario) {
 }
 
 std::string file_stem_of(const std::string& signature) {
-  constexpr std::size_t kAboutSoLong = 40;
+  constexpr std::size_t kTargetLength = 40;
   std::string stem;
   bool begins_word = false;
   for (const char letter : lower_case(signature)) {
     const bool is_plain = std::isalnum(static_cast<unsigned char>(letter)) != 0;
-    if (is_plain && begins_word && stem.size() >= kAboutSoLong) break;
+    if (is_plain && begins_word && stem.size() >= kTargetLength) break;
     if (is_plain) stem += (begins_word && !stem.empty() ? "-" : "") + std::string(1, letter);
     begins_word = !is_plain;
   }

@@ -18,7 +18,7 @@
 #include "base/replace_file.hpp"
 #include "base/unicode.hpp"
 #include "cli/exit_code.hpp"
-#include "cli/output/precious.hpp"
+#include "cli/output/protected_files.hpp"
 #include "host/used_files.hpp"
 #include "report/masking.hpp"
 #include "report/table.hpp"
@@ -173,7 +173,7 @@ void Outputs::check(const std::vector<std::string>& inputs) const {
     if (any_is_same(inputs.begin(), inputs.end(), *name))
       throw InputError(fmt::format(
           "{}: this command needs this file, and the output would replace it; write to another file", *name));
-    if (const std::optional<std::string_view> kind = *name == kStdout ? std::nullopt : precious(*name))
+    if (const std::optional<std::string_view> kind = *name == kStdout ? std::nullopt : protected_file_kind(*name))
       throw InputError(fmt::format(
           "{}: is {}, and the output would replace it; write to another file, or delete this one first",
           *name, *kind));
@@ -248,12 +248,12 @@ int Outputs::reporting_errors(const std::vector<std::string>& inputs,
   throw;
 }
 
-int Outputs::for_people() const { return to_stdout() ? STDERR_FILENO : STDOUT_FILENO; }
+int Outputs::text_descriptor() const { return to_stdout() ? STDERR_FILENO : STDOUT_FILENO; }
 
 report::TextStyle Outputs::style() const {
-  report::TextStyle style = {.colour = takes_colours(for_people())};
-  style.width = std::max(style.width, columns_of(for_people()));
-  style.is_terminal = isatty(for_people()) == 1;
+  report::TextStyle style = {.colour = takes_colours(text_descriptor())};
+  style.width = std::max(style.width, columns_of(text_descriptor()));
+  style.is_terminal = isatty(text_descriptor()) == 1;
   style.has_details = has_details_;
   return style;
 }

@@ -50,7 +50,7 @@ class Outputs {
 
   /// Validates the output files without changing existing ones. Call this before the work starts. Throws
   /// `InputError` if a file cannot be written, is one of `inputs`, is named twice, or is protected (see
-  /// precious.hpp).
+  /// protected_files.hpp).
   void check(const std::vector<std::string>& inputs) const;
 
   /// Prints human-readable text.
@@ -99,7 +99,7 @@ class Outputs {
  private:
   std::vector<std::string> asked_for() const;
   bool to_stdout() const;
-  int for_people() const;
+  int text_descriptor() const;
 
   std::vector<std::string> files_;                  // The file of each format; empty if not requested.
   std::multimap<std::size_t, std::string> copies_;  // The further files of a repeated option, by format.

@@ -80,7 +80,7 @@ class StandIn {
     using Copy = std::filesystem::copy_options;
     std::error_code error;
     std::filesystem::remove_all(aside_, error);
-    trust_ = host::register_directory_for_cleanup(aside_);
+    cleanup_file_ = host::register_directory_for_cleanup(aside_);
     std::filesystem::copy(directory_, aside_, Copy::recursive | Copy::copy_symlinks | Copy::create_hard_links,
                           error);
     lock_ = locked(aside_);
@@ -90,7 +90,7 @@ class StandIn {
     std::error_code error;
     if (stands_) exchange();
     std::filesystem::remove_all(aside_, error);
-    unlink(trust_.c_str());
+    unlink(cleanup_file_.c_str());
   }
   StandIn(const StandIn&) = delete;
   StandIn& operator=(const StandIn&) = delete;
@@ -106,7 +106,7 @@ class StandIn {
   std::filesystem::path directory_;
   std::filesystem::path aside_;
   // The file that registers `aside_` for cleanup if Hearsay is killed.
-  std::string trust_;
+  std::string cleanup_file_;
   host::Descriptor lock_;
   bool stands_ = false;
 };
@@ -119,14 +119,14 @@ class StagedFiles {
       : directory_(directory), stage_(directory / ".hearsay-stages") {
     std::error_code error;
     std::filesystem::remove_all(stage_, error);
-    trust_ = host::register_directory_for_cleanup(stage_);
+    cleanup_file_ = host::register_directory_for_cleanup(stage_);
     std::filesystem::create_directory(stage_, error);
     if (error) why_not_ = error.message();
   }
   ~StagedFiles() {
     std::error_code error;
     std::filesystem::remove_all(stage_, error);
-    unlink(trust_.c_str());
+    unlink(cleanup_file_.c_str());
   }
   StagedFiles(const StagedFiles&) = delete;
   StagedFiles& operator=(const StagedFiles&) = delete;
@@ -145,7 +145,7 @@ class StagedFiles {
  private:
   std::filesystem::path directory_;
   std::filesystem::path stage_;
-  std::string trust_;
+  std::string cleanup_file_;
   std::string why_not_;
 };
 

@@ -47,24 +47,24 @@ AddedRuns::AddedRuns(const std::vector<scenario::Scenario>& scenarios, const Run
 
 bool AddedRuns::may_add(const scenario::Scenario& scenario) const {
   if (options_.repeat_of(scenario) || verdict::count_rates(scenario) == 0) return false;
-  if (options_.until_sure) return true;
+  if (options_.is_repeat_auto) return true;
   if (options_.check_determinism) return false;
   return !is_program(scenario) || !(options_.stop || is_in_output_directory(scenario.file));
 }
 
-bool AddedRuns::is_costly(const scenario::Scenario& scenario) const {
-  return !options_.until_sure && !runner::world_named(scenario.world).deterministic;
+bool AddedRuns::is_expensive(const scenario::Scenario& scenario) const {
+  return !options_.is_repeat_auto && !runner::world_named(scenario.world).deterministic;
 }
 
 void AddedRuns::allow(std::size_t index, runner::Job& job, runner::WorkPlan& plan) const {
   const scenario::Scenario& scenario = scenarios_[index];
   if (!may_add(scenario)) return;
-  const bool is_simulated = !options_.until_sure && !is_costly(scenario);
+  const bool is_simulated = !options_.is_repeat_auto && !is_expensive(scenario);
   const std::uint32_t max = is_simulated ? kMaxSimulatedRuns : kMaxOtherRuns;
   job.max_runs = max;
   // If all runs write to the same log files, add them one at a time, so that a failing run is the last one
   // and its logs remain.
-  if (is_program(scenario) && is_costly(scenario))
+  if (is_program(scenario) && is_expensive(scenario))
     job.step = scenario.programs.logs.empty() ? kStepOfPrograms : 1;
 
   if (is_simulated) {
@@ -79,8 +79,8 @@ void AddedRuns::allow(std::size_t index, runner::Job& job, runner::WorkPlan& pla
   }
   job.enough = [this, &scenario, &plan, index, max,
                 expected = std::uint64_t{0}](metrics::Outcome merged) mutable {
-    if (is_costly(scenario)) merged.sequential = merged.runs > 1;
-    const std::uint64_t limit = is_costly(scenario) ? affordable_runs(merged) : max;
+    if (is_expensive(scenario)) merged.sequential = merged.runs > 1;
+    const std::uint64_t limit = is_expensive(scenario) ? affordable_runs(merged) : max;
     const std::uint64_t needed =
         verdict::runs_for_verdict(scenario, merged, rates_, std::min<std::uint64_t>(limit, max));
     // `needed` is a multiple of the runs so far, so it gets coarser over time. Keep the earlier, finer
@@ -88,12 +88,12 @@ void AddedRuns::allow(std::size_t index, runner::Job& job, runner::WorkPlan& pla
     if (expected > needed || expected + merged.runs <= needed || expected <= merged.runs) expected = needed;
     plan.expect(index, expected);
     plan.set_estimate(runner::EstimateKind::about);
-    return is_costly(scenario) ? needed == 0 : verdict::rates_decided(scenario, merged, rates_);
+    return is_expensive(scenario) ? needed == 0 : verdict::rates_decided(scenario, merged, rates_);
   };
 }
 
 void AddedRuns::settle(const scenario::Scenario& scenario, metrics::Outcome& merged) const {
-  if (may_add(scenario) && is_costly(scenario)) merged.sequential = merged.runs > 1;
+  if (may_add(scenario) && is_expensive(scenario)) merged.sequential = merged.runs > 1;
 }
 
 std::string cost_of_decision(const report::Result& result, Duration spent) {

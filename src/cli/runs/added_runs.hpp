@@ -35,7 +35,7 @@ class AddedRuns {
  private:
   /// Whether the scenario's runs are expensive (live nodes or programs) and have a budget. Its first run is
   /// then evaluated as if it were the only one, and runs are added only if the budget suffices for a verdict.
-  bool is_costly(const scenario::Scenario& scenario) const;
+  bool is_expensive(const scenario::Scenario& scenario) const;
 
   const std::vector<scenario::Scenario>& scenarios_;
   const RunOptions& options_;

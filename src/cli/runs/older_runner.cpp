@@ -132,7 +132,7 @@ void OlderRunner::run_each(const std::vector<scenario::Scenario>& scenarios, con
     if (!is_complete(all[i]) || programs.checkout.empty() || scenario::has_containers(programs)) continue;
     found.insert_range(runs_of(scenarios[i]).found);
     try {
-      if (!std::ranges::includes(of_own_build_, found)) need_own_build(programs.checkout, found);
+      if (!std::ranges::includes(of_own_build_, found)) check_uses_own_build(programs.checkout, found);
       of_own_build_.insert_range(found);
     } catch (const std::exception&) {
       all[i] = {std::nullopt, std::current_exception()};

@@ -60,7 +60,7 @@ class OtherHearsay {
 
 }  // namespace
 
-void need_hearsay(const std::string& path) {
+void check_is_hearsay(const std::string& path) {
   be_guarded();  // Ensures that the other Hearsay ends even if this process is killed.
   const OtherHearsay other;
   if (other.run({path, "--version"}) != kPass || !other.said().starts_with("hearsay "))

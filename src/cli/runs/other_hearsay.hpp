@@ -15,7 +15,7 @@ namespace hearsay::cli {
 
 /// Throws `InputError` unless `path` is a program whose --version starts with "hearsay". It may fork, so call
 /// it before any worker thread starts.
-void need_hearsay(const std::string& path);
+void check_is_hearsay(const std::string& path);
 
 /// Has the Hearsay at `path` measure the file of `scenario`, with the same seeds and `overrides`. Returns
 /// nothing if interrupted. Throws `InputError` if that program rejects the scenario, and `CannotRun` if it

@@ -44,7 +44,7 @@ std::string command_to_repeat(const scenario::Scenario& scenario, const RunOptio
   std::string command =
       program_name() + " run " + shell_file(scenario.file) + scenario::concealed_options(alone.options());
   if (options.repeat) command += fmt::format(" --repeat {}", *options.repeat);
-  if (options.until_sure) command += " --repeat auto";
+  if (options.is_repeat_auto) command += " --repeat auto";
   if (options.check_determinism) command += " --check-determinism";
   if (options.timeout) command += " --timeout " + format_duration(*options.timeout);
   return command;
@@ -133,7 +133,7 @@ class Suite {
 
   void run_one(const scenario::Scenario& scenario) {
     if (&scenario != &scenarios_.front() && !options_.quiet) options_.outputs.say("\n");
-    options_.outputs.say_line(options_in_force(scenario, options_));
+    options_.outputs.say_line(heading_of_run(scenario, options_));
     const runner::Stopwatch stopwatch;
     const runner::ProcessorClock processor;
     plan_.set_estimate(first_estimate(scenario));
@@ -166,7 +166,7 @@ class Suite {
                             engine::Observer& watcher) {
     const auto number = static_cast<std::uint32_t>(scenario.seed - base.seed);
     const std::uint32_t asked = options_.repeat_of(base).value_or(1);
-    const bool traces_all = asked > 1 || options_.until_sure;
+    const bool traces_all = asked > 1 || options_.is_repeat_auto;
     engine::Observer* observer = &watcher;  // Each observer below forwards to the previous one.
 
     std::optional<report::TraceWriter> trace;
@@ -263,7 +263,7 @@ class Suite {
 
 }  // namespace
 
-std::string options_in_force(const scenario::Scenario& scenario, const RunOptions& options) {
+std::string heading_of_run(const scenario::Scenario& scenario, const RunOptions& options) {
   std::string line = report::heading_of(scenario);
   if (const std::uint32_t runs = options.repeat_of(scenario).value_or(1); runs > 1)
     line += fmt::format(", {} runs", runs);

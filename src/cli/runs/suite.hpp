@@ -18,7 +18,7 @@ namespace hearsay::cli {
 struct RunOptions : SuiteOptions {
   Overrides overrides;
   std::optional<std::uint32_t> repeat;  ///< --repeat N. If empty, `AddedRuns` may add runs.
-  bool until_sure = false;              ///< --repeat auto: runs are added without a budget.
+  bool is_repeat_auto = false;              ///< --repeat auto: runs are added without a budget.
   std::uint32_t jobs = runner::processors();
   bool check_determinism = false;
   bool dry_run = false;
@@ -32,7 +32,7 @@ struct RunOptions : SuiteOptions {
 
   /// Returns the number of runs that the options or the scenario request, or nothing if neither fixes it.
   std::optional<std::uint32_t> repeat_of(const scenario::Scenario& scenario) const {
-    return repeat || until_sure || stop ? repeat : scenario.run.repeat;
+    return repeat || is_repeat_auto || stop ? repeat : scenario.run.repeat;
   }
 
   /// Whether --html was given. In `outputs`, that format comes after all of `report::formats`.
@@ -40,7 +40,7 @@ struct RunOptions : SuiteOptions {
 };
 
 /// Returns a heading that names a scenario, its seed, and every option that affects the result.
-std::string options_in_force(const scenario::Scenario& scenario, const RunOptions& options);
+std::string heading_of_run(const scenario::Scenario& scenario, const RunOptions& options);
 
 /// For dry runs: throws CannotRun if a simulation does not fit in memory.
 void check_that_it_fits(const scenario::Scenario& scenario, const RunOptions& options);

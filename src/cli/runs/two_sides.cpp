@@ -65,7 +65,7 @@ std::vector<CheckJob> work_against(std::vector<CheckJob> all, const CheckOptions
   const bool is_checkout = std::filesystem::is_directory(options.against, error);
   if (!is_checkout &&
       std::ranges::any_of(all, [](const CheckJob& work) { return work.scenario.programs.command.empty(); }))
-    need_hearsay(options.against);
+    check_is_hearsay(options.against);
   bool has_two_sides = !is_checkout;
   for (CheckJob& work : all) {
     work.against = true;

@@ -16,7 +16,7 @@
 #include "base/replace_file.hpp"
 #include "base/text.hpp"
 #include "cli/output/kept_run.hpp"
-#include "cli/output/precious.hpp"
+#include "cli/output/protected_files.hpp"
 #include "cli/print.hpp"
 #include "report/masking.hpp"
 #include "report/search/result.hpp"
@@ -103,7 +103,7 @@ record::Nights nights_as_saved(const std::string& path) {
 /// takes.
 std::map<std::string, record::Reproducer> examples_in(const std::string& path) {
   std::map<std::string, record::Reproducer> all;
-  if (precious(path) == kFileOfNights) {
+  if (protected_file_kind(path) == kFileOfNights) {
     for (const record::NightHistory& history : record::histories_of(nights_as_saved(path)))
       for (const record::Trend& trend : history.trends) all.emplace(trend.key, trend.reproducer);
   } else {

@@ -57,7 +57,7 @@ std::string command_of_whole(const std::string& of_part, const std::string& path
 
 class SweepTasks final : public runner::SlurmWork {
  public:
-  SweepTasks(const SweepToShare& sweep, const std::vector<Variant>& variants, store::Store& store,
+  SweepTasks(const SlurmSweep& sweep, const std::vector<Variant>& variants, store::Store& store,
              std::optional<std::uint32_t> tasks)
       : sweep_(sweep), variants_(variants), store_(store), tasks_(tasks) {}
 
@@ -119,7 +119,7 @@ class SweepTasks final : public runner::SlurmWork {
 
   BuildFiles build() override { return store_.plan().build.value_or(BuildFiles()); }
 
-  const SweepToShare& sweep_;
+  const SlurmSweep& sweep_;
   const std::vector<Variant>& variants_;
   store::Store& store_;
   std::optional<std::uint32_t> tasks_;
@@ -162,7 +162,7 @@ bool merge_sweep(const std::vector<std::string>& parts, const std::string& path,
   return missing.empty();
 }
 
-void sweep_on_slurm(const SweepToShare& sweep, const std::vector<Variant>& variants, store::Store& store,
+void sweep_on_slurm(const SlurmSweep& sweep, const std::vector<Variant>& variants, store::Store& store,
                     const ShardOptions& options, bool quiet) {
   SweepTasks tasks(sweep, variants, store, options.tasks);
   runner::run_on_slurm(

@@ -19,7 +19,7 @@ namespace hearsay::cli {
 bool merge_sweep(const std::vector<std::string>& parts, const std::string& path, const Outputs& outputs);
 
 /// What Slurm's tasks need to know about a sweep.
-struct SweepToShare {
+struct SlurmSweep {
   /// Hearsay's arguments in shell syntax, without --store, such as "sweep my.toml --repeat 20".
   std::string command;
   std::string path;  ///< The path of the store.
@@ -28,7 +28,7 @@ struct SweepToShare {
 };
 
 /// Measures the rows that are missing from `store` on Slurm. Throws as `runner::run_on_slurm` does.
-void sweep_on_slurm(const SweepToShare& sweep, const std::vector<Variant>& variants, store::Store& store,
+void sweep_on_slurm(const SlurmSweep& sweep, const std::vector<Variant>& variants, store::Store& store,
                     const ShardOptions& options, bool quiet);
 
 }  // namespace hearsay::cli

@@ -39,7 +39,7 @@ search::ProgramUnderTest program_of_description(const scenario::Scenario& scenar
 }
 
 search::ProgramUnderTest program_of_file(const std::string& path, const std::vector<std::string>& settings) {
-  const scenario::Scenario scenario = load({own_or_example(path)}, settings).front();
+  const scenario::Scenario scenario = load({resolve_example_path(path)}, settings).front();
   if (scenario.programs.command.empty())
     throw InputError(fmt::format(
         "{0} has no [nodes], so there is no program to try; to run its built-in protocol: {1} run {0}",
@@ -51,7 +51,7 @@ search::ProgramUnderTest program_of_file(const std::string& path, const std::vec
 
 std::string description_named_by(const std::string& command) {
   const std::string program = program_in(command).program;
-  return names_a_description(program)    ? own_or_example(program)
+  return names_a_description(program)    ? resolve_example_path(program)
          : text_of_known_server(command) ? program
                                          : "";
 }

@@ -127,7 +127,7 @@ std::string command_of_old_program(const std::string& old, const search::Program
   return given.before + command;
 }
 
-std::vector<std::string_view> keys_that_do_not_count(const search::ProgramUnderTest& old,
+std::vector<std::string_view> ignored_differing_keys(const search::ProgramUnderTest& old,
                                                      const search::ProgramUnderTest& program) {
   std::vector<std::string_view> keys;
   for (const std::string_view key : differing_keys_of_nodes(old, program))

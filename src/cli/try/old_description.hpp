@@ -27,7 +27,7 @@ std::string command_of_old_program(const std::string& old, const search::Program
 
 /// Returns the keys that differ between the two descriptions, but are ignored because they only control how
 /// nodes are queried and checked. The views point into `old` and `program`.
-std::vector<std::string_view> keys_that_do_not_count(const search::ProgramUnderTest& old,
+std::vector<std::string_view> ignored_differing_keys(const search::ProgramUnderTest& old,
                                                      const search::ProgramUnderTest& program);
 
 }  // namespace hearsay::cli

@@ -154,7 +154,7 @@ bool add_old_release(ProbeResult& probed, bool is_described, const ProgramOption
     throw InputError("--from: one release is a server, but the other speaks Maelstrom's protocol");
   if (old && lower_case(program_in(command).program).ends_with(".toml")) {
     program.from = command_of_old_description(*old, program);
-    if (const std::vector<std::string_view> keys = keys_that_do_not_count(*old, program); !keys.empty())
+    if (const std::vector<std::string_view> keys = ignored_differing_keys(*old, program); !keys.empty())
       print_notice(
           fmt::format("--from: the old description differs in {}. That does not count: the new description "
                       "says how all nodes are queried and checked\n",

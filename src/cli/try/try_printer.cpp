@@ -61,7 +61,7 @@ report::SearchResult TryPrinter::result() const {
 /// again by the end.
 void TryPrinter::save_part() try {
   constexpr Duration kBetweenSaves = 10 * kSecond;
-  if (!unnamed_.empty()) return;
+  if (!provisional_signatures_.empty()) return;
   next_save_ = stopwatch_.passed() + kBetweenSaves;
   saved_signatures_ = part_.found.size();
   record_.identity.build.insert_range(host::build_so_far());
@@ -73,7 +73,7 @@ void TryPrinter::save_part() try {
 void TryPrinter::found(const record::CoverageItem& bug, const search::Test& test,
                        record::Reproducer& reproducer) {
   if (bug.of == record::CoverageItem::Category::failure && reproducer.names_a_symptom)
-    unnamed_.insert(bug.name);
+    provisional_signatures_.insert(bug.name);
   if (reproducer.scenario.empty()) return;
   // `try --warning` does not shrink, so it could not find this run again.
   if (bug.of == record::CoverageItem::Category::warning && test.name == search::kShrinking)
@@ -227,17 +227,17 @@ std::shared_ptr<void> TryPrinter::undisturbed() {
 
 /// Also records the run, so that `examined` can save it in the failure's directory.
 metrics::Outcome TryPrinter::run_smallest(const scenario::Scenario& scenario, engine::Observer& observer) {
-  return options_.keeps_failure ? triage::run_and_record(scenario, observer, played_)
+  return options_.keeps_failure ? triage::run_and_record(scenario, observer, smallest_recording_)
                                 : runner::run_in_its_world(scenario, observer);
 }
 
 void TryPrinter::examined(const search::Counterexample& failure, record::Reproducer& reproducer) {
   progress("");
-  heartbeat_.advance_aside({});
-  unnamed_.erase(failure.symptom());
+  heartbeat_.show_side_progress({});
+  provisional_signatures_.erase(failure.symptom());
   save_part();
   const std::string explanation = report::text_of_failure(reproducer, outputs_.style());
-  triage::RecordedRun played = std::exchange(played_, {});
+  triage::RecordedRun played = std::exchange(smallest_recording_, {});
   if (failure.has_run)
     effort_of_reports_ += outputs_.keep_run_of(
         reproducer, failure.smallest ? std::move(played) : triage::RecordedRun(),
@@ -251,14 +251,14 @@ void TryPrinter::examined(const search::Counterexample& failure, record::Reprodu
 }
 
 void TryPrinter::renamed(record::Reproducer& reproducer) {
-  unnamed_.erase(std::string(checks::without_kinds(reproducer.signature)));
+  provisional_signatures_.erase(std::string(checks::without_kinds(reproducer.signature)));
   if (saves_a_part() && reproducer.directory.empty())
     reproducer.repeat = command_to_run(scenario_in(options_.store, reproducer.signature));
 }
 
 void TryPrinter::joined(record::Reproducer& symptom, const record::Reproducer& failure) {
-  heartbeat_.advance_aside({});
-  unnamed_.erase(symptom.signature);
+  heartbeat_.show_side_progress({});
+  provisional_signatures_.erase(symptom.signature);
   if (symptom.directory.empty() || failure.directory.empty() || symptom.directory == failure.directory)
     return;
   remove_output_directory(symptom.directory);

@@ -39,7 +39,7 @@ class TryPrinter final : public search::TryListener {
 
  private:
   void advanced(double share) override;
-  void shrinks(double share) override { heartbeat_.advance_aside(share); }
+  void shrinks(double share) override { heartbeat_.show_side_progress(share); }
   void found(const record::CoverageItem& bug, const search::Test& test,
              record::Reproducer& reproducer) override;
   void recorded(bool has_news) override;
@@ -72,10 +72,10 @@ class TryPrinter final : public search::TryListener {
   metrics::SearchEffort effort_of_reports_;
   // The provisional signatures of failures, which still await their fault kinds. The part file is not saved
   // while there are any, since it would keep them in that form.
-  std::set<std::string> unnamed_;
+  std::set<std::string> provisional_signatures_;
   bool has_printed_explanation_ = false;  // Whether a failure's explanation was the last thing printed.
   /// The recording of the smallest failing run, from `run_smallest`.
-  triage::RecordedRun played_;
+  triage::RecordedRun smallest_recording_;
 };
 
 /// Prints which program is tested, and which of its expectations are left out.

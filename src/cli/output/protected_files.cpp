@@ -1,4 +1,4 @@
-#include "cli/output/precious.hpp"
+#include "cli/output/protected_files.hpp"
 
 #include <algorithm>
 #include <filesystem>
@@ -61,7 +61,7 @@ bool looks_like_search(const std::string& path) {
   return first != std::string::npos && begin[first] == '{';
 }
 
-std::optional<std::string_view> precious(const std::string& path) {
+std::optional<std::string_view> protected_file_kind(const std::string& path) {
   std::error_code error;
   // Fails for anything but a regular file.
   const std::uintmax_t size = std::filesystem::file_size(path, error);

@@ -20,6 +20,6 @@ bool looks_like_search(const std::string& path);
 
 /// Returns the kind of a protected file, by its name or its content: "a program", "a scenario", "a baseline",
 /// "a store" or `kFileOfNights`. Returns nothing if the file is anything else, is empty, or does not exist.
-std::optional<std::string_view> precious(const std::string& path);
+std::optional<std::string_view> protected_file_kind(const std::string& path);
 
 }  // namespace hearsay::cli
