@@ -8,9 +8,9 @@
 #include <optional>
 #include <vector>
 
-#include "faults/traffic_filter.hpp"
 #include "faults/fault_layer.hpp"
 #include "faults/selection.hpp"
+#include "faults/traffic_filter.hpp"
 #include "faults/window.hpp"
 #include "scenario/scenario.hpp"
 

@@ -120,31 +120,32 @@ std::vector<FaultGenerator> generators_of_delay() {
 }  // namespace
 
 Kind delay() {
-  return {.known = {.declaration =
-                        {.name = "delay",
-                         .summary = "delays messages by a constant or a random time",
-                         .parameters =
-                             {{"delay", ParameterType::duration_range, "",
-                               "how long a message is delayed; latency and all delays add up to at most 1h"},
-                              {"correlation", ParameterType::share, "0%",
-                               "how closely a random delay follows the previous one on the link"}},
-                         .worlds = "sim, live, programs"},
-                    .on_messages = true,
-                    .lasting = true,
-                    .ramps = {"delay"},
-                    .effect = Effect::delays,
-                    .is_uniform = true},
-          .generators = generators_of_delay(),
-          .extra_duration = [](const scenario::Fault& rule,
-                         NodeId) { return rule.ramps("delay") ? 0 : rule.get<DurationModel>("delay").low; },
-          .longest_delay = [](const scenario::Fault& rule) -> LongestDuration {
-            if (!rule.ramps("delay")) return LongestDuration::of(rule.get<DurationModel>("delay"));
-            return {RampValue::of_duration(rule).max()};
-          },
-          .delay_keys = {"delay", "ramp"},
-          .instruction = "Add a delay of {delay} to the messages",
-          .narration = "the network adds a delay of {delay} to the messages",
-          .on_messages = make};
+  return {
+      .known =
+          {.declaration =
+               {.name = "delay",
+                .summary = "delays messages by a constant or a random time",
+                .parameters = {{"delay", ParameterType::duration_range, "",
+                                "how long a message is delayed; latency and all delays add up to at most 1h"},
+                               {"correlation", ParameterType::share, "0%",
+                                "how closely a random delay follows the previous one on the link"}},
+                .worlds = "sim, live, programs"},
+           .on_messages = true,
+           .lasting = true,
+           .ramps = {"delay"},
+           .effect = Effect::delays,
+           .is_uniform = true},
+      .generators = generators_of_delay(),
+      .extra_duration = [](const scenario::Fault& rule,
+                           NodeId) { return rule.ramps("delay") ? 0 : rule.get<DurationModel>("delay").low; },
+      .longest_delay = [](const scenario::Fault& rule) -> LongestDuration {
+        if (!rule.ramps("delay")) return LongestDuration::of(rule.get<DurationModel>("delay"));
+        return {RampValue::of_duration(rule).max()};
+      },
+      .delay_keys = {"delay", "ramp"},
+      .instruction = "Add a delay of {delay} to the messages",
+      .narration = "the network adds a delay of {delay} to the messages",
+      .on_messages = make};
 }
 
 }  // namespace hearsay::faults

@@ -189,7 +189,8 @@ struct FaultGenerator {
   std::uint32_t weight = 1;  ///< How often the generator is drawn, relative to the others.
   NodeId min_nodes = 2;
   bool has_length = true;
-  bool suits_long_runs = false;  ///< Whether some runs have only this fault, and keep it open for a very long time.
+  bool suits_long_runs =
+      false;  ///< Whether some runs have only this fault, and keep it open for a very long time.
   /// Whether Maelstrom can inject such a fault, too.
   bool maelstrom_has_it = false;
   bool is_narrow = false;  ///< Whether the fault is always restricted to one protocol or port.

@@ -52,22 +52,23 @@ std::vector<FaultGenerator> generators_of_kill() {
 }  // namespace
 
 Kind kill() {
-  return {.known = {.declaration = {.name = "kill",
-                                    .summary =
-                                        "stops nodes: they refuse messages, and their timers are cancelled",
-                                    .parameters = parameters_of_takedown({"wipe", "keep"}, kMoment),
-                                    .worlds = "sim, live, programs"},
-                    .on_messages = false,
-                    .lasting = false,
-                    .effect = Effect::stops,
-                    .changes_cluster = [](const scenario::Fault& rule) { return rule.is("address", "new"); }},
-          .generators = generators_of_kill(),
-          .length_key = kRestart,
-          .milder = {{"state", "keep"}, {"address", "same"}, {"moment", "exact"}},
-          .without_tolerance = with_data_and_address_kept,
-          .takes_down = [](const scenario::Fault&) { return Takedown::Mode::kill; },
-          .instruction = "Kill {nodes}{signal}",
-          .on_nodes = [](const Context& context) { return make_takedown_fault(context, Takedown::Mode::kill); }};
+  return {
+      .known = {.declaration = {.name = "kill",
+                                .summary =
+                                    "stops nodes: they refuse messages, and their timers are cancelled",
+                                .parameters = parameters_of_takedown({"wipe", "keep"}, kMoment),
+                                .worlds = "sim, live, programs"},
+                .on_messages = false,
+                .lasting = false,
+                .effect = Effect::stops,
+                .changes_cluster = [](const scenario::Fault& rule) { return rule.is("address", "new"); }},
+      .generators = generators_of_kill(),
+      .length_key = kRestart,
+      .milder = {{"state", "keep"}, {"address", "same"}, {"moment", "exact"}},
+      .without_tolerance = with_data_and_address_kept,
+      .takes_down = [](const scenario::Fault&) { return Takedown::Mode::kill; },
+      .instruction = "Kill {nodes}{signal}",
+      .on_nodes = [](const Context& context) { return make_takedown_fault(context, Takedown::Mode::kill); }};
 }
 
 }  // namespace hearsay::faults

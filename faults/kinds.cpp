@@ -9,9 +9,9 @@
 #include "base/row.hpp"
 #include "base/text.hpp"
 #include "base/units.hpp"
-#include "faults/traffic_filter.hpp"
 #include "faults/restarts.hpp"
 #include "faults/takedown.hpp"
+#include "faults/traffic_filter.hpp"
 #include "faults/traits.hpp"
 #include "scenario/groups.hpp"
 

@@ -27,7 +27,8 @@ void MessageBuffer::keep(const MessageBatch& filtered) {
 }
 
 void MessageBuffer::pass(Tick now) {
-  for (; !timeouts_.empty() && timeouts_.top().first <= now; timeouts_.pop()) release(timeouts_.top().second, now);
+  for (; !timeouts_.empty() && timeouts_.top().first <= now; timeouts_.pop())
+    release(timeouts_.top().second, now);
 }
 
 bool MessageBuffer::depart(MessageBatch& into) {

@@ -21,8 +21,8 @@ class MessageBuffer {
   /// Identifies a held message.
   using Number = std::uint64_t;
 
-  /// For faults: holds back message `i` of the current batch, until `release` is called or the time `until` is
-  /// reached.
+  /// For faults: holds back message `i` of the current batch, until `release` is called or the time `until`
+  /// is reached.
   Number hold(MessageBatch& batch, std::size_t i, Tick until);
 
   /// For faults: releases a message at `at`. Does nothing if the message was already released, or dropped.

@@ -6,10 +6,10 @@
 #include <vector>
 
 #include "base/message_batch.hpp"
-#include "faults/traffic_filter.hpp"
 #include "faults/effects.hpp"
 #include "faults/fault.hpp"
 #include "faults/selection.hpp"
+#include "faults/traffic_filter.hpp"
 #include "faults/window.hpp"
 #include "metrics/outcome.hpp"
 

@@ -10,10 +10,10 @@
 
 #include "base/bytes.hpp"
 #include "base/wide.hpp"
-#include "faults/traffic_filter.hpp"
 #include "faults/kinds.hpp"
 #include "faults/probability.hpp"
 #include "faults/selection.hpp"
+#include "faults/traffic_filter.hpp"
 #include "faults/traits.hpp"
 
 namespace hearsay::faults {

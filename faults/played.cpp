@@ -16,7 +16,7 @@ namespace {
 /// Whether a fault that takes random nodes down has drawn a node that was already down. The fault then hit a
 /// substitute, so the first draw does not identify the nodes that it hit.
 bool has_hit_substitute(const scenario::Fault& rule, const scenario::Scenario& scenario,
-                 const metrics::RunLog& run_log) {
+                        const metrics::RunLog& run_log) {
   if (kind_of(rule).takes_down == nullptr || !rule.has("nodes") ||
       !rule.get<scenario::Selector>("nodes").drawn_anew())
     return false;

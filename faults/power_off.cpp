@@ -53,7 +53,8 @@ Kind power_off() {
           .takes_down = [](const scenario::Fault&) { return Takedown::Mode::power_off; },
           .why_unsupported = "built-in nodes have no machine; use kind = \"kill\"",
           .instruction = "Cut the power of {nodes}",
-          .on_nodes = [](const Context& context) { return make_takedown_fault(context, Takedown::Mode::power_off); }};
+          .on_nodes =
+              [](const Context& context) { return make_takedown_fault(context, Takedown::Mode::power_off); }};
 }
 
 }  // namespace hearsay::faults

@@ -30,23 +30,24 @@ std::vector<FaultGenerator> generators_of_stop() {
 }  // namespace
 
 Kind stop() {
-  return {.known = {.declaration = {.name = "stop",
-                                    .summary = "asks nodes to leave, by SIGTERM or by \"leave\" in [nodes]; "
-                                               "their exit does not count as a crash",
-                                    .parameters = parameters_of_takedown({"keep", "wipe"}, kGrace),
-                                    .worlds = "programs"},
-                    .on_messages = false,
-                    .lasting = false,
-                    .effect = Effect::stops,
-                    .changes_cluster = [](const scenario::Fault&) { return true; }},
-          .generators = generators_of_stop(),
-          .length_key = kRestart,
-          .milder = {{"state", "keep"}, {"address", "same"}},
-          .without_tolerance = with_data_and_address_kept,
-          .takes_down = [](const scenario::Fault&) { return Takedown::Mode::stop; },
-          .why_unsupported = "built-in nodes have no graceful shutdown; use kind = \"kill\"",
-          .instruction = "Shut down {nodes} gracefully",
-          .on_nodes = [](const Context& context) { return make_takedown_fault(context, Takedown::Mode::stop); }};
+  return {
+      .known = {.declaration = {.name = "stop",
+                                .summary = "asks nodes to leave, by SIGTERM or by \"leave\" in [nodes]; "
+                                           "their exit does not count as a crash",
+                                .parameters = parameters_of_takedown({"keep", "wipe"}, kGrace),
+                                .worlds = "programs"},
+                .on_messages = false,
+                .lasting = false,
+                .effect = Effect::stops,
+                .changes_cluster = [](const scenario::Fault&) { return true; }},
+      .generators = generators_of_stop(),
+      .length_key = kRestart,
+      .milder = {{"state", "keep"}, {"address", "same"}},
+      .without_tolerance = with_data_and_address_kept,
+      .takes_down = [](const scenario::Fault&) { return Takedown::Mode::stop; },
+      .why_unsupported = "built-in nodes have no graceful shutdown; use kind = \"kill\"",
+      .instruction = "Shut down {nodes} gracefully",
+      .on_nodes = [](const Context& context) { return make_takedown_fault(context, Takedown::Mode::stop); }};
 }
 
 }  // namespace hearsay::faults

@@ -86,8 +86,8 @@ class Throttle final : public MessageFault {
 
  private:
   struct Server {
-    FixedPointTime free;           // When the server can serve the next message.
-    Fifo<Tick> waiting;  // When each waiting message will be served.
+    FixedPointTime free;  // When the server can serve the next message.
+    Fifo<Tick> waiting;   // When each waiting message will be served.
   };
 
   /// Removes the idle servers to save memory, since most links of a large cluster are idle. That changes no

@@ -157,7 +157,8 @@ std::optional<BuildFiles> take_build_trailer(std::string& text) {
   BuildFiles build;
   const std::string_view lines = std::string_view(text).substr(begin);
   for (const auto each : lines | std::views::split('\n'))
-    if (const std::string_view line(each); line.size() > kDigitsOfHash + 3 && line != kTrailerHeading.substr(1))
+    if (const std::string_view line(each);
+        line.size() > kDigitsOfHash + 3 && line != kTrailerHeading.substr(1))
       build[percent_decoded(line.substr(kDigitsOfHash + 3))] = line.substr(2, kDigitsOfHash);
   if (build_trailer(build) != lines) return {};
   text.resize(begin);

@@ -22,8 +22,8 @@ constexpr unsigned kCellShift = 52 - RandomDuration::kCellBits;
 constexpr unsigned kPlaceShift = kCellShift - kPlaceBits;
 constexpr std::uint64_t kFirstCell = std::bit_cast<std::uint64_t>(1.0) >> kCellShift;
 
-// Table entries are in units of 1/256 microsecond. They are clamped to `kMaxTableDuration`, so that the difference of
-// two entries times 2^`kPlaceBits` fits in 63 bits.
+// Table entries are in units of 1/256 microsecond. They are clamped to `kMaxTableDuration`, so that the
+// difference of two entries times 2^`kPlaceBits` fits in 63 bits.
 constexpr unsigned kFractionBits = 8;
 constexpr Duration kMaxTableDuration = 2 * kHour;
 

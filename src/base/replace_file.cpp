@@ -48,7 +48,8 @@ class Replacement {
   /// If `path` is a symbolic link, its target is replaced, and the link stays.
   explicit Replacement(const std::string& path) : target_(end_of_links(path)) {
     if (target_.has_parent_path()) directory_ = target_.parent_path();
-    if (access(kDescriptors, X_OK) == 0) descriptor_ = open(directory_.c_str(), O_TMPFILE | kOpenFlags, kMode);
+    if (access(kDescriptors, X_OK) == 0)
+      descriptor_ = open(directory_.c_str(), O_TMPFILE | kOpenFlags, kMode);
     if (descriptor_ < 0)
       give_name([this](const char* name) {
         descriptor_ = open(name, O_CREAT | O_EXCL | kOpenFlags, kMode);

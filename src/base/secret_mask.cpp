@@ -305,7 +305,8 @@ struct SecretMask::Index {
           begin < text.size())
         add_tails(text, begin, spans);
     if (scope == Scope::report)
-      std::erase_if(spans, [&](const SecretSpan& span) { return is_generated_text(text, span.begin, span.end); });
+      std::erase_if(spans,
+                    [&](const SecretSpan& span) { return is_generated_text(text, span.begin, span.end); });
     std::ranges::sort(spans);
     return spans;
   }

@@ -177,7 +177,8 @@ class Agreement final : public Check {
  public:
   explicit Agreement(const Context& context) : Check(context), time_(context) {
     for (NodeId node = 0; node < history_.nodes(); ++node)
-      if (history_.node_requirements(node).agrees_with == node) agreement_groups_.emplace_back(history_, node);
+      if (history_.node_requirements(node).agrees_with == node)
+        agreement_groups_.emplace_back(history_, node);
   }
 
   void observe(const history::HistoryEvent& record) override {

@@ -60,7 +60,7 @@ class Bystanders final : public Check {
 
  private:
   std::set<NodeId> common_endpoints_;  // The nodes that are an endpoint of every link that has ever been cut.
-  NodeId cut_ = 0;             // The number of links that are cut now.
+  NodeId cut_ = 0;                     // The number of links that are cut now.
   bool was_half_cut_ = false;
   std::uint64_t deaths_ = 0;
   std::optional<std::pair<history::ViewChange, NodeId>> first_;

@@ -177,9 +177,9 @@ class Delivery final : public Check {
         .text =
             fmt::format("node {} {}, and at {} {} {} from {}", node, lifecycle.join_reason,
                         format_time(context_.history.phase().at), who, format_count(indices.size(), "write"),
-                        has_only_restarted(node) ? "soon after that"
-                        : lifecycle.must_regain_writes    ? "before that"
-                                                 : "before it was a member"),
+                        has_only_restarted(node)       ? "soon after that"
+                        : lifecycle.must_regain_writes ? "before that"
+                                                       : "before it was a member"),
         .kind = kNoCatchUp,
         .version = Version{indices.front()} + 1,
         .node = node,

@@ -247,7 +247,8 @@ void ErrorLines::observe(const history::HistoryEvent& record) {
   Logged::Traces& traces = logged_.traces[line.node];
   // Skip the exceptions that a program catches during its startup. They seldom cause a later failure.
   if (Logged::Printed& trace = is_uncaught ? traces.uncaught : traces.caught;
-      (is_uncaught || (at != kBeforeAllTime && (follows_reason || begins_traceback(text)))) && !has_frames(trace)) {
+      (is_uncaught || (at != kBeforeAllTime && (follows_reason || begins_traceback(text)))) &&
+      !has_frames(trace)) {
     trace = {at, {std::string(line.text)}};
     if (follows_reason) trace.lines.insert(trace.lines.begin(), writing.last_line);
     writing.trace = &trace;

@@ -111,7 +111,9 @@ class EventualInvariants final : public Check {
 
   /// An invariant that was violated during the recovery period may be violated again when a timer fires, so
   /// it is watched for `kRelapseWatchTime`.
-  Tick watches_until() const override { return broken_at_ && settles() == 0 ? *broken_at_ + kRelapseWatchTime : 0; }
+  Tick watches_until() const override {
+    return broken_at_ && settles() == 0 ? *broken_at_ + kRelapseWatchTime : 0;
+  }
 
   /// A violation after the end of the run has had no recovery period, so it only warns. But if it lasts until
   /// Hearsay stops watching, the run is inconclusive.

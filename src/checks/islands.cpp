@@ -43,7 +43,9 @@ class Islands final : public Check {
       apart_.clear();
   }
 
-  bool is_undecided() const override { return !apart_.empty() && now_ < since_ + kMinSplitDuration && !why_not(); }
+  bool is_undecided() const override {
+    return !apart_.empty() && now_ < since_ + kMinSplitDuration && !why_not();
+  }
 
   void finish(metrics::ProgramResult& run_result) const override {
     if (apart_.empty() || is_undecided()) return;

@@ -36,7 +36,8 @@ std::string KeyHistory::describe_write(VersionIndex write) const {
 
 /// Describes a fault that has hit `node` since `since`, as a sentence to append. Returns "" if there was
 /// none.
-std::string KeyHistory::describe_fault_on(NodeId node, Tick since, std::set<FaultId>& attributed_faults) const {
+std::string KeyHistory::describe_fault_on(NodeId node, Tick since,
+                                          std::set<FaultId>& attributed_faults) const {
   const history::Outages& outages = history_.outages();
   if (const auto* absence = outages.absence(node, since, true))
     return ". " + capitalized(outages.text_of(*absence, fmt::format("node {}", node), attributed_faults));
@@ -61,7 +62,8 @@ metrics::Finding KeyHistory::diverged(
   const Tick last = observed_.write(key_.writes.back()).asked;
   std::set<FaultId> attributed_faults;
   return {.text = fmt::format("for key {} at the end, {}. Before that, {}{}", name_, fmt::join(parts, "; "),
-                              fmt::join(deeds, "; "), describe_fault_on(fewest->front(), last, attributed_faults)),
+                              fmt::join(deeds, "; "),
+                              describe_fault_on(fewest->front(), last, attributed_faults)),
           .kind = {"diverges", "all nodes should get every write, and choose the same one of two"},
           .version = Version{key_.writes.back()} + 1,
           .node = fewest->front(),
@@ -78,7 +80,8 @@ metrics::Finding KeyHistory::unlike_owner(
       *std::ranges::find_if(by_values, [&](const auto& each) { return each.first != right; });
   std::set<FaultId> attributed_faults;
   return {.text = fmt::format("key {} differs from its owner at the end: {}, but {}. As its last write, {}{}",
-                              name_, who_serves({write.node}, right), who_serves(nodes, wrong), describe_write(last),
+                              name_, who_serves({write.node}, right), who_serves(nodes, wrong),
+                              describe_write(last),
                               describe_fault_on(nodes.front(), write.asked, attributed_faults)),
           .kind = {"diverges", "each node should get every write and delete of an owner"},
           .version = Version{last} + 1,

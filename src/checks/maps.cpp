@@ -174,7 +174,8 @@ class Maps final : public Check {
   }
 
   bool counts(VersionIndex write, Writes writes) const {
-    return observed_.is_acknowledged(write) && (writes == Writes::acknowledged || required_.must_be_kept(write));
+    return observed_.is_acknowledged(write) &&
+           (writes == Writes::acknowledged || required_.must_be_kept(write));
   }
 
   /// Returns a write that is undone if the nodes serve `values`. Each value is tested separately, so only the
@@ -269,8 +270,9 @@ class Maps final : public Check {
         [&](NodeId node) { return required_.requirement_of(last, node) != Requirement::catch_up; });
     if (needs_refill) finding.scope.predates = metrics::FindingScope::Predates::wipe;
     const history::NodeLifecycles::Lifecycle& lifecycle = history_.lifecycles().of(joiner);
-    const std::string rejoin_explanation = fmt::format("node {} {}, and a key from before {} never spreads: ", joiner,
-                                               lifecycle.join_reason, needs_refill ? "that" : "it was a member");
+    const std::string rejoin_explanation =
+        fmt::format("node {} {}, and a key from before {} never spreads: ", joiner, lifecycle.join_reason,
+                    needs_refill ? "that" : "it was a member");
     // A map does not show when a restarted node had rejoined its peers, so a control run decides.
     if (history_.lifecycles().is_volatile() && history_.observed_versions().holder(joiner).killed != kNever &&
         !lifecycle.may_stay_outside && !required_.predates_end(last)) {

@@ -228,7 +228,8 @@ bool MembershipViews::end_wait(NodeId about, Tick from, Tick now, metrics::Metri
     const Node& last = nodes_[wait.node];
     wait.paused = std::clamp<Duration>(last.back - std::max(last.paused, from), 0, now - from);
   }
-  if (!unpaused_wait || (wait.node != unpaused_wait->node && wait.time() > unpaused_wait->time())) unpaused_wait = wait;
+  if (!unpaused_wait || (wait.node != unpaused_wait->node && wait.time() > unpaused_wait->time()))
+    unpaused_wait = wait;
   for (NodeId node = 0; node < count(); ++node)
     if (nodes_[node].is_ready && nodes_[node].is_paused && is_wrong(node, about)) return false;
   add(*std::exchange(unpaused_wait, std::nullopt), false, times, longest);

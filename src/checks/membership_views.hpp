@@ -39,9 +39,9 @@ class MembershipViews {
 
   /// Initially all nodes are starting, and see no peer alive.
   ///
-  /// With `has_incremental_reads`, reads show only changes of a view, so the view of a restarted node is unknown
-  /// until the node reports it. With `are_partial`, a node knows only some peers and may drop any of them, so
-  /// the views need only connect all nodes.
+  /// With `has_incremental_reads`, reads show only changes of a view, so the view of a restarted node is
+  /// unknown until the node reports it. With `are_partial`, a node knows only some peers and may drop any of
+  /// them, so the views need only connect all nodes.
   explicit MembershipViews(NodeId nodes, bool has_incremental_reads = false, bool are_partial = false)
       : nodes_(nodes),
         pairs_(std::size_t{nodes} * nodes),
@@ -217,8 +217,8 @@ class MembershipViews {
   // By node: whether it is outside the largest group that the partial views connect.
   std::vector<bool> is_apart_;
   std::vector<bool> is_silent_;
-  std::map<NodeId, Tick> ended_;  // By node: when it last went down without a fault.
-  std::size_t cuts_and_pauses_ = 0;    // The number of cut links plus the number of paused nodes.
+  std::map<NodeId, Tick> ended_;     // By node: when it last went down without a fault.
+  std::size_t cuts_and_pauses_ = 0;  // The number of cut links plus the number of paused nodes.
   bool has_begun_ = false;
   bool has_changed_ = true;
   // Whether a view has changed since the last sample. Unlike `has_changed_`, this needs only the nodes with

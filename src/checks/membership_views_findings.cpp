@@ -37,7 +37,8 @@ std::string kill_of(NodeId node, const history::Outages& outages, std::set<Fault
 
 /// Returns the `mark` of a finding: how `about` went down before `node` got a wrong view of it, such as
 /// "after a kill". If `about` has restarted, its downtime counts only if the wrong view began with it.
-std::string MembershipViews::mark_of_downtime(NodeId about, NodeId node, const history::Outages& outages) const {
+std::string MembershipViews::mark_of_downtime(NodeId about, NodeId node,
+                                              const history::Outages& outages) const {
   const Tick declared = pair(node, about).declared;
   if (nodes_[about].runs && declared == kNever) return "";
   const history::Outages::Absence* const down =

@@ -64,7 +64,8 @@ void ReturningValues::follow_deleted(const history::Sample& sample) {
 void ReturningValues::note_dropped_again(VersionIndex value, NodeId node, Tick from) {
   const history::ObservedVersions& observed = history_.observed_versions();
   const history::ObservedVersions::Trail& trail = observed.trail(value, node);
-  if (back_after_a_fault_ || trail.kept < from + history::Entries::kTimeToApply || deleted_at(value) == kNever)
+  if (back_after_a_fault_ || trail.kept < from + history::Entries::kTimeToApply ||
+      deleted_at(value) == kNever)
     return;
   back_after_a_fault_ = metrics::Finding{
       .text = fmt::format(

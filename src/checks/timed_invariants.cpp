@@ -87,7 +87,8 @@ class TimedInvariants final : public Check {
     if (history_.phase().phase >= history::Phase::end && !request.is_always) return;
     const bool is_due = reply.asked >= start() + request.within;
     if (reply.holds == false) broken_[own->first] = reply.asked;
-    own->second = is_due || (reply.holds == true && !may_break_later(own->first)) ? reply.asked : kBeforeAllTime;
+    own->second =
+        is_due || (reply.holds == true && !may_break_later(own->first)) ? reply.asked : kBeforeAllTime;
     if (auto silence = reply.holds ? silences_.extract(own->first) : Findings::node_type())
       context_.run_result.add(kMetric, std::move(silence.mapped()));
     if (is_due && reply.has_filter_error)

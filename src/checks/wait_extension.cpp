@@ -41,8 +41,8 @@ std::optional<Duration> WaitExtension::next() const {
   const Duration now = last_.recovery_period;
   // A node that backs off may wait several times as long as the faults lasted.
   const Duration full = std::max({kFullWait, 3 * busy_, 3 * first_});
-  const Duration wanted =
-      std::max({full, overtime_.is_progressing ? 3 * now : 0, std::min(kCheapWait, affordable_period(kCheapWork))});
+  const Duration wanted = std::max(
+      {full, overtime_.is_progressing ? 3 * now : 0, std::min(kCheapWait, affordable_period(kCheapWork))});
   Duration recovery_period = std::max(min_, std::min(wanted, affordable_period(budget_ * 9 / 10)));
   if (now == first_) recovery_period = std::max({recovery_period, kMinWait, 2 * now});
   const bool completes = now < min_ || (now < full && recovery_period >= full);

@@ -62,8 +62,8 @@ void parse(CLI::App& app, int argc, char** argv) {
     const bool asked_for = app.exit(error, out, err) == 0;
     if (!asked_for) {
       const bool is_missing_arguments = dynamic_cast<const CLI::RequiredError*>(&error) != nullptr;
-      throw InputError(
-          unknown_word(app).value_or(is_missing_arguments ? missing_arguments_error(app) : without_end(err.str())));
+      throw InputError(unknown_word(app).value_or(is_missing_arguments ? missing_arguments_error(app)
+                                                                       : without_end(err.str())));
     }
     if (const std::optional<std::string> unknown = unknown_word(app);
         unknown && app.get_subcommands().empty())

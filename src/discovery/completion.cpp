@@ -154,7 +154,7 @@ void refuse_if_invalid_and_unformed(runner::Runner& runner, const scenario::Tabl
 /// Makes the first run, records each service's port and whether it is a job, and then tries to recognize a
 /// known server.
 void add_first_run_results(runner::Runner& runner, CompletedDescription& done, const scenario::Scenario& read,
-                          const HasProgram& has_program) {
+                           const HasProgram& has_program) {
   scenario::Table& tree = done.tree;
   Notices& notices = done.notices;
   scenario::Table bare = tree;

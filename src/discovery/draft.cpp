@@ -168,15 +168,15 @@ std::string deployment_of(const scenario::ProgramConfig& programs) {
 /// nodes communicate only if they share a host. Three or more consecutive ports suggest that one process
 /// hosts all nodes.
 Draft best_draft(const std::string& command, const drafting::InitialProbe& alone) {
-  const Ports& ports = count_consecutive_ports(alone.udp) > count_consecutive_ports(alone.tcp) ? alone.udp : alone.tcp;
+  const Ports& ports =
+      count_consecutive_ports(alone.udp) > count_consecutive_ports(alone.tcp) ? alone.udp : alone.tcp;
   const bool has_port = command.contains("{port");
   Draft draft = {drafting::as_in_a_container(command, alone.shared), alone};
   scenario::Server& server = draft.programs.server.value();
   if (!has_port) server.port = ports.front();
   for (const Ports* each : {&ports, &alone.tcp, &alone.udp})
     for (const std::uint16_t port : *each)
-      if (drafting::is_ephemeral_port(server.port) && !drafting::is_ephemeral_port(port))
-        server.port = port;
+      if (drafting::is_ephemeral_port(server.port) && !drafting::is_ephemeral_port(port)) server.port = port;
   const auto look = [](Draft each) {
     if (drafting::InitialProbe seen = drafting::second_probe(each.programs, runner::interrupted);
         seen.any() || !seen.end.empty())

@@ -86,12 +86,13 @@ struct TriedLines {
   TrialResult trouble = {};
 
   bool shows_a_bug() const {
-    return trouble.bug && (has_identity || !may_miss_deaths || trouble.bug->name != checks::kNeverSeenDead.name);
+    return trouble.bug &&
+           (has_identity || !may_miss_deaths || trouble.bug->name != checks::kNeverSeenDead.name);
   }
 };
 
-/// Tries the candidates in order, and returns the first one that works, or that has `has_identity` and shows a
-/// bug. If there is none, returns the first candidate.
+/// Tries the candidates in order, and returns the first one that works, or that has `has_identity` and shows
+/// a bug. If there is none, returns the first candidate.
 TriedLines first_that_works(std::vector<TriedLines> all,
                             const std::function<TrialResult(const std::string&)>& try_lines) {
   all.resize(std::min(all.size(), kMaxTriedRequests));

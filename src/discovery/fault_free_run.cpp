@@ -41,7 +41,7 @@ Services services_after(runner::Runner& runner, const scenario::Table& tree, con
 }
 
 TrialResult try_description(runner::Runner& runner, const std::string& description,
-                      std::vector<std::string> settings) try {
+                            std::vector<std::string> settings) try {
   settings.insert(settings.begin(), {"publish.deadline=10s", "clients.quiet=2m"});
   const scenario::Scenario scenario = runner::load_text(description, "the draft", settings);
   const metrics::Outcome outcome = outcome_of_one_run(runner, scenario);

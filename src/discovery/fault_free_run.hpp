@@ -37,6 +37,6 @@ struct TrialResult {
 /// Runs the TOML text `description` once, with the overrides in `settings`, and with its faults if it has
 /// any.
 TrialResult try_description(runner::Runner& runner, const std::string& description,
-                      std::vector<std::string> settings);
+                            std::vector<std::string> settings);
 
 }  // namespace hearsay::discovery

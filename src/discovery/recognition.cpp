@@ -134,7 +134,7 @@ class Recognition {
 
   TrialResult trouble_with(const Keys& keys) {
     return try_description(runner_, without_faults(with(tree_, keys)),
-                      {"run.length=10s", "nodes.start_within=2m"});
+                           {"run.length=10s", "nodes.start_within=2m"});
   }
 
   void take(const Keys& keys) {

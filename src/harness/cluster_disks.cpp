@@ -37,7 +37,8 @@ std::vector<std::filesystem::path> canonical_shared_paths(const scenario::Progra
 /// Returns how nodes are isolated from the real file system. If `shared` in [nodes] includes "/", they need
 /// no mount namespace.
 host::IsolationLevel Cluster::privacy() const {
-  return std::ranges::contains(programs_.shared, "/") ? host::IsolationLevel::none : host::supported_isolation_level();
+  return std::ranges::contains(programs_.shared, "/") ? host::IsolationLevel::none
+                                                      : host::supported_isolation_level();
 }
 
 host::NodeDirectory Cluster::directory_of(NodeId node) const {

@@ -175,7 +175,8 @@ metrics::Outcome outcome_of(const scenario::Scenario& scenario, const VersionHis
                             const RunAccounts& accounts, Tick end, bool interrupted,
                             metrics::ProgramResult run_result) {
   Replay(scenario, spread, accounts).run(end);
-  metrics::Outcome outcome = engine::finish(scenario, accounts.network, accounts.commit_counter, end, interrupted);
+  metrics::Outcome outcome =
+      engine::finish(scenario, accounts.network, accounts.commit_counter, end, interrupted);
   std::erase_if(outcome.versions, [&](const metrics::VersionRecord& version) {
     const auto index = static_cast<VersionIndex>(version.version - 1);
     return run_result.cut_short || spread.is_ambiguous || !spread.acknowledged[index];

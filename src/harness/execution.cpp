@@ -97,8 +97,9 @@ void Execution::start(Duration idle) try {
 /// exposes it.
 void Execution::detect_own_numbers() {
   const history::ObservedVersions& observed = world_.history().observed_versions();
-  if (!scenario_.programs.server || scenario::generates_own_writes(scenario_) || scenario::is_map(scenario_) ||
-      follow_ups::is_follow_up(scenario_) || !world_.history().ambiguity().empty())
+  if (!scenario_.programs.server || scenario::generates_own_writes(scenario_) ||
+      scenario::is_map(scenario_) || follow_ups::is_follow_up(scenario_) ||
+      !world_.history().ambiguity().empty())
     return;
   const Duration age = world_.cluster().began();
   const bool may_count = scenario::reads_any_number(scenario_) && !scenario_.faults.empty();

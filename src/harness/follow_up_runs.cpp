@@ -45,7 +45,8 @@ std::string identity_of(Scenario fault_free) {
 void FollowUpRuns::report(metrics::ProgramResult& run_result) const {
   run_result.effort += effort_;
   for (const checks::LoggedControl* const each : controls())
-    run_result.waits.longest_control_wait = std::max(run_result.waits.longest_control_wait, each->result.recovery_period);
+    run_result.waits.longest_control_wait =
+        std::max(run_result.waits.longest_control_wait, each->result.recovery_period);
 }
 
 std::vector<const checks::LoggedControl*> FollowUpRuns::controls() const {

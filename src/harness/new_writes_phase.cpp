@@ -153,7 +153,8 @@ void NewWritesPhase::compare_delay(Duration wait) {
       follow_up_runs_.to(follow_ups::fault_free_traffic(scenario_, nodes_up(), true, now())).measured.traffic;
   if (!fault_free) return;
   world_.history().add(*fault_free);
-  if (!fault_free->loses_writes && delay.is_far_longer_than(fault_free->spread)) measure_fault_free_writes(wait);
+  if (!fault_free->loses_writes && delay.is_far_longer_than(fault_free->spread))
+    measure_fault_free_writes(wait);
 }
 
 void NewWritesPhase::measure_fault_free_writes(Duration wait) {

@@ -16,7 +16,10 @@ class Recovery {
  public:
   /// All arguments must outlive this object.
   Recovery(const scenario::Scenario& scenario, ProgramWorld& world, Stepper& stepper)
-      : scenario_(scenario), world_(world), stepper_(stepper), timing_(transport_of(scenario).pace(scenario)) {}
+      : scenario_(scenario),
+        world_(world),
+        stepper_(stepper),
+        timing_(transport_of(scenario).pace(scenario)) {}
 
   // ---- Between two rounds.
 

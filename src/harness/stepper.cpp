@@ -98,7 +98,8 @@ void Stepper::report_progress() {
 void Stepper::announce_failure(const checks::EvaluatedFindings& findings, bool has_waited) {
   const auto failure = std::ranges::find_if(findings.all, [&](const checks::EvaluatedFinding& each) {
     if (each.status != checks::FindingStatus::fails) return false;
-    const bool may_be_in_memory = may_depend_on_durability(*each.spec) && scenario_.programs.is_durable_by_default &&
+    const bool may_be_in_memory = may_depend_on_durability(*each.spec) &&
+                                  scenario_.programs.is_durable_by_default &&
                                   world_.history().has_any_gone_down();
     return !each.spec->may_recover || (has_waited && scenario_.programs.server && !may_be_in_memory);
   });

@@ -11,7 +11,8 @@
 namespace hearsay::harness {
 
 const TransportKind& transport_of(const scenario::Scenario& scenario) {
-  static const std::array table = {maelstrom_transport(), server_transport()};  // Indexed by `scenario::Transport`.
+  static const std::array table = {maelstrom_transport(),
+                                   server_transport()};  // Indexed by `scenario::Transport`.
   return table.at(static_cast<std::size_t>(scenario.programs.transport));
 }
 

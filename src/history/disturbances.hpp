@@ -30,7 +30,9 @@ class Disturbances {
   Tick fault_free_since() const;
 
   /// Whether the last step ended before `at`, the run has had no steady fault, and no node is down.
-  bool is_undisturbed_since(Tick at) const { return fault_free_since() < at && steady_.empty() && down_.empty(); }
+  bool is_undisturbed_since(Tick at) const {
+    return fault_free_since() < at && steady_.empty() && down_.empty();
+  }
 
   /// Returns the reason to show the user if `fault_free_since` is still `kNever` at the end of the run.
   const char* why_never_fault_free() const {

@@ -43,8 +43,9 @@ void NodeLifecycles::observe(const HistoryEvent& record) {
 void NodeLifecycles::take(const ViewChange& peer_view) {
   Knowledge& known = knows_[index_of(peer_view.node, peer_view.about)];
   if (!peer_view.is_alive) {
-    known.unaware_until =
-        peer_view.is_outdated ? kBeforeAllTime : std::min(known.unaware_until, peer_view.at - period_of_members_);
+    known.unaware_until = peer_view.is_outdated
+                              ? kBeforeAllTime
+                              : std::min(known.unaware_until, peer_view.at - period_of_members_);
   } else if (runs_[peer_view.about]) {
     known.since = std::min(known.since, peer_view.at);
     trace(peer_view.node, peer_view.about);
@@ -111,10 +112,10 @@ void NodeLifecycles::take(const NodeChange& change) {
   runs_[change.node] = lifecycle.is_leaving = lifecycle.is_joining = false;
   lifecycle.is_stopped_or_off = change.is_killed() && change.stop_mode != NodeChange::StopMode::kill;
   has_changes_ |= lifecycle.is_stopped_or_off;
-  lifecycle.gave_up_joining = lifecycle.needs_join && lifecycle.entered != kNever && !lifecycle.has_peer_contact &&
-                           change.exit && change.exit->by == ProcessExit::Cause::status &&
-                           !change.exit->is_panic && !change.is_supervised_exit() &&
-                           !outages_.faults_that_dropped(change.node, lifecycle.started).empty();
+  lifecycle.gave_up_joining =
+      lifecycle.needs_join && lifecycle.entered != kNever && !lifecycle.has_peer_contact && change.exit &&
+      change.exit->by == ProcessExit::Cause::status && !change.exit->is_panic &&
+      !change.is_supervised_exit() && !outages_.faults_that_dropped(change.node, lifecycle.started).empty();
 }
 
 void NodeLifecycles::start(NodeId node, Tick now) {
@@ -128,14 +129,15 @@ void NodeLifecycles::start(NodeId node, Tick now) {
   const bool is_emptied = is_wiped && (end.stop_mode != NodeChange::StopMode::kill || end.moves);
   const bool was_removed = is_removed_[node];
   is_removed_[node] = false;
-  lifecycle.needs_join = is_late || is_wiped || was_removed || std::exchange(lifecycle.gave_up_joining, false);
+  lifecycle.needs_join =
+      is_late || is_wiped || was_removed || std::exchange(lifecycle.gave_up_joining, false);
   lifecycle.started = now;
   lifecycle.is_stopped_or_off = lifecycle.has_peer_contact = lifecycle.has_rejoined = false;
   const bool keeps_its_place =
       !is_late && !is_emptied && !end.moves && !was_removed && !lifecycle.may_stay_outside;
   for (NodeId other = 0; other < lifecycles_.size(); ++other) {
-    knows_[index_of(other, node)] = {.unaware_until =
-                                         keeps_its_place && sees_alive_(other, node) ? kNever : kBeforeAllTime};
+    knows_[index_of(other, node)] = {
+        .unaware_until = keeps_its_place && sees_alive_(other, node) ? kNever : kBeforeAllTime};
     knows_[index_of(node, other)] = {};
   }
   if (is_emptied) lifecycle.emptied = end.at;

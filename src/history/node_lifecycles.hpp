@@ -24,8 +24,8 @@ class NodeLifecycles {
     bool is_joining = false;  ///< Whether its command to join is still pending.
     /// Whether its latest start was a late one, had an empty data directory, or followed its removal.
     bool needs_join = false;
-    bool is_stopped_or_off = false;     ///< Whether it is down because of a stop or a power loss.
-    bool has_been_ready = false;  ///< Whether any incarnation of the node has been ready.
+    bool is_stopped_or_off = false;  ///< Whether it is down because of a stop or a power loss.
+    bool has_been_ready = false;     ///< Whether any incarnation of the node has been ready.
     /// Whether it has done its job: it exited with 0, and no restart policy starts it again.
     bool has_finished = false;
     bool has_gone_down = false;       ///< Whether it has gone down since the cluster formed.
@@ -96,7 +96,8 @@ class NodeLifecycles {
   /// What one node knows about the current incarnation of another node.
   struct Knowledge {
     Tick since = kNever;
-    Tick unaware_until = kBeforeAllTime;  // Until when the node kept seeing the previous incarnation as alive.
+    Tick unaware_until =
+        kBeforeAllTime;  // Until when the node kept seeing the previous incarnation as alive.
   };
 
   std::size_t index_of(NodeId node, NodeId about) const {
@@ -110,7 +111,9 @@ class NodeLifecycles {
   void note_peer_contact(NodeId node, NodeId peer) {
     lifecycles_[node].has_rejoined |= !lifecycles_[peer].may_stay_outside;
   }
-  void trace(NodeId one, NodeId other) { lifecycles_[one].has_peer_contact = lifecycles_[other].has_peer_contact = true; }
+  void trace(NodeId one, NodeId other) {
+    lifecycles_[one].has_peer_contact = lifecycles_[other].has_peer_contact = true;
+  }
 
   const ObservedVersions& observed_;
   const Arrivals& arrivals_;

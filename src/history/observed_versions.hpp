@@ -66,7 +66,8 @@ class ObservedVersions {
     Tick missed = -1;               ///< When a message to it was last dropped or refused, or -1.
     VersionIndex held = 0;          ///< The number of versions that it has, as of its latest read.
     VersionIndex acknowledged = 0;  ///< The number of acknowledged versions among those.
-    bool reads_are_complete = false;         ///< Whether its reads return its complete state, and not only additions.
+    bool reads_are_complete =
+        false;  ///< Whether its reads return its complete state, and not only additions.
 
     /// The node need not show versions that were written before this time, since no client was following it.
     /// `kNever` if the node cannot be read, so that its state is unknown.

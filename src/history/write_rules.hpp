@@ -45,7 +45,8 @@ struct WriteFacts {
   /// Whether `node` has the write, and has shown it since it last started.
   bool is_shown(NodeId node) const {
     const ObservedVersions::Trail& trail = observed.trail(index, node);
-    return trail.held && (observed.holder(node).reads_are_complete || trail.kept >= lifecycles.of(node).started);
+    return trail.held &&
+           (observed.holder(node).reads_are_complete || trail.kept >= lifecycles.of(node).started);
   }
 
   /// Whether `node` is running, has shown the write since its last restart, and still has it.

@@ -102,8 +102,8 @@ std::optional<std::uint64_t> word_at(pid_t thread, std::uint64_t address) {
   return errno == 0 ? std::optional(static_cast<std::uint64_t>(word)) : std::nullopt;
 }
 
-/// The state of one stack unwind. Unwinding stops at a signal frame that libdw cannot pass, and `continue_unwind`
-/// continues it.
+/// The state of one stack unwind. Unwinding stops at a signal frame that libdw cannot pass, and
+/// `continue_unwind` continues it.
 struct Walk {
   pid_t thread;
   Backtrace backtrace = {};

@@ -61,7 +61,7 @@ std::string Disk::list() const {
     const std::string name = directory_.name_of(place);
     const std::string what = S_ISREG(is.st_mode)
                                  ? format_count(static_cast<std::uint64_t>(is.st_size), "byte")
-                             : is_whiteout(is)      ? "removed"
+                             : is_whiteout(is)     ? "removed"
                              : S_ISLNK(is.st_mode) ? "a link"
                                                    : "a socket or a pipe";
     const bool is_in_directory = directory_.seen_at(place) == place && is_within(place, directory_.path());

@@ -65,7 +65,8 @@ int check_change(const NodeDirectory& directory, const fs::path& seen, Change ch
            mount && supported_isolation_level() >= IsolationLevel::layers)
     why = fmt::format(". Its layer cannot cover that path, since a file system is mounted on {}",
                       short_name_of(*mount));
-  refuse_real_resource(who, fmt::format("tried to change {}{}", short_name_of(seen), why), seen.parent_path());
+  refuse_real_resource(who, fmt::format("tried to change {}{}", short_name_of(seen), why),
+                       seen.parent_path());
 }
 
 void refuse_real_resource(std::string_view who, std::string_view deed, const fs::path& directory_to_share) {

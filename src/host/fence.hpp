@@ -30,6 +30,6 @@ int check_change(const NodeDirectory& directory, const std::filesystem::path& se
 /// Throws `CannotRun`, with suggestions, because a node tried to use a file, a lock or another resource of
 /// the real machine. `deed` is the phrase that follows `who` in the message, such as "tried to lock ./data".
 [[noreturn]] void refuse_real_resource(std::string_view who, std::string_view deed,
-                                    const std::filesystem::path& directory_to_share);
+                                       const std::filesystem::path& directory_to_share);
 
 }  // namespace hearsay::host

@@ -148,7 +148,7 @@ void drop_capabilities(std::uint64_t kept) {
   const pid_t process =
       vfork();  // NOLINT(clang-analyzer-security.insecureAPI.vfork,bugprone-unsafe-functions)
   if (process == 0) isolate_and_exec(plan);  // NOLINT(clang-analyzer-unix.Vfork)
-  return process;                              // NOLINT(clang-analyzer-unix.Vfork)
+  return process;                            // NOLINT(clang-analyzer-unix.Vfork)
 }
 
 /// Whether the resource limits of `process` differ from those that Hearsay gives to new processes.
@@ -244,8 +244,8 @@ std::optional<Launch> launch_of(pid_t process, const std::string& directory) {
     return text.contains(directory) && !std::ranges::contains(variables_of(directory), text);
   };
   const bool mentions_directory = std::ranges::any_of(launch.arguments, names_directory) ||
-                           std::ranges::any_of(launch.environment, names_directory) ||
-                           names_directory(launch.directory);
+                                  std::ranges::any_of(launch.environment, names_directory) ||
+                                  names_directory(launch.directory);
   const bool is_changed =
       mentions_directory || has_own_limits(process) || !std::filesystem::is_empty(directory, error);
   if (launch.arguments.empty() || is_changed) return {};

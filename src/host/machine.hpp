@@ -23,9 +23,9 @@
 #include "host/boot.hpp"
 #include "host/busy_loop.hpp"
 #include "host/descriptor.hpp"
-#include "host/stream_end.hpp"
 #include "host/fence.hpp"
 #include "host/process.hpp"
+#include "host/stream_end.hpp"
 #include "host/thread.hpp"
 #include "host/traces.hpp"
 

@@ -72,9 +72,9 @@ bool is_covered(const Areas& areas, fs::path directory) {
 }
 
 /// Adds an overlay for `directory` to `areas`. An overlay hides the mounts below its directory, so with
-/// `IsolationLevel::wide_layers` those are mounted again on top. Without that level, a directory that contains
-/// mounts cannot be covered. Its subdirectories are then covered instead, unless there are too many to mount
-/// for each node.
+/// `IsolationLevel::wide_layers` those are mounted again on top. Without that level, a directory that
+/// contains mounts cannot be covered. Its subdirectories are then covered instead, unless there are too many
+/// to mount for each node.
 void cover(const fs::path& directory, IsolationLevel privacy, Areas& areas) {
   constexpr std::size_t kMaxInside = 64;
   if (is_covered(areas, directory)) return;

@@ -41,8 +41,8 @@ enum class IsolationLevel : std::uint8_t {
 };
 
 /// Returns the areas of a node. Its overlays cover the `working_directories`, the home directory, /tmp and
-/// /var/tmp, and with `IsolationLevel::wide_layers` nearly everything. The `shared` paths stay real and writable.
-/// All paths are canonical.
+/// /var/tmp, and with `IsolationLevel::wide_layers` nearly everything. The `shared` paths stay real and
+/// writable. All paths are canonical.
 Areas areas_for(IsolationLevel privacy, const std::vector<std::filesystem::path>& working_directories,
                 const std::vector<std::filesystem::path>& shared);
 

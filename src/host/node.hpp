@@ -19,8 +19,8 @@
 #include "host/boot.hpp"
 #include "host/busy_loop.hpp"
 #include "host/command.hpp"
-#include "host/stream_end.hpp"
 #include "host/errors.hpp"
+#include "host/stream_end.hpp"
 #include "host/traces.hpp"
 
 namespace hearsay::host {

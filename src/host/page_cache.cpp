@@ -12,7 +12,9 @@
 namespace hearsay::host {
 
 PageCache::PageCache(NodeDirectory directory, Tick now)
-    : directory_(std::move(directory)), durable_(directory_.directories_on_disk(), mapped_), snapshot_time_(now) {}
+    : directory_(std::move(directory)),
+      durable_(directory_.directories_on_disk(), mapped_),
+      snapshot_time_(now) {}
 
 /// A snapshot is due every 30 s. No program has run since the last call, so the disk's current content is
 /// also its content at each of the snapshot times in between.

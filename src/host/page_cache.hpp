@@ -55,7 +55,8 @@ class PageCache {
   NodeDirectory directory_;
   std::set<ino_t> mapped_;
   SyncedData durable_;  // The state that a power failure would leave.
-  // A snapshot of the disk at `snapshot_time_`, plus later syncs. It replaces `durable_` 30 s after `snapshot_time_`.
+  // A snapshot of the disk at `snapshot_time_`, plus later syncs. It replaces `durable_` 30 s after
+  // `snapshot_time_`.
   std::optional<SyncedData> next_durable_;
   Tick snapshot_time_;
   std::map<ino_t, off_t> resized_;

@@ -23,7 +23,9 @@ namespace hearsay::host {
 /// Registers a thread at its first trapped call, and its process if that is new, too.
 Thread& Supervisor::add_thread(pid_t id) {
   // `pending_thread_` is unset only if the watchdog has given up waiting for the new thread.
-  const pid_t leader = !pending_thread_ ? status_of(id).process : pending_thread_->is_process ? id : pending_thread_->parent->id();
+  const pid_t leader = !pending_thread_              ? status_of(id).process
+                       : pending_thread_->is_process ? id
+                                                     : pending_thread_->parent->id();
   auto& processes = machine_.processes;
   auto found = std::ranges::find(processes, leader, &Process::id);
   if (found == processes.end()) {

@@ -109,8 +109,10 @@ std::shared_ptr<ProcessTable> ProcessTable::create(const Descriptor& users, cons
   std::vector<char> stack(kStackOfInit);
   bool is_ready = false;
   {
-    const std::scoped_lock lock(new_process_mutex());  // Init has copies of Hearsay's descriptors until it replies.
-    if (const pid_t starter = start_helper_process(start_init, &setup, stack, CLONE_VFORK | SIGCHLD); starter > 0)
+    const std::scoped_lock lock(
+        new_process_mutex());  // Init has copies of Hearsay's descriptors until it replies.
+    if (const pid_t starter = start_helper_process(start_init, &setup, stack, CLONE_VFORK | SIGCHLD);
+        starter > 0)
       TEMP_FAILURE_RETRY(waitpid(starter, nullptr, 0));
     close(ends[1]);
     is_ready = await_reply_of_init(ends[0]);

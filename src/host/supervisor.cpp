@@ -217,8 +217,9 @@ bool Supervisor::is_preempted(const Thread& thread) {
   constexpr unsigned kAtWrite = 3;
   constexpr unsigned kElsewhere = 16;
   if (machine_.threads.size() == 1 || !machine_.defers_signals || spinner_ != nullptr) return false;
-  return scheduler_random_() % (trapped_call(thread.call.data.nr, machine_.network != nullptr).is_write ? kAtWrite
-                                                                                             : kElsewhere) ==
+  return scheduler_random_() % (trapped_call(thread.call.data.nr, machine_.network != nullptr).is_write
+                                    ? kAtWrite
+                                    : kElsewhere) ==
          0;
 }
 
@@ -333,7 +334,8 @@ bool Supervisor::schedule_next_thread(const Thread* not_to) {
     if (may_go_on && thread.get() != not_to) candidates_.push_back(thread.get());
   }
   while (!candidates_.empty()) {
-    if (candidates_.size() > 1) std::swap(candidates_.back(), candidates_[scheduler_random_() % candidates_.size()]);
+    if (candidates_.size() > 1)
+      std::swap(candidates_.back(), candidates_[scheduler_random_() % candidates_.size()]);
     Thread& thread = *candidates_.back();
     candidates_.pop_back();
     if (try_to_run(thread)) return true;

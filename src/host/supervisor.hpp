@@ -178,7 +178,8 @@ class Supervisor {
   bool overlapped_ = false;       // Whether a call arrived while another thread was still running.
   std::uint64_t events_ = 0;      // Counts the events that may unblock a waiting call.
   std::uint64_t first_call_ = 0;  // `Machine::calls` at the start of this `run`.
-  std::optional<std::uint64_t> unix_socket_activity_;  // `net::Stack::hidden_work` when the node last became idle.
+  std::optional<std::uint64_t>
+      unix_socket_activity_;           // `net::Stack::hidden_work` when the node last became idle.
   std::uint64_t immediate_calls_ = 0;  // The number of consecutive calls for which `is_immediate` held.
   CallTimeouts call_timeouts_;
   Instant instant_;

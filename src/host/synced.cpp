@@ -285,7 +285,7 @@ void SyncedData::compare(const Kept& directory, const fs::path& path, const Name
     const struct stat is = status_at(each);
     const auto name = directory.names.find(each.filename());
     if (name == directory.names.end() || name->second != is.st_ino) {
-      const char* const what = is_whiteout(is)                  ? "the removal of "
+      const char* const what = is_whiteout(is)                 ? "the removal of "
                                : name == directory.names.end() ? "all of "
                                                                : "the new ";
       losses.push_back(what + shown_path(each));

@@ -36,10 +36,10 @@ struct SyscallWait {
   /// rules.
   std::optional<SyscallResult> (*on_signal)(Syscall& call) = nullptr;
 
-  std::uint64_t futex = 0;       ///< The address of the awaited futex, or 0.
-  bool ends_at_date = false;     ///< Whether the deadline is a wall-clock time, which a clock step moves.
-  bool reads_input = false;      ///< Whether the call reads standard input directly, bypassing the pipe.
-  bool is_parked = false;      ///< Whether this is how a runtime parks a thread that has no work.
+  std::uint64_t futex = 0;           ///< The address of the awaited futex, or 0.
+  bool ends_at_date = false;         ///< Whether the deadline is a wall-clock time, which a clock step moves.
+  bool reads_input = false;          ///< Whether the call reads standard input directly, bypassing the pipe.
+  bool is_parked = false;            ///< Whether this is how a runtime parks a thread that has no work.
   Nanos requested_until = kForever;  ///< The original deadline of Go's sysmon, if it is made to oversleep.
 };
 

@@ -252,7 +252,8 @@ void Supervisor::handle_call_timeout() {
   if (machine_.standard.written() >= written + kFullPipe && computing <= machine_.hangs_after)
     return machine_.standard.widen();
   const Nanos total = call_timeouts_.computed + computing;
-  call_timeouts_.idle = std::exchange(call_timeouts_.last_computed, total) == total ? call_timeouts_.idle + 1 : 0;
+  call_timeouts_.idle =
+      std::exchange(call_timeouts_.last_computed, total) == total ? call_timeouts_.idle + 1 : 0;
   const Thread* asleep = nullptr;
   const Thread* awake = nullptr;
   for (const auto& thread : machine_.threads) {
@@ -275,7 +276,8 @@ void Supervisor::handle_call_timeout() {
       return;
     }
   }
-  if (asleep == nullptr && awake == nullptr && call_timeouts_.in_a_row > kTimeoutsBeforeLostThread) pending_thread_.reset();
+  if (asleep == nullptr && awake == nullptr && call_timeouts_.in_a_row > kTimeoutsBeforeLostThread)
+    pending_thread_.reset();
   if (computing > machine_.hangs_after) throw NeverPauses();
   if (call_timeouts_.idle * kNanosInMillisecond * kCallTimeoutMs > max_idle_time())
     throw_no_progress(max_idle_time(), awake != nullptr ? awake : asleep);

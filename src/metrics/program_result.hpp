@@ -57,7 +57,8 @@ struct RecoveryWaits {
   /// The longest extended wait after which the cluster was correct.
   std::optional<ExtendedWait> needed = {};
   std::optional<ExtendedWait> outlasted = {};  ///< An extended wait after which the cluster still failed.
-  Duration longest_control_wait = 0;  ///< The longest extended recovery period that a control run needed, or 0.
+  Duration longest_control_wait =
+      0;  ///< The longest extended recovery period that a control run needed, or 0.
   /// Whether the cluster was correct at the end for long enough to allow an early end.
   bool has_settled = false;
   bool is_short = false;  ///< Whether the run ended early: see `scenario::RunEnding`.

@@ -63,7 +63,9 @@ class RecoveryMeter {
 
  private:
   bool healed() const { return healed_ != kNever; }
-  bool settled_before_faults(VersionIndex index) const { return index < settled_before_faults_.size() && settled_before_faults_[index]; }
+  bool settled_before_faults(VersionIndex index) const {
+    return index < settled_before_faults_.size() && settled_before_faults_[index];
+  }
 
   bool is_enabled_ = false;
   Tick begin_ = 0;

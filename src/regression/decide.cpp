@@ -270,9 +270,9 @@ Change change_of(const TestedMetric& weighed, Range range, const ComparisonTerms
 
 std::vector<Change> compare(const Samples& stored, const NewRuns& now, const ComparisonTerms& terms) {
   const Samples before = with_masked_signatures(stored, now.outcome);
-  const NodeKind nodes = !now.outcome.programs                 ? NodeKind::built_in
+  const NodeKind nodes = !now.outcome.programs                            ? NodeKind::built_in
                          : scenario::has_background_traffic(now.scenario) ? NodeKind::servers
-                                                               : NodeKind::programs;
+                                                                          : NodeKind::programs;
   const auto weigh = [&](const metrics::Outcome& outcome, verdict::Verdict min_to_hold, Duration slack = 0) {
     const Samples samples = samples_after(before, now.scenario, outcome, min_to_hold, slack);
     std::vector<ComparedMetric> metrics =
@@ -310,8 +310,8 @@ std::vector<Change> compare_samples(const Samples& before, const Samples& now, d
                                     std::size_t stops_before) {
   const ComparisonTerms terms = {.error = error, .stops_before = stops_before};
   std::vector<Change> all;
-  for (const TestedMetric& each :
-       MetricTester(before, now, NodeKind::servers, terms).weigh(metrics_of(before, now, NodeKind::servers, true)))
+  for (const TestedMetric& each : MetricTester(before, now, NodeKind::servers, terms)
+                                      .weigh(metrics_of(before, now, NodeKind::servers, true)))
     all.push_back(change_of(each, {each.statistics, each.statistics}, terms, now.seed));
   return all;
 }

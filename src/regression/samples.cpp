@@ -167,7 +167,7 @@ void add_rate(const scenario::Expectation& rate, const scenario::Scenario& scena
 /// Returns the samples without the latency percentiles. `held` is the lowest verdict at which an expectation
 /// counts as holding.
 Samples samples_without_percentiles(const scenario::Scenario& scenario, const metrics::Outcome& outcome,
-                     Verdict held = Verdict::pass) {
+                                    Verdict held = Verdict::pass) {
   HEARSAY_CHECK(!outcome.interrupted, "only whole runs are compared");
   Samples samples{.seed = outcome.seed, .nodes = outcome.nodes, .versions = scenario.publish.versions};
   samples.committed = committed_by(scenario, outcome, kNever - 1);
@@ -231,7 +231,9 @@ Samples samples_after(const Samples& before, const scenario::Scenario& scenario,
         outcome.programs && before.named.contains(name) && !samples.named.contains(name))
       add_row_of(*metric, *outcome.programs, samples, true);
   if (slack > 0)
-    compensate_for_slack(before, samples_without_percentiles(scenario, verdict::at_best(outcome), Verdict::inconclusive), samples);
+    compensate_for_slack(
+        before, samples_without_percentiles(scenario, verdict::at_best(outcome), Verdict::inconclusive),
+        samples);
   const metrics::Summary summary = metrics::summarize(outcome);
   for (const auto& [name, share] : kLatencyPercentiles) {
     const auto pace = before.pace.find(name);

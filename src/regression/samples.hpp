@@ -22,7 +22,8 @@ inline constexpr double kTimeMargin = 1.1;
 inline constexpr double kMessageMargin = 1.01;
 
 /// The latency percentiles that are compared.
-inline constexpr std::pair<const char*, double> kLatencyPercentiles[] = {{"p50", 0.5}, {"p90", 0.9}, {"p99", 0.99}};
+inline constexpr std::pair<const char*, double> kLatencyPercentiles[] = {
+    {"p50", 0.5}, {"p90", 0.9}, {"p99", 0.99}};
 
 /// The value of a metric in a run that has not evaluated it.
 inline constexpr std::uint64_t kNotEvaluated = std::numeric_limits<std::uint64_t>::max();

@@ -127,8 +127,8 @@ UnpairedTest::UnpairedTest(double error, std::size_t runs, std::size_t stops_bef
 /// reach `kScoreOfHint` with the whole first stage and a full baseline, at the same effect size.
 double UnpairedTest::limit_of_hint(Runs runs) const {
   if (stops_before_ == 0) return base_hint_limit_;
-  return std::max(
-      base_hint_limit_, std::pow(kScoreOfHint, weight(runs.first, runs.second) / weight(kFirstRuns, stops_before_)));
+  return std::max(base_hint_limit_, std::pow(kScoreOfHint, weight(runs.first, runs.second) /
+                                                               weight(kFirstRuns, stops_before_)));
 }
 
 /// Estimates the runs per side that would make `score` significant. It adds a quarter, since a regression
@@ -136,8 +136,8 @@ double UnpairedTest::limit_of_hint(Runs runs) const {
 std::uint64_t UnpairedTest::runs_to_prove(double score, Runs runs) const {
   constexpr double kReserve = 1.25;
   if (score >= 1 || score <= significant_limit_) return 0;
-  return static_cast<std::uint64_t>(
-      std::ceil(kReserve * 2 * weight(runs.first, runs.second) * std::log(significant_limit_) / std::log(score)));
+  return static_cast<std::uint64_t>(std::ceil(kReserve * 2 * weight(runs.first, runs.second) *
+                                              std::log(significant_limit_) / std::log(score)));
 }
 
 Strength UnpairedTest::loss_in(double score, const RunValues& before, const RunValues& now,
@@ -211,7 +211,8 @@ TestStatistics UnpairedTest::weigh(const ComparedMetric& metric) const {
                                       needs_more_old_runs(before, now, margin, metric.alarm.has_value()));
   // A signature has only one threshold, so its score is a true p-value, and needs no stricter limit.
   if (const double score = score_of_gain(metric, before, now); score <= kScoreOfGain)
-    statistics.gain = score <= likely_limit_ || metric.kind == Kind::signature ? Strength::likely : Strength::hint;
+    statistics.gain =
+        score <= likely_limit_ || metric.kind == Kind::signature ? Strength::likely : Strength::hint;
   if (const double error =
           metric.is_fraction() ? std::sqrt(variance_of_mean(before) + variance_of_mean(now)) : 0;
       error > 0)

@@ -139,7 +139,7 @@ Conclusion conclude(const CheckResults& checks) {
   Conclusion conclusion = all.finish(checks.missing, counts_in_words(checks));
   if (!checks.all.empty())
     add_sensitivity_note(std::ranges::max_element(checks.all, {}, &CheckResult::visible_share)->visible_share,
-                      conclusion);
+                         conclusion);
   return conclusion;
 }
 

@@ -9,8 +9,8 @@
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "base/units.hpp"
-#include "faults/traffic_filter.hpp"
 #include "faults/kinds.hpp"
+#include "faults/traffic_filter.hpp"
 #include "faults/wording.hpp"
 #include "report/markdown.hpp"
 
@@ -51,7 +51,8 @@ bool hits_part_of_traffic(const Fault& fault, const scenario::Scenario& scenario
 void add_aimed_faults(const scenario::Scenario& last, const std::vector<std::string>& keys,
                       LossLegend& legend) {
   for (const Fault& fault : last.faults)
-    if (fault.may_drop() && std::ranges::contains(keys, key_of_probability(fault)) && hits_part_of_traffic(fault, last)) {
+    if (fault.may_drop() && std::ranges::contains(keys, key_of_probability(fault)) &&
+        hits_part_of_traffic(fault, last)) {
       legend.notes.push_back(fmt::format(
           "The fault {} hits only a part of the traffic. With its last value, it acts as follows. {}",
           quote(fault.name), printable(faults::description_of(fault, last, false))));

@@ -204,7 +204,8 @@ double bytes_needed(const scenario::Scenario& scenario, bool with_events, double
 
 /// Returns `bytes_needed`, cached so that copies of a scenario that differ only in their seeds are measured
 /// once.
-double measured_once(const scenario::Scenario& scenario, const MemoryFitOptions& how, double enough, double limit) {
+double measured_once(const scenario::Scenario& scenario, const MemoryFitOptions& how, double enough,
+                     double limit) {
   using Identity = std::tuple<std::shared_ptr<const scenario::Table>, double, std::size_t, bool, double>;
   static std::mutex mutex;
   static std::map<Identity, double> known;

@@ -98,8 +98,8 @@ class Batch final : public OrderedPool {
 }  // namespace
 
 /// Wraps `run` in calls of `guard_`. The guard is also called after `CannotRun`, since its own exception may
-/// be the better explanation. The first live run that overloads the machine causes a notice. `has_warned_of_overload_`
-/// needs no lock, because live runs never overlap.
+/// be the better explanation. The first live run that overloads the machine causes a notice.
+/// `has_warned_of_overload_` needs no lock, because live runs never overlap.
 Run LocalRunner::guarded(Run run) {
   return [this, run = std::move(run)](const scenario::Scenario& scenario, engine::Observer& observer) {
     OverloadWatch advising(observer, [&] {

@@ -14,7 +14,8 @@ std::uint32_t processors();
 void on_threads(std::uint64_t threads, const std::function<void()>& work);
 
 /// Calls `each` with 0 … `count` - 1, in any order, on all processors. It uses at most one thread per
-/// `min_calls_per_thread` calls. If calls throw, it rethrows the exception of the call with the lowest number.
+/// `min_calls_per_thread` calls. If calls throw, it rethrows the exception of the call with the lowest
+/// number.
 void parallel_for(std::size_t count, std::size_t min_calls_per_thread,
                   const std::function<void(std::size_t)>& each);
 

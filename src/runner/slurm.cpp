@@ -135,12 +135,13 @@ class JobArray {
       if (interrupted()) throw Interrupted();
       write("tasks", fmt::format("{}\n", shards_));
     }
-    write("job.sh", fmt::format(kJobScript, fmt::arg("variable", kMakerVariable),
-                                fmt::arg("maker", shell_word(plan_.maker)),
-                                fmt::arg("here", shell_word(std::filesystem::current_path())),
-                                fmt::arg("hearsay", shell_word(hearsay_executable())),
-                                fmt::arg("command", plan_.command), fmt::arg("shards", shards_),
-                                fmt::arg("folder", plan_.name), fmt::arg("last_words", plan_.trailing_arguments)));
+    write("job.sh",
+          fmt::format(kJobScript, fmt::arg("variable", kMakerVariable),
+                      fmt::arg("maker", shell_word(plan_.maker)),
+                      fmt::arg("here", shell_word(std::filesystem::current_path())),
+                      fmt::arg("hearsay", shell_word(hearsay_executable())),
+                      fmt::arg("command", plan_.command), fmt::arg("shards", shards_),
+                      fmt::arg("folder", plan_.name), fmt::arg("last_words", plan_.trailing_arguments)));
   }
 
   /// Collects the parts of the tasks that are not in the queue, and returns those tasks that must be
@@ -224,7 +225,8 @@ class JobArray {
     for (const std::string& option : options)
       for (const std::string_view name : {kExclude, std::string_view("-x")})
         if (option.starts_with(name)) excluded = fmt::format("{}{},", kExclude, option.substr(name.size()));
-    if (!excluded_machines_.empty()) options.push_back(fmt::format("{}{}", excluded, fmt::join(excluded_machines_, ",")));
+    if (!excluded_machines_.empty())
+      options.push_back(fmt::format("{}{}", excluded, fmt::join(excluded_machines_, ",")));
     options.insert(options.end(), {"--open-mode=append", "--output=" + pattern_of_logs(plan_.name)});
     return options;
   }
@@ -313,7 +315,7 @@ class JobArray {
   std::set<std::uint32_t> given_up_;
   std::map<std::uint32_t, int> failures_;
   std::map<std::string, std::string> inputs_;  // The initial hash of each input file, by path.
-  std::set<std::string> excluded_machines_;                // The machines that are excluded from submissions.
+  std::set<std::string> excluded_machines_;    // The machines that are excluded from submissions.
 };
 
 }  // namespace

@@ -26,7 +26,7 @@ struct SlurmPlan {
   /// Hearsay's arguments in shell syntax, such as "sweep my.toml". Each task appends --shard, --store and
   /// --jobs.
   std::string command;
-  std::string trailing_arguments = {};            ///< Shell words that go after the appended options.
+  std::string trailing_arguments = {};    ///< Shell words that go after the appended options.
   std::vector<std::string> options = {};  ///< Further options for `sbatch`.
   std::vector<std::string> inputs = {};   ///< Files that the tasks read, and that must not change meanwhile.
 };

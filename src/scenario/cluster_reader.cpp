@@ -31,7 +31,8 @@ void read_group(Member& member, ClusterNames& members, std::vector<InputProblem>
     problems.push_back({where, fmt::format("group {} in [cluster.groups] {}", quote(member.key), why)});
   };
   if (const std::optional<std::string_view> why = refusal_of(member.key)) return refuse(member.where, *why);
-  ParsedValue<Selector> reading = read_with_respelling(selector(SelectorContext::group, members), member.node);
+  ParsedValue<Selector> reading =
+      read_with_respelling(selector(SelectorContext::group, members), member.node);
   if (!reading) refuse(member.node.where, reading.error().why);
   members.groups.emplace(member.key, reading.value_or(Selector{Selector::Kind::ids}));
 }

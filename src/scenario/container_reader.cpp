@@ -82,7 +82,7 @@ std::optional<ImageBuild> read_build(Fields& container, std::vector<InputProblem
 /// search, and ends with the cycle if there is one. `sound` holds the groups that are known to lead to no
 /// cycle.
 bool has_dependency_cycle(const ProgramConfig& programs, const std::string& name,
-                       std::vector<std::string>& chain, std::set<std::string>& sound) {
+                          std::vector<std::string>& chain, std::set<std::string>& sound) {
   const auto group = std::ranges::find(programs.groups, name, &Group::name);
   if (group == programs.groups.end() || !group->server || !group->server->container || sound.contains(name))
     return false;

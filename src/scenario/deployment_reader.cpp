@@ -65,7 +65,8 @@ void read_names(Fields& fields, const ClusterNames& members, ProgramConfig& prog
     };
     const ParsedValue<std::string> name = domain_name().read({{}, Text{each.key, {}}});
     const auto inner = each.node.as<Table>();
-    const ParsedValue<Selector> nodes = read_with_respelling(selector(SelectorContext::nodes, members), each.node);
+    const ParsedValue<Selector> nodes =
+        read_with_respelling(selector(SelectorContext::nodes, members), each.node);
     if (!name)
       refuse(fmt::format("must be {}", kADomainName));
     else if (inner != nullptr || (nodes && nodes->random()))

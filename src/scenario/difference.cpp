@@ -19,7 +19,8 @@ Table differing_keys(const Table& whole, const Table& base, bool of_sections, bo
     if (table == nullptr || inherited == nullptr || of_entries ||
         !(of_sections || is_merged_by_key(member.key)))
       own.put(member);
-    else if (Table inner = differing_keys(*table, *inherited, false, !of_sections && member.key != "container");
+    else if (Table inner =
+                 differing_keys(*table, *inherited, false, !of_sections && member.key != "container");
              !inner.members.empty())
       own.put({member.key, member.where, {member.node.where, std::move(inner)}});
   }

@@ -48,7 +48,8 @@ struct SecretSite {
   bool reaches_program;
 };
 
-constexpr std::size_t kMinDistinctiveLength = 12;  // A secret of this length does not occur in a setting by chance.
+constexpr std::size_t kMinDistinctiveLength =
+    12;  // A secret of this length does not occur in a setting by chance.
 
 /// Returns the smallest number that counts as a secret under `key`. Except for passwords, a small number is
 /// probably a size or a count.
@@ -75,7 +76,8 @@ void collect_secret_sites(Node& node, const std::string& key, bool reaches, std:
   if (auto* const array = std::get_if<Array>(&node.value)) {
     std::string option;  // The previous element. If it is an option, the current one is its value.
     for (Node& each : *array) {
-      collect_secret_sites(each, option.starts_with('-') && !option.contains('=') ? option : key, reaches, all);
+      collect_secret_sites(each, option.starts_with('-') && !option.contains('=') ? option : key, reaches,
+                           all);
       option = !each.is<Text>() ? "" : each.text();
     }
   }

@@ -87,7 +87,8 @@ void drop_inapplicable_parameters(Table& tree, const Registry& known) {
   if (gossip == nullptr) return;
   Table set = *gossip;
   std::erase_if(set.members, [](const Member& each) { return !is_setting(each.where); });
-  drop_inapplicable_parameters(*gossip, set, known, [](const Member& each) { return !is_setting(each.where); });
+  drop_inapplicable_parameters(*gossip, set, known,
+                               [](const Member& each) { return !is_setting(each.where); });
 }
 
 void drop_inapplicable_parameters(Table& base, Table& over, const Registry& known) {

@@ -44,7 +44,8 @@ std::vector<NodeId> targets_among(const ProgramConfig& programs, NodeId nodes) {
   std::vector<NodeId> all(nodes);
   std::iota(all.begin(), all.end(), NodeId{0});
   std::vector<NodeId> some = all;
-  std::erase_if(some, [&](NodeId node) { return programs.server && !is_under_test(server_of(programs, node)); });
+  std::erase_if(some,
+                [&](NodeId node) { return programs.server && !is_under_test(server_of(programs, node)); });
   return some.size() < 2 ? all : some;
 }
 

@@ -18,7 +18,8 @@
 namespace hearsay::scenario {
 namespace {
 
-constexpr std::string_view kWordCharacters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_";
+constexpr std::string_view kWordCharacters =
+    "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_";
 constexpr std::size_t kNowhere = std::string_view::npos;
 
 constexpr std::string_view kDigitCharacters = "0123456789";
@@ -335,9 +336,9 @@ std::optional<PortAfterList> port_after_list(std::string_view text, bool is_comm
     const std::optional<Braces> list = braces_at(text, at, is_command);
     if (!list || !is_list(list->word) || list->end + 1 >= text.size() || text[list->end] != ':') continue;
     const std::optional<Braces> placeholder = braces_at(text, list->end + 1, is_command);
-    const std::size_t end = placeholder
-                                ? placeholder->end
-                                : std::min(text.find_first_not_of(kDigitCharacters, list->end + 1), text.size());
+    const std::size_t end =
+        placeholder ? placeholder->end
+                    : std::min(text.find_first_not_of(kDigitCharacters, list->end + 1), text.size());
     if (end == list->end + 1) continue;
     return PortAfterList{
         .written = std::string(text.substr(at, end - at)),
@@ -356,12 +357,13 @@ bool has_target(const RequestSpec& request, const Values& values) {
 }
 
 std::string_view intended_placeholder(std::string_view word, const std::vector<std::string_view>& names) {
-  constexpr std::array<std::pair<std::string_view, std::string_view>, 6> kPlaceholderAliases = {{{"ip", "address"},
-                                                                                   {"host", "address"},
-                                                                                   {"addr", "address"},
-                                                                                   {"node", "name"},
-                                                                                   {"index", "id"},
-                                                                                   {"folder", "dir"}}};
+  constexpr std::array<std::pair<std::string_view, std::string_view>, 6> kPlaceholderAliases = {
+      {{"ip", "address"},
+       {"host", "address"},
+       {"addr", "address"},
+       {"node", "name"},
+       {"index", "id"},
+       {"folder", "dir"}}};
   const std::string small = lower_case(word);
   for (const auto& [said, name] : kPlaceholderAliases)
     if (small == said && std::ranges::contains(names, name)) return name;

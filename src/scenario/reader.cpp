@@ -359,7 +359,7 @@ Scenario read(const std::filesystem::path& path, const Registry& known,
 }
 
 std::string effective_toml(const std::filesystem::path& path, const Registry& known,
-                          const std::vector<std::string>& settings, const std::optional<std::string>& text) {
+                           const std::vector<std::string>& settings, const std::optional<std::string>& text) {
   Table tree = text ? parse_toml(*text, path.string()) : load(path, known).tree;
   std::vector<InputProblem> problems;
   apply(settings, tree, known, problems);

@@ -74,8 +74,8 @@ std::vector<Fault> read_faults(Array& rules, const Scenario& scenario, const Reg
 /// scenario's name. `read_text` reads the same scenario from the result, except for locations. If `text` is
 /// set, it is used instead of the file's contents.
 std::string effective_toml(const std::filesystem::path& path, const Registry& known,
-                          const std::vector<std::string>& settings,
-                          const std::optional<std::string>& text = {});
+                           const std::vector<std::string>& settings,
+                           const std::optional<std::string>& text = {});
 
 /// Like `read`, but from a tree that extends nothing, such as `Scenario::written`.
 Scenario read_tree(Table tree, const std::string& file, const Registry& known,

@@ -24,7 +24,8 @@ namespace {
 
 constexpr const char* kKeyOfSecrets = "secrets";
 constexpr std::size_t kMaxSources = 16;
-constexpr std::size_t kMinDistinctiveLength = 8;  // A secret of this length is not part of another word by chance.
+constexpr std::size_t kMinDistinctiveLength =
+    8;  // A secret of this length is not part of another word by chance.
 
 std::optional<std::string> inherited_variable(const std::string& name) {
   const char* const value = std::getenv(name.c_str());

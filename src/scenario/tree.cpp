@@ -51,7 +51,7 @@ void merge_tables(Table& base, Table&& over, bool of_sections, bool of_entries =
     } else if (is_section && !of_entries && std::holds_alternative<Table>(same->node.value) &&
                std::holds_alternative<Table>(member.node.value)) {
       merge_tables(std::get<Table>(same->node.value), std::move(std::get<Table>(member.node.value)), false,
-               !of_sections && member.key != "container");
+                   !of_sections && member.key != "container");
       same->where = member.where;
       same->node.where = member.node.where;
     } else {

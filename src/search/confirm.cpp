@@ -28,8 +28,9 @@ std::optional<metrics::ExtendedWait> overtime_in(const TestResult& result) {
 /// does not extend its waits, and could not reproduce the result otherwise.
 void apply_needed_recovery_period(Confirmation& run) {
   const metrics::RecoveryWaits& waits = run.result.run_result().waits;
-  const Duration needed = std::max({run.waited ? run.waited->recovery_period : 0,
-                                    waits.needed ? waits.needed->recovery_period : 0, waits.longest_control_wait});
+  const Duration needed =
+      std::max({run.waited ? run.waited->recovery_period : 0,
+                waits.needed ? waits.needed->recovery_period : 0, waits.longest_control_wait});
   if (needed <= run.test.recovery_period()) return;
   run.test.test.recovery_period = needed;
   run.test.test.budget.reset();
@@ -127,7 +128,7 @@ std::optional<Confirmation> Confirmer::test(const Test& test, std::optional<RunE
 
 /// Reruns each unconfirmed hang with the full timeout, and returns whether all of them recur.
 bool Confirmer::are_hangs_confirmed(const Test& test, const scenario::Scenario& scenario,
-                               const TestResult& result) {
+                                    const TestResult& result) {
   for (const verdict::Failure& bug : result.bugs) {
     if (!has_short_hangs() || !bug.is_hang() || confirmed_hangs_.contains(bug.signature())) continue;
     runner::ProgressLine line(listener_);
@@ -154,7 +155,8 @@ bool Confirmer::has_unrecorded_bug(const TestResult& result) const {
 
 bool Confirmer::needs_longer_wait(const Confirmation& run) const {
   return !run.waited && run.result.missing() > 0 && !run.result.outcome.lag &&
-         (keeps_going_ || !has_lasting_failure(run.result)) && (run.test.is_fixed() || has_unrecorded_bug(run.result));
+         (keeps_going_ || !has_lasting_failure(run.result)) &&
+         (run.test.is_fixed() || has_unrecorded_bug(run.result));
 }
 
 /// Runs the test again with the growing recovery periods that `checks::WaitExtension` chooses.

@@ -119,7 +119,8 @@ class Confirmer {
   // The recorded bugs: each signature, and whether it is new (not `[[known]]`).
   std::set<std::pair<std::string, bool>> seen_;
   std::vector<std::string> with_kinds_;  // The signatures of new failures that name their kinds of fault.
-  std::set<std::string> confirmed_hangs_;     // The signatures of the hangs that have outlasted the full timeout.
+  std::set<std::string>
+      confirmed_hangs_;  // The signatures of the hangs that have outlasted the full timeout.
   // By signature stem: the longest time that a cluster took to recover from that finding.
   std::map<std::string, Duration> recovered_after_;
   Duration recovery_period_ = std::max(

@@ -258,7 +258,8 @@ void note_coverage(const Test& test, const TestResult& result, const TryPlan& pl
     const scenario::Node* const pinned = test.test.choice_of(knob);
     counts.counts[{Category::knob, text_of(knob, pinned == nullptr ? knob.choices.front() : *pinned)}] = 1;
   }
-  if (test.name == kSearch && test.is_expensive_test && test.test.steps_end() > 15 * kMinute && !result.fails())
+  if (test.name == kSearch && test.is_expensive_test && test.test.steps_end() > 15 * kMinute &&
+      !result.fails())
     counts.counts[{Category::feature, kMarathon}] = 1;
 }
 

@@ -19,8 +19,8 @@ bool sends_rarely(const TestResult& result) {
 }
 
 /// Whether the faults hit nothing although a longer one might: the nodes do send messages, or are servers
-/// that may send later. Tests with `is_expensive_test` are excluded, since they are long already and their faults may
-/// repeat.
+/// that may send later. Tests with `is_expensive_test` are excluded, since they are long already and their
+/// faults may repeat.
 bool misses(const Test& test, const TestResult& result) {
   const std::vector<metrics::FaultHits>& faults = result.outcome.faults;
   return !test.is_expensive_test && !test.test.steps.empty() && result.is_evaluated() &&

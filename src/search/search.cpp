@@ -55,7 +55,9 @@ bool Search::has_done_enough() const { return work_ >= enough_work_; }
 
 /// A verdict needs all fixed tests. So until those are done, the search may use only the first third of the
 /// time.
-bool Search::is_out_of_time() { return tester_.runner.share_of_time() * (are_fixed_tests_done_ ? 1 : 3) >= 1; }
+bool Search::is_out_of_time() {
+  return tester_.runner.share_of_time() * (are_fixed_tests_done_ ? 1 : 3) >= 1;
+}
 
 bool Search::should_continue() {
   return rounds_done_ < max_rounds_ && !tester_.must_stop() && !has_done_enough() && !is_out_of_time() &&
@@ -67,11 +69,11 @@ double Search::share_done(std::uint64_t work_of_fixed_tests, double share_of_fix
   if (plan_.is_by_clock) return tester_.runner.share_of_time();
   const double rows = static_cast<double>(work_of_fixed_tests) / share_of_fixed_tests;
   const auto rounds = static_cast<double>(rounds_done_);
-  const double own =
-      plan_.rounds
-          ? static_cast<double>(max_rounds_) * std::max(static_cast<double>(work_) / std::max(rounds, 1.0),
-                                                        static_cast<double>(profile.work_of_run))
-          : std::max(static_cast<double>(usual_work()), static_cast<double>(profile.work_with_fixed_tests) - rows);
+  const double own = plan_.rounds ? static_cast<double>(max_rounds_) *
+                                        std::max(static_cast<double>(work_) / std::max(rounds, 1.0),
+                                                 static_cast<double>(profile.work_of_run))
+                                  : std::max(static_cast<double>(usual_work()),
+                                             static_cast<double>(profile.work_with_fixed_tests) - rows);
   return static_cast<double>(work_of_fixed_tests + work_) / std::max(rows + own, 1.0);
 }
 
@@ -115,8 +117,8 @@ Test Search::build_test(std::uint64_t round) const {
 
   const std::uint64_t budget =
       testgen::turn_of(catalog_.scale, testgen::number_of_run(test.test.seed)).lap->budget;
-  const std::uint64_t max =
-      std::max(usual_work(), 8 * tester_.fault_free_work) * (test.is_expensive_test ? 100 : 1 + round / kRunsToGrow);
+  const std::uint64_t max = std::max(usual_work(), 8 * tester_.fault_free_work) *
+                            (test.is_expensive_test ? 100 : 1 + round / kRunsToGrow);
   test.test.budget = budget == 0 ? std::min(max, tester_.budget_by_time(test))
                                  : (test.is_expensive_test ? 8 : 1) * budget + 2 * tester_.fault_free_work;
   return test;

@@ -138,7 +138,8 @@ void Tester::note_failure(Counterexample failure, record::Reproducer reproducer,
   reproducer.names_a_symptom = failure.names_a_symptom;
   const auto earlier = std::ranges::find(trial.failures, failure.bug, &Counterexample::bug);
   const bool is_first = earlier == trial.failures.end();
-  is_pointless_to_continue |= failure.is_new() && (failure.test.test.steps.empty() || !trial.has_virtual_time);
+  is_pointless_to_continue |=
+      failure.is_new() && (failure.test.test.steps.empty() || !trial.has_virtual_time);
   if (!is_first && (!is_simpler(failure.test, earlier->test) || earlier->is_examined)) return;
   Test test = failure.test;
   if (failure.waited) {

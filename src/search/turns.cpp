@@ -157,8 +157,9 @@ class Turns final : private runner::RunWatcher {
 
   void announce(std::size_t index, runner::ProgressLine& line) {
     if (index >= turns_.size() || skips(index)) return;
-    const double share_of_fixed_tests = static_cast<double>(size_done_ + 1) / static_cast<double>(size_of_fixed_tests_ + 1);
-    tester_.listener.advanced(search_                          ? search_->share_done(fixed_tests_.work(), share_of_fixed_tests)
+    const double share_of_fixed_tests =
+        static_cast<double>(size_done_ + 1) / static_cast<double>(size_of_fixed_tests_ + 1);
+    tester_.listener.advanced(search_ ? search_->share_done(fixed_tests_.work(), share_of_fixed_tests)
                               : tester_.trial.has_virtual_time ? share_of_fixed_tests / 2
                                                                : share_of_fixed_tests);
     const Turn& turn = turns_[index];

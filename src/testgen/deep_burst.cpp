@@ -152,7 +152,7 @@ class DeepBurstGenerator {
     add(choice);
     if (choice.generator->kind->known.effect == Effect::stops && odds().prelude.occurs(random, "prelude"))
       odds().impairs.occurs(random, "impairs") ? draw_impairment(random.of("prelude"))
-                                              : draw_prelude(random.of("prelude"));
+                                               : draw_prelude(random.of("prelude"));
   }
 
   /// Picks one of `effects`, and returns a step generator for it, or null if the catalog has none.

@@ -51,8 +51,8 @@ class Generator {
   }
 
   TestCase run() {
-    const StepGenerators lasting =
-        step_generators([](const StepGenerator* generator) { return generator->generator->suits_long_runs; }, false);
+    const StepGenerators lasting = step_generators(
+        [](const StepGenerator* generator) { return generator->generator->suits_long_runs; }, false);
     if (shape_.steps == Steps::long_fault && !lasting.empty())
       return draw_long_fault(*lasting[turn_.count / 2 % lasting.size()]);
     if (shape_.steps == Steps::pairs && !catalog_.pairs.empty()) return draw_run_of_pairs();
@@ -220,7 +220,8 @@ class Generator {
     test_.nodes = catalog_.nodes.value_or(nodes.drawn(random_, "nodes") + more_nodes);
     const NodeId late = step_generators(joins).empty() ? 0 : std::min(wanted_late, test_.nodes - 1);
     members_ = std::max(std::min(kToForm, test_.nodes - std::min<NodeId>(late, 1)), test_.nodes - late);
-    max_destroyed_ = std::min<NodeId>(catalog_.program.search.destroys.value_or(kMaxNodes), (members_ - 1) / 2);
+    max_destroyed_ =
+        std::min<NodeId>(catalog_.program.search.destroys.value_or(kMaxNodes), (members_ - 1) / 2);
 
     if (!scale_.topologies.empty() && test_.find("nodes", "topology") == nullptr)
       if (const std::string_view topology = any_of(scale_.topologies, random_, "topology"); !topology.empty())
@@ -231,12 +232,14 @@ class Generator {
 
     const StepGenerators ordinary = placed(Place::anywhere);
     next_lead_ = turn_.count * ((shape_.rounds.max * shape_.chains.max + 1) / 2);
-    std::ranges::copy_if(ordinary, std::back_inserter(non_lead_generators_), [&](const StepGenerator* generator) {
-      return generator->generator->suits_long_runs ||
-             odds().generator_in_run.occurs(random_, generator->generator->name);
-    });
+    std::ranges::copy_if(ordinary, std::back_inserter(non_lead_generators_),
+                         [&](const StepGenerator* generator) {
+                           return generator->generator->suits_long_runs ||
+                                  odds().generator_in_run.occurs(random_, generator->generator->name);
+                         });
     if (non_lead_generators_.empty()) non_lead_generators_ = ordinary;
-    cut_generators_ = step_generators([](const StepGenerator* generator) { return generator->generator->suits_long_runs; });
+    cut_generators_ =
+        step_generators([](const StepGenerator* generator) { return generator->generator->suits_long_runs; });
   }
 
   void draw_chains(const RandomSource& random, std::uint64_t rounds_left) {
@@ -317,7 +320,8 @@ class Generator {
       return;
     const Duration later = has_bursts ? random.time("after at", scale_.turn / 10, 2 * scale_.turn)
                                       : random.time("after at", 3 * scale_.turn, 4 * scale_.turn);
-    builder_.add(any_of(all, random, "after")->step(random, builder_.context_for(dead, longest_), at + later));
+    builder_.add(
+        any_of(all, random, "after")->step(random, builder_.context_for(dead, longest_), at + later));
   }
 
   /// Usually adds a step, such as a DNS fault, that begins at `at` together with `lead`, the step that kills
@@ -339,8 +343,8 @@ class Generator {
   Duration draw_chain(const RandomSource& random, const StepGenerator& lead, NodeId focus, Duration begin,
                       bool is_alone = false) {
     const std::uint64_t steps = is_alone || non_lead_generators_.empty() ? 1
-                                : joins(&lead)            ? shape_.steps_of_chain.max
-                                                          : shape_.steps_of_chain.drawn(random, "steps");
+                                : joins(&lead) ? shape_.steps_of_chain.max
+                                               : shape_.steps_of_chain.drawn(random, "steps");
     const std::uint64_t index = joins(&lead) ? 0 : random.number("place", 0, steps - 1);
     Duration at = begin + random.any_time("at", longest_ / scale_.start_part);
     Duration lead_at = at;
@@ -348,10 +352,12 @@ class Generator {
     for (std::uint64_t i = 0; i < steps; ++i) {
       const RandomSource own = random.of(fmt::format("step {}", i));
       const bool cuts = joins(&lead) && !cut_generators_.empty() && odds().cut_after_join.occurs(own, "cuts");
-      const StepGenerator& generator = i == index ? lead : *any_of(cuts ? cut_generators_ : non_lead_generators_, own, "way");
-      const Duration length = (joins(&lead) ? odds().short_after_join : odds().short_step).occurs(own, "short")
-                                  ? own.any_time("length", longest_)
-                                  : own.time("length", longest_ / 2, longest_);
+      const StepGenerator& generator =
+          i == index ? lead : *any_of(cuts ? cut_generators_ : non_lead_generators_, own, "way");
+      const Duration length =
+          (joins(&lead) ? odds().short_after_join : odds().short_step).occurs(own, "short")
+              ? own.any_time("length", longest_)
+              : own.time("length", longest_ / 2, longest_);
       const bool strays = i != index && !joins(&lead) && odds().other_node.occurs(own, "strays");
       const faults::GeneratorContext here =
           builder_.context_for(strays ? builder_.any_node(own, "node") : focus, length);
@@ -380,7 +386,8 @@ class Generator {
   TestCase& test_ = builder_.test;
   NodeId& members_ = builder_.members;
   NodeId max_destroyed_ = 0;  // How many nodes this run may kill permanently or wipe.
-  StepGenerators non_lead_generators_;  // A random subset of the generators, for the non-lead steps of chains.
+  StepGenerators
+      non_lead_generators_;  // A random subset of the generators, for the non-lead steps of chains.
   // Generators that cut a node off from others.
   StepGenerators cut_generators_;
   std::uint64_t next_lead_ = 0;

@@ -74,7 +74,8 @@ class LoadGenerator {
       if (test_.interval > 0 && !odds().aims_at_write.occurs(own, "aims")) continue;
       const Duration write = test_.interval == 0 ? 0 : (at / test_.interval + 1) * test_.interval;
       const Duration aimed = std::max<Duration>(
-          write + (odds().before_write.occurs(own, "before") ? -1 : own.any_time("after", 200 * kMillisecond)),
+          write +
+              (odds().before_write.occurs(own, "before") ? -1 : own.any_time("after", 200 * kMillisecond)),
           0);
       for (TestStep& step : std::span(test_.steps).subspan(chains_[i], chains_[i + 1] - chains_[i]))
         if (step.effect != scenario::Effect::settles) step.set_at(step.at() + aimed - at);

@@ -317,7 +317,8 @@ class Minimizer {
     constexpr Duration kSlower = 3;
     std::vector<TestCase> smaller;
     for (std::int64_t less = 1; less <= 3 && test_.versions > 3; ++less)
-      for (TestStep& step : smaller.emplace_back(with_writes(test_, less, kSlower * test_.writes_end())).steps)
+      for (TestStep& step :
+           smaller.emplace_back(with_writes(test_, less, kSlower * test_.writes_end())).steps)
         for (Duration* const time : {&step.window.at, &step.window.every}) *time *= kSlower;
     candidates_.take_first(smaller);
   }

@@ -120,8 +120,8 @@ class PairGenerator {
     Duration at = next_round();
     if (interval > 0) at = (at / interval + 1) * interval;
     if (loss != catalog_.generators.end())
-      builder_.add(
-          loss->step(random, builder_.context_for(focus(), kSecond), at - kMillisecond).set("probability", 1.0));
+      builder_.add(loss->step(random, builder_.context_for(focus(), kSecond), at - kMillisecond)
+                       .set("probability", 1.0));
     for (std::size_t i = 0; action != catalog_.generators.end() && i < 2; ++i)
       builder_.add(action->step(random.of(std::to_string(i)), builder_.context_for(order_.at(i), 0),
                                 at + static_cast<Duration>(i) * builder_.exchange));

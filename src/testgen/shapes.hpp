@@ -191,7 +191,8 @@ struct SharedOdds {
   OneIn background = {3};   ///< A fault on messages or threads lasts for the whole burst.
   /// A burst is not followed by operator actions.
   OneIn no_actions = {4};
-  OneIn actions_without_cut = {4};  ///< Those actions run without a partition that drops their first messages.
+  OneIn actions_without_cut = {
+      4};  ///< Those actions run without a partition that drops their first messages.
   NumberRange workers = {1, 4};
   /// The relative weights of a step's target: the focus node, its peer, or any node.
   std::uint64_t on_focus = 3;

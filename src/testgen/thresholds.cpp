@@ -100,8 +100,9 @@ void Thresholds::shorten_steps() {
 void Thresholds::write_less() {
   constexpr std::int64_t kFew = 50;
   if (std::cmp_less_equal(test_.versions, kFew)) return;
-  find({Category::writes, static_cast<std::int64_t>(test_.versions)}, {20, kFew, 150, 400}, 1,
-       [end = test_.writes_end()](TestCase& test, std::int64_t less) { test = with_writes(test, less, end); });
+  find(
+      {Category::writes, static_cast<std::int64_t>(test_.versions)}, {20, kFew, 150, 400}, 1,
+      [end = test_.writes_end()](TestCase& test, std::int64_t less) { test = with_writes(test, less, end); });
   std::erase_if(found_,
                 [&](const Threshold& each) { return each.of == Category::writes && each.passes < kFew; });
 }

@@ -50,9 +50,11 @@ std::vector<RawEvent> raw_events_of(const metrics::RunLog& run_log, NodeId node,
 /// lines of the same instant, and an end after them.
 void add_incarnations(const metrics::RunLog& run_log, NodeId node, Tick since, std::vector<RawEvent>& all) {
   const auto add = [&](RawEvent raw_event) {
-    const auto place = raw_event.of == RawEvent::Category::end ? std::ranges::upper_bound(all, raw_event.at, {}, &RawEvent::at)
-                                                      : std::ranges::lower_bound(all, raw_event.at, {}, &RawEvent::at);
-    if (raw_event.at >= std::max<Tick>(since, 0) && raw_event.at != kNever) all.insert(place, std::move(raw_event));
+    const auto place = raw_event.of == RawEvent::Category::end
+                           ? std::ranges::upper_bound(all, raw_event.at, {}, &RawEvent::at)
+                           : std::ranges::lower_bound(all, raw_event.at, {}, &RawEvent::at);
+    if (raw_event.at >= std::max<Tick>(since, 0) && raw_event.at != kNever)
+      all.insert(place, std::move(raw_event));
   };
   const metrics::RunLog::ProcessRun* before = nullptr;
   for (const metrics::RunLog::ProcessRun& incarnation : run_log.processes) {
@@ -135,11 +137,13 @@ std::vector<LogEvent> Contrast::differences(const PassingRun& passing, NodeId no
     add_surplus(both.second, both.first, passing.end, '-', found);
   }
   // The events of one run are stored in one vector, so comparing their addresses preserves their order.
-  std::ranges::sort(found, {},
-                    [](const Surplus& each) { return std::tuple(each.raw_event->at, each.sign, each.raw_event); });
+  std::ranges::sort(found, {}, [](const Surplus& each) {
+    return std::tuple(each.raw_event->at, each.sign, each.raw_event);
+  });
   std::vector<LogEvent> kept;
   for (std::size_t events = 0; const auto& [raw_event, sign, more] : found) {
-    if (raw_event->at > until_ || (raw_event->of == RawEvent::Category::connection && ++events > kMaxEvents)) continue;
+    if (raw_event->at > until_ || (raw_event->of == RawEvent::Category::connection && ++events > kMaxEvents))
+      continue;
     kept.push_back(raw_event->shown(sign));
     if (more > 0) kept.back().text += fmt::format("  (and {} more like this)", more);
   }
@@ -159,7 +163,8 @@ std::vector<LogEvent> Contrast::last_lines(NodeId node) {
     const bool is_first_banner = all[index].at <= 0 && banner_.contains(message);
     if (!is_first_banner && ++times[message] <= kMaxOfAKind) chosen.insert(index);
   };
-  const auto restart = std::ranges::find(all.rbegin(), all.rend(), RawEvent::Category::restart, &RawEvent::of);
+  const auto restart =
+      std::ranges::find(all.rbegin(), all.rend(), RawEvent::Category::restart, &RawEvent::of);
   if (restart != all.rend()) {
     const auto first = static_cast<std::size_t>(all.rend() - restart - 1);
     for (std::size_t index = first;

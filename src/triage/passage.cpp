@@ -77,7 +77,7 @@ std::string TimelineWording::sentence(const TimelinePassage& passage) const {
                        named(scenario_, {event.to}), passage.fate.empty() ? "it arrives" : passage.fate);
   const workload::Kind& kind = workload::kind_named(scenario_.programs.workload);
   if (passage.times > 1 && !carries_version(event))
-    return scenario::generates_own_writes(scenario_)            ? "the program makes a write"
+    return scenario::generates_own_writes(scenario_)      ? "the program makes a write"
            : kind.is_sum()                                ? "a client adds a number"
            : version_ == 0 || scenario::is_map(scenario_) ? "a client writes"
                                                           : "a client makes another write";

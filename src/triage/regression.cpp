@@ -102,7 +102,8 @@ std::string unshrunk_test(const scenario::Scenario& original, const GuardedBug& 
 }
 
 std::optional<ReproductionRate> reproduction_rate_of(runner::Runner& runner, const scenario::Scenario& test,
-                                            const std::string& signature, runner::Listener& listener) {
+                                                     const std::string& signature,
+                                                     runner::Listener& listener) {
   // With this many hits, the test misses the bug in another build less than 1% of the time.
   constexpr std::uint32_t kEnough = 5;
   constexpr std::uint32_t kMaxRuns = 160;

@@ -53,7 +53,7 @@ struct ReproductionRate {
 /// Runs a regression test with more and more seeds, until several runs have shown the bug with this
 /// signature, or a limit is reached. Returns nothing if interrupted. Rethrows any exception of a run.
 std::optional<ReproductionRate> reproduction_rate_of(runner::Runner& runner, const scenario::Scenario& test,
-                                            const std::string& signature,
-                                            runner::Listener& listener = runner::nobody());
+                                                     const std::string& signature,
+                                                     runner::Listener& listener = runner::nobody());
 
 }  // namespace hearsay::triage

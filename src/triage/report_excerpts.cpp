@@ -141,11 +141,13 @@ std::string ReportExcerpts::answers() const {
     std::string answers;
     for (const NodeId node : nodes) {
       if (has_steps)
-        answers += answer_of(run_log, node, key, *ask, kBeforeAllTime, first_step - 1, "before the first step");
-      answers += answer_of(run_log, node, key, *ask, has_steps ? first_step : kBeforeAllTime, shows, "at the end");
-      if (passing && ask->every > 0 && text.empty())
         answers +=
-            answer_of(*passing->run_log, node, key, *ask, kBeforeAllTime, kNever, "at the end of the run that passes");
+            answer_of(run_log, node, key, *ask, kBeforeAllTime, first_step - 1, "before the first step");
+      answers +=
+          answer_of(run_log, node, key, *ask, has_steps ? first_step : kBeforeAllTime, shows, "at the end");
+      if (passing && ask->every > 0 && text.empty())
+        answers += answer_of(*passing->run_log, node, key, *ask, kBeforeAllTime, kNever,
+                             "at the end of the run that passes");
     }
     std::string request =
         secret_mask().text(scenario::filled(ask->text + ' ' + ask->body, {scenario.programs.values}));

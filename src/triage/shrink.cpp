@@ -258,10 +258,11 @@ testgen::TestCase without_idle_steps(const testgen::TestCase& test, const metric
 /// Returns how long the target must persist in candidates on the next attempt, after the cluster has
 /// recovered in the supposedly smallest run. `kNever` means the whole recovery period.
 Duration longer_persistence(Duration before, const verdict::Failure& target,
-                        const metrics::RecoveryWaits& waits) {
+                            const metrics::RecoveryWaits& waits) {
   const auto recovered = waits.recovered_after.find(checks::stem_of(target.finding));
-  return recovered == waits.recovered_after.end() ? kNever
-                                                  : std::max(2 * before, min_persistence_after(recovered->second));
+  return recovered == waits.recovered_after.end()
+             ? kNever
+             : std::max(2 * before, min_persistence_after(recovered->second));
 }
 
 }  // namespace
@@ -296,8 +297,8 @@ std::optional<ShrinkResult> shrink(runner::Runner& runner, const scenario::Scena
   if (scenario.programs.server) runs.shorten_endings(test, outcome.programs.value().waits.has_settled);
   testgen::MinimalTestCase minimal =
       testgen::minimize(without_idle_steps(test, outcome, runs), runs,
-                        {scenario::has_background_traffic(first), plan.keeps_nodes, outcome.programs.has_value(),
-                         first.programs.groups_differ, first.programs});
+                        {scenario::has_background_traffic(first), plan.keeps_nodes,
+                         outcome.programs.has_value(), first.programs.groups_differ, first.programs});
   const bool is_spent = runs.is_spent();
   runs.confirm(minimal.thresholds);
   ShrinkResult found = {.thresholds = std::move(minimal.thresholds), .steps = std::move(minimal.steps)};

@@ -17,8 +17,8 @@ struct Stake {
 // the values are far above the bound or vary little. Spacing the stakes by a factor of two loses at most a
 // fifth of the growth rate of the best stake.
 constexpr std::array kPartialStakes = {1.0 / 4096, 1.0 / 2048, 1.0 / 1024, 1.0 / 512, 1.0 / 256, 1.0 / 128,
-                                  1.0 / 64,   1.0 / 32,   1.0 / 16,   1.0 / 8,   1.0 / 4,   1.0 / 2,
-                                  3.0 / 4,    7.0 / 8,    15.0 / 16,  31.0 / 32, 63.0 / 64};
+                                       1.0 / 64,   1.0 / 32,   1.0 / 16,   1.0 / 8,   1.0 / 4,   1.0 / 2,
+                                       3.0 / 4,    7.0 / 8,    15.0 / 16,  31.0 / 32, 63.0 / 64};
 constexpr double kWeightOfFullStake = 0.5;
 constexpr auto kStakes = [] {
   std::array<Stake, kPartialStakes.size() + 1> stakes{};

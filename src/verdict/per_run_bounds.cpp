@@ -293,7 +293,7 @@ std::string with_explanation(const Condition& condition, double value, const std
 /// Explains why a count of 0 is no evidence that the check held: the check does not apply, or its violations
 /// were tolerated. Returns nothing if the 0 is real evidence.
 std::optional<std::string> why_zero_is_no_evidence(const checks::MetricSpec& metric,
-                                                 const metrics::ProgramResult& run_result) {
+                                                   const metrics::ProgramResult& run_result) {
   if (const auto why = run_result.inapplicable.find(metric.name); why != run_result.inapplicable.end())
     return "does not apply: " + why->second;
   if (!checks::has_waivers(metric.name, run_result)) return std::nullopt;
@@ -405,7 +405,8 @@ void evaluate_per_run_bound(const Scenario& scenario, std::size_t expectation, c
   if (worst.verdict == Verdict::inconclusive) evaluated.why += "; " + why_unsure(scenario, outcome);
   if (condition.metric == MetricId::lost && evaluated.verdict == Verdict::pass)
     evaluated.why += other_lost_versions(condition, outcome, evaluated.during);
-  if (worst.verdict != Verdict::fail || !outcome.interrupted || !may_hold_if_continued(condition, value)) return;
+  if (worst.verdict != Verdict::fail || !outcome.interrupted || !may_hold_if_continued(condition, value))
+    return;
   // Only the last run was interrupted, so a failure in an earlier run stands.
   if (worst_of(condition, std::span(runs).first(runs.size() - 1)).verdict == Verdict::fail) return;
   evaluated.verdict = Verdict::inconclusive;

@@ -163,7 +163,8 @@ Outcome at_worst(const Outcome& outcome) {
   const std::uint64_t more = max_externally_caused_messages(outcome) + outcome.near_windows.sent;
   const auto add = [=](std::uint64_t& count) { count += count > 0 || may_do_more ? more : 0; };
   change_counts(worst, add, add);
-  const std::uint64_t told = max_externally_caused_messages(outcome) + worst.messages.duplicated - outcome.messages.duplicated;
+  const std::uint64_t told =
+      max_externally_caused_messages(outcome) + worst.messages.duplicated - outcome.messages.duplicated;
   worst.messages.sent += told;
   if (!worst.versions.empty()) worst.versions.front().sent += told;
   return worst;

@@ -245,10 +245,13 @@ TEST(Judge, ACrashExplainsOnlyWhatItsNodeTookWithIt) {
 
 TEST(Judge, AClusterCannotGoOnWithoutAMajority) {
   const scenario::Scenario scenario = five_servers();
-  EXPECT_EQ(evaluate(scenario, Troubles{.crashers = {1, 2}}.run(scenario).findings).collapsed_at, std::nullopt);
-  EXPECT_EQ(evaluate(scenario, Troubles{.crashers = {1, 2, 3}}.run(scenario).findings).collapsed_at, 9 * kSecond);
+  EXPECT_EQ(evaluate(scenario, Troubles{.crashers = {1, 2}}.run(scenario).findings).collapsed_at,
+            std::nullopt);
+  EXPECT_EQ(evaluate(scenario, Troubles{.crashers = {1, 2, 3}}.run(scenario).findings).collapsed_at,
+            9 * kSecond);
   const scenario::Scenario allowing = five_servers({"crashes <= 3"});
-  EXPECT_EQ(evaluate(allowing, Troubles{.crashers = {1, 2, 3}}.run(allowing).findings).collapsed_at, std::nullopt);
+  EXPECT_EQ(evaluate(allowing, Troubles{.crashers = {1, 2, 3}}.run(allowing).findings).collapsed_at,
+            std::nullopt);
 }
 
 TEST(Judge, TheReportOfACrashIsNoFailureOfItsOwn) {

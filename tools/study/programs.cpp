@@ -84,8 +84,7 @@ Samples figures_of_picks(const Pool& pool, std::span<const std::size_t> picks, c
     if (before == nullptr && own != kNever) figures.pace[name] = {own, within(static_cast<double>(own))};
     if (before == nullptr || !before->pace.contains(name)) continue;
     const auto old = static_cast<double>(before->pace.at(name).latency);
-    figures.pace[name] = {own, within(old * regression::kTimeMargin),
-                          within(old / regression::kTimeMargin)};
+    figures.pace[name] = {own, within(old * regression::kTimeMargin), within(old / regression::kTimeMargin)};
   }
   return figures;
 }

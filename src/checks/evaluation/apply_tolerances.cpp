@@ -103,8 +103,8 @@ std::vector<Tolerance> without_needless_causes(const Finding& finding, std::vect
 
 /// Rewrites `finding` as the warning of the tolerances in `used`. `Finding::tolerated` keeps its original
 /// metric and kind.
-void tolerance(Finding& finding, const std::vector<const Tolerance*>& used,
-               const scenario::Scenario& scenario) {
+void tolerate(Finding& finding, const std::vector<const Tolerance*>& used,
+              const scenario::Scenario& scenario) {
   std::set<std::string> faults;
   for (const Tolerance* each : used)
     for (const FaultId fault : each->faults)
@@ -209,7 +209,7 @@ void apply_tolerances(const scenario::Scenario& scenario, std::span<const Tolera
     // If the control run gave no result, a failure is still tolerated, in favour of the program. A warning
     // stays as it is, so that it names no untested cause.
     if (would_fail || !is_tested || answer == Reproduction::failure_gone)
-      tolerance(finding, tolerances_for(finding, valid), scenario);
+      tolerate(finding, tolerances_for(finding, valid), scenario);
   }
 }
 

@@ -219,8 +219,8 @@ LossAttribution::Seen LossAttribution::never_sent(VersionIndex index, NodeId nod
 /// what may have happened.
 LossAttribution::Seen LossAttribution::unexplained(VersionIndex index, NodeId node) const {
   const ObservedVersions::Write& write = observed_.write(index);
-  Seen seen = {fmt::format("{} it at {}", describe_writer(write), format_time(write.acknowledged)), kNotReached,
-               write.acknowledged};
+  Seen seen = {fmt::format("{} it at {}", describe_writer(write), format_time(write.acknowledged)),
+               kNotReached, write.acknowledged};
   const Outages::Absence* writer = has_spread(index) ? nullptr : outages_.absence(write.node, write.asked);
   const Outages::Absence* absent = outages_.absence(node, write.asked, true);
   std::set<FaultId> dropping_faults;

@@ -92,7 +92,7 @@ std::optional<std::int64_t> FloodMeter::last_flood(std::uint64_t usual, Tick now
 }
 
 std::optional<metrics::Finding> FloodMeter::flood_compared_with(const history::FaultFreeReference& fault_free,
-                                                         Tick now) const {
+                                                                Tick now) const {
   const std::optional<std::int64_t> second = last_flood(fault_free.packets, now);
   if (!second) return {};
   const Tick end = std::min(now, (*second + 1) * kSecond);

@@ -35,7 +35,8 @@ class FloodMeter final : public history::Observer {
   void accept(Tick now) { usual_ = std::max(usual_, arrivals_up_to(now / kSecond)); }
 
   /// Returns a finding if far more packets have arrived than in the reference run `fault_free`.
-  std::optional<metrics::Finding> flood_compared_with(const history::FaultFreeReference& fault_free, Tick now) const;
+  std::optional<metrics::Finding> flood_compared_with(const history::FaultFreeReference& fault_free,
+                                                      Tick now) const;
 
  private:
   std::uint64_t arrivals_in(std::int64_t second) const;

@@ -14,7 +14,8 @@ namespace {
 /// `finding`. Best-effort gossip loses some write in any run, so it must be the same write at the same node.
 /// Also, no node may have gone down by itself in a way that explains `other`.
 bool is_same_missing_data(const metrics::Finding& finding, const metrics::Finding& other) {
-  if (!is_same_symptom(finding, other) || other.version != finding.version || other.scope.may_need_node_down())
+  if (!is_same_symptom(finding, other) || other.version != finding.version ||
+      other.scope.may_need_node_down())
     return false;
   return !metric_named(finding.metric)->is_loss ||
          std::ranges::any_of(finding.scope.sides.back(), [&other](NodeId node) {

@@ -23,8 +23,8 @@ std::span<const Frame>::iterator find_own_frame(std::span<const Frame> stack) {
   // Node.js is recognized by its frames, since a user's program may also be called "node".
   if (std::ranges::any_of(stack, is_of_node)) return stack.end();
   const auto own = std::ranges::find_if(stack, [](const Frame& frame) {
-    return is_interpreter(frame.file) || !(frame.was_returned_from || frame.file.empty() || library.is_in(frame.file) ||
-                                           runtime.is_in(frame.function));
+    return is_interpreter(frame.file) || !(frame.was_returned_from || frame.file.empty() ||
+                                           library.is_in(frame.file) || runtime.is_in(frame.function));
   });
   return own != stack.end() && is_interpreter(own->file) ? stack.end() : own;
 }

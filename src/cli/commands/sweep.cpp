@@ -55,7 +55,8 @@ struct SweepOptions : GridOptionsOfRuns {
 };
 
 std::string text_of_sweep(const std::string& path, const Overrides& overrides) {
-  return scenario::effective_toml(path, known_with_servers(), overrides.settings(), scenario_text_for_name(path));
+  return scenario::effective_toml(path, known_with_servers(), overrides.settings(),
+                                  scenario_text_for_name(path));
 }
 
 /// Returns the command that resumes this sweep from any directory.
@@ -114,7 +115,9 @@ class SweepWatch final : public runner::RowWatch {
     progress_.count(runs);
   }
 
-  std::string rows_done(std::size_t rows) const { return fmt::format("{} of {} rows", finished_before_ + rows, rows_); }
+  std::string rows_done(std::size_t rows) const {
+    return fmt::format("{} of {} rows", finished_before_ + rows, rows_);
+  }
 
   std::size_t rows_;
   std::size_t finished_before_;  // The number of rows that were finished before this command.
@@ -233,7 +236,7 @@ std::vector<Variant> read_rows(const SweepOptions& options) {
 }
 
 std::string heading_of_sweep(const store::SweepPlan& plan, const std::vector<Variant>& variants,
-                           const SweepOptions& options) {
+                             const SweepOptions& options) {
   std::string line = headline(plan, variants);
   for (const std::string& setting : options.overrides.set)
     line += ", " + scenario::concealed_setting(setting);

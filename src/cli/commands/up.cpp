@@ -256,7 +256,8 @@ scenario::Scenario read(const UpOptions& options) {
   const std::vector<Flag> beneath = default_settings();
   try {
     if (!options.file.empty()) return scenario::read(options.file, endless(), settings, text_of(beneath));
-    scenario::Scenario built_in = scenario::read_text(text_of(beneath), kEnvironmentLabel, endless(), settings);
+    scenario::Scenario built_in =
+        scenario::read_text(text_of(beneath), kEnvironmentLabel, endless(), settings);
     if (built_in.name == kEnvironmentLabel) built_in.name = "live cluster";
     return built_in;
   } catch (const InputError& error) {

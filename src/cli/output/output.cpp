@@ -173,7 +173,8 @@ void Outputs::check(const std::vector<std::string>& inputs) const {
     if (any_is_same(inputs.begin(), inputs.end(), *name))
       throw InputError(fmt::format(
           "{}: this command needs this file, and the output would replace it; write to another file", *name));
-    if (const std::optional<std::string_view> kind = *name == kStdout ? std::nullopt : protected_file_kind(*name))
+    if (const std::optional<std::string_view> kind =
+            *name == kStdout ? std::nullopt : protected_file_kind(*name))
       throw InputError(fmt::format(
           "{}: is {}, and the output would replace it; write to another file, or delete this one first",
           *name, *kind));

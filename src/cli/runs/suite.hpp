@@ -18,7 +18,7 @@ namespace hearsay::cli {
 struct RunOptions : SuiteOptions {
   Overrides overrides;
   std::optional<std::uint32_t> repeat;  ///< --repeat N. If empty, `AddedRuns` may add runs.
-  bool is_repeat_auto = false;              ///< --repeat auto: runs are added without a budget.
+  bool is_repeat_auto = false;          ///< --repeat auto: runs are added without a budget.
   std::uint32_t jobs = runner::processors();
   bool check_determinism = false;
   bool dry_run = false;

@@ -99,7 +99,7 @@ class IdentityFinder {
 
   /// Accepts `request` if it returns exactly one name for each incarnation, and no two nodes share a name.
   std::optional<IdentityRequest> checked(const scenario::RequestSpec& request,
-                                  const NamesByIncarnation& lifecycles) const {
+                                         const NamesByIncarnation& lifecycles) const {
     std::map<std::string, NodeId, std::less<>> owners;
     for (const auto& [incarnation, names] : lifecycles)
       if (names.size() != 1 ||
@@ -108,9 +108,9 @@ class IdentityFinder {
         return {};
     if (lifecycles.size() != kNodes + kLastIncarnation) return {};
     IdentityRequest found = {request, {[owners](std::string_view word) {
-                        const auto owner = owners.find(word);
-                        return owner == owners.end() ? std::nullopt : std::optional(owner->second);
-                      }}};
+                               const auto owner = owners.find(word);
+                               return owner == owners.end() ? std::nullopt : std::optional(owner->second);
+                             }}};
     for (const auto& [name, owner] : owners)
       if (owner == kVictim && !lifecycles.at({kVictim, kLastIncarnation}).contains(name))
         found.naming.earlier.insert(name);
@@ -124,7 +124,8 @@ class IdentityFinder {
 
 }  // namespace
 
-std::optional<IdentityRequest> find_identity_request(const ServerObservations& observed, const NodeNaming& plain) {
+std::optional<IdentityRequest> find_identity_request(const ServerObservations& observed,
+                                                     const NodeNaming& plain) {
   const IdentityFinder finder(observed, plain);
   std::optional<IdentityRequest> found = finder.in_responses();
   return found ? found : finder.in_lines();

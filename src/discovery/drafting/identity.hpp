@@ -16,6 +16,7 @@ struct IdentityRequest {
 
 /// Looks for a request that returns each node's identity: a word that the node reports for itself, and that
 /// other nodes also use. `plain` resolves the ordinary names and addresses, which do not count as identities.
-std::optional<IdentityRequest> find_identity_request(const ServerObservations& observed, const NodeNaming& plain);
+std::optional<IdentityRequest> find_identity_request(const ServerObservations& observed,
+                                                     const NodeNaming& plain);
 
 }  // namespace hearsay::drafting

@@ -36,7 +36,8 @@ struct InitialProbe {
   bool talks = false;    ///< Whether the nodes sent data to each other.
   Duration watched = 0;  ///< The virtual time for which the nodes ran.
   std::string end = {};  ///< The first exit, such as "node 1 exited with status 2"; empty if no node exited.
-  bool exits_before_input = false;  ///< Whether it exited before it received any input, and printed no stack trace.
+  bool exits_before_input =
+      false;  ///< Whether it exited before it received any input, and printed no stack trace.
   /// A likely cause of trouble: a feature that the virtual machines do not support, or a file that the nodes
   /// must share. May be empty.
   std::string causes = {};

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
+#include "discovery/drafting/identity.hpp"
 #include "discovery/drafting/line_patterns.hpp"
 #include "discovery/drafting/member_lines.hpp"
-#include "discovery/drafting/identity.hpp"
 #include "discovery/drafting/reads.hpp"
 #include "discovery/drafting/views.hpp"
 #include "harness/servers/names.hpp"

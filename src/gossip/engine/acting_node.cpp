@@ -44,7 +44,8 @@ Duration Engine::ActingNode::until_round(Duration interval, bool aligned) const 
 
 std::uint64_t Engine::ActingNode::random(std::uint64_t range) const {
   const RandomKey key =
-      engine_.protocol_random_key_.with(static_cast<std::uint64_t>(engine_.version_of(cause_))).with(cause_.name);
+      engine_.protocol_random_key_.with(static_cast<std::uint64_t>(engine_.version_of(cause_)))
+          .with(cause_.name);
   const std::uint32_t incarnation = engine_.commit_counter_.incarnation(cause_.node);
   return below(range, key.block(cause_.node, incarnation, cause_.round, 0));
 }

@@ -219,7 +219,8 @@ bool Engine::can_settle(VersionIndex version) {
 void Engine::settle_versions() {
   if (open_until_ != kNever) return;
   if (!commit_counter_.state().empty())
-    for (const VersionIndex version : commit_counter_.commit_overtaken(now_)) settle_candidates_.push_back(version);
+    for (const VersionIndex version : commit_counter_.commit_overtaken(now_))
+      settle_candidates_.push_back(version);
   for (const VersionIndex version : settle_candidates_) {
     if (!PayloadTable::is_version(version) || commit_counter_.is_settled(version) || !can_settle(version))
       continue;

@@ -25,7 +25,9 @@ class NodeStates {
   void bring_up(NodeId node) { down_.clear(node); }
 
   /// Whether a node handles messages immediately: it is neither paused nor slow.
-  bool handles_immediately(NodeId node) const { return all_handle_immediately() || (!is_paused(node) && !is_slow(node)); }
+  bool handles_immediately(NodeId node) const {
+    return all_handle_immediately() || (!is_paused(node) && !is_slow(node));
+  }
   bool all_handle_immediately() const { return paused_.empty() && slow_.empty(); }
   bool is_paused(NodeId node) const { return paused_.contains(node); }
   bool is_slow(NodeId node) const { return slow_.contains(node); }

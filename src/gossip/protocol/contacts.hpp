@@ -48,7 +48,9 @@ struct ContactPolicy {
   void begin(Node& me, VersionIndex version, Round first = 1) const {
     me.after(me.until_round(interval, aligned), version, first);
   }
-  void schedule_next_round(Node& me, VersionIndex version, Round round) const { me.after(interval, version, round + 1); }
+  void schedule_next_round(Node& me, VersionIndex version, Round round) const {
+    me.after(interval, version, round + 1);
+  }
 
   /// Runs one round of a full exchange: sends the list of the node's versions, and schedules the next round.
   void exchange(Node& me, Round round) const {

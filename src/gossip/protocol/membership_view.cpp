@@ -18,7 +18,8 @@ constexpr double kLongestSuspicion = 6;
 /// A stream of random numbers for one call of the protocol, in which `Node::random` gives only a single draw.
 class RandomStream {
  public:
-  explicit RandomStream(const Node& me) : key_(me.random(std::numeric_limits<std::uint64_t>::max()), "dice") {}
+  explicit RandomStream(const Node& me)
+      : key_(me.random(std::numeric_limits<std::uint64_t>::max()), "dice") {}
 
   std::uint32_t below(std::uint64_t range) {
     return static_cast<std::uint32_t>(scaled(range, key_.block(thrown_++, 0, 0, 0)[0]));

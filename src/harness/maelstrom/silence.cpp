@@ -59,7 +59,8 @@ Silence explain_silence(std::string_view program, const Symptoms& seen) {
     return {fmt::format("{} {} before it answered {}{}\n{}", program, seen.ended, request, log,
                         kHowToPassVariables),
             false};
-  const std::string_view line = std::string_view(seen.malformed_lines).substr(0, seen.malformed_lines.find('\n'));
+  const std::string_view line =
+      std::string_view(seen.malformed_lines).substr(0, seen.malformed_lines.find('\n'));
   const std::string_view wrote = line.empty() ? std::string_view(seen.unfinished) : line;
   std::string text =
       fmt::format("{} did not answer {} within {}", program, request, format_duration(seen.waited));

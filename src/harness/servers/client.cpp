@@ -296,8 +296,8 @@ void ServerClient::conclude(metrics::ProgramResult& run_result) const {
                              "have formed yet: \"ready\" or \"setup\" in [nodes] can make clients wait",
                              lost == 1 ? "write is" : fmt::format("{} writes are", lost)),
          .kind = checks::kNotFormed});
-  if (run_result.missing > 0 && server_.read.value().every == 0 && !scenario::generates_own_writes(scenario_) &&
-      !shows_own_writes())
+  if (run_result.missing > 0 && server_.read.value().every == 0 &&
+      !scenario::generates_own_writes(scenario_) && !shows_own_writes())
     run_result.add(
         checks::kWarning,
         {.text = "no node shows the writes that it took itself. If the program reports only those that "

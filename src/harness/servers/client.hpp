@@ -11,12 +11,12 @@
 #include <string_view>
 #include <vector>
 
+#include "harness/servers/agreement_watcher.hpp"
 #include "harness/servers/invariants.hpp"
 #include "harness/servers/members.hpp"
 #include "harness/servers/operator.hpp"
 #include "harness/servers/roles.hpp"
 #include "harness/servers/startup.hpp"
-#include "harness/servers/agreement_watcher.hpp"
 #include "harness/servers/versions.hpp"
 #include "workload/client.hpp"
 

@@ -63,7 +63,7 @@ class Invariant {
   bool may_relapse_ = false;
   // While suspended: when a response last came with the invariant or the cluster not correct.
   Tick wrong_at_ = 0;
-  Tick broken_at_ = kBeforeAllTime;      // While suspended: when a response last failed to confirm the invariant.
+  Tick broken_at_ = kBeforeAllTime;  // While suspended: when a response last failed to confirm the invariant.
   Tick correct_again_ = kBeforeAllTime;  // Steps up to this time no longer suspend the invariant.
   Tick acted_ = kBeforeAllTime;          // When an action was last sent to any node.
   // The nodes that violate the invariant after the faults, and since when.

@@ -135,7 +135,8 @@ void Operator::join_again() {
   if (std::ranges::any_of(scenario::servers_in(scenario_.programs), repeats))
     next_poll_ = cluster_.now() + kToComeBack;
   for (const NodeId node : sent_join_)
-    if (scenario_.faults.size() > 1 && history_.is_up(node) && !history_.lifecycles().of(node).has_peer_contact)
+    if (scenario_.faults.size() > 1 && history_.is_up(node) &&
+        !history_.lifecycles().of(node).has_peer_contact)
       join(node, "is told again to join");
 }
 

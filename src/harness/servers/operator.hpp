@@ -68,7 +68,7 @@ class Operator {
   history::History& history_;
   ActionBounds& bounds_;
   std::set<NodeId> sent_join_;  // Nodes that were sent a join request when they last became ready.
-  std::set<NodeId> touched_;  // Nodes that were sent a join or an action, which may have isolated them.
+  std::set<NodeId> touched_;    // Nodes that were sent a join or an action, which may have isolated them.
   std::set<NodeId> removed_;
   std::set<NodeId> leaving_;  // Nodes whose `leave` request is still open.
   Tick next_poll_ = kNever;

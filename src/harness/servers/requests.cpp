@@ -143,14 +143,15 @@ void Requests::begin(Request& request) {
   constexpr std::uint64_t kStepsOfCommand = 100;
   request.began = cluster_.now();
   request.is_in_run_log = inspector_.is_on() &&
-                         (request.is_operation || request.inquirer || (request.line && !request.follows()));
+                          (request.is_operation || request.inquirer || (request.line && !request.follows()));
   if (const std::string& until = request.request->until; !until.empty())
     request.last_line = &patterns_.try_emplace(until, until).first->second;
   ++steps_;
   if (request.is_input())
     return cluster_.program(request.node)
         .standard()
-        .give(scenario::filled(request.request->text, cluster_.placeholders_of(request.node, request.details)));
+        .give(
+            scenario::filled(request.request->text, cluster_.placeholders_of(request.node, request.details)));
   if (request.request->form != scenario::RequestSpec::Form::run) return connect(request);
   steps_ += kStepsOfCommand;
   request.command = cluster_.command(request.node, request.request->text, request.details);
@@ -265,9 +266,10 @@ void Requests::work_on_socket(Request& request) {
       take(request, received.bytes);
     if (!request.is_over && !request.http && request.login == nullptr && request.must_match != nullptr &&
         !request.needs_complete_response() &&
-        (request.fits || (!request.partial.empty() &&
-                          request.must_match->is_in(
-                              scenario::LineWindow(request.window).add(*request.must_match, request.partial)))))
+        (request.fits ||
+         (!request.partial.empty() &&
+          request.must_match->is_in(
+              scenario::LineWindow(request.window).add(*request.must_match, request.partial)))))
       end(request, "");
   }
 }
@@ -339,7 +341,7 @@ void Requests::filter_line(Request& request, std::string_view line) {
 
 void Requests::on_filter_results(Request& request, const scenario::FilterOutput& results) {
   request.has_false_result |= request.request->needs_only_truths && !results.lines.empty() &&
-                         (results.has_null || std::ranges::contains(results.lines, "false"));
+                              (results.has_null || std::ranges::contains(results.lines, "false"));
   for (const std::string& line : results.lines) on_text(request, line);
 }
 
@@ -383,21 +385,23 @@ void Requests::end(Request& request, const std::string& failure) {
   if (!failure.empty()) request.line = {};
   if (!request.partial.empty()) on_output(request, std::exchange(request.partial, {}));
   request.is_over = true;
-  const bool is_locked_out = request.login != nullptr && (failure.empty() || !request.last_nonblank_line.empty());
+  const bool is_locked_out =
+      request.login != nullptr && (failure.empty() || !request.last_nonblank_line.empty());
   request.failure = is_locked_out ? "the server did not accept \"login\"" : failure;
   if (request.failure.empty()) have_worked_.insert(request.request);
   if (request.failure.empty() && request.needs_complete_response())
     request.request->json ? on_json(request, request.document) : filter_response(request);
   const bool misfits =
       request.failure.empty() && request.must_match != nullptr && (!request.fits || request.has_false_result);
-  request.says_no |=
-      misfits && (request.request->form != scenario::RequestSpec::Form::send || !request.last_nonblank_line.empty());
+  request.says_no |= misfits && (request.request->form != scenario::RequestSpec::Form::send ||
+                                 !request.last_nonblank_line.empty());
   if (misfits && request.request->needs_truth)
     request.failure =
         request.request->jq.empty() ? "the answer is empty" : "the jq filter gives nothing, null or false";
   else if (misfits)
-    request.failure = request.last_nonblank_line.empty() ? "the answer is empty, and does not match the pattern"
-                                           : "no line of the answer matches the pattern";
+    request.failure = request.last_nonblank_line.empty()
+                          ? "the answer is empty, and does not match the pattern"
+                          : "no line of the answer matches the pattern";
   if (!request.failure.empty() && !request.last_nonblank_line.empty())
     request.failure += "; its last line is " + quoted_output(request.last_nonblank_line);
 }
@@ -413,7 +417,8 @@ void Requests::give_up(Request& request) {
   if (request.http) return end(request, "no complete answer came within " + within);
   const bool awaits_a_line =
       request.must_match != nullptr && (request.request->jq.empty() || request.is_input());
-  request.says_no = awaits_a_line && !request.is_input() && !(request.last_nonblank_line + request.partial).empty();
+  request.says_no =
+      awaits_a_line && !request.is_input() && !(request.last_nonblank_line + request.partial).empty();
   if (!request.is_input() && !have_worked_.contains(request.request) &&
       (request.last_nonblank_line + request.partial).empty())
     return end(request, fmt::format("no answer came within {}. If the server does not answer this request, "

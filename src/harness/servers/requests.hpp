@@ -139,9 +139,9 @@ class Requests {
     std::shared_ptr<host::net::Socket> socket = {};
     std::unique_ptr<HttpResponse> http = {};
     std::string unsent = {};
-    std::string partial = {};   // The incomplete last line of the response.
-    std::string last_nonblank_line = {};      // The last non-blank line, for error messages.
-    std::string document = {};  // The response so far, if it is parsed as one JSON document.
+    std::string partial = {};             // The incomplete last line of the response.
+    std::string last_nonblank_line = {};  // The last non-blank line, for error messages.
+    std::string document = {};            // The response so far, if it is parsed as one JSON document.
     scenario::LineWindow window = {};
     Tick answered = kNever;  // For standard input: when the response in the log counts as complete.
     std::string text = {};   // The start of the response, for `inquirer` and the run log.

@@ -97,7 +97,8 @@ void Startup::act() {
     if (is_serving(node) && !cluster_.identities().is_awaited(node)) {
       nodes_[node] = {.is_ready = true};
       const bool is_set_up = ready_(node);
-      if (pending_setups_.contains(node) || (has_set_up_ && !is_set_up && server.setup && !server.setup->on_first))
+      if (pending_setups_.contains(node) ||
+          (has_set_up_ && !is_set_up && server.setup && !server.setup->on_first))
         set_up(node, pending_setups_.contains(node));
     } else if (has_ready_request(node) && !nodes_[node].has_reported_ready &&
                nodes_[node].due <= cluster_.now()) {

@@ -143,10 +143,10 @@ class Watcher {
     Tick due = kNever;  // When the next request is due; kNever if one is open, or none is needed.
     Tick since = kNever;
     Tick dirty_since = kNever;
-    Tick sooner = kNever;   // The earlier due time that `mark_dirty` has set, or kNever.
-    Tick backoff_until = 0;   // No regular poll before this time (see `Hooks::is_stuck`).
-    bool is_open = false;   // Whether a request is in progress.
-    bool is_stale = false;  // Whether the request that `ask_again` demands has yet to complete.
+    Tick sooner = kNever;    // The earlier due time that `mark_dirty` has set, or kNever.
+    Tick backoff_until = 0;  // No regular poll before this time (see `Hooks::is_stuck`).
+    bool is_open = false;    // Whether a request is in progress.
+    bool is_stale = false;   // Whether the request that `ask_again` demands has yet to complete.
     std::string failure = {};
     Matches response = {};
     // Recent lines for multi-line patterns: [0] for `gone`, and [1] for `match` or `list`.

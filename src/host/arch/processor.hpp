@@ -36,8 +36,8 @@ std::string code_for_vdso(std::string_view function, std::uint64_t size, const C
 /// of the CPU's cycle counter. Returns nothing if there is no such place.
 std::optional<std::size_t> find_go_cycle_counter(std::string_view code);
 
-/// Returns the machine code to write at the offset from `find_go_cycle_counter`, so that Go gets `number` instead
-/// of the cycle counter.
+/// Returns the machine code to write at the offset from `find_go_cycle_counter`, so that Go gets `number`
+/// instead of the cycle counter.
 std::string cycle_counter_patch(std::uint32_t number);
 
 struct Registers {

@@ -161,7 +161,8 @@ Address Stack::shown(const Address& address) const {
 /// the port.
 Address Stack::meant(Protocol protocol, const Address& to) const {
   if (address_book_.is_broadcast(to)) return Address::v4({255, 255, 255, 255}, to.port);
-  if (host_ == nullptr || !is_own(to) || to.is_group_address() || find(protocol, to, {}) != nullptr) return to;
+  if (host_ == nullptr || !is_own(to) || to.is_group_address() || find(protocol, to, {}) != nullptr)
+    return to;
   const auto owner = host_->owners.find({protocol, to.port});
   return owner == host_->owners.end() || owner->second == machine_
              ? to

@@ -204,7 +204,8 @@ SyscallResult on_pipe(Syscall& call) {
 SyscallResult on_epoll_create(Syscall& call) {
   const int flags = call.number() == SYS_epoll_create1 ? call.integer(0) : 0;
   const auto file = std::make_shared<File>(File{EpollFile{}, Descriptor(epoll_create1(flags | O_CLOEXEC))});
-  if (std::exchange(call.process.has_reserved_epoll_descriptor, false) && call.add_file(file, flags, kEpollOfGo) >= 0)
+  if (std::exchange(call.process.has_reserved_epoll_descriptor, false) &&
+      call.add_file(file, flags, kEpollOfGo) >= 0)
     return SyscallResult::give(kEpollOfGo);
   return SyscallResult::give(call.add_file(file, flags));
 }

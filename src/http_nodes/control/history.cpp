@@ -133,9 +133,13 @@ void ControlHistory::replace_faults(const Array& rules, const std::vector<scenar
   std::vector<std::size_t> places;  // The index of each rule in `installed_`.
   for (std::size_t i = 0; i < rules.size(); ++i) {
     std::string written = scenario::to_toml(rules[i].table());
-    const auto continues = [&](const InstalledRule& done) { return done.until == kNever && done.written == written; };
-    const auto place = static_cast<std::size_t>(std::ranges::find_if(installed_, continues) - installed_.begin());
-    if (place == installed_.size()) installed_.push_back({rules[i].table(), std::move(written), faults.at(i), now});
+    const auto continues = [&](const InstalledRule& done) {
+      return done.until == kNever && done.written == written;
+    };
+    const auto place =
+        static_cast<std::size_t>(std::ranges::find_if(installed_, continues) - installed_.begin());
+    if (place == installed_.size())
+      installed_.push_back({rules[i].table(), std::move(written), faults.at(i), now});
     // Simultaneous faults act in the order of the rules, so reordering them counts as interference.
     if (!places.empty() && place < std::ranges::max(places)) interfere(faults[i].effect);
     places.push_back(place);

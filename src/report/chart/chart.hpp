@@ -76,7 +76,7 @@ struct BarPanel {
 struct Chart {
   std::string title;
   std::string subtitle;
-  std::string arrivals_caption = {};             ///< The caption of the arrival panels.
+  std::string arrivals_caption = {};        ///< The caption of the arrival panels.
   std::vector<ArrivalPanel> arrivals = {};  ///< All arrival panels use the same axes.
   std::vector<BarPanel> panels = {};
   /// Warnings that belong to no bar, such as a row without a result.

@@ -224,7 +224,7 @@ class ChartMaker {
         precision = std::max(precision, result.outcome.lag.value().max);
     }
     chart_.arrivals_caption = fmt::format("The share of all {}s that have reached all nodes.",
-                                     noun_ == "write" ? "attempted write" : noun_);
+                                          noun_ == "write" ? "attempted write" : noun_);
     if (noun_ == "write" && std::ranges::any_of(fates_, &WriteOutcomes::late))
       chart_.arrivals_caption +=
           " Late ones are dotted. They may have needed the end of the faults, which comes after the last "

@@ -34,15 +34,17 @@ bool is_suspicious_traffic_drop(const ChangeRow& row) {
 
 verdict::Verdict colour_of(const ChangeRow& row) {
   if (row.change->is_worse()) return verdict::Verdict::fail;
-  return row.change->status <= Status::better && !is_suspicious_traffic_drop(row) ? verdict::Verdict::pass
-                                                               : verdict::Verdict::inconclusive;
+  return row.change->status <= Status::better && !is_suspicious_traffic_drop(row)
+             ? verdict::Verdict::pass
+             : verdict::Verdict::inconclusive;
 }
 
 /// Returns the coloured status mark of a row.
 std::string mark_of(const ChangeRow& row, const TextStyle& style) {
   constexpr std::array kMarks = {" ", "✓", "!", "–", "?", "✗"};
-  return coloured(colour_of(row),
-                  is_suspicious_traffic_drop(row) ? "!" : kMarks.at(static_cast<std::size_t>(row.change->status)), style);
+  return coloured(
+      colour_of(row),
+      is_suspicious_traffic_drop(row) ? "!" : kMarks.at(static_cast<std::size_t>(row.change->status)), style);
 }
 
 /// Whether a change appears in the table without `--details`. Metrics that are not compared are listed in a
@@ -203,7 +205,8 @@ std::vector<ChangeRow> change_rows(const CheckResults& checks, bool has_details)
     for (const Change& change : check.changes)
       if (has_details || is_worth_a_row(change, check)) single.push_back({&check, &change});
   std::ranges::stable_sort(single, {}, [has_details](const ChangeRow& row) {
-    return std::pair(sort_key_of(row), has_details && !row.change->is_worse() ? 0 : -relative_size(*row.change));
+    return std::pair(sort_key_of(row),
+                     has_details && !row.change->is_worse() ? 0 : -relative_size(*row.change));
   });
   move_cause_to_front(single);
   if (has_details) return single;

@@ -26,8 +26,9 @@ constexpr std::string_view kLegend =
 
 std::string legend_of(const CheckResults& checks, const TextStyle& style) {
   if (!style.has_details) return "";
-  const bool has_servers = std::ranges::any_of(
-      checks.all, [](const CheckResult& check) { return scenario::has_background_traffic(check.result.scenario); });
+  const bool has_servers = std::ranges::any_of(checks.all, [](const CheckResult& check) {
+    return scenario::has_background_traffic(check.result.scenario);
+  });
   return '\n' + wrapped(kLegend, 0, style.width) + '\n' + (has_servers ? legend_of_servers() : "");
 }
 
@@ -170,7 +171,7 @@ std::string line_on_the_rest(const std::vector<ChangeRow>& rows, const Notes& no
 /// Returns the short output of a failed check. It fits on one screen, together with the command's heading and
 /// verdict.
 std::string regression_text(const CheckResults& checks, const std::vector<ChangeRow>& rows,
-                     const WriteContext& context) {
+                            const WriteContext& context) {
   constexpr std::ptrdiff_t kScreen = 34;
   const TextStyle& style = context.style;
   std::string text = '\n' + marked_line(Verdict::fail, "✗", first_sentence(checks, rows), style) + '\n';
@@ -222,8 +223,9 @@ std::string to_text(const CheckResults& checks, const WriteContext& context) {
   const TextStyle& style = context.style;
   const std::vector<ChangeRow> rows = change_rows(checks, style.has_details);
   if (has_regression(checks, rows) && !style.has_details) return regression_text(checks, rows, context);
-  std::string text =
-      has_regression(checks, rows) ? '\n' + marked_line(Verdict::fail, "✗", first_sentence(checks, rows), style) : "";
+  std::string text = has_regression(checks, rows)
+                         ? '\n' + marked_line(Verdict::fail, "✗", first_sentence(checks, rows), style)
+                         : "";
   text += text_of_remarks(checks, PTRDIFF_MAX, style);
   const std::string table = (rows.empty() ? "" : change_table(rows, style, true).text("  ", style.width)) +
                             line_on_unchanged(checks, style);

@@ -52,7 +52,8 @@ std::string frequency_in_words(const CheckResult& check, const Change& change) {
 }
 
 std::string growth_in_words(const Change& change) {
-  if (change.reason == Reason::new_expectation || change.is_consequence() || has_same_formatted_values(change))
+  if (change.reason == Reason::new_expectation || change.is_consequence() ||
+      has_same_formatted_values(change))
     return change_text(change);
   if (change.kind == regression::Kind::bound)
     return fmt::format("{} held for {} in the baseline, and now for {}", quote(change.name),

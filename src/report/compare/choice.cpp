@@ -195,9 +195,9 @@ class Chooser {
     const CompetingRows& best = proven.empty() ? likely : proven;
     if (best.empty() && group.size() < rivals) return;
     if (best.empty()) return choice_.sentences.push_back(why_none_is_chosen(group, location));
-    std::string text =
-        fmt::format("The cheapest setting that {}meets all bounds{} is {}.{}",
-                    proven.empty() ? "likely " : "", location, with_cost(best), sentence_on_run_count(best.front()));
+    std::string text = fmt::format("The cheapest setting that {}meets all bounds{} is {}.{}",
+                                   proven.empty() ? "likely " : "", location, with_cost(best),
+                                   sentence_on_run_count(best.front()));
     if (!proven.empty() && !likely.empty())
       text += fmt::format(" A cheaper one that likely meets them is {}.", with_cost(likely));
     if (!likely.empty()) text += ' ' + advice_on_runs(likely.front());

@@ -166,7 +166,8 @@ constexpr auto kActionTests = std::to_array<ActionTest>({
     {"action overlap", [](const scenario::RequestSpec&) { return true; }, &ActionSteps::concurrent, true,
      "Actions with a bound come at the same time, without any fault."},
     {"late news", [](const scenario::RequestSpec& each) { return each.effect != nullptr; },
-     &ActionSteps::delayed_delivery, false, "One node learns of an action three seconds later than the others."},
+     &ActionSteps::delayed_delivery, false,
+     "One node learns of an action three seconds later than the others."},
 });
 
 }  // namespace

@@ -182,8 +182,8 @@ struct OutageTests {
 
 }  // namespace
 
-std::vector<NodeId> killable_among(const std::vector<NodeId>& nodes, const ProgramUnderTest& program_under_test,
-                                 NodeId size) {
+std::vector<NodeId> killable_among(const std::vector<NodeId>& nodes,
+                                   const ProgramUnderTest& program_under_test, NodeId size) {
   std::vector<NodeId> some = nodes;
   std::erase_if(some, [&](NodeId node) {
     return testgen::lost_group(program_under_test.file.programs, size, {node}).has_value();

@@ -19,7 +19,7 @@ Test server_test(const ProgramUnderTest& program, const testgen::TestCase& blank
 /// Returns those of `nodes` that may die permanently without emptying a group that other nodes need. If none
 /// may, it returns all, and the test is later ruled out.
 std::vector<NodeId> killable_among(const std::vector<NodeId>& nodes, const ProgramUnderTest& program,
-                                 NodeId size);
+                                   NodeId size);
 
 /// These two return the tests of their tables that suit the server.
 std::vector<Test> outage_tests(const ProgramUnderTest& program, const testgen::TestCase& blank,

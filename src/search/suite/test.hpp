@@ -55,7 +55,7 @@ struct Test {
   std::string remark = {};   ///< Text to append to the result.
   std::string why_not = {};  ///< Why the test does not apply to this program. Empty if it may apply.
   bool is_early = false;     ///< Whether it runs before the search, which learns rare log lines from it.
-  bool is_expensive_test = false;     ///< Whether it costs as much as many other tests, and so runs last.
+  bool is_expensive_test = false;  ///< Whether it costs as much as many other tests, and so runs last.
   bool has_two_releases = false;
   Warns warns = Warns::never;
   /// Whether a correct program may form no cluster in it, or leave nothing to check.

@@ -68,7 +68,8 @@ HEARSAY_WIDE Certain find_certain(const MessageBatch& batch, Tick first, std::ui
 /// One run of the accelerator. It follows the rules of `engine::Engine`, but works on batches of messages.
 class Accelerator final : private faults::NodeControl {
  public:
-  Accelerator(const scenario::Scenario& scenario, const engine::WorldTraits& world, engine::Observer& observer)
+  Accelerator(const scenario::Scenario& scenario, const engine::WorldTraits& world,
+              engine::Observer& observer)
       : scenario_(scenario),
         observer_(observer),
         fanout_(static_cast<std::uint32_t>(scenario.gossip.get<std::uint64_t>("fanout"))),

@@ -123,8 +123,8 @@ struct Absence {
 ///    faults.
 ///  - It does not repeat another run. A seed always generates the same runs, so each seed counts once, and
 ///    runs of a seed that missed the signature before do not count.
-void add_absence_evidence(const Reproducer& bug, const std::string& test, std::span<const NightTotals> nights, std::size_t last,
-           Absence& absence) {
+void add_absence_evidence(const Reproducer& bug, const std::string& test, std::span<const NightTotals> nights,
+                          std::size_t last, Absence& absence) {
   struct OfSeed {
     std::uint64_t sightings = 0, before = 0, since = 0;
   };
@@ -183,10 +183,10 @@ std::string text_of_absence(Trend& trend, std::span<const NightTotals> nights, s
       absence.runs == trend.runs_since ? ""
                                        : fmt::format(", and {} of them could have shown it", absence.runs),
       trend.count, format_count(trend.runs, "run"));
-  trend.may_be_hidden =
-      absence.chance >= kUnlikely && std::ranges::any_of(nights.subspan(last + 1), [&](const NightTotals& night) {
-        return may_hide(trend.reproducer.signature, nights[last], night);
-      });
+  trend.may_be_hidden = absence.chance >= kUnlikely &&
+                        std::ranges::any_of(nights.subspan(last + 1), [&](const NightTotals& night) {
+                          return may_hide(trend.reproducer.signature, nights[last], night);
+                        });
   if (trend.may_be_hidden)
     return text + ". It is unknown whether it still exists, since another failure may have hidden it";
   if (absence.runs == 0)

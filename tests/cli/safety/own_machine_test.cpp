@@ -85,7 +85,8 @@ logs = "logs"
 class OwnLayer : public OwnMachine {
  protected:
   void SetUp() override {
-    if (host::supported_isolation_level() < host::IsolationLevel::layers) GTEST_SKIP() << "this machine allows no layer";
+    if (host::supported_isolation_level() < host::IsolationLevel::layers)
+      GTEST_SKIP() << "this machine allows no layer";
   }
 };
 

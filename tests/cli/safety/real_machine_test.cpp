@@ -56,7 +56,8 @@ class RealMachine : public ::testing::Test {
 class RealMachineWithLayer : public RealMachine {
  protected:
   void SetUp() override {
-    if (host::supported_isolation_level() < host::IsolationLevel::layers) GTEST_SKIP() << "this machine allows no layer";
+    if (host::supported_isolation_level() < host::IsolationLevel::layers)
+      GTEST_SKIP() << "this machine allows no layer";
   }
 
   /// A launcher that first runs `mount` in a mount namespace of its own.

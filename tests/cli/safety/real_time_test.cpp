@@ -53,7 +53,8 @@ until grep -q sane $ANTITHESIS_SDK_LOCAL_OUTPUT; do sleep 0.01; done)",
 }
 
 TEST_F(StartScript, LinksAndRenamesCrossTheEdgeOfTheLayer) {
-  if (host::supported_isolation_level() < host::IsolationLevel::layers) GTEST_SKIP() << "this machine allows no layer";
+  if (host::supported_isolation_level() < host::IsolationLevel::layers)
+    GTEST_SKIP() << "this machine allows no layer";
   directory_.write("old", "a");
   directory_.write("links.py", R"(import os
 own = os.environ['NODE_DIR']
