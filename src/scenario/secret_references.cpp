@@ -24,7 +24,7 @@ namespace {
 
 constexpr const char* kKeyOfSecrets = "secrets";
 constexpr std::size_t kMaxSources = 16;
-constexpr std::size_t kMinDistinctiveLength =
+constexpr std::size_t kMinReplacedLength =
     8;  // A secret of this length is not part of another word by chance.
 
 std::optional<std::string> inherited_variable(const std::string& name) {
@@ -197,7 +197,7 @@ std::string respelled(std::string_view text, const std::vector<SecretSpelling>& 
     const auto found = std::ranges::find_if(all, [&](const SecretSpelling& each) {
       const std::size_t size = (each.*from).size();
       return size > 0 && text.substr(at).starts_with(each.*from) &&
-             (size >= kMinDistinctiveLength || (!is_of_word(at - 1) && !is_of_word(at + size)));
+             (size >= kMinReplacedLength || (!is_of_word(at - 1) && !is_of_word(at + size)));
     });
     result += found == all.end() ? text.substr(at, 1) : (*found).*to;
     at += found == all.end() ? 1 : ((*found).*from).size();
