@@ -40,7 +40,8 @@ class Action final : public MomentaryFault {
 };
 
 /// Returns the names of the server's actions, except `remove`. With `must_be_in_time`, returns only the
-/// actions that fail a run if they exceed their time bound, or that set the key `calm`.
+/// actions that fail a run if they take longer than their key `within` allows, or that set the key `calm`
+/// (how long the cluster must have been converged before the action's duration is checked).
 std::vector<std::string_view> plain_actions(const GeneratorContext& generator_context,
                                             bool must_be_in_time = false) {
   std::vector<std::string_view> names;
@@ -52,12 +53,13 @@ std::vector<std::string_view> plain_actions(const GeneratorContext& generator_co
   return names;
 }
 
-/// Returns the TOML keys of a fault that runs the action `name`. If the action declares a role, the fault
-/// selects a node with that role, unless `is_role_optional`.
+/// Returns the TOML keys of a fault that runs the action `name`. An action may declare that it is meant for
+/// nodes with a role, such as the leader. The fault then selects such a node, unless `is_role_optional`.
 std::string keys_of_action(const std::string& name, const RandomSource& random,
                            const GeneratorContext& context, bool is_role_optional) {
   const scenario::RequestSpec& action = context.program.server.value().actions.at(name);
-  GeneratorContext able = context;  // A copy whose focus node is one that has the action.
+  // A copy in which `focus`, the node that the step targets, has the action.
+  GeneratorContext able = context;
   for (const NodeId node : context.order(random))
     if (!scenario::server_of(context.program, able.focus).actions.contains(name)) able.focus = node;
   std::string keys =

@@ -34,7 +34,8 @@ struct Model {
 /// loss rate `loss`. The length of a burst is geometrically distributed, with mean `length`.
 Model of_runs(double loss, double length) {
   if (loss >= 1) return {1, 0, 1, 0};
-  // A ramp towards 100% passes loss rates that need bursts longer than `length`: see `min_length`.
+  // If the rule's `ramp` raises the loss rate towards 100%, the rate may need bursts longer than `length`
+  // (see `min_length`). The bursts are then lengthened.
   const double r = 1 / std::max(length, loss / (1 - loss));
   return {std::min(1.0, r * loss / (1 - loss)), r, 1, 0};
 }
@@ -90,10 +91,11 @@ class Burst final : public MessageFault {
     return {p_.at(at), r_.at(at), bad_loss_.at(at), good_loss_.at(at)};
   }
 
-  /// Advances the chain of `scope`, and returns whether its next message is dropped.
+  /// Advances the Markov chain of `scope`, and returns whether its next message is dropped. A scope is a set
+  /// of messages that share one chain, such as all messages to one receiver.
   ///
-  /// One random word decides the transition, and a low word leads to the bad state from either state. So with
-  /// the same seed, a higher loss rate mostly drops the same messages as a lower one, and more.
+  /// One random number decides the transition, and a low number leads to the bad state from either state. So
+  /// with the same seed, a higher loss rate mostly drops the same messages as a lower one, and more.
   bool loses(std::uint64_t scope, Tick at) {
     const Model model = ramped_ ? model_at(at) : model_;
     Chain& chain = chains_[scope];

@@ -35,7 +35,8 @@ class Departures {
     draw();
   }
 
-  /// Returns four random words for the next departure. `purpose` must not be 0, which draws the gap.
+  /// Returns four random 32-bit numbers for the next departure. Each `purpose` gives different numbers. It
+  /// must not be 0, which is reserved for drawing the time between departures.
   RandomBlock words(std::uint32_t purpose) const {
     return key_.block(static_cast<std::uint32_t>(number_), static_cast<std::uint32_t>(number_ >> 32), purpose,
                       0);

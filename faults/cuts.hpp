@@ -29,8 +29,8 @@ class Cuts {
     for (const scenario::Fault& fault : rules) add(fault, scenario);
   }
 
-  /// Call this when the fault layer has opened a further fault. Only a `drop` of 100% of the messages is
-  /// recorded here, since the layer itself reports partitions.
+  /// Call this when the fault layer has opened a further fault. Records the fault only if it is a `drop` of
+  /// 100% of the messages. Partitions need no record, since `FaultLayer::cuts` reports them.
   void add(const scenario::Fault& fault, const scenario::Scenario& scenario) {
     const bool drops_all = fault.drops_uniformly() && fault.is("what", "request") &&
                            fault.has("probability") && fault.get<double>("probability") == 1;

@@ -31,7 +31,8 @@ struct OpenVersion {
 /// messages that faults hold back, and the unsettled versions, from which the fault `stale` chooses.
 class Effects {
  public:
-  /// Sets the position of the first rule that is applied to the copies made from now on.
+  /// Sets the rule at which new copies enter the chain of message faults. Rules at lower positions are not
+  /// applied to the copies, since they have already seen the originals.
   void set_next_rule(std::size_t rule) { next_rule_ = rule; }
 
   /// Makes copy number `k` (from 1) of the messages of `of` that `mask` selects, and returns it. The caller
@@ -50,7 +51,7 @@ class Effects {
   MessageBuffer& holds() { return buffer_; }
   const MessageBuffer& holds() const { return buffer_; }
 
-  /// Records that a version has entered the run. Call this in the order of the indices.
+  /// Records that a version has been published. Call this in the order of the indices.
   void on_version_opened(VersionIndex version_index, Version version) {
     open_.push_back({version_index, version});
   }
@@ -61,8 +62,9 @@ class Effects {
     holds_version_ = std::move(holds);
   }
 
-  /// Returns the unsettled versions that `node` holds and that entered before `version_index`, oldest first.
-  /// The initiator holds all versions. The result is valid until the next call.
+  /// Returns the unsettled versions that `node` holds and that were published before the version
+  /// `version_index`, oldest first. The initiator holds all versions. The result is valid until the next
+  /// call.
   std::span<const OpenVersion> opened_before(VersionIndex version_index, NodeId node) const;
 
   bool empty() const { return copies_.empty(); }

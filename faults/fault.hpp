@@ -46,8 +46,8 @@ class MessageFault {
   /// Acts on the eligible messages, and returns how many were hit. A message is eligible if it is not dropped
   /// yet, matches the fault's selectors, and is sent while the fault's window is open.
   ///
-  /// To drop a message, set its `dropped_by` to `id`. A fault may also add to a message's delay, mark the
-  /// message, or copy it with `effects`.
+  /// To drop a message, set its `dropped_by` to `id`. A fault may also add to a message's delay, set a flag
+  /// such as `kCorrupted` on it, or copy it with `effects`.
   virtual std::uint64_t apply(MessageBatch& batch, MessageMask eligible, FaultId id, Effects& effects) = 0;
 
   /// Whether the fault is configured to do nothing.
@@ -115,8 +115,9 @@ class NodeFault {
   /// Whether the fault is configured to do nothing.
   virtual bool is_off() const { return false; }
 
-  /// Whether the fault makes the versions of a run statistically dependent on each other. A random choice of
-  /// nodes does not count here, since `FaultLayer` checks for that itself.
+  /// Whether the fault makes the versions of a run statistically dependent on each other, for example because
+  /// they queue at the same slow node. Choosing nodes at random can also have that effect, but need not be
+  /// reported here: `FaultLayer` detects it.
   virtual bool is_shared() const { return false; }
 
   /// Returns the nodes that the fault has hit since the last call.
@@ -143,7 +144,7 @@ struct LongestDuration {
 /// The traffic that a kind of message fault hits if the nodes are servers.
 enum class TargetTraffic : std::uint8_t {
   packets,      ///< Datagrams, and all TCP packets.
-  losses,       ///< Like `packets`, or whole HTTP/1 requests if the key `protocol` selects HTTP.
+  losses,       ///< Like `packets`, but whole HTTP/1 requests if the rule's key `protocol` selects HTTP.
   connections,  ///< HTTP/1 requests, and the packets of other TCP connections that have a payload.
   datagrams,
 };
@@ -157,9 +158,11 @@ struct Kind {
   scenario::FaultKind known;
   /// The generators with which a search draws random faults of this kind.
   std::vector<FaultGenerator> generators = {};
-  /// The key of the duration that the minimizer shortens to make the fault milder. Empty if there is none.
+  /// The key of the duration that is shortened when a failing run is shrunk, to make the fault milder. Empty
+  /// if there is none.
   std::string_view length_key = "for";
-  /// Pairs of a parameter and a value that make the fault milder or simpler. The minimizer tries each pair.
+  /// Pairs of a parameter and a value that make the fault milder or simpler. Each pair is tried when a
+  /// failing run is shrunk.
   std::vector<std::pair<std::string_view, scenario::Value>> milder = {};
 
   /// For control runs: returns a variant of the rule that gives no reason to tolerate a finding. For example,
@@ -179,12 +182,14 @@ struct Kind {
   /// Returns the conflicts between a rule and the rest of the scenario. Null if the kind can have none.
   std::vector<scenario::ParameterConflict> (*misfits)(const scenario::Fault& rule,
                                                       const scenario::Scenario& scenario) = nullptr;
-  /// For error messages: why the kind needs the worlds that its declaration lists. May be empty.
+  /// The explanation in the error for a scenario whose nodes do not support this kind, such as "other nodes
+  /// look up no names". `known.declaration.worlds` lists the supported nodes. May be empty.
   std::string_view why_unsupported = {};
   /// Whether the fault stops some node, link or DNS name from working at all while it lasts.
   bool blocks = false;
   /// A template that describes a rule as an instruction for a bug report, such as "Pause {nodes}".
-  /// `FaultWording::in` replaces each {name} by that parameter, or by one of its predefined phrases.
+  /// `FaultWording::in` replaces each {name} by the value of that parameter. It also knows a few placeholders
+  /// that are not parameters, such as {signal}.
   std::string_view instruction = {};
   /// A template like `instruction`, but for a sentence in a timeline. {is} stands for "is" or "are". Empty if
   /// the timeline shows the events of the affected nodes instead.

@@ -88,14 +88,15 @@ struct GeneratorContext {
   NodeId focus;  ///< The focus node: the main target of the step.
   Duration length;
   bool is_durable = false;  ///< Whether the user has declared that writes survive a kill.
-  /// The preferred second node, so that the steps of one burst of faults often hit the same pair of nodes.
+  /// The preferred second node of a step that involves two. It makes steps that come in quick succession
+  /// often hit the same pair of nodes.
   std::optional<NodeId> peer = {};
   std::uint64_t run = 0;         ///< The seed of the run.
   bool wants_simple = false;     ///< Whether the step must hit only the focus node, in the plainest way.
   std::string_view action = {};  ///< The operator action that the step must run. Empty if any action will do.
 
-  /// Returns all nodes in a random order, but with the focus node first, and with the side services (nodes
-  /// that faults do not target) last. `peer`, if set, usually comes second.
+  /// Returns all nodes in a random order, but with the focus node first, and with auxiliary services that
+  /// faults should not target, such as dashboards, last. `peer`, if set, usually comes second.
   std::vector<NodeId> order(const RandomSource& random) const {
     std::vector<NodeId> all = random.shuffled(nodes);
     std::iter_swap(all.begin(), std::ranges::find(all, focus));
@@ -108,7 +109,8 @@ struct GeneratorContext {
     return all;
   }
 
-  /// Returns half of the nodes of each cluster in the scenario: those that come first in `order`.
+  /// Returns half of the nodes: those that come first in `order`. If the scenario's servers form several
+  /// clusters, takes half of each.
   std::vector<NodeId> half(const RandomSource& random) const {
     std::map<std::string, std::size_t> wanted;
     for (const auto& [name, cluster] : scenario::clusters_among(program, nodes))
@@ -170,7 +172,8 @@ struct FaultGenerator {
     aftermath,    ///< Only after a `destruction` step, on the same node.
     companion,    ///< Only together with a `destruction` step or a change of address, on the same node.
     at_rest,      ///< Only as the last step, when the cluster has had time to converge.
-    /// Only just before a restart of the same node. `GeneratorContext::length` reaches beyond the restart.
+    /// Only just before a restart of the same node. The fault's duration, `GeneratorContext::length`, is
+    /// chosen so that the fault lasts until after the restart.
     prelude,
   };
 
@@ -189,16 +192,17 @@ struct FaultGenerator {
   std::uint32_t weight = 1;  ///< How often the generator is drawn, relative to the others.
   NodeId min_nodes = 2;
   bool has_length = true;
-  bool suits_long_runs =
-      false;  ///< Whether some runs have only this fault, and keep it open for a very long time.
-  /// Whether Maelstrom can inject such a fault, too.
+  /// Whether the search may also use this fault as the only one of a run, with a very long duration.
+  bool suits_long_runs = false;
+  /// Whether Maelstrom, Jepsen's test tool for distributed systems, can inject such a fault, too.
   bool maelstrom_has_it = false;
   bool is_narrow = false;  ///< Whether the fault is always restricted to one protocol or port.
 
   /// Whether many programs crash immediately under this fault, which would hide their other bugs. The first
   /// runs of a search leave such faults out.
   bool crashes_many_programs = false;
-  /// Whether the fault can target a single node. The search covers all pairs of such generators.
+  /// Whether the fault can be aimed at a single node. Besides its random runs, the search systematically
+  /// tries such faults in combinations of two.
   bool is_simple = false;
 };
 

@@ -24,7 +24,9 @@ bool picks_nodes(const scenario::Fault& rule) {
 /// whichever nodes are picked. The choice matters if another selector also picks or names nodes, if
 /// `nodes_differ`, or if nodes are picked anew in each opening of a window.
 bool random_nodes_matter(const std::vector<const scenario::Fault*>& faults, bool nodes_differ) {
-  std::set<std::string> picks;  // The random choices. A named group counts once, however often it is used.
+  // One name for each random choice of nodes. Selectors that refer to the same named random set of nodes
+  // (`scenario::RandomGroup`) share one choice.
+  std::set<std::string> picks;
   std::size_t number = 0;
   for (const scenario::Fault* rule : faults)
     for (const Selector* selector : scenario::selectors_in(*rule)) {
@@ -70,8 +72,8 @@ FaultLayer::FaultLayer(const std::vector<scenario::Fault>& faults, std::uint64_t
   update_order();
 }
 
-/// Creates the fault of a rule. A fault that waits for a trigger only gets its entry in `hits_`, and is
-/// created later, by `open`.
+/// Creates the fault of a rule. A fault that waits for something to happen in the run, such as a log line,
+/// only gets its entry in `hits_`. It is created later, by `open`.
 void FaultLayer::add(const scenario::Fault& rule, Tick since, std::uint64_t opening) {
   Context context = context_of(rule, seed_, nodes_, since);
   context.longest_delay = longest_delay_;

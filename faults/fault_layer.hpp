@@ -1,7 +1,7 @@
 #pragma once
 
-// The fault layer: all faults of a scenario, in file order, and how often each has hit. The engine passes
-// each batch of messages to `apply`, and calls `act` when a node fault is due.
+// The fault layer: all faults of a scenario, in file order, and how often each has hit. The code that runs
+// the nodes passes each batch of messages to `apply`, and calls `act` when a node fault is due.
 
 #include <cstdint>
 #include <functional>
@@ -23,7 +23,8 @@ namespace hearsay::faults {
 class FaultLayer {
  public:
   /// Set `nodes_differ` if the nodes are not interchangeable even without these faults, for example because
-  /// their latencies differ. Pass the result of `longest_delay_in` as `longest_delay`.
+  /// their latencies differ. It then matters which nodes a fault picks at random, so the versions of a run do
+  /// not count as independent samples. Pass the result of `longest_delay_in` as `longest_delay`.
   FaultLayer(const std::vector<scenario::Fault>& faults, std::uint64_t seed, NodeId nodes,
              bool nodes_differ = false, Duration longest_delay = 0);
 
@@ -44,8 +45,9 @@ class FaultLayer {
   /// restricted to some traffic.
   std::pair<Tick, Tick> last_cut(NodeId one, NodeId other, Tick at);
 
-  /// Returns the next batch of copies that faults have made, or null if none is left. The faults after the
-  /// one that made the copies have been applied to them. The batch is valid until the next call.
+  /// Returns the next batch of message copies, which faults such as `duplicate` make, or null if none is
+  /// left. The copies have already passed through all faults that follow the copying fault in file order. The
+  /// batch is valid until the next call.
   MessageBatch* next_copies();
 
   /// Sets the function that says whether a node holds a version. The fault `stale` needs it.
@@ -97,15 +99,16 @@ class FaultLayer {
     }
   }
 
-  /// Returns the lasting faults (see `is_lasting`) whose windows are open at `at`.
+  /// Returns the faults whose windows are open at `at`, and that have an effect throughout their window, like
+  /// `pause` (see `is_lasting`).
   std::set<FaultId> lasting_at(Tick at) const;
 
   /// Whether a fault may still take nodes down.
   bool may_kill() const;
 
-  /// Runs what the node faults have due at `now` or before: first all heal, then all act. `unsettled` says
-  /// whether some version is unsettled. Only then does an action count as a hit, since only then can it
-  /// affect a version.
+  /// Runs what the node faults have due at `now` or before: first `NodeFault::heal` of every fault, then
+  /// `NodeFault::act`. `unsettled` says whether some version is unsettled. Only then does acting on a node
+  /// count as a hit, since only then can it affect a version. See also `count_pending_hits`.
   void act(Tick now, NodeControl& control, bool unsettled);
 
   /// Ends the pause of `node` in every fault that pauses it now.
@@ -117,8 +120,8 @@ class FaultLayer {
   /// exited. See `NodeFault::observe_nodes`.
   void observe_nodes(Tick now, const NodeControl& control);
 
-  /// Call this when a version enters the run. Actions that did not count as hits, because all versions were
-  /// settled, now count for each node that the fault still affects.
+  /// Call this when a version is published. If a fault acted on nodes while all versions were settled, `act`
+  /// counted no hit. This counts one hit for each such node that the fault still affects.
   void count_pending_hits();
 
   /// Replaces all faults by `faults`. Unchanged faults keep their state. The effects of removed or changed
@@ -131,9 +134,9 @@ class FaultLayer {
   std::vector<std::size_t> replace(const std::vector<scenario::Fault>& faults, Tick since,
                                    NodeControl& control);
 
-  /// Opens a fault whose trigger has fired (see `scenario::has_trigger`). `rule` has the name of that fault,
-  /// but concrete times and nodes. `opening` is how often the fault has opened before. Its earlier openings
-  /// continue.
+  /// Opens a fault that was waiting for something to happen in the run, such as a log line (see
+  /// `scenario::has_trigger`). `rule` has the name of that fault, but concrete times and nodes. `opening` is
+  /// how often the fault has opened before. Its earlier openings continue.
   void open(const scenario::Fault& rule, std::uint64_t opening);
 
   /// Returns the hits of all faults, in file order. The run ended at `end`.
@@ -167,7 +170,8 @@ class FaultLayer {
   std::vector<scenario::Fault> in_force_;
   std::vector<MessageRule> message_rules_;  // Excludes the rules that are configured to do nothing.
   std::vector<NodeRule> node_rules_;
-  // By rule index. The counts of the current message rules are kept in those rules, and added by `hits`.
+  // The hit counts, by rule index. Each rule in `message_rules_` keeps its own counts while it is in force,
+  // and the function `hits` adds them to these.
   std::vector<metrics::FaultHits> hits_;
   std::vector<Tick> opens_;  // By rule index: when the fault first opens.
   // A cache: from `open_from_` until just before `open_until_`, exactly the rules in `open_` are open. So

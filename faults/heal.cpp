@@ -48,9 +48,9 @@ std::optional<Tick> closing(const scenario::Fault& rule) {
   return rule.window.at + (lasting ? rule.window.length : 0);
 }
 
-/// Returns when the faults that heal restart their last node, or some time after the end of the run if they
-/// take that long. Simulates all node faults together, since a fault cannot take down a node that another one
-/// keeps down.
+/// Simulates the node faults, and returns when the last node is restarted by a fault that heals. If that is
+/// after the end of the run, returns some time after that end. All node faults are simulated together, since
+/// a fault cannot take down a node that another one keeps down.
 Tick last_restart(const scenario::Scenario& scenario) {
   std::vector<std::unique_ptr<NodeFault>> all;
   std::vector<const NodeFault*> healing;
@@ -100,7 +100,8 @@ bool has_no_end(const scenario::Fault& fault) {
 
 namespace {
 
-/// Whether the fault lets nothing through while it is open: it drops or corrupts 100%, or its kind `blocks`.
+/// Whether the fault lets nothing through while it is open: it drops or corrupts 100% of the messages, or
+/// `Kind::blocks` is set for its kind, as for a partition.
 bool blocks_all(const scenario::Fault& fault) {
   const double probability = fault.has("probability")                   ? fault.get<double>("probability")
                              : fault.ramp && fault.ramps("probability") ? fault.ramp->to

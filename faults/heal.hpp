@@ -20,16 +20,19 @@ struct Outage {
 /// end, repeats, or never restarts its nodes.
 std::optional<Outage> outage(const scenario::Scenario& scenario);
 
-/// Whether the fault is a lasting one (see `is_lasting`) that stays open to the end of the run, or repeats.
+/// Whether the fault has an effect throughout its window (see `is_lasting`), and that window stays open to
+/// the end of the run or repeats.
 bool has_no_end(const scenario::Fault& fault);
 
 /// Whether the fault pauses some node or cuts it off from others, either at `at` or periodically.
 bool still_cuts_off(const scenario::Fault& fault, const scenario::Scenario& scenario, Tick at);
 
-/// Whether the fault counts as a property of the network, like a constant 5% loss: it has no end time, and
+/// Whether the fault is steady: a property of the network, like a constant 5% loss. It has no end time, and
 /// the cluster can still work under it. Bounds on the recovery time do not wait for a steady fault to end.
 ///
-/// A fault is not steady if a `settle` ends it, and all faults of that round are equally endless and mild.
+/// There is one exception. A `settle` step ends a round and all its faults. If such a round has only mild
+/// faults without an end time, they are not steady, because the round would otherwise have no fault to
+/// recover from.
 bool is_steady(const scenario::Fault& fault, const scenario::Scenario& scenario);
 
 }  // namespace hearsay::faults

@@ -31,13 +31,12 @@ std::vector<FaultGenerator> generators_of_kill() {
        .fits = may_restart,
        .weight = 2,
        .is_simple = true},
+      // Not for programs that are declared durable: a write that they lose to a plain kill is a failure, and
+      // is not tolerated.
       {.name = "death",
        .noun = "a dead node",
        .keys = [](const RandomSource&, const GeneratorContext& context) { return context.one(); },
-       .fits =
-           [](const GeneratorContext& context) {
-             return !context.is_durable;
-           },  // Not for durable programs: a write that they lose to a plain kill is not tolerated.
+       .fits = [](const GeneratorContext& context) { return !context.is_durable; },
        .place = FaultGenerator::Position::destruction,
        .has_length = false},
       {.name = "move",

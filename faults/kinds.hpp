@@ -18,11 +18,12 @@ const std::vector<Kind>& kinds();
 const Kind& kind_named(std::string_view name);
 const Kind& kind_of(const scenario::Fault& rule);
 
-/// The generator with this name, and its kind. Both are null if there is none.
+/// Returns the generator of random faults with this name, and the kind that it belongs to. Both are null if
+/// there is none.
 std::pair<const Kind*, const FaultGenerator*> generator_named(std::string_view name);
 
-/// For a partition, returns the nodes on both sides of each pair in `between`, as drawn for this opening of
-/// its window. Empty for other kinds of fault.
+/// A partition's key `between` lists pairs of sides that cannot reach each other. Returns the nodes on both
+/// sides of each pair, as drawn for this opening of its window. Empty for other kinds of fault.
 std::vector<std::array<std::vector<NodeId>, 2>> sides_of(const scenario::Fault& rule, std::uint64_t seed,
                                                          NodeId nodes, std::uint64_t opening = 0);
 

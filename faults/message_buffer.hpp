@@ -28,8 +28,8 @@ class MessageBuffer {
   /// For faults: releases a message at `at`. Does nothing if the message was already released, or dropped.
   void release(Number number, Tick at) { released_.emplace_back(number, at); }
 
-  /// For the network: stores the held messages of a batch. Call this after all faults have been applied to
-  /// it.
+  /// Stores the messages of a batch for which `hold` was called, unless a later fault has dropped them. The
+  /// network calls this after all faults have been applied to the batch.
   void keep(const MessageBatch& filtered);
 
   /// When the next held message times out, or `kNever` if no message is held.

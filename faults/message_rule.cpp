@@ -24,7 +24,8 @@ MessageRule::MessageRule(std::unique_ptr<MessageFault> fault, const Context& con
       limit_(context.rule.limit.value_or(kNoLimit)) {}
 
 std::uint64_t MessageRule::apply(MessageBatch& batch, std::uint64_t opening, Effects& effects) {
-  // The messages of built-in nodes have no ports. A fault applies to all of them, unless it names a protocol.
+  // The traffic filter `aim_` applies to the traffic of servers, which is recognized by its ports. The
+  // messages of built-in nodes have no ports, and are only filtered if the rule names a protocol.
   const Traffic& traffic = batch.traffic();
   const bool is_of_servers = traffic.from_port != 0 || traffic.to_port != 0;
   if ((is_of_servers || aim_.is_narrow()) && !aim_.takes(batch)) return 0;
@@ -39,8 +40,9 @@ std::uint64_t MessageRule::apply(MessageBatch& batch, std::uint64_t opening, Eff
   return hits;
 }
 
-/// Counts the hits on the traffic of servers by unit. Such a batch has a single message. If an HTTP request
-/// was hit but not dropped, the fault has dropped its response.
+/// Adds hits on the traffic of servers to the count of datagrams, TCP packets, HTTP requests or HTTP
+/// responses. A batch of such traffic has a single message. If an HTTP request was hit but not dropped, the
+/// fault has dropped its response.
 void MessageRule::count_units(const MessageBatch& batch, std::uint64_t hits) {
   if (batch.traffic().unit == Traffic::Unit::datagram || batch.traffic().unit == Traffic::Unit::fragment)
     units_.datagrams += hits;

@@ -49,7 +49,9 @@ class NodeControl {
 
   virtual bool is_up(NodeId node) const = 0;
 
-  /// How often the node has gone down. Only needed if a user can take nodes down, too.
+  /// How often the node has gone down. A fault compares this count before it restarts a node, to detect that
+  /// someone else has restarted the node and taken it down again. It need only be overridden if a user can
+  /// take nodes down, too.
   virtual std::uint32_t downs(NodeId) const { return 0; }
 
   /// Takes a node down. With `wipe`, the node forgets its versions. Returns false, and does nothing, if the

@@ -120,9 +120,9 @@ std::string drawn_halves(const RandomSource& random, const GeneratorContext& con
   return fmt::format("between = [{}, \"*\"]", text_of_side(half));
 }
 
-/// Returns the TOML key `between` for a random partition. One side has `first` nodes, including the focus
-/// node. The other side has `second` nodes, or all the rest if `second` is 0. With `is_focus_last`, the focus
-/// node is among the rest instead.
+/// Returns the TOML key `between` for a random partition. One side has `first` nodes, including
+/// `context.focus`, the main target of the step. The other side has `second` nodes, or all remaining nodes if
+/// `second` is 0. With `is_focus_last`, `context.focus` is among the remaining nodes instead.
 std::string drawn_sides(const RandomSource& random, const GeneratorContext& context, std::uint64_t first,
                         std::uint64_t second = 0, bool is_focus_last = false) {
   std::vector<NodeId> all = context.order(random);

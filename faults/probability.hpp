@@ -19,7 +19,7 @@ class RandomFault : public MessageFault {
   bool is_off() const override { return share_.max() == 0; }
   bool is_independent() const override { return share_.constant(); }
 
-  /// The probability, or nothing if a ramp changes it over time.
+  /// The probability, or nothing if the rule's key `ramp` changes it over time.
   std::optional<double> chance() const override {
     return share_.constant() ? std::optional(share_.max()) : std::nullopt;
   }
@@ -53,7 +53,7 @@ class ChanceFault : public RandomFault {
 /// Drops the messages that `hits` selects: sets their `dropped_by` to `id`.
 void drop_messages(MessageBatch& batch, MessageMask hits, FaultId id);
 
-/// Adds `marks` to the messages that `hits` selects.
+/// Sets the flags `marks`, such as `kCut`, on the messages that `hits` selects.
 void mark(MessageBatch& batch, MessageMask hits, MessageMarks marks);
 
 }  // namespace hearsay::faults

@@ -34,8 +34,9 @@ class ReorderByTime final : public ChanceFault {
   RandomDuration delay_;
 };
 
-/// Holds a message back until `behind` later messages of its `StateScope` have been sent, but for no longer
-/// than `at_most`.
+/// Holds a message back until `behind` later messages of its scope have been sent, but for no longer than
+/// `at_most`. A scope is a set of messages that are counted together, such as all messages to one receiver:
+/// see `StateScope`.
 class ReorderBehind final : public RandomFault {
  public:
   explicit ReorderBehind(const Context& context)
@@ -72,7 +73,7 @@ class ReorderBehind final : public RandomFault {
       std::uint64_t release_at;  // The message is released when `came` reaches this count.
       MessageBuffer::Number number;
     };
-    // The number of messages that the scope has sent since this line was created.
+    // The number of eligible messages in this scope since the `Line` was created.
     std::uint64_t came = 0;
     Fifo<Place> places;
   };

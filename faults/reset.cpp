@@ -3,8 +3,8 @@
 namespace hearsay::faults {
 namespace {
 
-/// The fault `reset`: drops messages so that their senders notice. A world with sockets cuts the connection
-/// of each message that is hit.
+/// The fault `reset`: drops messages so that their senders notice. If the nodes use sockets, the connection
+/// of each message that is hit is cut.
 class Reset final : public ChanceFault {
  public:
   using ChanceFault::ChanceFault;

@@ -18,8 +18,9 @@ namespace hearsay::faults {
 ///
 /// A random selector is drawn anew for each opening of the fault's window, with the random key (fault, field,
 /// opening). The draw gives each node a random rank, and selects the lowest ranks. So a greater count
-/// includes all nodes of a smaller one. The key of a named random group is only its name, so all faults get
-/// the same nodes for it.
+/// includes all nodes of a smaller one. A selector may also refer to a named random set of nodes
+/// (`scenario::RandomGroup`). Its draw depends only on the seed and its name, so all faults get the same
+/// nodes for it.
 class NodeSelection {
  public:
   /// `selector` belongs to the fault in `context`. `field` is the name of its parameter.
@@ -45,7 +46,8 @@ class NodeSelection {
   /// by a substitute, as long as there is one. If both selections are random, only `yielding` changes.
   static void keep_apart(NodeSelection& yielding, NodeSelection& other);
 
-  /// The number of nodes that a random selector with this count or share draws.
+  /// The number of nodes that a random selector draws: `count`, or if that is 0, the fraction `share` of all
+  /// nodes, but at least one.
   std::uint32_t size(std::uint32_t count, double share) const;
 
  private:
@@ -64,9 +66,10 @@ class NodeSelection {
   std::uint64_t resolved_;  // The opening for which `chosen_` was computed.
 };
 
-/// The senders and the receivers that a message fault selects. A random selection avoids the nodes of the
-/// other end if that end is also random, or is a single node. Otherwise the fault might match only a node's
-/// link to itself. A fixed end with several nodes always leaves real links to hit.
+/// The senders (`from`) and the receivers (`to`) that a message fault selects. If one of the two is random,
+/// and the other is random or a single node, the random draw avoids the other's nodes. Otherwise both might
+/// select the same node, and the fault would match only that node's messages to itself. That cannot happen if
+/// one of them lists several nodes.
 struct LinkEnds {
   explicit LinkEnds(const Context& context);
 

@@ -8,8 +8,9 @@ namespace hearsay::faults {
 namespace {
 
 /// The fault `stale`: for each message that is hit, sends a second message on the same link. The second
-/// message carries a random older version that the sender holds and that has not settled. If the first
-/// message is not a single plain version, every version counts as older.
+/// message carries a random version that is older than the one in the first, that the sender holds, and that
+/// has not settled. If the content of the first message is anything but exactly one version, every version
+/// counts as older.
 class Stale final : public ChanceFault {
  public:
   explicit Stale(const Context& context) : ChanceFault(context), which_key_(context.key.with("which")) {}

@@ -47,8 +47,9 @@ std::vector<Parameter> parameters_of_takedown(std::vector<std::string_view> stat
 /// ones. See `Kind::without_tolerance`.
 scenario::Fault with_data_and_address_kept(scenario::Fault rule);
 
-/// A value for `FaultGenerator::fits`: whether the search may restart the program. A Maelstrom program need
-/// not survive a restart, unless the user declares it durable.
+/// A value for `FaultGenerator::fits`: whether the search may restart the program. Servers may always be
+/// restarted. Other programs speak the protocol of the test tool Maelstrom, and need not survive a restart
+/// unless the user declares them durable.
 inline bool may_restart(const GeneratorContext& generator_context) {
   return generator_context.program.server || generator_context.is_durable;
 }

@@ -56,7 +56,8 @@ LongestDuration longest_wait(const scenario::Fault& rule) {
 }
 
 /// The fault `throttle`: a queueing model in which a `Server` forwards messages one at a time at a constant
-/// rate. Messages wait in a bounded queue, and are dropped if it is full. Each scope has its own `Server`.
+/// rate. Messages wait in a bounded queue, and are dropped if it is full. The key `scope` says which messages
+/// share one `Server`, for example all messages to one receiver.
 class Throttle final : public MessageFault {
  public:
   explicit Throttle(const Context& context)

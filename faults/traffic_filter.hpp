@@ -42,8 +42,9 @@ class TrafficFilter {
   std::uint16_t port_;
 };
 
-/// Validates the keys that select traffic. Adds a problem for each fault that cannot apply to servers or to
-/// `one_process`, and for each key that needs servers in a scenario without them.
+/// Validates the keys that select traffic: `protocol`, `port` and `opened_by`. Adds a problem for each value
+/// that does not suit the fault's kind, and for each key that needs servers in a scenario without them. If
+/// all nodes run in one process (`one_process`), also adds one for each fault that cannot work there.
 void check_traffic_filters(const scenario::Scenario& scenario, std::vector<InputProblem>& problems);
 
 }  // namespace hearsay::faults

@@ -19,7 +19,8 @@ class Window {
   /// The first instant after `at` at which the window opens or closes, or `kNever`.
   Tick change_after(Tick at) const;
 
-  /// The last instant at or before `at` at which the window opened or closed, or `kEver` if it never did.
+  /// The last instant at or before `at` at which the window opened or closed, or `kBeforeAllTime` if it never
+  /// did.
   Tick changed(Tick at) const;
 
   /// When opening `k` begins, or `kNever` if there is no such opening.

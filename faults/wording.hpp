@@ -21,15 +21,17 @@ class FaultWording {
   FaultWording(const FaultWording&) = delete;
   FaultWording& operator=(const FaultWording&) = delete;
 
-  /// Replaces each {name} in `text` by that parameter, and appends the rule's remaining keys.
+  /// Replaces each placeholder {name} in `text` by the value of the rule's parameter of that name. Then
+  /// appends a description of the keys that `text` has not mentioned.
   std::string in(std::string text);
 
   /// Returns the rule as an instruction, such as "Kill node 2 with SIGKILL. Start again after 3s, with an
   /// empty data directory".
   std::string instruction();
 
-  /// Describes a selector, such as "nodes 1 and 2" or "3 random nodes". `field` is the name with which the
-  /// fault draws this selector: see `NodeSelection`.
+  /// Describes a selector, such as "nodes 1 and 2" or "3 random nodes". `field` must be the name that the
+  /// fault passes to `NodeSelection` for this selector, such as "from", because the random choice of nodes
+  /// depends on it.
   std::string words_for(const scenario::Selector& selector, std::string_view field) const;
 
  private:
@@ -60,7 +62,7 @@ bool cuts_without_splitting(const scenario::Fault& rule, const scenario::Scenari
 std::string description_of(const scenario::Fault& rule, const scenario::Scenario& scenario, bool is_one_run);
 
 /// Lists the nodes that a message fault draws in each of its first few openings before `end`. Empty if the
-/// fault has a trigger, or if the cluster is very large.
+/// fault waits for something to happen in the run, such as a log line, or if the cluster is very large.
 std::string choices_in_words(const scenario::Fault& rule, const scenario::Scenario& scenario, Tick end);
 
 }  // namespace hearsay::faults
