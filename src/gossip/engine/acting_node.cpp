@@ -17,8 +17,8 @@ std::uint64_t below(std::uint64_t range, const RandomBlock& drawn) {
 
 }  // namespace
 
-/// The delay counts from when the current action was due, not from when it ran. So neither a pause nor an
-/// overloaded machine shifts later timers.
+/// Sets a timer. The delay counts from when the event that the node is handling was due, not from when it is
+/// handled. So neither a pause nor an overloaded machine shifts later timers.
 void Engine::ActingNode::after(Duration delay, VersionIndex version, Round round) {
   const Event timer = {.at = engine_.nodes_.after(cause_.node, cause_.at, delay),
                        .node = cause_.node,

@@ -84,9 +84,9 @@ void Engine::finish_instant() {
   if (gap_) find_next_gap();
 }
 
-/// Lets faults act on nodes, and releases the held messages that have timed out. On an overloaded machine,
-/// `now_` may be later than `due`. Node faults only use `due`, so that changes neither their actions nor
-/// their order.
+/// Lets faults act on nodes, and releases the messages that faults have held back and that have timed out. On
+/// an overloaded machine, `now_` may be later than `due`. Node faults are given `due` as the time, so the
+/// lateness changes neither their actions nor their order.
 void Engine::apply_faults(Tick due) {
   next_faults_at_ = kNever;
   if (due >= open_until_) open_until_ = kNever;
@@ -104,7 +104,8 @@ void Engine::apply_faults(Tick due) {
   finish_node_changes(due);
 }
 
-/// Call this when all changes of nodes that were due at `due` or before are made.
+/// Updates timers, commits and the schedule of faults after nodes have changed, for example gone down. Call
+/// this when all changes that were due at `due` or before are made.
 void Engine::finish_node_changes(Tick due) {
   reschedule_skewed_timers();
   commit_counter_.commit_due(now_);
@@ -115,7 +116,8 @@ void Engine::finish_node_changes(Tick due) {
   schedule_faults();
 }
 
-/// Schedules an event for the next instant at which a fault or an inbox is due.
+/// Schedules an event for the next instant at which a fault is due, or at which a slow or resumed node
+/// handles a waiting message.
 void Engine::schedule_faults() {
   const faults::FaultLayer& faults = network_.faults();
   const Tick window = events_ != nullptr ? faults.next_window(faults_applied_at_) : kNever;
@@ -127,8 +129,8 @@ void Engine::schedule_faults() {
 }
 
 /// Schedules a timer. With sockets, an overdue timer goes back into the queue, so that overdue rounds fire
-/// one at a time. If all fired in one step, a slow machine would fall ever further behind, and would never
-/// serve its sockets.
+/// one at a time. If all fired in one call of `apply_events`, a slow machine would fall ever further behind,
+/// and would never serve its sockets.
 void Engine::schedule_timer(const Event& timer) {
   if (timer.at > now_) return queue_.push(timer);
   if (timer.at >= now_ - transfer_time_ || !has_sockets_) return due_timers_.push_back(timer);
@@ -139,8 +141,8 @@ void Engine::schedule_timer(const Event& timer) {
 }
 
 /// Sorts the events of one instant if their order matters, which it does for stateful faults and for paused
-/// or slow nodes. The result must not depend on the order in the queue. The ids of stored payloads do depend
-/// on it, so the sort treats them all as equal.
+/// or slow nodes. The result must not depend on the order in the queue. The ids that `PayloadTable` assigns
+/// to stored message contents do depend on that order, so the sort treats all these ids as equal.
 void Engine::sort_events(std::span<Event> events) {
   if (events.size() < 2 || (nodes_.all_handle_immediately() && !network_.faults().remembers(now_))) return;
   std::ranges::sort(events, {}, [](const Event& event) {
@@ -166,7 +168,8 @@ void Engine::fire_timer(const Event& timer) {
     timers_.on_fired(timer.content, timer.node);
     if (!timers_.any(timer.content)) settle_candidates_.push_back(timer.content);
   } else {
-    // Rounds count from 1 again after a restart, so this keeps their random draws distinct.
+    // Round numbers start at 1 again after a restart. Adding the node's count of downs to the random key
+    // keeps it from repeating its earlier random choices.
     cause.name = downs_[timer.node];
   }
   transfer_time_ = std::min(transfer_time_, now_ - cause.at);
@@ -185,7 +188,8 @@ bool Engine::may_converge() const {
          !commit_counter_.state().apart(now_, commit_counter_.holds_function(), 1).empty();
 }
 
-/// The version's deadline, plus the slack by which the machine may have delayed its commit.
+/// The latest time at which the version may commit. That is its deadline, plus, with sockets, the slack: the
+/// most time by which real transfers may have delayed the commit.
 Tick Engine::last_commit_time(VersionIndex version) {
   const bool more = slack_ && !commit_counter_.is_committed(version);
   return commit_counter_.deadline(version) + (more ? slack_->with_next_hop(version) : 0);
@@ -204,7 +208,8 @@ void Engine::pass_deadline(VersionIndex version) {
 bool Engine::can_settle(VersionIndex version) {
   const bool late = now_ > last_commit_time(version);
   const bool busy = commit_counter_.in_flight(version) != 0 || timers_.any(version);
-  // A version with key/value entries can still commit if newer writes overwrite all its keys.
+  // A version that writes keys can still commit when no node holds it, if newer versions overwrite all its
+  // keys.
   const bool carries = commit_counter_.record(version).write != nullptr;
   const bool is_gone = commit_counter_.holders(version) == 0 && !carries;
   if (has_node_timers_ || carries)
@@ -229,7 +234,8 @@ void Engine::settle_versions() {
         record.end == metrics::VersionEnd::lost)
       observer_.lost(commit_counter_.version(version), record.holding, record.required);
     network_.faults().on_version_settled(version);
-    // In these cases, nodes may still learn the version after it has settled, so its state is kept.
+    // With sockets, periodic exchanges or versions that write keys, nodes may still learn the version after
+    // it has settled. So its state is kept.
     if (has_sockets_ || has_node_timers_ || !writers_.empty()) continue;
     commit_counter_.release(version, network_.faults().may_kill());
     held_versions_.released(version);

@@ -66,7 +66,9 @@ class Engine final : private faults::NodeControl {
            healed_at_ == kNever && !may_recover() && !may_converge();
   }
 
-  /// Call this when `is_done`. Returns true if the run continues so that nodes can catch up: see repair.cpp.
+  /// Call this when `is_done`. Starts the repair phase, in which the run continues after the measurement so
+  /// that nodes can get the versions that they are missing (see repair.cpp). Returns false if the run has no
+  /// such phase.
   bool start_repair();
 
   /// The time of the most recent events.
@@ -120,15 +122,15 @@ class Engine final : private faults::NodeControl {
   /// Returns `payload` as the body of a message.
   std::string encode_body(const protocol::Payload& payload) const;
 
-  /// Frees the content of a message whose connection a fault cuts, once the world has sent it. Do not pass
-  /// such a message to `apply_events`.
+  /// Frees the content of a message whose connection is cut by a fault. The world calls this after it has
+  /// started the request, and must not pass such a message to `apply_events`.
   void free_message(const Event& message) { payloads_.drop(message.content); }
 
   /// Whether the effect of a timer may depend on the messages that its node has received before it.
   bool timers_depend_on_messages() const { return protocol_->uses_responses; }
 
-  /// Marks an external version that first appeared in a peer's message, so that no client has written it. See
-  /// `CommitCounter::mark_unpublished`.
+  /// Records that no client has written this version: it first appeared in a peer's message, for example
+  /// because it was altered in transit. See `CommitCounter::mark_unpublished`.
   void mark_unpublished(VersionIndex version) { commit_counter_.mark_unpublished(version); }
 
   const NodeStates& nodes() const { return nodes_; }
@@ -146,8 +148,8 @@ class Engine final : private faults::NodeControl {
   std::optional<VersionIndex> open_foreign(Version version, Tick now,
                                            std::shared_ptr<const Write> write = {});
 
-  /// Writes an external client's entry at a node that is up. Returns the version that carries the entry, or
-  /// nothing if the run has reached its limit of versions or bytes.
+  /// Writes an external client's key and value at a node that is up. Returns the new version that carries
+  /// them, or nothing if the run has reached its limit of versions or bytes.
   std::optional<Version> write_outside(Tick now, NodeId node, Entry entry);
 
   /// Lets a node handle a message of an external client. Afterwards, `reply` has the response.
@@ -173,7 +175,8 @@ class Engine final : private faults::NodeControl {
   std::vector<metrics::FaultHits> fault_hits() const { return network_.faults().hits(now_); }
 
  private:
-  /// The event that makes a node act. The node's random draws are keyed by it, but not by its time.
+  /// The event that makes a node act. The node's random numbers are derived from these fields, except for
+  /// `at`.
   struct Cause {
     NodeId node;
     Tick at;                                      // When the action was due.
@@ -214,7 +217,7 @@ class Engine final : private faults::NodeControl {
   // receive.cpp: requests and responses that were read from sockets.
   void replace_content(Event& message, ContentId received);
 
-  // repair.cpp: nodes catch up after the measurement.
+  // repair.cpp: the repair phase, in which nodes get their missing versions after the measurement.
   void find_next_gap();
   metrics::Outcome with_repairs(const metrics::Outcome& repaired);
 
@@ -263,7 +266,7 @@ class Engine final : private faults::NodeControl {
   void on_attention_changed(NodeId node);
   void reschedule_skewed_timers();
 
-  /// Passes an event to `events_`. Use this for events that the commit counter does not report.
+  /// Passes an event to `events_`. `commit_counter_` passes on its own events, so use this only for others.
   void emit(const metrics::Event& event) const {
     if (events_ != nullptr) events_->happened(event);
   }
@@ -276,12 +279,14 @@ class Engine final : private faults::NodeControl {
   Tick now_ = 0;
   Tick end_;
   Tick next_faults_at_ = kNever;  // When the next `Event::Kind::faults` event is due.
-  // `finish_instant` is postponed until this time: see `resume`. `kNever` if it is not postponed.
+  // With sockets, the end of the current instant (`finish_instant`) is postponed until this time, so that a
+  // resumed node first gets its waiting messages: see `resume`. `kNever` if it is not postponed.
   Tick open_until_ = kNever;
   Tick faults_applied_at_ = -1;  // When the last `Event::Kind::faults` event was due.
 
   std::unique_ptr<protocol::Protocol> protocol_;
-  // Whether nodes have set timers for `kNoVersion`. If so, they may exchange any version at any time.
+  // Whether nodes have set timers that belong to no version (`kNoVersion`), such as those for periodic state
+  // exchanges. If so, they may exchange any version at any time.
   bool has_node_timers_ = false;
   NodeStates nodes_;
   SparseNodeMap<std::uint32_t> downs_;  // How often each node went down.
@@ -300,11 +305,12 @@ class Engine final : private faults::NodeControl {
   PayloadTable payloads_;
   metrics::CommitCounter commit_counter_;
   HeldVersions held_versions_;
-  std::optional<HopSlack> slack_;             // Only set if `WorldTraits::slack` is not 0.
+  // Bounds the time that real transfers add to commit latencies. Only set if `WorldTraits::slack` is not 0.
+  std::optional<HopSlack> slack_;
   std::optional<metrics::Outcome> measured_;  // The outcome at `start_repair`.
   // The missing version that the repair phase currently waits for.
   std::optional<metrics::CommitCounter::Gap> gap_;
-  // When all faults have healed (see `heal_of`). Reset to `kNever` once that time has been reached.
+  // When all faults have healed (see `heal_time_of`). Reset to `kNever` once that time has been reached.
   Tick healed_at_;
 
   std::uint64_t published_ = 0;

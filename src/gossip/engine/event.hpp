@@ -23,8 +23,8 @@ struct Event {
   /// The version of a timer or a deadline, or the content of a message: see `PayloadTable`.
   ContentId content = 0;
 
-  /// The round of a timer, or the random id of a message. That id keys the random draws that the message
-  /// causes.
+  /// The round of a timer, or the random id of a message. The random numbers that the receiver draws for the
+  /// message are derived from that id.
   std::uint32_t number = 0;
   /// Microseconds from `sent_at` to `at`: the travel time of a message, or how overdue a timer is.
   std::uint32_t travel = 0;

@@ -1,6 +1,7 @@
 #pragma once
 
-// The setup and the end of a run. The engine, the accelerator and the harness share these functions.
+// The setup and the end of a run. The engine shares these functions with the batch simulator in
+// src/sim/batch, and with src/harness.
 
 #include "gossip/engine/network.hpp"
 #include "gossip/engine/observer.hpp"

@@ -11,9 +11,9 @@
 
 namespace hearsay::engine {
 
-/// An index by node for protocols: the versions that a node holds, and its notes on them (see
-/// `protocol::Node::note`). The commit counter is indexed by version, so querying it for one node would get
-/// slower with every version of the run.
+/// Lets protocols look up by node which versions it holds, and its notes: one number for each version, which
+/// the protocol may use freely (see `protocol::Node::note`). The commit counter also knows who holds what,
+/// but is indexed by version, so querying it for one node would get slower with every version of the run.
 ///
 /// `held` and `noted` build their sets on first use, so protocols that never call them pay nothing.
 class HeldVersions {
@@ -47,7 +47,8 @@ class HeldVersions {
   }
 
   void released(VersionIndex version) {
-    // The commit counter has kept the version's holders, so keep them here, too.
+    // A released version is normally forgotten. But if the commit counter still records which nodes hold it,
+    // this index must, too.
     if (!commit_counter_.holders_of(version).empty()) return;
     for (Versions& versions : held_) versions = versions - Versions(version);
   }

@@ -32,8 +32,8 @@ void Engine::ActingNode::gossip(protocol::Payload what, std::uint64_t fanout) {
   engine_.payloads_.drop(text);
 }
 
-/// The message's random draws are also keyed by its receiver, because a node may call `send` for several
-/// receivers in one action.
+/// Sends a message to one node. The receiver's id is mixed into the message's random key, so that several
+/// messages that a node sends in response to one event get different random numbers.
 void Engine::ActingNode::send(NodeId to, protocol::Payload what) {
   if (to == kInitiator) return;
   HEARSAY_CHECK(to < nodes(), "the protocol sends to node " + std::to_string(to) + ", which does not exist");
@@ -92,9 +92,11 @@ void Engine::record_sent(const MessageBatch& batch) {
 /// Schedules the arrival of each message that is neither dropped nor held back. Held messages are scheduled
 /// when they are released.
 ///
-/// With sockets, a request that a fault resets is scheduled, too, so that the world can send it and cut its
-/// connection. That does not apply to a response, which has no connection of its own. A sender gets no
-/// response to a copy, or if a fault drops the response.
+/// With sockets, a request that the fault `reset` has dropped is scheduled, too, so that the world can send
+/// it and cut its connection. That does not apply to a response, which has no connection of its own.
+///
+/// The sender will get no response if the message is a copy that a fault has made, or if a fault drops the
+/// response.
 void Engine::enqueue(MessageBatch& batch, const Event* request) {
   const bool is_original = request == nullptr && batch.copy() == 0;
   const bool is_try = is_original && batch.from()[0] == kInitiator;
@@ -167,8 +169,8 @@ void Engine::handle_message(const Event& message) {
   payloads_.drop(message.content);
 }
 
-/// Ends one of the initiator's messages. It counts as failed, which may cause a retry, unless a node has
-/// accepted it and the response reaches the initiator.
+/// Call this when a message in which the initiator publishes a version has arrived or failed. It counts as
+/// failed, which may cause a retry, unless a node has accepted it and the response reaches the initiator.
 void Engine::end_attempt(const Event& message, bool fails) {
   const bool is_delivered =
       !message.loses_response && !network_.faults().cuts(message.node, kInitiator, now_);
@@ -256,8 +258,9 @@ void Engine::learn(const VersionDelivery& delivery) {
   if (commits) settle_candidates_.push_back(version);
 }
 
-/// Passes a response to the protocol, and then sends the versions that the response asks for. Those are sent
-/// as round 1, so that their random draws differ from the draws of the protocol's messages.
+/// Passes a response to the protocol, and then sends the versions that the response asks for. That message is
+/// given the round number 1 only to change its random key, so that its random numbers differ from those of
+/// the messages that the protocol has just sent.
 void Engine::handle_response(const Event& answer) {
   ActingNode me(*this, {.node = answer.node, .at = now_, .name = answer.number});
   const protocol::Payload payload = payloads_.read(answer.content);

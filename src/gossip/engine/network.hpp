@@ -41,8 +41,8 @@ class Network {
   /// dropped or has its total delay.
   void apply_faults(MessageBatch& batch);
 
-  /// Applies the faults to a single message that other messages transport, such as an HTTP request in TCP
-  /// packets. It gets no latency, and counts in `by_phase` only if it is dropped.
+  /// Applies the faults to a single message that travels inside other messages, such as an HTTP request
+  /// inside TCP packets. It gets no latency, and is added to the counts of `by_phase` only if it is dropped.
   void apply_faults_separately(MessageBatch& batch);
 
   /// Adds the latency of its link to each message, without applying any fault.
@@ -53,7 +53,8 @@ class Network {
   MessageBatch* next_copies();
 
   /// Applies the faults to a batch whose receivers are set. Calls `sent` with the batch, and then with each
-  /// batch of copies. Finally calls `released` as `release` does.
+  /// batch of copies that faults have made. Finally calls `released` with each message that a fault had held
+  /// back and that may now leave.
   template <typename Sent, typename Released>
   void send(MessageBatch& batch, Sent sent, Released released) {
     apply_faults(batch);
@@ -71,8 +72,9 @@ class Network {
     while (faults_.holds().depart(released_batch_)) released(released_batch_);
   }
 
-  /// Returns the latency of an acknowledgement, which message faults do not see, or nothing if a fault cuts
-  /// the link. `drawn` is the random word for the latency.
+  /// Returns the latency of an acknowledgement, or nothing if a fault cuts the link. An acknowledgement is a
+  /// response that only says which versions a node holds, and no other fault affects it. `drawn` is the
+  /// random number from which the latency is computed.
   std::optional<Duration> response_latency(NodeId from, NodeId to, Tick at, std::uint32_t drawn);
 
   /// The shortest time that any message can take. 0 if some link has no latency.
@@ -81,7 +83,8 @@ class Network {
   faults::FaultLayer& faults() { return faults_; }
   const faults::FaultLayer& faults() const { return faults_; }
 
-  /// The message counts of each phase that an expectation names.
+  /// The message counts of each phase that an expectation names in its key `during`. A phase is a named
+  /// interval of the run, such as the window of a fault.
   const std::vector<metrics::PhaseMessages>& by_phase() const { return by_phase_; }
 
  private:
@@ -96,7 +99,7 @@ class Network {
   const RandomDuration& latency_between(NodeId from, NodeId to);
 
   std::vector<Group> groups_;
-  RandomDuration latency_;  // The latency of the links that belong to no group.
+  RandomDuration latency_;  // The latency of the links that match no `[[network.group]]`.
   bool drawn_;              // Whether any latency is random.
   RandomKey key_;
   faults::FaultLayer faults_;

@@ -34,8 +34,9 @@ void Engine::end_pauses(Tick now, NodeId node) {
   });
 }
 
-/// The node loses its timers, its notes and the messages that wait at it; with `wipe`, also its versions. Its
-/// timers stay in the queue, but `fire_timer` ignores them because `downs_` has changed.
+/// Takes a node down. It loses its timers, the protocol's state in `Node::note`, and the messages that wait
+/// at it; with `wipe`, also its versions. Its timers stay in the queue, but `fire_timer` ignores them because
+/// `downs_` has changed.
 bool Engine::kill(NodeId node, bool wipe) {
   if (!is_up(node)) return false;
   nodes_.take_down(node);
@@ -91,11 +92,13 @@ void Engine::pause(NodeId node) {
   on_attention_changed(node);
 }
 
-/// Within one instant, a resumed node responds to all its waiting messages from its old state, then learns
-/// their versions, and then fires the timers that expired during the pause.
+/// Removes one pause from the node. If that was the last, the node does three things within one instant: it
+/// responds to all its waiting messages from its old state, then learns their versions, and then fires the
+/// timers that expired during the pause.
 ///
-/// With sockets, the world has the waiting messages, not the engine. So `open_until_` postpones the end of
-/// the instant until the next `faults` event, and the world delivers the messages before that event.
+/// With sockets, the waiting messages are stored in src/http_nodes, not in the engine. So `open_until_`
+/// postpones the end of the instant until the next `faults` event, and the messages are delivered before that
+/// event.
 void Engine::resume(NodeId node) {
   nodes_.resume(node);
   if (nodes_.is_paused(node)) return;

@@ -77,7 +77,8 @@ class PayloadTable {
     return {};
   }
 
-  /// Copies the fields that an HTTP body does not encode: the transport and the tag.
+  /// Copies the fields that an HTTP body does not encode, `transport` and `tag`, from the content that was
+  /// sent (`from`) to the payload that was received (`to`).
   void copy_envelope(ContentId from, protocol::Payload& to) const {
     if (!is_stored(from)) return;
     to.transport = text(from).text.transport;

@@ -12,7 +12,7 @@
 namespace hearsay::engine {
 namespace {
 
-/// On average, one in `kDeletes` entries deletes its key.
+/// A version may write several keys. On average, one in `kDeletes` of these writes deletes its key.
 constexpr std::uint32_t kDeletes = 10;
 
 /// Versions that external clients write at node n get numbers above (n + 1) * `kFirstOfNode`.
@@ -93,8 +93,8 @@ std::optional<Version> Engine::publish_now(Tick now) {
   return last_version_;
 }
 
-// ---- Versions that carry key/value entries. A node writes such a version itself, stamps it with its hybrid
-// logical clock, and holds it immediately.
+// ---- Versions that carry entries: keys with their new values. A node writes such a version itself, stamps
+// it with its hybrid logical clock, and holds it immediately.
 
 /// Returns the nodes that write the scenario's versions. Empty if the versions carry no entries.
 std::vector<NodeId> Engine::writers_of(const scenario::Scenario& scenario) {
@@ -104,8 +104,9 @@ std::vector<NodeId> Engine::writers_of(const scenario::Scenario& scenario) {
   return faults::NodeSelection(scenario.publish.writers, context, "writers").nodes(0);
 }
 
-/// Draws a random writer, and lets it write the version. If that node is down or paused, the next writer that
-/// is available takes over. If none is, the version is opened, but never reaches a node.
+/// Draws a random node from `writers_`, and lets it write the version. If that node is down or paused, the
+/// next available one takes over. If none is available, the version counts as published, but never reaches a
+/// node.
 void Engine::write_next(Version version, Tick due) {
   const auto number = static_cast<std::uint32_t>(version);
   const RandomBlock drawn = draws_of_writes_.block(number, 0, 0, 0);

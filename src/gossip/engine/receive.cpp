@@ -25,7 +25,8 @@ void Engine::receive_request(Tick now, Event request, std::optional<protocol::Pa
   reply_ = {.is_delivered = !request.loses_response};
   request.has_waited = true;
   request.is_corrupted = !body;
-  // Do this before the content is replaced: a retry must be for the version that was sent.
+  // Record the outcome of the initiator's message before the received body replaces its content: a retry must
+  // be for the version that was sent.
   if (request.is_publish_attempt) end_attempt(request, false);
   request.is_publish_attempt = false;
   const ContentId sent = request.content;
@@ -73,7 +74,8 @@ void Engine::replace_content(Event& message, ContentId received) {
   payloads_.drop(sent);
 }
 
-/// The message of an external client bypasses the faults and the inbox, so the node responds immediately.
+/// Lets a node handle a message of an external client. The message bypasses the faults, and does not wait in
+/// the engine's queue for paused or slow nodes, so the node responds immediately.
 void Engine::receive_external(Tick now, NodeId node, const protocol::Payload& payload) {
   payload.carries.for_each([&](VersionIndex version) {
     if (!commit_counter_.holds(version, node)) commit_counter_.mark_delivered_externally(version);

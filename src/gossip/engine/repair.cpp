@@ -37,8 +37,9 @@ void Engine::find_next_gap() {
   if (!gap_) gap_ = commit_counter_.find_gap({});
 }
 
-/// Returns the measured outcome, updated with what the nodes hold after the repair phase. Coverage never
-/// falls: a node that was down at the end of the measurement may have restarted too late to catch up.
+/// Returns the outcome from before the repair phase, updated with what the nodes hold after it (`repaired`).
+/// A version's coverage, the fraction of the required nodes that hold it, is never lowered: a node that was
+/// down at the end of the measurement may have restarted too late to catch up.
 metrics::Outcome Engine::with_repairs(const metrics::Outcome& repaired) {
   metrics::Outcome outcome = std::move(measured_).value();
   for (std::size_t i = 0; i < outcome.versions.size(); ++i)

@@ -163,8 +163,8 @@ class Memberlist final : public Protocol {
     return (packet_ - std::min(packet_, kPacketHeader + used)) / event_bytes_;
   }
 
-  /// Sends a packet with as many queued versions as fit. Each version is sent `retransmit_` times
-  /// ceil(log10(nodes + 1)) times in all. Dead nodes count in `nodes`, as they do in Serf.
+  /// Sends a packet with as many queued versions as fit. In all, a node sends each version `retransmit_` *
+  /// ceil(log10(nodes + 1)) times. Dead nodes count in `nodes`, as they do in Serf.
   void send_packet(Node& me, NodeId to, std::uint64_t used, std::uint32_t tag = 0) {
     Versions news = members_[me.id()].queue.pack(space(used), retransmit_ * digits_of(me.nodes()));
     if (!news.empty() || tag == kPing)

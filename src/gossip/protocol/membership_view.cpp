@@ -15,7 +15,8 @@ constexpr double kSlowestProbes = 8;
 // `SuspicionMaxTimeoutMult`: a suspicion lasts this many times longer if no other node confirms it.
 constexpr double kLongestSuspicion = 6;
 
-/// A stream of random numbers for one call of the protocol, in which `Node::random` gives only a single draw.
+/// A stream of random numbers for one call of the protocol. It is needed because `Node::random` returns the
+/// same random bits throughout one such call.
 class RandomStream {
  public:
   explicit RandomStream(const Node& me)
@@ -84,8 +85,9 @@ MembershipView::State MembershipView::of(Node& me, NodeId peer) {
   return passed - after.dead > to_dead_ ? State::long_dead : State::dead;
 }
 
-// Like memberlist, this gives up after three draws for each node of the cluster. `kDrawsForEach` is a further
-// bound, which limits the cost for a node that is cut off from a large cluster.
+// Draws random nodes until it has enough suitable peers. Like memberlist, it gives up after three times as
+// many draws as the cluster has nodes. It also gives up after `kDrawsForEach` draws for each wanted peer,
+// which limits the cost for a node that is cut off from a large cluster.
 std::vector<NodeId> MembershipView::pick(Node& me, std::uint64_t count, State worst) {
   constexpr std::uint64_t kDrawsForEach = 100;
   std::vector<NodeId> picked;

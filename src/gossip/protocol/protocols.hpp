@@ -27,7 +27,8 @@ struct Kind {
 
 const std::vector<Kind>& protocols();
 
-/// The presets that the key `gossip.like` may name. They are defined in presets.cpp.
+/// The presets that the key `gossip.like` may name. A preset is a protocol with the parameters of a real
+/// system, such as "serf-lan". They are defined in presets.cpp.
 const std::vector<Preset>& presets();
 
 /// Makes the protocol that a scenario names.

@@ -3,7 +3,8 @@
 namespace hearsay::protocol {
 namespace {
 
-// The bit fields of a node's `Node::note` on a version. A note of 0 means that the node does not spread it.
+// The bit fields of a note: the number that `Node::note` stores for each node and version. A note of 0 means
+// that the node does not spread the version.
 constexpr std::uint32_t kUseless = 1;  // In this round, a receiver already held the version.
 constexpr std::uint32_t kUseful = 2;   // In this round, a receiver needed the version.
 constexpr std::uint32_t kRound = 4;    // `note / kRound` is 1 + the number of consecutive useless rounds.
@@ -38,8 +39,9 @@ class Rumor final : public Protocol {
     contacts_.schedule_next_round(me, version, round);
   }
 
-  /// Handles a pull request. The versions are sent as a new message, not in the response, because only a
-  /// message gets a response, which says whether they were needed.
+  /// Handles a pull request by sending the versions that the node spreads. They go in a new message, not in
+  /// the response. The node must learn whether the peer needed them, and only a new message gets a response
+  /// that says so.
   Payload on_message(Node& me, NodeId from, const Payload& payload) override {
     if (!contacts_.pull || !payload.carries.empty()) return {};
     const Versions interesting = me.noted();

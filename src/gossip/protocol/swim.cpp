@@ -7,15 +7,16 @@
 namespace hearsay::protocol {
 namespace {
 
-// Timers with this round or a higher one are for full state exchanges.
+// The timers for full state exchanges use round numbers from this one on, which distinguishes them from the
+// timers for gossip.
 constexpr Round kExchange = Round{1} << 31;
 
 /// SWIM-style dissemination: in each round, a node sends all its recent versions in one message, and each
 /// version a limited number of times. Versions with fewer sends left than the fanout go in separate messages,
 /// to some of the same peers.
 ///
-/// The `Node::note` on a version counts its remaining sends. The note on `kNoVersion` is 1 while a round is
-/// scheduled.
+/// The state is kept in `Node::note`, which stores one number for each node and version: how often the node
+/// will still send that version. The number for `kNoVersion` is 1 while a round is scheduled.
 class Swim final : public Protocol {
  public:
   explicit Swim(const scenario::GossipConfig& gossip)

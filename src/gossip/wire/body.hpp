@@ -48,7 +48,8 @@ struct Body {
   std::vector<Range> carries = {};
   std::vector<Range> holds = {};
   std::vector<Range> wants = {};
-  /// The carried versions that have entries. `Stamp::name` is the number of each. They are not in `carries`.
+  /// The carried versions that have key/value entries. The version number of each is in `stamp.name`. They
+  /// are not in `carries`.
   std::vector<Write> writes = {};
 
   /// Set if the body was a plain number: the only version that it carries.

@@ -40,7 +40,8 @@ const json& member(const json& object, const char* key) {
   return found == object.end() ? null : *found;
 }
 
-/// Parses a version with its stamp and its entries. Returns nothing if `value` is not a valid one.
+/// Parses a version that writes keys: an object with its number, its timestamp (`time` and `count`), and its
+/// keys and values (`entries`). Returns nothing if `value` is not a valid one.
 std::optional<Write> write_of(const json& value) {
   if (!value.is_object() || value.size() != 4) return {};
   const json& version = member(value, "version");
@@ -62,8 +63,8 @@ std::optional<Write> write_of(const json& value) {
   return write;
 }
 
-/// Parses the list of versions under `key`, and returns whether it is valid. Versions with entries go into
-/// `writes`. If that is null, they are not allowed.
+/// Parses the list of versions under `key` into `into`, and returns whether it is valid. Versions that come
+/// with keys and values go into `writes` instead. If `writes` is null, they make the list invalid.
 bool read(const json& object, const char* key, std::vector<Range>& into, std::vector<Write>* writes) {
   const auto found = object.find(key);
   if (found == object.end()) return true;

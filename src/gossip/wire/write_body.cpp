@@ -13,7 +13,8 @@ namespace {
 using ContentsOf = std::function<VersionContents(VersionIndex)>;
 
 /// Returns the versions in ascending order, with consecutive ones joined into one item. `told` means that the
-/// message carries the versions. Then a version with entries gets an item of its own.
+/// message delivers the versions, and does not only list them. Then a version that writes keys gets an item
+/// of its own, since its keys and values must be sent.
 std::vector<VersionContents> rows_of(const Versions& versions, bool told, const ContentsOf& contents_of) {
   std::vector<VersionContents> rows;
   rows.reserve(versions.ranges().size());
