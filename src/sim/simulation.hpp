@@ -12,8 +12,8 @@ namespace hearsay::sim {
 /// scenarios at the same time. Each run calls its observer on its own thread.
 metrics::Outcome run(const scenario::Scenario& scenario, engine::Observer& observer);
 
-/// Like `run`, but always uses the engine, never the accelerator. The result is the same, but may take
-/// longer.
+/// Like `run`, but always processes one event at a time with `engine::Engine`. `run` uses the faster batch
+/// simulator in sim/batch where it can. The result is the same, but may take longer.
 metrics::Outcome run_event_by_event(const scenario::Scenario& scenario, engine::Observer& observer);
 
 }  // namespace hearsay::sim

@@ -113,7 +113,8 @@ class Accelerator final : private faults::NodeControl {
   Duration reaction() const { return schedule_.first + network_.min_latency(); }
 
   unsigned window_bits() const {
-    // Small enough that the arrivals of one window fit into the processor's caches.
+    // `calendar_` groups arrivals into intervals of at most 2^`kMax` microseconds. That is short enough that
+    // the arrivals of one interval fit into the processor's caches.
     constexpr unsigned kMax = 13;
     return std::min(kMax, static_cast<unsigned>(std::bit_width(static_cast<std::uint64_t>(reaction()))) - 1);
   }
@@ -135,7 +136,8 @@ class Accelerator final : private faults::NodeControl {
     const Tick begin = std::max(now_, next);
     if (begin > end_) return false;
     if (next_action() <= begin) act(begin);
-    // The span also ends where a message of the initiator may fail, since a retry may follow immediately.
+    // The span ends no later than the next arrival in `unanswered_`. That message of the initiator may fail,
+    // and a retry may follow immediately.
     const Tick last = std::min({calendar_.end_of(begin), begin + reaction() - 1, next_action() - 1, end_,
                                 unanswered_.empty() ? kNever : std::max(begin, unanswered_.begin()->at)});
     // In a span of a single instant, the arrivals come before the sends, as in the engine.
@@ -245,8 +247,9 @@ class Accelerator final : private faults::NodeControl {
     send_batch(1);
   }
 
-  /// Finds out which of the initiator's messages fail. If a message arrives after the next node fault, that
-  /// is not known yet, so it goes into `unanswered_` for `collect_responses`.
+  /// Finds out which of the initiator's messages in `batch` fail, so that it can retry. If a message arrives
+  /// after the next node fault, it is not known yet whether its receiver will be up. It then goes into
+  /// `unanswered_`, and `collect_responses` decides later.
   void await_responses(const MessageBatch& batch) {
     for (std::size_t i = 0; i < batch.size(); ++i) {
       const Tick arrives = batch.at()[i] + batch.delay()[i];
@@ -325,9 +328,10 @@ class Accelerator final : private faults::NodeControl {
     note_work(batch_.size());
   }
 
-  /// Counts a batch as sent, and puts its messages into the calendar. Most messages carry a version that the
-  /// receiver already holds. If no fault can act on nodes before such a message arrives, it is certain to
-  /// arrive and to change nothing. So it is counted as delivered immediately, and skips the calendar.
+  /// Counts a batch as sent, and puts its messages into `calendar_`, the queue of future arrivals. Most
+  /// messages carry a version that the receiver already holds. If no fault can act on nodes before such a
+  /// message arrives, it is certain to arrive and to change nothing. So it is counted as delivered
+  /// immediately, and skips the queue.
   void leave(const MessageBatch& batch) {
     const VersionIndex version = batch.content();
     commit_counter_.record_sent(batch, {&version, 1});
@@ -478,7 +482,7 @@ bool takes(const scenario::Fault& fault) {
 std::optional<metrics::Outcome> run(const scenario::Scenario& scenario, const engine::WorldTraits& world,
                                     engine::Observer& observer) {
   if (scenario.gossip.protocol != "push" || observer.events() != nullptr) return std::nullopt;
-  // Key/value entries are not supported: nodes write those versions themselves.
+  // Versions that write keys are not supported, since nodes create those instead of the initiator.
   if (scenario.publish.entries > 0) return std::nullopt;
   if (!std::ranges::all_of(scenario.faults, takes)) return std::nullopt;
   Accelerator columns(scenario, world, observer);

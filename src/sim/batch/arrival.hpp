@@ -11,8 +11,8 @@ namespace hearsay::batch {
 /// there are millions of them.
 class Arrival {
  public:
-  /// `offset` is the arrival time in microseconds from the start of a `Calendar` window. It must be below
-  /// 2^16.
+  /// `offset` is the arrival time in microseconds, counted from the start of the time interval under which
+  /// `Calendar` stores the message. It must be below 2^16.
   Arrival(std::uint32_t offset, VersionIndex version, NodeId to)
       : bits_(std::uint64_t{offset} << 48 | std::uint64_t{version} << 28 | to) {}
   Arrival() = default;

@@ -11,10 +11,10 @@ HEARSAY_WIDE void compare(std::size_t count, const NodeId* a, const NodeId* b, s
 
 }  // namespace
 
-// The batch has one column for each sender's first message, one for the second, and so on. Most senders get
-// distinct receivers at the first draw, and only the others need the slower `PeerSelector::choose`. With a
-// small fanout, comparing each pair of columns finds those senders. With a large one, all senders take the
-// slow path.
+// The batch is ordered in columns: the first message of every sender, then the second message of every
+// sender, and so on. Most senders get distinct receivers at the first draw, and only the others need the
+// slower `PeerSelector::choose`. With a small fanout, comparing each pair of columns finds those senders.
+// With a large one, all senders take the slow path.
 void BatchPeerSelector::address(MessageBatch& batch, std::size_t senders) {
   constexpr std::size_t kFewColumns = 8;
   batch.draw(peers_.key());

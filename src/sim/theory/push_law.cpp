@@ -7,7 +7,7 @@
 namespace hearsay::theory {
 namespace {
 
-/// A probability distribution over the number of informed nodes.
+/// A probability distribution over the number of informed nodes: those that have learned the version.
 using Distribution = std::vector<double>;
 
 long double choose(unsigned n, unsigned k) {
@@ -69,7 +69,8 @@ class Informed {
 
   Distribution law_;
   Distribution next_;
-  // Only the states from `begin_` to `end_` (exclusive) count. The others were taken, or are too rare.
+  // Only the elements of `law_` from `begin_` to `end_` (exclusive) are valid. The others were removed by
+  // `take`, or are too improbable to matter.
   std::size_t begin_ = 0;
   std::size_t end_ = 1;
 };
