@@ -13,7 +13,8 @@ namespace hearsay::http_nodes {
 inline constexpr Duration kSlack = kMillisecond;
 
 /// The most waiting time that `make_up_for_wait` recovers. Even on an idle machine, a burst of messages stops
-/// the clock briefly, which would otherwise make every run longer.
+/// the clock briefly. Without recovering that time, every run would take longer in wall time than in scenario
+/// time.
 inline constexpr Duration kMaxMakeUp = 20 * kMillisecond;
 
 class ScenarioClock {
@@ -33,7 +34,8 @@ class ScenarioClock {
   /// How long the clock has stood still in total, minus the time that `make_up_for_wait` has recovered.
   Duration waited() const { return waited_ - caught_up_; }
 
-  /// How late unfinished work is in wall time: from when the clock showed `due` to the last `advance`.
+  /// Returns the wall time that has passed between when the clock showed `due` and the last `advance`. That
+  /// is how late work is that was due at `due`.
   Duration lag(Tick due) const;
 
  private:

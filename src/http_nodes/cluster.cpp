@@ -18,8 +18,9 @@ using EventKind = engine::Event::Kind;
 constexpr Duration kMaxBatchTime = 2 * kMillisecond;
 constexpr Duration kReportInterval = 100 * kMillisecond;
 
-// These two timeouts count progress reports, not wall time. So suspending the process (^Z) for any length of
-// time counts as only one report.
+// After how many progress reports a transfer without progress counts as stuck, and over how many reports
+// overload is measured. They count reports instead of wall time, so that suspending the process (^Z) for any
+// length of time counts as only one report.
 constexpr unsigned kReportsUntilStuck = 100;
 constexpr unsigned kReportsUntilOverloaded = 20;
 
@@ -57,8 +58,8 @@ Cluster::Cluster(const scenario::Scenario& scenario, engine::Observer& observer,
            .slack = clock_waits_ ? kSlack : 0},
           observer) {}
 
-/// With `ClockMode::waiting`, connections have no idle timeout, since it could expire while the process is
-/// suspended (^Z).
+/// Starts the HTTP server of each node. With `ClockMode::waiting`, connections have no idle timeout, since it
+/// could expire while the process is suspended (^Z).
 std::vector<Cluster::Node> Cluster::start_nodes() {
   const scenario::ClusterConfig& cluster = scenario_.cluster;
   NodeHandler& handler = *this;
@@ -91,7 +92,9 @@ metrics::Outcome Cluster::run() {
   const Duration waited = clock_.waited();
   const metrics::DurationQuantiles lag = lag_.lag();
   if (clock_waits_ && !interrupted_ && engine_.start_repair()) {
-    skips_idle_time_ = true;  // The repair phase measures no times, so idle time can be skipped.
+    // From here on, nodes only catch up on missing versions. No times are measured, so idle time can be
+    // skipped.
+    skips_idle_time_ = true;
     run_until_done();
   }
   check_descriptor_limit();
@@ -160,8 +163,8 @@ void Cluster::apply_events(Tick at, std::span<engine::Event> events) {
   apply_node_changes();
 }
 
-/// Stops and starts the HTTP servers, and updates their inboxes, to match what faults have done in the
-/// engine.
+/// Stops and starts the HTTP servers, and updates the queues of requests at paused or slow nodes, to match
+/// what faults have done in the engine.
 void Cluster::apply_node_changes() {
   using Type = engine::Engine::NodeChange::Type;
   if (control_) control_->log_step();
@@ -185,8 +188,8 @@ void Cluster::apply_node_changes() {
   engine_.apply_events(engine_.now(), lost);
 }
 
-/// Stops a node's server. If the node was paused or slow, the requests in the client's queue for it count as
-/// having reached it, so they fail, too.
+/// Stops a node's server, and fails the messages that wait at it. If the node was paused or slow, the
+/// requests that `client_` has not yet started to send to it also count as waiting there, so they fail, too.
 void Cluster::stop_node(NodeId node) {
   deferred_.clear(node, [this](const Waiting& waiting) {
     if (const auto* const answer = std::get_if<engine::Event>(&waiting))
@@ -214,7 +217,7 @@ void Cluster::report_progress() {
   check_machine();
   if (control_) {
     control_->update_viewers();
-    // Update now, so that a request for /metrics has little left to do.
+    // Update the commit latencies regularly, so that a request for /metrics has few new versions to process.
     latencies_.update(engine_.commit_counter(), engine_.now());
   }
   engine::Progress progress = engine_.progress();

@@ -70,7 +70,8 @@ class Cluster final : private NodeHandler {
     std::optional<engine::Event> answer = {};
     bool has_dropped_response = false;
     Tick restarted_at = kBeforeAllTime;
-    // When a fault last held the node up. Its lag is only measured from this time on.
+    // When the node last went down or up, or stopped waiting because it was paused or slow. The lag of its
+    // events, which measures how late the real machine handles them, only counts from this time on.
     Tick stalled_until = 0;
   };
 
@@ -131,7 +132,8 @@ class Cluster final : private NodeHandler {
   std::size_t deferred_responses_ = 0;
   // The responses that were waiting at a node that has just gone down.
   std::vector<engine::Event> lost_responses_;
-  // Events that were taken from the engine, but must wait for earlier requests: see `must_wait`.
+  // Due events that were taken from the engine's queue, but are not applied until earlier HTTP requests have
+  // arrived: see `must_wait`.
   std::span<engine::Event> taken_;
   ScenarioClock clock_;
   metrics::LagMeter lag_;

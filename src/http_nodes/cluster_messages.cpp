@@ -14,8 +14,8 @@ namespace hearsay::http_nodes {
 // ---- 1. The client sends the request at the message's arrival time, after its latency and delays have
 // passed.
 
-/// If a fault cuts the message's connection, the commit counter has already counted it as dropped. So its
-/// content is freed here, and the engine never sees it again.
+/// Queues the HTTP request for a message. If a fault cuts the message's connection, the commit counter has
+/// already counted it as dropped. So its content is freed here, and the engine never sees it again.
 void Cluster::send_request(const engine::Event& message) {
   std::string body = engine_.encode_body(engine_.payloads().read(message.content));
   nodes_[message.node].server->expect_body(body.size());
@@ -113,8 +113,8 @@ GossipResponse Cluster::response_to(const wire::Body& request) const {
 
 // ---- 4. The sender decodes the response, and acts on it once its latency and delays have passed.
 
-/// Handles the finished transfers, and returns whether there were any. The time is read first, while these
-/// transfers still keep the clock from advancing.
+/// Handles the finished transfers, and returns whether there were any. It reads the time before it removes
+/// them from `client_`: the scenario clock waits for unfinished transfers, and could jump ahead afterwards.
 bool Cluster::read_responses() {
   const Tick at = event_time();
   bool has_any = false;

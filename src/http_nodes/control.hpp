@@ -41,8 +41,9 @@ class ClusterControl final : private control::ControlledCluster {
 
   std::uint16_t port() const { return server_.port(); }
 
-  /// Records the engine's latest node changes and fault hits, for GET /scenario. Call this once after each
-  /// step of the engine, and from `changed`.
+  /// Records the engine's latest node changes and fault hits, so that GET /scenario can return a scenario
+  /// that reproduces the run. Call this each time the engine has applied events, and from the constructor's
+  /// callback `changed`.
   void log_step();
 
   /// Sends updates of versions and the cluster's status to browsers. Call it several times a second.

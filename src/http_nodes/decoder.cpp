@@ -14,8 +14,8 @@ bool has_at_most(const std::vector<wire::Range>& ranges, Version limit) {
   return true;
 }
 
-/// Whether two writes have the same stamp and entries. Null stands for a version without entries. The entries
-/// of `received` must be sorted by key, as `wire::read_body` returns them.
+/// Whether two writes have the same timestamp, keys and values. Null stands for a version that writes no
+/// keys. The entries of `received` must be sorted by key, as `wire::read_body` returns them.
 bool is_same_write(const Write* published, const Write* received) {
   if (published == nullptr || received == nullptr) return published == received;
   const auto was_received = [received](const Entry& entry) {
@@ -98,7 +98,8 @@ void BodyDecoder::update_index() {
   const metrics::CommitCounter& commit_counter = engine_.commit_counter();
   for (; indexed_ < commit_counter.count_opened(); ++indexed_) {
     const Version version = commit_counter.version(indexed_);
-    // Skip an altered version: its number stands for the original.
+    // Skip a version that was altered in transit. It has the same number as its original, and that number
+    // must map to the original.
     if (commit_counter.find(version) != indexed_) continue;
     Versions::Range indices = {indexed_, indexed_ + 1};
     if (const auto row = index_.find(version - 1); row != index_.end() && row->second.end == indexed_) {

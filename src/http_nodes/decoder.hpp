@@ -20,9 +20,9 @@ class BodyDecoder {
   /// `engine` must outlive the decoder.
   explicit BodyDecoder(engine::Engine& engine) : engine_(engine) {}
 
-  /// Translates `body` into a payload. A version that nobody has published enters the run as an external
-  /// version. So does an altered version: one that a peer sends with other entries than it was published
-  /// with. An external client may refer to a published version by its number alone.
+  /// Translates `body` into a payload. A version that nobody has published is added to the run as an external
+  /// version. So is an altered version: one that a peer sends with other keys, values or timestamp than it
+  /// was published with. An external client may refer to a published version by its number alone.
   ///
   /// Returns nothing if the body carries too many versions, or if the run has no space for them. An external
   /// client may send `wire::kMaxNewVersions` versions. A peer may send that many plus all versions of the

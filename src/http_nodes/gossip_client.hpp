@@ -21,8 +21,9 @@ namespace hearsay::http_nodes {
 
 /// Use the client only on the thread of the event loop.
 ///
-/// Each request has a ticket in a header. The ticket identifies the message, and carries no content. A
-/// message counts as delivered when its receiver has handled it, whatever happens to the response.
+/// Each request has a ticket in a header: a unique string by which the receiver recognizes which message this
+/// is. The ticket carries no content. A message counts as delivered when its receiver has handled it,
+/// whatever happens to the response.
 class GossipClient {
  public:
   /// Node i listens on `ports[i]`. `loop` must outlive the client.
@@ -45,11 +46,12 @@ class GossipClient {
   /// Marks the request in flight to `node` as handled, and returns its message.
   const engine::Event& deliver(NodeId node);
 
-  /// Call this when the node has deferred the request in flight to it. Until `resume`, `oldest_due` ignores
-  /// the requests to that node, and its transfer does not count towards the limit on concurrent transfers.
+  /// Call this when the node is paused or slow, and has postponed the request in flight to it. Until
+  /// `resume`, `oldest_due` ignores the requests to that node, and its transfer does not count towards the
+  /// limit on concurrent transfers.
   void suspend(NodeId node);
 
-  /// The requests to a suspended node are due again, from `at` on.
+  /// Undoes `suspend`. The requests to the node count as due from `at` on.
   void resume(NodeId node, Tick at);
 
   /// Cancels the requests to the node that have not started. `next_response` reports them as failed.
@@ -59,7 +61,8 @@ class GossipClient {
   Tick oldest_due(NodeId node) const { return peers_[node].due; }
   Tick oldest_due() const { return by_due_.empty() ? kNever : by_due_.begin()->first; }
 
-  /// Returns a node whose transfer is due, but has moved no byte during the last `checks` calls.
+  /// Returns a node that is not suspended, and whose transfer has sent or received no byte during the last
+  /// `checks` calls of this function.
   std::optional<NodeId> find_stuck_transfer(unsigned checks);
 
   /// Counts the requests that no node has handled, and that `next_response` has not returned. Requests whose

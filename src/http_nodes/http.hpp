@@ -15,8 +15,8 @@ namespace hearsay::http_nodes {
 
 class EventLoop;
 
-/// libevent refuses a request that exceeds one of the two sizes with its built-in error page. To send a
-/// better error, a server sets them higher than what it accepts.
+/// The limits of an HTTP server. If a request exceeds `body_bytes` or `header_bytes`, libevent refuses it
+/// with its built-in error page. To send a better error, a server sets them higher than what it accepts.
 struct HttpLimits {
   std::size_t body_bytes;
   std::size_t header_bytes;

@@ -55,8 +55,9 @@ std::uint16_t port_of(int descriptor) {
 
 }  // namespace
 
-// When a socket stops listening, the system may give its port to an outgoing connection, but only if the
-// system chose that port. So the chosen port is bound again by number, before the first socket closes.
+// If `port` is 0, the kernel chooses a port, which is then bound again by number with a second socket, before
+// the first one closes. The reason: when a socket stops listening, the kernel may reuse a port that it chose
+// for an outgoing connection, but not one that was bound by number.
 Listener::Listener(std::uint16_t port, const char* any_port)
     : descriptor_(bound(port, any_port)), port_(port_of(descriptor_)), any_port_(any_port) {
   if (port != 0) return;

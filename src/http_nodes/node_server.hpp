@@ -21,14 +21,15 @@ struct evhttp_request;
 
 namespace hearsay::http_nodes {
 
-/// The header that identifies which message of a peer a request is. See `GossipClient`.
+/// The header with a request's ticket: a unique string by which the receiving node recognizes which message
+/// of a peer the request is. See `GossipClient`.
 inline constexpr const char* kTicketHeader = "Hearsay-Ticket";
 
 /// How a node responds to PUT /gossip.
 struct GossipResponse {
   enum class Kind {
-    learned,       ///< The body was a plain version that the node did not hold.
-    known,         ///< The body was a plain version that the node already held.
+    learned,       ///< The body was just a version number, and the node did not hold that version.
+    known,         ///< The body was just a version number, and the node already held that version.
     json,          ///< The response is `body`.
     full,          ///< The cluster accepts no more versions.
     stale_ticket,  ///< The ticket matches no message in flight, so the node ignored the request.
@@ -67,12 +68,13 @@ class NodeHandler {
   virtual std::map<std::string, std::string> state(NodeId node) = 0;
   virtual std::optional<std::string> value(NodeId node, const std::string& key) = 0;
 
-  /// Writes a client's entry at `node`. Returns the version that carries the entry, or nothing if the cluster
-  /// accepts no more versions.
+  /// Writes a client's key and value at `node`. Returns the new version that carries them, or nothing if the
+  /// cluster accepts no more versions.
   virtual std::optional<Version> write(NodeId node, Entry entry) = 0;
 };
 
-/// The size limits of a message's body: for JSON from an external client, and for a plain version.
+/// The size limits of a message's body: for JSON from an external client, and for a body that is just a
+/// version number.
 inline constexpr std::size_t kMaxJsonBodyBytes = std::size_t{2} << 20;
 inline constexpr std::size_t kMaxPlainBodyBytes = 1024;
 
@@ -95,8 +97,8 @@ class NodeServer {
   /// deferred.
   void respond(evhttp_request* request);
 
-  /// Raises the size limit for a body that a peer is about to send. A higher limit only applies to new
-  /// connections, so a body above `kMaxJsonBodyBytes` needs one.
+  /// Raises the limit on the body size to `bytes`, for a body that a peer is about to send. The higher limit
+  /// only applies to new connections, so a body above `kMaxJsonBodyBytes` must be sent on a new connection.
   void expect_body(std::size_t bytes);
 
   std::uint16_t port() const { return listener_.port(); }

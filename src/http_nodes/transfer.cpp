@@ -16,7 +16,8 @@
 namespace hearsay::http_nodes {
 namespace {
 
-/// Returns the random prefix of all tickets of this process, which external clients cannot guess.
+/// Returns the random prefix of all tickets of this process, which external clients cannot guess. A ticket is
+/// the request header by which a node recognizes which message of a peer it has received.
 const std::string& ticket_prefix() {
   static const std::string prefix = [] {
     std::random_device device;
@@ -84,11 +85,13 @@ void Transfer::prepare(GossipRequest request, CURLU* url) {
   std::string& body = request_.body;
   if (message().is_corrupted) wire::corrupt(body);
   set(CURLOPT_CURLU, url);
-  // A request that is cut announces one byte more than it sends, so that the node never gets it completely.
+  // If a fault cuts the connection, the request announces one byte more than it sends, so that the node never
+  // gets it completely.
   set(CURLOPT_POSTFIELDSIZE, static_cast<long>(body.size()) + (message().cut ? 1 : 0));
   set(CURLOPT_POSTFIELDS, message().cut ? nullptr : body.data());
   set(CURLOPT_POST, 1L);
-  const long has_own_connection = body.size() > kMaxJsonBodyBytes ? 1 : 0;  // See NodeServer::expect_body.
+  // A node's raised size limit only applies to new connections: see `NodeServer::expect_body`.
+  const long has_own_connection = body.size() > kMaxJsonBodyBytes ? 1 : 0;
   set(CURLOPT_FRESH_CONNECT, has_own_connection);
   set(CURLOPT_FORBID_REUSE, has_own_connection);
 }
@@ -125,8 +128,8 @@ std::size_t Transfer::on_response_bytes(char* bytes, std::size_t size, std::size
   return size * count;
 }
 
-// The read callback, which only a request that is cut uses. It sends one part of the body and then aborts,
-// which closes the connection.
+// The read callback, which is only used if a fault cuts the request's connection. It sends one part of the
+// body and then aborts, which closes the connection.
 std::size_t Transfer::on_body_needed(char* into, std::size_t size, std::size_t count, void* self) {
   auto& transfer = *static_cast<Transfer*>(self);
   if (std::exchange(transfer.has_sent_part_, true)) return CURL_READFUNC_ABORT;

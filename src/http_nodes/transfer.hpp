@@ -35,11 +35,13 @@ class Transfer {
   /// Returns the transfer that owns the handle.
   static Transfer& of(CURL* easy);
 
-  /// Whether this process has issued the ticket, now or earlier.
+  /// Whether this process has issued the ticket, now or earlier. A ticket is a unique string in a request
+  /// header, by which the receiving node recognizes which message the request is.
   static bool is_own_ticket(std::string_view ticket);
 
-  /// Prepares the handle. A corrupted message gets a corrupt body. For a message that is cut, the connection
-  /// closes in the middle of the request. `url` must outlive the transfer.
+  /// Prepares the handle to send `request`. If a fault has corrupted the message, its body is garbled. If a
+  /// fault cuts its connection (`Event::cut`), the connection closes in the middle of the request. `url` must
+  /// outlive the transfer.
   void prepare(GossipRequest request, CURLU* url);
 
   /// Call this when libcurl has finished. A failure invalidates the ticket, so a node ignores the request if

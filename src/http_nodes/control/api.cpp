@@ -25,8 +25,8 @@ using scenario::Text;
 constexpr std::string_view kRules = "/faults";
 constexpr std::string_view kNodes = "/nodes/";
 
-// The parameters that kinds do not declare themselves: `from` and `to` of message faults, and `for` of
-// lasting faults.
+// The parameters that GET /kinds adds, since the kinds of fault do not declare them: `from` and `to` for
+// faults on messages, and `for` for faults that have a duration.
 const Parameter kFrom = {"from", ParameterType::nodes, "*", "which senders"};
 const Parameter kTo = {"to", ParameterType::nodes, "*", "which receivers"};
 const Parameter kFor = {"for", ParameterType::duration, "never", "how long it lasts"};
@@ -41,7 +41,8 @@ std::string_view name_of(ParameterType type) {
 /// The error location that stands for the whole request body.
 Location whole_body() { return {.file = "/"}; }
 
-/// Returns the rule found at `location` in the body. If it has no `at`, sets that to `now`.
+/// Returns `rule` as a tree node whose errors point to `location` in the request body. If the rule has no
+/// `at`, sets that to `now`.
 Node opening_at(Table rule, const Location& location, Tick now) {
   const Location where{.file = (location == whole_body() ? "" : location.file) + "/at"};
   if (rule.find("at") == nullptr) rule.put({"at", where, {where, Text{fmt::format("{}us", now), where}}});
@@ -382,8 +383,8 @@ std::size_t Api::find(std::string_view name) const {
   return index;
 }
 
-/// Throws if a current rule, other than the one with index `own`, has the name of `rule`. That other rule is
-/// not in the request body, so the error cannot point to it.
+/// Throws if the name of `rule` is already used by a current rule other than `rules_[own]`. The error points
+/// to the name in the request body, since the other rule is not part of the request.
 void Api::refuse_taken_name(const Table& rule, std::size_t own) const {
   const auto name = rule.find_text("name");
   const std::size_t index = name != nullptr ? find(name->text) : own;

@@ -44,7 +44,7 @@ class Api {
 
   Response answer(const Request& request);
 
-  /// Call this after each step of the cluster.
+  /// Records the latest fault hits for GET /scenario. Call this each time the cluster has processed events.
   void note_step(Tick now) {
     if (history_.needs_hits()) history_.count_hits(cluster_.fault_hits(), now);
   }

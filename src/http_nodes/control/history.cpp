@@ -28,7 +28,8 @@ void put_span(Table& table, std::string key, Duration span) {
   table.set_text(std::move(key), format_duration(span));
 }
 
-/// Makes the ramp of `rule` start at the value that it has reached after the time `passed`.
+/// Makes the `ramp` of `rule`, which changes a parameter linearly over time, start at the value that it has
+/// reached after the time `passed`.
 void advance_ramp(Table& rule, const scenario::Ramp& ramp, Duration passed) {
   Table& written = std::get<Table>(rule.find("ramp")->node.value);
   const double share = std::min(static_cast<double>(passed) / static_cast<double>(ramp.over), 1.0);
@@ -140,7 +141,8 @@ void ControlHistory::replace_faults(const Array& rules, const std::vector<scenar
         static_cast<std::size_t>(std::ranges::find_if(installed_, continues) - installed_.begin());
     if (place == installed_.size())
       installed_.push_back({rules[i].table(), std::move(written), faults.at(i), now});
-    // Simultaneous faults act in the order of the rules, so reordering them counts as interference.
+    // Simultaneous faults act in the order of the rules. So if a user has reordered them, the rules alone no
+    // longer reproduce the run.
     if (!places.empty() && place < std::ranges::max(places)) interfere(faults[i].effect);
     places.push_back(place);
   }
@@ -161,9 +163,10 @@ void ControlHistory::count_hits(const std::vector<metrics::FaultHits>& hits, Tic
   }
 }
 
-/// Adds one fault for each opening of a rule that was changed, with the `limit` that was left at that point.
-/// If all later openings are alike, one repeating fault stands for them. If the window of a lasting fault was
-/// already open when the rule was installed, only the rest of that opening is added.
+/// Adds to `rules` what the changed or removed rule `done` actually did: one fault for each of its openings,
+/// with the `limit` that was left at that point. If all later openings are alike, one repeating fault stands
+/// for them. If the rule was installed in the middle of an opening, and acts throughout its window, only the
+/// rest of that opening is added.
 void ControlHistory::add_openings(const InstalledRule& done, Tick now, RuleList& rules) const {
   if (done.until <= done.from) return;
   const scenario::Fault& fault = done.fault;
@@ -237,8 +240,10 @@ std::optional<std::string> ControlHistory::to_toml(Tick now, std::uint64_t sched
   if (rules.has_too_many()) return {};
 
   Table tree = *scenario_;
-  tree.erase("expect");  // `up` evaluates no expectations, and one may refer to a fault that was removed.
-  // The live run had no end, so it never settled.
+  // `hearsay up` evaluates no expectations, and one may refer to a fault that was removed.
+  tree.erase("expect");
+  // `run.settle` would end faults some time before publishing ends. That never happened in the live run,
+  // which published without an end.
   if (tree.find("run") != nullptr) tree.table_at("run").erase("settle");
   tree.table_at("cluster").erase("start_port");  // The running cluster may still occupy those ports.
   set_versions(tree.table_at("publish"), scheduled,

@@ -37,11 +37,13 @@ class ControlHistory {
   /// Records that the faults are exactly `rules` from `now` on. `faults` has the same rules in parsed form.
   void replace_faults(const scenario::Array& rules, const std::vector<scenario::Fault>& faults, Tick now);
 
-  /// Records that a user has begun or ended `effect` on some node, so the rules alone no longer reproduce it.
+  /// Records that a user has begun or ended `effect` on some node, for example by killing or restarting it.
+  /// The rules alone then no longer reproduce which nodes had that effect.
   void interfere(scenario::Effect effect) { disturbed_.insert(effect); }
 
-  /// Whether some current fault repeats and has a `limit`, which its openings share. If so, call `count_hits`
-  /// after each step of the cluster. In any case, call it before each change of the faults.
+  /// Whether some current fault repeats and has a `limit`, so that the hits of each opening reduce the limit
+  /// of the next. If so, call `count_hits` each time the cluster has processed events, to attribute the hits
+  /// to their openings. In any case, call it before each change of the faults.
   bool needs_hits() const { return needs_hits_; }
   void count_hits(const std::vector<metrics::FaultHits>& hits, Tick now);
 
@@ -75,11 +77,11 @@ class ControlHistory {
   std::uint64_t seed_;
   NodeId nodes_;
   scenario::PublishConfig publish_;
-  std::vector<Tick> requested_;  // When users had versions published.
+  std::vector<Tick> requested_;  // The times of the versions that users published with POST /publish.
   std::vector<InstalledRule> installed_;
   bool needs_hits_ = false;
   std::map<std::string, std::uint64_t> hits_;  // By fault name: its hits at the last `count_hits`.
-  // The effects that a user has interfered with. The rules do not explain what they did to nodes.
+  // The effects, such as stopping or pausing nodes, that were passed to `interfere`.
   std::set<scenario::Effect> disturbed_;
 };
 
