@@ -60,8 +60,8 @@ class AgreementGroup {
     for (const auto& [node, matches] : matches_)
       for (const std::string& match : matches) nodes_by_match[match].push_back(node);
     std::erase_if(nodes_by_match, [this](const auto& each) { return each.second.size() == matches_.size(); });
-    // The disputed matches, grouped by their first word. A match of a single word is only a value, so all
-    // such matches share one group.
+    // The matches that only some nodes return, grouped by their first word. Each group gives one finding. A
+    // match of a single word is only a value, so all such matches share one group.
     std::map<std::string, NodesByMatch> topics;
     for (const auto& [match, nodes] : nodes_by_match) {
       const std::vector<std::string> words = words_of(match);
@@ -87,7 +87,8 @@ class AgreementGroup {
 
   bool has(NodeId node) const { return history_.node_requirements(node).agrees_with == first_; }
 
-  /// Splits a match into words, after masking what varies between runs. Returns at least one word.
+  /// Splits a match into words, after replacing the parts that vary between runs, such as numbers. Returns at
+  /// least one word.
   static std::vector<std::string> words_of(const std::string& match) {
     static const scenario::Pattern word(R"(\S[^ =:]*[ =:]*)");
     const std::string mask = masked(match);
@@ -189,8 +190,9 @@ class Agreement final : public Check {
                         std::ranges::all_of(agreement_groups_, &AgreementGroup::is_correct));
   }
 
-  /// Always satisfied while `needs_state` is false: nodes are queried only after the faults, or to end a
-  /// tolerance.
+  /// Lets the run end once the nodes of each group agree. While `History::needs_state` is false, nodes need
+  /// not be queried, so the check counts as satisfied. They must be queried only after the faults, or to end
+  /// a tolerance.
   Tick settles() const override {
     if (!history_.needs_state()) return 0;
     return std::ranges::all_of(agreement_groups_, &AgreementGroup::is_correct) ? 0 : kNever;

@@ -11,7 +11,8 @@
 
 namespace hearsay::checks {
 
-/// Both return the key of a bound in `metrics::ProgramResult::bounds`.
+/// Both functions return the key under which `metrics::ProgramResult::bounds` lists the time limit of the
+/// action or the invariant `name`.
 std::string bound_of_action(std::string_view name);
 std::string bound_of_invariant(std::string_view name);
 

@@ -66,7 +66,8 @@ class Changes final : public Check {
   bool has_lost_power_ = false;
 };
 
-/// Whether this check applies. For a durable program, a plain kill affects none of its metrics.
+/// Whether this check applies: the program is not durable, or some fault changes the cluster or corrupts
+/// packets. Merely killing a node of a durable program affects none of the check's metrics.
 bool changes_cluster(const scenario::Scenario& scenario) {
   return !scenario.programs.durable || std::ranges::any_of(scenario.faults, [](const scenario::Fault& fault) {
     return fault.changes_cluster || fault.effect == scenario::Effect::damages;

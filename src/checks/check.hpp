@@ -40,9 +40,10 @@ class Check : public history::Observer {
   /// run ends before its recovery period is over.
   virtual bool is_timing() const { return false; }
 
-  /// Adds the violations that exist at the end of the run, and the metrics that only measure. It is also
-  /// called on a scratch result, to see what would be wrong if the run ended now. An aborted run gets no
-  /// final call. The result already has the findings of the earlier checks in the table.
+  /// Adds the violations that exist at the end of the run, and the metrics that are measurements, such as
+  /// times. It is also called on a scratch result, to see what would be wrong if the run ended now. An
+  /// aborted run gets no final call. The result already has the findings of the checks that precede this one
+  /// in the table of kinds.cpp.
   virtual void conclude(metrics::ProgramResult& /*found*/) const {}
 
   /// Returns until when the check wants to observe the idle cluster after the end of the run (`Phase::end`).
@@ -87,8 +88,8 @@ struct Kind {
   /// listed.
   std::string_view subject = {};
 
-  /// The key in [nodes] of the request whose responses the check evaluates. While the jq filter of that
-  /// request fails, the check evaluates nothing.
+  /// The key in [nodes] of the request whose responses the check evaluates. A description may pass these
+  /// responses through a jq filter. While that filter raises errors, the check evaluates nothing.
   std::string_view request = {};
 };
 

@@ -69,8 +69,8 @@ Tick Checks::satisfied_since() const {
   return latest;
 }
 
-/// Whether a failing jq filter hides the responses that the check needs. If so, marks its metrics as not
-/// evaluated in `run_result`.
+/// Whether the description's jq filter currently raises errors on the responses that the check `kind` needs.
+/// If so, marks the check's metrics as not evaluated in `run_result`.
 bool Checks::is_hidden_by_filter_error(const Kind& kind, metrics::ProgramResult& run_result) const {
   const std::optional<std::string> error = history_.filter_errors().open_error(kind.request);
   if (!error) return false;
@@ -88,7 +88,7 @@ void Checks::conclude(metrics::ProgramResult& run_result) const {
   for (metrics::Finding& finding : std::span(run_result.findings).subspan(earlier)) {
     finding.scope.until = std::min(finding.scope.until, history_.phase().at);
     if (const MetricSpec* const metric = metric_named(finding.metric);
-        // Assumed until a control run without faults shows the same finding.
+        // The finding is assumed to need a fault, until a control run without faults shows it too.
         metric != nullptr && metric->is_symptom)
       finding.needs_a_fault = has_faults;
   }
@@ -186,8 +186,8 @@ void Checks::mark_unevaluated(const Kind& kind, const std::string& why) {
     if (metric.counts_findings() || !has_concluded_) run_result_.cannot_evaluate(metric.name, why);
 }
 
-/// Discards the time metrics of a check if its jq filter has ever failed. No response could show a change
-/// during that failure, so the measured times may be far too long.
+/// Discards the time metrics of a check if the jq filter of its request (`Kind::request`) has ever raised an
+/// error. No response could show a change while the filter failed, so the measured times may be far too long.
 void Checks::drop_unobserved_times(const Kind& kind) {
   const std::optional<std::string> error = history_.filter_errors().first_error(kind.request);
   for (const MetricSpec& metric : kind.metrics)

@@ -66,14 +66,17 @@ class Checks {
 
   // ---- The end of the run.
 
-  /// Whether the run must complete its full stability window, and may not end as soon as the cluster has
-  /// settled (see `scenario::RunEnding`). That is so if the run's limits demand it, or if a short ending
-  /// would lose something: a warning that no earlier full ending has reported, the control run for a
-  /// tolerance, or the verdict of the user's checker on a cluster that is not correct.
+  /// Whether the run must wait for its full stability window. Otherwise it may take a short ending, and stop
+  /// as soon as the cluster has converged (see `scenario::RunEnding`). The full wait is needed if
+  /// `scenario::RunLimits` demands it, or if a short ending would lose one of these:
+  ///  - a warning that no earlier run with a full ending has reported
+  ///  - the control run that tests a tolerance
+  ///  - the verdict of the user's `check` command on a cluster that is not correct
   bool needs_full_ending() const;
 
   /// Lets each check add its final findings. Call this after the `Phase::end` event, unless the run was
-  /// aborted. After a short ending, only the findings of failing metrics are kept.
+  /// aborted. If the run ended before its full stability window, only the final findings of failing metrics
+  /// are kept.
   void conclude();
 
   /// Returns until when some check wants to observe the cluster after `Phase::end`.
@@ -86,8 +89,9 @@ class Checks {
   /// aborted, and empty otherwise.
   void finish(const std::optional<std::string>& why_broken_off);
 
-  /// Counts the findings of each evaluated metric. Also adds one plain warning for each kind of advisory
-  /// finding that no expectation covers. Call this after `apply_tolerances`.
+  /// Counts the findings of each evaluated metric. If a metric only warns and has no expectation, each kind
+  /// of its findings is also added once as a warning without a metric, so that the user sees it. Call this
+  /// after `apply_tolerances`.
   void count();
 
  private:

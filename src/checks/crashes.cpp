@@ -40,7 +40,8 @@ class Crashes final : public Check {
         change != nullptr && change->what == history::NodeChange::Type::starts)
       panics_.erase(change->node);
     const auto* operation = std::get_if<history::Operation>(&record);
-    // The client's request is now a likelier cause of a crash than the last message.
+    // A client has just sent the node a request. That is a likelier cause of a crash than the last message
+    // from a peer, so that message is forgotten.
     if (operation != nullptr && operation->result == history::Operation::Result::open &&
         history_.is_virtual())
       last_.erase(operation->node);
@@ -77,8 +78,9 @@ class Crashes final : public Check {
         for (const std::string_view line : report->lines) reported.insert(masked(line));
       reported.erase("");
     }
-    // A Rust thread may only propagate an earlier panic, and `resume_unwind` then prints nothing. A plain
-    // exit with status 101 looks the same. So the signature names the earlier panic, but also keeps the exit.
+    // A Rust thread may end the program by propagating an earlier panic with `resume_unwind`, which prints
+    // nothing. That looks the same as a plain exit with status 101. So in this case the signature names both
+    // the exit and the earlier panic.
     const bool is_passed_on = LastPanicOfRust::passes_on(crash.mark);
     if (is_passed_on || (exit.has_status(kStatusOfRust) && !crash.frame))
       if (const std::optional<Trace> cause = panics_[crash.node].cause()) {
@@ -116,8 +118,9 @@ class Crashes final : public Check {
     return !history_.has_formed() && !end.was_up && !end.exit.value().is_crash();
   }
 
-  /// Remembers `message` as the possible cause of a crash of its receiver. A duplicate write is a likelier
-  /// cause than a new one, so a new one replaces it only after `History::crash_within`.
+  /// Remembers `message` as the possible cause of a crash of its receiver. A message that repeats a write is
+  /// a likelier cause than any other. So other messages replace it only once it is too old to have caused a
+  /// crash (`History::crash_within`).
   void note(const history::Message& message) {
     if (message.line.empty()) return;
     Last& last = last_[message.to];

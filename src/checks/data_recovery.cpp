@@ -136,8 +136,8 @@ class DataRecovery final : public Check {
     }
   }
 
-  /// Whether `finding` is about data that was once correct, and is wrong at the end. A write that a node has
-  /// never had points to a lost message, and not to slow recovery.
+  /// Whether `finding` is about data that was once correct, and is wrong at the end. A missing write that the
+  /// node has never had does not count: it points to a lost message, and not to slow recovery.
   bool is_lasting_relapse(const metrics::Finding& finding) const {
     if (finding.metric == kMissing && finding.version > 0 && finding.node < history_.nodes())
       return observed_.trail(static_cast<VersionIndex>(finding.version - 1), finding.node).seen != kNever;
@@ -145,8 +145,8 @@ class DataRecovery final : public Check {
            finding.metric == kUndone;
   }
 
-  /// Whether view changes show when the membership has recovered. Partial views do not, since they may keep
-  /// changing forever.
+  /// Whether each node's membership view lists all peers. Only then does the last change of a view show when
+  /// the membership has recovered. Partial views, which list only some peers, may keep changing forever.
   bool has_full_views() const { return !scenario::has_partial_views(scenario_); }
 
   Tick fault_free_since() const { return history_.disturbances().fault_free_since(); }
@@ -224,8 +224,9 @@ class DataRecovery final : public Check {
         note_gap(index, missing_at, sample);
   }
 
-  /// Records that a node was missing a write which it had served before, if this is the longest such gap.
-  /// Only the part after the faults counts, and only as far as reads prove it.
+  /// Records that a node was missing a write which it had served before, if no write has been missing for
+  /// longer. Only the time after the faults counts, and only as far as reads prove that the write was
+  /// missing.
   void note_gap(VersionIndex index, Tick missing_at, const history::Sample& sample) {
     if (fault_free_since() == kNever) return;
     const Duration of_members = std::max<Duration>(last_view_change_ - fault_free_since(), 0);

@@ -43,7 +43,7 @@ class Delivery final : public Check {
     const LossAttribution attribution(context_);
     const history::RequiredWrites required_writes = context_.history.required_writes();
     const std::vector<NodeId> readable_nodes = context_.history.readable_nodes();
-    // By joiner: the missing writes that predate its membership.
+    // By node that joined late or restarted: the missing writes that were made before it was a member.
     std::map<NodeId, std::vector<VersionIndex>> older;
     DeliveryGaps gaps(context_);
     bool has_evaluated = false;
@@ -100,7 +100,9 @@ class Delivery final : public Check {
     return ends;
   }
 
-  /// Whether a write without a finding is evidence that delivery works, because all nodes had to get it.
+  /// Whether a write without a finding is evidence that delivery works. That is so if all nodes had to get
+  /// it, if all had to drop it because its owner lost it, or if writes expire and this one has reached all
+  /// nodes.
   bool shows_delivery(VersionIndex index, const history::NodesMissingWrite& missing_nodes,
                       const std::vector<NodeId>& readable_nodes) const {
     const history::RequiredWrites required_writes = context_.history.required_writes();
@@ -163,9 +165,10 @@ class Delivery final : public Check {
     return !context_.scenario.programs.durable && !context_.history.lifecycles().of(node).needs_join;
   }
 
-  /// Warns that `node` joined late or restarted, and that the writes `indices` never passed between it and
-  /// the others. A restarted node need not have what was written while the writer saw it as dead, so it gets
-  /// no warning. Without `members`, that interval is unknown, and it does get one.
+  /// Warns that the writes `indices` never passed between `node`, which joined late or restarted, and the
+  /// other nodes. A node that has only restarted need not have what was written while the writer saw it as
+  /// dead, so it gets no warning. But if the description has no `members` request, that interval is unknown,
+  /// and the node does get one.
   void add_behind(NodeId node, const std::vector<VersionIndex>& indices,
                   metrics::ProgramResult& run_result) const {
     if (has_only_restarted(node) && scenario::has_members(context_.scenario)) return;

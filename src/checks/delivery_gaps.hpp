@@ -1,8 +1,9 @@
 #pragma once
 
-// Counts the writes for which the metrics `gone` and `missing` pass although their claim did not hold, or
-// could not be checked (see gaps.hpp). It uses only what the nodes have shown, whether or not they were
-// required to have a write.
+// The metrics `gone` and `missing` can pass although an acknowledged write is absent from some nodes, because
+// that is tolerated, or because Hearsay could not observe those nodes. This class counts such writes for the
+// report (see gaps.hpp). It uses only what the nodes have shown, whether or not they were required to have a
+// write.
 
 #include "checks/check.hpp"
 #include "checks/finding_kinds.hpp"

@@ -92,8 +92,8 @@ class Detectors final : public Check {
     if (has_continued || is_complete_report(open->second.lines)) close(writer);
   }
 
-  /// Whether `line` may be a wrapper's copy of a report that another thread has already printed. The wrapper
-  /// may have altered the text.
+  /// Whether `line`, which begins a report, may be only a copy: a wrapper process, such as a script that
+  /// reads the server's output, may print a report again, and may alter its text.
   bool is_copy(const history::PrintedLine& line, std::string_view heading) {
     constexpr std::size_t kMaxRelayed = 100;
     std::vector<std::pair<int, std::string>>& relayed = relayed_[line.node];
@@ -130,8 +130,8 @@ class Detectors final : public Check {
     const std::optional<DetectorReport> report = read_report(open.lines);
     if (!report) return {};
     metrics::Finding finding = finding_of(*report, node, open);
-    // A suspected copy is dropped only if it is incomplete or already known, since two threads may also print
-    // different reports with the same heading.
+    // A suspected copy is dropped only if it is incomplete or has already been reported, since two threads
+    // may also print different reports with the same first line.
     if (open.is_copy && (!has_all_places(*report) || report_with(signature_of(finding), node) != nullptr))
       return {};
     std::set<std::string> marks;
@@ -204,7 +204,7 @@ class Detectors final : public Check {
   }
 
   std::map<Writer, Pending> open_;
-  // By node: the (thread, heading) pairs of the reports that a wrapper may still copy.
+  // By node: the thread and the first line of each report that a wrapper process may still print again.
   std::map<NodeId, std::vector<std::pair<int, std::string>>> relayed_;
   std::map<NodeId, Last> last_;
 };

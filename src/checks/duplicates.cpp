@@ -98,8 +98,9 @@ class Duplicates final : public Check {
     Shown max = {};
   };
 
-  /// Adds the counts of one node to `ranges`. Writes that the node accepted itself have a separate range,
-  /// since it may log more about them than the other nodes do.
+  /// Updates `ranges`, the least and the greatest number of times that a write was shown, with the counts of
+  /// one node. Writes that the node accepted itself have a separate range, since it may log more about them
+  /// than the other nodes do.
   void add(const std::map<VersionIndex, Shown>& all, std::array<Range, 2>& ranges) const {
     for (const auto& [index, own] : all) {
       Range& range = ranges.at(observed_.write(index).node == own.node ? 1 : 0);
@@ -122,7 +123,7 @@ class Duplicates final : public Check {
   // By node: the writes in its latest complete read, or since its subscription began.
   std::vector<std::map<VersionIndex, Shown>> shown_;
   std::vector<Instant> instants_{shown_.size()};  // By node: the latest instant at which it showed a write.
-  std::uint64_t full_states_ = 0;  // How often a node has repeated all its writes at one instant.
+  std::uint64_t full_states_ = 0;  // How often a node has shown all its writes again at one instant.
   std::array<Range, 2> ranges_;
   bool takes_any_number_ = context_.scenario.programs.server.value().read.value().takes_any_number;
   bool has_strays_ = false;

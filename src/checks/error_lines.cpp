@@ -50,7 +50,8 @@ bool is_error(std::string_view line) {
 bool has_frames(const Logged::Printed& trace) { return std::ranges::any_of(trace.lines, is_frame); }
 
 /// Sets `form` to `line`, with each word that has a digit replaced by "0". This runs on every log line of
-/// every run, for which `masked` would be too expensive.
+/// every run, for which the more thorough normalization by `masked` (evaluation/signature.hpp) would be too
+/// expensive.
 void make_form(std::string_view line, std::string& form) {
   form.clear();
   std::size_t word = 0;
@@ -210,7 +211,8 @@ class Contrast {
   const Logged& logged_;
   std::span<const LoggedControl* const> controls_;
   std::set<NodeId> failing_;
-  std::map<std::string, std::string> messages_;  // A cache of the masked message for each form.
+  // By form (see `make_form`): the message as `masked` has normalized it. A cache.
+  std::map<std::string, std::string> messages_;
   std::map<const Logged*, Printers> printers_;
 };
 

@@ -34,7 +34,7 @@ struct Logged {
   };
 
   struct Printed {
-    Tick at = 0;  ///< `kEver` if the load had not begun.
+    Tick at = 0;  ///< `kBeforeAllTime` if the load had not begun.
     std::vector<std::string> lines = {};
   };
 
@@ -43,7 +43,7 @@ struct Logged {
     Printed caught;
   };
 
-  /// By the form of a line (its text with all numbers masked), and then by node.
+  /// By the form of a line (its text with each number replaced by 0), and then by node.
   std::unordered_map<std::string, std::map<NodeId, Message>> messages = {};
   std::map<NodeId, Traces> traces = {};
   std::vector<NodeId> writers = {};  ///< By version index: the node that received the write.
@@ -85,12 +85,12 @@ struct LoggedControl {
   Logged logged;
 };
 
-/// Adds a log quote to the first failure of each metric, unless some failure already has the log of a crash.
-/// Also masks the secrets in the log lines of all findings.
+/// Quotes the relevant lines of `logged` in the first failure of each metric, unless some failure already has
+/// the log of a crash. Also masks the secrets in the log lines of all findings.
 void add_quotes(const scenario::Scenario& scenario, const Logged& logged,
                 std::span<const LoggedControl* const> controls, std::vector<metrics::Finding>& findings);
 
-/// Adds a log quote, if there is a suitable one, to a failure that concerns all nodes.
+/// Quotes the relevant lines of `logged`, if there are any, in a failure that concerns all nodes.
 void add_quote(const Logged& logged, metrics::Finding& failure);
 
 /// Shortens a long log excerpt to the first and the last lines of its stack trace. With `is_quote`, the lines

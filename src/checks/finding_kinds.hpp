@@ -43,15 +43,16 @@ inline constexpr std::string_view kNotRefilled = "not_refilled";
 inline constexpr std::string_view kPacketsSinceFault = "packets_since_fault";
 inline constexpr std::string_view kWarning;  ///< The empty name: a plain warning, which no metric counts.
 
-// Statistics that only comparisons use.
-/// The packets that nodes sent before the load.
+// The next three statistics are used only by comparisons. The first is the number of packets that nodes sent
+// before the load.
 inline constexpr std::string_view kIdlePackets = "idle_packets";
 /// The packets that nodes had sent when a traffic storm ended the run.
 inline constexpr std::string_view kStormPackets = "storm_packets";
 /// Set if the run cut its recovery period short: the time that it waited after the faults.
 inline constexpr std::string_view kShortenedWait = "shortened_wait";
 
-/// The name under which `GapCount` counts the writes that the rates and latencies leave out.
+/// The name under which `GapCount` (gaps.hpp) counts the writes that the commit rate and the latencies leave
+/// out.
 inline constexpr std::string_view kCommits = "commits";
 
 /// The names in `ProgramResult::worst_cases` of the slowest write of a run, and of a write that a node never
@@ -62,10 +63,11 @@ inline constexpr std::string_view kUnobservedWrite = "coverage";
 /// The prefix of the signatures of all lost writes, whatever their kind of finding.
 inline constexpr std::string_view kLostVersion = "lost-version";
 
-/// The `mark` of each finding about the value of a counter.
+/// The detail in the signature (`Finding::mark`) of each finding about the value of a counter.
 inline constexpr std::string_view kMarkOfSums = "a wrong sum";
 
-/// The `mark` of each finding about a write that a node was missing only temporarily.
+/// The detail in the signature (`Finding::mark`) of each finding about a write that a node was missing only
+/// temporarily.
 inline constexpr std::string_view kMarkOfLapses = "for a while";
 
 inline constexpr const char* kLateOverlap = "late-overlap";

@@ -33,7 +33,8 @@ class Forbid final : public Check {
 
   void observe(const history::HistoryEvent& record) override {
     const auto* line = std::get_if<history::LogLine>(&record);
-    // The earlier findings may be tolerated, so the same lines must be reported again.
+    // The cluster has recovered, and the tolerances that end with a recovery are over. They may cover the
+    // findings so far, so a line that is logged again must get a new finding.
     if (std::holds_alternative<history::ClusterRecovered>(record) && !history_.tolerances().may_end())
       have_logged_.clear();
     if (line == nullptr || is_of_backtrace(*line)) return;
@@ -125,7 +126,7 @@ class Forbid final : public Check {
   // By node: the number of frames so far in the backtrace that it is printing.
   std::map<NodeId, std::size_t> frames_;
   scenario::Pattern pattern_;
-  // By node: the masked lines that have been reported.
+  // By node: the lines that have been reported, normalized by `masked` so that their numbers do not matter.
   mutable std::map<NodeId, std::set<std::string>> have_logged_;
   std::map<NodeId, Log> logs_;
 };

@@ -118,8 +118,8 @@ class Growth final : public Check {
     return marks;
   }
 
-  /// Whether the measurements grow steadily. The last step must not flatten, which rules out a pool or a
-  /// cache that is filling up.
+  /// Whether the measurements grow steadily. The last increase must be at least half of the average one,
+  /// which rules out a pool or a cache that is filling up.
   static bool grows(const Marks& marks, const Resource& resource, std::size_t repeats) {
     const auto step = [&](std::size_t i) {
       return static_cast<double>(marks[i]) - static_cast<double>(marks[i - 1]);

@@ -68,8 +68,8 @@ std::string why_unanswered(const history::InvariantReply& reply) {
 
 constexpr std::string_view kLapses = "lapses";
 
-/// Whether the invariant is checked at the end of the run. That includes an `always` invariant with `except`,
-/// since its suspension must not last beyond the end.
+/// Whether the invariant is checked at the end of the run. That includes an `always` invariant with the key
+/// `except`, which suspends it after certain steps: it must hold again by the end.
 bool must_hold_in_the_end(const scenario::RequestSpec& request) {
   return !request.only_warns && (!request.is_always || !request.except.empty());
 }
@@ -193,7 +193,8 @@ class AlwaysInvariants final : public Check {
   }
 
   void observe(const history::HistoryEvent& record) override {
-    // The earlier findings may be tolerated, so the same violations must be reported again.
+    // The cluster has recovered, and the tolerances that end with a recovery are over. They may cover the
+    // findings so far, so a violation that occurs again must get a new finding.
     if (std::holds_alternative<history::ClusterRecovered>(record) && !context_.history.tolerances().may_end())
       have_broken_.clear();
     if (const auto* change = history::going_down(record))
@@ -239,8 +240,8 @@ class AlwaysInvariants final : public Check {
       context_.run_result.add(kMetric, std::move(finding));
   }
 
-  /// Keeps the run waiting while a suspended invariant that only warns is still violated. No other check
-  /// waits for such an invariant.
+  /// Keeps the run waiting while a warn-only invariant that its key `except` has suspended is still violated.
+  /// No other check waits for such an invariant.
   bool is_timing() const override {
     return context_.history.phase().phase == history::Phase::wait &&
            std::ranges::any_of(
@@ -282,7 +283,9 @@ class AlwaysInvariants final : public Check {
   std::map<std::string_view, std::string> unevaluated_;  // By invariant: why no node has given a result yet.
   // By invariant and node: why the latest request gave no usable result, or "".
   std::map<std::pair<std::string_view, NodeId>, std::string> silent_;
-  std::set<std::pair<std::string, NodeId>> have_broken_;  // The (`mark`, node) pairs that have been reported.
+  // The violations that have been reported, as (`Finding::mark`, node): the invariant with its reason, and
+  // the node.
+  std::set<std::pair<std::string, NodeId>> have_broken_;
   // The warn-only invariants that are currently suspended by `except`, and violated.
   std::map<std::pair<std::string_view, NodeId>, metrics::Finding> excepted_;
 };

@@ -24,7 +24,8 @@ metrics::Finding finding_of(const history::InvariantReply& reply, const scenario
 /// once a minute.
 inline constexpr Duration kRelapseWatchTime = 70 * kSecond;
 
-/// Returns the name of the statistic that counts the waived violations, which `metric` itself leaves out.
+/// Returns the name of the statistic that counts the violations which `metric` leaves out because they are
+/// waived: the cluster has lost nodes that the invariant needs (see waivers.cpp).
 inline std::string stats_of_waivers(std::string_view metric) { return "waived_" + std::string(metric); }
 
 inline bool has_waivers(std::string_view metric, const metrics::ProgramResult& run_result) {

@@ -22,8 +22,9 @@ constexpr std::string_view kTimeOfLoad = "load_time";
 
 constexpr Duration kAfterLastWrite = 5 * kSecond;
 
-/// Returns the end of the counted interval: the length of the run, or five seconds after the last write if
-/// that is later. A `settle` step postpones the writes, but not this time.
+/// Returns the end of the counted interval: the length of the run, or five seconds after the last planned
+/// write if that is later. A step of the kind `settle`, which waits for the cluster to recover, postpones the
+/// writes, but does not move this end.
 Tick end_of_load(const scenario::Scenario& scenario) {
   const auto writes = static_cast<Tick>(scenario.publish.versions);
   return std::max(scenario.run.length,

@@ -245,8 +245,8 @@ class Maps final : public Check {
   }
 
   /// Reports that nodes differ in a key. That is a failure if the nodes that must have the last write differ
-  /// among themselves. A difference that only a joiner causes may just warn. Returns whether a failure was
-  /// added.
+  /// among themselves. If only a joiner differs (a node that joined late, or that the others had to admit
+  /// again), the finding may be just a warning. Returns whether a failure was added.
   bool add_diverged(metrics::Finding finding, VersionIndex last, const ByValues& served,
                     metrics::ProgramResult& run_result) const {
     using history::Requirement;
@@ -273,7 +273,8 @@ class Maps final : public Check {
     const std::string rejoin_explanation =
         fmt::format("node {} {}, and a key from before {} never spreads: ", joiner, lifecycle.join_reason,
                     needs_refill ? "that" : "it was a member");
-    // A map does not show when a restarted node had rejoined its peers, so a control run decides.
+    // The reads of a map do not show when a restarted node had rejoined its peers, and so whether it should
+    // have received the write. A control run therefore decides whether this is a failure.
     if (history_.lifecycles().is_volatile() && history_.observed_versions().holder(joiner).killed != kNever &&
         !lifecycle.may_stay_outside && !required_.predates_end(last)) {
       finding.scope.predates = metrics::FindingScope::Predates::rejoin;
@@ -301,8 +302,8 @@ class Maps final : public Check {
                : none->second;
   }
 
-  /// Returns the joiner that explains a difference: the writer of `last` if it had just joined, or else a new
-  /// node that differs from all established members.
+  /// Returns the recently joined node that explains why nodes differ: the writer of `last` if it had just
+  /// joined, or else a new node that differs from all established members.
   NodeId joiner_in(VersionIndex last, const ByValues& served) const {
     const history::Joiners joiners(observed_, history_.lifecycles());
     NodeId joiner = observed_.write(last).node;

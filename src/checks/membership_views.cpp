@@ -112,8 +112,9 @@ void MembershipViews::set_cut(NodeId one, NodeId other, bool is_cut, Tick now) {
   healed("the partition healed", now);
 }
 
-/// Begins to measure a merge, unless some link is still cut or some node is still paused. The nodes cannot
-/// all see each other before then.
+/// Begins to measure a merge: the time until all nodes see each other alive again. It does not begin while
+/// some link is still cut or some node is still paused, since the nodes cannot all see each other before
+/// then.
 void MembershipViews::healed(const std::string& cause, Tick now) {
   end_merge(now);
   if (cuts_and_pauses_ == 0) merge_ = {.from = now, .cause = cause};
@@ -166,7 +167,7 @@ void MembershipViews::update_view(NodeId node, NodeId about, bool is_alive, Tick
       ++returns_;
     }
     if (nodes_[about].is_new) nodes_[about].last_to_see = node;
-    // The view was unknown, so the merge has lasted until now.
+    // This view was unknown until now, so the nodes cannot count as having converged any earlier.
     if (merge_ && !was_known && nodes_[about].runs) merge_->until = kNever;
     if (merge_ && merge_->until == kNever) merge_->node = node, merge_->about = about;
     return;
@@ -218,8 +219,8 @@ std::vector<NodeId> MembershipViews::wrong_about(NodeId about) const {
 }
 
 /// Ends the wait for the death or the join of `about` to be noticed. Call this when all unpaused nodes have
-/// the correct view of it. Returns false, and keeps waiting, if a paused node is still wrong. The pause of
-/// that node does not count for the wait, but the time that it needs afterwards does.
+/// the correct view of it. Returns false, and keeps waiting, if a paused node is still wrong. The time for
+/// which that node is paused is not counted, but the time that it needs after its pause is.
 bool MembershipViews::end_wait(NodeId about, Tick from, Tick now, metrics::MetricStats& times,
                                std::optional<Case>& longest) {
   std::optional<Case>& unpaused_wait = nodes_[about].unpaused_wait;
@@ -280,7 +281,8 @@ void MembershipViews::take_sample(Tick now) {
   correct_since_ = all_are_correct ? std::min(correct_since_, now) : kNever;
   if (!merge_) return;
   if (all_see_all) merge_->until = std::min(merge_->until, now);
-  // An old suspicion has taken effect, so the merge is not over.
+  // A view is wrong again soon after the fault, since an old suspicion has taken effect. So the nodes have
+  // not converged yet.
   else if (now < merge_->from + kGrace)
     merge_->until = kNever;
 }

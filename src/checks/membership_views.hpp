@@ -139,7 +139,8 @@ class MembershipViews {
     Tick stepped = kLongAgo;
     Tick evicted = kNever;   // Since when it no longer lists itself as a member.
     Tick paused = kLongAgo;  // When its latest pause began.
-    // The wait until all nodes except paused ones had noticed its death or join.
+    // The wait for its death or join, measured until all unpaused nodes had noticed it. Kept while a paused
+    // node has not.
     std::optional<Case> unpaused_wait = {};
     bool is_unnoticed = false;  // Whether it is paused, and no peer has marked it as dead yet.
 
@@ -156,8 +157,8 @@ class MembershipViews {
     Tick healed = kLongAgo;
     Tick passed = kLongAgo;
     bool is_known = true;
-    // Whether the observer knows only an earlier incarnation of the peer. If so, `declared` is when that
-    // began.
+    // Whether the observer knows only an earlier incarnation of the peer. If so, `declared` is the time at
+    // which its view became outdated.
     bool misses_new_incarnation = false;
     std::vector<Tick> returns = {};  // The times at which the observer marked the dead peer as alive again.
     // Whether the observer had marked the peer as dead before it died, and as alive afterwards.
@@ -221,8 +222,8 @@ class MembershipViews {
   std::size_t cuts_and_pauses_ = 0;  // The number of cut links plus the number of paused nodes.
   bool has_begun_ = false;
   bool has_changed_ = true;
-  // Whether a view has changed since the last sample. Unlike `has_changed_`, this needs only the nodes with
-  // `is_stale` to be checked again.
+  // Whether a view has changed since the last sample. The next sample then re-evaluates only the nodes with
+  // `is_stale`, while after `has_changed_` it re-evaluates all nodes.
   bool has_view_change_ = false;
   Tick correct_since_ = kNever;  // Since when all views have been correct.
   std::optional<Case> merge_;    // The merge that began when the last fault healed.

@@ -35,8 +35,9 @@ std::string kill_of(NodeId node, const history::Outages& outages, std::set<Fault
 
 }  // namespace
 
-/// Returns the `mark` of a finding: how `about` went down before `node` got a wrong view of it, such as
-/// "after a kill". If `about` has restarted, its downtime counts only if the wrong view began with it.
+/// Returns the detail for the signature of a finding (`Finding::mark`): how `about` went down before `node`
+/// got a wrong view of it, such as "after a kill". If `about` has restarted, its downtime is named only if
+/// the wrong view began during that downtime.
 std::string MembershipViews::mark_of_downtime(NodeId about, NodeId node,
                                               const history::Outages& outages) const {
   const Tick declared = pair(node, about).declared;

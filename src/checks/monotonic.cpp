@@ -42,8 +42,8 @@ class Monotonic final : public Check {
 
  private:
   /// Handles a write that a node was missing temporarily. After a fault this is tolerated, since a correct
-  /// node may reload its data. Owned writes are skipped, since a node drops them while their owner seems
-  /// dead. A write that never comes back is left to delivery.cpp.
+  /// node may reload its data. The check is skipped with `owned = true`, where a node drops a write while the
+  /// node that accepted it seems dead. A write that never comes back is left to delivery.cpp.
   void take_lapse(VersionIndex index, Tick missing_at, const history::Sample& sample) {
     if (missing_at < history_.lifecycles().of(sample.node).started || !observed_.is_acknowledged(index) ||
         !history_.required_writes().is_counted(index) || history_.lifecycles().are_owners())

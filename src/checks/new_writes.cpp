@@ -99,11 +99,12 @@ class NewWrites final : public Check {
       run_result.add(kWarning, hidden->finding);
   }
 
-  /// Returns the scope of a finding. Any node may have had to relay the writes, so the tolerance of any node
-  /// applies.
+  /// Returns the nodes and the time that a finding of this check involves, which decide the tolerances that
+  /// apply. Any node may have had to relay the writes, so the tolerance of any node applies.
   metrics::FindingScope scope() const {
     metrics::FindingScope made = {symptoms_of_a_miss(scenario_), {{kInitiator}}, began_, now_, true};
-    // The dead node may have been a relay.
+    // A node is down and the others are split, so it may have been their relay. With the symptom `refusal`,
+    // the tolerance for a dead node applies.
     if (history_.is_any_down() && !history_.islands_since(began_).empty())
       made.symptoms.push_back(metrics::Symptom::refusal);
     return made;
@@ -193,10 +194,11 @@ std::set<NodeId> nodes_to_await(const Context& context) {
     if (scope.symptoms.front() == metrics::Symptom::peer_view || finding.kind.name == kReadUnanswered.name)
       nodes.erase(scope.sides.empty() ? finding.node : scope.sides.front().front());
   }
-  // The tolerance for a corrupt datagram excludes no node, since most programs survive one. If writes then do
-  // not arrive, a control run tests that tolerance.
+  // The loop below removes the nodes that an active tolerance covers. It skips the tolerance for a corrupt
+  // datagram, since most programs survive one. If writes then do not arrive, a control run tests that
+  // tolerance.
   using Cause = history::Tolerance::Cause;
-  // A wiped node stays in the wait if only the new writes can still show whether it has rejoined.
+  // The run still waits for a wiped node if only the new writes can show whether it has rejoined.
   const auto is_undecided = [&context](const history::Tolerance& tolerance) {
     return tolerance.cause == Cause::detached_node && !tolerance.has_rejoined &&
            std::ranges::any_of(context.run_result.findings, [&tolerance](const metrics::Finding& each) {

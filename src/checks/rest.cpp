@@ -71,8 +71,9 @@ class Rest final : public Check {
 
   bool needs_reference() const override { return exchange_ && !fault_free_; }
 
-  /// A run that fails or exhausts its budget is not observed for minutes. It still gets a warning if two
-  /// nodes alone exchange more packets than the whole cluster sends without faults.
+  /// Reports a storm. A run that fails or exhausts its work budget ends without the three minutes of
+  /// observation that a storm needs. It still gets a warning if two nodes alone exchange more packets than
+  /// the whole cluster sends without faults.
   void finish(metrics::ProgramResult& run_result) const override {
     if (why_not_) run_result.cannot_evaluate(kRestless, *why_not_);
     if (detached_node_)

@@ -1,7 +1,8 @@
 #pragma once
 
-// Detects old values that come back. It checks every read, and not only the final one: a node must not return
-// to a value that was overwritten or deleted, or whose owner has lost it.
+// Detects old values that come back. It checks every read, and not only the final one. A node must not return
+// to a value that was overwritten or deleted. With `owned = true`, it must not return to a value that its
+// owner, the node that accepted the write, has lost either.
 
 #include <cstdint>
 #include <map>

@@ -64,8 +64,8 @@ class Sums final : public Check {
       wrong[node].scope = {{metrics::Symptom::missing_data},
                            {{kInitiator}}};  // The missing adds may be those of any node.
     }
-    // Skip the impossible sum if the node still has one at the end, since the finding about the final sum is
-    // more informative.
+    // Report the first sum that the adds cannot produce. Skip it if that node's final sum is impossible too,
+    // since the finding about the final sum is more informative.
     if (impossible_ && !(wrong.contains(impossible_->node) && demands_delivery(scenario_) &&
                          !is_possible(sums_.at(impossible_->node).value, all)))
       run_result.add(kCrashes, *impossible_);
@@ -168,8 +168,9 @@ class Sums final : public Check {
     return finding;
   }
 
-  /// Names the adds whose distinct deltas make up `excess`, the error of a sum, as the end of a sentence.
-  /// Returns "" if no adds do.
+  /// Returns the end of a sentence that names the adds which explain `excess`, the error of a sum, such as ",
+  /// as if it lacked 1 add: +4 at node 2". That is possible only if all adds have distinct amounts. Returns
+  /// "" if no adds explain the error.
   std::string adds_worth(double excess, const Totals& all) const {
     constexpr std::size_t kMaxNamed = 4;
     if (!is_distinct_ || std::abs(excess) > static_cast<double>(all.max - all.min) ||

@@ -67,10 +67,10 @@ class TimedInvariants final : public Check {
     return history_.is_up(asked.second) && decided_.at(asked) < start();
   }
 
-  /// Whether an invariant that holds now may still be violated as a result of a node's death. That can happen
-  /// some time after the members have agreed on the death. Without `members`, only the invariant shows that a
-  /// node has noticed a death at all. So a round waits until the invariant has been violated and holds again,
-  /// or until `within` has expired.
+  /// Whether an invariant that holds now may still be violated as a result of a node's death. If so, the run
+  /// waits until the invariant has been violated and holds again, or until `within` has expired. Such a
+  /// violation can come some time after the membership views have shown the death. And if the description has
+  /// no `members` request, only the invariant shows that a node has noticed a death at all.
   bool may_break_later(const Asked& asked) const {
     return history_.is_any_down() && (has_new_death_ || !scenario::has_members(context_.scenario)) &&
            !(broken_.contains(asked) && broken_.at(asked) >= start());

@@ -1,7 +1,8 @@
 #pragma once
 
-// Counts the traffic in one interval of a run. Which timers fire in the interval depends on their phases, so
-// the command `check` lets the cluster idle for a different time before each run's load.
+// Counts the traffic in one interval of a run. The count depends on which periodic timers of the nodes happen
+// to fire in the interval. To average that out, the command `check` lets the cluster idle for a different
+// time before each run's load.
 
 #include <cstdint>
 #include <variant>

@@ -33,7 +33,8 @@ void RecoveryWait::take_sample(Duration waited, const OpenProblems& open, bool i
   if (waited >= recovery_period_ && limits_.may_extend_wait) extend(open, work);
 }
 
-/// Tracks how long each failure has lasted, and whether those from earlier runs count again.
+/// Tracks how long each failure has lasted, and whether the failures that earlier runs have also shown have
+/// lasted long enough to count as reproduced.
 void RecoveryWait::follow(const std::vector<EvaluatedFinding>& failures) {
   std::map<std::string, Duration> since;
   std::size_t repeated = 0;

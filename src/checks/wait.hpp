@@ -14,13 +14,14 @@
 
 namespace hearsay::checks {
 
-/// Whether a run with `ends_at_failure` has shown the failure that it was started to find.
+/// Whether a run that should end at a failure (`RunLimits::ends_at_failure`) has found one: the failure with
+/// the signature `RunLimits::wanted` or, if that is empty, any new failure that earlier runs have not shown.
 bool has_what_it_wants(const scenario::RunLimits& limits, const EvaluatedFindings& evaluated_findings);
 
 class RecoveryWait {
  public:
-  /// How long the cluster must have been correct before a run may end early (`RunEnding::brief`). The same
-  /// applies to the end of a round, unless the scenario sets `recheck`.
+  /// How long the cluster must have been correct before a run may end early (`RunEnding::brief`). A round
+  /// ends after the same time, unless the key `recheck` in [clients] sets another.
   static constexpr Duration kShortStabilityWindow = 3 * kSecond;
 
   /// `busy` is how long the round lasted before this wait. `limits` must outlive this object.
@@ -43,8 +44,9 @@ class RecoveryWait {
     return correct_since_ <= waited_ - stability_window;
   }
 
-  /// Whether the run may stop waiting, because failures from earlier runs (`RunLimits::seen`) have lasted
-  /// long enough to count again. That must hold for the wanted failure, or for all remaining ones.
+  /// Whether the run may stop waiting, because it has reproduced failures of earlier runs. `RunLimits::seen`
+  /// says how long each such failure must last to count as reproduced. Either the failure that the run looks
+  /// for (`RunLimits::wanted`) or all remaining failures must have lasted that long.
   bool repeats() const { return repeats_wanted_ || repeats_all_; }
   bool repeats_wanted() const { return repeats_wanted_; }
 
@@ -65,7 +67,8 @@ class RecoveryWait {
   Duration wrong_at_ = 0;  // The time waited at the latest incorrect sample.
   Duration correct_since_ = kNever;
 
-  // By signature stem: when each remaining failure was first seen.
+  // When each remaining failure was first seen, by the part of its signature that needs no follow-up run
+  // (`stem_of`).
   std::map<std::string, Duration> open_since_;
   std::map<std::string, Duration> recovered_after_;
   std::optional<WaitExtension> extension_;

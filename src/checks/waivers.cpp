@@ -1,6 +1,7 @@
-// Records the violations of invariants that the keys `needs_all`, `needs_any` and `needs_quorum` waive,
-// because nodes that the invariant needs were lost. Waived violations fail no run. But a comparison reports a
-// regression if the baseline survived the same faults.
+// An invariant can state which nodes it depends on, with the keys `needs_all`, `needs_any` and
+// `needs_quorum`. If those nodes are lost, its violations are waived, and fail no run. This check records
+// such violations, because a comparison reports a regression if the baseline kept the invariant under the
+// same faults.
 
 #include <fmt/format.h>
 

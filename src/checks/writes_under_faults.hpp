@@ -1,7 +1,8 @@
 #pragma once
 
-// A partition or a drop tests delivery only if a write is in flight while the fault is active. Hearsay checks
-// that such a write exists, unless it has planned the writes itself.
+// A partition or a fault that drops packets tests delivery only if a write is in flight while the fault is
+// active. Hearsay checks that such a write exists, unless it has itself chosen the number of writes that
+// clients make.
 
 #include <optional>
 #include <string>

@@ -58,7 +58,8 @@ bool reaches(const Tolerance& tolerance, const Finding& finding) {
                              [&](metrics::Symptom each) { return tolerance.explains(each); });
 }
 
-/// Returns one tolerance for each node of `side`, or nothing if some node has none.
+/// Returns one of `tolerances` for each node in the group `side`, or nothing if no tolerance covers some
+/// node.
 std::optional<std::vector<const Tolerance*>> tolerances_of_side(
     const std::vector<NodeId>& side, const std::vector<const Tolerance*>& tolerances) {
   std::vector<const Tolerance*> used;
@@ -79,9 +80,9 @@ bool is_violation(const Finding& finding) {
   return metric == nullptr ? finding.at != kNever : metric->counts_findings();
 }
 
-/// Returns `valid` without the causes that `finding` does not need. A warning names only the likeliest cause.
-/// So if another cause explains the finding too, a control run must show that the finding disappears without
-/// the likeliest one.
+/// Returns the tolerances in `valid`, without those whose cause `finding` does not depend on. The warning for
+/// a tolerated finding names only the likeliest cause. So if the other tolerances also explain the finding,
+/// the likeliest cause is kept only if the finding disappears in a control run without its faults.
 std::vector<Tolerance> without_needless_causes(const Finding& finding, std::vector<Tolerance> valid,
                                                const RunWithout& run_without) {
   const auto is_alike = [&finding](Finding other) {
@@ -182,8 +183,8 @@ void apply_tolerances(const scenario::Scenario& scenario, std::span<const Tolera
   for (const EvaluatedFinding& evaluated_finding : evaluate(scenario, run_result.findings).all)
     if (evaluated_finding.status <= FindingStatus::follows) failing.insert(evaluated_finding.spec->name);
   for (Finding& finding : run_result.findings) {
-    // A user's explicit expectation, such as one on the nodes that accept writes, also applies while a node
-    // is dead. So the tolerance for a dead node does not apply to it.
+    // If the user has written an expectation on the metric, such as the number of nodes that accept writes,
+    // it must also hold while a node is dead. So the tolerance for a dead node is not applied then.
     const scenario::Expectation* const expectation = expectation_on(finding.metric, scenario);
     const bool is_written = expectation != nullptr &&
                             expectation->source == scenario::Expectation::Source::written &&

@@ -27,9 +27,9 @@ LossAttribution::LossAttribution(const Context& context)
       has_initiator_(scenario::generates_own_writes(context.scenario) &&
                      scenario::has_one_process(context.scenario)) {}
 
-/// Names a write for the text of a finding. If the value written differs from the version number, as in some
-/// workloads, the name has both. If they are equal, the name is `noun_of_number` and the number, which a
-/// description calls {version}.
+/// Returns the name of a write for the text of a finding. Writes are numbered from 1, and usually the value
+/// written is that number. The name is then `noun_of_number` and the number, such as "version 7". If the
+/// value differs, or the program has named the write itself, both are shown, such as "write 7 (value 12)".
 std::string LossAttribution::name_of(VersionIndex index, std::string_view noun_of_number) const {
   if (const std::string& name = observed_.write(index).name;
       !name.empty() && name != std::to_string(index + 1))
@@ -52,8 +52,8 @@ metrics::Finding LossAttribution::why_gone(VersionIndex index) const {
     return finding(fmt::format("the program made {} at {}, and it reached no node", name_of(index),
                                format_time(write.asked)),
                    {"", kNotReached, write.asked}, index, write.node);
-  // A gateway accepts writes but is never read. For its writes, a node that should have received the write is
-  // more informative.
+  // If the write went to a node that accepts writes but is never read, such as a gateway, the text describes
+  // a node that should have received the write instead.
   const std::vector<NodeId> readable_nodes = history_.readable_nodes();
   const NodeId node = history_.node_requirements(write.node).holds_versions || readable_nodes.empty()
                           ? write.node
@@ -215,8 +215,8 @@ LossAttribution::Seen LossAttribution::never_sent(VersionIndex index, NodeId nod
   return {fate + ", and nobody sent it again", kNotRetried, own.missed, attributed_faults};
 }
 
-/// Explains the case in which no message is known to have carried the write. Lost messages then show only
-/// what may have happened.
+/// Explains the case in which no message is known to have carried the write. The text then names an outage or
+/// dropped messages that may be the cause, without proof.
 LossAttribution::Seen LossAttribution::unexplained(VersionIndex index, NodeId node) const {
   const ObservedVersions::Write& write = observed_.write(index);
   Seen seen = {fmt::format("{} it at {}", describe_writer(write), format_time(write.acknowledged)),
@@ -247,8 +247,8 @@ LossAttribution::Seen LossAttribution::unexplained(VersionIndex index, NodeId no
   return seen;
 }
 
-/// Whether writes seem to have owners although the description does not say so: a node that stayed up dropped
-/// the write after its writer went down.
+/// Whether to suggest `owned = true`, with which a write lives only as long as the node that accepted it.
+/// That fits if a node that stayed up dropped the write after its writer went down.
 bool LossAttribution::may_be_owned(VersionIndex index) const {
   const Tick killed = observed_.trail(index, observed_.write(index).node).killed;
   for (NodeId node = 0; programs_.server && !programs_.owned && node < observed_.nodes(); ++node)

@@ -1,7 +1,8 @@
 #pragma once
 
 // Explains why nodes are missing an acknowledged write, from what the history shows. It names a cause only if
-// the run shows it. It uses hints from the contents of messages only if they are consistent with all reads.
+// the run shows it. Hearsay guesses from the contents of messages which writes they carry; these guesses are
+// used only if they are consistent with all reads.
 
 #include <set>
 #include <string>

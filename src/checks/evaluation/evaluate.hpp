@@ -19,7 +19,8 @@ namespace hearsay::checks {
 /// `try` only on the first.
 enum class FindingStatus : std::uint8_t {
   fails,
-  known,      ///< An entry of [[known]] accepts the finding, or its expectation is weakened.
+  /// A [[known]] entry accepts it, or its expectation was lowered to a warning (`Expectation::is_weakened`).
+  known,
   follows,    ///< The finding is a consequence of another one that fails or is known.
   tolerated,  ///< A tolerance explains the finding.
   allowed,    ///< An expectation allows this many findings of the metric.
@@ -51,8 +52,8 @@ struct EvaluatedFindings {
 };
 
 /// Assigns a status to each finding that a metric counts. Tolerated and known findings are taken out before
-/// the bound of an expectation is applied. A metric without an expectation gets its default. The findings of
-/// merged runs are evaluated separately for each run.
+/// the bound of an expectation is applied. If a metric has no expectation, `MetricSpec::zero` says whether
+/// its findings fail or warn. If `findings` come from several runs, each run is evaluated separately.
 EvaluatedFindings evaluate(const scenario::Scenario& scenario, std::span<const metrics::Finding> findings,
                            std::span<const history::Tolerance> tolerances = {});
 

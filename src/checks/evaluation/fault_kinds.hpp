@@ -31,8 +31,8 @@ std::string with_kinds(const std::string& symptom, const FaultKinds& kinds);
 std::string_view without_kinds(std::string_view signature);
 FaultKinds kinds_named_by(std::string_view signature);
 
-/// Whether `written`, a signature from a user or a search, matches the signature `own` of a finding. Kinds of
-/// fault and masked secrets are ignored.
+/// Whether `written`, a signature from a user or a search, matches the signature `own` of a finding. A list
+/// of fault kinds at the end of `written` is ignored, and so is the masking of secrets.
 bool is_signature(std::string_view written, std::string_view own);
 
 }  // namespace hearsay::checks

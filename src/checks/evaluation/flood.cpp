@@ -61,8 +61,9 @@ std::uint64_t FloodMeter::arrivals_up_to(std::int64_t second) const {
 /// window.
 ///
 /// Some bursts are legitimate. A cluster may catch up on all writes together, so that each write crosses each
-/// link and gets a response. A snapshot is a burst, too. So a flood must exceed that allowance, and must be
-/// huge, be multiplying, or have lasted for five seconds.
+/// link and gets a response. So a flood must exceed the normal traffic by more than two packets for each
+/// write and link. The transfer of a snapshot is a burst, too. So a flood must also be huge, be multiplying,
+/// or have lasted for five seconds.
 ///
 /// A fault may interrupt a flood. So an earlier window also counts if the nodes are busy again, and most
 /// packets of the run arrived in busy seconds.

@@ -1,7 +1,8 @@
 #pragma once
 
-// Distinguishes a flood of packets from a work budget that is merely too small. In a flood, nodes keep each
-// other busy, so only delivered packets count.
+// When a run uses up its work budget, either the nodes flood each other with packets, or the budget is merely
+// too small. This file tells the two cases apart. In a flood, nodes keep each other busy, so only delivered
+// packets are counted.
 
 #include <algorithm>
 #include <cstdint>
@@ -26,9 +27,10 @@ class FloodMeter final : public history::Observer {
   /// Whether so many packets have arrived that the run should be compared with a fault-free reference run.
   bool is_high(Tick now) const { return last_flood(0, now).has_value(); }
 
-  /// Whether a flood is obvious before the budget is spent: the traffic is large, is far above the cluster's
-  /// traffic before the load, and has either lasted or is still multiplying. The transfer of a snapshot does
-  /// neither. This is cheap enough to call each time that the run advances.
+  /// Whether a flood is obvious even before the run has used up its work budget. That is so if the traffic is
+  /// large, is far above the cluster's traffic before the load, and has either lasted long or is still
+  /// multiplying. A legitimate burst, such as the transfer of a snapshot, neither lasts nor multiplies. This
+  /// is cheap enough to call each time that the run advances.
   bool is_obvious_flood(Tick now);
 
   /// Accepts the current traffic as normal, so that only far more traffic counts as an obvious flood.

@@ -16,8 +16,8 @@ namespace hearsay::checks {
 /// compared only by their times.
 bool is_same_event(const metrics::Finding& one, const metrics::Finding& other);
 
-/// For any run: whether `finding` is the bug with this signature. A crash whose stack is unknown matches the
-/// signature whatever frame that names.
+/// For any run: whether `finding` is the bug with this signature. If the stack of a crash is unknown, the
+/// function name at the end of the signature is ignored.
 bool has_signature(const metrics::Finding& finding, std::string_view signature);
 
 /// Returns the first finding that matches a signature which a user has written, or null. `run` limits the
@@ -37,7 +37,7 @@ struct ControlResult {
   std::vector<metrics::Finding> findings = {};
 
   /// Returns a finding of the control run with the same symptom as `finding`, or null. It prefers one with
-  /// the same `mark`.
+  /// the same `Finding::mark`, the detail that tells bugs of one kind apart.
   const metrics::Finding* counterpart_of(const metrics::Finding& finding) const;
 
   Reproduction reproduction_of(const metrics::Finding& finding) const;

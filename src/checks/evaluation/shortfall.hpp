@@ -20,12 +20,13 @@ struct Shortfall {
     bool is_of_reader;
   };
 
-  /// The (writer, reader) pairs that fail: delivery was promised, or none of the writer's writes get out, or
-  /// none get in to the reader.
+  /// The (writer, reader) pairs whose missing writes are a failure: the scenario promises delivery, or none
+  /// of the writer's writes reach any node, or the reader receives no writes at all.
   history::MissedWrites wrong = {};
-  /// The lowest fraction that is significantly lower than without faults, but not 0.
+  /// Among the nodes for which some writes arrive, but significantly fewer than without faults: the one with
+  /// the lowest fraction.
   std::optional<LowerShare> lower = {};
-  /// The nodes for which no writes get out or none get in, but for which that is not significantly worse than
+  /// The nodes whose writes reach no peer, or that receive none, if that is not significantly worse than
   /// without faults.
   std::set<NodeId> cut_off = {};
 };

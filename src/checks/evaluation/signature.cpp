@@ -66,8 +66,8 @@ std::string folded(std::string_view text) {
   return result;
 }
 
-/// Removes the timestamp from the start of a line whose numbers are already masked. A source location, such
-/// as "cluster.c:#", also has a number, but is kept.
+/// Removes the timestamp from the start of a line whose numbers have already been replaced by #. A source
+/// location, such as "cluster.c:#", also has a number, but is kept.
 std::string_view without_stamp(std::string_view text) {
   static const Pattern stamp(
       R"(^(?:(?:\S*#\S*|[[:punct:]]+|Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec|Mon|Tue|Wed|Thu|Fri|Sat|Sun) )+)");
@@ -92,8 +92,8 @@ std::string on_one_line(std::string_view text) {
   return printable(blanks.replaced(text, " "));
 }
 
-/// Returns a mask that hides the registered secrets, and also the form that each has after `masked`, such as
-/// "made-up-#-token".
+/// Returns a mask that hides the registered secrets. A signature is normalized by `masked`, which turns the
+/// secret "made-up-42-token" into "made-up-#-token". So the mask also hides that form of each secret.
 SecretMask mask_of_signatures() {
   const auto begins_letter = [](unsigned char byte) { return std::isalnum(byte) != 0 || byte >= 0xC0; };
   static std::mutex mutex;
@@ -112,8 +112,8 @@ SecretMask mask_of_signatures() {
   return mask;
 }
 
-/// Whether the `mark` of `finding` quotes a node or a checker, and so may contain a secret. All other marks
-/// are Hearsay's words.
+/// Whether `finding.mark`, a part of the signature, quotes the output of a node or of the user's checker, and
+/// so may contain a secret. Otherwise it has only Hearsay's own words.
 bool has_quoted_mark(const metrics::Finding& finding) {
   if (finding.mark.empty() || (finding.exit && finding.mark == finding.exit->words)) return false;
   return !names_only_a_symptom(finding) || finding.exit || finding.metric == kBroken ||

@@ -1,7 +1,8 @@
 #pragma once
 
-// A signature names one bug, and is the same for all seeds and cluster sizes. Users keep signatures in their
-// files, so the wording of a finding's `kind` or `mark` must never change.
+// A signature names one bug, and is the same for all seeds and cluster sizes. It is built from a finding's
+// `kind` and its `mark`, a short text that tells bugs of one kind apart. Users keep signatures in their
+// files, so the wording of both must never change.
 
 #include <optional>
 #include <string>
@@ -32,17 +33,20 @@ bool names_only_a_symptom(const metrics::Finding& finding);
 /// ends in a hash.
 std::string masked(std::string_view line);
 
-/// Like `masked`, but also masks quoted strings, since they are data, such as the name of a missing key.
+/// Normalizes `message` as `masked` does, and also replaces quoted strings by #, since they are data, such as
+/// the name of a missing key.
 std::string without_data(std::string_view message);
 
-/// Turns `text` into one printable line, and masks nothing. A long result is truncated, and ends in a hash.
+/// Turns `text` into one printable line. Unlike `masked`, it keeps numbers and other varying parts. A long
+/// result is truncated, and ends in a hash.
 std::string unmasked(std::string_view text);
 
 /// Returns the longest sequence of plain words in `line`, which distinguishes it from other kinds of line.
 /// Returns "" if that has fewer than four characters.
 std::string_view phrase_of(std::string_view line);
 
-/// Masks the secrets in a signature. Signatures that were stored with a secret are compared in this form.
+/// Masks the secrets in a signature. A stored signature that contains a secret is passed through this
+/// function before it is compared with a new one.
 std::string masked_signature(std::string_view signature);
 
 /// Masks the secrets in the signatures of `findings`, so that a signature can be published, and stays the

@@ -67,9 +67,9 @@ void leave_untested(const Finding& first, std::vector<Finding>& findings) {
 /// Verifies the cause of one failure. Without `tests_attribution`, it only tests whether the failure needs
 /// any fault.
 ///
-/// If the failure also occurs without the faults that it names, its counterpart may name other faults, which
-/// are tested next. One control run can clear several faults together, but a fault is confirmed as the cause
-/// only by a run that removes it specifically.
+/// If the failure also occurs in a control run without the faults that it names, the finding of that run may
+/// name other faults, which are tested next. One control run can rule out several suspected faults together.
+/// But a fault is confirmed as the cause only by a run that removes no other suspect with it.
 void verify_cause(const Finding& failure, const std::set<FaultId>& all, bool tests_attribution,
                   const RunWithoutFaults& run_without, std::vector<Finding>& findings) {
   const Finding* without = failure.needs_a_fault == true ? run_without(all).counterpart_of(failure) : nullptr;
@@ -119,13 +119,15 @@ void verify_causes(const scenario::Scenario& scenario, const RunWithoutFaults& r
     const Finding& finding = evaluated_finding.finding;
     if (!limits.wanted.empty() && !has_signature(finding, limits.wanted)) continue;
     const std::string stem = stem_of(finding);
-    // Verification may change the kind of a finding, and thus its signature. Only the signature of a lost
-    // write does not include the kind, so only there may the test be skipped.
+    // Testing the cause may change the kind of a finding, and thus its signature, so the test is normally
+    // required. The signature of a lost write does not include the kind. So for a lost write,
+    // `follow_up_level` decides whether the cause is tested.
     const bool is_failure = evaluated_finding.status <= FindingStatus::known;
     const bool tests_attribution = !evaluated_finding.spec->is_loss ||
                                    limits.follow_up_level >= (is_failure ? scenario::FollowUpLevel::causes
                                                                          : scenario::FollowUpLevel::all);
-    // A result reports only the first failure of each metric, so one test for each stem is enough.
+    // A result reports only the first failure of each metric. So among the findings with the same metric and
+    // the same `stem` (kind and detail of the signature), only one is tested.
     if (is_failure) {
       if (!limits.seen.contains(signature_of(finding)) && verified.insert(finding.metric + stem).second)
         verify_cause(finding, all, tests_attribution, run_without, run_result.findings);

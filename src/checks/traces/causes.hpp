@@ -1,7 +1,8 @@
 #pragma once
 
-// Names a stack trace that has a chain of errors. One error may wrap another, or be raised in its handler.
-// Any of them may be the bug, so the name includes them all.
+// Derives the message and the function for the signature of a stack trace that has a chain of errors. One
+// error may wrap another, or be raised in its handler. Any of them may be the bug, so the signature includes
+// them all.
 
 #include <optional>
 #include <span>
@@ -21,13 +22,14 @@ inline constexpr std::string_view kBeforeCause = ", after ";
 /// wrapping error without a frame in the user's code is left out. If the innermost error has no such frame,
 /// it takes that of the nearest wrapper.
 ///
-/// `earlier_names` are the names that earlier releases of Hearsay gave the trace. They are appended to the
-/// chain, so that saved signatures still match.
+/// Earlier releases of Hearsay derived a different message or frame from some traces, and users have saved
+/// signatures with those. `earlier_names` has these old pairs. They are appended to the chain, where
+/// `keep_guarded_name` finds them, so that saved signatures still match.
 Trace named_by_chain(Trace trace, const std::vector<ErrorName>& earlier_names = {});
 
-/// If an `absent` expectation of the scenario names one error of `chain`, renames `finding` to that error. A
-/// regression test that was saved for a wrapper or for a cause then fails on every bug that includes that
-/// error.
+/// A regression test expects a saved signature to be `absent`. If that signature names one error of `chain`,
+/// this changes the signature of `finding` to it. A test that was saved for a wrapping error or for a cause
+/// then fails on every bug that includes that error.
 void keep_guarded_name(metrics::Finding& finding, std::span<const ErrorName> chain,
                        const scenario::Scenario& scenario);
 

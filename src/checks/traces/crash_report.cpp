@@ -21,8 +21,9 @@ Report report_from(Lines lines, std::size_t first, std::string reason, std::opti
            {lines.begin() + static_cast<std::ptrdiff_t>(first), lines.end()}}};
 }
 
-/// Returns the part of `line` that can name a crash, which is normally only its beginning. A line with a
-/// source location of Python, Ruby or Rust is kept whole, since its end is needed to parse the trace.
+/// Returns the part of `line` that is used for the signature of a crash, which is normally only its
+/// beginning. A line with a source location of Python, Ruby or Rust is kept whole, since its end is needed to
+/// parse the trace.
 std::string_view naming_part_of(std::string_view line) {
   constexpr std::size_t kMaxLineBytes = 300;
   static const Pattern with_place(R"(  File "|:\d+:in [`']|thread '.* panicked at )");
@@ -78,8 +79,9 @@ Report of_giving_up(Lines lines, const ProcessExit& exit) {
                      has_exited ? std::optional<std::string>("") : std::nullopt);
 }
 
-/// Whether the process that exited may be the one that printed an exception. In a shared log, the trace
-/// cannot belong to a tool such as grep, although that also exits with 1.
+/// Whether the process that exited may be the one that printed an exception. If all processes of a node share
+/// one log, it must be a language runtime. A tool such as grep also exits with 1, but the trace cannot be its
+/// own.
 bool may_have_printed_exception(const ProcessExit& exit) {
   static const Pattern runtime(R"((?:python|pypy|ruby|node|java)[^/]*$)");
   return !exit.is_deliberate && (exit.output || exit.program.empty() || runtime.is_in(exit.program));

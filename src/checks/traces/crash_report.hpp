@@ -1,11 +1,12 @@
 #pragma once
 
-// Names a crash from the evidence of the crashed process: what it printed last, and its stack.
+// Derives the message and the function for the signature of a crash from what the crashed process printed
+// last, and from its stack.
 //
-// For a server, the host records which thread writes each line, before any wrapper script sees it. A crash is
-// named from what the process, or the children of a script, wrote in the last second. Time in which the host
-// stalled the threads does not count, and the host stalls no thread while a panic or a report is being
-// printed.
+// For a server, the host records which thread writes each line, before any wrapper script sees it. The
+// evidence is what the process, or the children of a script, wrote in the last second. The host may
+// deliberately hold threads back. Such time does not count towards that second, and no thread is held back
+// while a panic or a report is being printed.
 //
 // A Maelstrom program has one log for all its processes. Hearsay strips any prefix from its lines, and
 // accepts a stack trace as the cause of a crash only if the exception was uncaught.
@@ -20,7 +21,8 @@
 namespace hearsay::checks {
 
 struct CrashReport {
-  std::string reason;  ///< The masked message, such as "panic: close of closed channel".
+  /// The message, without the parts that vary between runs, such as "panic: close of closed channel".
+  std::string reason;
 
   /// The innermost frame of the user's code in the printed trace. It is "" if `reason` already names the
   /// location, and unset if only the process's stack can tell.

@@ -22,8 +22,9 @@ struct DetectorReport {
   };
 
   const metrics::FindingKind* kind;
-  std::string detector;       ///< The tool, such as "AddressSanitizer".
-  std::string what;           ///< The masked kind of error, such as "heap-use-after-free".
+  std::string detector;  ///< The tool, such as "AddressSanitizer".
+  /// The kind of error, without numbers and other varying parts, such as "heap-use-after-free".
+  std::string what;
   std::vector<Place> places;  ///< One place, or for a data race two, sorted.
   std::size_t lines;          ///< How many of the given lines belong to the report.
 };

@@ -156,7 +156,8 @@ void add_causes_of_node(Lines lines, std::size_t indent, std::vector<ErrorName>&
         (heading.starts_with('{') || heading.starts_with('[') || frame.first_line_in(own) == own.size()))
       continue;
     chain[wrapper].frame = of_wrapper;
-    // A previous member of the group does not wrap this one, so it takes the wrapper's frame if it has none.
+    // `named_by_chain` takes each error to wrap the next one. The previous member of an `AggregateError` does
+    // not wrap this one, so if it has no frame, it gets that of the real wrapper.
     if (chain.back().frame.empty()) chain.back().frame = of_wrapper;
     chain.push_back({without_data(words.empty() ? heading : words),
                      is_text ? "" : first_own_function(own, own_function_of_node)});

@@ -13,7 +13,9 @@ namespace hearsay::checks {
 
 using Lines = std::span<const std::string_view>;
 
-/// One error in the chain of a trace: its masked message, and its innermost frame in the user's code.
+/// Identifies one error of a trace, which may have several if one error wraps another. `reason` is its
+/// message, without the parts that vary between runs, such as numbers. `frame` is the innermost function of
+/// the user's code in its stack.
 struct ErrorName {
   std::string reason;
   std::string frame;
@@ -21,12 +23,13 @@ struct ErrorName {
   bool operator==(const ErrorName&) const = default;
 };
 
-/// A parsed stack trace. With a chain of errors, `frame` belongs to the innermost one, and `reason` names
-/// them all; see causes.hpp.
+/// A parsed stack trace. If errors wrap each other, `frame` belongs to the innermost error, and `reason`
+/// joins the messages of all; see causes.hpp.
 struct Trace {
   std::size_t first_line;
-  std::string reason;  ///< The masked message, such as "panic: close of closed channel".
-  std::string frame;   ///< The innermost frame of the user's code. Empty if the trace has none.
+  /// The message, without the parts that vary between runs, such as "panic: close of closed channel".
+  std::string reason;
+  std::string frame;  ///< The innermost frame of the user's code. Empty if the trace has none.
 
   /// The exit status if this trace ends the program. For a runtime that aborts, it is the status that a
   /// parent shell reports.
@@ -38,8 +41,9 @@ struct Trace {
   /// Whether the error ends only its thread, unless that thread then ends the program.
   bool is_of_a_thread = false;
 
-  /// The errors of the trace, the outermost first. They are followed by any other names that earlier releases
-  /// of Hearsay gave the trace.
+  /// The errors of the trace, the outermost first. After them come alternative (message, frame) pairs for the
+  /// same trace, such as those that earlier releases of Hearsay derived from it. With these, a signature that
+  /// a user saved with such a release still matches.
   std::vector<ErrorName> chain = {};
 };
 
