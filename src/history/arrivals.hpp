@@ -1,7 +1,8 @@
 #pragma once
 
 // Tracks which nodes have received the new writes. Clients make these writes after the final read, to test
-// that the cluster still replicates data. They do not count among the versions of the run.
+// that the cluster still replicates data. They do not count among the versions of the run. Clients send them
+// in one or more "waits" (`ArrivalWait`): each sends writes to a set of nodes, and waits for them to arrive.
 
 #include <cstdint>
 #include <map>
@@ -19,8 +20,8 @@ using MissedWrites = std::set<std::pair<NodeId, NodeId>>;
 
 class Arrivals {
  public:
-  /// The number of writes that a node gets in each wait if some of its writes do not arrive. With fewer
-  /// writes, the fraction that arrives cannot be estimated.
+  /// The number of writes that clients send to a node in each wait if some of its writes do not arrive. With
+  /// fewer writes, the fraction that arrives cannot be estimated.
   static constexpr std::uint32_t kSample = 20;
 
   /// `node_requirements` must outlive this object.

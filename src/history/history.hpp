@@ -50,7 +50,8 @@ class History {
   /// Whether the faults have ended, either for the current round or for the whole run.
   bool is_waiting() const { return is_settling_ || phase_.phase >= Phase::wait; }
 
-  /// Returns the text of the first `Ambiguity` event, or "" if there was none.
+  /// Returns why the description may hide a lost write, from the first `Ambiguity` event, or "" if there was
+  /// none.
   const std::string& ambiguity() const { return ambiguity_; }
 
   bool awaits_earlier_writes() const { return awaits_earlier_writes_; }
@@ -125,7 +126,8 @@ class History {
 
   // ---- For the text of findings.
 
-  /// Returns the first hint about this node and topic, or null.
+  /// Returns the first `Hint` event (an observation that may explain a failure) about this node and topic, or
+  /// null.
   const Hint* hint(NodeId node, Hint::About about) const;
 
  private:

@@ -47,7 +47,8 @@ struct Operation {
   Function function;
   NodeId node;
   Purpose purpose = Purpose::load;
-  /// The client's id. Ids below the number of nodes also initialize and probe the nodes.
+  /// The client's id. The first clients, one for each node, also send the requests that initialize and poll
+  /// the nodes.
   std::uint32_t client = 0;
   std::uint64_t number = 0;  ///< The operation's sequence number in the run, from 1.
   Version version = 0;       ///< The version that a write creates, from 1.
@@ -140,8 +141,9 @@ struct BoundAction {
   NodeId node;
   std::string_view name;
   Status is;
-  std::string why = {};   ///< The reason for any status other than `in_time`.
-  bool overlaps = false;  ///< Whether another step requested an action during this one, or just before it.
+  std::string why = {};  ///< The reason for any status other than `in_time`.
+  /// Whether another step requested an action while this action ran, or just before it.
+  bool overlaps = false;
 };
 
 /// A node's response to the `agree` request.
@@ -168,7 +170,8 @@ struct InvariantReply {
   /// an action, or any fault while a node is dead.
   bool follows_other_step = false;
   bool has_filter_error = false;  ///< Whether the node responded, but the jq filter failed.
-  /// Set if the invariant counts as holding only because it is waived: the reason for the waiver.
+  /// Set if the invariant counts as holding only because nodes that it needs are lost (see premises.hpp): the
+  /// reason.
   std::string_view why_waived = {};
 };
 
@@ -277,8 +280,8 @@ struct NodeChange {
   FaultId by = kNoFault;  ///< The fault that caused the change, if any.
   bool was_up = false;    ///< Whether the node was ready before it went down, and not still starting.
 
-  // The next fields describe a program that ended by itself. If it hosted several nodes, they are set only
-  // for the first one.
+  // The next fields describe a process that ended by itself. If one process ran several nodes, they are set
+  // only in the event of the first node.
   std::optional<ProcessExit> exit = {};
 
   std::string last_words = {};  ///< A quote from the log, worded to end a sentence.
@@ -404,8 +407,9 @@ struct Round {
   Tick fault_free_since = 0;  ///< When the faults of the round ended.
 };
 
-/// The writes that count for the rates and latencies have arrived. From now on, the run also waits for the
-/// writes from before a node last went down. This matters only for programs that are not durable.
+/// The run starts to wait for the writes that were made before a node last went down. Until now, it has
+/// waited only for the later writes, which count for the rates and latencies, and have all arrived. This
+/// matters only for programs that are not durable.
 struct EarlierWritesAwaited {};
 
 /// No check has seen a violation from `since` until `at`.
@@ -419,12 +423,13 @@ struct InstantEnd {
   Tick at;
 };
 
-/// A node has reported its identity.
+/// A node has reported its identity: the name under which its peers list it as a member.
 struct Identified {
   NodeId node;
 };
 
-/// `node` has started or stopped seeing `identity` as alive, which is an earlier identity of `about`.
+/// `about` has restarted under a new member name, and `identity` is one of its earlier names. `node` has
+/// started or stopped listing that name as alive.
 struct GhostViewChange {
   Tick at;
   NodeId node;

@@ -9,8 +9,9 @@ constexpr Duration kAdmissionTime = 10 * kSecond;
 
 }  // namespace
 
-// In a set, the stored writes show when data first passed between two nodes. A map overwrites that evidence,
-// so a joiner of a map counts as a member once `kAdmissionTime` has passed.
+// A joiner is a node that the others must admit anew, for example after a late start or a wipe. If the data
+// is a set, the stored writes show when data first passed between two nodes. A key-value map overwrites that
+// evidence, so there a joiner counts as a member once `kAdmissionTime` has passed.
 
 bool Joiners::is_new_reader(VersionIndex index, NodeId reader) const {
   return observed_.write(index).key == 0 ? is_older(index, reader, reader) : is_recent(reader, index);
@@ -62,9 +63,10 @@ bool Joiners::is_older(VersionIndex index, NodeId reader, NodeId joiner) const {
                                     : !is_never_admitted(joiner, joiner == reader);
 }
 
-/// Whether no write at all has reached `joiner` (with `as_reader`), or none of its writes has reached another
-/// node (without). Writes in the first moments after the join do not prove that. So clients must also have
-/// written after the joiner had time to be admitted, or after a write had passed in the opposite direction.
+/// Whether the cluster has never admitted `joiner`. With `as_reader`, that means that no write has reached
+/// it. Without, it means that none of its writes has reached another node. Writes in the first moments after
+/// the join prove nothing. So clients must also have written after the joiner had time to be admitted, or
+/// after a write had passed in the opposite direction.
 bool Joiners::is_never_admitted(NodeId joiner, bool as_reader) const {
   const NodeLifecycles::Lifecycle& lifecycle = lifecycles_.of(joiner);
   Tick taken_in = lifecycle.has_peer_contact ? lifecycle.entered + kAdmissionTime : lifecycle.entered;

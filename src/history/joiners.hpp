@@ -24,8 +24,8 @@ class Joiners {
   bool is_new_reader(VersionIndex index, NodeId reader) const;
   bool has_new_writer(VersionIndex index, NodeId reader) const;
 
-  /// Whether the writer saw `reader` as alive at the time of the write, and so should have sent it the write
-  /// even though one of them is a joiner.
+  /// Whether the writer saw `reader` as alive at the time of the write. If so, it should have sent the write
+  /// to `reader`, even if one of the two is a joiner.
   bool was_seen_alive(VersionIndex index, NodeId reader) const;
 
  private:

@@ -38,8 +38,8 @@ void NodeLifecycles::observe(const HistoryEvent& record) {
 }
 
 /// Records a change of a membership view. The view may have changed at any time since the previous poll, so a
-/// death is backdated by one poll period. If the peer has a new identity (`is_outdated`), the node has never
-/// known the peer's current incarnation.
+/// death is backdated by one poll period. With `is_outdated`, the node knows only an earlier incarnation of
+/// the peer, so it counts as never having known the current one.
 void NodeLifecycles::take(const ViewChange& peer_view) {
   Knowledge& known = knows_[index_of(peer_view.node, peer_view.about)];
   if (!peer_view.is_alive) {

@@ -107,7 +107,8 @@ class NodeLifecycles {
   void take(const NodeChange& change);
   void start(NodeId node, Tick now);
   void take(const Sample& sample);
-  /// Records a contact with `peer`. It shows that `node` has rejoined, unless `peer` may be detached itself.
+  /// Records a contact with `peer`. It shows that `node` has rejoined, unless `peer` may be outside the
+  /// cluster itself.
   void note_peer_contact(NodeId node, NodeId peer) {
     lifecycles_[node].has_rejoined |= !lifecycles_[peer].may_stay_outside;
   }

@@ -48,8 +48,9 @@ bool hits_link(const scenario::Fault& fault, NodeId one, NodeId other) {
 }
 
 /// Whether `fault` affects none of the `deciders` (the nodes that take part in a failover) and no link
-/// between them. It must also not cut a `lost` voter off from only some deciders: that voter may still be the
-/// leader, and may remove those deciders from the cluster before it is lost.
+/// between them. `lost` has the voting nodes that the cluster has lost by now. The fault must also not have
+/// cut one of them off from only some deciders: it may have been the leader then, and may have removed those
+/// deciders from the cluster.
 bool spares(const scenario::Fault& fault, const std::vector<NodeId>& deciders,
             const std::vector<NodeId>& lost, const NodeLifecycles& lifecycles) {
   if (const scenario::Selector* const nodes = fault.traits().nodes; !fault.is_on_messages)

@@ -20,14 +20,15 @@ struct NodesMissingWrite {
   /// The nodes that must have the write, but whose log or subscription has not shown it.
   std::vector<NodeId> unshown = {};
   bool is_held = false;  ///< Whether some node has the write, or may have it unobserved.
-  /// False if some node is missing the write, and the rates and latencies leave the write out.
+  /// False if some node is missing the write, and the write is excluded from the commit rate and the
+  /// latencies.
   bool is_counted = true;
 
   /// The nodes that are missing the write because it was made before they and the writer knew each other.
   std::vector<NodeId> behind = {};
   NodeId joiner = kInitiator;  ///< The node that joined late: one of `behind`, or the writer.
 
-  /// The nodes of `behind` that must get the write once they have rejoined.
+  /// The nodes of `behind` that have lost their disk, and must get the write back once they have rejoined.
   std::vector<NodeId> to_refill = {};
 };
 
@@ -53,7 +54,8 @@ class RequiredWrites {
   /// Whether the write counts for the rates and the latencies.
   bool is_counted(VersionIndex index) const { return !predates_end(index) && must_be_kept(index); }
 
-  /// Whether the write has an owner, which went down after the write and does not serve it now.
+  /// Whether the write is an orphan: with `owned = true`, the node that accepted it went down afterwards, and
+  /// does not serve it now.
   bool is_orphan(VersionIndex index) const { return facts_of(index).is_orphan(); }
 
   /// Whether `node` has not shown some acknowledged write that it should get, and that was made at `since` or
@@ -72,8 +74,9 @@ class RequiredWrites {
   /// Returns the running nodes that have shown the write since their last restart, and still have it.
   std::vector<NodeId> sources_of(VersionIndex index) const;
 
-  /// Returns the scope for a finding that the nodes in `missing` do not have the write. Its two sides are the
-  /// nodes that have had the write, and `missing`.
+  /// Returns the scope, which decides the tolerances that apply, for a finding that the nodes in `missing` do
+  /// not have the write. It lists two groups of nodes (`sides`): those that have had the write, and
+  /// `missing`.
   metrics::FindingScope scope_of(VersionIndex index, std::vector<NodeId> missing) const;
 
   /// Returns the event after the write, such as a wipe, that may explain why the nodes in `missing` do not

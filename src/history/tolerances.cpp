@@ -196,8 +196,9 @@ void Tolerances::add_dead_seeds(const Hint& hint) {
   all_.push_back(std::move(tolerance));
 }
 
-/// Adds a tolerance if some node is detached, and at least half of the nodes are detached or down. A program
-/// that uses consensus, such as Consul, then elects no leader, so the remaining nodes stall, too.
+/// Adds a tolerance for the loss of a quorum. It requires that some node is detached (moved, wiped or
+/// removed, so that it may be outside the cluster), and that at least half of the nodes are detached or down.
+/// A program that uses consensus, such as Consul, then elects no leader, so the remaining nodes stall, too.
 void Tolerances::add_lost_quorum() {
   Tolerance lost = {
       Tolerance::Cause::no_quorum, {}, {}, "half of the nodes are outside or down, and ", kNever, kNever,

@@ -27,9 +27,10 @@ struct Tolerance {
     /// A failure has taken a node out of the cluster. Only `checks::evaluate` creates this cause, to find the
     /// consequences of the failure.
     failure,
-    /// A node is blocked. This cause only matches the symptoms of a deadlock, and tolerates nothing.
+    /// A node is deadlocked. This cause tolerates nothing. It is only used to find the findings that a
+    /// deadlock explains.
     deadlock,
-    dead_seed,  ///< A node started when all peers that it names were permanently down.
+    dead_seed,  ///< When a node started, all peers through which it could join were permanently down.
     /// A node of a program that is not durable went down, perhaps before it had relayed a write.
     lost_memory,
   };
@@ -40,7 +41,7 @@ struct Tolerance {
   std::string text;            ///< The prefix for the text of a tolerated finding.
   Tick from;
   Tick until = kNever;
-  std::string mark = {};      ///< The `mark` for the signature of a tolerated finding.
+  std::string mark = {};      ///< The detail (`Finding::mark`) in the signature of a tolerated finding.
   bool has_rejoined = false;  ///< Whether the detached node has been in contact with the cluster again.
 
   /// Whether this cause can produce `symptom` in a correct program.

@@ -60,7 +60,8 @@ bool showed_it(const WriteFacts& facts, NodeId node) {
          trail.kept >= facts.lifecycles.of(node).started;
 }
 
-/// Matches if the write has an owner, and the node has lost its disk since the write.
+/// Matches if writes belong to the nodes that accepted them (`owned = true`), and the node has lost its disk
+/// since the write.
 bool lost_its_copy(const WriteFacts& facts, NodeId node) {
   return facts.lifecycles.are_owners() && facts.write().asked < facts.lifecycles.of(node).entered &&
          can_refill(facts, node);
@@ -77,8 +78,9 @@ bool lost_its_disk(const WriteFacts& facts, NodeId node) {
          !joiners_in(facts).has_new_writer(facts.index, node);
 }
 
-/// Matches if the node or the writer was not yet a member at the time of the write. This also applies to a
-/// new member that is read through its log: the log starts empty, so it does show that an older write is
+/// Matches if the node or the writer was not yet a member at the time of the write. Normally, reads must also
+/// be able to tell that the node is missing the write. The exception is a new member that Hearsay observes
+/// through its log: that log is complete from the node's start, so an older write that is not in it is really
 /// missing.
 bool joined_later(const WriteFacts& facts, NodeId node) {
   const NodeLifecycles::Lifecycle& lifecycle = facts.lifecycles.of(node);

@@ -32,7 +32,8 @@ struct WriteFacts {
 
   bool has_expired() const { return write().asked < lifecycles.expired_before(); }
 
-  /// Whether the write has an owner, which went down after the write and does not serve it now.
+  /// Whether the write is an orphan: with `owned = true`, the node that accepted it went down afterwards, and
+  /// does not serve it now.
   bool is_orphan() const;
 
   /// Whether some node had to keep the write: the node has had it, and no fault has legitimately destroyed
@@ -60,8 +61,8 @@ struct WriteRule {
   bool (*fits)(const WriteFacts& facts, NodeId node);
   Requirement requirement;
 
-  /// The event after the write on which the rule depends. It decides which tolerances may explain a missing
-  /// write.
+  /// The event that came after the write and makes this rule match, such as a wipe of the node. It decides
+  /// which tolerances may explain a missing write.
   metrics::FindingScope::Predates predates = metrics::FindingScope::Predates::nothing;
 };
 
