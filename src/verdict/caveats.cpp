@@ -24,7 +24,8 @@ bool writes_by_publishing(const scenario::ProgramConfig& programs) {
 
 std::vector<std::string> caveats_of_nodes(const scenario::Scenario& scenario) {
   std::vector<std::string> all = scenario.caveats;
-  // A sweep row that an earlier release stored may already have this caveat.
+  // A scenario that an earlier release of Hearsay stored in a sweep may already list this caveat, so it is
+  // not added twice.
   if (writes_by_publishing(scenario.programs) && !std::ranges::contains(all, kOnPublishedWrites))
     all.emplace_back(kOnPublishedWrites);
   if (has_no_members_or_data(scenario.programs) && !why_nothing_is_checked(scenario))

@@ -14,9 +14,9 @@ namespace hearsay::verdict {
 /// workload.
 std::vector<std::string> caveats_of_nodes(const scenario::Scenario& scenario);
 
-/// A scenario with containers can pass only if some request checks them. For a known server, that must be a
-/// request for members or data. If there is no such request, returns a message that says what to add to the
-/// description.
+/// Returns a message that says what to add to the description, if the nodes are containers and no request
+/// checks that they work. Such a scenario cannot pass. For a known server, the request must read members or
+/// data. For other servers, an invariant is enough.
 std::optional<std::string> why_nothing_is_checked(const scenario::Scenario& scenario);
 
 }  // namespace hearsay::verdict

@@ -20,7 +20,8 @@ struct RateGoal {
   Duration within = kNever - 1;
   bool at_least = true;  ///< Whether `bound` is a lower bound on the rate.
   double bound = 0;
-  /// Whether the user's time limit is strict. Explanations then say "in less than" `within` + 1 us.
+  /// Whether the user's time limit is strict. `within` is then that limit minus 1 us, and explanations show
+  /// the user's limit with "in less than".
   bool less_than = false;
   bool excludes_bound = false;  ///< Whether a rate equal to `bound` counts as below it.
   bool is_measured = false;     ///< Whether the observed rate decides, without a statistical test.
@@ -38,9 +39,10 @@ RateGoal goal_of(const Condition& condition);
 
 /// The measurements that decide one condition on a rate.
 struct RateEvidence {
-  CommitRate rate;      ///< The observed rate.
-  CommitRate at_worst;  ///< The rate in the worst case of an uncertain outcome (uncertainty.hpp).
-  CommitRate at_best;   ///< The rate in the best case.
+  CommitRate rate;  ///< The observed rate.
+  /// The rate if every version whose result is uncertain turned out badly (uncertainty.hpp).
+  CommitRate at_worst;
+  CommitRate at_best;  ///< The rate if every such version turned out well.
   RateGoal goal;
 };
 

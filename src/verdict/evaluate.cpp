@@ -193,15 +193,16 @@ ScenarioResult evaluate(const Scenario& scenario, const Outcome& outcome, std::s
     evaluation.reasons.push_back(
         fmt::format("not everything was checked: the cluster could not go on, and {} came after that",
                     format_count(outcome.programs->unevaluated_steps, "step")));
-  // `others_warn` marks a failing scenario that was saved without shrinking. It has faults that its bug does
-  // not need, so it is not required that all of them hit.
+  // An expectation with `others_warn` marks a regression test that was saved from a failing run without
+  // shrinking. Such a scenario has faults that its bug does not need, so not all of its faults have to hit.
   if (!do_others_warn)
     add_faults_without_hit(scenario, outcome, evaluation);
   else if (worst(evaluation) == Verdict::pass && has_lost_a_node(scenario, outcome))
     evaluation.reasons.emplace_back(
         "another crash or hang has ended a node, so it may hide the bug of this test");
   evaluation.bugs = faults_with_implausible_hits(outcome);
-  // If there is a reason, such as an interruption, it already explains why metrics were not observed.
+  // List the requested expectations that no run has checked. That is skipped if the verdict already has a
+  // reason to be inconclusive, such as an interruption, which explains them.
   if (evaluation.reasons.empty()) evaluation.unevaluated = unevaluated_in(scenario, evaluation);
   evaluation.verdict = worst(evaluation);
   return evaluation;

@@ -12,9 +12,9 @@
 
 namespace hearsay::verdict {
 
-/// Adds an inconclusive reason to `evaluation` for each fault that never hit, unless the fault is off or
-/// optional. If there is no such fault, but the faults affected no write of a program, adds a reason for
-/// that.
+/// Adds a reason for an inconclusive verdict to `evaluation` for each fault that never hit. A fault is exempt
+/// if it is configured to do nothing, or has `optional = true`. If all faults have hit, it still adds a
+/// reason if a partition or a drop was never active while a write to a program was in flight.
 void add_faults_without_hit(const scenario::Scenario& scenario, const metrics::Outcome& outcome,
                             ScenarioResult& evaluation);
 

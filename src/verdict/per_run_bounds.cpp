@@ -144,8 +144,8 @@ bool is_optional(const Scenario& scenario, std::size_t expectation) {
   return scenario.expectations[expectation].source == Expectation::Source::optional;
 }
 
-/// Whether `outcome` has the values of its individual runs. Rows from the first store schema have only the
-/// merged metrics.
+/// Whether `outcome` has the values of its individual runs. An outcome that was read from a store in the
+/// oldest format has only the metrics of all runs together.
 bool has_per_run_values(const Outcome& outcome) { return outcome.runs == 1 || !outcome.run_values.empty(); }
 
 /// Returns the value of one expectation's metric in each run.
@@ -249,7 +249,8 @@ RunExplanation explanation_of(const Condition& condition, const Outcome& outcome
     if (const metrics::Finding* const own =
             checks::finding_with(condition.field, outcome.programs->findings, run))
       return {own->text, 1};
-  // Rows from early store schemas have no findings.
+  // Only the metrics of checks have findings. An outcome that was read from a store in an old format has none
+  // at all.
   if (condition.spec == nullptr || !outcome.programs) return {};
   const std::size_t max = condition.spec->may_recover ? 1 : 4;
   std::set<std::string> signatures;
@@ -281,8 +282,9 @@ std::string with_explanation(const Condition& condition, double value, const std
     return fmt::format("{} is {:.15g}: {}", metric->name, value, explanation.text);
   const auto count = static_cast<std::uint64_t>(value);
   const bool lists_all = count <= explanation.findings;
-  // In a counter workload, the metrics of lost writes may count nodes or duplicated additions. Their usual
-  // wording, `breach`, fits only if a finding names a write.
+  // `MetricSpec::breach` is the usual wording for the count, such as "nodes lack" before "3 writes". In a
+  // counter workload, the metrics of lost writes may count nodes or duplicated additions instead. So for
+  // these metrics, the wording is used only if a finding names a write.
   const bool has_words = !metric->breach.empty() && (explanation.names_write || !metric->is_loss);
   if (!has_words && lists_all && condition.bound == 0) return explanation.text;
   return (has_words ? fmt::format("{} {}", metric->breach, format_count(count, metric->item))

@@ -156,8 +156,9 @@ Outcome at_worst(const Outcome& outcome) {
     else if (version.end == VersionEnd::committed)
       version.committed = std::max(version.committed, version.latest);
   }
-  // Normally, a count of 0 stays 0, since it means that no fault has that effect. That inference is invalid
-  // if some message fault never hit.
+  // The worst case raises the message counts. A count of 0 normally stays 0, since it shows that no
+  // configured fault has that effect. But if some message fault never hit, it might have had that effect, so
+  // those counts are raised too.
   const bool may_do_more = std::ranges::any_of(
       outcome.faults, [](const FaultHits& fault) { return fault.hit == 0 && !fault.off && !fault.on_nodes; });
   const std::uint64_t more = max_externally_caused_messages(outcome) + outcome.near_windows.sent;

@@ -73,7 +73,8 @@ struct ScenarioResult {
   std::map<std::size_t, std::string> missed_faults;
 
   /// One sentence for each expectation that the user requested, that has the severity `fail`, and whose
-  /// metric no run observed. `check` and `compare` accept other inconclusive expectations, but not these.
+  /// metric no run observed. These make the commands `check` and `compare` inconclusive, which ignore other
+  /// inconclusive expectations.
   std::vector<std::string> unevaluated = {};
 };
 
