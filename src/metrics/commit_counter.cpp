@@ -165,7 +165,8 @@ void CommitCounter::record_forgetting(VersionIndex index, NodeId node) {
     recovery_.add_missing(has_counted ? NodeId{is_up(node)} : count_missing_nodes(entry));
 }
 
-/// Counts the versions that recovery waits for and that `node` is missing.
+/// Counts the versions that `node` is missing, among those that every running node must hold before the
+/// cluster counts as recovered.
 std::uint64_t CommitCounter::count_missing(NodeId node) const {
   std::uint64_t was_missing = 0;
   for (const VersionIndex index : unreleased_)
@@ -289,7 +290,8 @@ void CommitCounter::note_absent_nodes(Entry& entry) const {
   for (NodeId node = 0; node < nodes_; ++node) {
     if (!must_hold(node) || !entry.is_missing_at(node) || (is_up(node) && record.end != VersionEnd::lost))
       continue;
-    // A paused node would be missing the version even if it had never been down.
+    // Skip a paused node, which is up but serves no values. It would be missing the version even if it had
+    // never been down.
     if (is_up(node) && !state_.serves(node)) continue;
     const bool is_named = record.down_nodes.size() < VersionRecord::kMaxDownNodes;
     if (is_up(node) || is_named) {

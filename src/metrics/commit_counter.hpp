@@ -2,7 +2,11 @@
 
 // The commit counter tracks which node holds which version, and when each version is committed. The caller
 // reports every change. The counter also counts messages in a `MessageAccount`, and records why a lost
-// version did not arrive. See README.md for the life cycle of a version.
+// version did not arrive.
+//
+// A version is opened when it is published, and is committed if all required nodes hold it by its deadline.
+// It settles when that outcome is final, and is released when no node can learn it any more. A version may
+// carry entries, which are the keys and values that it writes.
 
 #include <algorithm>
 #include <cstdint>
@@ -60,8 +64,8 @@ class CommitCounter {
   /// up, and must not hold the version yet. Returns whether this has committed the version.
   bool record_delivery(VersionIndex index, NodeId node, Tick at, NodeId from = kInitiator, Tick left = 0);
 
-  /// These three record that a node went down, came up, or was wiped. A wiped node loses all its versions,
-  /// and begins its next incarnation.
+  /// These three record that a node went down, came up, or was wiped, which means that its data was erased. A
+  /// wiped node loses all its versions, and its `incarnation` increases.
   void record_down(NodeId node, Tick at = 0, FaultId by = kNoFault);
   void record_up(NodeId node, Tick at = 0);
   void record_wipe(NodeId node);
@@ -82,7 +86,9 @@ class CommitCounter {
   /// that newer writes have overwritten.
   std::vector<VersionIndex> commit_overtaken(Tick at);
 
-  /// Measures recovery from faults that begin at `begin`. Call this before a version is opened.
+  /// Enables the measurement of recovery: the time from the end of the faults until every node that is up
+  /// holds every version that they may have affected. The faults begin at `begin`. Call this before a version
+  /// is opened.
   void measure_recovery(Tick begin) { recovery_.ask(begin); }
 
   /// Makes recovery not wait for this version. Call this just before `record_healing`.
@@ -91,9 +97,9 @@ class CommitCounter {
   /// Whether recovery is being measured, and the cluster has not recovered yet.
   bool awaits_recovery() const { return recovery_.awaited(); }
 
-  /// Records that the faults healed at `at`. Call this at most once, when all changes of nodes in that
-  /// instant are recorded. `before` is the number of versions published by then. By default, it is all that
-  /// are open.
+  /// Records that the faults healed (ended) at `at`, which is where the recovery time starts. Call this at
+  /// most once, when all changes of nodes in that instant are recorded. `before` is the number of versions
+  /// published by then. By default, it is the number opened so far.
   void record_healing(Tick at, std::optional<VersionIndex> before = {});
 
   // ---- Messages: see `MessageAccount`
@@ -119,8 +125,9 @@ class CommitCounter {
   /// before it settles.
   void mark_external(VersionIndex index);
 
-  /// Marks an external version that no client has written, such as one that was altered in transit.
-  /// Overwriting the keys of an older version with it does not help that version to commit.
+  /// Marks an external version that no client has written, such as one that was altered in transit. Normally,
+  /// a node that holds newer values of all keys of an older version counts as holding that version. The
+  /// values of a marked version do not count for this.
   void mark_unpublished(VersionIndex index) { entries_[index].unpublished = true; }
 
   /// Records that a node learns a version from an external client, not by gossip. That makes the version's
@@ -133,18 +140,19 @@ class CommitCounter {
 
   // ---- The end of a version
 
-  /// Makes the record of a version final, except for its coverage. Call this once, when the version is
-  /// committed, or too late to be in time.
+  /// Makes the record of a version final, except for `VersionRecord::coverage`, which `close` sets. Call this
+  /// once, when the version is committed or can no longer meet its deadline.
   void settle(VersionIndex index, Tick at);
 
-  /// Call this when no node will learn this settled version any more. Node changes then skip the version,
-  /// which saves time. If all nodes are up and will stay up, this also frees the set of its holders. Does
-  /// nothing if the measurement of recovery still needs the version.
+  /// Releases a settled version. Call this when no node will learn it any more. The version is then no longer
+  /// updated when a node goes down, comes up or is wiped, which saves time. If all nodes are up and will stay
+  /// up, this also frees the set of its holders. Does nothing if the measurement of recovery still needs the
+  /// version.
   void release(VersionIndex index, bool nodes_may_go_down);
 
   /// Ends the run, and settles all remaining versions. If the run was interrupted, an uncommitted version
   /// whose deadline is after `at` ends as `VersionEnd::open`. Then moves the message counts, the versions and
-  /// the digest to `outcome`.
+  /// the hash of all deliveries to `outcome`.
   void close(Tick at, bool interrupted, Outcome& outcome);
 
   // ---- Queries
@@ -154,7 +162,8 @@ class CommitCounter {
     return index < count_opened() && !entries_[index].held.empty() && entries_[index].held.test(node);
   }
 
-  /// A version of the scenario that is missing at a node that is up, while another node that is up holds it.
+  /// A version that is missing at `node`, which is up, while another node that is up holds it. Versions of
+  /// external clients do not count.
   struct Gap {
     VersionIndex version = 0;
     NodeId node = 0;

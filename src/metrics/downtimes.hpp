@@ -21,11 +21,12 @@ class Downtimes {
   bool has_restarts() const { return has_restarts_; }
   bool was_down_after(NodeId node, Tick at) const { return last_.has(node) && all_[last_[node]].until > at; }
 
-  /// Returns the fault of each downtime that explains why `node` is missing a version. A downtime does so if
-  /// it ended after `published`, and either began by `last_learned`, wiped the node, or still lasts.
+  /// Returns the fault of each downtime that explains why `node` is missing a version. The version was
+  /// published at `published`, and last reached some node at `last_learned`. A downtime explains its absence
+  /// if it ended after `published`, and also began by `last_learned`, erased the node's data, or still lasts.
   ///
-  /// If there is none, the first downtime after `published` counts, unless `has_drops` says that dropped
-  /// messages are another explanation.
+  /// If no downtime does, returns the fault of the first downtime after `published`, unless `has_drops` says
+  /// that dropped messages are another explanation.
   std::vector<FaultId> causes(NodeId node, Tick published, Tick last_learned, bool has_drops) const;
 
  private:

@@ -15,8 +15,8 @@ class SearchEffort {
     std::uint64_t runs = 0;
     std::uint64_t work = 0;
 
-    /// The weighted number of trapped system calls, which tracks processor time more closely than `work`
-    /// does. See `host::NodeSetup::calls` for the weights.
+    /// The number of the nodes' system calls that Hearsay intercepted, which tracks processor time more
+    /// closely than `work` does. Calls during startup count several times: see `host::NodeSetup::calls`.
     std::uint64_t calls = 0;
 
     Count& operator+=(const Count& more) {

@@ -27,8 +27,9 @@ struct Event {
     send,     ///< `from` sent message `index` of `round` to `to`. `incarnation` is the sender's.
     publish,  ///< The initiator or an external client published the version.
 
-    // Changes of membership views, only for servers with `members`. At time 0, all nodes that have joined see
-    // each other as alive. A node that goes down loses its view, and comes up again seeing nobody as alive.
+    // Changes of membership views, only for servers whose description has the request `members`. At time 0,
+    // all nodes that have joined see each other as alive. A node that goes down loses its view, and comes up
+    // again seeing nobody as alive.
     sees_alive,  ///< Node `from` now sees node `to` as alive.
     sees_dead,   ///< Node `from` now sees node `to` as dead.
 
@@ -46,11 +47,12 @@ struct Event {
   NodeId to = 0;            ///< The receiver, or the node that the event is about.
   /// For `send`: the fault that dropped the message, if any. For `open` and `close`: the fault.
   FaultId fault = kNoFault;
-  /// For `send`, unless dropped: the microseconds from sending, or from the release of a held message, to
-  /// arrival.
+  /// For `send`, unless dropped: the microseconds until the message arrives. They count from its sending or,
+  /// if a fault held it back, from its release.
   std::uint32_t duration = 0;
   std::uint32_t copy = 0;  ///< For `send`: the id of a copy that a fault made, or 0 for an original.
-  /// For `send`: the marks that faults set. For `deliver`: `kCorrupted` if the message was rejected.
+  /// For `send`: bit flags for what faults did to the message, such as corrupting it. For `deliver`:
+  /// `kCorrupted` if the message was rejected.
   MessageMarks marks = 0;
   Tick left = 0;  ///< For `learn`: when the message that carried the version was sent.
   /// For `send`: the "type" that the user's program gave the message. Otherwise a human-readable description.

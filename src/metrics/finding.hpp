@@ -1,7 +1,8 @@
 #pragma once
 
 // Findings: what the user's program did wrong in a run. Checks produce them, and src/checks/evaluation
-// decides whether each one fails the run or is tolerated.
+// decides whether each one fails the run or is tolerated. "Not stored" means that the store of a sweep does
+// not save a field.
 
 #include <cstdint>
 #include <optional>
@@ -50,8 +51,8 @@ struct FindingScope {
   Tick since = kNever;
   Tick until = kNever;  ///< When the problem was observed. `kNever` stands for `Finding::at`.
 
-  /// Whether a running peer has the missing data, and so could repair it. A power loss then does not justify
-  /// it.
+  /// Whether a running peer has the missing data, and so could send it again. The finding is then not
+  /// tolerated as the effect of a power loss.
   bool is_repairable = false;
 
   /// An event that came after the write in the finding, and that may explain why the write is missing.
@@ -81,7 +82,9 @@ struct Finding {
   Tick at = kNever;  ///< The time that the finding refers to, or `kNever` if there is none.
   /// The end of the node's log at a crash, or the report of a detector such as a sanitizer. Not stored.
   std::vector<std::string> log = {};
-  std::string heading_of_log = {};  ///< Set if `log` is only a hint at the cause: see checks/error_lines.hpp.
+  /// If `log` is only a hint at the cause, the heading to show above it; otherwise empty. See
+  /// checks/error_lines.hpp.
+  std::string heading_of_log = {};
 
   /// The metric that counts the finding, or whose worst case the finding describes. Empty for a plain
   /// warning, which no expectation evaluates. A run has at most one plain warning for each kind of finding
@@ -103,10 +106,11 @@ struct Finding {
   FindingScope scope = {};
   std::uint64_t missing = 0;                 ///< This finding's contribution to `ProgramResult::missing`.
   std::set<FaultId> attributed_faults = {};  ///< The faults that `text` names as the cause.
-  /// Whether the attribution was not tested by a control run. `kind` may then point to faults that the
-  /// finding does not need, and `text` names no fault.
+  /// Whether no control run has tested that the faults in question caused the finding. `kind` may then
+  /// suggest faults without which the finding would occur too, and `text` names no fault.
   bool has_untested_attribution = false;
-  bool has_new_kind = false;  ///< Whether the control run that tested the attribution has changed `kind`.
+  /// Whether `kind` was changed after a control run tested which faults cause the finding.
+  bool has_new_kind = false;
   /// Findings with the same value here count as one. If it is empty, the finding counts by itself.
   std::string counts_as = {};
   std::string request = {};  ///< The name of the violated invariant, or of the action that was late.
@@ -115,12 +119,12 @@ struct Finding {
   // The parts of the finding's signature: see checks/evaluation/signature.hpp.
   std::string mark = {};  ///< What distinguishes this bug from others of the same kind.
 
-  /// The function that crashed or is blocked. The string is empty if `mark` already names the place, and
-  /// unset if the function has not been determined.
+  /// The function that crashed or is blocked. The string is empty if the field `mark` already names the place
+  /// in the code, and unset if the function has not been determined.
   std::optional<std::string> frame = {};
 
-  /// The signatures in [[known]] that match this finding although their text differs, because a secret in the
-  /// finding's signature is masked.
+  /// The signatures in `[[known]]` entries that accept this finding without being equal to its signature.
+  /// They differ from it only because a secret in the finding's signature is masked.
   std::set<std::string> accepted_by = {};
 
   /// For a signature that names only a symptom: whether the finding appears only in runs with faults.

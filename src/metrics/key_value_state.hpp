@@ -1,8 +1,9 @@
 #pragma once
 
-// The key/value state that nodes serve. For each key, a node serves the value with the greatest stamp among
-// the versions that it holds (last writer wins). The values are computed from which node holds which version,
-// and are not stored per node.
+// The key/value state that nodes serve. A version may carry a `Write`: entries that each set or delete one
+// key, and a timestamp, its stamp. For each key, a node serves the value with the greatest stamp among the
+// versions that it holds (last writer wins). The values are computed from which node holds which version, and
+// are not stored per node.
 
 #include <cstdint>
 #include <functional>
@@ -86,7 +87,8 @@ class KeyValueState {
   struct Key {
     std::vector<Written> writes = {};  // Sorted by `rank`, ascending.
     std::vector<Tick> since = {};      // By node: since when it has served its current value.
-    // By node: an upper bound on the newest write that it holds.
+    // By node: the newest write of this key that it has learned. It may have lost that write since, so the
+    // search for the value that it serves starts here and goes backwards.
     std::vector<std::optional<VersionIndex>> newest = {};
   };
 

@@ -12,13 +12,13 @@
 namespace hearsay::metrics {
 
 /// Names in `ProgramResult::stats` for the traffic that was exposed to faults, which excludes the recovery
-/// periods. The first counts messages as the commit counter does. The second counts the HTTP requests between
-/// servers.
+/// periods. The first counts messages in the same way as `Outcome::messages`. The second counts the HTTP
+/// requests between servers.
 inline constexpr std::string_view kExposedMessages = "exposed_messages";
 inline constexpr std::string_view kExposedRequests = "exposed_requests";
 
-/// Names in `ProgramResult::stats` for IP fragments. The commit counter counts a datagram once, so these
-/// count its additional fragments, and how many of those were lost.
+/// Names in `ProgramResult::stats` for IP fragments. `Outcome::messages` counts a fragmented datagram as one
+/// message, so these count its additional fragments, and how many of those were lost.
 inline constexpr std::string_view kFragments = "fragments";
 inline constexpr std::string_view kLostFragments = "lost_fragments";
 

@@ -64,7 +64,9 @@ struct VersionRecord {
 
   // The next four fields give the uncertainty of the result, where times are not exact or external clients
   // may deliver versions.
-  /// The earliest time at which the version may have committed. `kNever` if that cannot have been in time.
+  //
+  // This one is the earliest time at which the version may have committed, or `kNever` if it cannot have
+  // committed by its deadline.
   Tick earliest = kNever;
   /// The latest time at which the version may have committed. 0 if that is no later than `committed`.
   /// `kNever` if it may not have committed at all.
@@ -80,7 +82,8 @@ struct VersionRecord {
   std::uint32_t returned = 0;
   std::vector<std::uint32_t> kills = {};  ///< The indices of the faults that took `down_nodes` down.
 
-  /// Whether a late machine or an external client may have changed which nodes the version reached.
+  /// Whether it is uncertain which nodes the version would have reached, because the real machine fell behind
+  /// schedule or an external client delivered the version.
   bool is_outcome_uncertain() const { return unsure || latest == kNever; }
 
   bool never_entered() const { return deliveries == 0; }
@@ -120,17 +123,20 @@ struct FaultHits {
   std::string name;
   std::string kind;
   /// The messages that matched the fault's selectors and window, and that no earlier fault had dropped. For a
-  /// node fault, the number of its actions on nodes.
+  /// fault that acts on nodes instead of messages, such as a kill, the number of times that it acted on a
+  /// node.
   std::uint64_t eligible = 0;
   std::uint64_t hit = 0;
-  /// Whether this is a node fault. `hit` then counts only the actions that could affect an unsettled version.
+  /// Whether the fault acts on nodes instead of messages. `hit` then counts only the times at which it could
+  /// affect an unsettled version.
   bool on_nodes = false;
   bool off = false;     ///< Whether the fault is configured to do nothing.
   bool opened = false;  ///< Whether the fault's window opened before the run ended.
   /// Whether the fault has state or a random choice that all versions of a run share. The versions are then
   /// not independent samples.
   bool shared = false;
-  /// The expected value of `hit` if a probability decides the hits. Otherwise `eligible`, capped by `limit`.
+  /// The expected value of `hit` if a probability decides the hits. Otherwise `eligible`, capped by the key
+  /// `limit` of the fault's rule.
   double expected_hits = 0;
   /// The configured probability that an eligible message is hit, if there is one.
   std::optional<double> chance = {};
@@ -167,13 +173,16 @@ struct DurationQuantiles {
 std::optional<DurationQuantiles> worst(const std::optional<DurationQuantiles>& a,
                                        const std::optional<DurationQuantiles>& b);
 
-/// How the speed of the machine affected the scenario clock of a live run.
+/// The clock of a live run pauses while the real machine is too busy to keep up. This records how that
+/// affected the run.
 struct ClockWait {
   Duration waited = 0;  ///< The wall time for which the clock stood still. Merged runs have the sum.
-  Duration slack = 0;   ///< The most that the machine can have added to a latency.
+  /// The most that delays of the real machine can still have added to a measured latency.
+  Duration slack = 0;
 };
 
-/// The messages that were sent during one phase of the scenario: see `scenario::phases`.
+/// The messages that were sent during one phase of the scenario. A phase is a named interval, such as the
+/// warmup or the window of a fault: see `scenario::phases`.
 struct PhaseMessages {
   std::string name;
   std::uint64_t sent = 0;
@@ -206,22 +215,24 @@ struct ServedValues {
   /// How long a node kept serving a value after a newer one was written. `kNever` if it did so to the end.
   /// Merged runs keep the worst.
   DurationQuantiles staleness = {};
-  Duration late = 0;         ///< How much of `staleness` may be measurement error.
-  std::uint64_t beaten = 0;  ///< How many writes lost against older ones, because the clocks of nodes differ.
+  Duration late = 0;  ///< How much of `staleness` may be measurement error.
+  /// How many writes were overridden by writes that were made earlier, but got a later timestamp because the
+  /// clocks of nodes differ.
+  std::uint64_t beaten = 0;
 };
 
 /// The value of an expectation's metric in one run. `seen` is the measured value. `min` and `max` bound the
-/// true value, and differ if a late machine or an external client may have changed it. The values are NaN if
-/// the run could not measure the metric.
+/// true value, and differ if delays of the real machine or an external client may have changed it. The values
+/// are NaN if the run could not measure the metric.
 struct RunValue {
   double min = 0;
   double max = 0;
   double seen = max;
 };
 
-/// Messages that were sent just after the window of a fault opened or closed, or a node went down or came up.
-/// On a machine that is never late, they might have been sent before that change. Only results from stores of
-/// schema 8 have these counts.
+/// Messages of a live run that were sent just after the window of a fault opened or closed, or a node went
+/// down or came up. Had the real machine kept to the schedule, they might have been sent before that change.
+/// Only results from stores of schema 8 have these counts.
 struct NearWindows {
   std::uint64_t sent = 0;
   std::uint64_t hit = 0;  ///< How often faults hit these messages.
@@ -273,7 +284,8 @@ struct Outcome {
   Digest learned_digest = {};
   std::optional<DurationQuantiles> lag;  ///< How late the machine was. Only set for runs in real time.
   MissingAfterRestart restarted = {};
-  std::optional<ClockWait> clock = {};  ///< Only set if the scenario clock waits for the machine.
+  /// Only set for a live run whose clock pauses while the real machine is too busy.
+  std::optional<ClockWait> clock = {};
 
   Duration waited() const { return clock ? clock->waited : 0; }
 };
@@ -286,7 +298,8 @@ struct Summary {
   std::uint64_t lost = 0;
   std::uint64_t never_entered = 0;
   std::uint64_t open = 0;
-  std::uint64_t overtaken = 0;  ///< Committed versions of which some nodes hold only newer values.
+  /// Committed versions that some nodes never got, but whose keys newer versions had all overwritten there.
+  std::uint64_t overtaken = 0;
   double coverage = 0;     ///< The mean of `share_holding` over the settled versions, or 1 if there is none.
   double per_version = 0;  ///< Messages sent per published version, or 0 if there is none.
   /// Redundant sends per delivery: how often versions were sent for each time that a node learned one, minus
@@ -326,8 +339,9 @@ bool falls_on_late_write(const Summary& summary, double share);
 /// Like `latency`, but also returns the latency of a late version. Returns nothing if the time is not known.
 std::optional<Duration> measured_latency(const Summary& summary, double share);
 
-/// Appends the next run of the same scenario under another seed: sums counts, messages and hits, joins
-/// the versions, takes the worst lag, and folds the digests in order.
+/// Appends the next run of the same scenario under another seed: sums counts, messages and hits, concatenates
+/// the versions, takes the worst lag, and hashes each digest of `next` into that of `into`, so the order of
+/// the runs matters.
 void merge(Outcome& into, Outcome&& next);
 
 }  // namespace hearsay::metrics

@@ -1,6 +1,7 @@
 #pragma once
 
-// The results that only a run of the user's program has, including what a search learns from the run.
+// The results that only a run of the user's program has, including what a search learns from the run. "Not
+// stored" means that the store of a sweep does not save a field.
 
 #include <cstdint>
 #include <map>
@@ -50,8 +51,8 @@ struct ExtendedWait {
 
 /// How long a run waited for its cluster to recover. scenario/run_limits.hpp has the rules of waiting.
 struct RecoveryWaits {
-  /// For each failure from which the cluster later recovered: the longest time that it lasted. The keys are
-  /// from `checks::stem_of`.
+  /// For each failure from which the cluster later recovered: the longest time that it lasted. A key is the
+  /// failure's signature without the parts that follow-up runs add (`checks::stem_of`).
   std::map<std::string, Duration> recovered_after = {};
 
   /// The longest extended wait after which the cluster was correct.
@@ -59,10 +60,12 @@ struct RecoveryWaits {
   std::optional<ExtendedWait> outlasted = {};  ///< An extended wait after which the cluster still failed.
   Duration longest_control_wait =
       0;  ///< The longest extended recovery period that a control run needed, or 0.
-  /// Whether the cluster was correct at the end for long enough to allow an early end.
+  /// Whether, after the faults, the cluster stayed correct for the short stability window after which a run
+  /// may end early.
   bool has_settled = false;
   bool is_short = false;  ///< Whether the run ended early: see `scenario::RunEnding`.
-  /// Whether a round ended without waiting for recovery from a failure that the search already knows.
+  /// Whether the run went on to its next round of steps before the cluster had recovered, because its failure
+  /// was one that the search had already seen.
   bool has_short_round = false;
 };
 
@@ -96,7 +99,7 @@ struct ProgramResult {
   /// By the name of a metric: why some run did not evaluate it.
   std::map<std::string, std::string, std::less<>> unevaluated = {};
 
-  /// By the name of a metric: why it does not apply, so that no run could have raised it.
+  /// By the name of a metric: why it does not apply, so that no run could have had a finding for it.
   std::map<std::string, std::string, std::less<>> inapplicable = {};
 
   /// A description of what gave a metric its value in one run. Unlike a finding, it is not a violation. Not
@@ -141,8 +144,8 @@ struct ProgramResult {
   /// stored.
   std::set<std::string> phrases = {};
 
-  /// How many steps of the scenario were not tested on a working cluster, because nodes had crashed or the
-  /// run had already failed.
+  /// How many steps (faults and actions) of the scenario were not tested on a working cluster, because nodes
+  /// had crashed or the run had already failed.
   std::size_t unevaluated_steps = 0;
 
   /// An error in the description that kept a check from evaluating the end of a run, such as a failing jq
@@ -168,22 +171,25 @@ struct ProgramResult {
   // The next three fields are what a search learns from a run, to set the `scenario::RunLimits` of later
   // runs. They are not stored.
   RecoveryWaits waits = {};
-  /// The tolerances and attributions that control runs have confirmed, mostly as `checks::control_key_for`
-  /// names them.
+  /// Keys for the tolerances, and for the attributions of findings to faults, that control runs have
+  /// confirmed. Later runs skip those control runs. Most keys come from `checks::control_key_for`, and
+  /// combine a finding's signature with its likely cause.
   std::set<std::string> confirmed_causes = {};
-  /// The findings of a run that did not end early, as `checks::control_key_for` names them.
+  /// If the run did not end early: the `checks::control_key_for` key of each of its findings. Later runs may
+  /// end early in spite of these findings.
   std::set<std::string> concluded = {};
 
   /// The program's assertions that should hold at least once, by message: whether each did. Not stored.
   std::map<std::string, bool> sometimes = {};
   std::shared_ptr<const RunLog> run_log = {};  ///< The log of the first run. Null unless a log was requested.
 
-  /// For each bound, such as `the time of the action "sync"`: why the run did not evaluate it. The reason is
-  /// empty if it did.
+  /// For each time limit and invariant in the description, under a name such as `the time of the action
+  /// "sync"`: why the run did not evaluate it. The reason is empty if it did.
   std::map<std::string, std::string> bounds = {};
 
-  /// By key: whether each request of the operator ever succeeded in the first run. A request that failed only
-  /// during faults is left out. `delete` is included if it succeeded. Not stored.
+  /// For each request that Hearsay sends in the role of an operator, by its key in the description: whether
+  /// it ever succeeded in the first run. A request that failed only during faults is left out. The request
+  /// `delete` is included if it succeeded. Not stored.
   std::map<std::string, bool> requests = {};
 
   /// Returns the findings of a metric. With an empty name, returns the plain warnings.

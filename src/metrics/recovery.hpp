@@ -29,8 +29,8 @@ class RecoveryMeter {
   /// Whether the holders of a version must be known even after it has settled.
   bool needs(VersionIndex index) const { return is_enabled_ && (!healed() || index < before_); }
 
-  /// These three record that a version has settled, was wiped from a node that is down, or was lost by a node
-  /// that is up.
+  /// These three record that a version has settled, that it was erased with the data of a node that is down,
+  /// or that a node that is up no longer holds it.
   void settled(VersionIndex index, Tick at);
   void wiped(VersionIndex index);
   void dropped(VersionIndex index);
@@ -38,8 +38,8 @@ class RecoveryMeter {
   /// Makes recovery never wait for this version.
   void exclude(VersionIndex index) { excluded_.insert(index); }
 
-  /// Records that the faults healed at `at`, when `before` versions had been opened. Next, call `add_missing`
-  /// with the number of nodes that are missing each affected version.
+  /// Records that the faults healed at `at`, when `before` versions had been published. Next, call
+  /// `add_missing` with the number of nodes that are missing each affected version.
   void heal(Tick at, VersionIndex before);
 
   /// `add_missing` raises the count of missing (version, node) pairs, and `hold` lowers it.

@@ -1,7 +1,7 @@
 #pragma once
 
-// The detailed log of one run of programs: all messages, log lines, requests and faults. Times are scenario
-// times. They are negative while the nodes first start.
+// The detailed log of one run of programs: all messages, log lines, requests and faults. Times are in run
+// time, so they are negative while the nodes first start.
 
 #include <cstddef>
 #include <cstdint>
@@ -87,11 +87,13 @@ struct RunLog {
     Tick ends = kNever;
   };
 
-  /// One opening of a fault, at the time that the run has given it.
+  /// One opening of a fault, with the time at which it actually began in this run. That may differ from the
+  /// time in the scenario.
   struct Step {
     FaultId fault;
     Tick at;
-    /// The nodes that were chosen by role. The keys are indices into `scenario::selectors_in` of the fault.
+    /// The nodes that were picked during the run for those of the fault's node selectors that name a role,
+    /// such as the leader. A key is the selector's index in `scenario::selectors_in(fault)`.
     std::map<std::size_t, std::vector<NodeId>> chosen = {};
   };
 
