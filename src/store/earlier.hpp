@@ -1,7 +1,8 @@
 #pragma once
 
 // Conversions for stores of schemas 5 and 6 (`Schema::third` and `Schema::fourth`). They kept findings in one
-// named list per category, and schema 6 had a table for the membership metrics.
+// named list per category, and schema 6 had a table for the membership metrics. The checksum of an old row
+// covers that layout, so the conversions work in both directions.
 
 #include <cstdint>
 #include <span>

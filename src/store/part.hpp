@@ -14,7 +14,8 @@
 
 namespace hearsay::store {
 
-/// Identifies a store as a part. The mark is stored as a comment in the last line of the plan's scenario.
+/// Identifies a store as a part: it says which shard wrote it. The mark is stored as a TOML comment in the
+/// last line of `SweepPlan::scenario`.
 struct PartMark {
   Shard shard;
   std::string maker;  ///< The release of Hearsay that wrote the part, without line breaks.
@@ -25,8 +26,9 @@ SweepPlan with_mark(SweepPlan whole, const PartMark& mark);
 /// Removes the mark from `plan` and returns it. Returns nothing if the plan has no mark.
 std::optional<PartMark> take_mark(SweepPlan& plan);
 
-/// Copies the finished rows of `shard` that are missing in `to`, and returns their number. Both stores must
-/// have the same rows in their plans. Nothing else may write to `to` meanwhile.
+/// Copies from `from` to `to` the finished rows that belong to `shard` and that `to` does not have yet, and
+/// returns their number. Both stores must have the same `SweepPlan::rows`. Nothing else may write to `to`
+/// meanwhile.
 std::size_t copy_rows(Store& from, Store& to, Shard shard = {});
 
 /// A part that is being written. Its store is in memory, and periodically replaces the file atomically. So

@@ -15,7 +15,8 @@ struct StoredRow {
   metrics::Outcome outcome;           ///< The merged runs, none of which was interrupted.
   std::optional<double> theory = {};  ///< The exact probability that a version commits, if known.
   Origin origin = {};
-  /// The scenario's `caveats`, which are stored here because its TOML text does not include them.
+  /// The scenario's `caveats`: notes to show beside the verdict, such as that an image may be outdated. They
+  /// are stored here because the scenario's TOML text does not include them.
   std::vector<std::string> caveats = {};
   /// False for rows from before schema 8, which have neither signatures nor the reasons why checks were
   /// skipped.

@@ -42,9 +42,9 @@ constexpr std::string_view kTables[] = {
   PRIMARY KEY (cell, position)
 ) STRICT, WITHOUT ROWID)",
     // One record per finished row, with its runs merged. `theory` is the exact probability of a commit. If
-    // `by_run` is set, the statistics count runs instead of versions. `method` is the version of the
-    // measurement method. The columns `stable_…_us` describe the worst run. `details` is JSON with everything
-    // else that evaluation needs.
+    // `by_run` is set, the statistics treat each run as one sample, instead of each version. `method` is the
+    // version of the measurement rules. The columns `stable_…_us` are Maelstrom's latency quantiles in the
+    // worst run. `details` is JSON with everything else that evaluation needs.
     R"(CREATE TABLE results (
   cell INTEGER PRIMARY KEY REFERENCES cells,
   checksum TEXT NOT NULL CHECK (length(checksum) = 32),
@@ -179,7 +179,8 @@ constexpr std::string_view kTables[] = {
   seen REAL,
   PRIMARY KEY (cell, place)
 ) STRICT, WITHOUT ROWID)",
-    // One record per phase that an expectation names, with its message counts.
+    // One record per phase (a named interval of a run) that an expectation refers to, with its message
+    // counts.
     R"(CREATE TABLE phases (
   cell INTEGER NOT NULL REFERENCES results,
   place INTEGER NOT NULL CHECK (place >= 0),

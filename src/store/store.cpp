@@ -43,8 +43,8 @@ Access access_to_read(const std::string& path) {
   return has_log(path) ? Access::read : Access::immutable;
 }
 
-/// Chooses immutable access unless the store has a write-ahead log. A store with a log is not the part of a
-/// shard, and immutable access would miss the newest rows, which are in the log.
+/// Chooses the access mode for reading without locks: immutable, unless the store has a write-ahead log.
+/// Immutable access would miss the newest rows, which are in that log. The part of a shard never has a log.
 Access access_without_locks(const std::string& path) {
   const Access usual = access_to_read(path);
   return has_log(path) ? usual : Access::immutable;
@@ -126,7 +126,8 @@ void Store::resume(SweepPlan plan, const BuildCheck& check) {
   Transaction transaction(database_);
   StoredPlan stored = read_plan(database_, schema_);
   const bool has_same_rows = stored.plan.rows == plan.rows;
-  // The stored row may contain an unmasked secret.
+  // Write secrets in the stored settings in their concealed form before comparing them with `plan`, since the
+  // store may have a secret in plain text.
   for (Settings& row : stored.plan.rows) row = scenario::concealed_row(row);
   if (plan.build && !stored.plan.build && stored.plan.program != plan.program)
     throw InputError(fmt::format(
@@ -149,9 +150,9 @@ void Store::resume(SweepPlan plan, const BuildCheck& check) {
   transaction.commit();
 }
 
-/// Throws `InputError` if the store has an old schema, or has rows that were measured by another method. Rows
-/// from the release `plan.program` are exempt: when the parts of an earlier release are merged, all rows have
-/// that release's method.
+/// Throws `InputError` if the store has an old schema, or has rows that were measured by other rules than the
+/// current `metrics::kMethod`. Rows that the release named in `plan.program` measured are exempt. That allows
+/// merging the parts of an earlier release, whose rows all follow that release's rules.
 void Store::refuse_other_method(const SweepPlan& plan) {
   read();
   const auto is_other = [&](const Origin& origin) {

@@ -29,13 +29,13 @@ using BuildCheck = std::function<void(const BuildFiles&)>;
 class Store {
  public:
   /// Opens a store for writing, and locks out other writers. Creates the store if the file at `path` is
-  /// missing or empty. An existing store must have the same plan, except that `plan` may have more rows. The
-  /// store then adopts the rows, their order, and the display fields of `plan`. A different release of
-  /// Hearsay may have started the sweep.
+  /// missing or empty. An existing store must have the same `SweepPlan`, except that `plan` may have more
+  /// rows. The store then adopts the rows of `plan`, their order, and its fields `command` and `file`. A
+  /// different release of Hearsay may have started the sweep.
   ///
   /// Throws `InputError` if the file is not a store, is damaged, cannot be written, has another plan, or was
-  /// measured by another method. Throws `CannotRun` if another process is writing to the file or has locked
-  /// it.
+  /// measured by other rules (see `metrics::kMethod`). Throws `CannotRun` if another process is writing to
+  /// the file or has locked it.
   Store(const std::string& path, const SweepPlan& plan, const BuildCheck& check = {});
 
   /// Opens a read-only snapshot of a store. Another process may write to the file meanwhile, and the file
@@ -62,7 +62,8 @@ class Store {
   bool has(std::size_t row) const;
   std::size_t finished() const;
 
-  /// Returns the release and the method that measured each finished row.
+  /// Returns, for each finished row, the release of Hearsay that measured it and that release's
+  /// `metrics::kMethod`.
   std::vector<Origin> origins();
 
   /// Stores the results of a row that is not finished yet, and adds the files in `build` to the plan. Throws

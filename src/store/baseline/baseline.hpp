@@ -4,38 +4,48 @@
 // easy to commit and to read in a diff.
 //
 // The file is JSON with sorted keys. It has a `schema` ("hearsay/baseline/13"), and under `scenarios` one
-// block for each scenario name. A block has these keys:
+// object, called a block, for each scenario name. These keys of a block describe the measurement:
 //
 //  - `about`: a summary for human readers, which is ignored when the file is read.
-//  - `program`: the version of Hearsay that measured the block.
-//  - `world`, `nodes`, `versions`, `commit`, and for programs `time`: settings that must match the current
-//    ones, or nothing can be compared.
+//  - `program`: the release of Hearsay that measured the block.
+//  - `world`, `nodes`, `versions` (the writes per run), `commit`, and for programs `time`: settings that must
+//    match the current ones, or nothing can be compared.
 //  - `keys`: every key of the scenario with its value, to show which keys have changed.
 //  - `runs`, `seed`: the number of runs, and the first of their consecutive seeds.
-//  - `committed`: the versions that each run committed. Like the following rows, it is run-length encoded:
-//    "3*20 18" is 20 three times, then 18.
-//  - `learned`: how often a node learned a version.
+//
+// The next keys hold the results, as strings with one number for each run. The strings are run-length
+// encoded: "3*20 18" means 20 in each of three runs, then 18 in the fourth. The number for a run is:
+//
+//  - `committed`: how many versions committed.
+//  - `learned`: how often a version reached a node that did not have it.
 //  - `reached`: how many nodes held a version in the end, summed over the versions.
-//  - `sent`: the number of messages.
-//  - `latency`: for p50, p90 and p99, the latency and how many versions committed within it.
-//  - `within`: how many versions committed within each time limit of an expectation.
-//  - `expected`: for each expectation that is not on a rate, 1 for a run in which it held, else 0.
-//  - `rates`: for each bound on a rate that has `during` or is an upper bound, the versions that meet it, per
-//    million.
-//  - `acknowledged`: the writes that a node acknowledged.
-//  - `figures`: the metrics of checks, by name. Times are in microseconds, and "-" means not evaluated.
-//  - `findings`: for the signature of each failure and warning, 1 for a run that has it, else 0.
-//  - `slowest`: the longest commit latency in each run.
-//  - `signatures`: the number of runs with each crash, hang or similar failure.
-//  - `sum`: the sum of all these numbers, which detects manual edits and bad merges.
+//  - `sent`: how many messages were sent.
+//  - `latency`: how many versions committed within the p50, p90 and p99 latency of all runs. Each percentile
+//    has its own string, next to its time.
+//  - `within`: for each time limit that an expectation sets, how many versions committed within it.
+//  - `expected`: for each expectation that is not on a rate, 1 if it held, else 0.
+//  - `rates`: the share of the versions that count towards an expectation's rate, in parts per million. This
+//    is only for expectations that set an upper bound, or whose key `during` limits them to a part of the
+//    run.
+//  - `acknowledged`: how many writes the nodes acknowledged.
+//  - `figures`: the value of each metric of the checks, by name. Times are in microseconds, and "-" means not
+//    evaluated.
+//  - `findings`: for the signature of each failure and warning, 1 if the run has it, else 0.
+//  - `slowest`: the longest commit latency.
 //
-// Only blocks of programs have the keys from `acknowledged` to `signatures`, and only they may have 0
-// versions.
+// Two keys hold totals over all runs:
 //
-// Earlier schemas have fewer of these keys. Schemas 8 to 10 have `clock` for live runs, schema 4 has
-// `members` instead of `figures`, and first_schema.hpp describes schema 1. A block that an earlier release
-// measured by a different method stays unchanged until it is measured again. In a file of the newest schema,
-// that block has its own `schema` key.
+//  - `signatures`: for the signature of each crash, hang or similar failure, the number of runs with it.
+//  - `sum`: a checksum that detects manual edits and bad merges. It adds up the numbers in the results,
+//    `seed`, `nodes` and `versions`.
+//
+// Only the blocks for a user's program have `acknowledged`, `figures`, `findings`, `slowest` and
+// `signatures`, and only they may have `versions` set to 0.
+//
+// Earlier schemas have fewer of these keys. Schemas 8 to 10 also have the key `clock` for live runs, which is
+// ignored. Schema 4 has `members` instead of `figures`, and first_schema.hpp describes schema 1. If an
+// earlier release measured a block by different rules, rewriting the file leaves that block unchanged until
+// its scenario is measured again. The block then has its own `schema` key, since the file's is the newest.
 
 #include <cstddef>
 #include <cstdint>

@@ -84,12 +84,13 @@ int schema_of(const Json& object) {
                                    kSchemaPrefix, kNewestSchema, quote(shortened(schema))));
 }
 
-/// Decides whether a block of an earlier schema is still comparable, and otherwise keeps its JSON in
-/// `as_read`. Only blocks of simulated built-in nodes from schema 3 onwards are comparable.
+/// Decides whether a block (the results of one scenario) of an earlier schema is still comparable, and
+/// otherwise keeps its JSON in `entry.as_read`. Only blocks of simulated built-in nodes from schema 3 onwards
+/// are comparable.
 ///
-/// In earlier schemas, a block with a preset (`gossip.like`) also has the key `gossip.protocol`, which is
-/// dropped here. If that key is missing, the preset still selected the protocol `swim`, so the block is not
-/// comparable.
+/// The key `gossip.like` selects a preset that imitates a real program. In earlier schemas, a block with it
+/// also lists the key `gossip.protocol`, which is dropped here. If that key is missing, the block dates from
+/// when the preset selected the protocol `swim`, so it is not comparable.
 void note_earlier_schema(const Json& object, int schema, BaselineEntry& entry) {
   const bool is_simulated =
       entry.world != "live" && !object.contains("time") && !object.contains("acknowledged");
@@ -102,8 +103,8 @@ void note_earlier_schema(const Json& object, int schema, BaselineEntry& entry) {
   entry.as_read = block.dump();
 }
 
-/// Reads the rows of a block, each of which has one number per run. `left` is what remains of `kMaxNumbers`,
-/// and is decreased.
+/// Reads the results in one scenario's `object`. Each "row" here is a string with one number per run. `left`
+/// is how many more numbers may be decoded from the file (see `kMaxNumbers`), and is decreased.
 void read_rows(const Json& object, std::uint64_t runs, std::uint64_t& left, regression::Samples& samples) {
   const auto row = [&](const Json& line, bool may_have_gaps = false) {
     if (runs > left)

@@ -27,7 +27,8 @@ std::optional<std::vector<std::uint64_t>> decoded(std::string_view line, std::ui
 std::optional<std::vector<std::uint64_t>> decoded_flags(std::string_view line, std::uint64_t runs,
                                                         std::uint64_t versions);
 
-/// Returns the sum of all numbers in `samples`, which serves as the checksum of a block.
+/// Returns the sum of all numbers in `samples`. A baseline file stores it as the checksum of a scenario's
+/// results.
 std::uint64_t sum_of(const regression::Samples& samples);
 
 }  // namespace hearsay::baseline

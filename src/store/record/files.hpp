@@ -19,8 +19,8 @@ nlohmann::json object_of(const SearchRecord& record);
 std::string to_json(const SearchRecord& record);
 std::string to_json(const Nights& nights);
 
-/// Parses a part from any release, or the output of `try --json`. Throws `InputError`, whose message uses the
-/// name `file`.
+/// Parses a part that any release of Hearsay wrote, or the output of `try --json`. Throws `InputError`, whose
+/// message uses the name `file`.
 SearchRecord parse_record(const std::string& json, const std::string& file);
 
 /// Parses a file of nights from any release. Throws `InputError`, whose message uses the name `file`.

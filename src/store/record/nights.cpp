@@ -111,16 +111,17 @@ struct Absence {
   double chance = 1;
 };
 
-/// Adds the evidence from one test to `absence`. `last` is the index of the last night with the signature.
+/// Adds to `absence` the evidence from the runs of `test` that `bug` is gone. `last` is the index of the last
+/// night with the bug's signature.
 ///
 /// If the bug still existed, each run would be equally likely to show it. So the probability that all
-/// occurrences fall among the earlier runs is (earlier runs / all runs) ^ occurrences. A later run counts
-/// only if it could have shown the bug:
+/// occurrences fall among the runs up to night `last` is (those runs / all runs) ^ occurrences. A later run
+/// counts only if it could have shown the bug:
 ///
-///  - It belongs to a test that has shown the signature, has the same `conditions` as night `last`, and was
-///    evaluated by the check that found the bug.
-///  - It is not earlier in its search than the earliest occurrence, since a search begins with shorter
-///    faults.
+///  - It belongs to a test that has shown the signature, has the same `SearchRecord::conditions` as night
+///    `last`, and was evaluated by the check that found the bug.
+///  - It does not come earlier in its search than the bug ever did, since the first runs of a search have
+///    shorter faults.
 ///  - It does not repeat another run. A seed always generates the same runs, so each seed counts once, and
 ///    runs of a seed that missed the signature before do not count.
 void add_absence_evidence(const Reproducer& bug, const std::string& test, std::span<const NightTotals> nights,
@@ -130,8 +131,8 @@ void add_absence_evidence(const Reproducer& bug, const std::string& test, std::s
   };
   std::map<std::uint64_t, OfSeed> seeds;
   bool has_come = false;
-  // Nights before the first occurrence count only if they have the same build, which must have had the bug
-  // already.
+  // Find the first night with the signature. Earlier nights count only if they have the same build as that
+  // night, since only then must the bug have existed already.
   const auto first = std::ranges::find_if(nights, [&](const NightTotals& night) {
     return &night == &nights[last] || occurrences_of(bug.signature, night.total).runs > 0;
   });
@@ -259,8 +260,8 @@ std::vector<Trend> trends_in(std::span<const NightTotals> nights) {
   return trends;
 }
 
-/// Computes `NightHistory::runs_without_news`. A seed always generates the same runs, so a night adds only
-/// the passed runs beyond those of earlier nights with the same seed.
+/// Counts the distinct runs that have passed since the last new signature appeared. A seed always generates
+/// the same runs, so a night adds only the passed runs beyond those of earlier nights with the same seed.
 std::uint64_t runs_without_news(std::span<const NightTotals> nights, const std::vector<Trend>& trends) {
   const std::uint64_t newest = trends.empty() ? 0 : std::ranges::max(trends, {}, &Trend::first_run).first_run;
   std::map<std::uint64_t, std::uint64_t> passed;

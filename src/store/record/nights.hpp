@@ -26,8 +26,9 @@ struct Nights {
   /// Merges `night` into the existing night of the same search, or appends it. Returns its index in `all`.
   std::size_t add(Night night);
 
-  /// Keeps the file small: drops the texts and goals of finished nights other than the latest of each
-  /// history, and the reproducers that a later night supersedes. The counts are kept.
+  /// Keeps the file small. From each finished night, except the latest one of each `NightHistory`, drops the
+  /// display texts, `SearchRecord::wanted`, and each reproducer whose signature a later night has a
+  /// reproducer for. The counts are kept.
   void forget_details();
 };
 
@@ -40,8 +41,8 @@ struct Trend {
   CoverageItem::Category category = CoverageItem::Category::failure;
   /// The latest reproducer. Its `directory` is cleared unless the signature occurred in the latest night.
   Reproducer reproducer = {};
-  /// A key that is unique in the file: the signature, followed by the name of the history if another history
-  /// had the signature first.
+  /// A key that is unique in the file: the signature, followed by `NightHistory::name` if the nights of
+  /// another program had the signature first.
   std::string key = {};
   std::uint64_t count = 0;   ///< The number of runs that showed the signature.
   std::uint64_t nights = 0;  ///< The number of nights that showed the signature.
@@ -69,12 +70,12 @@ struct NightHistory {
   std::uint64_t runs = 0;
   std::map<CoverageItem, std::uint64_t> counts = {};
 
-  /// The number of distinct runs that have passed since the last new signature appeared. Only nights with the
-  /// same `conditions` as the latest night count.
+  /// The number of distinct runs that have passed since the last new signature appeared. Only nights that
+  /// tested under the same `SearchRecord::conditions` as the latest night count.
   std::uint64_t runs_without_news = 0;
 };
 
-/// Returns the name of the history to which a search of `program` belongs: the file names in that command,
+/// Returns the `NightHistory::name` for a search of the command `program`: the file names in that command,
 /// without their directories.
 std::string history_of(const std::string& program);
 

@@ -96,8 +96,8 @@ class OldResult {
     add_bug(failures.back(), optional_in<std::uint64_t>(json, "count", 1), reproducer);
   }
 
-  /// Reads one entry of "rows", the result of a test. In the first schema, rows have no signatures, and a
-  /// failed row refers to the file's only failure.
+  /// Reads the result of one test, which is an element of the JSON array "rows". In the first schema, these
+  /// elements have no signatures, and a failed test refers to the file's only failure.
   void read_row(const Json& row) {
     const auto result = field_in<std::string>(row, "result");
     const auto text = field_in<std::string>(row, "text");

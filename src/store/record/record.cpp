@@ -72,8 +72,8 @@ void join_part(ShardRecord& own, const ShardRecord& other) {
   unite(own.found, other.found, raise<std::uint64_t>);
 }
 
-/// Keeps the more informative reproducer. Above all, that is one with a timeline, which shrunk runs have. A
-/// fixed test is preferred to a generated run.
+/// Replaces `own` with `other` if that is the more informative example of the signature. Having a timeline,
+/// as shrunk runs do, counts most. A fixed test is preferred to a generated run.
 void join_reproducer(Reproducer& own, const Reproducer& other) {
   const auto rank_of = [](const Reproducer& each) {
     return std::tuple(each.timeline.empty(), each.same_as.empty(), each.test == kGenerated,
@@ -82,8 +82,8 @@ void join_reproducer(Reproducer& own, const Reproducer& other) {
   if (rank_of(other) < rank_of(own)) own = other;
 }
 
-/// Compares two option strings, ignoring differences in how secrets are written. Release 0.10 also saved some
-/// ordinary settings as references to secrets.
+/// Whether two strings of command-line options are equal, apart from whether a value is written out or as a
+/// reference to a secret. Release 0.10 also saved some ordinary settings as such references.
 bool are_same_options(const std::string& one, const std::string& other) {
   return std::ranges::equal(scenario::printed_words(one), scenario::printed_words(other),
                             scenario::differ_only_in_secrets, &scenario::PrintedWord::text,
@@ -130,7 +130,8 @@ RunCounts SearchRecord::generated() const {
   return all;
 }
 
-/// Shards run in parallel, so run n of one shard corresponds to about run n * shards of the whole search.
+/// Shards run in parallel, so run n of one shard corresponds to about run (n * number of shards) of the whole
+/// search.
 std::uint64_t SearchRecord::first_run(const CoverageItem& bug, const RunCounts& generated,
                                       const RunCounts& total) const {
   const std::uint64_t at = total.bugs.at(bug).at;

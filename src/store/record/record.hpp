@@ -38,7 +38,8 @@ inline constexpr std::string_view kShrinking = "shrinking";
 inline constexpr std::string_view kNoCluster = "no-cluster";
 inline constexpr std::string_view kCannotRun = "cannot-run";
 
-/// The name prefix of a required feature: the search is inconclusive unless some run has tested it.
+/// The prefix of `CoverageItem::name` for a feature that must be tested: the search is inconclusive unless
+/// some run has tested it.
 inline constexpr std::string_view kPromise = "promise: ";
 
 /// Something that a search counts runs for: a bug that runs showed, or a fault, check or feature that they
@@ -58,8 +59,8 @@ struct CoverageItem {
     assertion,  ///< A "sometimes" assertion, which should hold in at least one run.
     survived,   ///< A kind of fault that hit in a run without a new failure.
     pair,       ///< A pair of step kinds that both took effect in one run. `name` is the pair's index.
-    /// A further reproducer of a signature, with other kinds of step. Only files of release 0.13 and earlier
-    /// have these.
+    /// A further example run for a signature, with other kinds of faults or actions. Only files of release
+    /// 0.13 and earlier have these.
     evidence,
     caveat,  ///< `name` is a sentence that is shown next to the verdict.
   };
@@ -75,8 +76,8 @@ struct Occurrences {
   std::uint64_t runs = 1;
   std::uint64_t at = 0;     ///< The 1-based number of the first run with the signature, within its shard.
   std::uint64_t place = 0;  ///< The rank among the signatures of that run; 0 is the most severe.
-  /// Whether the signature is the result of a fixed test, whose line then shows it even if an earlier run had
-  /// it.
+  /// Whether the signature is the main result of a fixed test. The output then shows it next to that test,
+  /// even if an earlier run already had it.
   bool is_headline = false;
   std::string text = {};
   /// The number of runs that all shards together generated before the first run with the signature.
@@ -94,8 +95,8 @@ struct SearchReach {
   std::uint64_t steps_that_hit = 0;
   std::uint64_t runs_with_losses = 0;
   Duration longest_fault = 0;
-  /// The slowest cluster to recover was still incorrect this long after its faults, and was correct after
-  /// `agreed_within`.
+  /// Bounds on the longest recovery in any run: that cluster was still incorrect `agreed_after` after its
+  /// faults had ended, and was correct after `agreed_within`.
   Duration agreed_after = 0;
   Duration agreed_within = 0;
   /// The maximum of each time metric of the checks, keyed by the phrase that describes it in the summary.
@@ -144,8 +145,9 @@ struct SearchGoal {
   std::string needs = {};  ///< What it would take to test the goal; empty if the goal is optional.
   std::uint64_t place = 0;
 
-  /// Whether the goal comes from a part of release 0.6 or earlier, which lists only what it did not test. The
-  /// item's count is then the number of parts that did not test it.
+  /// Whether the goal was read from a part of release 0.6 or earlier. Those files list only what was not
+  /// tested, so the meaning of the goal's entry in `RunCounts::counts` is inverted: it is the number of parts
+  /// that did not test the goal.
   bool is_claim = false;
 };
 
@@ -189,9 +191,9 @@ struct ShardRecord {
   Duration spent = 0;        ///< The wall-clock time spent, or 0 if it is unknown.
   RunCounts generated = {};
 
-  /// The number of the shard's runs, including fixed tests, and the number of runs with each signature. They
-  /// serve as a fingerprint that distinguishes a copy of a finished part from a second search with the same
-  /// identity.
+  /// `all_runs` is the number of the shard's runs, including fixed tests, and `found` the number of runs with
+  /// each signature. Together they are a fingerprint, which tells whether a finished part is a copy of
+  /// another, or comes from a second search with the same `SearchIdentity`.
   std::uint64_t all_runs = 0;
   std::map<std::string, std::uint64_t> found = {};
 };

@@ -133,8 +133,9 @@ class SummaryBuilder {
     }
   }
 
-  /// Adds a line for each test that never ran, and collects the tests without a verdict. If known crashes
-  /// kept the search from evaluating any fault, the tests with those crashes count as undecided.
+  /// Adds a line for each test that never ran, and collects the tests without a verdict. If crashes that
+  /// `[[known]]` accepts kept the search from evaluating any fault, the tests with those crashes count as
+  /// undecided.
   void list_open_tests() {
     const bool has_evaluated_nothing =
         summary_.first_new() == nullptr &&
@@ -160,8 +161,9 @@ class SummaryBuilder {
     }
   }
 
-  /// Compares the search's goals with what the runs tested. Unused `[[known]]` entries, assertions that never
-  /// held, and untested required features are reported only after all runs have finished.
+  /// Compares what the search should test (`SearchRecord::wanted`) with what its runs tested. Unused
+  /// `[[known]]` entries, assertions that never held, and untested required features are reported only after
+  /// all runs have finished.
   void list_wanted() {
     std::multimap<std::uint64_t, std::pair<CoverageItem, SearchGoal>> by_place;
     for (const auto& each : record_.wanted) by_place.emplace(each.second.place, each);
@@ -272,8 +274,8 @@ std::map<std::string, std::uint64_t> counts_of(const std::map<CoverageItem, std:
   return by_name;
 }
 
-/// A signature gets a line in the test that first showed it, and in each fixed test that has it as its
-/// result.
+/// A signature gets a result line under the test that first showed it, and another under each fixed test
+/// whose main result it is.
 std::vector<TestSummary> lines_of_runs(const SearchRecord& record) {
   const RunCounts total = record.total();
   std::multimap<std::tuple<std::uint64_t, std::uint64_t, std::uint64_t>, TestSummary> sorted;
