@@ -52,7 +52,8 @@ class ConclusionBuilder {
   bool has_bug_ = false;
 };
 
-/// Adds a note to a pass that says how rare a regression could have gone undetected.
+/// If the verdict is a pass, adds a note that a regression may have gone undetected if it affects less than
+/// `visible_share` of the runs.
 void add_sensitivity_note(double visible_share, Conclusion& conclusion) {
   if (conclusion.verdict == Verdict::pass && visible_share > 0)
     conclusion.notes.push_back(
@@ -61,8 +62,8 @@ void add_sensitivity_note(double visible_share, Conclusion& conclusion) {
                      std::ceil(100 * visible_share))});
 }
 
-/// Whether the runs of servers were too short to measure the traffic after the load. A gated comparison makes
-/// its runs long enough, but rows from a store may have been measured without `--gate`.
+/// Whether the runs of servers were too short to measure the traffic after the load. With `--gate`, a
+/// comparison makes its runs long enough, but rows from a store may have been measured without that option.
 bool has_no_traffic_after_load(const Result& result) {
   if (!result.outcome.programs || !result.scenario.programs.server ||
       result.scenario.clients.recovery_period.value_or(kNever) / 2 >= checks::kTimeAfterLoad)
@@ -91,8 +92,8 @@ void add_command(const VariantResult& row, Notes& notes) {
   }
 }
 
-/// Returns the notes on one row. Rows are expected to differ, so without a gate, a worse row gets a note on
-/// its changes only if it has a new failure.
+/// Returns the notes on one row. `has_gate` is whether `--gate` asks for a verdict. Without it, rows are
+/// expected to differ, so a worse row gets a note on its changes only if it has a new failure.
 Notes notes_of_row(const VariantResult& row, bool has_gate) {
   Notes notes;
   std::vector<regression::Change> changes =
@@ -124,7 +125,9 @@ Conclusion conclude(const Results& results) {
   ConclusionBuilder all;
   for (const Result& result : results.results) {
     Notes notes = notes_of(result);
-    for (Note& note : notes) note.topic.clear();  // Scenarios are unrelated, so merge only identical notes.
+    // Without a topic, `merge_notes` merges only notes with identical texts. That suits these scenarios,
+    // which are unrelated.
+    for (Note& note : notes) note.topic.clear();
     all.add(result.scenario.file, result, result.evaluation.verdict, std::move(notes));
   }
   const bool is_single = !results.several && results.results.size() == 1;

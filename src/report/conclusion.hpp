@@ -17,7 +17,8 @@ namespace hearsay::report {
 /// The severity of a note, from most to least severe.
 enum class Level : std::uint8_t { failure, inconclusive, warning, not_checked };
 
-/// One failure, inconclusive reason, warning or coverage gap, as shown to the user.
+/// One message for the user: a failure, a reason for an inconclusive verdict, a warning, or something that
+/// was not checked.
 struct Note {
   Level level = Level::failure;
   std::string text = {};
@@ -32,10 +33,12 @@ struct Note {
   bool has_case = false;
   /// The indices of the scenarios or rows concerned; empty for the whole command.
   std::set<std::size_t> parts = {};
-  /// The `regression::Change::name` values that the note is about: its expectation and its signatures.
+  /// The expectation and the signatures that the note is about, spelled as in `regression::Change::name`, so
+  /// that `check` can match the note with its comparisons.
   std::vector<std::string> metrics = {};
-  bool is_in_table = false;  ///< Whether the table of changes already shows this information.
-  bool is_old = false;       ///< Whether the baseline had the same failure.
+  /// Whether the table of metrics that `check` or `compare` prints already shows this information.
+  bool is_in_table = false;
+  bool is_old = false;  ///< Whether the baseline had the same failure.
 
   /// Returns "subject: text".
   std::string sentence() const;

@@ -109,13 +109,14 @@ metrics::Losses losses_of(const Result& result) {
   return metrics::losses_of(result.outcome, result.scenario.programs.server.has_value());
 }
 
-/// Estimates the loss that the dropping faults alone would have caused. Each fault sees only the traffic that
-/// earlier faults let through, so their survival rates multiply, and partitions are left out of the product.
-/// The estimate depends on the order of the faults if a drop lasts for only part of the run and overlaps a
-/// partition.
+/// Estimates the share of traffic that would have been dropped without the partitions. Each fault sees only
+/// the traffic that earlier faults let through, so the shares that they let through multiply. Partitions are
+/// left out of that product. The estimate depends on the order of the faults if a dropping fault lasts for
+/// only part of the run and overlaps a partition.
 metrics::Losses losses_without_cuts(const scenario::Scenario& scenario, const metrics::Outcome& outcome) {
   metrics::Losses losses = metrics::losses_of(outcome, scenario.programs.server.has_value());
-  // The first unit is messages or packets. A partition drops no whole requests.
+  // Only the first entry, which counts messages or packets, needs correcting. The count of HTTP requests does
+  // not, since a partition drops no whole requests.
   metrics::Loss& loss = losses.begin()->second;
   std::vector<std::pair<bool, double>> steps;
   double cut = 0;

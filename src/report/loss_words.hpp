@@ -62,7 +62,8 @@ struct LossLegend {
   std::vector<std::string> other_faults = {};  ///< The names of the dropping faults that do not vary.
   /// Sentences on what was dropped, and by which faults.
   std::vector<std::string> notes = {};
-  /// Suggestions for varying an existing fault instead of adding a loss: a sentence, and the option to pass.
+  /// Suggestions to vary the probability of a fault that the scenario already has, instead of adding another
+  /// with `--loss`. Each is a sentence, and the option to pass.
   std::vector<std::pair<std::string, std::string>> advice = {};
 
   /// Returns a sentence that explains each loss column, followed by all notes and advice.

@@ -5,8 +5,8 @@
 namespace hearsay::report {
 
 std::string masked_file(std::string_view format, std::string text) {
-  // A saved scenario must still run, so it has references to secrets instead of masks. Packets in a pcap file
-  // were already masked on capture.
+  // Leave scenario files ("toml", "orig") alone: they must still run, so they have references to secrets
+  // instead of masks. Packets in a pcap file were already masked on capture.
   const SecretMask mask = secret_mask();
   if (mask.is_empty() || format == "toml" || format == "orig" || format == "pcap") return text;
   if (format != "json" && format != "jsonl") return mask.text(text, SecretMask::Scope::report);

@@ -30,9 +30,14 @@ std::string_view to_string(metrics::SamplingUnit unit);
 /// Formats a share for a table, with "-" for a missing value.
 std::string share_cell(std::optional<double> share);
 
-/// Formats the latency quantile `share` for a table. The result is "lost" if the quantile falls on a version
-/// that never arrived, and "-" if no version has settled. For a late version whose time is unknown, it is the
-/// deadline with a prefix: ">30s".
+/// Formats a quantile of commit latency as a table cell. `share` selects the quantile, such as 0.99 for p99.
+/// Versions are ranked by latency, and the cell describes the version at that rank:
+///
+///  - its latency, such as "204ms", if it reached all nodes, even after `deadline`;
+///  - ">" and the deadline, such as ">30s", if it reached them late and the exact time is unknown;
+///  - "lost" if it never reached all nodes.
+///
+/// Returns "-" if no version is committed or lost yet.
 std::string latency_cell(const metrics::Summary& summary, double share, Duration deadline);
 
 /// Returns a count such as "19/20", followed by the number of versions that reached no node, if there are

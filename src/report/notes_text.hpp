@@ -15,7 +15,8 @@ std::string_view mark_of(Level level);
 /// Returns one line for each note, starting with the mark of its level.
 std::string text_of_notes(const Notes& notes, const TextStyle& style);
 
-/// Returns a `next_step` line for each note that has a reproducing command.
+/// Returns a line with a label and the command, such as "Reproduce   hearsay run ...", for each note that has
+/// a reproducing command.
 std::string steps_for_notes(const Notes& notes, const TextStyle& style);
 
 /// Returns the last lines of a command's terminal output: the counts, and the verdict if there is one.

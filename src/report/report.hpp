@@ -22,7 +22,8 @@ struct Result {
   metrics::Outcome outcome;
   verdict::ScenarioResult evaluation;
   std::string command = {};  ///< The command that reproduces the result; empty if unknown.
-  /// The time until each further eighth of the nodes held a typical version; empty if it is not to be shown.
+  /// The times until 1/8, 2/8 and so on of the nodes held a typical version; empty if they are not to be
+  /// shown.
   std::vector<Duration> spread = {};
   std::string program = {};  ///< The nodes' program, with its version; empty if it is not to be shown.
   std::optional<Duration> spent = {};  ///< The wall time of the runs, if it was measured.
@@ -49,8 +50,8 @@ inline constexpr const char* kTopicOfModel = "model";
 /// Returns the `Note::topic` of the note that `fault` never hit.
 inline std::string topic_of_missed(const std::string& fault) { return "fault." + fault; }
 
-/// Returns all failures, inconclusive reasons, warnings and coverage gaps of a result, in the order in which
-/// the terminal shows them.
+/// Returns a note for each failure, each reason for an inconclusive verdict, each warning, and each thing
+/// that was not checked, in the order in which the terminal shows them.
 Notes notes_of(const Result& result);
 
 Conclusion conclude(const Results& results);

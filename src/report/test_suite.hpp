@@ -43,8 +43,9 @@ struct TestSuite {
   std::string out = {};  ///< The result as terminal text, for <system-out>.
 };
 
-/// Returns the suite of a result: the case "evidence", and one case per expectation. The verdict `fail`
-/// becomes a failure, and `inconclusive` becomes an error.
+/// Returns the suite of a result. It has one case per expectation, and the case "evidence" for everything
+/// else that affects the verdict, such as a fault that never hit. The verdict `fail` becomes a failure, and
+/// `inconclusive` becomes an error.
 TestSuite test_suite(const Result& result);
 
 /// Returns the suite of a scenario without a result. Its only case is an error, or `skipped` if the scenario
@@ -62,12 +63,12 @@ std::vector<TestSuite> test_suites(const CheckResults& checks);
 std::string junit_xml(std::vector<TestSuite> suites, const Conclusion& conclusion);
 
 /// Returns workflow commands for GitHub Actions, with one line for each case that neither passed nor was
-/// skipped. GitHub shows them at their positions in the scenario file. The remaining notes share one line per
-/// level.
+/// skipped. GitHub shows them at their positions in the scenario file. The notes of `conclusion` that no case
+/// covers share one line per `Level`.
 std::string annotations(const std::vector<TestSuite>& suites, const Conclusion& conclusion);
 
-/// The annotations as a `FormatOf`. They go to standard output rather than to a file, so they are in no table
-/// of formats.
+/// The annotations as an output format. They go to standard output rather than to a file, so the tables of
+/// formats in formats.cpp do not list them.
 template <typename Subject>
 inline constexpr FormatOf<Subject> kAnnotations = {
     "annotations", "", [](const Subject& subject, const WriteContext& context) {

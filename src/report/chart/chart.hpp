@@ -47,8 +47,9 @@ inline constexpr double kMarkedQuantiles[] = {0.5, 0.9, 0.99, 1};
 /// The values of one time metric in the runs of one row, in microseconds.
 struct RunTimes {
   std::vector<double> measured = {};
-  std::vector<double> lower_bounds = {};  ///< The censored times, whose measurement ended early.
-  std::uint64_t never = 0;                ///< The number of runs in which the time was infinite.
+  /// The times whose measurement ended early, so that the true values are at least this long.
+  std::vector<double> lower_bounds = {};
+  std::uint64_t never = 0;  ///< The number of runs in which the time was infinite.
 
   bool empty() const { return measured.empty() && lower_bounds.empty() && never == 0; }
 };

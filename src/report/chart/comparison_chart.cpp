@@ -174,8 +174,9 @@ class ChartMaker {
                                                 : "");
   }
 
-  /// Adds a dashed line for each of the row's stated bounds. `value_of` maps a condition to its position in
-  /// the panel, or to nothing if it does not belong there.
+  /// Adds a dashed line for each bound that the user wrote in the row's scenario and that applies to the
+  /// whole run. `value_of` maps the bound's condition to its position in the panel, or to nothing if it does
+  /// not belong there.
   static void add_bounds(const VariantResult& row, std::vector<DashedLine>& lines, const auto& value_of) {
     for (const scenario::Expectation& each : row.result.scenario.expectations)
       if (const std::optional<double> value = value_of(each.condition);

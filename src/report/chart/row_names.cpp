@@ -19,8 +19,8 @@
 namespace hearsay::report {
 namespace {
 
-/// Returns the key that varies between the curves of one panel: a loss if one varies, otherwise the key with
-/// the most values. Returns "" if no key varies.
+/// Returns the scenario key that varies between the curves of one panel: a loss probability if one varies,
+/// otherwise the key with the most values. Returns "" if no key varies.
 std::string key_of_curves(const ComparisonResult& comparison) {
   std::map<std::string, std::set<std::string>> values;
   for (const VariantResult& row : comparison.rows)

@@ -18,8 +18,9 @@ std::string name_of_setting(const Setting& setting, const metrics::Losses& losse
 struct RowName {
   std::string mark;  ///< "✗ " for a failure, "? " if inconclusive, else empty.
   std::string why;   ///< The reason for `mark`.
-  /// The settings that the row shares with the other curves of its panel. Those rows differ only in the loss,
-  /// or if the loss does not vary, in the key with the most values.
+  /// The settings that the row shares with the other rows whose curves are in the same panel of the chart.
+  /// Those rows differ in only one key: the loss probability if that varies, and otherwise the key with the
+  /// most values.
   std::string group;
   std::string own;  ///< The setting that distinguishes the row within its group.
 

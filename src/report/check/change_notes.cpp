@@ -43,15 +43,16 @@ bool was_in_baseline(const Change& change) {
          (change.spec != nullptr || change.now >= change.before - regression::kRateMargin);
 }
 
-/// Adapts a note on the new runs to `check`, and adds it to `notes` unless it is redundant. Only a change
-/// fails `check`, so a failed expectation becomes a warning.
+/// Takes a `note` as `hearsay run` would show it for the new runs, rewords it for `hearsay check`, and adds
+/// it to `notes` unless it is redundant. That command fails only on a change from the baseline, so a failed
+/// expectation becomes a warning.
 void add_note_of_runs(Note note, const CheckResult& check, bool is_update, Notes& notes) {
   std::vector<Change> own;
   std::ranges::copy_if(check.changes, std::back_inserter(own), [&](const Change& each) {
     return (each.kind == regression::Kind::signature || each.kind == regression::Kind::bound) &&
            std::ranges::contains(note.metrics, each.name);
   });
-  // `check.reasons` or `add_signature_note` already gives this information.
+  // Skip the note if it would repeat one of `check.reasons`, or a note from `add_signature_note`.
   if (note.level == Level::inconclusive || std::ranges::any_of(own, has_signature_note)) return;
   if (is_update && note.level == Level::not_checked) return;
   if (note.has_case && note.level == Level::not_checked && !note.topic.empty())
@@ -90,7 +91,8 @@ void add_changes(const std::vector<regression::Change>& changes, std::string_vie
   for (const regression::Change& change : changes)
     if (change.name != worst->name && (worst->is_worse() ? change.is_worse() : change.is_undecided()))
       texts.push_back(change_text(change));
-  constexpr std::size_t kMaxNamed = 3;  // A single cause often changes all traffic metrics.
+  // Name only a few metrics, since a single cause often changes all traffic metrics.
+  constexpr std::size_t kMaxNamed = 3;
   if (const std::size_t all = texts.size(); all > kMaxNamed + 1) {
     texts.resize(kMaxNamed);
     texts.push_back(fmt::format("and {} more metrics, which --details shows", all - kMaxNamed));

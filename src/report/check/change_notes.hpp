@@ -11,13 +11,14 @@
 namespace hearsay::report {
 
 /// Returns the notes of `result`, with inconclusive expectations downgraded to `Level::not_checked`, since
-/// they do not block a comparison. The caller adds an inconclusive note for each expectation that no run
-/// evaluated.
+/// they do not make a comparison inconclusive. Only an expectation that no run evaluated does, and the caller
+/// adds the note for that.
 Notes notes_of_compared(const Result& result);
 
-/// Adds notes on the metrics that are tolerated or not compared. Also adds one note that lists all worse
-/// metrics, or if there are none, all undecided ones. `other` names the other side of the comparison, and
-/// `show` is the command that runs the scenario once, without `--seed`.
+/// Adds notes on the metrics whose change is tolerated, and on those that were not compared. Also adds one
+/// note that lists all worse metrics, or if there are none, all undecided ones. `other` names what the result
+/// is compared with, such as "the reference row". `show` is the command that runs the scenario once, without
+/// `--seed`.
 void add_changes(const std::vector<regression::Change>& changes, std::string_view other,
                  const std::string& show, Notes& notes);
 

@@ -71,9 +71,10 @@ auto sort_key_of(const ChangeRow& row) {
       is_new && change.spec != nullptr ? -change.spec->priority : 0);
 }
 
-/// Moves the likely cause to the top if the first row is only a consequence (a metric that is no longer
-/// measured). A consequence needs no statistics, so it can end the runs while the failure behind it is still
-/// undecided. Only failures are moved up, since an undecided time or count may be just another consequence.
+/// If the first row only says that a metric is no longer measured, moves the failure that probably caused
+/// this to the top. A missing metric counts as a regression without a statistical test, so `check` may stop
+/// adding runs while the failure behind it is still undecided. Only failures are moved up, since an undecided
+/// time or count may be just another effect of the same cause.
 void move_cause_to_front(std::vector<ChangeRow>& rows) {
   if (rows.empty() || !rows.front().change->is_consequence()) return;
   const auto harm = std::ranges::find_if(rows, [](const ChangeRow& row) {

@@ -22,9 +22,9 @@ struct ChangeRow {
 /// gets a row, and no rows are merged.
 std::vector<ChangeRow> change_rows(const CheckResults& checks, bool has_details);
 
-/// Keeps only the rows that explain a failed check: the first row, worse metrics, fixed failures, and reduced
-/// traffic in a scenario that regressed. If traffic got worse, improvements are kept too, since they may be a
-/// trade-off.
+/// Keeps only the rows that explain why `hearsay check` failed: the first row, worse metrics, failures that
+/// no longer occur, and reduced traffic in a scenario that regressed. If traffic got worse, improvements are
+/// kept too, since they may be a trade-off.
 std::vector<ChangeRow> regression_rows(std::vector<ChangeRow> rows);
 
 /// Formats the result of `regression_rows` with exactly one line per row, truncating names as needed.

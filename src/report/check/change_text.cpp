@@ -23,8 +23,8 @@ using regression::Reason;
 using regression::Status;
 using MetricKind = regression::Kind;
 
-/// The names of a core metric, which has no `MetricSpec`: in expectations (`key`), in JUnit (`name`), and for
-/// display (`plain`).
+/// The names of a metric that belongs to no check, and so has no `MetricSpec`: in expectations (`key`), in
+/// JUnit (`name`), and for display (`plain`).
 struct MetricName {
   std::string_view key;
   std::string_view name;
@@ -260,7 +260,8 @@ bool is_restated(const Change& change, const std::vector<Change>& all) {
       (change.kind == MetricKind::bound && change.name != metric->expectation()))
     return false;
   return std::ranges::any_of(all, [&](const Change& other) {
-    // A fixed signature has no finding, so its `spec` is unknown. Match it with any count of findings.
+    // If a bug is gone, the new runs have no finding with its signature, so the metric that counted it
+    // (`spec`) is unknown. Let such a signature match any metric that counts findings.
     const bool is_fix =
         change.status == Status::better && other.kind == MetricKind::signature && metric->counts_findings();
     const bool says_more = other.kind == MetricKind::signature ||

@@ -27,8 +27,8 @@ std::string format_new_value(const regression::Change& change);
 /// Whether the metric has changed although its old and new values look the same when formatted.
 bool has_same_formatted_values(const regression::Change& change);
 
-/// Whether to show `change.tail`, the share of runs above a threshold, instead of old and new values that
-/// look the same.
+/// Whether to show `change.tail` instead of the old and new values, because those look the same when
+/// formatted. The tail is the share of the old and of the new runs in which the metric reached a threshold.
 bool shows_tail(const regression::Change& change);
 
 /// Describes the threshold of `change.tail`, such as "late or lost" or "7s or more".
@@ -58,9 +58,9 @@ std::string explanation_of(const regression::Change& change);
 /// Returns a sentence such as "The worst runs have the seeds 7, 12, 30".
 std::string worst_runs(const regression::Change& change);
 
-/// Whether `change` is redundant because another change in `all` says the same more precisely. A signature
-/// makes the count of its check redundant. A signature or a count makes the expectation "count == 0"
-/// redundant.
+/// Whether `change` is redundant because another change in `all` says the same more precisely. A change in
+/// the runs with one signature makes a change in the metric that counts such findings redundant. Either of
+/// the two makes a change in the expectation that this metric is 0 redundant.
 bool is_restated(const regression::Change& change, const std::vector<regression::Change>& all);
 
 /// Lists the metrics that have `status`, in one sentence per reason.

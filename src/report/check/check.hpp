@@ -24,8 +24,8 @@ struct CheckResult {
   bool is_against_build = false;          ///< Whether the baseline is an older build rather than a file.
   std::uint64_t advised_runs = 0;         ///< The suggested number of runs to reach a verdict, or 0.
   bool needs_larger_baseline = false;
-  /// The smallest share of runs that a regression must affect to be detected reliably. See
-  /// `regression::visible_share`.
+  /// The smallest share of runs that a regression must affect for this number of runs to detect it reliably.
+  /// See `regression::visible_share`.
   double visible_share = 0;
   std::vector<std::string> warnings = {};
   /// Whether the command stopped this scenario early, with too few runs for a verdict.

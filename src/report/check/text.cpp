@@ -114,13 +114,13 @@ std::string within_lines(std::vector<Item> items, std::ptrdiff_t lines, std::str
   }
 }
 
-/// Whether the check has failed because some metric got worse.
+/// Whether `hearsay check` has failed because some metric got worse.
 bool has_regression(const CheckResults& checks, const std::vector<ChangeRow>& rows) {
   return !checks.is_update && std::ranges::any_of(rows, &Change::is_worse, &ChangeRow::change);
 }
 
-/// Returns the headline of a failed check. If some traffic fell in the same scenario, the headline mentions
-/// it, since it may point to a mechanism that has stopped working.
+/// Returns the headline for a regression, which describes the first of `rows`. If some traffic fell in the
+/// same scenario, the headline mentions it, since it may point to a mechanism that has stopped working.
 std::string first_sentence(const CheckResults& checks, const std::vector<ChangeRow>& rows) {
   const CheckResult& check = *rows.front().check;
   const std::string text = change_of_most_scenarios(checks) + what_went_wrong(check, *rows.front().change);
@@ -154,7 +154,8 @@ std::string line_on_unchanged(const CheckResults& checks, const TextStyle& style
   return rest.empty() ? "" : marked_line(Verdict::pass, "✓", rest, style);
 }
 
-/// Returns a line that counts what the short output of a failed check omits, or "" if it omits nothing.
+/// Returns a line that counts the undecided rows and the old failures that `regression_text` omits, or "" if
+/// there are none.
 std::string line_on_the_rest(const std::vector<ChangeRow>& rows, const Notes& notes, const TextStyle& style) {
   std::vector<std::string> parts;
   if (const auto undecided =
@@ -168,7 +169,7 @@ std::string line_on_the_rest(const std::vector<ChangeRow>& rows, const Notes& no
                      fmt::format("--details shows {}", fmt::join(parts, ", and ")), style);
 }
 
-/// Returns the short output of a failed check. It fits on one screen, together with the command's heading and
+/// Returns the short output for a regression. It fits on one screen, together with the command's heading and
 /// verdict.
 std::string regression_text(const CheckResults& checks, const std::vector<ChangeRow>& rows,
                             const WriteContext& context) {
@@ -179,8 +180,8 @@ std::string regression_text(const CheckResults& checks, const std::vector<Change
                        [&](const std::vector<ChangeRow>& some) { return regression_table(some, style); });
   Notes notes = notes_beside_table(context.conclusion);
   text += line_on_the_rest(rows, notes, style) + line_on_unchanged(checks, style);
-  // Drop the notes that are covered elsewhere: old failures, unfinished scenarios (in the final counts), and
-  // the failure in the headline.
+  // Drop the notes that other lines cover: failures that the baseline had too (`line_on_the_rest` counts
+  // them), unfinished scenarios (the command's last lines count them), and the failure in the headline.
   std::erase_if(notes, [&](const Note& note) {
     return note.is_old || (note.level == Level::inconclusive && note.priority == 0) ||
            (note.level <= Level::inconclusive && note.topic == rows.front().change->name);

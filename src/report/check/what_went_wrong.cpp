@@ -116,7 +116,9 @@ std::string storm_in_words(const CheckResult& check, const Change& storm) {
   const auto sent = std::ranges::find(check.changes, regression::Kind::messages, &Change::kind);
   if (sent == check.changes.end()) return text;
   text += fmt::format(". The busiest run of the baseline sent {}", rounded_number(sent->before));
-  // Mention the traffic part only if it shows the storm. A storm before time 0 belongs to no part.
+  // `sent->part` is the kind of traffic that changed most. Mention it only if it has at least doubled or has
+  // no baseline value, and so shows the storm. It may not, since traffic before time 0 is not broken down by
+  // kind.
   const bool shows_storm = sent->part && !(sent->part->now < 2 * sent->part->before);
   return shows_storm ? text + sentence_on_traffic(*sent, check.result.scenario) : text;
 }

@@ -20,9 +20,9 @@ struct BoundedMetric {
   /// were lost.
   std::vector<std::optional<double>> values = {};
 
-  /// Whether the metric's ordinary column, if the table has one, already shows the evaluated value. That
-  /// holds for rates and times without `during`. Other bounds are evaluated on the worst run or on one phase,
-  /// so they need an extra column.
+  /// Whether the metric's ordinary column, if the table has one, already shows the value that the bound is
+  /// compared with. That holds for rates and times, unless `during` limits the bound to a part of the run.
+  /// Other bounds are compared with the worst run, or with only that part, so they need an extra column.
   bool is_plain() const;
 
   /// Returns the column heading, such as "p99", "commit rate within 5s" or "lost (worst run)".

@@ -149,9 +149,9 @@ std::string_view to_string(RelativeResult::Status is) {
   return "undecided";
 }
 
-// The fallback is Newcombe's method, which adds in quadrature the distances from each rate to its confidence
-// limits. Source: R. G. Newcombe, "Interval estimation for the difference between independent proportions",
-// Statistics in Medicine 17 (1998), 873-890.
+// If comparing the rows gave no interval, this uses Newcombe's method, which adds in quadrature the distances
+// from each rate to its confidence limits. Source: R. G. Newcombe, "Interval estimation for the difference
+// between independent proportions", Statistics in Medicine 17 (1998), 873-890.
 verdict::Interval difference_limits(const ComparisonResult& comparison, const VariantResult& row) {
   const regression::Change& commits = row.relative->changes.front();
   if (commits.statistics.interval) return *commits.statistics.interval;

@@ -33,17 +33,18 @@ bool has_failing_runs(const ComparisonResult& comparison);
 /// Returns the legend that explains "better" and "worse", and with `intervals` also the confidence intervals.
 std::string legend(bool intervals = true);
 
-/// Returns the addition to the legend of a comparison or a check if the nodes are servers.
+/// Returns the sentences that `compare` and `check` append to their legend if the nodes are servers.
 std::string legend_of_servers();
 
-/// Returns a warning that names the rows in which the machine lagged, or "" if there are none.
+/// Returns a warning that names the rows in whose runs the real machine fell behind schedule, or "" if there
+/// are none.
 std::string note_on_lag(const ComparisonResult& comparison);
 
-/// Whether the comparison varies both the loss and some other setting.
+/// Whether the comparison varies both a loss probability and some other setting.
 bool is_grid_of_losses(const ComparisonResult& comparison);
 
-/// Whether the table needs the columns on versions. They are omitted only if no row publishes any, and there
-/// are metrics of checks to show instead.
+/// Whether the table needs the columns on versions, such as the commit rate and the latencies. They are
+/// omitted only if no row publishes versions, and there are metrics of checks to show instead.
 bool has_versions(const ComparisonResult& comparison);
 
 /// Returns the metrics of checks that have a table label, and that some row has measured.

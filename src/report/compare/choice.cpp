@@ -28,7 +28,8 @@ constexpr double kEqualCost = 1.01;
 /// A bound that applies to each run counts as met only after this many runs, and before that as likely met.
 constexpr std::uint64_t kRunsToMeet = 20;
 
-/// A setting does not compete if it accepts less than this share of the writes that another setting accepts.
+/// A setting cannot be recommended if its nodes accept less than this share of the writes that they accept
+/// with another setting.
 constexpr double kSameWork = 0.9;
 
 bool has_bound_on_runs(const Result& result) {
@@ -69,8 +70,9 @@ std::vector<Setting> values_of_row(const VariantResult& row, bool are_settings) 
   return values;
 }
 
-/// Whether two rows compete, which requires the same conditions. For rows from different files, the
-/// conditions in the scenarios themselves must also match.
+/// Whether two rows are alternatives that the user can choose between. That requires the same conditions: the
+/// keys that describe the environment, such as the loss, rather than the program. For rows from different
+/// files, the conditions in the scenarios themselves must also match.
 bool are_competing(const VariantResult& one, const VariantResult& other) {
   const scenario::Scenario& first = one.result.scenario;
   const scenario::Scenario& second = other.result.scenario;
@@ -205,8 +207,9 @@ class Chooser {
     choice_.sentences.push_back(std::move(text));
   }
 
-  /// Returns the varied condition that measures how harsh a row's environment is: the loss, or the only
-  /// condition. Its value must be numeric.
+  /// Returns the varied key, with its value, that measures how harsh a row's environment is: the loss
+  /// probability, or the only varied key that is not a setting of the program. Returns nothing unless its
+  /// value is numeric.
   std::optional<Setting> main_condition(std::size_t row) const {
     const std::vector<Setting> conditions = values_of_row(rows_[row], false);
     for (const Setting& each : conditions)
@@ -221,8 +224,8 @@ class Chooser {
     return condition ? number_of(condition->value).value() : 0;
   }
 
-  /// Describes the values of the main condition at which one setting meets the bounds. `rows` must differ
-  /// only in that condition.
+  /// Describes the values of `main_condition` at which one setting of the program meets the bounds, such as
+  /// "meets the bounds up to loss=30%". `rows` must differ only in that value.
   std::string reach_of(CompetingRows rows) const {
     std::ranges::stable_sort(rows, {}, [this](std::size_t row) { return harshness_of(row); });
     const auto meets = [this](std::size_t row) { return fit(row) >= BoundsFit::likely_met; };

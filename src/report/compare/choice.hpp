@@ -23,8 +23,8 @@ std::string_view to_string(BoundsFit fit);
 
 struct RowChoice {
   BoundsFit fit = BoundsFit::unknown;
-  /// Whether this row is recommended. It meets the bounds, and no competing row with as good a fit costs
-  /// clearly less.
+  /// Whether this row is recommended. It meets the bounds, or likely does, and no competing row that meets
+  /// them as surely costs clearly less.
   bool is_cheapest = false;
 };
 

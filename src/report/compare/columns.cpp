@@ -25,8 +25,9 @@ std::string points(double difference) {
   return fmt::format("{:+.1f}", std::round(1'000 * difference) / 10 + 0.0);
 }
 
-/// Formats the difference in commit rate from the reference. Returns "-" if either row has unchecked writes:
-/// the statistical comparison counts those, so its difference would not match the commit rates in the table.
+/// Formats the difference in commit rate from the reference row. Returns "-" if either row has writes that
+/// its commit rate leaves out (`unchecked_writes`). The statistical comparison counts those, so its
+/// difference would not match the commit rates in the table.
 std::string difference_cell(const ComparisonResult& comparison, const VariantResult& row) {
   if (row.reference) return "reference";
   const VariantResult* const reference = reference_for(comparison, row);
@@ -182,8 +183,8 @@ class ColumnList {
         [&](const VariantResult& row) { return difference_cell(comparison_, row); });
   }
 
-  /// Adds the column "bytes/write" if some row has that cost, and demotes the column of bytes per run to the
-  /// details.
+  /// Adds the column "bytes/write" if some row has measured that. The column of bytes per run then gets the
+  /// rank `kRankOfDetails`, so that it is among the first to be dropped.
   void add_bytes_per_write() {
     const auto bytes = std::ranges::find(all_, kCostOfServers, &ComparisonColumn::metric);
     const auto cell_of = [](const VariantResult& row) {
@@ -241,7 +242,8 @@ class ColumnList {
         comparison_.rows, [&](const VariantResult& row) { return change_in(row, metric) != nullptr; });
     if (keep(metric) || compared == comparison_.rows.end()) return;
     const regression::Change& first = *change_in(*compared, metric);
-    // The column "passing runs" and the columns of bounded metrics already cover these kinds.
+    // Add no column for a signature or an expectation, since the column "passing runs" and those from
+    // `show_bounded` already cover them. A commit rate with a time limit does get one.
     if (first.kind == regression::Kind::signature ||
         (first.kind == regression::Kind::bound && !metric.starts_with(kRateWithin)))
       return;

@@ -21,8 +21,9 @@ struct ComparisonColumn {
 inline constexpr int kRankOfDetails = 6;
 
 /// Returns all columns, each with a rank that decides when a narrow table drops it. These are never dropped:
-/// the commit rate, the median latency, the cost, bounded metrics, metrics that made a row better or worse,
-/// and without writes the failure detection time. The last column compares each row with the reference.
+/// the commit rate, the median latency, the traffic per write, metrics that an expectation bounds, and
+/// metrics that made a row better or worse. If the scenarios have no writes, the failure detection time is
+/// never dropped either. The last column compares each row with the reference row.
 std::vector<ComparisonColumn> columns_of(const ComparisonResult& comparison, const LossLegend& loss,
                                          const Choice& choice);
 

@@ -37,13 +37,14 @@ struct VariantResult {
   bool reference = false;             ///< Whether the other rows are compared with this one.
   /// Empty for the reference itself, or if the reference has no result.
   std::optional<RelativeResult> relative = {};
-  bool winner = false;            ///< Whether this row is better than every other row.
-  int method = metrics::kMethod;  ///< The measurement method, which may be older for a row from a store.
+  bool winner = false;  ///< Whether this row is better than every other row.
+  /// The version of the measurement rules, which may be older for a row from a store.
+  int method = metrics::kMethod;
   /// The command that runs this row, without `--repeat` and `--seed`; empty if there is none.
   std::string run = {};
   bool has_signatures = true;  ///< False for a row from a store of release 0.8 or earlier.
-  /// If both the loss and other settings vary: the comparison with the row that has the reference's other
-  /// settings, and the same loss as this row.
+  /// Only set if both a loss probability and other settings vary. It compares this row with the row that has
+  /// the same loss probability, but the reference row's values for the other settings.
   std::optional<RelativeResult> at_equal_loss = {};
   std::string program = {};  ///< The short name of the nodes' program; empty for built-in nodes.
 };
@@ -67,16 +68,16 @@ bool fails_an_expectation(const VariantResult& row);
 /// Returns the verdict on one row. The row fails if it is worse than the reference, or fails an expectation.
 verdict::Verdict verdict_on(const VariantResult& row);
 
-/// Returns a sentence for each required expectation that no run of the row evaluated, which makes a gated
-/// comparison inconclusive. Returns none for the old build.
+/// Returns a sentence for each required expectation that no run of the row evaluated. With `--gate`, such an
+/// expectation makes the comparison inconclusive. Returns none for the old build.
 std::vector<std::string> unevaluated_in(const VariantResult& row);
 
 struct ComparisonResult {
   std::vector<VariantResult> rows;
   bool by_scenario = false;                 ///< Whether the rows come from several scenario files.
   std::vector<MissingResult> missing = {};  ///< The rows that could not be measured.
-  /// The number of stages after which the command could have evaluated the rows and stopped. For built-in
-  /// nodes, the false alarm probability is divided among the stages.
+  /// The command adds runs in stages, and may evaluate the rows and stop after each. This is the number of
+  /// those stages. For built-in nodes, the allowed probability of a false alarm is divided among them.
   std::size_t stages = 1;
   /// A suggestion on how to decide the rows that may be worse; empty if there are none.
   std::string advice = {};
@@ -101,8 +102,8 @@ Conclusion conclude(const ComparisonResult& comparison);
 LossLegend loss_legend(const ComparisonResult& comparison);
 
 /// Returns a confidence interval for the commit rate of `row` minus that of its reference. Requires that
-/// `commits_of(row)` is not null. Uses the interval from the paired runs if there is one, and otherwise
-/// combines the intervals of the two rates.
+/// `commits_of(row)` is not null. Uses the interval from comparing the two rows seed by seed if there is one,
+/// and otherwise combines the intervals of the two rates.
 verdict::Interval difference_limits(const ComparisonResult& comparison, const VariantResult& row);
 
 /// Returns a summary such as "3 rows of 440 runs each. Compared with row 1: 2 worse, 0 better, 0 without a

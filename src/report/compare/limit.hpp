@@ -56,7 +56,8 @@ struct LimitResult {
   std::vector<LimitRow> rows = {};       ///< Sorted by value.
   std::optional<NextFanout> next = {};
   bool interrupted = false;
-  /// Whether versions share messages, although the search treated them as independent samples.
+  /// Whether the versions of a run travel in the same messages, so that their outcomes are correlated,
+  /// although the search treated them as independent samples.
   bool coupled = false;
   std::string unchecked = {};  ///< Why the simulated result may not hold for the real program, or empty.
   /// Whether the condition applies to single runs rather than to a rate. It then holds at a value if it held
@@ -64,7 +65,8 @@ struct LimitResult {
   bool of_runs = false;
   bool varies_loss = false;  ///< Whether `key` is the probability of a fault that drops traffic.
   LossLegend loss = {};
-  std::optional<verdict::RateGoal> goal = {};  ///< The normal form of the condition, if it is on a rate.
+  /// If the condition is on a rate: its bound and its time limit, independent of how the user wrote it.
+  std::optional<verdict::RateGoal> goal = {};
   bool of_programs = false;
   std::string program = {};  ///< The short name of the nodes' program; empty for built-in nodes.
 };

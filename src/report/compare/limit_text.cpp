@@ -94,7 +94,8 @@ std::string course(const LimitResult& limit, const std::vector<LimitRow>& rows) 
   return text;
 }
 
-/// Returns the start of the answer, which names what stayed fixed: `Among 50 nodes, with the fault "wifi", `.
+/// Returns the opening words of `answer`, which name what was not varied: `Among 50 nodes, with the fault
+/// "wifi", `.
 std::string circumstances(const LimitResult& limit) {
   std::string text =
       limit.key == "cluster.nodes" ? "" : fmt::format("Among {}, ", format_count(limit.nodes, "node"));
@@ -104,8 +105,8 @@ std::string circumstances(const LimitResult& limit) {
   return text;
 }
 
-/// Returns the remarks for a condition on single runs. No number of runs proves that it never fails, so they
-/// say for how many runs and how long it held.
+/// Returns the remarks for a condition that must hold in each run, rather than on a rate. No number of runs
+/// proves that it never fails, so the remarks say for how many runs and how long it held.
 std::string remarks_on_runs(const LimitResult& limit) {
   std::string text =
       verdict_intervals(limit.rows).all.size() > 2 ? " There is no single breaking point." : "";
@@ -156,7 +157,8 @@ std::string remarks(const LimitResult& limit) {
   return text;
 }
 
-/// Whether the greater fanout fails to move the breaking point to a harsher value.
+/// Whether repeating the search with a fanout greater by one (`limit.next`) gained nothing: the condition
+/// holds at no harsher value than before.
 bool next_fanout_is_no_better(const LimitResult& limit) {
   const auto now = breaking(limit.rows);
   const auto next = breaking(limit.next->rows);

@@ -31,7 +31,8 @@ bool fails_the_gate(const verdict::ExpectationResult& evaluated) {
 }
 
 /// Returns the test suite of one row. Inconclusive expectations, and all expectations of the old build, only
-/// warn. An expectation that no run evaluated instead becomes an inconclusive reason, which blocks the gate.
+/// warn. But an expectation that no run evaluated is added to the reasons for an inconclusive verdict, so
+/// that a comparison with `--gate` does not pass.
 TestSuite suite_of_row(const VariantResult& row, const ComparisonResult& comparison) {
   Result result = row.result;
   result.evaluation.verdict = verdict_on(row);

@@ -80,7 +80,8 @@ bool Feed::have_nodes_news() {
         has_later.emplace(event->node, event->what == Type::paused || event->what == Type::resumed).second;
     if (kept.size() < kMax || (is_last && (event->what == Type::down || event->what == Type::paused)))
       kept.push_back(*event);
-    // A `wiped` event is meaningless without the event before it, which the limit would drop.
+    // A `wiped` event (the node lost its data) belongs to the up or down event before it. If the limit would
+    // drop that one, drop both.
     if (kept.size() == kMax && event->what == Type::wiped) kept.pop_back();
   }
   node_events_.assign(kept.rbegin(), kept.rend());
@@ -89,8 +90,8 @@ bool Feed::have_nodes_news() {
 
 std::string Feed::node_events() const { return text_of(report::array_of(node_events_, node_event_row)); }
 
-/// Implements `has_news` for a version with entries. Further deliveries are sent at most once a second, which
-/// limits the cost with many nodes.
+/// Implements `has_news` for a version that writes keys and values. Further deliveries are sent to the page
+/// at most once a second, which limits the cost with many nodes.
 bool Feed::update_written(const VersionRecord& record, Tick now) {
   const auto spread = recorder_.spreads().find(record.version);
   if (spread == recorder_.spreads().end()) return false;  // Already evicted by `forget_written`.
@@ -133,8 +134,8 @@ std::string Feed::version(const VersionRecord& record) const {
   return text_of(version_object(record, spread, {kTick}));
 }
 
-/// Chooses the open version to include in the status. Keeps the same version for a while, so that the page
-/// can show it spreading, and then switches to the newest one.
+/// Chooses the version, not yet committed or lost, whose progress the status shows. Keeps the same version
+/// for a while, so that the page can show it spreading, and then switches to the newest one.
 const VersionSpread* Feed::watch(Tick now) {
   constexpr Duration kLongestWatch = 6 * kSecond;
   const VersionSpread* last = nullptr;
@@ -142,7 +143,8 @@ const VersionSpread* Feed::watch(Tick now) {
     const bool is_sent =
         decided_.contains({spread.published, version}) ||
         std::ranges::contains(written_, version, [](const Written& each) { return each.record.version; });
-    // In a huge cluster, spreads are aggregated, and have no version number or time of publication.
+    // Above `Recorder::kMaxNodes` nodes, the recorder tracks only groups of nodes, and leaves the version
+    // number and the time of publication at 0. Skip such versions too.
     if (is_sent || spread.version == 0) continue;
     if (version == watched_ && now - spread.published <= kLongestWatch) return &spread;
     if (last == nullptr || spread.published >= last->published) last = &spread;

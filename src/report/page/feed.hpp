@@ -61,7 +61,8 @@ class Feed {
   std::string recording(const Now& now) const;
 
  private:
-  /// A version that carries key-value entries. Its `VersionSpread` stays in the recorder.
+  /// A version that writes keys and values. The record of which nodes it reached (`VersionSpread`) stays in
+  /// `recorder_`.
   struct Written {
     metrics::VersionRecord record;
     std::uint64_t learned = 0;  ///< The number of deliveries in the last update to the page.
@@ -91,7 +92,7 @@ class Feed {
   std::map<Order, Decided> decided_;
   std::vector<NodeEvent> node_events_;
   std::vector<Written> written_;
-  Version watched_ = 0;  // The open version that `status` currently reports.
+  Version watched_ = 0;  // The version, not yet committed or lost, whose progress `status` currently reports.
 };
 
 }  // namespace hearsay::page

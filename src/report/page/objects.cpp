@@ -68,8 +68,8 @@ bool may_be_open(const scenario::Fault& fault, Tick now) {
   return window.opening(now) || window.change_after(now) != kNever;
 }
 
-/// Returns the entries that a version writes, and its timestamp by the writer's clock. The newest timestamp
-/// wins a conflict.
+/// Returns the keys and values that a version writes, and its timestamp by the writer's clock. The newest
+/// timestamp wins a conflict.
 Json write_object(const Write* write) {
   if (write == nullptr) return nullptr;
   Json entries = Json::object();
@@ -117,8 +117,8 @@ void add_losses(Json& version, const VersionSpread& spread, std::uint64_t every,
   for (const auto& [fate, counts] : unshown) version["unshown"].push_back({fate - 1, counts});
 }
 
-/// Returns the counts of messages by fate and receiver. Only receivers that did not hold the version at its
-/// deadline are counted.
+/// Returns how many of the version's messages arrived, were dropped, failed or were still in flight at its
+/// deadline, by receiver. Only receivers that did not hold the version at its deadline are counted.
 Json fates_of(const VersionSpread& spread) {
   constexpr std::array kNames = {"arrived", "dropped", "refused", "rejected", "under_way"};
   Json all = Json::array();

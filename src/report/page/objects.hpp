@@ -1,6 +1,7 @@
 #pragma once
 
-// The JSON objects that both the recording of a finished run and the feed of a live cluster contain.
+// The JSON objects that the interactive HTML page reads. They appear both in the data of a finished run (its
+// "recording") and in the updates from a live cluster.
 
 #include <nlohmann/json.hpp>
 
@@ -19,7 +20,7 @@ using Json = nlohmann::ordered_json;
 /// How much detail is left out to keep the recording small.
 struct Scale {
   Tick tick;                ///< The unit of a version's times in the JSON, in microseconds.
-  std::uint64_t every = 1;  ///< The sampling step for dropped messages: 1 shows all, n every n-th.
+  std::uint64_t every = 1;  ///< The sampling interval for dropped messages: 1 shows all, n every n-th.
 };
 
 /// Returns the keys that every recording has, such as the scenario's name, seed and number of nodes.

@@ -15,14 +15,15 @@ metrics::EventSink* Recorder::events() {
   return nodes_ <= kMaxNodes ? this : next_sink_;
 }
 
-/// Records deliveries in a cluster above `kMaxNodes`. A group of nodes counts as having learned a version
-/// when its last node has.
+/// Records deliveries in a cluster of more than `kMaxNodes` nodes. The nodes are divided into `kShares` equal
+/// groups in the order in which they learn the version, and only the time of each group's last node is kept.
 void Recorder::learned(Version version, Tick at, NodeId holders, bool commits) {
   observer_.learned(version, at, holders, commits);
   if (nodes_ <= kMaxNodes) return;
   if (holders == 1) spreads_[version].deliveries.resize(kShares);
   const auto found = spreads_.find(version);
-  if (found == spreads_.end()) return;  // A wiped node has relearned a version that `take` already removed.
+  // A node that lost its data has learned the version again, after `take` removed the version's record.
+  if (found == spreads_.end()) return;
   VersionSpread& spread = found->second;
   const std::uint64_t shares = std::uint64_t{holders} * kShares / nodes_;
   if (shares > 0 && spread.deliveries[shares - 1].at == kNever) spread.deliveries[shares - 1].at = at;

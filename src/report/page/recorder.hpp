@@ -1,7 +1,7 @@
 #pragma once
 
-// Records what the page shows of a run: which node learned each version from which other node, and what
-// became of the messages that carried it.
+// Records what the interactive HTML page shows of a run: which node learned each version from which other
+// node, and what became of the messages that carried it.
 
 #include <cstdint>
 #include <deque>
@@ -48,7 +48,7 @@ struct VersionSpread {
   /// The first delivery to each node. Above `Recorder::kMaxNodes` nodes, each element stands for one of
   /// `Recorder::kShares` equal groups of nodes, in order of delivery.
   std::vector<VersionDelivery> deliveries = {};
-  /// The latest 10,000 repeated deliveries, to nodes that had lost the version when they were wiped.
+  /// The latest 10,000 repeated deliveries, to nodes that had lost the version when their data was erased.
   std::vector<std::pair<NodeId, Tick>> again = {};
   std::uint64_t learned = 0;  ///< The number of deliveries, including repeated ones.
   std::vector<Loss> losses = {};
@@ -73,8 +73,8 @@ struct ViewChange {
 };
 
 /// An observer that records a run for the page, and forwards every call to another observer. It subscribes to
-/// all events, unless the run has more than `kMaxNodes` nodes. Then it records only when each further 1 /
-/// `kShares` of the nodes had learned a version, without senders.
+/// all events, unless the run has more than `kMaxNodes` nodes. Then it records no senders, and only `kShares`
+/// times per version: when 0.1% of the nodes had learned it, when 0.2% had, and so on.
 class Recorder final : public engine::Observer, private metrics::EventSink {
  public:
   static constexpr NodeId kMaxNodes = 3'000;

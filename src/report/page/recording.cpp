@@ -43,7 +43,8 @@ std::vector<NodeEvent> node_events_in(const metrics::RunLog& run_log, NodeId nod
 /// ticks, and dropped messages are sampled down to at most nodes / 2 per version on average.
 Scale scale_of(const Outcome& run, const Recorder& recorder) {
   const bool few = run.nodes <= kFew;
-  if (few && run.programs) return {1};  // The message diagram needs exact times.
+  // Do not round times, since the page's diagram of a program's messages needs them exactly.
+  if (few && run.programs) return {1};
   Tick longest = 1;
   for (const VersionRecord& version : run.versions)
     if (version.last_learned != kNever) longest = std::max(longest, version.last_learned - version.published);
@@ -89,8 +90,9 @@ Json suggestion_object(const Suggestion& suggestion) {
           {"messages", suggestion.messages}};
 }
 
-/// For a run of programs, replaces the faults' windows with those from the run log, since rounds and triggers
-/// shift faults from their configured times. Also adds "recipe", the instructions for reproducing the run.
+/// For a run of programs, replaces the faults' windows with those from the run log. A fault may begin later
+/// than configured, since it may wait for the previous round of steps or for a triggering event. Also adds
+/// "recipe", the instructions for reproducing the run.
 void add_steps(Json& recording, const report::Result& evaluated, const Outcome& run) {
   const metrics::RunLog& run_log = *run.programs.value().run_log;
   for (Json& fault : recording["faults"]) fault["windows"] = Json::array();

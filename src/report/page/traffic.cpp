@@ -125,8 +125,8 @@ Json finding_objects(const metrics::ProgramResult& found, Tick end) {
   return all;
 }
 
-/// Returns a row [begin, end, node, fault] for each interval in which a fault paused, slowed, stalled or
-/// skewed a node. Covers the first thousand windows of each fault.
+/// Returns an array [begin, end, node, fault] for each interval in which a fault paused, slowed or stalled a
+/// node, or skewed its clock. Covers the first thousand openings of each fault.
 Json hold_rows(const scenario::Scenario& scenario, const metrics::Outcome& run) {
   constexpr std::uint64_t kMax = 1'000;
   Json rows = Json::array();

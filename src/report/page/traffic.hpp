@@ -1,7 +1,7 @@
 #pragma once
 
-// The part of a recording that only runs of programs have: messages, log lines, findings, membership views
-// and resource usage. tests/page/types.d.ts explains each key.
+// The part of the interactive page's JSON (the "recording") that only runs of programs have: messages, log
+// lines, findings, membership views and resource usage. tests/page/types.d.ts explains each key.
 
 #include <cstddef>
 #include <nlohmann/json_fwd.hpp>

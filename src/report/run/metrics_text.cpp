@@ -136,7 +136,8 @@ std::string further_messages(const Result& result, const Summary& summary, bool 
   return fmt::format("{}", fmt::join(parts, ", "));
 }
 
-/// Formats the quantiles of machine lag or staleness. Only staleness can be `kNever`.
+/// Formats the quantiles of the lag (how far the real machine fell behind schedule) or of the staleness (how
+/// long nodes served outdated values). Only staleness can be `kNever`.
 std::string lag(const metrics::DurationQuantiles& lag) {
   const auto shown = [](Duration span) {
     return span == kNever ? std::string("unbounded") : rounded_duration(span);

@@ -1,5 +1,5 @@
-// Collects the failures, inconclusive reasons, warnings and coverage gaps of one result. All formats get
-// their notes from here, so this is the place to add one.
+// Collects the notes on one result: its failures, the reasons for an inconclusive verdict, its warnings, and
+// what was not checked. All formats get their notes from here, so this is the place to add one.
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

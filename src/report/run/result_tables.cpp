@@ -37,8 +37,9 @@ std::string reach(const Outcome& outcome, const VersionRecord& version) {
 /// Returns the number of nodes that are missing the version and were down while it spread.
 std::uint32_t absent(const VersionRecord& version) { return version.down + version.returned; }
 
-/// Whether the version was lost only because nodes were down. That is not assumed if a node came back, no
-/// message failed, and faults dropped messages, since the drops are then the likelier cause.
+/// Whether the version was lost only because nodes were down. Returns false if one of those nodes came back,
+/// no message to the missing nodes failed, and faults dropped some, since the drops are then the likelier
+/// cause.
 bool missed_only_down_nodes(const Outcome& outcome, const VersionRecord& version) {
   if (version.returned > 0 && version.refused == 0 && !version.dropped.empty()) return false;
   return version.end == metrics::VersionEnd::lost && absent(version) > 0 &&
@@ -120,8 +121,8 @@ const scenario::MetricSpec* metric_of(const Result& result, std::size_t expectat
   return expectation < all.size() && result.outcome.programs ? all[expectation].condition.spec : nullptr;
 }
 
-/// For a metric that counts findings, `plain` names the property that holds if the count is 0. So it fits
-/// only a bound that allows 0 but not 1.
+/// For a metric that counts findings, `MetricSpec::plain` names the property that holds if the count is 0,
+/// such as "membership converges". So that name is returned only for a bound that allows 0 but not 1.
 std::string_view plain_name_of(const Result& result, std::size_t expectation) {
   const scenario::MetricSpec* const metric = metric_of(result, expectation);
   if (metric == nullptr) return "";

@@ -37,12 +37,14 @@ Table expectations_of(const Result& result);
 const scenario::MetricSpec* metric_of(const Result& result, std::size_t expectation);
 
 /// Returns a descriptive name for an expectation on a check's metric, such as "membership converges". Returns
-/// "" for other expectations, or if the name would not fit the bound.
+/// "" for other expectations. For a metric that counts findings, the name claims that there are none, so it
+/// also returns "" unless the bound allows only 0.
 std::string_view plain_name_of(const Result& result, std::size_t expectation);
 
 std::string mark_of(const verdict::ExpectationResult& evaluated, const TextStyle& style);
 
-/// Returns the text of an expectation with its phase, and with "(warn)" if it only warns.
+/// Returns the text of an expectation, followed by the part of the run to which it is limited (`during`), if
+/// any, and by "(warn)" if it only warns.
 std::string in_full(const verdict::ExpectationResult& evaluated);
 
 /// Returns the number of acknowledged writes that the commit rate excludes, for example because their loss is

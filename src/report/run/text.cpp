@@ -83,8 +83,8 @@ std::string repeats(const Outcome& outcome, const TextStyle& style) {
                      wrapped(printable("The run " + outcome.programs->repeats + '.'), 0, style.width));
 }
 
-/// Returns the most useful log excerpt among the findings. The log of a crash is preferred to lines that are
-/// only a hint.
+/// Returns the most useful log excerpt among the findings. The log of a crash is preferred to error lines
+/// that only hint at the cause of a finding.
 std::string best_log_excerpt(const Result& result, const TextStyle& style) {
   if (!result.outcome.programs) return "";
   std::vector<metrics::Finding> failures = checks::evaluate(result.scenario, result.outcome).failures();
@@ -98,7 +98,8 @@ std::string best_log_excerpt(const Result& result, const TextStyle& style) {
                     result.outcome.runs > 1 ? std::optional(result.outcome.seed + best->run) : std::nullopt);
 }
 
-/// Whether an expectation passed with no findings and no gaps, so that its line needs no explanation.
+/// Whether an expectation passed with no findings, and with nothing tolerated or left unchecked, so that its
+/// line needs no explanation.
 bool is_plain_pass(const Result& result, std::size_t index) {
   const verdict::ExpectationResult& evaluated = result.evaluation.expectations[index];
   const checks::MetricSpec* const metric = metric_of(result, index);

@@ -26,7 +26,8 @@ std::string sentence_of_verdict(const record::Summary& summary) {
                      open.empty() ? "" : ", but not everything was tested: ", fmt::join(open, ", "));
 }
 
-/// Adds notes on what the search did not test. Gaps with the same `needs` share one note.
+/// Adds notes on what the search did not test. Items that would need the same thing to be tested
+/// (`Gap::needs`) share one note.
 void add_gaps(const record::Summary& summary, Notes& notes) {
   std::map<std::string, std::size_t> indices;
   for (const record::Gap& gap : summary.gaps)

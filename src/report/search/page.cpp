@@ -20,8 +20,9 @@
 namespace hearsay::report {
 namespace {
 
-/// Names the properties that the check `subject` guards. If there are several, lists them all, since a record
-/// names the check that found a bug but not the metric.
+/// Names the properties that a check guards. `subject` is the check's name in a search record, such as "lost
+/// versions". If there are several properties, lists them all, since the record says which check found a bug,
+/// but not which property it violates.
 std::string properties_of(const std::string& subject) {
   std::vector<std::string_view> all;
   for (const checks::Kind& kind : checks::kinds())
@@ -52,7 +53,8 @@ class PageOfHistory {
                                               format_count(history_.nights.size(), "night"))
                                 : "",
                     last_.unfinished.empty() ? "" : ". The search is not finished");
-    Notes notes = conclusion_.notes;  // Omit the notes that the tables of signatures and gaps show below.
+    // Omit the notes that the tables of signatures and of what was not tested show below.
+    Notes notes = conclusion_.notes;
     std::erase_if(notes, [](const Note& note) {
       return note.level == Level::not_checked || (note.has_case && note.level != Level::inconclusive);
     });
@@ -66,8 +68,8 @@ class PageOfHistory {
   }
 
  private:
-  /// Returns an HTML id attribute. Only the history with the latest night gets ids, so that they are unique
-  /// in the page.
+  /// Returns an HTML id attribute, or "". The page has one section per tested program, and only the section
+  /// with the latest night gets ids, so that they are unique.
   std::string id(const char* name) const {
     return history_.nights.back() + 1 == nights_.all.size() ? fmt::format(" id=\"{}\"", name) : "";
   }

@@ -186,7 +186,7 @@ std::vector<TestSuite> test_suites(const SearchResult& result) {
   TestSuite suite = {.name = fmt::format("{} {}", result.command(), summary.identity.program),
                      .file = "",
                      .properties = {{"seed", std::to_string(summary.identity.seed)}}};
-  // By signature. Only the first case with a signature gets its details.
+  // The details of each new failure, by signature. Only the first test case with a signature gets them.
   std::map<std::string, std::string> details;
   for (const record::Bug& bug : summary.bugs)
     if (bug.is_new()) details[bug.reproducer.signature] = about_failure(bug.reproducer);

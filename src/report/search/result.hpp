@@ -37,12 +37,12 @@ Conclusion conclude(const record::Summary& summary);
 std::string text_of_lines(const std::vector<record::TestSummary>& lines, const TextStyle& style,
                           bool has_signatures = false);
 
-/// Returns the timeline of a shrunk failure, and the thresholds at which it occurs. Returns "" if it has
-/// neither.
+/// Returns the timeline of a shrunk failure, and the sentences in `failure.thresholds`, which say at which
+/// values of its parameters the run still fails. Returns "" if it has neither.
 std::string text_of_failure(const record::Reproducer& failure, const TextStyle& style);
 
-/// Details for the last lines of the output that are not in the record, so that only the command that ran the
-/// search can supply them.
+/// Details for the last lines of the output that the saved `record::SearchRecord` does not have, so that only
+/// the command that ran the search can supply them.
 struct SearchEnding {
   std::string repeat = {};  ///< The command that repeats the search, or empty.
 
@@ -50,8 +50,8 @@ struct SearchEnding {
   std::function<std::string(const record::Reproducer&)> keep = {};
 
   std::optional<Duration> spent = {};  ///< The wall time of the search.
-  /// Whether the nodes run container images. A saved failure pins them, so testing a fix needs an extra
-  /// option.
+  /// Whether the nodes run container images. The saved scenario of a failure pins the exact images, so
+  /// testing a fix in a newer image needs an extra option.
   bool has_images = false;
 };
 
@@ -64,13 +64,15 @@ std::string summary_of(const record::Summary& summary, const TextStyle& style,
 /// Returns "" for other tests.
 std::string_view plain_name_of_test(std::string_view test);
 
-/// Returns the property that the check with this subject guards, such as "membership converges".
+/// Returns the property that a check guards, such as "membership converges". `subject` is the check's name in
+/// a search record (`checks::Kind::subject`).
 std::string property_of(const std::string& subject);
 
 /// Returns "fails", "known" or "warns".
 std::string_view word_of(record::CoverageItem::Category category);
 
-/// Returns two lines for each signature. If there are several histories, each has a heading.
+/// Returns two lines for each signature in the nightly searches: its trend, and how often it occurred. A
+/// history holds the nights of one program. If there are several, each has a heading.
 std::string to_text(const std::vector<record::NightHistory>& histories, std::size_t width);
 
 std::string to_json(const SearchResult& result);
