@@ -36,7 +36,7 @@ enum class Symptom : std::uint8_t {
   exit,          ///< A node exited with a status.
   failed_start,  ///< A node did not come up again.
   not_ready,     ///< A restarted node is running, but never became ready.
-  crash,         ///< A fatal signal, a hang or a flood.
+  crash,         ///< A fatal signal, a hang, or nodes that flood each other with packets.
 };
 
 /// The nodes and the time that a finding involves. They decide which tolerances can apply to it.
