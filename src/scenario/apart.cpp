@@ -7,8 +7,9 @@
 namespace hearsay::scenario {
 namespace {
 
-/// Returns the selectors that each random group must avoid, by group name. Of two opposed random groups, only
-/// the one whose name sorts later avoids the other, so the dependencies have no cycle.
+/// Returns, for the name of each `RandomGroup` (a named set of random nodes), the nodes that its draw must
+/// avoid: those on the other side of each pair in `opposites`. If two random groups face each other, only the
+/// one whose name sorts later avoids the other, so that no two draws depend on each other.
 std::map<std::string, std::vector<Avoided>> avoided_by_groups(const std::vector<PartitionSides>& opposites) {
   std::map<std::string, std::vector<Selector>> opposed;
   for (const auto& [a, b] : opposites) {

@@ -9,8 +9,10 @@
 
 namespace hearsay::scenario {
 
-/// Fills in `avoids` for each random group and each random join in `faults`. A group avoids the same nodes in
-/// every fault that names it, so that it has the same members everywhere.
+/// Fills in `avoids`, the nodes that a random draw should not pick, in the selectors of `faults`. This
+/// applies to each `RandomGroup` (a named set of random nodes), and to each join fault that picks its nodes
+/// at random. A `RandomGroup` avoids the same nodes in every fault that names it, so that it has the same
+/// members everywhere.
 void make_draws_disjoint(std::vector<Fault>& faults);
 
 }  // namespace hearsay::scenario

@@ -1,6 +1,7 @@
 #pragma once
 
-// A time limit that may depend on [nodes.values] or [nodes.knobs], such as "2 * {timeout}ms + 5s".
+// A time limit that may contain user-defined placeholders from [nodes.values] or [nodes.knobs], such as "2 *
+// {timeout}ms + 5s".
 
 #include <string>
 
@@ -14,8 +15,9 @@ struct Bound {
   std::string text = {};  ///< The expression as written. Empty for a plain duration.
 };
 
-/// Returns the type for a sum of durations, each with an optional integer factor. The expression must be
-/// valid with `values`, and with each choice in `knobs`.
+/// Returns the parser for a `Bound`: a sum of durations, each with an optional integer factor. The sum must
+/// be valid when its placeholders are filled in from `values`, and also with each choice of each knob in
+/// `knobs`.
 ValueType<Bound> bound_with(const Values& values, const Table& knobs);
 
 }  // namespace hearsay::scenario

@@ -10,8 +10,9 @@
 
 namespace hearsay::scenario {
 
-/// Reads [cluster]. Appends errors to `problems`, and stores the node count and the groups in `members`. If
-/// `of_servers` is true, the node count is optional.
+/// Reads [cluster], and appends errors to `problems`. Stores the node count and the named sets of nodes from
+/// [cluster.groups] in `members`, for validating later tables. `of_servers` says that the nodes are servers,
+/// for which the node count is optional.
 ClusterConfig read_cluster(Fields fields, ClusterNames& members, std::vector<InputProblem>& problems,
                            bool of_servers);
 

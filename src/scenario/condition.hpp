@@ -16,9 +16,10 @@
 namespace hearsay::scenario {
 
 enum class MetricId {
-  commit_rate,  ///< The share of versions that commit, optionally `within` a time. Evaluated as a rate.
-  /// The time to commit. A quantile is evaluated as a rate: pNN <= T means "at least NN% commit within T",
-  /// and pNN >= T means "at most NN% commit in less than T". `min` and `max` are compared as observed.
+  commit_rate,  ///< The share of versions that commit, optionally `within` a time. See `Condition::is_rate`.
+  /// The time to commit. A bound on a quantile is evaluated as a bound on a share of the versions: pNN <= T
+  /// means "at least NN% commit within T", and pNN >= T means "at most NN% commit in less than T". For `min`
+  /// and `max`, the observed value is compared with the bound.
   commit_latency,
   lost,
   coverage,
@@ -59,8 +60,8 @@ struct Condition {
   /// Whether the metric is a ratio of messages, and not a count.
   bool is_ratio() const { return field == "per_version" || field == "redundancy"; }
 
-  /// Whether the condition is evaluated statistically, as a rate. All other conditions compare the observed
-  /// value directly.
+  /// Whether the condition bounds a rate, that is, the share of versions that commit in time. A rate is
+  /// evaluated with a statistical test. All other conditions compare the observed value directly.
   bool is_rate() const { return metric == MetricId::commit_rate || quantile > 0; }
 
   /// A lower bound uses > or >=, and an upper bound uses < or <=.

@@ -16,7 +16,8 @@ namespace hearsay::scenario {
 /// The default `command` of a node with an image. It expands to the container's arguments.
 inline constexpr std::string_view kOwnArguments = R"("$@")";
 
-/// The name of the invariant that also determines when a container first becomes ready.
+/// The name under which a container's healthcheck is stored in [nodes.invariants]. Unlike other invariants,
+/// it also determines when the container first becomes ready.
 inline constexpr std::string_view kHealthcheck = "healthcheck";
 
 /// A volume or file that is mounted into a container. Without `from` or `text`, it starts with the files that
@@ -32,7 +33,8 @@ struct Mount {
   bool is_secret = false;  ///< Whether the contents are masked in reports.
 };
 
-/// The state of another group that a container waits for before its first start.
+/// The state that the containers of another [[nodes.group]] must reach before this container first starts, as
+/// in Compose's `depends_on`.
 enum class Dependency : std::uint8_t { started, healthy, completed };
 
 /// How Docker or Podman builds an image.
@@ -65,7 +67,7 @@ struct Container {
   Duration stop_grace = 10 * kSecond;
   bool has_init = false;
   bool is_read_only = false;  ///< Whether the container can write only to its volumes.
-  /// Whether a fault-free first run must still discover the container's ports and program.
+  /// Whether Hearsay must still run the container once without faults, to discover its ports and its program.
   bool needs_first_run = true;
   /// Whether the container is a job, which does its work once and exits with 0. If this is unknown, the
   /// container may exit with 0, but Hearsay does not wait for that.
@@ -74,9 +76,12 @@ struct Container {
   std::vector<Mount> mounts = {};
   std::map<std::string, Dependency> dependencies = {};  ///< What to wait for, by group name.
   std::optional<ImageBuild> build = {};
-  /// The known server that the first run found in the container. Empty if none.
+  /// The name of the known server that the discovery run (see `needs_first_run`) found in the container.
+  /// Empty if none.
   std::string recognized = {};
-  std::string cluster = {};  ///< See `cluster_of`.
+  /// If the container is not a member of the main cluster, the name of the secondary cluster that it forms
+  /// with other containers. Empty if none.
+  std::string cluster = {};
 };
 
 /// Returns the number of a signal such as "SIGTERM", "term", "RTMIN+3" or "15". Returns 0 for any other text.

@@ -1,6 +1,6 @@
 #pragma once
 
-// Reads `image` and `container` in [nodes] or in a group.
+// Reads the keys `image` and `container` in [nodes] or in a [[nodes.group]].
 
 #include <optional>
 #include <string>
@@ -11,7 +11,8 @@
 
 namespace hearsay::scenario {
 
-/// The value types of keys in [nodes.container]. Placeholders are not expanded in a literal value.
+/// The parsers for values in [nodes.container]. The `literal_` ones read strings in which placeholders are
+/// not expanded.
 ValueType<std::vector<std::string>> literal_words(std::string_view example);
 ValueType<std::string> literal_text();
 ValueType<std::string> path_in_image();

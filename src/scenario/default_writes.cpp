@@ -34,8 +34,8 @@ PublishConfig writes_for_faults(const Scenario& scenario, bool has_interval) {
     end = std::max(end, writes_until(fault, scenario) + scenario.run.settle);
   if (!has_interval && end > kMaxUsual * publish.interval)
     publish.interval = (end / kMaxUsual / kSecond + 1) * kSecond;
-  // A fault that falls between two writes pulls the next write forward, so each short fault needs one more
-  // write.
+  // If a fault would begin and end between two writes, the clients make the next write early, so that it
+  // overlaps the fault. So each fault that is no longer than the interval needs one more write.
   const auto short_faults = std::ranges::count_if(
       scenario.faults, [&](const Fault& fault) { return length_of_turn(fault) <= publish.interval; });
   const Duration needed = (end + publish.interval - 1) / publish.interval + short_faults;

@@ -6,8 +6,9 @@
 
 namespace hearsay::scenario {
 
-/// Returns `scenario.publish` with enough writes to cover all faults. In a long scenario the interval grows,
-/// unless the user has set it (`has_interval`). In that case, the number of writes may exceed `kMaxVersions`.
+/// Returns `scenario.publish` with enough writes to last until all faults have ended. In a long scenario, the
+/// interval between writes grows to keep their number low. If the user has set the interval (`has_interval`),
+/// it is kept, and the number of writes may then exceed `kMaxVersions`.
 PublishConfig writes_for_faults(const Scenario& scenario, bool has_interval);
 
 }  // namespace hearsay::scenario

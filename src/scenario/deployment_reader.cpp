@@ -79,8 +79,9 @@ void read_names(Fields& fields, const ClusterNames& members, ProgramConfig& prog
   }
 }
 
-/// Reports host names that are invalid or ambiguous. A host may share its name with a group or an entry of
-/// `names` only if that selects just this host.
+/// Reports host names that are invalid or ambiguous. The name of a [[nodes.group]] and each key of
+/// [nodes.names] are DNS names, too. Such a name may equal a node's host name only if it resolves to that
+/// node alone.
 void check_hostnames(Fields& fields, NodeId nodes, const ProgramConfig& programs,
                      std::vector<InputProblem>& problems) {
   constexpr std::size_t kMaxBytes = 64;  // The limit of Linux.
@@ -164,8 +165,8 @@ ValueType<std::string> restart_policy() {
           }};
 }
 
-/// The table form also accepts public networks, because Compose files use them. This is safe, since no packet
-/// leaves the virtual network.
+/// A subnet that is written as a string must be private. One that is written as { network, skip } may also be
+/// public, because Compose files use such networks. This is safe, since no packet leaves the virtual network.
 ValueType<Subnet> private_subnet() {
   const std::string allowed =
       R"(a private network of IPv4 with a prefix of at most 30 bits, such as "10.0.0.0/24"; or any network without its first addresses, such as { network = "10.0.0.0/24", skip = 1 })";

@@ -29,11 +29,12 @@ std::optional<Subnet> subnet_in(std::string_view text);
 /// The type for a single value of `type`, or a list of `min` to 100 such values.
 ValueType<std::vector<std::string>> one_or_more(const ValueType<std::string>& type, std::size_t min = 1);
 
-/// Reads the deployment keys that a group may override: `hostname`, `member`, `after`, `restart` and
-/// `private`.
+/// Reads the keys that say how a server is deployed, and that a [[nodes.group]] may override: `hostname`,
+/// `member`, `after`, `restart` and `private`.
 void read_deployment(Fields& fields, Server& server);
 
-/// Reads `subnet` and `names`, and validates the host names. Call this after the groups have been read.
+/// Reads `subnet` and `names`, and validates the host names. Call this after the [[nodes.group]] tables have
+/// been read.
 void read_addresses(Fields& nodes, const ClusterNames& members, ProgramConfig& programs,
                     std::vector<InputProblem>& problems);
 

@@ -7,8 +7,9 @@
 namespace hearsay::scenario {
 namespace {
 
-/// The recursion of `difference`, which mirrors the rules of `merge`. With `of_sections`, every subtable of
-/// `whole` is compared key by key. With `of_entries`, every subtable is compared as one value.
+/// Returns the keys of `whole` that differ from `base`. It descends into the same subtables that `merge`
+/// (tree.hpp) merges key by key, and compares the others as single values. With `of_sections`, it descends
+/// into every subtable, as at the top level of a file. With `of_entries`, it descends into none.
 Table differing_keys(const Table& whole, const Table& base, bool of_sections, bool of_entries = false) {
   Table own;
   for (const Member& member : whole.members) {

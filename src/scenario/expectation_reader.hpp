@@ -11,8 +11,9 @@
 
 namespace hearsay::scenario {
 
-/// Reads the table in `node`, and appends errors to `problems`. `phases` are the names that `during` may
-/// have. The text of `that` is not parsed here; see `parse_condition`.
+/// Reads the table in `node`, and appends errors to `problems`. `phases` are the allowed values of the key
+/// `during`, which restricts an expectation to a part of the run. The condition in the key `that` is not
+/// parsed here; see `parse_condition`.
 Expectation read_expectation(Node& node, const std::vector<std::string>& phases,
                              std::vector<InputProblem>& problems);
 

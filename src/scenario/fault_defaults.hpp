@@ -1,7 +1,8 @@
 #pragma once
 
-// Writes the defaults of `state` and `protocol` into the faults of a saved scenario, so that the file keeps
-// its meaning if a later release changes them.
+// Writes the default values of two keys of [[fault]] into a saved scenario, so that the file keeps its
+// meaning if a later release changes those defaults. The keys are `state` (whether a killed node keeps its
+// data) and `protocol` (which traffic the fault hits).
 
 #include "scenario/tree.hpp"
 
@@ -11,8 +12,8 @@ namespace hearsay::scenario {
 /// the key is missing. A fault that drops responses gets the protocol "http".
 void spell_out_faults(Table& tree, const char* state, const char* protocol);
 
-/// Returns `tree` with the current `format`, and with the current defaults of `state` and `protocol` written
-/// out.
+/// Returns `tree` as it is saved: with the key `format` set to the current version of the file format, and
+/// with the current defaults of `state` and `protocol` written out.
 Table as_saved(Table tree);
 
 }  // namespace hearsay::scenario

@@ -23,11 +23,14 @@ struct FaultKind {
   Declaration declaration;
   /// Whether the fault acts on messages. A fault on nodes has a parameter `nodes` instead of `from` and `to`.
   bool on_messages;
-  /// Whether the fault takes `for` and `until`. An instantaneous fault takes only `at` and `every`.
+  /// Whether the fault lasts for a time, and so takes `for` and `until`. Otherwise it is *momentary*: it acts
+  /// at one instant, and takes only `at` and `every`.
   bool lasting;
   /// For a fault on messages: whether it takes `from` and `to`, rather than `between`.
   bool on_links = true;
-  std::vector<std::string_view> ramps = {};  ///< The share and duration parameters that `ramp` can vary.
+  /// The parameters that the key `ramp` can change gradually while the fault is active. Each is a fraction or
+  /// a duration.
+  std::vector<std::string_view> ramps = {};
 
   /// Returns the conflicts in a fault whose keys are valid individually. Null if the kind can have none.
   std::vector<ParameterConflict> (*check)(const Fault& fault) = nullptr;
@@ -35,12 +38,13 @@ struct FaultKind {
   Effect effect = Effect::drops;
   bool is_uniform = false;  ///< Whether each message is treated alike, independently of earlier messages.
 
-  /// A key that makes a fault of a `lasting` kind instantaneous, and the effect that the fault then has. The
-  /// key is empty if the kind has none.
+  /// A key that makes a fault of a `lasting` kind momentary, and the effect that the fault then has. The key
+  /// is empty if the kind has none.
   std::string_view momentary_with = {};
   Effect momentary_effect = Effect::drops;
 
-  /// Computes `Fault::changes_cluster`. Null means false.
+  /// Returns whether `fault` changes the cluster more than a plain kill, a pause or a clock fault does, as a
+  /// join does. The result is stored in `Fault::changes_cluster`. Null means false.
   bool (*changes_cluster)(const Fault& fault) = nullptr;
 
   /// Derives the traits from a fault's parameters. It must tolerate missing parameters, because it is also
@@ -50,8 +54,8 @@ struct FaultKind {
   std::string_view name() const { return declaration.name; }
 };
 
-/// A helper for `FaultKind::check`. Returns a conflict unless exactly one of `parameters` is set, as a value
-/// or as a ramp.
+/// A helper for `FaultKind::check`. Returns a conflict unless exactly one of `parameters` is set, either
+/// directly or through the fault's key `ramp`.
 std::vector<ParameterConflict> exactly_one_of(const Fault& fault,
                                               const std::vector<std::string_view>& parameters);
 

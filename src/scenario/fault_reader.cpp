@@ -90,9 +90,10 @@ class FaultReader {
       problems_.push_back({fault_.where, fmt::format("{} {}", title_, misfit.why), misfit.allowed});
   }
 
-  /// Rejects a fault that is named like the phase "warmup" or "settle", since `during` would be ambiguous.
-  /// The name of the fault's own kind is always allowed, because it is the default. That is harmless for the
-  /// kind "settle", because a scenario with such a fault cannot use `during`.
+  /// Rejects a fault that is called "warmup" or "settle" if [run] defines a phase with that name. The key
+  /// `during` of an expectation names a phase or a fault, and would be ambiguous. A fault may always have the
+  /// name of its own kind, because that is the default. For the fault kind "settle" this is harmless, because
+  /// a scenario with such a fault cannot use `during`.
   void refuse_names_of_phases() {
     const bool warmup = fault_.name == kWarmup && context_.schedule.opens > 0;
     const bool settle = fault_.name == kSettle && context_.schedule.closes != kNever;
@@ -100,7 +101,8 @@ class FaultReader {
       fields_.refuse(*fields_.find("name"), "is already the name of a phase in [run]", "another name");
   }
 
-  /// Reads `ramp`. Call this before `read_parameters`, which rejects a value for the ramped parameter.
+  /// Reads the key `ramp`, which changes one parameter gradually over time. Call this before
+  /// `read_parameters`, which rejects a constant value for that parameter.
   void find_ramp(const FaultKind& kind) {
     if (table_.find("ramp") == nullptr) return;
     if (kind.ramps.empty())

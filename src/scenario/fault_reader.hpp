@@ -19,7 +19,8 @@ struct FaultContext {
   RunSchedule schedule;
 };
 
-/// Returns the value of `ClusterNames::roles` for `programs`.
+/// Returns the name of each role in [nodes.roles], such as "replica", and whether the role's pattern captures
+/// a related node, such as the replica's primary. This is the value of `ClusterNames::roles`.
 std::map<std::string, bool, std::less<>> roles_of(const ProgramConfig& programs);
 
 /// Gives each unnamed fault a unique name after its kind: "drop", "drop 2" and so on.

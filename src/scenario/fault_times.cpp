@@ -6,7 +6,8 @@
 namespace hearsay::scenario {
 namespace {
 
-/// Returns how many nodes a selector names. For a role or a random group, that is an upper bound.
+/// Returns how many of the cluster's `nodes` a selector picks. If that is known only during the run, as for a
+/// role or a named set of random nodes, returns an upper bound.
 NodeId count_selected(const Selector& selector, NodeId nodes) {
   if (selector.count > 0) return selector.count;
   if (selector.kind == Selector::Kind::share)
@@ -17,8 +18,9 @@ NodeId count_selected(const Selector& selector, NodeId nodes) {
   return count;
 }
 
-/// Returns the time from the start of the first turn to the start of the last. `waits` is the extra time per
-/// turn, beyond the downtime and the gap.
+/// For a rolling fault, which takes down `turns` nodes one after the other, returns the time from when the
+/// first goes down until the last does. Returns 0 for other faults. `waits` is the extra time per node,
+/// beyond its downtime and the pause before the next node (`FaultTraits::gap`).
 Duration time_to_last_turn(const Fault& fault, std::int64_t turns, Duration waits = 0) {
   const std::optional<Duration> gap = fault.traits().gap;
   return gap ? (turns - 1) * (longest_downtime(fault).value_or(0) + *gap + waits) : 0;

@@ -19,7 +19,7 @@ struct FaultTraits {
   std::span<const PartitionSides> sides = {};  ///< The pairs of sides between which all links are cut.
   bool is_one_way = false;                     ///< Whether only messages from side `a` to side `b` are cut.
 
-  // The effect on messages. A parameter that is ramped has no value here.
+  // The effect on messages. A parameter that the key `ramp` changes over time has no value here.
   std::optional<double> probability = {};
   const DurationModel* delay = nullptr;
   bool spares_requests = false;
@@ -28,7 +28,8 @@ struct FaultTraits {
   // How the fault takes nodes down.
   /// The time until a node restarts. Not set if the nodes stay down, or if the time is ramped.
   std::optional<DurationModel> downtime = {};
-  /// The name of the parameter that holds `downtime`.
+  /// The name of the parameter that holds `downtime`. It must be a `ParameterType::duration_range` parameter,
+  /// because stretch.cpp overwrites it with a `DurationModel`.
   std::string_view downtime_key = {};
   std::optional<Duration> grace = {};  ///< The time that nodes get to shut down gracefully, if any.
   bool wipes = false;
@@ -36,10 +37,11 @@ struct FaultTraits {
   const std::string* command = nullptr;  ///< The command that nodes run after the restart, as in an upgrade.
 
   // How the fault is distributed over time.
-  std::optional<Duration> gap = {};  ///< For a rolling fault, the pause between one node and the next.
-  bool waits_for_ready = false;      ///< Whether `gap` starts only when the previous node is ready.
-  bool strikes_at_random = false;    ///< Whether single nodes go down at random times in the window.
-  bool repeats_per_node = false;     ///< Whether each repetition of the window affects the next node.
+  /// For a fault that takes nodes down one after the other, the pause between one node and the next.
+  std::optional<Duration> gap = {};
+  bool waits_for_ready = false;    ///< Whether `gap` starts only when the previous node is ready.
+  bool strikes_at_random = false;  ///< Whether single nodes go down at random times in the window.
+  bool repeats_per_node = false;   ///< Whether each repetition of the window affects the next node.
 };
 
 }  // namespace hearsay::scenario

@@ -10,8 +10,8 @@
 namespace hearsay::scenario {
 namespace {
 
-/// Returns the full path of `key` if it belongs in a table other than the one that `label` names. Otherwise
-/// returns an empty string.
+/// If `key` is a common key that belongs in another table than the one that `label` names, returns its full
+/// path, such as "gossip.fanout" for "fanout". Otherwise returns an empty string.
 std::string_view elsewhere(std::string_view key, std::string_view label) {
   const std::string_view path = full_key(key);
   const std::string table = fmt::format("[{}]", path.substr(0, path.find('.')));
@@ -47,7 +47,8 @@ void Fields::finish() const {
   std::vector<std::string_view> meant;
   for (const Member& member : table_.members) {
     if (is_known(member.key) || std::ranges::contains(ignored_, member.key)) continue;
-    // Stops early, but only after this table has added a problem.
+    // Skips the remaining keys if there are already more errors than are shown. This table still reports its
+    // first unknown key.
     if (problems_.size() > kMaxProblems && !meant.empty()) return;
     const std::string_view name = alias_target(member.key, known_);
     if (accepts_others_ && !std::ranges::contains(missing_, name, &Missing::key)) continue;

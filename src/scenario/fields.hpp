@@ -31,7 +31,8 @@ class Fields {
   Member* take(const DeclaredKey& key);
 
   /// Sets `into` if the key has a valid value, and reports an invalid value. Returns whether `into` was set.
-  /// If the value is valid only in another spelling, that spelling replaces it in the table.
+  /// A value that is valid only after normalization, such as "DROP" for "drop", is replaced in the table by
+  /// its normalized form.
   template <typename T, typename Into>
   bool read(const TypedKey<T>& key, Into& into, const KeyContext& context = {}) {
     return take(key) != nullptr && read_as(key, key.type(context), into);
@@ -61,8 +62,9 @@ class Fields {
   /// Accepts `key` without making it known, so `finish` neither reports it nor suggests it.
   void ignore(std::string_view key) { ignored_.push_back(key); }
 
-  /// Stops `finish` from reporting unknown keys, except aliases of a missing key. Use this when an earlier
-  /// error, such as an invalid `kind`, leaves the set of valid keys unknown.
+  /// Stops `finish` from reporting unknown keys, except for a synonym of a required key that is missing, such
+  /// as `type` for `kind`. Use this when an earlier error, such as an invalid `kind`, leaves the set of valid
+  /// keys unknown.
   void accept_others() { accepts_others_ = true; }
 
   /// Reports every unknown key, and every required key that is missing, unless one of the unknown keys looks

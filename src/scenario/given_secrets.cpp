@@ -114,8 +114,9 @@ bool is_used_as_secret(const SecretSite& value, const std::vector<SecretSite>& a
   });
 }
 
-/// Adds `secret` to `named` unless it is there already. The name comes from the key: API_TOKEN if the secret
-/// is the whole value, or DB_URL_SECRET if it is a part.
+/// Gives `secret` a name for its reference "<secret:NAME>", and adds it to `named`, unless it is there
+/// already. The name comes from the key at which the secret was found: API_TOKEN if the secret is the whole
+/// value, or DB_URL_SECRET if it is a part.
 void name_secret(const SecretSite& spot, const std::string& secret, const Table& tree, NamedSecrets& named) {
   for (const auto& [name, value] : named)
     if (value == secret && can_name_secret(tree, name)) return;
@@ -130,9 +131,9 @@ void name_secret(const SecretSite& spot, const std::string& secret, const Table&
   named[name] = secret;
 }
 
-/// Replaces the `named` secrets in `spot` with references, and returns whether there were any. A short secret
-/// may also be an ordinary word. So it is replaced only if it is the whole value, if it is a whole word with
-/// a digit, or if its context marks it as a secret.
+/// Replaces each secret of `named` in `spot` with its reference "<secret:NAME>", and returns whether there
+/// were any. A short secret may also be an ordinary word. So it is replaced only if it is the whole value, if
+/// it is a whole word with a digit, or if its context marks it as a secret.
 bool conceal_site(const SecretSite& spot, const Table& tree, NamedSecrets named) {
   std::erase_if(named, [&](const auto& each) {
     const std::string& secret = each.second;
@@ -166,7 +167,8 @@ NamedSecrets long_secrets_of_environment(const Table& tree) {
   return all;
 }
 
-/// Returns `setting` with its secrets concealed, and adds them to `named`.
+/// Returns `setting` with each secret replaced by a reference "<secret:NAME>", and adds those secrets to
+/// `named`.
 std::string conceal_setting(const std::string& setting, NamedSecrets& named) {
   static const Pattern part(R"([^.\s]+)");
   const std::string key = setting.substr(0, setting.find('='));
@@ -187,8 +189,9 @@ std::string conceal_setting(const std::string& setting, NamedSecrets& named) {
   return has_secret ? key + '=' + (is_bare ? value->text() : toml_value(*value)) : setting;
 }
 
-/// Conceals `secrets` in `setting`, and names each reference after a checksum of its secret. So rows of
-/// --vary with different secrets stay different. The checksum has only 16 bits, too few to confirm a guess.
+/// Replaces each of `secrets` in `setting` with a reference that is named after the secret's checksum, such
+/// as "<secret:SECRET_1A2B>". So values of --vary that differ only in a secret stay different. The checksum
+/// has only 16 bits, too few to confirm a guess of the secret.
 std::string with_checksums(const std::string& setting, const NamedSecrets& secrets) {
   const std::size_t equals = setting.find('=');
   if (equals == std::string::npos ||
@@ -229,7 +232,7 @@ void take_given_secrets(Table& tree) {
   const NamedSecrets of_environment = long_secrets_of_environment(tree);
   const std::scoped_lock lock(secrets_of_process().mutex);
   NamedSecrets& named = secrets_of_process().all;
-  // Loads existing references first, so that no new secret takes their names.
+  // Looks up the secrets to which `tree` already refers, so that no new secret takes one of their names.
   for (const std::string& name : unlisted_references(tree)) unlisted_secret(name);
   for (const SecretSite& spot : all) {
     if (!is_setting(spot.node->where)) continue;
@@ -240,7 +243,7 @@ void take_given_secrets(Table& tree) {
   }
   for (const SecretSite& spot : all)
     if (is_setting(spot.node->where)) conceal_site(spot, tree, named);
-  // An error message may quote a secret.
+  // Has the secrets masked in all output, since an error message may quote one.
   register_secrets(std::views::values(named) | std::ranges::to<std::vector>());
 }
 

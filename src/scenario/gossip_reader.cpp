@@ -23,7 +23,8 @@ const Named* find(const std::vector<Named>& all, std::string_view name) {
 /// Returns `text` trimmed and in lower case, as the names of protocols and presets are.
 std::string word_in(const Text& text) { return lower_case(trimmed(text.text)); }
 
-/// Returns `parameter` with its default overridden by `preset`, which may be null.
+/// Returns `parameter` with its default overridden by `preset`, which may be null. A preset is a protocol
+/// with defaults that imitate a known program. The key `like` selects one.
 Parameter as_in(const Preset* preset, Parameter parameter) {
   if (preset == nullptr) return parameter;
   for (const auto& [name, value] : preset->parameters)
@@ -45,8 +46,9 @@ Table* gossip_in(Table& tree) {
   return member != nullptr ? std::get_if<Table>(&member->node.value) : nullptr;
 }
 
-/// Removes each key of `gossip` that satisfies `is_old` and does not apply to the protocol or preset which
-/// `later` selects.
+/// Removes the keys of `gossip` that no longer apply once the table `later` overrides it. If `later` selects
+/// a protocol, those are the keys that the protocol does not declare. If it selects a preset, they are all
+/// keys. Only keys that satisfy `is_old` are removed.
 template <typename IsOld>
 void drop_inapplicable_parameters(Table& gossip, const Table& later, const Registry& known, IsOld is_old) {
   const auto name = later.find_text("protocol");

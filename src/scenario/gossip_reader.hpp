@@ -1,6 +1,7 @@
 #pragma once
 
-// Reads [gossip]: a protocol or a preset, and the parameters that the protocol declares.
+// Reads [gossip]: a built-in protocol and its parameters. Instead of a protocol, the key `like` may select a
+// *preset*: a protocol with defaults that imitate a known program.
 
 #include "scenario/fields.hpp"
 #include "scenario/reader.hpp"
@@ -15,8 +16,8 @@ GossipConfig read_gossip(Fields fields, const Registry& known, const ClusterName
 /// protocol, those are the parameters that it does not declare. For a preset, they are all parameters.
 void drop_inapplicable_parameters(Table& tree, const Registry& known);
 
-/// Removes such parameters from `base`, if `over`, which will be merged over `base`, selects a protocol or
-/// another preset.
+/// Removes the parameters that no longer apply from [gossip] in `base`, if `over` selects a protocol or a
+/// different preset. `over` is the file that will be merged over `base`.
 void drop_inapplicable_parameters(Table& base, Table& over, const Registry& known);
 
 }  // namespace hearsay::scenario

@@ -86,7 +86,8 @@ class GroupsReader {
         return each.key != "nodes" && each.key != "command";
       });
     });
-    // Each group would repeat the errors of [nodes].
+    // Stops if [nodes] has errors. Each group inherits the keys of [nodes], and would report those errors
+    // again.
     if (programs_.groups_differ && !problems_.empty()) return;
     for (Node& node : all) programs_.groups_differ ? read_group(node) : read_command(node);
     if (!programs_.server) return;
@@ -127,7 +128,8 @@ class GroupsReader {
     for (const Member& each : own.members)
       if (!fields.is_known(each.key) && nodes_.is_known(each.key))
         fields.refuse(each, "cannot differ between nodes; write it in [nodes]");
-      // `merged_with_group` drops a false key. Restoring it lets `finish` report it.
+      // `merged_with_group` has dropped the key if its value is `false`. Putting it back lets `finish` report
+      // it as unknown.
       else if (!fields.is_known(each.key))
         merged.put(each);
     for (const std::string_view key : nodes_.known()) fields.ignore(key);
@@ -170,8 +172,9 @@ class GroupsReader {
     programs_.names.emplace(group.name, own);
   }
 
-  /// Resolves the start order, and checks it for cycles. A group without its own `after` inherits that of
-  /// [nodes], unless [nodes] waits for this group.
+  /// Checks the keys `after`, which list the groups that must be ready before a node starts, for unknown
+  /// names and cycles. A group without its own `after` inherits that of [nodes], unless the group is among
+  /// those that [nodes] waits for.
   void order(std::span<const Node> tables) {
     const std::vector<std::string>& of_others = programs_.server.value().after;
     std::set<const Group*> awaited;
@@ -215,7 +218,8 @@ class GroupsReader {
   std::vector<InputProblem>& problems_;
 };
 
-/// If groups differ, sets `programs.server` to the union of the requests of all nodes.
+/// If the groups override more than `command`, sets `programs.server` to the union of the requests of all
+/// nodes.
 void merge_group_requests(ProgramConfig& programs, NodeId nodes) {
   if (!programs.ungrouped) return;
   Server all = {.port = programs.ungrouped->port, .one_host = programs.ungrouped->one_host};

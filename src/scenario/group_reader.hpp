@@ -1,6 +1,7 @@
 #pragma once
 
-// Reads [[nodes.group]]. A group's keys are merged over those of [nodes], and the same code reads both.
+// Reads [[nodes.group]], which overrides keys of [nodes] for some of the nodes. A group's keys are merged
+// over those of [nodes], and the same code reads both.
 
 #include <vector>
 
@@ -14,7 +15,8 @@ namespace hearsay::scenario {
 Group read_service(Fields& fields, bool has_image, std::vector<InputProblem>& problems);
 
 /// Reads the groups in `table`, which is [nodes]. `programs` must already hold the other keys of [nodes].
-/// Each group's name becomes a DNS name in `programs`, and a selector name in `members`.
+/// Each group's name is added to `programs` as a DNS name, and to `members` as a name by which faults can
+/// select the group's nodes.
 void read_node_groups(Fields& nodes, const Table& table, ClusterNames& members, ProgramConfig& programs,
                       std::vector<InputProblem>& problems);
 

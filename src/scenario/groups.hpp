@@ -14,8 +14,8 @@ namespace hearsay::scenario {
 /// Whether the non-random selector `fixed` includes `node`.
 bool selects(const Selector& fixed, NodeId node);
 
-/// Returns the group of `node`. Returns null if it belongs to no group, or if groups differ only in their
-/// commands.
+/// Returns the [[nodes.group]] of `node`. Returns null if it belongs to no group, or if no group overrides
+/// more than `command`.
 const Group* group_of(const ProgramConfig& programs, NodeId node);
 
 /// Returns the effective server configuration of `node`. The programs must be servers.
@@ -41,7 +41,8 @@ bool has_jobs(const ProgramConfig& programs);
 /// leaves fewer than two, returns all `nodes`.
 std::vector<NodeId> targets_among(const ProgramConfig& programs, NodeId nodes);
 
-/// Returns the result of `targets_among`, grouped by `cluster_of`. The main cluster has the empty name.
+/// Returns the result of `targets_among`, split by cluster name. The containers of a Compose file may form
+/// secondary clusters (see `cluster_of`). The main cluster has the empty name.
 std::map<std::string, std::vector<NodeId>> clusters_among(const ProgramConfig& programs, NodeId nodes);
 
 /// Returns "node 3" or "nodes 1, 2". For a container, the service name is added: "node 3 (web)".
@@ -61,8 +62,9 @@ std::string hostname_of(const ProgramConfig& programs, NodeId node);
 /// Returns the DNS names that resolve to this node alone. The first is its host name.
 std::vector<std::string> own_names_of(const ProgramConfig& programs, NodeId node);
 
-/// Whether `request` is sent to `node`. The node's server must have the request, and `counts(node)` must be
-/// true. With `on = "first"`, the node must also be the first such node.
+/// Whether `request` is sent to `node`. The node's server must have the request, and the caller's predicate
+/// `counts(node)` must be true. If the request has `on = "first"`, it goes only to the lowest node that meets
+/// both conditions.
 bool is_asked(const ProgramConfig& programs, std::optional<RequestSpec> Server::* request, NodeId node,
               auto counts) {
   const std::optional<RequestSpec>& own = server_of(programs, node).*request;
@@ -79,8 +81,9 @@ struct NodeRequirements {
   bool reports_members = true;
   bool holds_versions = true;
   bool takes_writes = true;
-  /// The lowest node with the same `agree` request, which identifies the set of nodes that must agree.
-  /// `kInitiator` if this node has no such request.
+  /// Nodes with the same `agree` request must eventually give the same response to it. This is the lowest
+  /// node with the same request as this one, and so identifies that set of nodes. `kInitiator` if this node
+  /// has no such request.
   NodeId agrees_with = 0;
 };
 

@@ -10,8 +10,8 @@ namespace hearsay::scenario {
 /// = []` also disables inheritance. Throws `InputError`.
 bool take_inherit_expect(Table& own);
 
-/// Prepends the expectations of `base` to those of `own`, except where `own` has one on the same metric,
-/// field and phase.
+/// Prepends the expectations of `base` to those of `own`. Skips each one for which `own` has an expectation
+/// on the same quantity, such as `commit_latency.max`, and the same part of the run (`during`).
 void inherit_expectations(const Table& base, Table& own);
 
 }  // namespace hearsay::scenario

@@ -28,8 +28,10 @@ enum class KeyRole : std::uint8_t {
   /// metrics exist.
   semantics,
   operation,  ///< The key says how Hearsay sets up, inspects and stops a node.
-  start,      ///< The key affects how a node starts, in a way that its command line cannot express.
-  setting,    ///< The key is part of a node's command, or a parameter of a built-in protocol.
+  /// The key affects how a node starts, but is not part of its command. Examples are `image`, `files` and
+  /// `hostname`.
+  start,
+  setting,  ///< The key is part of a node's command, or a parameter of a built-in protocol.
 };
 
 /// Returns the role of a key in the format of `keys_of`, such as "nodes.write.http". An unknown key is

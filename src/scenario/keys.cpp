@@ -64,7 +64,8 @@ std::map<std::string, std::string> keys_of(const Table& tree) {
 std::map<std::string, std::string> keys_of(const std::filesystem::path& path, const Registry& known,
                                            const std::vector<std::string>& settings) {
   std::vector<InputProblem> problems;
-  // Baselines also record the parameters that a change of protocol would drop. A registry without protocols
+  // When a file selects another gossip protocol, `load` normally drops the inherited parameters that no
+  // longer apply. Baselines record those parameters too, so this passes a registry without protocols, which
   // makes `load` keep them.
   Registry servers;
   servers.describe_server = known.describe_server;

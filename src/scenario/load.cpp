@@ -74,7 +74,8 @@ std::optional<Extension> take_extension(Table& tree) {
   return extension;
 }
 
-/// Validates `format`. Each file of an `extends` chain has its own format, so this runs before the merge.
+/// Validates the key `format`, the version of the file format. Each file of an `extends` chain has its own
+/// version, so this runs before the merge.
 void check_format(const Table& tree) {
   const Member* const member = tree.find("format");
   if (member == nullptr) return;
@@ -124,8 +125,9 @@ class ChainLoader {
     const bool is_old = has_first_format(path, text, tree);
     if (!is_old) notify(path, notice_on_age(tree, false));
     if (is_old) upgrade_own_keys(tree);
-    // If a format 1 file extends this one, its old defaults must not apply to a file that declares its own
-    // `format`.
+    // A file with format 1, that of early releases, gets the defaults of those releases after the merge. If
+    // it extends this file, and this file declares its own `format`, the old defaults must not apply to this
+    // file's faults. `as_saved` prevents that by writing out the current ones.
     const bool keeps_its_defaults = has_old_format_in_chain_ && tree.find("format") != nullptr;
     has_old_format_in_chain_ |= is_old;
     const bool inherits_expect = take_inherit_expect(tree);
@@ -169,8 +171,8 @@ class ChainLoader {
       known_.notify(printable(fmt::format("notice: {} {}.", path.string(), notice)));
   }
 
-  /// Moves the key `services` from `tree` into `services_`. Entries from extending files, which were loaded
-  /// earlier, take precedence.
+  /// Moves the key `services`, which overrides services of a Compose file, from `tree` into `services_`.
+  /// Overrides from the files that extend `tree` were loaded earlier, and take precedence.
   void take_services(Table& tree) {
     const Member* const member = tree.find("services");
     if (member == nullptr) return;

@@ -20,7 +20,8 @@ struct LoadedFiles {
 };
 
 /// Parses the file at `path`, and merges it over the chain of files that it extends. An extended file's
-/// `name` is ignored, and so are its parameters for a different protocol.
+/// `name` is ignored, and so are its [gossip] parameters if they do not apply to the protocol that the
+/// extending file selects.
 ///
 /// Throws `InputError` if a file is unreadable, not a regular file, larger than 256 MiB or not TOML, and if
 /// the chain has a cycle or more than 8 files.

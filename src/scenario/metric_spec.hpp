@@ -34,7 +34,8 @@ struct MetricSpec {
   enum class TimelineKind : std::uint8_t { version, moment, members, usage };
 
   std::string_view name;  ///< The name in expectations. It is stored with results, so it must never change.
-  /// A one-line description for the reference. Empty for a helper of another metric.
+  /// A one-line description for the reference manual. Empty for an internal metric that only serves to
+  /// evaluate another one.
   std::string_view meaning;
   std::string_view plain = {};  ///< The readable name that reports show, such as "failure detection time".
   Unit unit = Unit::count;
@@ -51,8 +52,8 @@ struct MetricSpec {
   /// The title of a finding. {node} and {version} are filled in from the finding.
   std::string_view title = {};
 
-  /// The words before and after the count in a summary. With the `breach` "nodes lack" and the `item`
-  /// "write", a count of 3 gives "nodes lack 3 writes".
+  /// The wording of a summary: `breach` precedes the count of findings, and `item` is the noun that follows
+  /// it. With "nodes lack" and "write", a count of 3 gives "nodes lack 3 writes".
   std::string_view breach = {};
   std::string_view item = "violation";
 
@@ -60,7 +61,8 @@ struct MetricSpec {
   /// The heading of the metric's table column. Without one, the metric appears only in JSON and in lists of
   /// changes.
   std::string_view label = {};
-  /// The phrase in a result row of `try`, such as "failure detected" or "false positive".
+  /// The phrase for this metric in the line that `try` prints for a test, such as "failure detected" or
+  /// "false positive".
   std::string_view in_test_row = {};
   std::string_view each = {};  ///< For a time, the event that starts each measurement, such as "death".
   /// The reason to show if a run has no observation, such as "no node joined late".
@@ -73,34 +75,38 @@ struct MetricSpec {
 
   std::string_view word = {};  ///< A shorthand for the expectation that the metric is 0, such as "converged".
   bool is_traffic = false;     ///< Whether the metric counts traffic. Comparisons then use its mean.
-  /// Whether the metric counts traffic over a period (`per`) whose length depends on the program.
+  /// Whether the metric counts traffic over a period (`per`) whose length depends on the program's behavior,
+  /// so that the count grows with that length.
   bool grows_with_run = false;
   /// The unit of a traffic metric: "packets", "bytes" or "connections".
   std::string_view counted = "packets";
-  int rank = 0;  ///< The order in which a narrow table drops columns, highest first. 0 means never.
+  /// The order in which a table that is too wide drops the columns of metrics, highest first. 0 means never.
+  int rank = 0;
 
-  /// A cause of growth that a comparison tolerates. `net` names a helper metric with the same measurement,
-  /// but without the contribution of that cause.
+  /// A harmless reason why the metric may grow, which a comparison of two builds tolerates. With
+  /// `timer_phase`, a slow timer happened to fire within the measured period. With `short_pause`, a node was
+  /// paused only briefly. `net` names a second metric that measures the same thing without the contribution
+  /// of that reason.
   enum class Cause : std::uint8_t { none, timer_phase, short_pause } harmless = Cause::none;
   std::string_view net = {};
   /// Whether the time is measured from a node's start, not from when it is ready.
   bool includes_start = false;
 
-  /// Whether the check applies without any key in the description. Its default expectation then counts only
-  /// in runs that can evaluate it.
+  /// Whether the check is enabled automatically, without a key in the description. The default expectation
+  /// that the metric is 0 is then skipped in runs that cannot evaluate it.
   bool is_optional = false;
 
   /// Whether the check applies only because a key in the description enables it. Some run must then evaluate
   /// it, as if the user had written the expectation.
   bool is_requested = false;
 
-  /// Whether many different bugs cause the same finding. Its signature then also says whether the finding
-  /// needs a fault.
+  /// Whether the finding is a general symptom that many different bugs can cause. To tell such bugs apart,
+  /// its signature also says whether the finding occurs only with a fault.
   bool is_symptom = false;
 
-  /// Whether the metric evaluates the state of the cluster, such as its data or its membership views. A run
-  /// of `try` has a verdict only if it has measured at least one `seen` or `asked` metric, and has left no
-  /// `asked` metric unevaluated. A metric is `asked` if a key in the description enables it.
+  /// Whether the metric evaluates the state of the cluster, such as its data or its membership views. If so,
+  /// it is `asked` if a key in the description enables it, and otherwise `seen`. A run of `try` has a verdict
+  /// only if it has measured at least one `seen` or `asked` metric, and has evaluated every `asked` one.
   enum class State : std::uint8_t { none, seen, asked } state = State::none;
 
   /// Returns the text of the expectation that the metric is 0.

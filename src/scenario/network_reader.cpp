@@ -11,7 +11,8 @@ namespace {
 
 constexpr std::size_t kMaxLatencyGroups = 100;
 
-/// Adds one group for each pair of sides of a [[network.group]].
+/// Reads one [[network.group]], which sets the latency between two sets of nodes. Its key `between` may list
+/// several pairs of such sets, and each pair adds one entry to `groups`.
 void read_group(Node& node, const ClusterNames& members, std::vector<LatencyGroup>& groups,
                 std::vector<InputProblem>& problems) {
   Fields fields(std::get<Table>(node.value), node.where, " in [[network.group]]", problems);

@@ -17,7 +17,8 @@
 namespace hearsay::scenario {
 namespace {
 
-/// Whether a bug that had this signature in releases up to 0.11 may have a more severe signature now.
+/// Whether a bug that had this signature in releases up to 0.11 may now be reported under another signature,
+/// that of a more severe finding.
 bool may_be_renamed(std::string_view signature) {
   constexpr std::array kKinds = {"no-catch-up", "not-synced", "endless-exchange", "never-seen-dead",
                                  "comes-back"};
@@ -77,7 +78,9 @@ void upgrade_own_keys(Table& tree) {
   }
 }
 
-/// The old descriptions of known servers did not set `durable`, so an inherited value is reset to true.
+/// Writes the defaults of format 1 into `tree`, wherever they differ from the current ones. In those
+/// releases, the descriptions of known servers did not set `durable`, so a value that is inherited from one
+/// is reset to true.
 void upgrade_defaults(Table& tree) {
   constexpr std::int64_t kWrites = 10;
   tree.set("format", kFormatOfScenarios);
@@ -109,7 +112,8 @@ std::string upgraded_text(const std::string& text, const std::string& file,
   return to_toml(tree);
 }
 
-/// Releases after 0.7 write an `absent` expectation into each kept test.
+/// A test that `hearsay keep` saved has `exact_seed`. Releases after 0.7 also write an `absent` expectation
+/// into it, so a test without one is older.
 bool is_kept_by_release_07(const Table& tree, const Scenario& read) {
   return tree["run"].table().find("exact_seed") != nullptr && !is_regression_test(read);
 }

@@ -26,9 +26,10 @@ std::string notice_on_age(const Table& tree, bool is_old);
 void upgrade_own_keys(Table& tree);
 void upgrade_defaults(Table& tree);
 
-/// Upgrades a complete scenario that is embedded in stored results: a result store, the output of a shard, or
-/// the record of nightly searches. `settings` are those of the result's row. They may add the fault of
-/// --loss, which needs the upgrade, too.
+/// Returns `text` upgraded to the current format. It is a complete scenario that is embedded in stored
+/// results: the store of a sweep, the output of a shard, or the history of nightly searches. `settings` are
+/// the --set values with which the result was produced. They matter because the one from --loss adds a drop
+/// fault, which needs the upgrade, too.
 std::string upgraded_text(const std::string& text, const std::string& file,
                           std::vector<std::string> settings = {});
 

@@ -17,9 +17,9 @@ struct Phase {
   Window window;
 };
 
-/// Returns the phases "warmup" and "settle", if the scenario has them, and one phase per fault. A fault's
-/// phase has the fault's name and window. If the fault kills nodes, the phase lasts for their longest
-/// possible downtime.
+/// Returns the phases of a run: "warmup" at its start and "settle" at its end, if [run] sets them, and one
+/// phase per fault. A fault's phase has the fault's name and window. If the fault kills nodes, the phase
+/// lasts for their longest possible downtime.
 std::vector<Phase> phases(const Scenario& scenario);
 
 }  // namespace hearsay::scenario

@@ -129,8 +129,9 @@ class Filler {
     add(text, node);
   }
 
-  // Whether `braces` is a {founder:…} or {joiner:…} with several words. {peer} then repeats only a word
-  // inside it.
+  // Whether `braces` is a {founder:TEXT} or {joiner:TEXT} whose TEXT has several words. These two expand to
+  // TEXT only at the bootstrap node's first start, or only at all other starts. A {peer} in such a TEXT
+  // repeats only the word around it, not the whole placeholder.
   static bool has_multiple_words(const Braces& braces) {
     return (braces.word == kFounder || braces.word == kJoiner) && braces.text &&
            braces.text->find_first_of(" \t\r\n") != kNowhere;

@@ -21,20 +21,21 @@ std::string name_of_node(NodeId node);
 /// Returns the port on which a node listens.
 std::uint16_t port_of_node(const Server& server, NodeId node);
 
-/// {target} is the second node of `remove` or of an action. An entry of [nodes.values] with this name takes
-/// precedence.
+/// {target} is the node that `remove` or an action is about, as opposed to the node that receives the
+/// request. An entry of [nodes.values] with this name takes precedence.
 inline constexpr std::string_view kTarget = "target";
 
-/// {key} is the key of a map in `write`, `delete` and `read`. An entry of [nodes.values] with this name takes
-/// precedence.
+/// If the server is a key-value map, {key} is the key that `write`, `delete` or `read` accesses. An entry of
+/// [nodes.values] with this name takes precedence.
 inline constexpr std::string_view kKey = "key";
 
-/// {founder:TEXT} gives TEXT only at the first start of the first node, and {joiner:TEXT} at all other
-/// starts.
+/// {founder:TEXT} expands to TEXT only at the first start of the bootstrap node, which creates the cluster.
+/// {joiner:TEXT} expands to TEXT at every other start of any node. Otherwise both are empty.
 inline constexpr std::string_view kFounder = "founder";
 inline constexpr std::string_view kJoiner = "joiner";
 
-/// {identity} is a placeholder only if the description has the request `identity`.
+/// {identity} is the name that a server has generated for itself. It is a placeholder only if the description
+/// has the request `identity`, which queries that name.
 inline constexpr std::string_view kIdentity = "identity";
 
 /// The context from which placeholders get their values.
@@ -64,9 +65,10 @@ struct PlaceholderValues {
 ///    comma, or is given as in {peers(SEPARATOR):TEXT}.
 ///  - {target:TEXT} and {first:TEXT}: TEXT, filled in for that node.
 ///
-/// In {peer}:{port}, the port is that of the peer, and likewise for {first} and {target}. A TEXT for another
-/// node uses the [nodes.values] of that node, but in a list, {dir} stays this node's directory. Lists and
-/// counts include only members. A list that uses {identity} omits the nodes whose identity is not known yet.
+/// In {peer}:{port}, the port is that of the peer, and likewise for {first} and {target}. When TEXT is filled
+/// in for another node, it uses the [nodes.values] of that node. In a list, however, {dir} stays the
+/// directory of `with.node`. Lists and {count} omit the nodes that have `member = false`. A list that uses
+/// {identity} omits the nodes whose identity is not known yet.
 std::string filled(std::string_view text, const PlaceholderValues& with);
 
 /// Like `filled`, for the value in NAME=value.

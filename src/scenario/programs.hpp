@@ -22,7 +22,8 @@ namespace hearsay::scenario {
 /// The maximum number of nodes in a scenario that runs programs.
 inline constexpr NodeId kMaxProcesses = 200;
 
-/// A [[nodes.group]], with all that it inherits from [nodes].
+/// A [[nodes.group]], which overrides keys of [nodes] for some nodes. It also holds all values that it
+/// inherits from [nodes].
 struct Group {
   Selector nodes = {};
   std::string command = {};
@@ -40,7 +41,8 @@ enum class Transport : std::uint8_t {
   packets,  ///< Through sockets. The programs are servers.
 };
 
-/// The workloads of servers, which the reader infers. A server is a map if its `write` has {key}.
+/// The values of `ProgramConfig::workload` for servers, which the reader infers. A server whose `write`
+/// request has the placeholder {key} is a key-value map. Any other server holds a set of versions.
 inline constexpr std::string_view kWorkloadOfServers = "versions";
 inline constexpr std::string_view kWorkloadOfMaps = "map";
 
@@ -65,7 +67,8 @@ struct ProgramConfig {
   Parameters checks = {};             ///< The values of the keys that checks declare.
   bool durable = true;                ///< Whether acknowledged writes must survive a kill or a stop.
   bool is_durable_by_default = true;  ///< Whether the description omits the key `durable`.
-  bool has_silent_log = false;        ///< Whether `forbid` passes even if the nodes log nothing.
+  /// Whether the check for forbidden log lines (the key `forbid`) passes even if the nodes log nothing.
+  bool has_silent_log = false;
   /// Whether a version belongs to the node that acknowledged it, and must disappear everywhere when that node
   /// drops it.
   bool owned = false;
@@ -88,7 +91,8 @@ struct ProgramConfig {
   bool groups_differ = false;
   std::optional<Server> ungrouped = {};  ///< If `groups_differ` is true, the server of the nodes in no group.
   std::optional<Subnet> subnet = {};
-  std::map<std::string, Selector> names = {};  ///< Extra DNS names, in lower case, and their fixed nodes.
+  /// Extra DNS names, in lower case, and the nodes to which each resolves. These nodes are never random.
+  std::map<std::string, Selector> names = {};
 
   /// The absolute path of another checkout, which replaces Hearsay's working directory for the nodes. Only
   /// `check` sets it, to run an older build.
@@ -110,11 +114,15 @@ struct ClientConfig {
   /// The polling interval while waiting for servers to converge. A round also ends once they have stayed
   /// converged for this long.
   std::optional<Duration> recheck = {};
-  bool timed = true;  ///< Whether extra reads measure latency. A Maelstrom program gets them in a second run.
+  /// Whether clients make extra reads to measure how fast writes spread. For a Maelstrom program, they do so
+  /// in a second run of the seed, the *timed run*.
+  bool timed = true;
   std::optional<Duration> precision = {};  ///< The minimum interval between those extra reads of one node.
-  /// The increments of a counter: "small" or "distinct". Empty means distinct only in a timed run.
+  /// The amounts that clients add to a counter: "small" numbers that repeat, or "distinct" powers of two.
+  /// Empty means distinct in the timed run, and otherwise small.
   std::string deltas = {};
-  std::optional<std::uint64_t> budget = {};  ///< The number of work steps after which a run is cut short.
+  /// The amount of work (wakeups and output lines of nodes) after which a run is cut short.
+  std::optional<std::uint64_t> budget = {};
   /// The number of packets or messages after which a run is stopped as a traffic storm.
   std::optional<std::uint64_t> traffic_limit = {};
   bool last_writes = false;            ///< Whether clients write after the faults even if `versions` is 0.

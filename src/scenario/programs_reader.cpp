@@ -34,7 +34,9 @@ void refuse_built_in_keys(Fields& top) {
     top.refuse(*gossip, "cannot be combined with [nodes]: the program decides how it gossips");
 }
 
-/// Reports `owned` unless every `read` is polled. Only a complete response can show that a version is gone.
+/// Reports the key `owned` unless every `read` request is polled (has `every`). With `owned`, a write must
+/// disappear everywhere once the node that accepted it drops it. Only a polled response, which holds the
+/// node's whole state, can show that a write is gone.
 void check_owners(const ProgramConfig& programs, Fields& fields) {
   const Member& owned = *fields.find("owned");
   const auto shows_only_news = [](const Server* each) { return each->read && each->read->every == 0; };
@@ -140,7 +142,8 @@ ProgramConfig read_programs(Fields fields, Fields& top, const Registry& known, C
   fields.read(keys.stop_within, programs.stop_within);
   fields.read(keys.owned, programs.owned);
   fields.read(keys.silent_log, programs.has_silent_log);
-  // Groups come last, because they recognize only those keys of [nodes] that have been read by now.
+  // The [[nodes.group]] tables come last, because their reader recognizes only those keys of [nodes] that
+  // have been read by now.
   read_node_groups(fields, nodes->node.table(), members, programs, problems);
   if (!programs.shared.empty() && has_containers(programs))
     fields.refuse(*fields.find("shared"),

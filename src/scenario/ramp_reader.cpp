@@ -51,7 +51,9 @@ class RampReader {
   }
 
   const FaultKind& kind_;
-  bool from_is_duration_;  // Selects the default parameter if several can be ramped.
+  // Whether `from` is a duration. If `of` is missing, this decides between a duration parameter and a share
+  // parameter.
+  bool from_is_duration_;
   Fields fields_;
   Ramp ramp_;
 };

@@ -1,6 +1,6 @@
 #pragma once
 
-// Reads the key `ramp` of a [[fault]].
+// Reads the key `ramp` of a [[fault]], which changes one of the fault's parameters gradually over time.
 
 #include <optional>
 #include <string>

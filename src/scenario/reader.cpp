@@ -104,8 +104,9 @@ class ScenarioReader {
             fmt::format(" in [{}]", name), problems_};
   }
 
-  /// Chooses the default number of writes so that they cover all faults. This reads the faults provisionally.
-  /// Their default times depend on the writes in turn, so the caller reads them again afterwards.
+  /// Chooses the default number of writes so that clients write until all faults have ended. That needs the
+  /// faults, so this reads them provisionally. The default end of a fault depends on the number of writes in
+  /// turn, so the caller reads the faults again afterwards.
   void plan_default_writes() {
     if (!scenario_.publish.has_default_versions || scenario_.publish.versions == 0 || !problems_.empty())
       return;
@@ -125,15 +126,17 @@ class ScenarioReader {
                planned.versions, kMaxVersions)});
   }
 
-  /// Reads the [[fault]] tables. Roles are added to the selector context only here, since only faults may
-  /// select nodes by role. A fault that runs an action inherits the action's `role`.
+  /// Reads the [[fault]] tables. Only faults may select nodes by a role such as "primary", so the roles are
+  /// added only to a local copy of `members_`. If a fault runs an action that requires a role, that role is
+  /// copied to `Fault::role`.
   void read_steps(const RunSchedule& times, std::vector<InputProblem>& problems) {
     const Server server = scenario_.programs.server.value_or(Server());
     ClusterNames members = members_;
     members.roles = roles_of(scenario_.programs);
     scenario_.faults = read_faults(top_.tables(keys_.fault), FaultContext{known_, members, times}, problems);
     for (Fault& fault : scenario_.faults) {
-      // Unlike built-in nodes, programs have a disk.
+      // Unlike built-in nodes, programs have a disk, so by default they keep their state when they are
+      // killed.
       if (!scenario_.programs.command.empty() && fault.has("state") && fault.written.find("state") == nullptr)
         fault.parameters["state"] = "keep";
       if (fault.effect == Effect::requests && fault.has("do"))
@@ -154,9 +157,10 @@ class ScenarioReader {
       }
   }
 
-  /// If an `absent` expectation has others = "warn", downgrades the other expectations to warnings. An
-  /// expectation whose text is the absent signature is exempt, since a violated bound has its text as its
-  /// signature.
+  /// An expectation with `absent` demands that no finding has a certain signature. If it also has others =
+  /// "warn", only that signature may fail the run, so this downgrades the other expectations to warnings. The
+  /// signature of a violated bound is the text of its expectation. So an expectation whose text equals the
+  /// `absent` signature is not downgraded.
   void weaken_other_expectations() {
     const auto own = std::ranges::find(scenario_.expectations, true, &Expectation::others_warn);
     if (own == scenario_.expectations.end()) return;
@@ -172,7 +176,8 @@ class ScenarioReader {
     if (!server.write) scenario_.publish.versions = 0;
     if (server.members || !server.write) scenario_.run.length = 60 * kSecond;
     const auto holds_nothing = [](const Server* each) { return !each->read; };
-    // Nodes without `read` count as down.
+    // A node without a `read` request never shows a write. It counts as down, so a commit must require only
+    // the nodes that are up.
     if (server.read && std::ranges::any_of(servers_in(scenario_.programs), holds_nothing))
       scenario_.cluster.commit = CommitRule::alive;
   }
@@ -199,7 +204,8 @@ class ScenarioReader {
     fields.finish();
   }
 
-  /// Reports an error unless there is time for faults between the warmup and the settle phase.
+  /// Reports an error unless there is time for faults between the warmup at the start of the run and the
+  /// settle phase at its end.
   void check_run(const Fields& fields) {
     const Tick over = settles_from(scenario_) + scenario_.run.settle;
     if (scenario_.run.warmup + scenario_.run.settle < over) return;
@@ -239,8 +245,9 @@ class ScenarioReader {
     fields.finish();
   }
 
-  /// Reads `keys`, `entries` and `writers`, which make versions carry key-value entries. Nodes write such
-  /// versions, so the initiator's keys `fanout` and `retry` are then rejected.
+  /// Reads `keys`, `entries` and `writers`, which make each version update keys of a key-value map. Nodes
+  /// write such versions themselves, so `fanout` and `retry`, which configure the initiator, are then
+  /// rejected.
   void read_writes(Fields& fields) {
     PublishConfig& publish = scenario_.publish;
     const auto& keys = declared<PublishKeys>();
@@ -303,8 +310,9 @@ void apply(const std::vector<std::string>& settings, Table& tree, const Registry
   decode_latin1(tree, problems);
 }
 
-/// Removes the inherited values and knobs that no text uses. Once all files are merged into one text, they
-/// would no longer count as inherited, and would be errors.
+/// Removes the entries of [nodes.values] and [nodes.knobs] that come from an extended file, and whose
+/// placeholder is never used. An unused entry is allowed only if it is inherited. Once all files are merged
+/// into one, it would no longer count as inherited, and would be an error.
 void drop_unused_values(Table& tree, const std::string& file, const Registry& known) {
   Member* const nodes = tree.find("nodes");
   if (nodes == nullptr || !nodes->node.is<Table>()) return;

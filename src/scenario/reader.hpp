@@ -18,7 +18,9 @@ namespace hearsay::scenario {
 /// A Maelstrom workload that `workload` in [nodes] may name.
 struct KnownWorkload {
   std::string_view name;
-  std::uint64_t max_distinct = 0;  ///< For a counter, the maximum number of distinct increments. Otherwise 0.
+  /// For a counter workload, the maximum number of writes with `deltas = "distinct"`, where each adds a
+  /// different power of two. 0 for other workloads.
+  std::uint64_t max_distinct = 0;
 };
 
 /// Everything that a scenario may refer to by name, and the callbacks that the reader needs. Higher modules
@@ -45,8 +47,8 @@ struct Registry {
   /// With `needs_program`, throws `CannotRun` if the server is not installed.
   std::optional<std::string> (*describe_server)(const std::string& program, bool needs_program) = nullptr;
 
-  /// Adds to `tree` the keys that must be discovered from its container images. `read` is the scenario as
-  /// read so far. Returns the value of `Scenario::caveats`.
+  /// Adds to `tree` the keys that must be discovered from its container images, such as ports. `read` is the
+  /// scenario as read so far. Returns notes to show beside the verdict, for `Scenario::caveats`.
   std::vector<std::string> (*complete_images)(Table& tree, const Scenario& read) = nullptr;
 
   /// Shows a notice to the user, such as which keys of a Compose file are ignored.

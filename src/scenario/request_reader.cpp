@@ -161,7 +161,8 @@ class RequestReader {
     check_bound();
     if (is_effect_ && request_.every == 0)
       request_.every = (request_.form == RequestSpec::Form::run ? 500 : 100) * kMillisecond;
-    // A client's write does not cross the network, so `wire` cannot show it on the node that accepted it.
+    // The form `wire` watches the traffic that reaches a node. A client's write does not cross the simulated
+    // network, so `wire` cannot show it on the node that accepted it.
     if (request_.form == RequestSpec::Form::wire) request_.shows_own = false;
     request_.has_default_match = request_.match.empty();
     if (request_.match.empty() && (!request_.jq.empty() || key_ == "identity")) {

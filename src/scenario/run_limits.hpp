@@ -33,7 +33,9 @@ namespace hearsay::scenario {
 
 /// Which follow-up runs a run may start; see harness/follow_ups.hpp. Each level includes the previous ones.
 enum class FollowUpLevel : std::uint8_t {
-  least,       ///< Only indispensable ones. Follow-up runs have this level, so that they do not nest.
+  /// Only those that the run cannot do without. A follow-up run itself has this level, so that follow-up runs
+  /// do not nest.
+  least,
   signatures,  ///< Those that decide the verdict and the signatures, but not the cause of a lost version.
   causes,      ///< Also those that find the cause of a lost version, if the loss fails the run.
   all,         ///< Also those that find the cause of a warning, and test whether a failure reproduces.
@@ -47,7 +49,8 @@ enum class RunEnding : std::uint8_t {
   /// the run ends. Later failures go unnoticed, and data that nodes are still missing is neither counted nor
   /// warned of.
   brief,
-  /// Like `brief`, but the run continues if it has a finding that is not in `RunLimits::concluded`.
+  /// Like `brief`, but the run continues to its full length if it has a finding that no earlier full-length
+  /// run has had (see `RunLimits::concluded`).
   brief_unless_new_finding,
 };
 
@@ -65,16 +68,21 @@ struct RunLimits {
   /// Whether a new failure gets the extended wait of rule 2 above.
   bool may_extend_wait = false;
   Duration longest_wait = 0;  ///< The longest recovery period that an earlier run has needed.
-  /// The time until which faults without an end stay active, unless the run can end sooner.
+  /// The run time until which a fault that has no end of its own stays active, unless the run can end sooner.
   Tick open_until = kNever;
 
-  bool has_short_hangs = false;  ///< Whether `hangs_after` is cut to a twentieth, but not below a second.
-  std::optional<NodeId> confirms_hang_of = {};  ///< A node that is exempt from `has_short_hangs`.
+  /// Whether the CPU time after which a node counts as hung (`hangs_after`) is cut to a twentieth, but not
+  /// below a second.
+  bool has_short_hangs = false;
+  /// A node that gets the full `hangs_after` despite `has_short_hangs`, to confirm that it hangs and is not
+  /// only slow.
+  std::optional<NodeId> confirms_hang_of = {};
 
   // ---- When the run ends.
 
   RunEnding ending = RunEnding::full;
-  /// The findings that earlier runs with a full ending have had, as named by `control_key_for`.
+  /// The findings of earlier runs that did not end early. Each is identified by the string from
+  /// `checks::control_key_for`.
   std::set<std::string> concluded = {};
 
   /// Whether the run ends at the failure whose signature is `wanted`. If `wanted` is empty, the run ends at
@@ -82,23 +90,23 @@ struct RunLimits {
   bool ends_at_failure = false;
   std::string wanted = {};
 
-  /// The signatures of failures from earlier runs. Each maps to how long the failure must last to count
-  /// again.
+  /// The signatures of failures from earlier runs. Each maps to how long that failure must persist in this
+  /// run before it is reported, which shortens the wait for it.
   std::map<std::string, Duration> seen = {};
 
-  /// Whether the run makes fewer new writes after its last read, if its workload has already shown that
-  /// writes are delivered.
+  /// Whether the run makes fewer new writes after its final read, provided that the writes of its load have
+  /// already shown that writes are delivered.
   bool trusts_workload = false;
   bool writes_after_loss = true;  ///< Whether the run still makes its new writes after it has lost versions.
 
   // ---- What the run assumes.
 
-  /// The tolerances and causes that earlier control runs have confirmed. This run starts no control run for
-  /// them.
+  /// The findings for which a control run in an earlier run has already confirmed that a fault explains them.
+  /// This run starts no control run for them.
   std::set<std::string> confirmed_causes = {};
 
-  /// Whether an action that finishes in time counts as meeting its bound even if another action overlapped
-  /// it.
+  /// Whether an operator's action that succeeds within its time limit counts as passed even if another action
+  /// ran at the same time. Otherwise its limit counts as not evaluated.
   bool checks_overlapping_actions = false;
 
   /// Returns the entry of `seen` for `signature`, if there is one.

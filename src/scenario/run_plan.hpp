@@ -20,7 +20,8 @@ namespace hearsay::scenario {
 /// Where a run of programs stops for a debugger.
 struct DebugStop {
   Tick at = 0;
-  /// If not 0, the run stops when the message with this number ends, not at `at`.
+  /// If not 0, the run stops when the message with this number is delivered, dropped or fails, and not at
+  /// `at`.
   std::uint64_t message = 0;
 };
 
@@ -40,7 +41,8 @@ struct TrafficLimit {
 /// Shortens the wait for findings from which an earlier run did not recover. A run that has only these
 /// findings ends after waiting for `length`.
 struct ShortWait {
-  std::set<std::string> stems;  ///< The signature stems of the findings; see `checks::stem_of`.
+  /// The signatures of the findings, without the parts that follow-up runs add; see `checks::stem_of`.
+  std::set<std::string> stems;
   Duration length = 0;
 };
 
@@ -65,8 +67,8 @@ struct RunPlan {
   /// The schedule of the main run. No write or round starts earlier than it did there.
   std::optional<Schedule> follows = {};
 
-  /// Clients skip the version numbers up to this one. So a node that shows such a number has generated it
-  /// itself.
+  /// Clients skip the version numbers up to this one. If a read then shows such a number, the program has
+  /// generated it itself, and it is no client's write.
   std::uint64_t unused_numbers = 0;
 
   // ---- Set by `check`.

@@ -38,7 +38,8 @@ enum class CommitRule {
   alive,  ///< Every node that is up at that instant must hold the version.
 };
 
-/// The groups of a cluster, by name. Each selects ids, or a count or a share of random nodes.
+/// The named sets of nodes from [cluster.groups]. Each lists node ids, or has a count or a share of random
+/// nodes.
 using Groups = std::map<std::string, Selector, std::less<>>;
 
 struct ClusterConfig {
@@ -84,11 +85,12 @@ struct PublishConfig {
   bool retry = true;  ///< Whether the initiator resends a version if no node responds.
   bool has_default_versions = false;
 
-  /// Whether Hearsay chose `versions` when it wrote this file, as for a shrunk failure. The faults then need
-  /// not overlap any write.
+  /// Whether Hearsay chose `versions` when it wrote this file, as for a shrunk failure. The check that the
+  /// faults overlap a write is then skipped.
   bool has_planned_versions = false;
 
-  // Key-value writes. If versions carry entries, nodes write them instead of the initiator.
+  // Key-value writes. If `entries` is above 0, each version updates keys of a map, and nodes write the
+  // versions instead of the initiator.
   std::uint32_t entries = 0;  ///< The number of keys that each version writes. May be 0.
   std::uint32_t keys = 10;    ///< The number of distinct keys.
   Selector writers = {};      ///< The nodes that write.
@@ -99,18 +101,20 @@ struct PublishConfig {
 
 struct Scenario;
 
-/// The table [run]. A run starts with a warmup phase, and ends with a settle phase. Faults without explicit
-/// times are active in between.
+/// The table [run]. A run starts with a warmup phase, and ends with a settle phase, in which the cluster can
+/// recover. Faults without explicit times are active between the two.
 struct RunConfig {
   Duration warmup = 0;
   Duration settle = 0;
   Duration length = 0;  ///< For servers, the minimum time for which faults act, even after the last write.
   std::optional<std::uint32_t> repeat = {};  ///< The number of runs that `hearsay run` makes.
-  /// The seed with which each time range of a fault gives its minimum.
+  /// The seed that replays the faults as written: with it, each time range of a fault, such as "10s..40s",
+  /// gives its minimum.
   std::optional<std::uint64_t> exact_seed = {};
-  /// The minimum fault length in fully stretched runs; see stretch.hpp.
+  /// If set, most seeds other than `exact_seed` lengthen, or *stretch*, the faults. Some seeds make every
+  /// fault last at least this long. See stretch.hpp.
   std::optional<Duration> stretch = {};
-  /// The scenario before `apply_stretch`. Null if this seed stretches nothing.
+  /// The scenario before `apply_stretch` lengthened its faults. Null if this seed does not lengthen them.
   std::shared_ptr<const Scenario> unstretched = {};
   std::optional<std::uint32_t> first_runs = {};  ///< The number of runs with which `hearsay check` begins.
   /// The range of the time for which the formed cluster idles before time 0.
@@ -154,7 +158,8 @@ struct Ramp {
   friend bool operator==(const Ramp&, const Ramp&) = default;
 };
 
-/// What a fault does. Code outside of faults/ tests the effect, and never the name of a fault kind.
+/// What a fault does. Code outside of faults/ tests the effect instead of the name of a fault kind. An
+/// exception is fault_defaults.cpp, which edits the TOML tree, where a fault has only the name of its kind.
 enum class Effect : std::uint8_t {
   drops,
   separates,  ///< Drops all messages between two sides.
@@ -186,7 +191,8 @@ struct LogTrigger {
   Duration within = kNever;  ///< Lines that come more than this after `at` are ignored.
 };
 
-/// One [[fault]], with the parameters that its kind declares. A parameter that is ramped is absent.
+/// One [[fault]], with the parameters that its kind declares. The parameter that `ramp` changes is absent
+/// from `parameters`.
 struct Fault : Parameters {
   std::string name;
   std::string kind;
@@ -204,13 +210,16 @@ struct Fault : Parameters {
   std::uint16_t port = 0;     ///< The port at either end. 0 matches any port.
   /// Unless it is "*", restricts the fault to TCP connections that these nodes opened.
   Selector opened_by = {};
-  std::string role = {};  ///< The role that the fault's action requires of its nodes. May be empty.
+  /// If the fault runs an action, the role that the action requires of its nodes, such as "replica". May be
+  /// empty.
+  std::string role = {};
 
   std::optional<LogTrigger> when = {};
 
   // Copied or computed from the `FaultKind`.
   Effect effect = Effect::drops;
-  bool is_uniform = false;  ///< See `FaultKind::is_uniform`.
+  /// Whether the fault treats each message alike, independently of earlier messages.
+  bool is_uniform = false;
 
   /// Whether the fault changes the nodes more than a plain kill, a pause or a clock fault does, such as by a
   /// join or a new address.
@@ -228,7 +237,8 @@ struct Fault : Parameters {
   /// Whether `protocol` restricts the fault to a part of the traffic.
   bool spares_a_protocol() const { return !protocol.empty() && protocol != "ip" && protocol != "any"; }
 
-  /// Whether the commit counter may attribute dropped messages to this fault.
+  /// Whether the fault can drop messages, so that the commit counter may name it as the cause of a dropped
+  /// message.
   bool may_drop() const {
     return effect == Effect::drops || effect == Effect::separates || effect == Effect::resets;
   }
@@ -243,7 +253,8 @@ struct Fault : Parameters {
 std::vector<Selector*> selectors_in(Fault& fault);
 std::vector<const Selector*> selectors_in(const Fault& fault);
 
-/// Returns the roles whose holders must be known before the fault can start.
+/// Returns the roles, such as "primary", by which the fault selects nodes or which its action requires.
+/// Hearsay must find out which nodes have them before the fault can start.
 std::set<std::string> roles_in(const Fault& fault);
 
 /// Whether the fault's start or its targets are determined only during the run, by a log line or a role.
@@ -271,11 +282,12 @@ struct Expectation {
   std::optional<Location> during_at = {};  ///< The location of `during`, if it is set.
   Severity severity = Severity::fail;
 
-  /// Whether the user wrote the expectation, or the reader added it for a program. An `optional` one is a
-  /// default that counts only in runs that can evaluate it.
+  /// Whether the user wrote the expectation, or the reader added it as a default for a program. An `optional`
+  /// one is a default that is skipped in runs that cannot evaluate it.
   enum class Source : std::uint8_t { written, by_default, optional } source = Source::written;
   Condition condition = {};
-  bool others_warn = false;  ///< For `absent`: whether all other failures only warn.
+  /// For an expectation that a signature is `absent`: whether failures with any other signature only warn.
+  bool others_warn = false;
 
   /// Whether `severity` was lowered to `warn` because another expectation has `others_warn`. The run still
   /// analyzes its findings as failures, since only failures get complete signatures.
@@ -358,8 +370,8 @@ inline bool generates_own_writes(const Scenario& scenario) {
   return scenario.programs.server && generates_own_writes(*scenario.programs.server);
 }
 
-/// Returns the mean interval between the writes of a program that generates them itself, given that it has
-/// made `count` by the time `last`.
+/// For a program that generates its writes itself, returns the mean interval between those writes, given that
+/// it has made `count` by the time `last`.
 inline Duration time_between_messages(std::uint64_t count, Tick last) {
   return std::max(last / static_cast<Duration>(count), kMillisecond);
 }
@@ -369,17 +381,19 @@ inline bool has_last_writes(const Scenario& scenario) {
   return !generates_own_writes(scenario) && (scenario.publish.versions > 0 || scenario.clients.last_writes);
 }
 
-/// Returns the actions that some fault runs. An action appears once for each group that has it.
+/// Returns the actions that some fault runs. An action appears once for [nodes] and once for each
+/// [[nodes.group]] that has it.
 std::vector<const RequestSpecs::value_type*> requested_actions(const Scenario& scenario);
 
-/// Returns the recovery period of servers: `usual`, or more if needed to cover the `within` of an invariant
-/// or of a requested action.
+/// Returns the recovery period of servers: `usual`, or more if needed to cover the time limit (`within`) of
+/// an invariant, or of an action that a fault runs.
 Duration recovery_period_for_bounds(const Scenario& scenario, Duration usual);
 
 /// Whether the server is a key-value map, whose keys clients overwrite.
 inline bool is_map(const Scenario& scenario) { return scenario.programs.workload == kWorkloadOfMaps; }
 
-/// Whether the writes form a set of numbers, and `read` treats any number in a response as a version.
+/// Whether `read` takes every number in a response for a version, even an unrelated one. Always false for a
+/// key-value map, and for a program that generates its writes itself.
 inline bool reads_any_number(const Scenario& scenario) {
   const std::optional<Server>& server = scenario.programs.server;
   return server && server->read && server->read->takes_any_number && !generates_own_writes(scenario) &&

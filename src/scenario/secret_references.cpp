@@ -115,14 +115,16 @@ void visit_references(AnyNode& node, const Visit& visit) {
     for (auto& each : table->members) visit_references(each.node, visit);
 }
 
-/// Calls `visit` for each string that contains a reference, or is saved with one.
+/// Calls `visit` for each string that contains a reference to a secret ("<secret:NAME>"), or is saved with
+/// one (`Text::concealed`).
 template <typename AnyTable, typename Visit>
 void for_each_reference(AnyTable& tree, const Visit& visit) {
   for (const char* const key : kSectionsWithSecrets)
     if (auto* const section = tree.find(key)) visit_references(section->node, visit);
 }
 
-/// Resolves the secrets in the table `secrets`, and also those that only a reference names.
+/// Looks up the value of each secret that the table `secrets` in [nodes] lists, and of each secret that a
+/// string refers to although the table does not list it.
 std::vector<ListedSecret> listed_secrets(const Table& tree) {
   std::vector<ListedSecret> all;
   for_each_reference(tree, [&](const Text& text) {
@@ -184,8 +186,9 @@ void for_each_text(Node& node, std::string_view key, bool reaches_program,
       for_each_text(each.node, each.key, reaches_program || is_for_program(each.key), visit);
 }
 
-/// Replaces each occurrence of a spelling's `from` with its `to`, in one pass. A short `from` matches only as
-/// a whole word.
+/// Converts between secrets and their references, in one pass. For each entry of `all`, replaces the
+/// occurrences of its member `from` in `text` with its member `to`. A short string matches only as a whole
+/// word.
 std::string respelled(std::string_view text, const std::vector<SecretSpelling>& all,
                       std::string SecretSpelling::* from, std::string SecretSpelling::* to) {
   const auto is_of_word = [&](std::size_t at) {
@@ -237,7 +240,8 @@ void declare_secrets(Table& tree, const std::vector<ExternalVariable>& variables
     if (variable.value.empty() ||
         (secrets_in_variable(variable.name, variable.value).empty() && std::ranges::none_of(by_use, has_it)))
       continue;
-    // A reference would resolve to a different value.
+    // Skips a variable whose sources now give another value, since a saved reference would not restore this
+    // one.
     if (value_from(variable.sources, variable.name) != variable.value) continue;
     Array sources;
     for (const std::string& source : variable.sources) sources.push_back({{}, Text{source, {}}});

@@ -35,11 +35,13 @@ struct ExternalVariable {
 /// `tree`.
 void declare_secrets(Table& tree, const std::vector<ExternalVariable>& variables);
 
-/// Sets `Text::concealed` for each string that contains a listed secret. Throws `InputError`.
+/// For each string in [nodes] that contains a secret from the table `secrets`, sets `Text::concealed` to a
+/// copy with references in place of the secrets. That copy is what gets saved. Throws `InputError`.
 void conceal_secrets(Table& tree);
 
-/// If `text` equals a match of `pattern` in `file`, lists that match in `secrets` as `name`, and makes `text`
-/// be saved as a reference to it. Returns whether there was such a match.
+/// Keeps a secret that was found in `file` out of saved scenarios. If `text` equals a match of `pattern` in
+/// `file`, this adds an entry `name` to the table `secrets`, which says where to find that match. `text` is
+/// then saved as "<secret:NAME>". Returns whether there was such a match.
 bool refer_to_file(Table& secrets, const std::string& name, const std::string& file,
                    const std::string& pattern, Text& text);
 

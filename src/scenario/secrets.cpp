@@ -71,8 +71,8 @@ class SecretFinder {
     if (trimmed(value).size() >= kMinSecret) all_.emplace(trimmed(value));
   }
 
-  /// Adds `value` as a secret, unless it is a plain setting. If it has placeholders, the literal parts
-  /// between them are added instead.
+  /// Adds `value` as a secret, unless `is_plain_setting` says that it is none. If it has placeholders, the
+  /// literal parts between them are added instead.
   void add(std::string_view value) {
     constexpr std::size_t kMinPart = 2 * kMinSecret;  // A shorter part is probably a prefix, such as "node-".
     static const Pattern placeholder(R"(\{\w+(?:[:(+].*)?\})");
@@ -133,7 +133,8 @@ class SecretFinder {
     if (request.effect) add_request(*request.effect, values);
   }
 
-  /// Adds a declared secret, and any password inside it, since a node may log either.
+  /// Adds a text that the scenario explicitly marks as a secret, such as a secret mount. Also adds any
+  /// password inside it, since a node may log either.
   void add_declared(const std::string& text) {
     add_verbatim(text);
     add_text(text);

@@ -10,8 +10,9 @@
 
 namespace hearsay::scenario {
 
-/// Returns the values of `pass_env`, the declared secrets, the passwords in URLs and after --user, and the
-/// values of variables, headers, options and settings whose names suggest a secret.
+/// Returns all values that must be masked: those of the variables in `pass_env`, the secrets to which the
+/// scenario refers as "<secret:NAME>", the passwords in URLs and after --user, and the values of variables,
+/// headers, options and settings whose names suggest a secret.
 std::vector<std::string> secrets_of(const Scenario& scenario);
 
 /// Registers the result of `secrets_of`, so that all later output of this process masks those values.
@@ -20,9 +21,9 @@ void register_secrets_of(const Scenario& scenario);
 /// Returns the secrets that appear literally in `command`.
 std::vector<std::string> secrets_in(std::string_view command);
 
-/// Returns the credentials in a variable. Changing a credential does not count as changing a setting. This is
-/// narrower than what is masked, since other masked values, such as a mode in `pass_env`, may affect the
-/// program.
+/// Returns the credentials, such as passwords and tokens, in the variable `name` with `value`. Two scenarios
+/// that differ only in a credential count as having the same settings. So this finds fewer values than
+/// `secrets_of` does: some masked values, such as a mode in `pass_env`, may change what the program does.
 std::vector<std::string> secrets_in_variable(std::string_view name, std::string_view value);
 
 /// Whether a variable's name alone suggests that its value is a secret.

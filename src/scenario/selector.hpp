@@ -23,7 +23,9 @@ struct Selector;
 /// Nodes that a random selection picks only if no others are left. See apart.hpp.
 struct Avoided {
   std::shared_ptr<const Selector> nodes;
-  std::string fault = {};  ///< The fault that `nodes` belongs to, if its name keys their random draw.
+  /// The name of the fault that `nodes` belongs to, if their random draw depends on that name. Otherwise
+  /// empty.
+  std::string fault = {};
 
   /// Always true. This data is derived from the rest of the scenario, so it must not affect the comparison of
   /// selectors.
@@ -57,7 +59,8 @@ struct Selector {
   /// For `count`: the number of nodes. For `role`: the maximum number, or 0 for all.
   std::uint32_t count = 0;
   double share = 0;  ///< For `share`: a fraction in (0, 1].
-  /// For `ids`: the random groups. Fixed groups are expanded into `ranges`.
+  /// For `ids`: the named groups whose nodes are random. Named groups that list their nodes are expanded into
+  /// `ranges`.
   std::vector<RandomGroup> groups = {};
 
   std::string role = {};

@@ -128,7 +128,8 @@ class SelectorReader {
     if (group.random() && !there) onto.groups.push_back(drawn);
   }
 
-  /// Returns the end of an error that suggests the group which `node` may mean. Empty if there are no groups.
+  /// Returns the end of an error message, which suggests the named set of nodes that `node` may be a
+  /// misspelling of, or else lists all such names. Empty if the scenario defines none.
   std::string meant(const Node& node) const {
     const auto text = node.as<Text>();
     if (text == nullptr || what_ == SelectorContext::group) return "";

@@ -41,15 +41,16 @@ struct RequestSpec {
   Location where = {};
   std::uint16_t port = 0;  ///< The port for `http` and `send`. 0 means the server's port.
   bool on_first = false;   ///< For `setup` and `write`: whether only the first node gets it.
-  bool has_keys = false;   ///< For the `read` of a map: whether `match` captures a key before each version.
+  /// For the `read` of a key-value map: whether `match` captures a key before each version.
+  bool has_keys = false;
   bool has_default_match = false;
-  /// For `read`: whether `match` accepts any number, even one that is not a version.
+  /// For `read`: whether `match` takes every number in the response for a version, even an unrelated one.
   bool takes_any_number = false;
   std::map<std::string, std::string> headers = {};  ///< The HTTP headers, with placeholders.
   std::optional<std::string> json = {};             ///< A JSON pointer to the relevant part of the response.
   std::string jq = {};  ///< A jq filter that is applied before the patterns. Empty for none.
-  /// Whether the request succeeds only if `jq` gives a result other than false. Set if there is a filter but
-  /// no `match`.
+  /// Whether the request succeeds only if `jq` gives a result other than false. Set if the request has `jq`
+  /// but no `match`.
   bool needs_truth = false;
   /// Whether, in addition, no result of `jq` may be false or null. Set for invariants.
   bool needs_only_truths = false;
@@ -66,16 +67,19 @@ struct RequestSpec {
   std::string until = {};  ///< A pattern for the last line of a response that has no other end.
   std::string role = {};   ///< For an action: the role that its node must have.
 
-  /// For the `read` of a map: whether it has {key}, and so is sent once per key.
+  /// For the `read` of a key-value map: whether it has the placeholder {key}, and so is sent once per key.
   bool reads_each_key = false;
 
-  // The remaining fields are for actions and invariants. `within` is the time limit, or 0 for none. An action
-  // and its `effect` must succeed within it. An invariant must hold again within it after the faults.
+  // The remaining fields are for actions and invariants. An invariant is a request that must succeed on every
+  // node that is up. `within` is the time limit, or 0 for none. An action must succeed within it, and so must
+  // `effect`, the request that confirms the action's result. An invariant must hold again within it after the
+  // faults.
   Duration within = 0;
   std::shared_ptr<const RequestSpec> effect = {};
   bool only_warns = false;
   std::string text_of_within = {};  ///< `within` as written, if it is an expression with placeholders.
-  /// The key `calm`, which overrides `kFaultFreeTimeBeforeAction`.
+  /// The key `calm`: how long the cluster must have been fault-free before an action for its time limit to be
+  /// checked. The default is `kFaultFreeTimeBeforeAction`.
   std::optional<Duration> fault_free_time = {};
   /// The fault kinds and actions that are allowed to break the invariant.
   std::vector<std::string> except = {};
@@ -94,11 +98,12 @@ inline constexpr Duration kFaultFreeTimeBeforeAction = 30 * kSecond;
 /// The name of the action that tells a node that another one is gone. It has its own key in [nodes].
 inline constexpr std::string_view kRemove = "remove";
 
-/// The name of the capture group, in the patterns of `members`, for the incarnation of the reported node.
+/// The name of a capture group that the patterns of `members` may have. It captures the text by which the
+/// program tells the incarnations of the reported node apart.
 inline constexpr std::string_view kIncarnation = "life";
 
-/// With `one_process`, the name of the capture group in the log pattern of `read` for the port of the node
-/// that logged the line.
+/// The name of a capture group in the log pattern of `read`. If one process holds all nodes (`one_process`),
+/// they share one log, and this group captures the port of the node that logged the line.
 inline constexpr std::string_view kPortGroup = "port";
 
 /// The pointer to the manual that ends error messages which suggest a key such as `one_host`.
@@ -189,13 +194,14 @@ inline bool is_job(const Server& server) {
   return server.container && server.container->is_job.value_or(false);
 }
 
-/// Whether the first run found a known server in the container.
+/// Whether the container holds a known server. Hearsay discovers that by running it once without faults.
 inline bool is_recognized(const Server& server) {
   return server.container && !server.container->recognized.empty();
 }
 
-/// Returns the name of the secondary cluster to which a container belongs. Empty for members of the main
-/// cluster, and for nodes in no cluster.
+/// Returns the name of the secondary cluster to which a container belongs. That is a set of containers that
+/// talk to each other, but are not members of the main cluster. Empty for members of the main cluster, and
+/// for nodes in no cluster.
 inline std::string cluster_of(const Server& server) {
   return server.container && !server.is_member ? server.container->cluster : "";
 }

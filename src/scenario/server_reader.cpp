@@ -36,8 +36,8 @@ void read_operations(Fields& nodes, Server& server, std::vector<InputProblem>& p
   server.invariants = read_requests("invariant", "slots", nodes, "invariants", problems);
 }
 
-/// Reads `headers` of [nodes]. Rejects two names that differ only in case: files and groups are merged by
-/// exact name, so it would be unclear which one wins.
+/// Reads `headers` of [nodes]. Rejects two header names that differ only in case. An extending file or a
+/// [[nodes.group]] overrides a header only by its exact name, so it would be unclear which one wins.
 void read_shared_headers(Fields& nodes, Server& server) {
   server.headers = read_headers(nodes, declared<NodesKeys>().headers);
   std::map<std::string, std::string> spellings;
@@ -179,8 +179,9 @@ void read_map(Server& server, bool is_map, const Values& values, std::vector<Inp
     problems.push_back({server.read->where, R"("read" in [nodes] has {key}, so "write" needs it, too)"});
   if (!is_map || !server.read || !problems.empty()) return;
   RequestSpec& read = *server.read;
-  // A script whose pattern captures both key and version lists all keys itself. A {key} in it is then its own
-  // syntax, as in a Python f-string.
+  // A `read` with {key} is sent once per key. The exception is a script whose pattern captures both key and
+  // version, since it lists all keys itself. A {key} in such a script is its own syntax, as in a Python
+  // f-string.
   read.reads_each_key = has_key(server.read, values) &&
                         (read.form != RequestSpec::Form::run || Pattern(read.match).groups() < 2);
   const bool is_plain = read.match == R"((\d+))" || (read.reads_each_key && read.takes_any_number);

@@ -1,4 +1,5 @@
-// Implements the value type of `between`, which types.hpp declares.
+// Implements the parser for the key `between`, which types.hpp declares. Its value names two sets of nodes,
+// the *sides* of a partition or of a latency, or several such pairs.
 
 #include <fmt/format.h>
 
@@ -50,8 +51,8 @@ std::string overlap(const PartitionSides& sides) {
 
 bool is_pair(const Node& array) { return array.array().size() == 2; }
 
-/// Whether `arrays` are the node lists of two sides. Two arrays of two elements each are read as two pairs
-/// instead.
+/// Whether `arrays` has the form [[nodes of side A], [nodes of side B]]. If both inner arrays have exactly
+/// two elements, they are read as two pairs of sides instead.
 bool are_two_lists(const Array& arrays) {
   return arrays.size() == 2 && !std::ranges::all_of(arrays, is_pair);
 }

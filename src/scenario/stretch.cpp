@@ -18,8 +18,9 @@ struct FaultScaling {
   bool moves_writes = false;
 };
 
-// The scalings that consecutive seeds cycle through. Some bugs need a step to fall between two timeouts, so
-// the factors are close together.
+// The ways to lengthen, or *stretch*, the faults of a regression test. Consecutive seeds cycle through them,
+// and {} changes nothing. Some bugs occur only if a step falls between two timeouts of the program, so the
+// factors are close together.
 constexpr auto kStretches = std::to_array<FaultScaling>({{},
                                                          {4, true, true},
                                                          {2, false, true},
@@ -36,7 +37,8 @@ FaultScaling stretch_of(const RunConfig& run, std::uint64_t seed) {
                                        : FaultScaling();
 }
 
-/// Returns the length of one turn of `fault`, or 0 if the fault repeats or has no end.
+/// Returns how long `fault` lasts, or 0 if it repeats or has no end. For a fault that takes nodes down one
+/// after the other, this is the time for one node, which is called a *turn*.
 Duration span_of(const Fault& fault) {
   const Duration length = length_of_turn(fault);
   return fault.window.every != 0 || length == kNever ? 0 : length;
@@ -104,7 +106,8 @@ class StretchedTime {
     Duration length = 0;
     Duration more = 0;
   };
-  std::map<Tick, Span> spans_;  // The spans, by their original start times.
+  // The intervals between consecutive starts and ends of faults, by their original start times.
+  std::map<Tick, Span> spans_;
 };
 
 }  // namespace

@@ -10,8 +10,9 @@
 
 namespace hearsay::scenario {
 
-/// Stretches the times of a scenario that sets `run.stretch`. The offset of the seed from `run.exact_seed`
-/// selects the scaling. `undo_stretch` restores the original times.
+/// Stretches the times of a scenario that sets `run.stretch`. The run with the seed `run.exact_seed` is not
+/// stretched, and the following seeds cycle through a fixed list of factors. `undo_stretch` restores the
+/// original times.
 void apply_stretch(Scenario& scenario);
 void undo_stretch(Scenario& scenario);
 

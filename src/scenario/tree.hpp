@@ -90,7 +90,8 @@ struct Text {
   /// Whether `text` is not UTF-8, and so is saved as { latin1 = "…" }. Only entries of [nodes.files] and
   /// [nodes.values] allow this.
   bool is_latin1 = false;
-  /// `text` with its secrets replaced by references. If this is not empty, it is saved instead of `text`.
+  /// `text` with each secret replaced by a reference, "<secret:NAME>". If this is not empty, it is saved
+  /// instead of `text`.
   std::string concealed = {};
 };
 
@@ -99,7 +100,9 @@ struct Date {
   std::string text = {};  ///< The value in TOML syntax.
   /// Seconds since 1970. A value without an offset is taken as UTC. Not set for a time of day without a date.
   std::optional<std::int64_t> seconds = {};
-  bool follows_mounts = false;  ///< Whether `resolve_date` computed this date from date = "mounts".
+  /// Whether `resolve_date` computed this date from the modification times of mounted files, because the
+  /// scenario has date = "mounts".
+  bool follows_mounts = false;
 };
 
 /// A TOML value with its location. It is a node of the tree, not of a cluster.

@@ -111,15 +111,18 @@ ValueType<Text> placed_text(std::string_view example);
 /// visible non-ASCII characters count as letters.
 bool is_name(std::string_view text);
 
-/// Where a selector is used, which determines the forms that it allows. The first four are for keys of a
-/// fault, `latencies` is for [[network.group]], and `group` is for [cluster.groups].
+/// Where a node selector (a value such as "*", 3 or { count = 2 }) is used, which determines the forms that
+/// it allows. The first four are for keys of a fault, `latencies` is for [[network.group]], and `group` is
+/// for [cluster.groups].
 enum class SelectorContext { senders, receivers, nodes, side, latencies, group };
 
-/// What selectors are validated against: the node count, the groups and the roles, as far as they are known.
+/// What selectors are validated against, as far as it is known: the node count, the named sets of nodes, and
+/// the roles such as "primary".
 struct ClusterNames {
   std::optional<NodeId> nodes = {};
   Groups groups = {};
-  /// For each role, whether its pattern captures a related node, which `of` in a selector requires.
+  /// For each role, whether its pattern captures a related node, such as a replica's primary. Only then may a
+  /// selector have `of`, as in { role = "replica", of = 2 }.
   std::map<std::string, bool, std::less<>> roles = {};
 };
 
@@ -130,12 +133,13 @@ ValueType<std::int64_t> count_of_nodes(std::int64_t min, const ClusterNames& mem
 /// the type.
 ValueType<Selector> selector(SelectorContext what, const ClusterNames& members);
 
-/// A selector without groups, roles or a random choice.
+/// A selector that lists its nodes directly: it has no group names, no role and no random choice.
 ValueType<Selector> fixed_nodes();
 
-/// A pair of sides [A, B], or several pairs [[A, B], [C, D]]. Two arrays are read as two sides, unless each
-/// has two elements. `what` is `latencies` or `side`. With `side`, the sides must not overlap, and only the
-/// second may be "*", which means all other nodes.
+/// The type of the key `between`: two selectors [A, B], the *sides* of a partition or of a latency, or
+/// several pairs [[A, B], [C, D]]. Two arrays are read as two sides, unless each has two elements. `what` is
+/// `latencies` or `side`. With `side`, the sides must not overlap, and only the second may be "*", which
+/// means all other nodes.
 ValueType<std::vector<PartitionSides>> sides(SelectorContext what, const ClusterNames& members);
 
 /// Rewrites the ambiguous [[0, 1], [2, 3]], which `sides` rejects, to [[[0], [1]], [[2], [3]]], which means

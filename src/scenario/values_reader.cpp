@@ -35,7 +35,8 @@ class PlaceholderCheck {
   void inspect(std::string_view text, std::string_view key, const Location& where, bool is_command) try {
     for (const std::string_view word : words_in_braces(text, is_command)) {
       const auto refuse = [&](const std::string& why) {
-        if (refused_.emplace(where, word).second)  // Reports once, although groups inherit the text.
+        // Reports each error once, although every [[nodes.group]] inherits the text.
+        if (refused_.emplace(where, word).second)
           problems_.push_back({where, fmt::format("{} in [nodes] has {{{}}}{}", quote(key), word, why)});
       };
       if (word == kTarget && !std::ranges::contains(names_, word)) {
@@ -121,7 +122,8 @@ bool has_setting(const Member& member) {
   return is_setting(member.where) || std::ranges::any_of(member.node.table().members, has_setting);
 }
 
-/// Whether --set has replaced a key of [nodes] whose old text may have used a value.
+/// Whether --set has replaced a key of [nodes] other than `values` and `knobs`. The replaced text may have
+/// held the only use of a placeholder.
 bool has_texts_from_settings(Fields& nodes) {
   return std::ranges::any_of(nodes.known(), [&](std::string_view key) {
     const Member* const member = nodes.find(key);
@@ -129,9 +131,10 @@ bool has_texts_from_settings(Fields& nodes) {
   });
 }
 
-/// Removes the unused values and knobs that are inherited, and reports the other unused ones. An entry is
-/// inherited if it comes from a file that `file` extends, or from `file` itself after --set has replaced a
-/// text. A knob is also inherited if `command` comes from another file.
+/// Handles the entries of [nodes.values] and [nodes.knobs] whose placeholder is never used: removes the
+/// inherited ones, and reports the others. An entry counts as inherited if it comes from a file that `file`
+/// extends. It also does if it comes from `file` itself, and --set has replaced a text that may have used it.
+/// A knob also counts as inherited if it comes from another file than `command` does.
 void check_unused(const PlaceholderCheck& check, Values& values, Fields& nodes, const std::string& file,
                   std::vector<InputProblem>& problems) {
   const bool is_overridden = has_texts_from_settings(nodes);

@@ -18,9 +18,9 @@ Values read_values(Fields& nodes, std::vector<InputProblem>& problems);
 /// Like `read_values`, but silently skips invalid entries.
 Values valid_values(const Fields& nodes);
 
-/// Reports placeholders that are misspelled or not allowed where they appear, and values that no text uses.
-/// An unused value or knob that is inherited is not an error. It is removed from `programs` and from the
-/// tree, so a saved scenario omits it.
+/// Reports placeholders that are misspelled or not allowed where they appear, and values or knobs whose
+/// placeholder is never used. An unused one that comes from an extended file is not an error. It is removed
+/// from `programs` and from the TOML tree, so a saved scenario omits it.
 void check_placeholders(ProgramConfig& programs, Fields& nodes, Fields& top,
                         std::vector<InputProblem>& problems);
 

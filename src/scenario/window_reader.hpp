@@ -18,10 +18,11 @@ struct DurationBounds {
 /// The type for a duration, or for a range from which the seed draws one.
 ValueType<DurationBounds> times(Duration minimum, std::string_view example);
 
-/// The key times of a run. Fault windows are validated against them, and take their defaults from them.
+/// The times of a run against which fault windows are validated, and from which they take their defaults.
 struct RunSchedule {
-  Tick opens = 0;        ///< The default start of a fault: the end of the warmup.
-  Tick closes = kNever;  ///< The default end of a fault: the start of the settle phase, or `kNever`.
+  Tick opens = 0;  ///< The default start of a fault: the end of the warmup.
+  /// The default end of a fault: the start of the recovery time that `settle` in [run] reserves, or `kNever`.
+  Tick closes = kNever;
   /// The latest valid start of a fault. Not set if there is no limit, or it is unknown.
   std::optional<Tick> last_deadline = {};
 };

@@ -9,11 +9,12 @@
 namespace hearsay::scenario {
 namespace {
 
-/// One row of the alias table. `said` holds the aliases. Both `said` and `names` are lists separated by
-/// spaces.
+/// One entry of `kAliases`, which suggests a valid name for words that users often write instead of it.
+/// `said` holds those words. Both `said` and `names` are lists separated by spaces.
 struct AliasRow {
   std::string_view said;
-  // The row applies only where all these names are allowed. The first is the suggestion.
+  // The entry applies only if all these names are valid at the place of the error. The first is the name to
+  // suggest.
   std::string_view names;
   std::string_view advice = {};  // Shown instead, if the name alone would not help.
 

@@ -141,9 +141,10 @@ WorkerProcess::WorkerProcess(const std::function<Message(const Message&)>& handl
   refuse_worker(error);
 }
 
-// `shutdown` makes the worker see the end of its input even if a guard process (host/guard.hpp) holds a copy
-// of the socket. `waitpid` fails immediately if the worker is now the child of a guard, or was already
-// reaped.
+// Ends the worker and reaps it. Hearsay may have forked since the worker started, leaving a guard process
+// (host/guard.hpp) that cleans up after it. `shutdown` makes the worker see the end of its input even if that
+// process holds a copy of the socket. `waitpid` fails immediately if the worker is now the child of that
+// process, or was already reaped.
 WorkerProcess::~WorkerProcess() {
   shutdown(socket_, SHUT_RDWR);
   close(socket_);

@@ -174,7 +174,8 @@ class Translation {
         }
   }
 
-  /// Returns the table [nodes.names]. Service names are omitted, because they already resolve as group names.
+  /// Returns the table [nodes.names], which maps extra DNS names to nodes. Service names are omitted: each
+  /// service becomes a [[nodes.group]], whose name already resolves in DNS.
   Table names() {
     const Location& where = project_["services"].where;
     Table all;

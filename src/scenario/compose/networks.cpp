@@ -20,8 +20,9 @@ Yaml pool_of(const std::string& network, const Project& project) {
   return {};
 }
 
-/// Returns how many leading addresses of `subnet` containers do not get. Allocation starts in `ip_range`,
-/// where the gateway takes the first address unless the file gives it another one.
+/// Returns how many addresses at the start of `subnet` are skipped when containers get their addresses.
+/// `pool` is the network's `ipam` entry. Allocation starts at its `ip_range`, where the gateway takes the
+/// first address unless `pool` gives it another one.
 std::uint32_t skipped_in(const Subnet& subnet, const Yaml& pool, NodeId nodes) {
   const std::uint32_t first =
       std::max(subnet_in(pool["ip_range"].text).value_or(subnet).first, subnet.first + 1);

@@ -23,9 +23,10 @@ std::string image_of(const Yaml& service, const Project& project);
 Table group_of_service(const Yaml& service, const Project& project);
 Table container_of_service(const Yaml& service, const Project& project);
 
-/// Translates a healthcheck `test` into an invariant. `test` is "CMD" with arguments, or "CMD-SHELL" with a
-/// script. Any other test gives the value `false`. The shell is not known until the image is loaded, so
-/// "CMD-SHELL" stays in the command for `set_shell_of_health` to replace.
+/// Translates the `test` of a Compose healthcheck into an entry of [nodes.invariants], which is a request
+/// that must succeed on the node. `test` is "CMD" with arguments, or "CMD-SHELL" with a script. Any other
+/// test gives the value `false`, which disables the healthcheck. The shell is not known until the image is
+/// loaded, so "CMD-SHELL" stays in the command for `set_shell_of_health` to replace.
 Node invariant_of_health(const std::vector<std::string>& test, const Location& where);
 
 /// Replaces "CMD-SHELL" in the healthcheck of `group` with `shell`, the image's SHELL. An empty `shell` means

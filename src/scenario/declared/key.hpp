@@ -34,10 +34,11 @@ struct KeyDocumentation {
   std::vector<std::string_view> only_in = {};
 
   std::string_view holds = {};  ///< If the value is a table, the `KeysOfTable::path` that declares its keys.
-  std::string_view variant = {};  ///< If the value is a request, its kind.
-  bool is_by_name = false;        ///< Whether the value is a table of named requests.
-  bool is_of_servers = false;     ///< Whether this key in [nodes] marks the program as a server.
-  bool may_differ = false;        ///< Whether a [[nodes.group]] may override this key of [nodes].
+  /// If the value is a request, the kind of that request, such as "read". See `only_in`.
+  std::string_view variant = {};
+  bool is_by_name = false;     ///< Whether the value is a table of named requests.
+  bool is_of_servers = false;  ///< Whether this key in [nodes] marks the program as a server.
+  bool may_differ = false;     ///< Whether a [[nodes.group]] may override this key of [nodes].
 };
 
 struct DeclaredKey {
@@ -115,8 +116,9 @@ class KeysOfTable {
   }
 };
 
-/// A table in which each key declares its own `KeyRole`. In any other table, the keys inherit the role of the
-/// key that contains the table.
+/// A table in which each key declares its own `KeyRole`, which says what the key affects, and so whether runs
+/// that differ in it are comparable. In any other table, the keys inherit the role of the key that contains
+/// the table.
 class KeysWithRoles : public KeysOfTable {
  protected:
   using KeysOfTable::KeysOfTable;

@@ -16,8 +16,9 @@
 namespace hearsay::scenario {
 namespace {
 
-/// Adds `key`, as declared by `of`, to `keys`. Several fault kinds may declare the same key. Its entry then
-/// allows the choices of all of them, and kinds with the same meaning and default share one `KeyMeaning`.
+/// Adds `key` to `keys`. `of` names what declares the key, such as a fault kind or a protocol. If several of
+/// these declare the same key, they share one `ListedKey`, which allows the choices of all of them. Those
+/// with the same meaning and default also share one `KeyMeaning`.
 void add_to_list(const DeclaredKey& key, std::string_view of, const KeyContext& context,
                  std::vector<ListedKey>& keys) {
   const AllowedValues allowed = key.allowed(context);
